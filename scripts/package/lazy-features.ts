@@ -54,7 +54,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   'timed-fs': ['storage/src/timed-fs.ts'],
   jbod: [
     'log/src/jbod/generation-file.ts',
-    'replication/src/leader/stalled-produces.ts',
+    'replication/src/leader/directory-request-quotas.ts',
     'server/src/node/{secondary-disk,open-log-dirs,log-dir-monitor,directory-generations}.ts',
     'broker/src/log-dir-reporter.ts',
     'replication/src/{jbod,stalled-dirs}.ts',

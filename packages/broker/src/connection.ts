@@ -48,6 +48,11 @@ export interface ConnectionContext {
   readonly acceptsFileRegions?: boolean
   /** The connection's memory budget for fetched records. */
   readonly recordRoom?: RecordMemory | undefined
+  /**
+   * Stops counting the freed records of a pending request against `queued.max.request.bytes`. The
+   * handler must call the returned function before it responds.
+   */
+  readonly releaseRequestBytes?: ((sizeBytes: number) => () => void) | undefined
   /** Calls `listener` once when the connection closes. Returns a function that removes it. */
   onClose(listener: () => void): () => void
   /** The client's software name and version, from ApiVersions v3 and later (KIP-511). */

@@ -120,6 +120,37 @@ describe('fetches are stalled', () => {
     expect((await repeat(cluster, 30)).stalledAt.at(-1)).toBe(19)
   })
 
+  test('if a later partition stays empty although any batch would fit', async () => {
+    const cluster = await start()
+    breakReads(logOf(cluster), empty)
+    const partitions = [at(0, { partition: 1 }), at(1, { partitionMaxBytes: 2 ** 20 })]
+    const send = () => fetch(cluster, partitions, { maxBytes: 5e6 })
+    expect((await repeat(cluster, 12, send)).stalledAt).toEqual([11, 12])
+  })
+
+  test('while the sendfile call of a response hangs', async () => {
+    const cluster = await start()
+    const region = { length: 2e5, nextOffset: 3, isValid: true, prefix: () => region }
+    breakReads(logOf(cluster), async () => ({ records: region, abortedTransactions: null }))
+    const { id: topicId } = cluster.topic('orders')
+    const part = at(1, { topicId, maxBytes: 1e6, currentLeaderEpoch: -1, lastFetchedEpoch: -1 })
+    const request = {
+      partitions: [part],
+      maxBytes: 1e6,
+      minBytes: 1,
+      maxWaitMs: 500,
+      isolation: 'readUncommitted',
+    }
+    const { promise, resolve } = Promise.withResolvers()
+    const send = async () => {
+      await cluster.broker(1).replicas.reads.fetch(request, { onClose: () => () => {} })
+      await region.monitor(promise)
+    }
+    expect((await repeat(cluster, 12, send)).stalledAt[0]).toBeOneOf([10, 11])
+    resolve()
+    await expectNoStall(cluster, never, 1)
+  })
+
   test('until the offset is deleted', async () => {
     const cluster = await start()
     breakReads(logOf(cluster), empty)
@@ -239,7 +270,11 @@ describe('fetches are not stalled by', () => {
     const send = () => fetch(cluster, [], { topics: [{ topic: 'keys', partitions: [at(0)] }] })
     const { records } = await expectNoStall(cluster, send)
     expect(Buffer.from(records).readBigInt64BE()).toBe(2n)
-    breakReads(logOf(cluster, 1, 'keys'), empty)
+    const log = logOf(cluster, 1, 'keys')
+    breakReads(log, empty)
+    expect((await repeat(cluster, 12, send)).stalledAt).toEqual([11, 12])
+    await repeat(cluster, 25)
+    log.fileState.segments.first.hasKnownBatch = () => false
     expect(await expectNoStall(cluster, send)).toMatchObject(noRecords)
   })
 
@@ -359,4 +394,29 @@ describe('produce requests', () => {
     await repeat(cluster, 6, () => produce(cluster))
     expect(stallsOf(cluster)).toEqual([])
   })
+})
+
+test('a produce that waits for a follower releases its request memory once it is written', async () => {
+  const cluster = await start()
+  const hangWrites = log =>
+    Object.defineProperties(log, {
+      writtenEndOffset: { value: 3, configurable: true },
+      pendingWrite: { value: never(), configurable: true },
+    })
+  for (const id of [1, 2]) hangWrites(logOf(cluster, id))
+  const [client, batch] = [cluster.client(1), batchOf(['a'])]
+  let releasedBytes = 0
+  client.connection.releaseRequestBytes = sizeBytes => {
+    releasedBytes += sizeBytes
+    return () => (releasedBytes -= sizeBytes)
+  }
+  const topicData = [{ name: 'orders', partitionData: [{ index: 0, records: batch }] }]
+  void client.call(apis.produce, 9, { transactionalId: null, acks: -1, timeoutMs: 3000, topicData })
+  await repeat(cluster, 1)
+  expect(releasedBytes).toBe(0)
+  delete logOf(cluster).writtenEndOffset
+  await repeat(cluster, 1)
+  expect(releasedBytes).toBe(batch.length)
+  await repeat(cluster, 2)
+  expect(releasedBytes).toBe(0)
 })

@@ -181,7 +181,14 @@ export class PartitionReader {
         this.#fetch(leaderId, group, group.some(isBehind) ? behindWaitMs : idleWaitMs),
       ),
     )
-    return this.#handleResponses(positions, responses.flat())
+    const topics = responses.flat()
+    const records = this.#handleResponses(positions, topics)
+    // A broker responds to an error at once, so the caller would retry in a busy loop.
+    const hasError = topics.some(({ partitions }) =>
+      partitions.some(({ errorCode }) => errorInfo(errorCode).retriable),
+    )
+    if (hasError && records.length === 0) await sleep(retryBackoffMs)
+    return records
   }
 
   async #leaderOf(position: Position): Promise<number | null> {

@@ -117,3 +117,14 @@ test.each(['KAFKA_STORAGE_ERROR', 'REQUEST_TIMED_OUT'])(
     await expect(listOffsets(client, 'orders', [0], 1000)).rejects.toThrow(name)
   },
 )
+
+test('a reader backs off after a partition error', async () => {
+  const partitions = [{ partitionIndex: 0, leaderId: 1, errorCode: errorCodes.KAFKA_STORAGE_ERROR }]
+  const request = async () => ({ errorCode: 0, responses: [{ topic: 'orders', partitions }] })
+  const client = { topic: async () => ({ partitions }), broker: async () => ({ request }) }
+  const reader = new PartitionReader(client, { readCommitted: false })
+  reader.assign([{ topic: 'orders', partition: 0, nextOffset: 0, highWatermark: -1 }])
+  const startMs = performance.now()
+  expect(await reader.poll()).toEqual([])
+  expect(performance.now() - startMs).toBeGreaterThan(25)
+})

@@ -124,7 +124,10 @@ const table = {
     55,
     'Another part of the request failed, so this one was not tried.',
   ),
-  KAFKA_STORAGE_ERROR: retriable(56, 'The disk that holds the partition failed.'),
+  KAFKA_STORAGE_ERROR: retriable(
+    56,
+    'The replica is corrupt, or its disk or object store is full or unavailable.',
+  ),
   LOG_DIR_NOT_FOUND: permanent(57, 'The broker has no such log directory.'),
   SASL_AUTHENTICATION_FAILED: permanent(58, 'Authentication failed.'),
   UNKNOWN_PRODUCER_ID: permanent(59, 'The broker has no state for this producer any more.'),

@@ -132,6 +132,8 @@ export class ConnectionBackpressure {
   /** All bytes received since authentication. */
   #receivedBytes = 0
   #inFlightBytes = 0
+  /** The part of `#inFlightBytes` that has left the request budget. */
+  #releasedBytes = 0
   /** Bytes of responses that are queued behind earlier ones. */
   #queuedResponseBytes = 0
   /** Response bytes that were written to the socket but not yet read by the client. */
@@ -359,6 +361,19 @@ export class ConnectionBackpressure {
     if (request.isPipelined) this.#shared.pipelinedCount++
   }
 
+  /** See `releaseRequestBytes` of `ConnectionContext`. The limits of the connection still apply. */
+  releaseEarly(byteCount: number): () => void {
+    const release = (count: number): void => {
+      if (this.#isClosed) return
+      this.#releasedBytes += count
+      this.#usedRequestBytes -= count
+      this.#completeBytes -= count
+      this.#shared.requests.release(count, count)
+    }
+    release(byteCount)
+    return () => release(-byteCount)
+  }
+
   /** Records the completion of a request, and charges `responseBytes` to the response budget. */
   end(request: RequestInFlight, responseBytes: number): void {
     if (request.isPipelined) this.#shared.pipelinedCount--
@@ -383,7 +398,7 @@ export class ConnectionBackpressure {
     const { requests, responses, firstFetchDelayer } = this.#shared
     firstFetchDelayer.remove(this)
     requests.remove(this)
-    const keptBytes = pendingProduce === undefined ? 0 : this.#inFlightBytes
+    const keptBytes = pendingProduce === undefined ? 0 : this.#inFlightBytes - this.#releasedBytes
     requests.release(this.#usedRequestBytes - keptBytes, this.#completeBytes - keptBytes)
     void pendingProduce?.then(() => requests.release(keptBytes, keptBytes))
     responses.remove(this)

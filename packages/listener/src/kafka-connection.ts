@@ -143,6 +143,7 @@ export class KafkaConnection {
     this.#muter = new ConnectionMuter(context, () => this.#afterMute())
     // Fetch handlers reserve memory for their records through `recordRoom`.
     context.recordRoom = this.#backpressure.fetchReservation
+    context.releaseRequestBytes = sizeBytes => this.#backpressure.releaseEarly(sizeBytes)
     if (authentication !== undefined) {
       this.#authenticator = new ConnectionAuthenticator(socket, context, listener, authentication, {
         succeeded: rest => this.#onAuthenticated(rest),
@@ -521,6 +522,7 @@ export class ClosableConnectionContext implements ConnectionContext {
   hasFailed = false
   /** The connection's memory reservation for fetched records. */
   recordRoom: RecordMemory | undefined = undefined
+  releaseRequestBytes: ConnectionContext['releaseRequestBytes'] = undefined
   sasl: SaslSession | undefined = undefined
   pendingProduce: Promise<void> | undefined = undefined
   readonly #listeners = new Set<() => void>()

@@ -446,3 +446,23 @@ test('a stopping listener completes in-flight requests and accepts no more', asy
   client.socket.end()
   await closed
 })
+
+test('pending requests that have released their memory block no other client', async () => {
+  const { promise, resolve } = Promise.withResolvers()
+  let handledCount = 0
+  const handle = async (connection, request) => {
+    const reclaim = connection.releaseRequestBytes(request.length)
+    handledCount++
+    await promise
+    reclaim()
+    return null
+  }
+  const { dial, listener } = await listening(handle, { queuedMaxBytes: 2_000_000 })
+  const clients = Array.from({ length: 6 }, dial)
+  for (const client of clients) client.send(text('x'.repeat(900_000)))
+  await expect.poll(() => handledCount, { timeout: 10_000 }).toBe(6)
+  clients[0].socket.resetAndDestroy()
+  await expect.poll(() => listener.requestBytes).toBe(5 * 4)
+  resolve()
+  await expect.poll(() => listener.requestBytes).toBe(0)
+})

@@ -131,9 +131,13 @@ export class Flusher {
   async #sync(segment: Segment): Promise<void> {
     const { clock } = this.#context
     const startedMs = clock.monotonicMs()
-    const { file, journal } = segment
-    await (journal.needsSync ? Promise.all([file.sync(), journal.sync()]) : file.sync())
+    await segment.file.sync()
     this.#context.events.flushed(clock.monotonicMs() - startedMs)
+    const { journal } = segment
+    if (this.#isAbandoned || !journal.needsSync) return
+    await this.#context.directorySyncs.run(async () => {
+      if (!this.#isAbandoned && !segment.file.isClosed && journal.needsSync) await journal.sync()
+    })
   }
 
   /**

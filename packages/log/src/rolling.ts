@@ -29,8 +29,8 @@ export function needsRoll(
  */
 export function shouldRollByAge(segment: Segment, config: LogConfig, nowWallMs: number): boolean {
   if (segment.isEmpty) return false
-  // Compacted records from the leader are due at once: after a crash, only the index of a sealed
-  // segment can confirm the offsets next to their gaps.
+  // Compacted records from the leader are due at once, because an active segment keeps the
+  // header journal of their gaps in memory.
   if (config.cleanupCompact && segment.hasIndexedGap) return true
   const isYoung =
     nowWallMs - segment.openedAtWallMs <= maxSegmentAgeMs(config) - jitterMs(segment, config)

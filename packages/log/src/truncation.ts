@@ -10,6 +10,7 @@ import { withTruncationMarker } from './recovery/truncation-marker.ts'
 import { type ReadTask, readSync } from './segment/reading.ts'
 import type { Segment, SegmentTruncation } from './segment/segment.ts'
 import type { QuarantineTarget } from './segment/segments.ts'
+import { moveSentMarker, sentEndOffset } from './segment/sent-marker.ts'
 
 /** The data that a truncation needs, read in advance. It is valid until the log changes. */
 export interface TruncationPlan {
@@ -89,11 +90,7 @@ export function truncateAt(state: LogState, offset: Offset, quarantine?: Quarant
       state.log.config.fileDeleteDelayMs,
       quarantine,
     )
-    const { file, existedAtStartup } = plan.segment
-    // A socket may still refer to pages that were sent before the log was reopened.
-    if (existedAtStartup && quarantine?.wasCommitted && state.context.zeroCopy !== undefined)
-      file.markSent(file.sizeBytes)
-    plan.segment.applyTruncation(plan.segmentTruncation)
+    plan.segment.applyTruncation(plan.segmentTruncation, plan.endOffset < sentEndOffset(segments))
     state.producers = plan.producers ?? state.producers
     truncateDerivedState(state, plan.endOffset)
   })
@@ -144,6 +141,8 @@ function truncateDerivedState(state: LogState, endOffset: Offset): void {
   state.firstDirtyOffset = Math.min(state.firstDirtyOffset, endOffset)
   state.epochs.truncateFromEnd(endOffset)
   state.tailCache?.clear()
+  const sentEnd = sentEndOffset(segments)
+  if (sentEnd > endOffset) moveSentMarker(segments, sentEnd, endOffset)
   // The removal must be durable, or a power loss could bring back a snapshot of truncated records.
   removeSnapshots(context.disk, segments.directory, offset => offset > endOffset)
   // Recovery trusts the leader epoch file and the checkpoints, so both are corrected before the

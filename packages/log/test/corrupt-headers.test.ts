@@ -249,7 +249,7 @@ test.each([
   const { bench } = filled([0, 2])
   const journal = Uint8Array.from(bench.disk.content(journalOf(bench)))
   for (const baseOffset of offsets)
-    bench.log.appendAsFollower(batch({ count: 2, baseOffset, leaderEpoch: 1 }))
+    bench.log.appendAsFollower(batch({ count: 2, baseOffset, leaderEpoch: 1, timestampMs: 3000 }))
   bench.disk.writeFileAtomic(journalOf(bench), journal)
   if (cause === 'a rollback') {
     const inventory = `${parentOf(bench.logDirectory)}/${inventoryFileName}`
@@ -263,7 +263,7 @@ test.each(['restart', 'truncation'])('a gap that follows a %s is confirmed', asy
   const { bench, flip } = filled(event === 'restart' ? [0, 2] : [0, 2, 4])
   if (event === 'restart') await bench.restart()
   else bench.log.truncateTo(4)
-  bench.log.appendAsFollower(batch({ count: 2, baseOffset: 40, leaderEpoch: 0 }))
+  bench.log.appendAsFollower(batch({ count: 2, baseOffset: 40, leaderEpoch: 0, timestampMs: 3000 }))
   flip(1, 58)
   expect(consume(bench, 1)).toEqual([0, 'CORRUPT'])
 })

@@ -30,7 +30,7 @@ test('a clean shutdown leaves a marker with the broker epoch, which the next sta
   expect(bench.directory).toMatchObject({ wasCleanShutdown: false, previousBrokerEpoch: -1 })
 })
 
-test('the files of a directory are those of Kafka', async () => {
+test('the files of a directory are those of Kafka, and the header journal', async () => {
   bench = new Bench({ config: { indexIntervalBytes: 0 } })
   bench.append({ count: 3 }, 2)
   bench.append({ count: 2 }, 4)
@@ -38,6 +38,7 @@ test('the files of a directory are those of Kafka', async () => {
   bench.log.incrementLogStartOffset(1)
   await bench.directory.close({ brokerEpoch: 1 })
   expect(bench.disk.list(bench.logDirectory)).toEqual([
+    '.trimaran_headers_00000000000000000000',
     '00000000000000000000.index',
     '00000000000000000000.log',
     '00000000000000000000.timeindex',

@@ -323,8 +323,8 @@ test('a flush makes earlier appends durable, and concurrent callers share the ne
   expect(bench.log.recoveryPoint).toBe(1)
   await Promise.all(others)
   expect(bench.log.recoveryPoint).toBe(2)
-  // One sync per flush, and one for the new directory's `partition.metadata`.
-  expect(syncs()).toBe(3)
+  // One sync per flush, and one each for the new `partition.metadata` and header journal.
+  expect(syncs()).toBe(4)
   await bench.log.flush()
   bench.kill('lose-all')
   expect(bench.log.logEndOffset).toBe(2)

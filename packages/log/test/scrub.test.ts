@@ -269,3 +269,16 @@ describe('checking derived files', () => {
     expect(bench.disk.exists(path)).toBe(false)
   })
 })
+
+it('accepts the indexes that crash recovery has rebuilt with another interval', async () => {
+  const bench = new Bench({ config: { indexIntervalBytes: 150 } })
+  bench.appendMany(10, { valueBytes: 32 })
+  bench.log.roll()
+  bench.config.indexIntervalBytes = 350
+  bench.kill('process')
+  bench.log.fileState.segments.first.unload()
+  bench.config.indexIntervalBytes = 150
+  await bench.restart()
+  expect(await check(bench, { repairsDerivedFiles: true })).toMatchObject(clean)
+  expect(bench.events.map(({ phrase }) => phrase)).not.toContain('segment indexes rebuilt')
+})

@@ -218,6 +218,8 @@ export type Acks = 0 | 1 | -1
 export interface AppendRequest {
   /** A client's produce counts against `queued.max.request.bytes` until its response. */
   readonly holdsRequestMemory?: boolean
+  /** Called if a delayed produce has been written, so that its batches are no longer in memory. */
+  readonly onWritten?: () => void
   readonly acks: Acks
   /**
    * Null disables the timeout: the produce waits as long as this broker leads with enough in-sync

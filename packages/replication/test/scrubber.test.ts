@@ -107,6 +107,30 @@ describe('the scrubber', () => {
     expect(rig.reports).toEqual(['CORRUPT'])
   })
 
+  it('starts a pass after a crash, even if a clean restart follows', async () => {
+    const rig = new Rig()
+    await rig.run(200)
+    rig.bench.kill('process')
+    rig.bench.disk.flipBit(rig.bench.path(0), 8_000_000)
+    rig.start()
+    await rig.run(1)
+    await rig.restart()
+    await rig.run(150)
+    expect(rig.reports).toEqual(['CORRUPT'])
+  })
+
+  it('warns while a pass is overdue', async () => {
+    const rig = new Rig()
+    rig.isStalled = true
+    await rig.run(3500)
+    expect(rig.scrubber.warnings()).toEqual([])
+    await rig.run(200)
+    expect(rig.scrubber.warnings()).toEqual([expect.stringContaining('overdue')])
+    rig.isStalled = false
+    await rig.run(200)
+    expect(rig.scrubber.warnings()).toEqual([])
+  })
+
   it('keeps the age and the schedule of its passes across a restart', async () => {
     const rig = new Rig()
     await rig.secondsUntilFirstPass()

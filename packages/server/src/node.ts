@@ -359,6 +359,7 @@ export class ClusterNode {
         ...lockdownWarnings(image, config.properties),
         ...(this.#overrides?.warnings() ?? []),
         ...(this.broker?.replicas.warnings() ?? []),
+        ...(this.broker?.scrubber.warnings() ?? []),
         ...(this.#options.links.warnings?.() ?? []),
         ...(this.#options.listenerWarnings?.() ?? []),
       ],

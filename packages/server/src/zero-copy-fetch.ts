@@ -1,3 +1,4 @@
+import { fstat } from 'node:fs'
 import { type DescriptorRange, type LogEvent, must } from '@trimaran/common'
 import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
@@ -46,6 +47,12 @@ export class ZeroCopyFetch implements ZeroCopyPort {
 
   readCached(range: DescriptorRange): Uint8Array | null {
     return this.#calls?.readCached(range) ?? null
+  }
+
+  modifiedAtMs({ fd }: DescriptorRange): Promise<number | null> {
+    return new Promise(resolve =>
+      fstat(fd, (error, stats) => resolve(error ? null : stats.mtimeMs)),
+    )
   }
 
   async verify(range: VerificationRange, logDirectory: string): Promise<boolean> {

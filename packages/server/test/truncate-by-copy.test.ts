@@ -51,19 +51,19 @@ test('a copy does not change the free space that the node computes', async () =>
   expect([hasPrefix(keptBytes), logged]).toEqual([true, []])
 })
 
-test('a copy does not use the reserve', async () => {
+test('a copy that was admitted earlier may use the reserve', async () => {
   const { truncate, hasPrefix, logged } = await segmentOnNode(65 * MiB)
   await truncate()
-  expect([hasPrefix(keptBytes), logged]).toEqual([true, ['DISK_FULL']])
+  expect([hasPrefix(keptBytes), logged]).toEqual([true, []])
 })
 
 test.each(['openAsync', 'renameAsync'])(
-  'if %s fails, the file is truncated in place',
+  'if %s fails, the disk fails and the file is unchanged',
   async call => {
-    const { disk, truncate, hasPrefix, failures, logged } = await segmentOnNode()
+    const { disk, truncate, hasPrefix, failures } = await segmentOnNode()
     disk[call] = () => Promise.reject(new ClusterError('DISK_FULL', 'no space'))
     await truncate()
-    expect([hasPrefix(keptBytes), logged, failures]).toEqual([true, ['DISK_FULL'], []])
+    expect([hasPrefix(content.length), failures]).toMatchObject([true, [{ code: 'DISK_FULL' }]])
     expect(disk.list(directory)).toEqual(['0.log'])
   },
 )

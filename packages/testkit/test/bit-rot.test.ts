@@ -1,6 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, expect, test } from 'vitest'
 import type { NodeId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
@@ -33,8 +34,8 @@ async function filled(
   await cluster.createTopic({ name: 'orders', partitions: 1, replicationFactor })
   const client = leaderClient(cluster, 'orders', 0)
   for (const value of values) await client.produce('orders', 0, value)
-  // Zero-copy fetch trusts new records for `zero.copy.verify.interval.ms`.
-  if (zeroCopy) await cluster.clock.advance(60_000)
+  // Zero-copy fetch notices a modification only if the file's coarse timestamp has advanced.
+  await sleep(30)
   return cluster
 }
 

@@ -1,6 +1,6 @@
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { ClusterError, Prng } from '@trimaran/common'
+import { ClusterError, Prng, withOpenRegions } from '@trimaran/common'
 import { batchesWithin, offsetAfter } from '@trimaran/log'
 import { expect, onTestFinished, test } from 'vitest'
 import { batch, headersIn, marker } from '../../log/test/support.ts'
@@ -289,4 +289,54 @@ test.each([5, 7, 15])('no region contains a batch with a corrupt header byte %i'
   flipBit(path, log.sizeBytes / 2 + byte)
   expect(headersIn((await fetch(0)).records)).toHaveLength(5)
   await expect(fetch(5)).rejects.toMatchObject({ code: 'CORRUPT' })
+})
+
+test('a modification by another process ends the window, but an append does not', async () => {
+  let modifiedAtMs = 0
+  const { fill, fetch, clock, path, verified } = openLog(
+    {},
+    { modifiedAtMs: async () => modifiedAtMs },
+  )
+  for (const offset of [0, 10]) {
+    await fill(10)
+    modifiedAtMs = clock.wallMs() + 0.5
+    clock.advance(5)
+    expect((await fetch(offset)).region).toBeDefined()
+  }
+  expect(verified).toEqual([])
+  flipBit(path, KiB)
+  modifiedAtMs = clock.wallMs()
+  await expect(fetch(0)).rejects.toMatchObject({ code: 'CORRUPT' })
+})
+
+test('a fetch uses the normal path if the sent marker cannot be written', async () => {
+  const { fill, fetch, clock, disk, space } = openLog()
+  await fill(10)
+  space.state = 'full'
+  expect(headersIn((await fetch(0)).records)).toHaveLength(10)
+  space.state = 'hasRoom'
+  disk.settled = () => new Promise(() => setImmediate(() => clock.advance(100)))
+  expect(headersIn((await fetch(0)).records)).toHaveLength(10)
+  delete disk.settled
+})
+
+test.each(['verify', 'sendfile'])('a hung %s call is monitored as a read', async call => {
+  const { promise, resolve } = Promise.withResolvers()
+  const hasStarted = Promise.withResolvers()
+  const hang = () => hasStarted.resolve() ?? promise
+  const { fill, fetch, pendingIo } = openLog(
+    {},
+    call === 'verify' ? { verifyIntervalMs: 0, verify: hang } : {},
+  )
+  await fill(10)
+  const monitored = []
+  const sent = fetch(0).then(({ region }) => {
+    region.monitor = pending => monitored.push(pending) && pending
+    return withOpenRegions([region], ([opened]) => opened.send(0, hang))
+  })
+  await hasStarted.promise
+  expect([...pendingIo]).toEqual([{ kind: 'read' }])
+  resolve(true)
+  await sent
+  expect(monitored).toHaveLength(1)
 })

@@ -150,9 +150,9 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
   })
 
   test.each([true, false])(
-    'truncation preserves a sent but unread response if there is space for a copy (%s)',
+    'truncation preserves a sent but unread response (has space beyond the reserve: %s)',
     async hasSpace => {
-      const { log, fill, fetch, path, space, copyFailures } = openLog()
+      const { log, fill, fetch, path, space } = openLog()
       if (!hasSpace) space.availableBytesFor = () => KiB
       await fill(4)
       const kept = (await fetch(0, { endOffset: 1 })).records
@@ -160,9 +160,7 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
       await response.done
       log.truncateTo(1)
       await fill(3)
-      // Without a copy, the kernel delivers the modified pages. The manual documents this limit.
-      expect(await response.isIntact()).toBe(hasSpace)
-      expect(copyFailures.map(({ code }) => code)).toEqual(hasSpace ? [] : ['DISK_FULL'])
+      expect(await response.isIntact()).toBe(true)
       const stored = fs.readFileSync(path)
       expect(stored.subarray(0, kept.length).equals(kept)).toBe(true)
       expect(stored.toString('latin1')).toContain('6,6,6')
@@ -171,14 +169,21 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
   )
 
   test('truncation preserves an unread response from before the log was reopened', async () => {
-    const { log, directory, disk, fill, fetch } = openLog()
+    const { log, directory, disk, space, fill, fetch } = openLog()
     await fill(4)
     const response = await respond([(await fetch(0)).region], { timeoutMs: 5000 })
     await response.done
     await directory.salvage(log.topicId, 0, 0)
     const reopened = directory.log(log.topicId, 0)
     await reopened.prepareTruncation(1)
-    const options = { toOffset: 1, leaderLogStartOffset: 0, highWatermark: 4, reason: 'cut' }
+    // After a restart, the high watermark can be too low to show that the records were sent.
+    const options = { toOffset: 1, leaderLogStartOffset: 0, highWatermark: 0, reason: 'cut' }
+    space.availableBytesFor = () => 180 * KiB
+    const rejected = reopened.quarantineTail(options)
+    await rejected.done
+    expect(rejected.statusFor(options)).toBe('noSpace')
+    rejected.abandon()
+    space.availableBytesFor = () => Infinity
     const quarantine = reopened.quarantineTail(options)
     await quarantine.done
     reopened.truncateTo(1, quarantine)

@@ -29,21 +29,23 @@ export const windowMs = 60_000
 
 const readCached = process.platform === 'linux' ? loadSystemCalls().readCached : () => null
 
+/** Bit rot does not change the modification time. */
+const modifiedAtMs = async () => 0
+
 /** Opens a log on real files, without a tail cache and with a virtual clock. */
 export function openLog(overrides = {}, port = {}) {
   const root = mkdtempSync(join(tmpdir(), 'trimaran-zero-copy-'))
-  const [failures, copyFailures, verified] = [[], [], []]
+  const [failures, verified] = [[], []]
   const nodeDisk = new NodeDisk(root)
   const space = { ...unlimitedCapacity }
+  const pendingIo = new Set()
+  const begin = kind => [...pendingIo.add({ kind })].at(-1)
   const disk = new WriteBehindDisk({
+    hungDisk: { begin, end: operation => pendingIo.delete(operation) },
     disk: nodeDisk,
     root,
     failed: error => failures.push(error),
-    copier: new PrefixCopier({
-      disk: nodeDisk,
-      space,
-      logEvent: (_level, _phrase, { err }) => copyFailures.push(err),
-    }),
+    copier: new PrefixCopier(nodeDisk),
   })
   const clock = new SimClock()
   const config = { ...defaultLogConfig, maxMessageBytes: 64 * MiB, ...overrides }
@@ -60,7 +62,14 @@ export function openLog(overrides = {}, port = {}) {
     configFor: () => config,
     diskCapacity: space,
     tailBytesMax: 0,
-    zeroCopy: { verifyIntervalMs: windowMs, isAvailable: () => true, verify, readCached, ...port },
+    zeroCopy: {
+      verifyIntervalMs: windowMs,
+      isAvailable: () => true,
+      verify,
+      readCached,
+      modifiedAtMs,
+      ...port,
+    },
   })
   disk.startWriteBehind()
   const log = directory.create({ topicId, topicName, partition: 0, config })
@@ -78,7 +87,7 @@ export function openLog(overrides = {}, port = {}) {
     space,
     clock,
     verified,
-    copyFailures,
+    pendingIo,
     path: join(log.directory, `${'0'.repeat(20)}.log`),
     /** Appends batches of one record. All have the same key and different values. */
     async fill(count, valueBytes = 50 * KiB) {

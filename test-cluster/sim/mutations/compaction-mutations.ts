@@ -16,8 +16,8 @@ export const compactionMutations = {
         '    if (!config.cleanupCompact && header.baseOffset > nextOffset) return false\n    // As in rebuildEpochs,',
       ),
       recovery(
-        'return { ...scan, nextOffset }',
-        "return { ...scan, nextOffset, problem: scan.problem ?? (scan.position < segment.sizeBytes ? 'offset gap' : null) }",
+        'return { ...scan, nextOffset,',
+        "return { ...scan, nextOffset, problem: scan.problem ?? (scan.position < segment.sizeBytes ? 'offset gap' : null),",
       ),
     ],
   },

@@ -33,13 +33,19 @@ export const diskMutations = {
   baseOffsetUnchecked: {
     row: null,
     rule: 'a batch is trusted although its base offset, which no checksum covers, is corrupt',
-    edits: [headers('this.#offsetProblem(header, position, next) ?? ', '')],
+    edits: [
+      headers('this.#offsetProblem(header, position, neighbor) ?? ', ''),
+      headers("recorded === 'corrupt'", 'false'),
+    ],
     focus: 'corruption',
   },
   leaderEpochUnchecked: {
     row: null,
     rule: 'a batch is trusted although its leader epoch, which no checksum covers, is corrupt',
-    edits: [headers(' ?? this.#epochProblem(header, next)', '')],
+    edits: [
+      headers(' ?? this.#epochProblem(header, neighbor)', ''),
+      headers("recorded === 'corrupt'", 'false'),
+    ],
     focus: 'corruption',
   },
   corruptAgainLeads: {

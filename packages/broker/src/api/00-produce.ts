@@ -157,17 +157,22 @@ function append(
   batches: readonly AppendPartition[],
   context: HandlerContext,
 ): Promise<Response | null> {
+  let reclaimMemory: (() => void) | undefined
   const acknowledged = context.replicas.produces.append({
     acks: request.acks as Acks,
     timeoutMs: Math.min(Math.max(request.timeoutMs, 0), timeoutMaxMs),
     partitions: batches,
     holdsRequestMemory: true,
+    // Produces that wait for a hung follower must not block those of other partitions.
+    onWritten: () =>
+      void (reclaimMemory = context.connection.releaseRequestBytes?.(recordBytes(topics))),
   })
   // The log retains the records that it still needs, so free the request while waiting for acks.
   freeRecords(request)
   const finish = request.acks === 0 ? closeOnError : buildResponse
   const pending = context.requestStalls.beginProduce(request.acks, () => appendedPartitions(topics))
   return acknowledged.then(results => {
+    reclaimMemory?.()
     context.requestStalls.endProduce(pending, results)
     return finish(topics, results, context)
   })
@@ -187,6 +192,9 @@ function appendedPartitions(topics: readonly CheckedTopic[]): PartitionName[] {
   }
   return names
 }
+
+const recordBytes = (topics: readonly CheckedTopic[]): number =>
+  topics.flatMap(topic => topic.partitions).reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
 
 function freeRecords({ topicData }: Request): void {
   for (const { partitionData } of topicData) {

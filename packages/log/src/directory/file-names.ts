@@ -164,9 +164,12 @@ export function parentOf(path: string): string {
 /** An empty file that records a log's manually deleted oldest offsets. See missing-prefixes.ts. */
 export const missingMarkerPrefix = '.trimaran_missing_'
 
-/** True for a start marker or missing-prefix marker: an empty file whose name holds its value. */
+/** See sent-marker.ts. */
+export const sentMarkerPrefix = '.trimaran_sent_'
+
+/** True for an empty file whose name holds its value. */
 export const isMarkerPath = (path: string): boolean =>
-  [startMarkerPrefix, missingMarkerPrefix].some(
+  [startMarkerPrefix, missingMarkerPrefix, sentMarkerPrefix].some(
     prefix => path.startsWith(prefix, path.lastIndexOf('/') + 1) && /_\d+(_new)?$/.test(path),
   )
 

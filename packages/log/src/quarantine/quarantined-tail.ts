@@ -1,4 +1,4 @@
-import { assert, ClusterError, type Offset } from '@trimaran/common'
+import { assert, ClusterError, freeBuffer, type Offset } from '@trimaran/common'
 import { segmentFilePath } from '../directory/file-names.ts'
 import type { LogState } from '../log-state.ts'
 import { ReadError } from '../segment/read-error.ts'
@@ -11,6 +11,7 @@ import {
   type StrayMetadata,
   strayMetadataFileName,
 } from './stray-metadata.ts'
+import { sentEndOffset } from '../segment/sent-marker.ts'
 
 /** Describes a truncation that a follower is about to perform. */
 export interface TruncationOptions {
@@ -151,10 +152,7 @@ export class QuarantinedTail {
     )
     this.#status = 'finished'
     this.#context.strayDirectories.add(this.path, this.metadata)
-    // After a restart the high watermark may be too low, so an unclean election counts too.
-    const wasCommitted =
-      this.metadata.reason !== 'tail' || this.#options.reason === 'uncleanElection'
-    return { directory: this.path, fromOffset: this.#renamedFrom, wasCommitted }
+    return { directory: this.path, fromOffset: this.#renamedFrom }
   }
 
   get #isLogUnchanged(): boolean {
@@ -170,27 +168,41 @@ export class QuarantinedTail {
   }
 
   /**
-   * The space that is left for the tail if the truncation must also copy the start of the segment.
-   * It does so to remove records that `sendfile` has sent, because truncating in place would
-   * corrupt an unread response.
+   * The size of the segment's start, if the truncation must copy it. It does so to remove records
+   * that `sendfile` has sent, because truncating in place would corrupt an unread response.
    */
-  get #freeBytesAfterPrefixCopy(): number {
+  get #prefixCopyBytes(): number {
     const plan = this.#plan
-    if (plan === null || this.metadata.reason === 'tail') return Infinity
-    const { position } = plan.segmentTruncation
-    return position > 0 && position < plan.segment.file.sentEnd
-      ? this.#context.diskCapacity.availableBytesFor('compaction') - position
-      : Infinity
+    const isSent = plan !== null && plan.endOffset < sentEndOffset(this.#state.segments)
+    return isSent ? plan.segmentTruncation.position : 0
+  }
+
+  /** A bad sector fails only this replica here, but the log directory during the truncation. */
+  async #readPrefix({ segment }: TruncationPlan): Promise<void> {
+    const sizeBytes = this.#prefixCopyBytes
+    for (let position = 0; position < sizeBytes && this.#shouldContinue; position += chunkBytes) {
+      const read = createRecordsRead(
+        segment.file,
+        position,
+        Math.min(chunkBytes, sizeBytes - position),
+      )
+      const outcome = await tryReadAsync(read, this.#state.segments)
+      if ('error' in outcome) throw outcome.error
+      freeBuffer(outcome.value)
+    }
   }
 
   async #quarantine(renamesSegments: boolean): Promise<void> {
     const { context, flusher } = this.#state
     try {
       const usableBytes = (await context.disk.volume())?.usableBytes ?? Infinity
+      const prefixBytes = this.#prefixCopyBytes
       const freeBytes = Math.min(
         usableBytes - spareBytes,
         context.diskCapacity.availableBytesFor('repair'),
-        this.#freeBytesAfterPrefixCopy,
+        prefixBytes > 0
+          ? context.diskCapacity.availableBytesFor('compaction') - prefixBytes
+          : Infinity,
       )
       if (
         this.#shouldContinue &&
@@ -217,6 +229,7 @@ export class QuarantinedTail {
   }
 
   async #writeFolder(): Promise<void> {
+    if (this.#plan !== null && this.#shouldContinue) await this.#readPrefix(this.#plan)
     if (!this.#shouldContinue) return
     const { disk } = this.#context
     const draftPath = `${this.path}/${draftMetadataFileName}`

@@ -32,6 +32,7 @@ import type { StoredJournal } from '../segment/header-journal.ts'
 import { readSync } from '../segment/reading.ts'
 import type { Segment } from '../segment/segment.ts'
 import { Segments, type QuarantineTarget } from '../segment/segments.ts'
+import { sentEndOffset } from '../segment/sent-marker.ts'
 import { quarantineRanges } from './quarantine-ranges.ts'
 import { LogFiles } from './log-files.ts'
 import { loadEpochs } from './epoch-recovery.ts'
@@ -39,6 +40,7 @@ import {
   checkFirstSegment,
   checkSealedSegments,
   isShortenedByCompaction,
+  hasCurrentSummary,
   hasMatchingSummary,
   markIfUpgraded,
 } from './sealed-segments.ts'
@@ -358,8 +360,8 @@ function recoverTail(segments: Segments, options: OpenLogOptions): LoadedLog {
       break
     }
     // A crash during a roll or compaction leaves no summary. Write one, or later data loss would be
-    // mistaken for compaction.
-    if (segmentIndex > from && !hasMatchingSummary(segments, segmentIndex - 1)) {
+    // mistaken for compaction. The scan may also have built other indexes than the summary has.
+    if (segmentIndex > from && !hasCurrentSummary(segments, segmentIndex - 1)) {
       const snapshot = readSync(segments.snapshotContentAt(segment.baseOffset, producers))
       segments.writeSummary(segments.at(segmentIndex - 1), snapshot)
     }
@@ -489,8 +491,9 @@ function truncateAtCorruption(
   // The high watermark checkpoint is seconds old. If no write was lost, the inventory is more
   // recent.
   const { highWatermark, previousEndOffset, areAllWritesPresent } = options
+  const writtenEndOffset = Math.max(previousEndOffset, sentEndOffset(segments))
   const mayBeCommitted =
-    corruption.offset < Math.max(highWatermark, areAllWritesPresent ? previousEndOffset : 0)
+    corruption.offset < Math.max(highWatermark, areAllWritesPresent ? writtenEndOffset : 0)
   if (hasLaterBatches && mayBeCommitted) fail('valid batches follow, which may be committed')
   const truncatedBytes =
     later.reduce((sum, other) => sum + other.sizeBytes, 0) + file.sizeBytes - corruption.position

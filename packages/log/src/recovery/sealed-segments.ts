@@ -109,6 +109,15 @@ export function hasMatchingSummary(segments: Segments, segmentIndex: number): bo
   return summary !== null && matches(summary, segments.at(segmentIndex))
 }
 
+/** Like `hasMatchingSummary`, but also compares the indexes that recovery has rebuilt. */
+export function hasCurrentSummary(segments: Segments, segmentIndex: number): boolean {
+  const segment = segments.at(segmentIndex)
+  const stored = readSegmentSummary(segments, segmentIndex) ?? null
+  if (stored === null || !matches(stored, segment)) return false
+  const { offsetsCrc, timesCrc } = segments.finalizeIndexes(segment)
+  return stored.offsetsCrc === offsetsCrc && stored.timesCrc === timesCrc
+}
+
 /**
  * Marks a log whose sealed segments were written by an older release. The missing start marker
  * identifies such a log, so call this before creating it.

@@ -106,7 +106,7 @@ export class DerivedFileCheck {
       const bad = this.#bad
       bad.set(path, function* () {
         const rebuilt = (yield* segments.readIndexes(segment))[name]
-        // Crash recovery rewrites indexes without updating their summary, so the file may be right.
+        // The crash recovery of earlier releases left outdated summaries, so the file may be right.
         if (contentCrc(rebuilt) === actual) bad.delete(path)
         return Uint8Array.from(rebuilt.content)
       })

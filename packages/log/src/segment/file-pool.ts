@@ -91,8 +91,6 @@ export class PooledFile {
   truncationCount = 0
   /** Observes the appends at the end of a move to another log directory. */
   onAppend: ((parts: readonly Uint8Array[], sizeBytes: number) => void) | null = null
-  /** The end of the bytes that were passed to `sendfile`. */
-  #sentEnd = 0
 
   private constructor(pool: FilePool, path: string, sizeBytes: number) {
     this.#pool = pool
@@ -191,14 +189,6 @@ export class PooledFile {
     )
   }
 
-  get sentEnd(): number {
-    return this.#sentEnd
-  }
-
-  markSent(end: number): void {
-    this.#sentEnd = Math.max(this.#sentEnd, end)
-  }
-
   /** Keeps the file open, even after `close`, until the returned function is called. */
   pin(): () => void {
     this.ensureCreated()
@@ -211,10 +201,8 @@ export class PooledFile {
    * The truncation is synced before any later append is written, so a crash cannot mix new data
    * with truncated data.
    */
-  truncate(sizeBytes: number): void {
+  truncate(sizeBytes: number, removesSentBytes = false): void {
     const handle = this.#handle
-    const removesSentBytes = sizeBytes < this.#sentEnd
-    this.#sentEnd = Math.min(this.#sentEnd, sizeBytes)
     this.truncationCount++
     handle.truncate(sizeBytes, removesSentBytes)
     handle.queueSync()

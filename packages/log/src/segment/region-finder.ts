@@ -8,6 +8,7 @@ import { regionBytesMin, SegmentRegion } from './segment-region.ts'
 import { SegmentVerifier } from './segment-verifier.ts'
 import type { ReadLimits, Segment } from './segment.ts'
 import type { Segments } from './segments.ts'
+import { moveSentMarker, sentEndOffset } from './sent-marker.ts'
 
 /** `batches` covers the range, and may start up to one index interval earlier. */
 export interface VerificationRange extends DescriptorRange {
@@ -22,6 +23,8 @@ export interface ZeroCopyPort {
   isAvailable(): boolean | Promise<boolean>
   /** Reads a small range if it is in the page cache. The result is valid until the next call. */
   readCached(range: DescriptorRange): Uint8Array | null
+  /** Returns a file's modification time off the event loop, or null if that fails. */
+  modifiedAtMs(range: DescriptorRange): Promise<number | null>
   /**
    * Verifies the batches in a range off the event loop. Resolves with false if they are corrupt or
    * cannot be verified. The normal read path then finds and reports the cause.
@@ -31,6 +34,8 @@ export interface ZeroCopyPort {
 
 /** Each sequential reader of a segment needs one cursor to avoid a header read per fetch. */
 const cursorsMax = 16
+/** If the sent marker is queued behind slow writes for longer, the fetch uses the normal path. */
+const markerWaitMaxMs = 100
 
 /** Returns the segment's finder, or null if zero-copy fetch is off. */
 export function regionFinderFor(segments: Segments, segment: Segment): RegionFinder | null {
@@ -56,6 +61,9 @@ export class RegionFinder {
   readonly #verifier: SegmentVerifier
   /** The batches that follow recently returned regions, newest first. */
   #cursors: readonly (Cursor & { readonly createdMs: number })[] = []
+  /** The sent marker is known to be written up to this offset. */
+  #sentEndOffset: Offset = 0
+  #isMarkerPending = false
 
   constructor(segment: Segment, segments: Segments, port: ZeroCopyPort, clock: Clock) {
     this.#segment = segment
@@ -68,7 +76,7 @@ export class RegionFinder {
   /** Batches are validated before they are appended, so new bytes count as verified. */
   onAppend(sizeBytes: number): void {
     const end = this.#segment.sizeBytes
-    this.#verifier.markVerified(end - sizeBytes, end)
+    this.#verifier.onAppend(end - sizeBytes, end)
   }
 
   /** Returns null if the batches are small, empty or cannot be verified. The caller reads them. */
@@ -92,11 +100,37 @@ export class RegionFinder {
     // Start at `from`, because a corrupt header could have made the search skip a batch.
     const fetched = { from, to: end.position }
     this.#verifier.onFetch({ from: position, to: end.position })
+    yield* this.#verifier.detectModification()
     if (!(yield* this.#verifier.verify(fetched))) return null
+    if (end.nextOffset > this.#sentEndOffset && !(yield* this.#markSent(limits))) return null
     if (cursor !== undefined)
       this.#verifier.readAhead(fetched, this.#clock.monotonicMs() - cursor.createdMs, offsets)
     const range = { position, length: end.position - position, nextOffset: end.nextOffset }
     return new SegmentRegion(segment, this.#segments, range)
+  }
+
+  /** Marks all visible records, so that a consumer with a backlog causes only one rename. */
+  *#markSent({ endOffset }: ReadLimits): ReadTask<boolean> {
+    const segments = this.#segments
+    const { disk, diskCapacity } = segments.context
+    const marked = sentEndOffset(segments, this.#sentEndOffset)
+    if (marked < endOffset) {
+      if (this.#isMarkerPending || diskCapacity.state !== 'hasRoom') return false
+      moveSentMarker(segments, marked, endOffset)
+    }
+    const runAsync = (): Promise<boolean> =>
+      new Promise(resolve => {
+        const deadlineMs = this.#clock.monotonicMs() + markerWaitMaxMs
+        const cancel = this.#clock.wakeAt(deadlineMs, () => resolve(false))
+        this.#isMarkerPending = true
+        void disk.settled(segments.directory).then(() => {
+          cancel()
+          this.#isMarkerPending = false
+          this.#sentEndOffset = Math.max(marked, endOffset)
+          resolve(true)
+        })
+      })
+    return yield* yieldDiskCall({ file: this.#segment.file, runSync: () => false, runAsync })
   }
 
   *#isAvailable(): ReadTask<boolean> {

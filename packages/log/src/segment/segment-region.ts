@@ -30,6 +30,8 @@ export class SegmentRegion implements FileRegion {
   readonly length: number
   /** Above every offset in the region, and not above the last offset of the next batch. */
   readonly nextOffset: Offset
+  /** Observes the disk calls that send the region, which follow the completion of its fetch. */
+  monitor: <T>(call: Promise<T>) => Promise<T> = call => call
   readonly #position: number
   readonly #segment: Segment
   readonly #owner: RegionOwner
@@ -70,14 +72,15 @@ export class SegmentRegion implements FileRegion {
     return {
       length: this.length,
       close: file.pin(),
-      read: (from, lengthBytes) => this.#read(this.#position + from, lengthBytes),
+      read: (from, lengthBytes) => this.monitor(this.#read(this.#position + from, lengthBytes)),
       send: (from, transfer) =>
-        file.withDescriptor(this.#position + from, this.length - from, range => {
-          // The call may have waited in a queue, so check right before the system call.
-          this.#throwIfTruncated()
-          file.markSent(this.#position + this.length)
-          return transfer(range)
-        }),
+        this.monitor(
+          file.withDescriptor(this.#position + from, this.length - from, range => {
+            // The call may have waited in a queue, so check right before the system call.
+            this.#throwIfTruncated()
+            return transfer(range)
+          }),
+        ),
     }
   }
 

@@ -41,6 +41,10 @@ export class SegmentVerifier {
   /** When each recent start position was first fetched, least recently fetched first. */
   readonly #recentFetches = new Map<number, number>()
   #repeatVerifiedMs = -Infinity
+  #lastWrite: Promise<void> | null = null
+  /** When this process last wrote to the file; Infinity during a write. */
+  #writtenAtWallMs = -Infinity
+  #modifiedAtMs: number | null = null
 
   constructor(segment: Segment, segments: Segments, port: ZeroCopyPort) {
     this.#segment = segment
@@ -50,7 +54,38 @@ export class SegmentVerifier {
     this.#verified = new VerifiedRanges(port.verifyIntervalMs)
   }
 
-  markVerified(from: number, to: number): void {
+  onAppend(from: number, to: number): void {
+    this.#markVerified(from, to)
+    const write = this.#segment.file.pendingWrite
+    if (write !== null && write === this.#lastWrite) return
+    this.#lastWrite = write
+    this.#writtenAtWallMs = Infinity
+    const onWritten = (): void => {
+      if (this.#lastWrite === write) this.#writtenAtWallMs = this.#context.clock.wallMs()
+    }
+    // The log reports a failed write.
+    if (write === null) onWritten()
+    else write.then(onWritten, onWritten)
+  }
+
+  /** Ends the window if another process has modified the file since the last append. */
+  *detectModification(): ReadTask<void> {
+    if (this.#writtenAtWallMs === Infinity || this.#port.verifyIntervalMs === 0) return
+    const { file } = this.#segment
+    const modifiedAtMs = yield* yieldDiskCall({
+      file,
+      content: 'records',
+      runSync: () => null,
+      runAsync: () => file.withDescriptor(0, 0, range => this.#port.modifiedAtMs(range)),
+    })
+    const isUnchanged =
+      modifiedAtMs !== null &&
+      (modifiedAtMs === this.#modifiedAtMs || Math.floor(modifiedAtMs) <= this.#writtenAtWallMs)
+    this.#modifiedAtMs = modifiedAtMs
+    if (!isUnchanged) this.#verified.remove(0, Infinity)
+  }
+
+  #markVerified(from: number, to: number): void {
     this.#verified.add(from, to, this.#context.clock.monotonicMs())
   }
 
@@ -142,7 +177,7 @@ export class SegmentVerifier {
       const isValid = await file.withDescriptor(from, to - from, range =>
         this.#port.verify({ ...range, batches }, this.#context.directory),
       )
-      if (isValid === true) this.markVerified(from, to)
+      if (isValid === true) this.#markVerified(from, to)
       return isValid === true
     })
   }

@@ -10,6 +10,7 @@ import {
   appendOffsetEntry,
   floorPosition,
   compactedBatchesMax,
+  lastEntryWithin,
   offsetEntryBytes,
   relativeOffsetMax,
   truncateOffsetIndex,
@@ -323,6 +324,14 @@ export class Segment {
     return this.indexes === null ? 0 : floorPosition(this.indexes.offsets, this.baseOffset, offset)
   }
 
+  /** True if the metadata in memory shows a batch that ends in [from, to). */
+  hasKnownBatch(from: Offset, to: Offset): boolean {
+    const entry =
+      this.indexes && lastEntryWithin(this.indexes.offsets, this.baseOffset, Infinity, to)
+    const known = [entry?.lastOffset ?? -1, this.offsetOfMaxTimestamp, this.#lastBatchOffset]
+    return known.some(offset => from <= offset && offset < to)
+  }
+
   #hintFor(offset: Offset): ReadPosition | undefined {
     return this.#hints.find(hint => hint.offset === offset)
   }
@@ -411,24 +420,18 @@ export class Segment {
   }
 
   /** Durably truncates the file, then the indexes. */
-  applyTruncation({
-    position,
-    endOffset,
-    maxTimestampMs,
-    offsetOfMaxTimestamp,
-    lastBatchPosition,
-    journal,
-  }: SegmentTruncation): void {
+  applyTruncation(truncation: SegmentTruncation, removesSentBytes: boolean): void {
+    const { position, endOffset, maxTimestampMs, offsetOfMaxTimestamp } = truncation
     const indexes = this.#owner.indexesOf(this)
-    this.file.truncate(position)
-    this.journal.resume(journal, position)
+    this.file.truncate(position, removesSentBytes)
+    this.journal.resume(truncation.journal, position)
     this.summary = null
     this.#bytesSinceIndexEntry = position - indexedPositionBefore(indexes, position)
     truncateOffsetIndex(indexes.offsets, position)
     indexes.times.truncateTo(timeEntriesBelow(indexes.times, endOffset - this.baseOffset))
     truncateAborted(indexes.aborted, endOffset)
     this.#indexedBytes = position
-    this.#lastBatchPosition = lastBatchPosition
+    this.#lastBatchPosition = truncation.lastBatchPosition
     this.#lastBatchOffset = endOffset - 1
     this.regionFinder = null
     this.#hints = noHints

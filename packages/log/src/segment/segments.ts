@@ -41,8 +41,6 @@ const corruptionReportIntervalMs = 60_000
 export interface QuarantineTarget {
   readonly directory: string
   readonly fromOffset: Offset
-  /** True if consumers may have fetched the truncated records. */
-  readonly wasCommitted?: boolean
 }
 
 /**

@@ -80,7 +80,7 @@ export const produce = api({
              * - NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT: appended, but may still be
              *   lost
              * - OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH: stale sequence or epoch
-             * - KAFKA_STORAGE_ERROR: the disk failed
+             * - KAFKA_STORAGE_ERROR: the disk is full or has failed, or the replica is offline
              */
             errorCode: int16,
             /**

@@ -291,8 +291,10 @@ export class ConsumerReads {
         sizeBytes === 0 && attempt.hasCapacity,
       )
       results.push(result)
+      if (!isBytes(result.records))
+        result.records.monitor = call => this.stalls.trackSend(part, call)
       if (result.records.length > 0) this.#stalls?.onRecords(part)
-      else if (mayBeStalled(part, request, result, sizeBytes === 0))
+      else if (this.#mayBeStalled(part, attempt, result, sizeBytes))
         this.stalls.onNoRecords(part, request.isolation, result)
       sizeBytes += result.records.length
       // Batches emptied by compaction must not wake a consumer, which would fetch them in a busy
@@ -311,6 +313,27 @@ export class ConsumerReads {
     return usefulBytes > 0 && attempt.hasCapacity && this.#hasBacklog(attempt, results)
       ? results
       : null
+  }
+
+  /**
+   * Rules out the usual reasons for an empty result: the consumer is at the end of the log, the
+   * next batch may not fit, or the response was large enough without reading the partition. The
+   * first partition of a response gets a batch of any size.
+   */
+  #mayBeStalled(
+    part: FetchPartition,
+    { request, files }: Attempt,
+    result: FetchResult,
+    usedBytes: number,
+  ): boolean {
+    if (result.errorCode !== errorCodes.NONE || result.waitsFor !== undefined) return true
+    const { isolation, batchBytesMax = Infinity } = request
+    if (result.diverging || part.fetchOffset >= visibleEndOffset(result, isolation)) return false
+    if (usedBytes === 0) return true
+    const hosted = this.#context.table.get(part.topicId, part.partition)
+    const maxBytes = Math.min(part.maxBytes, request.maxBytes - usedBytes)
+    if (hosted === undefined || maxBytes + logOverheadBytes < batchBytesMax) return false
+    return files === 'wait' || files.has(part) || hosted.log.isInMemory(part.fetchOffset, isolation)
   }
 
   /**
@@ -470,21 +493,8 @@ const mayServe = (
   { allowFollower }: FetchRequest,
 ): boolean => leading !== null || (following !== null && allowFollower && health.kind === 'healthy')
 
-/**
- * Rules out the usual reasons for an empty result: the consumer is at the end of the log, or the
- * next batch does not fit. The first partition of a response gets a batch of any size, and clients
- * and fetch sessions rotate their partitions.
- */
-function mayBeStalled(
-  part: FetchPartition,
-  { isolation }: FetchRequest,
-  result: FetchResult,
-  isFirst: boolean,
-): boolean {
-  if (result.errorCode !== errorCodes.NONE || result.waitsFor !== undefined) return true
-  return isFirst && !result.diverging && part.fetchOffset < visibleEndOffset(result, isolation)
-}
-
+/** The default `max.message.bytes` exceeds the default fetch size by this batch prefix. */
+const logOverheadBytes = 12
 const noOffset: Offset = -1
 
 /**

@@ -6,7 +6,7 @@ import type { Partition } from '../partition.ts'
 import type { Acks, AppendPartition, AppendRequest, AppendResult, PartitionName } from '../types.ts'
 import type { LeaderSide } from './leader-side.ts'
 import { RejectedWrites, type RejectedWritesServices } from './rejected-writes.ts'
-import { StalledProduces } from './stalled-produces.ts'
+import { DirectoryRequestQuotas } from './directory-request-quotas.ts'
 
 type Context = Services<
   | 'clock'
@@ -30,6 +30,8 @@ type Context = Services<
  * without its confirmation.
  */
 const leaderAckTimeoutMinMs = 15_000
+/** Most produces complete within this time, and need no check of their request memory. */
+const writtenCheckIntervalMs = 100
 
 /**
  * Appends the batches of producers and coordinators to the logs that this broker leads.
@@ -44,7 +46,7 @@ export class Produces {
   readonly #context: Context
   readonly #leaderSide: LeaderSide
   readonly #rejectedWrites: RejectedWrites
-  readonly #stalled: StalledProduces | null
+  readonly #directoryQuotas: DirectoryRequestQuotas | null
   delayedCount = 0
 
   constructor(context: Context, leaderSide: LeaderSide) {
@@ -52,8 +54,9 @@ export class Produces {
     this.#leaderSide = leaderSide
     this.#rejectedWrites = new RejectedWrites(context)
     const { jbod, config } = context
-    this.#stalled =
-      jbod && new StalledProduces(context, (config.requestBytesMax ?? Infinity) / jbod.dirs.length)
+    this.#directoryQuotas =
+      jbod &&
+      new DirectoryRequestQuotas(context, (config.requestBytesMax ?? Infinity) / jbod.dirs.length)
   }
 
   /**
@@ -84,6 +87,7 @@ export class Produces {
       const partition = this.#context.table.get(part.topicId, part.partition)
       const result = results[index] as AppendResult
       if (!partition || result.errorCode !== errorCodes.NONE) continue
+      produce.logs[index] = partition.log
       if (request.acks === 1 && partition.leading) {
         const { acks } = this.#leaderSide
         awaitsLeaderAcks ||= acks.appliesTo(partition)
@@ -98,14 +102,14 @@ export class Produces {
     }
     if (!produce.isPending) return results
     this.delayedCount++
-    if (request.holdsRequestMemory) this.#stalled?.track(request, results, produce, promise)
+    if (request.holdsRequestMemory) this.#directoryQuotas?.track(request, results, produce, promise)
     // Only a produce that waits for followers can time out. Any other waits for the disk, whatever
     // `timeoutMs` is.
     if (request.acks === -1 && hasFollowers && request.timeoutMs !== null) {
-      produce.startTimer(this.#context.clock.monotonicMs() + request.timeoutMs)
+      produce.startTimer(this.#context.clock.monotonicMs() + request.timeoutMs, request.onWritten)
     } else if (awaitsLeaderAcks && request.timeoutMs !== null) {
       const timeoutMs = Math.max(request.timeoutMs, leaderAckTimeoutMinMs)
-      produce.startTimer(this.#context.clock.monotonicMs() + timeoutMs)
+      produce.startTimer(this.#context.clock.monotonicMs() + timeoutMs, request.onWritten)
     }
     return promise
   }
@@ -159,7 +163,7 @@ export class Produces {
     if (diskFull)
       return { ...rejectedResult(diskFull.errorCode), errorMessage: diskFull.errorMessage }
     if (isUnderMinIsr) return rejectedResult(errorCodes.NOT_ENOUGH_REPLICAS)
-    if (holdsRequestMemory && this.#stalled?.rejects(partition))
+    if (holdsRequestMemory && this.#directoryQuotas?.rejects(partition))
       return {
         ...rejectedResult(this.#context.storageErrors.codeForFullDisk()),
         errorMessage: 'The log directory does not respond.',
@@ -199,9 +203,9 @@ export class Produces {
     acks: Acks,
     resolve: (results: readonly AppendResult[]) => void,
   ): DelayedProduce {
-    const { clock, timers, metrics } = this.#context
+    const { clock, metrics } = this.#context
     const delayedAtMs = clock.monotonicMs()
-    return new DelayedProduce(timers, results, response => {
+    return new DelayedProduce(this.#context, results, response => {
       this.delayedCount--
       if (acks === -1 && response.every(isAcknowledged))
         metrics.replicationTime.record(clock.monotonicMs() - delayedAtMs)
@@ -241,6 +245,9 @@ function recordAcknowledged(partition: Partition, { lastOffset }: AppendResult):
  * partition fails.
  */
 class DelayedProduce {
+  /** The log of each appended batch. */
+  readonly logs: Partition['log'][] = []
+  readonly #clock: Context['clock']
   readonly #timers: TimerQueue
   readonly #results: AppendResult[]
   /** The pending indexes. With acks=1, each maps to the partition that tracks acknowledgements. */
@@ -249,10 +256,11 @@ class DelayedProduce {
   #timer: Timer | null = null
 
   constructor(
-    timers: TimerQueue,
+    { clock, timers }: Pick<Context, 'clock' | 'timers'>,
     results: AppendResult[],
     respond: (results: readonly AppendResult[]) => void,
   ) {
+    this.#clock = clock
     this.#timers = timers
     this.#results = results
     this.#respond = respond
@@ -267,12 +275,27 @@ class DelayedProduce {
    * Fails the partitions still pending at the deadline with REQUEST_TIMED_OUT. Their records stay
    * in the log.
    */
-  startTimer(deadlineMs: number): void {
-    this.#timer = this.#timers.scheduleAt(deadlineMs, () => {
+  startTimer(deadlineMs: number, onWritten?: () => void): void {
+    const checkMs = onWritten ? this.#clock.monotonicMs() + writtenCheckIntervalMs : Infinity
+    this.#timer = this.#timers.scheduleAt(Math.min(checkMs, deadlineMs), () => {
+      if (checkMs < deadlineMs) {
+        const isWritten = this.#isWritten
+        this.startTimer(deadlineMs, isWritten ? undefined : onWritten)
+        if (isWritten) onWritten?.()
+        return
+      }
       for (const index of this.#pending.keys()) {
         this.complete(index, errorCodes.REQUEST_TIMED_OUT)
       }
     })
+  }
+
+  get #isWritten(): boolean {
+    return this.logs.every(
+      (log, index) =>
+        !this.#pending.has(index) ||
+        log.writtenEndOffset > (this.#results[index] as AppendResult).lastOffset,
+    )
   }
 
   get isPending(): boolean {

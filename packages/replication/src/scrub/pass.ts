@@ -61,7 +61,9 @@ export class ScrubPass {
     saveCheckpoint(this.#context, this.#directory)
     logEvent('info', 'scrub pass completed', {
       directory: logs.directory,
-      elapsedMs: checkpoint.completedAtMs - checkpoint.startedAtMs,
+      ...(checkpoint.startedAtMs >= 0 && {
+        elapsedMs: checkpoint.completedAtMs - checkpoint.startedAtMs,
+      }),
     })
   }
 

@@ -46,7 +46,7 @@ export interface ScrubbedDirectory {
 
 /** A log directory's progress, which is stored as JSON. Times are Unix times, or −1 for never. */
 interface ScrubCheckpoint {
-  /** When the latest background pass started. */
+  /** When the latest background pass started. A crash resets it, which makes a pass due. */
   startedAtMs: number
   /** When the last full pass or full `trimaran verify` ended. */
   completedAtMs: number

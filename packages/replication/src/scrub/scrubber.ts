@@ -6,6 +6,9 @@ import { ScrubPass } from './pass.ts'
 import type { ScrubbedDirectory, ScrubContext, ScrubOptions } from './ports.ts'
 import { ReplicaVerifier } from './verifier.ts'
 
+/** With a very short interval, a pass normally takes several of them. */
+const overdueMinMs = 3_600_000
+
 export interface ScrubStatus {
   readonly isEnabled: boolean
   readonly isRunning: boolean
@@ -23,8 +26,10 @@ export class Scrubber {
   /** Has an entry for each directory whose checkpoint is loaded. It is null until needed. */
   readonly #damaged = new Map<ScrubbedDirectory, DamagedLogs | null>()
   #verifier: ReplicaVerifier | null = null
+  readonly #createdAtMs: number
 
   constructor(options: ScrubOptions, registry: MetricsRegistry) {
+    this.#createdAtMs = options.clock.wallMs()
     const totals = { bytes: 0, badRanges: 0, badFiles: 0 }
     this.#context = { ...options, totals, directories: [], isStopped: false }
     const metric = (name: string, help: string) => bean('kafka.log', 'LogScrubber', name, help)
@@ -64,6 +69,12 @@ export class Scrubber {
       void loadCheckpoint(directory).then(() => {
         const hadDamage = checkpoint.damaged.length > 0
         this.#damaged.set(directory, hadDamage ? new DamagedLogs(this.#context, directory) : null)
+        // A crash can lose the record of a damaged replica, so another pass is due. An unfinished
+        // one is completed first, or a crash loop would keep it from ever finishing.
+        if (!logs.wasCleanShutdown && checkpoint.startedAtMs >= 0) {
+          checkpoint.startedAtMs = -1
+          saveCheckpoint(this.#context, directory)
+        }
         this.#schedule(directory, config.initialDelayMs)
       })
     }
@@ -92,6 +103,18 @@ export class Scrubber {
       lastPassAgeMs:
         oldestMs < 0 || online.length === 0 ? -1 : Math.max(0, clock.wallMs() - oldestMs),
     }
+  }
+
+  /** A pass is overdue after two intervals: one until it starts, and one for it to complete. */
+  warnings(): string[] {
+    const { config, clock, directories } = this.#context
+    const ageMaxMs = Math.max(2 * config.intervalMs, overdueMinMs) + config.initialDelayMs
+    return directories.flatMap(({ logs, checkpoint: { completedAtMs, startedAtMs } }) => {
+      const ageMs =
+        clock.wallMs() - ([completedAtMs, startedAtMs].find(atMs => atMs >= 0) ?? this.#createdAtMs)
+      if (!config.isEnabled || logs.failed !== null || ageMs <= ageMaxMs) return []
+      return `The scrub of ${logs.directory} is overdue, so corruption can go unnoticed. Run trimaran verify, or raise log.scrub.io.max.bytes.per.second.`
+    })
   }
 
   #schedule(directory: ScrubbedDirectory, delayMinMs: number): void {

@@ -22,6 +22,8 @@ interface Failure extends Outcome {
  * threshold exceeds the 20 s that one S3 request may take.
  */
 const downloadThresholdFactor = 3
+/** The longest default request timeout of the common clients (librdkafka's). */
+const clientTimeoutMs = 60_000
 
 /** These errors tell a client to correct its offset or its metadata. */
 const clientErrors: ReadonlySet<number> = new Set([
@@ -39,6 +41,7 @@ const clientErrors: ReadonlySet<number> = new Set([
 export class FetchStalls {
   readonly #context: FetchStallContext
   readonly #streaks = new FailureStreaks<Failure>()
+  readonly #sends = new Set<{ readonly part: FetchPartition; readonly startMs: number }>()
 
   constructor(context: FetchStallContext) {
     this.#context = context
@@ -54,6 +57,13 @@ export class FetchStalls {
     const { errorCode, waitsFor } = outcome
     const failure = { offset: part.fetchOffset, errorCode, ...(waitsFor && { waitsFor }) }
     this.#extend(part, failure, this.#context.clock.monotonicMs())
+  }
+
+  /** Tracks a disk call of a zero-copy response. None of them waits for the consumer. */
+  trackSend<T>(part: FetchPartition, call: Promise<T>): Promise<T> {
+    const send = { part, startMs: this.#context.clock.monotonicMs() }
+    this.#sends.add(send)
+    return call.finally(() => this.#sends.delete(send))
   }
 
   /** A share fetch reads nothing while its group's state cannot be loaded or stored. */
@@ -75,6 +85,14 @@ export class FetchStalls {
       const forMs = nowMs - blockedSinceMs(fetch)
       if (forMs >= thresholdMs) yield* this.#blockedPartitions(fetch, forMs)
       else if (!this.#streaks.isEmpty) this.#extendWhileWaiting(fetch)
+    }
+    for (const { part, startMs } of this.#sends) {
+      const { topicId, partition, fetchOffset: offset } = part
+      const forMs = nowMs - startMs
+      // After a failover, the consumer continues elsewhere once its request has timed out.
+      const isServing = Boolean(table.get(topicId, partition)?.leading) || forMs < clientTimeoutMs
+      if (forMs >= thresholdMs && isServing)
+        yield { topicId, partition, offset, errorCode: errorCodes.REQUEST_TIMED_OUT, forMs }
     }
     for (const streak of this.#streaks.persistent(nowMs, thresholdMs)) {
       const { topicId, partition, failingMs: forMs } = streak
@@ -99,7 +117,11 @@ export class FetchStalls {
       return table.currentLeader(part.topicId, part.partition)?.leaderId === brokerId
     if (errorCode !== errorCodes.NONE || waitsFor !== undefined) return true
     // In a log that Kafka has compacted, the last visible offsets may have no batch at all.
-    return endOffset > hosted.log.firstDirtyOffset
+    const { firstDirtyOffset, fileState } = hosted.log
+    if (endOffset > firstDirtyOffset) return true
+    return (
+      fileState?.segments.all.some(each => each.hasKnownBatch(part.fetchOffset, endOffset)) ?? false
+    )
   }
 
   #extend(part: FetchPartition, failure: Failure, startMs: number): void {

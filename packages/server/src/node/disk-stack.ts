@@ -76,7 +76,7 @@ export function createDiskStack(
         watch: (watch = new SlowDiskDetector(options)),
         hungDisk,
         alreadyDeleted: missingFileReporter(options),
-        copier: new PrefixCopier({ disk, space, logEvent: ports.logEvent }),
+        copier: new PrefixCopier(disk),
       }),
   )
   const writeBehind = serving instanceof WriteBehindDisk ? serving : null

@@ -1,46 +1,39 @@
 import { ClusterError, freeBuffer } from '@trimaran/common'
-import type { AsyncDisk, AsyncFile, DiskCapacity, LogEvent } from '@trimaran/common'
+import type { AsyncDisk, AsyncFile } from '@trimaran/common'
 import { deletedSuffix } from '@trimaran/log'
 import { parentOf } from './path-map.ts'
 
 const chunkBytes = 1024 * 1024
-
-interface Options {
-  /** Its writes must fail on a full disk instead of waiting, because a partial copy holds space. */
-  readonly disk: AsyncDisk
-  readonly space: Pick<DiskCapacity, 'availableBytesFor'>
-  readonly logEvent: LogEvent
-}
 
 /**
  * Truncates a file by replacing it with a copy of its start. Truncating in place could change page
  * cache pages that `sendfile` has queued in a socket, and so corrupt a fetch response.
  */
 export class PrefixCopier {
-  readonly #options: Options
+  readonly #disk: AsyncDisk
 
-  constructor(options: Options) {
-    this.#options = options
+  /** Writes to `disk` must fail instead of waiting for space, because a partial copy holds some. */
+  constructor(disk: AsyncDisk) {
+    this.#disk = disk
   }
 
-  /** Durably replaces the file. Resolves with false if no copy was possible. */
+  /**
+   * Durably replaces the file, or leaves it unchanged and rejects like any failed write. Resolves
+   * with false if the file has no bytes to remove, because it was shortened externally.
+   */
   async replace(path: string, source: AsyncFile, sizeBytes: number): Promise<boolean> {
-    const { disk, space, logEvent } = this.#options
+    const disk = this.#disk
+    if ((await source.readAsync(sizeBytes, 1)).length === 0) return false
     // After a crash, log recovery removes files with this suffix.
     const copyPath = `${path}.copy${deletedSuffix}`
     let copy: AsyncFile | null = null
     try {
-      if (space.availableBytesFor('compaction') < sizeBytes)
-        throw new ClusterError('DISK_FULL', `not enough free space to copy ${path}`)
       copy = await disk.openAsync(copyPath, { create: true })
       await copyPrefix(source, copy, sizeBytes)
       await disk.renameAsync(copyPath, path)
     } catch (err) {
-      if (!(err instanceof ClusterError)) throw err
-      const hint = 'a consumer that has not yet read its response may get corrupt batches'
-      logEvent('warn', 'segment truncated in place after a zero-copy fetch', { err, hint })
       if (copy !== null) await disk.removeFileAsync(copyPath)
-      return false
+      throw err
     } finally {
       copy?.close()
     }

@@ -38,7 +38,7 @@ interface Directory {
  * Without it, a hung disk would stop the node from reading any request until its partitions fail
  * over. A directory that stalls within its share is left alone, because its writes may succeed.
  */
-export class StalledProduces {
+export class DirectoryRequestQuotas {
   readonly #clock: Clock
   readonly #table: Context['table']
   readonly #shareBytes: number
