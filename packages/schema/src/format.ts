@@ -62,6 +62,8 @@ export interface ParsedSchema {
    * referenced types, so a schema with inlined references has the same key.
    */
   equivalenceKey(): string
+  /** Equivalent schemas are interchangeable only if this is equal too. Empty once normalized. */
+  messageIndexKey?(): string
   /** The text for the `format` query parameter, or null if this type has no such format. */
   formatted(format: string): string | null
   /** Compares this new schema with an old one of the same type. */
@@ -71,6 +73,6 @@ export interface ParsedSchema {
    * with the index of `messageName`, which defaults to the first message.
    */
   encode(json: string, messageName?: string): Uint8Array
-  /** The inverse of `encode`. */
-  decode(payload: Buffer): string
+  /** The inverse of `encode`. `warn` receives a clause if the record has another reading. */
+  decode(payload: Buffer, warn?: (problem: string) => void): string
 }

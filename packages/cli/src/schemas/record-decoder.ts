@@ -26,6 +26,7 @@ export class RecordDecoder {
   readonly #parts: readonly RecordPart[]
   readonly #skipsUndecodable: boolean
   readonly #schemas = new Map<string, ParsedSchema>()
+  readonly #warnings = new Set<string>()
   #skipped = 0
 
   private constructor(registry: RegistryClient, parts: readonly RecordPart[], skips: boolean) {
@@ -82,7 +83,10 @@ export class RecordDecoder {
     if (frame === null) throw new SchemaError('it has no schema ID prefix or header')
     try {
       const schema = this.#schemas.get(frame.name.name) ?? (await this.#load(frame.name))
-      return schema.decode(decoderInput(frame, schema.type))
+      return schema.decode(decoderInput(frame, schema.type), problem => {
+        if (!this.#warnings.has(problem)) printWarning(`Records decoded as ${printable(problem)}.`)
+        this.#warnings.add(problem)
+      })
     } catch (error) {
       if (!(error instanceof SchemaError)) throw error
       throw new SchemaError(`${error.message} (${schemaNameText(frame.name)})`)

@@ -35,12 +35,32 @@ export async function readSchemaFile(
   // register a new version.
   const schema = decodeTextFile(await readBytes(file)).replaceAll('\r\n', '\n')
   if (schema.trim() === '') throw new UsageError(`${labelOf(file)} is empty.`)
+  if (options.type === undefined && schemaType === 'JSON') requireJsonSchema(file, schema)
   const references: SchemaReference[] = []
   for (const text of options.reference) references.push(await resolveReference(registry, text))
   return { schemaType, schema, references }
 }
 
 const labelOf = (file: string): string => (file === '-' ? 'Standard input' : file)
+
+/**
+ * JSON Schema ignores unknown keywords, so other JSON could become a schema that accepts anything.
+ */
+function requireJsonSchema(file: string, text: string): void {
+  let json: Record<string, unknown>
+  try {
+    json = Object(JSON.parse(text)) as Record<string, unknown>
+  } catch {
+    // The registry reports the syntax error, with its position.
+    return
+  }
+  if (typeof json['schema'] === 'string' && !('type' in json || '$schema' in json))
+    throw new UsageError(
+      `${file} looks like a REST request. Save the text of its "schema" field as a file, or specify --type json if it is a JSON Schema.`,
+    )
+  if (Array.isArray(json) || ['record', 'enum', 'fixed', 'map'].some(type => type === json['type']))
+    throw new UsageError(`${file} looks like an Avro schema. Specify --type avro.`)
+}
 
 function schemaTypeOf(file: string, option: string | undefined): SchemaType {
   if (option !== undefined) {

@@ -177,9 +177,10 @@ function decode(schema: Schema, frame: Frame | Unframed): Decoded {
       return { ...success, json }
     }
     const { indexes, rest } = splitMessageIndexes(frame)
-    const type = schema.message ?? messageAt(schema.files, indexes)
+    const warnings: string[] = []
+    const type = schema.message ?? messageAt(schema.files, indexes, text => warnings.push(text))
     const json = protobufToJson(schema.files, type, rest)
-    return { ...success, json, schema: `${label}, ${type.typeName}` }
+    return { ...success, json, schema: `${label}, ${warnings[0] ?? type.typeName}` }
   } catch (error) {
     if (!(error instanceof SchemaError)) throw error
     return failure(`The data does not match ${label}: ${error.message}.`)

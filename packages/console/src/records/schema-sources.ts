@@ -7,6 +7,7 @@ import {
   type SchemaName,
 } from '@trimaran/registry/rest-client'
 import { SchemaError } from '@trimaran/schema/format'
+import { parsedMemoryBytes } from '@trimaran/schema/memory-estimate'
 import { externalTransport, registryTimeoutMs } from '../schemas/registry-access.ts'
 import { parseRecordSchema, referencesMax, type Schema, schemaBytesMax } from './record-schema.ts'
 import { loadFromDirectory } from './schema-directory.ts'
@@ -18,6 +19,8 @@ export interface SchemaSettings {
 
 /** The cache size. A topic has few schemas, and a typical parsed schema uses about 10 KB. */
 const cacheSizeMax = 200
+/** Large schemas take far more, and are limited to this in addition to the newest one. */
+const cacheBytesMax = 16 << 20
 /** Cache entries expire, since a file may be fixed or the registry may recover. */
 const cacheTtlMs = 30_000
 
@@ -31,6 +34,7 @@ export class Schemas {
     string,
     { readonly schema: Promise<Schema | null>; readonly untilMs: number }
   >()
+  #parsedBytes = 0
 
   constructor(settings: SchemaSettings) {
     this.#settings = settings
@@ -95,9 +99,15 @@ export class Schemas {
     const digest = createHash('sha256')
       .update(JSON.stringify([schema, references]))
       .digest('hex')
-    return this.#cached(`${schemaType} ${digest}`, async () =>
-      parseRecordSchema(schemaType, schema, references),
-    )
+    return this.#cached(`${schemaType} ${digest}`, async () => {
+      if (this.#parsedBytes > cacheBytesMax) {
+        this.#cache.clear()
+        this.#parsedBytes = 0
+      }
+      for (const { text } of [{ text: schema }, ...references])
+        this.#parsedBytes += parsedMemoryBytes(text)
+      return parseRecordSchema(schemaType, schema, references)
+    })
   }
 
   /** Failures are cached too, so that an unresponsive registry does not delay every request. */

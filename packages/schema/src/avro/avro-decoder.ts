@@ -1,12 +1,16 @@
 /**
- * Decodes binary Avro into readable JSON: unions are unwrapped, bytes are base64, and numbers keep
- * their full precision.
+ * Decodes binary Avro into readable JSON: unambiguous unions are unwrapped, bytes are base64, and
+ * numbers keep their full precision.
  */
 import { formatBytes } from '@trimaran/common/format'
 import { SchemaError } from '../format.ts'
-import { outputBytesMax, valueDepthMax } from './avro-limits.ts'
+import { outputBytesMax, StepBudget, valueDepthMax } from './avro-limits.ts'
 import { bytesToJson, doubleToJson, floatToJson, integerToJson } from './avro-scalars.ts'
-import type { Annotated, AvroType } from './avro-types.ts'
+import type { Annotated, AvroType, UnionType } from './avro-types.ts'
+import { unionToJson } from './avro-unions.ts'
+
+/** Each value of a union is compared with all branches. This many take a few seconds. */
+const stepsMax = 20_000_000
 
 const sizeText = (bytes: number): string => formatBytes(bytes, 'prose')
 
@@ -25,8 +29,11 @@ export function decodeAvro(
 
 class AvroReader {
   readonly #bytes: Buffer
+  readonly #budget = new StepBudget(stepsMax, 'decoding the value')
   #position = 0
   #json = ''
+  /** The length of the output that precedes the union value in `#json`. */
+  #outerLength = 0
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes
@@ -44,7 +51,7 @@ class AvroReader {
    */
   #write(text: string): void {
     this.#json += text
-    if (this.#json.length > outputBytesMax)
+    if (this.#outerLength + this.#json.length > outputBytesMax)
       throw new SchemaError(`it decodes to more than ${sizeText(outputBytesMax)} of JSON`)
   }
 
@@ -52,7 +59,8 @@ class AvroReader {
     this.#write(bytesToJson(this.#take(this.#bytes.length - this.#position), type))
   }
 
-  value(type: AvroType, depth: number): void {
+  /** If the value is a map, its keys are added to `mapKeys`. */
+  value(type: AvroType, depth: number, mapKeys?: string[]): void {
     if (depth > valueDepthMax) throw new SchemaError(`it is nested more than ${valueDepthMax} deep`)
     switch (type.kind) {
       case 'null':
@@ -67,7 +75,7 @@ class AvroReader {
       case 'double':
         return this.#write(doubleToJson(this.#take(8).readDoubleLE()))
       case 'string':
-        return this.#write(this.#string())
+        return this.#write(JSON.stringify(this.#string()))
       case 'bytes':
         return this.#write(bytesToJson(this.#take(Number(this.#long())), type))
       case 'fixed':
@@ -75,7 +83,7 @@ class AvroReader {
       case 'enum':
         return this.#write(JSON.stringify(this.#select(type.symbols, Number(this.#long()))))
       case 'union':
-        return this.value(this.#select(type.branches, Number(this.#long())), depth + 1)
+        return this.#union(type, depth + 1)
       case 'record':
         this.#write('{')
         type.fields.forEach((field, index) => {
@@ -85,18 +93,34 @@ class AvroReader {
         return this.#write('}')
       case 'array':
       case 'map':
-        return this.#blocks(type.items, type.kind === 'map', depth)
+        return this.#blocks(type.items, type.kind === 'map', depth, mapKeys)
     }
   }
 
-  #blocks(items: AvroType, isMap: boolean, depth: number): void {
+  #union(type: UnionType, depth: number): void {
+    const branch = this.#select(type.branches, Number(this.#long()))
+    const outer = this.#json
+    const mapKeys: string[] = []
+    this.#outerLength += outer.length
+    this.#json = ''
+    this.value(branch, depth, mapKeys)
+    this.#budget.spend(type.branches.length)
+    const json = unionToJson(type, branch, this.#json, mapKeys)
+    this.#outerLength -= outer.length
+    this.#json = outer
+    this.#write(json)
+  }
+
+  #blocks(items: AvroType, isMap: boolean, depth: number, mapKeys?: string[]): void {
     this.#write(isMap ? '{' : '[')
     let separator = ''
     for (let count; (count = Number(this.#long())) !== 0;) {
       // A negative count is followed by the size of the block, for readers that skip it.
       if (count < 0) this.#long()
       for (let remaining = Math.abs(count); remaining > 0; remaining--) {
-        this.#write(isMap ? `${separator}${this.#string()}:` : separator)
+        const key = isMap ? this.#string() : null
+        if (key !== null) mapKeys?.push(key)
+        this.#write(key === null ? separator : `${separator}${JSON.stringify(key)}:`)
         this.value(items, depth + 1)
         separator = ','
       }
@@ -113,7 +137,7 @@ class AvroReader {
   }
 
   #string(): string {
-    return JSON.stringify(this.#take(Number(this.#long())).toString())
+    return this.#take(Number(this.#long())).toString()
   }
 
   #take(length: number): Buffer {

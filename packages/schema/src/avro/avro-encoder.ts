@@ -94,9 +94,32 @@ export function encodeAvro(type: AvroType, json: string): Buffer {
   )
 }
 
+/** Returns the branch that the encoder selects for a plain scalar, if any. */
+export const scalarBranchOf = (type: UnionType, json: string): AvroType | undefined => {
+  const [writer, value] = [new AvroWriter(), parseJson(json)]
+  const position = { ...rootPath(type), depth: 1, isDefault: false }
+  return preferredBranches(type).find(
+    ([, each]) => writer.value(each, value, position) === null,
+  )?.[1]
+}
+
+const preferredByUnion = new WeakMap<UnionType, [number, AvroType][]>()
+
+function preferredBranches(type: UnionType): readonly [number, AvroType][] {
+  const cached = preferredByUnion.get(type)
+  if (cached !== undefined) return cached
+  const rank = (branch: AvroType): number => branchPreference.indexOf(branch.kind)
+  // Try records with fewer fields first, since they need the fewest defaults.
+  const size = (branch: AvroType): number => (branch.kind === 'record' ? branch.fields.length : 0)
+  const branches = [...type.branches.entries()].sort(
+    ([, a], [, b]) => rank(a) - rank(b) || size(a) - size(b),
+  )
+  preferredByUnion.set(type, branches)
+  return branches
+}
+
 class AvroWriter {
   readonly #budget = new StepBudget(stepsMax, 'encoding the value')
-  readonly #preferredBranches = new Map<UnionType, [number, AvroType][]>()
   #bytes = Buffer.alloc(256)
   #length = 0
 
@@ -208,6 +231,7 @@ class AvroWriter {
   /**
    * Accepts both a plain value and Avro's JSON encoding of a union, such as `{"string": "a"}`. The
    * plain value is tried first, so that decoder output is never mistaken for the wrapped form.
+   * A map or record can match the wrapped form too, so `{"@string": "a"}` precedes both.
    */
   #union(type: UnionType, value: JsonValue, position: Position): Mismatch | null {
     const start = this.#length
@@ -217,11 +241,13 @@ class AvroWriter {
       this.#long(index)
       return this.value(branch, item, inner)
     }
+    const explicit = position.isDefault ? null : unwrap(type, value, '@')
+    if (explicit !== null) return attempt(...explicit)
     // The branch that took the most steps to fail is probably the intended one.
     let closest = { mismatch: wrongValue(type, value, position), steps: 0 }
     for (const [index, branch] of position.isDefault
       ? type.branches.entries()
-      : this.#preferred(type)) {
+      : preferredBranches(type)) {
       const stepsBefore = this.#budget.spent
       const mismatch = attempt(index, branch, value)
       if (mismatch === null) return null
@@ -230,19 +256,6 @@ class AvroWriter {
     }
     const wrapped = position.isDefault ? null : unwrap(type, value)
     return wrapped === null ? closest.mismatch : attempt(...wrapped)
-  }
-
-  #preferred(type: UnionType): readonly [number, AvroType][] {
-    const cached = this.#preferredBranches.get(type)
-    if (cached !== undefined) return cached
-    const rank = (branch: AvroType): number => branchPreference.indexOf(branch.kind)
-    // Try records with fewer fields first, since they need the fewest defaults.
-    const size = (branch: AvroType): number => (branch.kind === 'record' ? branch.fields.length : 0)
-    const branches = [...type.branches.entries()].sort(
-      ([, a], [, b]) => rank(a) - rank(b) || size(a) - size(b),
-    )
-    this.#preferredBranches.set(type, branches)
-    return branches
   }
 
   #string(text: string): void {
@@ -287,10 +300,11 @@ const defaultBytes = (value: JsonValue): Buffer | null =>
 function unwrap(
   { branches }: UnionType,
   value: JsonValue,
+  prefix = '',
 ): [index: number, branch: AvroType, item: JsonValue] | null {
   const [entry] = value instanceof Map && value.size === 1 ? value : []
-  if (entry === undefined) return null
-  const [name, item] = entry
+  if (entry === undefined || !entry[0].startsWith(prefix)) return null
+  const [name, item] = [entry[0].slice(prefix.length), entry[1]]
   const branch =
     branches.find(each => branchName(each) === name) ??
     branches.find(each => isNamed(each) && each.name === name)

@@ -48,7 +48,23 @@ export function compareCombinations(context: RuleContext, writer: Shape, reader:
   const matching = new Matching(written, accepted, (part, other) =>
     context.isCompatible(part, other),
   )
-  for (const { part, closest } of matching.unmatched()) {
+  const unmatched = matching.unmatched()
+  // The parts of the writer are constraints here, so comparing them one by one would mislead.
+  if (
+    unmatched.length > 0 &&
+    isWriterIntersection &&
+    [...accepted.values()].some(each => context.isCompatible(writer, each))
+  ) {
+    context.report((writerName, readerName) => ({
+      problem:
+        `${writerName} has ${describeShape(writer)}, which ${readerName} wraps in ` +
+        `${describeShape(reader)}, and the rules do not match combined constraints with an alternative`,
+      readerFix: 'extend the constraints in place, for example by adding null to "type" and "enum"',
+      writerFix: `keep ${describeShape(reader)}`,
+    }))
+    return
+  }
+  for (const { part, closest } of unmatched) {
     if (closest !== undefined) context.compare(part, closest)
     else
       context.report((writerName, readerName) => ({

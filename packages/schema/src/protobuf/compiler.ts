@@ -2,7 +2,7 @@
 import type { FileDescriptorProto } from '@bufbuild/protobuf/wkt'
 import { SchemaError, type SchemaSource } from '../format.ts'
 import { builtInFile, metaPath } from './built-ins.ts'
-import type { SourceFile } from './descriptors.ts'
+import { isMapEntry, scopesOf, type SourceFile } from './descriptors.ts'
 import { orSchemaError } from './errors.ts'
 import { ElementBudget } from './limits.ts'
 import { buildSchema, linkFiles, type ProtobufSchema } from './linker.ts'
@@ -37,8 +37,7 @@ function compileText(source: SchemaSource, isStrict: boolean): CompiledSchema {
   // Link confluent/meta.proto whenever its options are used, even if the schema does not import it.
   // Clients select the fields to encrypt by the tags in these options, so they must not be dropped.
   const meta = /\(\.?confluent\./.test(canonical) ? builtInFile(metaPath) : undefined
-  const references = [...(meta ? [meta] : []), ...loadReferences(source, budget)]
-  const { files, declarations } = link(main, references, isStrict)
+  const { files, declarations } = link(main, meta, loadReferences(source, budget), isStrict)
   if (isStrict) validateTypes(files)
   encodeOptions(main, declarations, isStrict)
   const print = (style: Style): string => {
@@ -58,8 +57,8 @@ function compileText(source: SchemaSource, isStrict: boolean): CompiledSchema {
 function compileDescriptor(source: SchemaSource, isStrict: boolean): CompiledSchema {
   const budget = new ElementBudget()
   const main = deserializeFile(source.text, budget)
-  const references = [builtInFile(metaPath) ?? [], loadReferences(source, budget)].flat()
-  const { files, declarations } = link(main, references, isStrict)
+  const references = loadReferences(source, budget)
+  const { files, declarations } = link(main, builtInFile(metaPath), references, isStrict)
   const recompile = (): CompiledSchema => {
     if (main.proto.syntax === 'editions') throw new SchemaError(editionsProblem)
     const options = decodeOptions(main.proto, declarations)
@@ -68,10 +67,7 @@ function compileDescriptor(source: SchemaSource, isStrict: boolean): CompiledSch
   return isStrict ? recompile() : { files, print: style => recompile().print(style) }
 }
 
-function loadReferences(
-  { references }: SchemaSource,
-  budget: ElementBudget,
-): FileDescriptorProto[] {
+function loadReferences({ references }: SchemaSource, budget: ElementBudget): SourceFile[] {
   return references.map(({ name, text }) =>
     orSchemaError(() => {
       const file = isSerialized(text)
@@ -79,18 +75,27 @@ function loadReferences(
         : parseFile(text, budget, false)
       encodeOptions(file, standardOptionsOnly(), false)
       file.proto.name = name
-      return file.proto
+      return file
     }, `the reference ${name} is invalid`),
   )
 }
 
 function link(
-  { proto }: SourceFile,
-  references: readonly FileDescriptorProto[],
+  main: SourceFile,
+  builtIn: FileDescriptorProto | undefined,
+  references: readonly SourceFile[],
   isStrict: boolean,
 ): { files: ProtobufSchema; declarations: Declarations } {
-  proto.name = mainFileName
-  const linked = linkFiles([...references, proto], isStrict)
-  const files = buildSchema(linked)
+  main.proto.name = mainFileName
+  const sources = [...references, main]
+  const linked = linkFiles([builtIn ?? [], sources.map(({ proto }) => proto)].flat(), isStrict)
+  const implicitMapEntries = new Set(
+    sources.flatMap(({ proto, explicitMapEntries }) =>
+      scopesOf(proto).flatMap(({ messages }) =>
+        messages.filter(each => isMapEntry(each) && !explicitMapEntries.has(each)),
+      ),
+    ),
+  )
+  const files = { ...buildSchema(linked), implicitMapEntries }
   return { files, declarations: { registry: files.registry, resolve: linked.resolve } }
 }

@@ -3,15 +3,15 @@
  * and generates no code, so it is safe for untrusted schemas.
  */
 import { isUtf8 } from 'node:buffer'
-import { type DescFile, type DescMessage, fromBinary, toJsonString } from '@bufbuild/protobuf'
+import { type DescMessage, fromBinary, toJson } from '@bufbuild/protobuf'
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
-import { SchemaError } from '../format.ts'
-import { isMapEntry, qualify } from './descriptors.ts'
 import { orSchemaError } from './errors.ts'
 import { countFields, recordLimits } from './field-count.ts'
 import { buildSchema, linkFiles, type ProtobufSchema } from './linker.ts'
+import { printOpaqueAny, withOpaqueAny, wrapUnknownAnys } from './opaque-any.ts'
 
+export { messageAt } from './message-indexes.ts'
 export type { ProtobufSchema }
 
 const { fieldsMax, depthMax } = recordLimits
@@ -36,37 +36,6 @@ export function readMessageIndexes(bytes: Buffer): { indexes: number[]; rest: Bu
   })
 }
 
-/** As in Confluent's Java client, a file that only re-exports another has that file's messages. */
-export function fileWithMessages({ file }: ProtobufSchema): DescFile {
-  const isWrapper = file.messages.length === 0 && file.proto.publicDependency.length === 1
-  const [imported, ...others] = file.dependencies
-  return isWrapper && imported !== undefined && others.length === 0 ? imported : file
-}
-
-/**
- * Returns the message type that a record's message indexes select. Most clients count map entry
- * types in the indexes. Confluent's JavaScript client does not, nor does its Java client when it
- * normalizes, so the numbering without map entries is tried second.
- */
-export function messageAt(schema: ProtobufSchema, indexes: readonly number[]): DescMessage {
-  const { proto } = fileWithMessages(schema)
-  const find = (countsMapEntries: boolean): DescMessage | undefined => {
-    let siblings = proto.messageType
-    let name = proto.package
-    for (const index of indexes) {
-      const type = (countsMapEntries ? siblings : siblings.filter(each => !isMapEntry(each)))[index]
-      if (type === undefined || isMapEntry(type)) return undefined
-      name = qualify(name, type.name)
-      siblings = type.nestedType
-    }
-    return schema.registry.getMessage(name)
-  }
-  const message = find(true) ?? find(false)
-  if (message === undefined)
-    throw new SchemaError(`there is no message at the indexes ${indexes.join(', ')}`)
-  return message
-}
-
 /**
  * Uses Protobuf's canonical JSON mapping, in which 64-bit integers are strings, with the schema's
  * field names.
@@ -79,9 +48,20 @@ export const protobufToJson = (
   orSchemaError(() => {
     if (countFields(type, bytes, recordLimits, registry) > fieldsMax)
       throw new Error(`it has more than ${fieldsMax} fields`)
-    const options = { registry, useProtoFieldName: true, alwaysEmitImplicit: true }
-    return toJsonString(type, fromBinary(type, bytes), options)
+    const options = {
+      registry: withOpaqueAny(registry),
+      useProtoFieldName: true,
+      alwaysEmitImplicit: true,
+    }
+    const json = toJson(type, fromBinary(type, wrapUnknownAnys(type, bytes, registry)), options)
+    return JSON.stringify(json, (_, value: unknown) =>
+      Object.is(value, -0) ? negativeZero() : printOpaqueAny(value),
+    )
   })
+
+/** `JSON.stringify` would drop the sign. */
+const negativeZero = (): unknown =>
+  (JSON as unknown as { rawJSON(text: string): unknown }).rawJSON('-0')
 
 const rawDepthMax = 8
 /** Schemaless decoding attempts every nesting level, so it is limited to small messages. */

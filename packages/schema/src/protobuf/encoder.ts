@@ -1,6 +1,7 @@
 /** Encodes Protobuf's JSON mapping as a record. */
 import {
   type DescMessage,
+  fromBinary,
   fromJson,
   type JsonValue as PlainJson,
   type Registry,
@@ -8,22 +9,32 @@ import {
 } from '@bufbuild/protobuf'
 import { nestedTypes } from '@bufbuild/protobuf/reflect'
 import { BinaryWriter } from '@bufbuild/protobuf/wire'
+import { AnySchema } from '@bufbuild/protobuf/wkt'
 import { SchemaError } from '../format.ts'
 import { JsonNumber, type JsonObject, type JsonValue, parseJson } from '../json-text.ts'
-import { fileWithMessages } from './decoder.ts'
 import { qualify } from './descriptors.ts'
 import { orSchemaError } from './errors.ts'
 import { recordLimits, typeOfUrl } from './field-count.ts'
 import { findField } from './fields.ts'
 import type { ProtobufSchema } from './linker.ts'
+import { fileWithMessages, indexesOf } from './message-indexes.ts'
+import { defaultUrlPrefix, opaqueAnyJson, unwrapUnknownAnys, withOpaqueAny } from './opaque-any.ts'
 
-/** Returns the message indexes followed by the message. The name may omit the package. */
+/**
+ * Returns the message indexes followed by the message. The name may omit the package, and an
+ * `@type` in the JSON overrides it.
+ */
 export function jsonToProtobuf(schema: ProtobufSchema, json: string, name?: string): Uint8Array {
   const { registry } = schema
-  const type = findMessage(schema, name)
-  const value = toPlainJson(parseJson(json), type, registry)
-  const bytes = orSchemaError(() => toBinary(type, fromJson(type, value, { registry })))
-  const indexes = indexesOf(type)
+  const value = parseJson(json)
+  let type = findMessage(schema, name)
+  const label = value instanceof Map && !isWellKnown(type) ? value.get('@type') : undefined
+  if (value instanceof Map && typeof label === 'string') {
+    type = findMessage(schema, label)
+    value.delete('@type')
+  }
+  const bytes = encodeMessage(type, toPlainJson(value, type, registry), registry)
+  const indexes = indexesOf(schema, type)
   const writer = new BinaryWriter()
   // The first message is abbreviated as a count of 0.
   if (indexes.length > 1 || indexes[0] !== 0) writer.sint32(indexes.length)
@@ -47,10 +58,27 @@ function findMessage(schema: ProtobufSchema, name: string | undefined): DescMess
   )
 }
 
-const indexesOf = ({ parent, file, proto }: DescMessage): number[] =>
-  parent === undefined
-    ? [file.proto.messageType.indexOf(proto)]
-    : [...indexesOf(parent), parent.proto.nestedType.indexOf(proto)]
+const encodeMessage = (type: DescMessage, json: PlainJson, registry: Registry): Uint8Array =>
+  orSchemaError(() => {
+    const message = fromJson(type, json, { registry: withOpaqueAny(registry) })
+    return unwrapUnknownAnys(type, toBinary(type, message), registry)
+  })
+
+/** Such types can have their own JSON form, which leaves no room for a label. */
+const isWellKnown = (type: DescMessage): boolean => type.typeName.startsWith('google.protobuf.')
+
+/** Adds `@type` to a decoded record that could be encoded as another message without an error. */
+export function labelIfAmbiguous(schema: ProtobufSchema, type: DescMessage, json: string): string {
+  const file = fileWithMessages(schema)
+  if (type === file.messages[0] || isWellKnown(type)) return json
+  const keys = Object.keys(JSON.parse(json) as object)
+  const isAmbiguous = [...nestedTypes(file)].some(
+    each => each.kind === 'message' && each !== type && keys.every(key => findField(each, key)),
+  )
+  return isAmbiguous
+    ? `{"@type":"${type.typeName}"${keys.length > 0 ? ',' : ''}${json.slice(1)}`
+    : json
+}
 
 /** These types hold arbitrary JSON, in which a string cannot stand for a number. */
 const isArbitraryJson = (type: DescMessage | undefined): boolean =>
@@ -73,17 +101,23 @@ function toPlainJson(root: JsonValue, rootType: DescMessage, registry: Registry)
     if (Array.isArray(value)) return value.map(item => convert(item, type))
     if (!(value instanceof Map)) return value
     const url = type?.typeName === 'google.protobuf.Any' ? value.get('@type') : undefined
+    const opaque = value.size === 2 ? value.get('@bytes') : undefined
+    if (typeof url === 'string' && typeof opaque === 'string') return opaqueAnyJson(url, opaque)
     const actual = typeof url === 'string' ? typeOfUrl(registry, url) : type
     fieldCount += value.size + (actual?.fields.length ?? 0)
     if (fieldCount > recordLimits.fieldsMax)
       throw new SchemaError(`it has more than ${recordLimits.fieldsMax} fields`)
-    return mapValues(value, (member, key) => {
+    const json = mapValues(value, (member, key) => {
       if (actual === undefined || isArbitraryJson(actual)) return convert(member, actual)
       const field = findField(actual, key) ?? registry.getExtension(key.slice(1, -1))
       return field?.fieldKind === 'map' && member instanceof Map
         ? mapValues(member, entry => convert(entry, field.message))
         : convert(member, field?.message)
     })
+    if (typeof url !== 'string' || url === defaultUrlPrefix + actual?.typeName) return json
+    // `fromJson` would replace the URL's prefix with the default one.
+    const content = fromBinary(AnySchema, encodeMessage(AnySchema, json, registry)).value
+    return opaqueAnyJson(url, Buffer.from(content).toString('base64'))
   }
   return convert(root, rootType)
 }

@@ -20,6 +20,8 @@ import { type Definition, type Resolve, type SymbolKind, SymbolTable } from './s
 export interface ProtobufSchema {
   readonly registry: FileRegistry
   readonly file: DescFile
+  /** The map entry types that the source text declares as `map<K, V>` rather than as messages. */
+  readonly implicitMapEntries?: ReadonlySet<object>
 }
 
 export interface LinkedFiles {

@@ -3,8 +3,9 @@ import { type ParsedSchema, SchemaError, type SchemaSource } from '../format.ts'
 import { findIncompatibilities } from './compatibility.ts'
 import { compile } from './compiler.ts'
 import { messageAt, protobufToJson, readMessageIndexes } from './decoder.ts'
-import { jsonToProtobuf } from './encoder.ts'
+import { jsonToProtobuf, labelIfAmbiguous } from './encoder.ts'
 import type { ProtobufSchema } from './linker.ts'
+import { messageIndexKey } from './message-indexes.ts'
 import { serializeFile } from './serialized.ts'
 
 export interface ParsedProtobuf extends ParsedSchema {
@@ -23,15 +24,17 @@ export function parseProtobuf(source: SchemaSource): ParsedProtobuf {
     canonical: () => print('canonical'),
     normalized: () => print('normalized'),
     equivalenceKey: () => print('key'),
+    messageIndexKey: () => messageIndexKey(files),
     formatted: format => (format === 'serialized' ? serializeFile(files.file.proto) : null),
     incompatibilities(old, options) {
       if (!isProtobuf(old)) throw new SchemaError(`the old schema is ${old.type}, not PROTOBUF`)
       return findIncompatibilities(files.file, old.files.file, options)
     },
     encode: (json, messageName) => jsonToProtobuf(files, json, messageName),
-    decode(payload) {
+    decode(payload, warn) {
       const { indexes, rest } = readMessageIndexes(payload)
-      return protobufToJson(files, messageAt(files, indexes), rest)
+      const type = messageAt(files, indexes, warn)
+      return labelIfAmbiguous(files, type, protobufToJson(files, type, rest))
     },
   }
 }

@@ -183,7 +183,7 @@ test.each([
   [['null', record([], { namespace: 'shop' })], '{"shop.Order":{}}', '{}'],
   [['null', record([], { namespace: 'shop' })], '{"Order":{}}', '{}'],
   [['string', { type: 'map', values: 'string' }], '{"string":"x"}', '{"string":"x"}'],
-  [[single('int'), { ...single('string'), name: 'B' }], '{"a":"x"}', '{"a":"x"}'],
+  [[single('int'), { ...single('string'), name: 'B' }], '{"a":"x"}', '{"B":{"a":"x"}}'],
   [[record([field('a', 'int', { default: 1 })]), record([], { name: 'B' })], '{}', '{}'],
   [single(['int', 'null'], { default: null }), '{}', '{"a":null}'],
   [single(['int', 'null'], { default: 1 }), '{"a":null}', '{"a":null}'],

@@ -180,3 +180,12 @@ test('reports at most 100 incompatibilities', () => {
   const properties = Object.fromEntries(Array.from({ length: 101 }, (_, index) => [index, string]))
   expect(parse(open(properties)).incompatibilities(parse(open({})), backward)).toHaveLength(100)
 })
+
+test('wrapping an enum in anyOf is rejected with a fix that works', () => {
+  const before = { type: 'string', enum: ['a'] }
+  const wrapped = parse({ anyOf: [before, { type: 'null' }] })
+  expect(wrapped.incompatibilities(parse(before), { direction: 'backward' })).toMatchObject([
+    { fix: expect.stringContaining('adding null to "type" and "enum"') },
+  ])
+  expect(verdict(before, { type: ['string', 'null'], enum: ['a', null] })).toContain('B')
+})

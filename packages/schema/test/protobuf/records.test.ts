@@ -21,15 +21,28 @@ const decode = (...parts: Uint8Array[]) => schema.decode(Buffer.concat([Buffer.o
 
 test.each([
   [undefined, '{"order_id":"1","parts":[],"by_name":{}}', '000801'],
-  ['shop.Empty', '{}', '0202'],
-  ['Order.Note', '{"text":"hi"}', '0400020a026869'],
+  ['shop.Empty', '{"@type":"shop.Empty"}', '0202'],
+  ['Order.Note', '{"text":"hi"}', '0400000a026869'],
 ])('encodes and decodes the message %s with its indexes', (name, json, hex) => {
   expect(Buffer.from(schema.encode(json, name)).toString('hex')).toBe(hex)
   expect(schema.decode(Buffer.from(hex, 'hex'))).toBe(json)
 })
 
-test('decodes indexes that skip map entries, as the JavaScript and Java clients write them', () => {
-  expect(schema.decode(Buffer.from('0400000a026869', 'hex'))).toBe('{"text":"hi"}')
+test('falls back to indexes that count map entries, and warns if both are possible', () => {
+  const events = parse(
+    proto3(
+      'message E { map<bool, E> m = 1; message A { int32 a = 1; } message B { int32 b = 1; } }',
+    ),
+  )
+  const warnings = []
+  for (const hex of ['0400020805', '0400040805'])
+    expect(events.decode(Buffer.from(hex, 'hex'), text => warnings.push(text))).toBe('{"b":5}')
+  expect(warnings).toEqual([expect.stringContaining('E.B may be E.A')])
+})
+
+test('an Any of an unknown type shows its URL and bytes', () => {
+  const json = decode(nest(4, nest(1, Buffer.from('a/b.C')), nest(2, Buffer.of(8, 1))))
+  expect(JSON.parse(json).any).toEqual({ '@type': 'a/b.C', '@bytes': 'CAE=' })
 })
 
 test('a schema that only re-exports a file has the messages of that file', () => {
