@@ -40,6 +40,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
     'controller/src/{acls,client-quotas,delegation-tokens,scram-credentials}.ts',
   ],
   'feature-updates': ['controller/src/features.ts'],
+  'schemas-topic': ['broker/src/api/schemas-topic.ts'],
   'verified-batches': ['broker/src/transactions/verified-batches.ts'],
   salvage: ['log/src/recovery/salvage.ts'],
   'log-check': ['log/src/scrub/check-log.ts'],

@@ -10,6 +10,7 @@ import {
   untilAllAreUpgraded,
 } from '@trimaran/metadata'
 import { type Cluster, type Decision, failure, findDuplicates, success } from './cluster.ts'
+import { updateSchemaIds } from './schema-id-updates.ts'
 
 type Request = ControllerRequests['updateFeatures']['request']
 type Update = Request['updates'][number]
@@ -43,10 +44,7 @@ function validateUpdate(
  * Disabling a feature deletes nothing: its groups and offsets are available again when it is
  * re-enabled.
  */
-export function updateFeatures(
-  cluster: Cluster,
-  { updates, validateOnly }: Request,
-): Decision<CallOutcome> {
+function updateLevels(cluster: Cluster, { updates, validateOnly }: Request): Decision<CallOutcome> {
   const [duplicate] = findDuplicates(updates.map(({ name }) => name))
   if (duplicate !== undefined) {
     return {
@@ -68,4 +66,13 @@ export function updateFeatures(
       records.push({ kind: 'featureLevel', name, level })
   }
   return { records: validateOnly ? [] : records, response: success }
+}
+
+export function updateFeatures(
+  cluster: Cluster,
+  request: Request,
+): Decision<ControllerRequests['updateFeatures']['response']> {
+  if (request.schemaIds) return updateSchemaIds(cluster, request.schemaIds)
+  const { records, response } = updateLevels(cluster, request)
+  return { records, response: { ...response, schemaIds: null } }
 }

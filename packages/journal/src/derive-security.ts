@@ -3,7 +3,12 @@
  * (`facts`) are copied one by one, so that credential keys can never leak into an event.
  */
 import type { AclFacts } from '@trimaran/common'
-import { type Image, type MetadataRecord, quotaEntityKey } from '@trimaran/metadata'
+import {
+  isSchemaIdLevel,
+  type Image,
+  type MetadataRecord,
+  quotaEntityKey,
+} from '@trimaran/metadata'
 import { truncateText, type EventDrafts } from './derive-drafts.ts'
 
 /** One request may write 10,000 records. An event lists this many and counts all of them. */
@@ -60,7 +65,7 @@ export function deriveSecurity(drafts: EventDrafts, record: MetadataRecord, befo
     const change = record.kind !== 'delegationToken' ? 'removed' : isKnown ? 'renewed' : 'created'
     drafts.getOrCreate('token.changed', {}, change, () => ({ ...clientFacts, change, count: 0 }))
       .facts.count++
-  } else if (record.kind === 'featureLevel') {
+  } else if (record.kind === 'featureLevel' && !isSchemaIdLevel(record.name)) {
     const { name, level } = record
     drafts.getOrCreate('feature.changed', {}, name, () => ({ ...clientFacts, name, level }))
   } else if (record.kind === 'formatVersion') {

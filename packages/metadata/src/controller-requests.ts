@@ -143,6 +143,14 @@ const quorumReplica = {
 }
 export type QuorumReplica = MessageOf<typeof quorumReplica>
 
+const schemaIdCheckpoint = {
+  endOffset: int(1),
+  idCount: int(2),
+  highestId: int(3),
+  missingCount: int(4),
+  revision: int(5),
+}
+
 export interface ControllerCall {
   /**
    * The call's ID on the wire. 14, 19 to 21 and 40 to 43 are taken by broker-to-broker calls (see
@@ -473,9 +481,26 @@ export const controllerCalls = {
     request: {
       validateOnly: bool(1),
       updates: list(2, { name: text(1), level: int(2), allowsDowngrade: bool(3) }),
+      /**
+       * An UpdateSchemaIds request, instead of `updates`. An earlier release would never respond to
+       * a separate call, whereas it responds to this one without `schemaIds`.
+       */
+      schemaIds: nullable(
+        message(3, {
+          highestId: int(1),
+          importedId: int(2),
+          allocates: bool(3),
+          checkpoints: list(4, schemaIdCheckpoint),
+        }),
+      ),
       asker,
     },
-    response: outcome,
+    response: {
+      ...outcome,
+      schemaIds: nullable(
+        message(3, { floor: int(1), lostIdMax: int(2), checkpoints: list(3, schemaIdCheckpoint) }),
+      ),
+    },
   },
   ...securityCalls,
   ...tierCalls,

@@ -16,6 +16,7 @@ import { systemRandom } from '@trimaran/runtime/random'
 import { dispatch } from './api/dispatch.ts'
 import { deleteEverything } from './core/deletes.ts'
 import { RegistryError } from './core/errors.ts'
+import { stateMemoryBytes } from './core/memory.ts'
 import { errorResponse, type RegistryRequest, type RegistryResponse } from './exchange.ts'
 import { brokerTimeoutMs, type StorePorts, TransientError } from './store/ports.ts'
 import { SchemaStore } from './store/schema-store.ts'
@@ -24,6 +25,8 @@ interface RegistryOptions {
   readonly client: ClientOptions
   readonly topic: string
   readonly logEvent: LogEvent
+  /** The memory for schemas. Unlimited by default. */
+  readonly memoryBytes?: number
   /** Called when responses with `isCacheable` must be discarded. */
   readonly onInvalidate: () => void
 }
@@ -70,7 +73,7 @@ export class Registry {
   readonly #pollTimer: NodeJS.Timeout
   #isAvailable = true
 
-  constructor({ client, topic, logEvent, onInvalidate }: RegistryOptions) {
+  constructor({ client, topic, logEvent, memoryBytes, onInvalidate }: RegistryOptions) {
     this.#logEvent = logEvent
     this.#client = new ClusterClient({
       clientId: registryClientId,
@@ -82,7 +85,7 @@ export class Registry {
     const request = createRequestPort(this.#client)
     this.#store = new YieldingStore(
       topic,
-      { clock: systemClock, random: systemRandom(), logEvent, request },
+      { clock: systemClock, random: systemRandom(), logEvent, memoryBytes, request },
       onInvalidate,
     )
     this.#pollTimer = setTimeout(() => void this.#poll(), pollIntervalMs).unref()
@@ -103,7 +106,14 @@ export class Registry {
     }
   }
 
-  /** Permanently deletes all subjects and settings. Their IDs are not reused. */
+  /** True if the topic has more schemas than fit in this node's memory limit. */
+  get exceedsMemory(): boolean {
+    const { state, parser } = this.#store.catalog
+    // The budget has room for a second copy of the state, which only a reload needs.
+    return stateMemoryBytes(state) > 2 * parser.shares.stateBytes
+  }
+
+  /** Deletes all subjects and settings. Their IDs still resolve. */
   clear(): Promise<void> {
     return this.#store.write(({ state }) => deleteEverything(state))
   }
@@ -114,7 +124,7 @@ export class Registry {
   }
 
   async #poll(): Promise<void> {
-    const reason = await this.#store.catchUp().then(
+    const reason = await this.#store.audit().then(
       () => null,
       (error: Error) => error.message,
     )

@@ -185,7 +185,7 @@ test('exactly the routes that write need more than READ', () => {
     const [method, path] = signature.split(' ')
     expect([signature, requiredOperation(method, path) !== 'read']).toEqual([
       signature,
-      kind === 'write',
+      kind === 'write' || kind === 'acceptLoss',
     ])
   }
 })

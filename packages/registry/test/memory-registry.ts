@@ -11,9 +11,9 @@ export const caller = handle => async (line: string, body?) => {
 }
 
 /** The registry's routes and core over an array instead of a topic. */
-export function memoryRegistry(initialRecords = []) {
+export function memoryRegistry(initialRecords = [], memoryBytes = Infinity) {
   const state = new RegistryState()
-  const catalog = { state, parser: new SchemaParser(state) }
+  const catalog = { state, parser: new SchemaParser(state, memoryBytes) }
   const log = []
   const warnings = []
   const append = records => {
@@ -29,9 +29,20 @@ export function memoryRegistry(initialRecords = []) {
     return result
   }
   append(initialRecords)
-  const call = caller(request => dispatch({ catalog, write, catchUp: async () => {} }, request))
+  const call = caller(request =>
+    dispatch(
+      {
+        catalog,
+        write,
+        catchUp: async () => {},
+        acceptLoss: async () => 0,
+        tryCatchUp: async () => {},
+      },
+      request,
+    ),
+  )
   const add = (subject, body) => call(`POST /subjects/${subject}/versions`, body)
-  return { state, log, warnings, call, add }
+  return { state, log, warnings, call, add, write }
 }
 
 /** Keeps the last record of each key, and drops tombstones. */

@@ -3,12 +3,13 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { systemClock } from '@trimaran/runtime/clock'
 import { systemRandom } from '@trimaran/runtime/random'
 import { startCluster } from 'trimaran'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { dispatch } from '../src/api/dispatch.ts'
+import { SchemaParser } from '../src/core/parser.ts'
 import { Registry } from '../src/registry.ts'
 import { TransientError } from '../src/store/ports.ts'
 import { SchemaStore } from '../src/store/schema-store.ts'
-import { caller, failure, nth, stored } from './memory-registry.ts'
+import { avro, caller, failure, nth, stored } from './memory-registry.ts'
 
 const topic = '_schemas'
 const versions = 'POST /subjects/a/versions'
@@ -200,13 +201,14 @@ test('during an outage known IDs resolve, and other requests fail without a 404'
   expect(await call('GET /schemas/ids/2')).toEqual(failure(50001, /no response/))
 })
 
-test('after the topic is deleted, a node warns and does not reuse the IDs that it knew', async () => {
+test('after the topic is deleted, a node warns and writes the schemas that it knew again', async () => {
   const { cluster, events, open } = await setUp()
   const call = open()
   await call(versions, nth(1))
   await cluster.deleteTopic(topic)
   await call('PUT /config', { compatibility: 'FULL' })
-  expect(await open()(versions, nth(2))).toMatchObject({ id: 2, version: 1 })
+  expect(await open()(versions, nth(2))).toMatchObject({ id: 2, version: 2 })
+  expect(await open()('GET /schemas/ids/1')).toMatchObject(nth(1))
   expect(events).toContain('schemas topic lost records')
 })
 
@@ -224,8 +226,10 @@ test('large deletions take several batches, and invalidate the caches of other n
   events.length = 0
   await call.registry.clear()
   expect(events).toContain('invalidated')
-  await expect.poll(() => other('GET /schemas/ids/1'), { timeout: 10_000 }).toEqual(failure(40403))
-  expect(await call(versions, nth(1))).toMatchObject({ id: 1101 })
+  await expect
+    .poll(() => other('GET /schemas/ids/301'), { timeout: 10_000 })
+    .toEqual(failure(40403))
+  expect(await call(versions, nth(301))).toMatchObject({ id: 1101 })
 })
 
 test('a node that may have missed a write does not report it as missing (E4)', async () => {
@@ -280,4 +284,83 @@ test("writes succeed although the broker's clock is a day behind", async () => {
   const { cluster, open } = await setUp()
   await cluster.clock.jump(Date.now() - 86_400_000)
   expect(await open()(versions, nth(1))).toMatchObject({ id: 1 })
+})
+
+test('an ID is not reused although the topic and every copy in memory are gone (E1)', async () => {
+  const { cluster, openStore } = await setUp()
+  await openStore()(versions, nth(1))
+  await openStore()('PUT /mode/b', { mode: 'IMPORT' })
+  await openStore()('POST /subjects/b/versions', { ...nth(7), id: 7 })
+  await cluster.deleteTopic(topic)
+  const call = openStore()
+  expect(await call(versions, nth(2))).toMatchObject({ id: 8 })
+  await call('PUT /mode/b', { mode: 'IMPORT' })
+  expect(await call('POST /subjects/b/versions', { ...nth(3), id: 1 })).toEqual(
+    failure(42205, /was lost/),
+  )
+  expect(await call('POST /subjects/b/versions?force=true', { ...nth(1), id: 1 })).toMatchObject({
+    id: 1,
+  })
+})
+
+test('a lost schema keeps its ID although another node has reassigned its version', async () => {
+  const { cluster, openStore } = await setUp()
+  const survivor = openStore()
+  await survivor(versions, nth(1))
+  await cluster.deleteTopic(topic)
+  expect(await openStore()(versions, nth(2))).toMatchObject({ id: 2, version: 1 })
+  expect(await survivor('DELETE /schemas/lost')).toEqual({ lost: 0 })
+  expect(await openStore()('GET /schemas/ids/1')).toMatchObject(nth(1))
+  expect(await openStore()('GET /subjects/a/versions/1')).toMatchObject(nth(2))
+})
+
+test('schemas that DeleteRecords removed are written again once the policy allows it', async () => {
+  const { client, openStore, produce } = await setUp(1, { 'cleanup.policy': 'delete' })
+  await produce([stored('a', 1, 1), stored('a', 2, 2)])
+  const call = openStore()
+  await call('GET /subjects')
+  const topics = [{ name: topic, partitions: [{ partitionIndex: 0, offset: 1 }] }]
+  await client.request(apis.deleteRecords, { topics, timeoutMs: 5000 })
+  expect(await call(versions, nth(3))).toEqual(failure(50001, /to compact/))
+  expect(await call('GET /schemas/ids/1')).toMatchObject(nth(1))
+  const configs = [{ name: 'cleanup.policy', configOperation: 0, value: 'compact' }]
+  await client.request(apis.incrementalAlterConfigs, {
+    resources: [{ resourceType: 2, resourceName: topic, configs }],
+    validateOnly: false,
+  })
+  await call(versions, nth(3))
+  expect(await openStore()('GET /subjects/a/versions')).toEqual([1, 2, 3])
+})
+
+test('a referenced version resolves during an outage, but the latest one does not', async () => {
+  const { openStore, produce } = await setUp(1, {})
+  const references = [{ name: 'Order', subject: 'a', version: 1 }]
+  await produce([stored('a', 1, 1), stored('b', 1, 2, { references })])
+  let isDown = false
+  const call = openStore((_, send, skip) => {
+    if (!isDown) return send()
+    skip(5000)
+    throw new TransientError('no response')
+  })
+  await call('GET /subjects')
+  isDown = true
+  expect(await call('GET /subjects/a/versions/1')).toMatchObject(nth(1))
+  expect(await call('GET /subjects/a/versions/latest')).toEqual(failure(50001))
+})
+
+test('a write conflict repeats the compatibility check only if the subject changed', async () => {
+  const { openStore } = await setUp()
+  const other = openStore()
+  await other(versions, nth(1))
+  const conflicts = [3, 4, 5].map(n => [`POST /subjects/s${n}/versions`, nth(n)])
+  const call = openStore(async (api, send) => {
+    if (api === apis.produce && conflicts.length > 0) await other(...conflicts.pop())
+    return send()
+  })
+  using parses = vi.spyOn(SchemaParser.prototype, 'parseStored')
+  expect(await call(versions, nth(2))).toMatchObject({ id: 2, version: 2 })
+  // Once for its fingerprint, and once for the comparison.
+  expect(parses).toHaveBeenCalledTimes(2)
+  conflicts.push([versions, avro([{ name: 'f9', type: 'string', default: '' }])])
+  expect(await call(versions, nth(9))).toEqual(failure(40901))
 })

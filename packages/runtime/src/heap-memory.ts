@@ -203,7 +203,7 @@ export async function collectGarbage(flavor: 'last-resort' | 'regular'): Promise
 let collect: NodeJS.GCFunction | null = null
 
 /** Node has no API to trigger a GC. With `--expose-gc`, V8 adds `gc` to every new context. */
-function collector(): NodeJS.GCFunction {
+export function collector(): NodeJS.GCFunction {
   if (collect !== null) return collect
   setFlagsFromString('--expose-gc')
   collect = runInNewContext('gc') as NodeJS.GCFunction

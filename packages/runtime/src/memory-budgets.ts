@@ -51,9 +51,25 @@ const fullBudgetLimitBytes = 2048 * MiB
  * budgets above.
  */
 const availableBytesPerThread = 256 * MiB
+
+/**
+ * Reserves memory for the worker threads of the enabled features. Each gets a fraction of the
+ * available memory, up to the size at which its own fixed limits apply.
+ */
+function workerBudgets(settings: Settings, availableBytes: number) {
+  const share = (isEnabled: unknown, fraction: number, mostMiB: number): number =>
+    isEnabled ? Math.min(availableBytes * fraction, mostMiB * MiB) : 0
+  return {
+    registry: share(settings.text('schema.registry.listener'), 0.35, 1024),
+    console: share(settings.text('http.listener') && settings.boolean('console.enable'), 0.15, 256),
+    objectStore: share(settings.boolean('remote.log.storage.system.enable'), 0.15, 64),
+  }
+}
+
 export type MemoryBudgets = Readonly<Record<keyof typeof ranges, number>> & {
   /** Infinity if the process has no limit. */
   readonly limitBytes: number
+  readonly workerBytes: ReturnType<typeof workerBudgets>
   /**
    * Maximum request size. A request is held twice while its chunks are joined, and once more in the
    * log's tail cache.
@@ -74,11 +90,14 @@ export function memoryBudgets(settings: Settings): MemoryBudgets {
   const configuredBytes = settings.number(memoryLimitKey)
   const limitBytes = configuredBytes > 0 ? configuredBytes : Infinity
   const availableBytes = Math.max(limitBytes - baseBytes, 0)
-  const fraction = Math.min(availableBytes / (fullBudgetLimitBytes - baseBytes), 1)
+  const workerBytes = workerBudgets(settings, availableBytes)
+  const brokerBytes = Object.values(workerBytes).reduce((rest, each) => rest - each, availableBytes)
+  const fraction = Math.min(brokerBytes / (fullBudgetLimitBytes - baseBytes), 1)
   const sizeOf = (name: keyof typeof ranges): number =>
     Math.max(Math.floor(ranges[name].most * fraction), ranges[name].least)
   return {
     limitBytes,
+    workerBytes,
     requestBytes: sizeOf('requestBytes'),
     responseBytes: sizeOf('responseBytes'),
     tailBytes: sizeOf('tailBytes'),
@@ -87,9 +106,9 @@ export function memoryBudgets(settings: Settings): MemoryBudgets {
     compactionKeyBytes: sizeOf('compactionKeyBytes'),
     deadBytes: sizeOf('deadBytes'),
     frameBytes: Math.max(Math.floor(availableBytes / 4), 4 * MiB),
-    garbageBytes: Math.max(Math.floor(availableBytes / 6), 4 * MiB),
+    garbageBytes: Math.max(Math.floor(brokerBytes / 6), 4 * MiB),
     // A heap of 25 MiB may grow by an eighth of the available memory.
-    heapGrowthPercent: Math.round(Math.min(Math.max(availableBytes / MiB / 2, 25), 150)),
+    heapGrowthPercent: Math.round(Math.min(Math.max(brokerBytes / MiB / 2, 25), 150)),
     threadCount: Math.floor(availableBytes / availableBytesPerThread),
   }
 }

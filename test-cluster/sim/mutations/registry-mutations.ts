@@ -25,7 +25,18 @@ export const registryMutations = {
       'the ID of a permanently deleted schema is reused after compaction',
       at('registry/src/core/deletes.ts')('highestIdRecord(state.highestId), ', ''),
     ),
-    test: storeTest('a deleted ID is not reused after compaction and a restart (E1)'),
+    test: testIn('registry/test/identity.test.ts')(
+      'the topic alone preserves the highest deleted ID (E1)',
+    ),
+  },
+  schemaIdFloorIgnored: {
+    ...inRegistry(
+      'schema IDs are reused after the schemas topic is lost',
+      at('controller/src/schema-id-updates.ts')('Math.max(storedFloor, highestId)', 'highestId'),
+    ),
+    test: storeTest(
+      'an ID is not reused although the topic and every copy in memory are gone (E1)',
+    ),
   },
   deposedLeaderTrusted: {
     ...inRegistry(

@@ -15,6 +15,7 @@ import { createPartForwarder } from './forward-change.ts'
 import { findDuplicates } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { successfulResults, logChange } from './audit-log.ts'
+import { schemasTopicProblem } from './schemas-topic.ts'
 
 type Request = RequestOf<typeof apis.deleteTopics>
 type TopicResponse = ResponseOf<typeof apis.deleteTopics>['responses'][number]
@@ -45,7 +46,14 @@ export const deleteTopics = handler({
     const rejectedIds = new Set<string>()
     for (const topic of requested) {
       const id = resolvedId(topic, context)
-      const problem = duplicates.has(id) ? 'Duplicate topic name or id.' : validateTopic(topic)
+      const problem = duplicates.has(id)
+        ? 'Duplicate topic name or id.'
+        : (validateTopic(topic) ??
+          schemasTopicProblem(
+            topic.name ?? context.image().topicsById.get(id)?.name,
+            'delete it',
+            context,
+          ))
       if (problem === null) validTopics.push(topic)
       else if (!rejectedIds.has(id)) {
         rejectedIds.add(id)

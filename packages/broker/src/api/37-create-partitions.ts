@@ -13,6 +13,7 @@ import { forwardChange } from './forward-change.ts'
 import { findDuplicates } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { successfulResults, logChange } from './audit-log.ts'
+import { schemasTopicProblem } from './schemas-topic.ts'
 
 type Request = RequestOf<typeof apis.createPartitions>
 type TopicRequest = Request['topics'][number]
@@ -25,12 +26,14 @@ export const createPartitions = handler({
     authorizeEach(request, 'topics', 'results', ({ name }) => caller.check('alter', 'topic', name)),
   handle: async (request, context: AdminContext) => {
     const duplicates = findDuplicates(request.topics.map(topic => topic.name))
-    const validTopics = request.topics.filter(topic => !duplicates.has(topic.name))
-    const rejected = [...duplicates].map(name => ({
-      name,
-      errorCode: errorCodes.INVALID_REQUEST,
-      errorMessage: 'Duplicate topic in request.',
-    }))
+    const problemOf = (name: string): string | null =>
+      duplicates.has(name)
+        ? 'Duplicate topic in request.'
+        : schemasTopicProblem(name, 'add partitions', context)
+    const validTopics = request.topics.filter(({ name }) => problemOf(name) === null)
+    const rejected = [...new Set(request.topics.map(({ name }) => name))]
+      .map(name => ({ name, errorCode: errorCodes.INVALID_REQUEST, errorMessage: problemOf(name) }))
+      .filter(({ errorMessage }) => errorMessage !== null)
     const results =
       validTopics.length === 0 ? [] : await addPartitions(validTopics, request, context)
     return { results: [...rejected, ...results] }

@@ -61,7 +61,7 @@ async function update(
   const forwarded = await forwardChange(
     context,
     'updateFeatures',
-    { validateOnly, updates },
+    { validateOnly, updates, schemaIds: null },
     waitMs,
   )
   const outcome = forwarded.kind === 'failed' ? forwarded : forwarded.response

@@ -14,6 +14,7 @@ import { forwardChange } from './forward-change.ts'
 import { findDuplicates } from './duplicates.ts'
 import type { AdminContext } from './handler.ts'
 import { logConfigChange } from './audit-log.ts'
+import { schemasConfigProblem } from './schemas-topic.ts'
 import { changesTlsStores, validateTlsStores } from './tls-store-changes.ts'
 
 export const resourceTypes = {
@@ -111,7 +112,7 @@ export async function alterResources(
       const change = { resourceType: kind, resourceName, changes: plan.changes }
       const errorMessage = changesTlsStores(change)
         ? await validateTlsStores(change, context)
-        : null
+        : schemasConfigProblem(change, context)
       const errorCode = errorCodes.INVALID_REQUEST
       if (errorMessage === null) resources.push(change)
       else

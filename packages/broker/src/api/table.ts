@@ -78,6 +78,7 @@ import { describeNode } from './32001-describe-node.ts'
 import { alterTier } from './32002-alter-tier.ts'
 import { restoreCluster } from './32003-restore-cluster.ts'
 import { verifyReplica } from './32004-verify-replica.ts'
+import { updateSchemaIds } from './32005-update-schema-ids.ts'
 import { withFeatureGate } from './feature-gate.ts'
 import type { AdminContext, Handler, RequestOrigin } from './handler.ts'
 
@@ -162,6 +163,7 @@ const brokerHandlers: readonly Handler[] = [
   alterTier,
   restoreCluster,
   verifyReplica,
+  updateSchemaIds,
 ]
 
 export const handlers: readonly Handler[] = brokerHandlers.map(withFeatureGate)

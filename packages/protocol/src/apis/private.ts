@@ -12,6 +12,7 @@ import { describeNode } from './32001-describe-node.ts'
 import { alterTier } from './32002-alter-tier.ts'
 import { restoreCluster } from './32003-restore-cluster.ts'
 import { verifyReplica } from './32004-verify-replica.ts'
+import { updateSchemaIds } from './32005-update-schema-ids.ts'
 
 export const privateApis = {
   describeEvents,
@@ -19,6 +20,7 @@ export const privateApis = {
   alterTier,
   restoreCluster,
   verifyReplica,
+  updateSchemaIds,
 } as const
 
 const privateKeyMin = 32_000

@@ -128,6 +128,7 @@ export function readRegistration(input: RequestInput): Registration {
     id: id > 0 ? id : null,
     version: version === undefined ? null : parseVersion(version),
     isNormalized: input.flag('normalize'),
+    isForced: input.flag('force'),
   }
 }
 
@@ -147,6 +148,7 @@ const oneOf =
     throw new RegistryError(kind, `Invalid ${noun}. Set "${path}" to one of ${choices.join(', ')}.`)
   }
 
+const isTrue: Reader<boolean> = value => value === true || value === 'true'
 const level = oneOf(compatibilityLevels, 'invalidLevel', 'compatibility level')
 const policy = oneOf(['STRICT', 'LENIENT'], 'invalidLevel', 'compatibility policy')
 
@@ -156,12 +158,13 @@ export function readConfigChanges(body: JsonObject): JsonObject {
     compatibilityLevel:
       optional(body, 'compatibility', level) ?? optional(body, 'compatibilityLevel', level),
     compatibilityPolicy: optional(body, 'compatibilityPolicy', policy),
-    normalize: optional(body, 'normalize', value => value === true || value === 'true'),
+    normalize: optional(body, 'normalize', isTrue),
+    validateNewSchemas: optional(body, 'validateNewSchemas', isTrue),
   }).filter(([, value]) => value !== undefined)
   if (changes.length > 0) return Object.fromEntries(changes)
   throw new RegistryError(
     'invalidLevel',
-    'The request changes no setting. Set "compatibility", "compatibilityPolicy" or "normalize".',
+    'The request changes no setting. Set "compatibility", "compatibilityPolicy", "normalize" or "validateNewSchemas".',
   )
 }
 

@@ -1,6 +1,7 @@
 /** Routes a REST request of the schema registry to its handler, and maps errors to responses. */
 import { SchemaError } from '@trimaran/schema/format'
 import { invalidSchema, RegistryError } from '../core/errors.ts'
+import { ColdCacheError } from '../core/parser.ts'
 import {
   errorResponse,
   pathSegments,
@@ -11,7 +12,7 @@ import type { SchemaStore } from '../store/schema-store.ts'
 import { RequestInput } from './input.ts'
 import { type Handler, type Route, routes } from './routes.ts'
 
-type Store = Pick<SchemaStore, 'catalog' | 'catchUp' | 'write'>
+type Store = Pick<SchemaStore, 'catalog' | 'acceptLoss' | 'catchUp' | 'tryCatchUp' | 'write'>
 
 const patterns = Object.entries(routes).map(([signature, route]) => {
   const [method, ...parts] = signature.split(/[ /]+/).filter(part => part !== '')
@@ -76,8 +77,9 @@ function toErrorResponse(error: unknown): RegistryResponse {
 export async function dispatch(store: Store, request: RegistryRequest): Promise<RegistryResponse> {
   try {
     const { route, input } = findRoute(request)
+    const results = new Map<string, unknown>()
     const run = <T>(handle: Handler<T>, catalog = store.catalog): T => {
-      catalog.parser.startRequest()
+      catalog.parser.startRequest(results)
       return handle(catalog, input)
     }
     const respond = (result: unknown): RegistryResponse => ({
@@ -85,8 +87,11 @@ export async function dispatch(store: Store, request: RegistryRequest): Promise<
       body: typeof result === 'string' ? result : JSON.stringify(result),
       isCacheable: route.kind === 'immutable',
     })
-    if (route.kind === 'write')
-      return respond(await store.write(catalog => run(route.handle, catalog)))
+    if (route.kind === 'acceptLoss') return respond({ lost: await store.acceptLoss() })
+    if (route.kind === 'write') {
+      const result = await store.write(catalog => run(route.handle, catalog))
+      return run(() => respond(result))
+    }
     if (route.kind === 'immutable') {
       try {
         return respond(run(route.handle))
@@ -95,9 +100,10 @@ export async function dispatch(store: Store, request: RegistryRequest): Promise<
         if (toErrorResponse(error).status !== 404) throw error
       }
     }
-    await store.catchUp()
+    const isStable = route.kind === 'read' && route.isStable !== undefined && run(route.isStable)
+    await (isStable ? store.tryCatchUp() : store.catchUp())
     return respond(run(route.handle))
   } catch (error) {
-    return toErrorResponse(error)
+    return error instanceof ColdCacheError ? dispatch(store, request) : toErrorResponse(error)
   }
 }

@@ -1,5 +1,6 @@
 /** Confluent's REST API. A handler returns the response as a JSON value, or as the body's text. */
 import { SchemaError, schemaTypes } from '@trimaran/schema/format'
+import { isArchiveSubject, resetSubject } from '../core/archive.ts'
 import { findConflicts } from '../core/compatibility.ts'
 import { contentJson, type JsonObject, type SchemaVersion } from '../core/content.ts'
 import { deleteSubject, deleteVersion } from '../core/deletes.ts'
@@ -13,9 +14,11 @@ import {
   deleteMode,
   effectiveConfig,
   effectiveMode,
+  effectiveValidation,
   updateConfig,
   updateMode,
 } from '../core/settings.ts'
+import type { RegistryState } from '../core/state.ts'
 import { describeVersion, requireVersions, selectVersion } from '../core/versions.ts'
 import { responseBytesMax, responseTooLargeMessage } from '../exchange.ts'
 import { readConfigChanges, readContent, readMode, readRegistration } from './bodies.ts'
@@ -26,8 +29,12 @@ export type Handler<T = unknown> = (catalog: SchemaCatalog, input: RequestInput)
 export type Route =
   /** A successful response never changes, so it is served from memory even without a leader. */
   | { readonly kind: 'immutable'; readonly handle: Handler }
-  /** Runs after the registry has read the schemas topic to its end. */
-  | { readonly kind: 'read'; readonly handle: Handler }
+  /**
+   * Runs after the registry has read the schemas topic to its end. If that stalls and `isStable`
+   * holds, it is served from memory.
+   */
+  | { readonly kind: 'read'; readonly handle: Handler; readonly isStable?: Handler<boolean> }
+  | { readonly kind: 'acceptLoss' }
   | { readonly kind: 'write'; readonly handle: Handler<WritePlan<unknown>> }
 
 const immutable = (handle: Handler): Route => ({ kind: 'immutable', handle })
@@ -90,12 +97,20 @@ function requireSchema(version: SchemaVersion | undefined, name: string): Schema
   return version
 }
 
-const findById: Handler<SchemaVersion> = ({ state }, input) => {
+const findInAnyState = (
+  { state, lostStates = [] }: SchemaCatalog,
+  find: (state: RegistryState) => SchemaVersion | undefined,
+): SchemaVersion | undefined => find(state) ?? lostStates.map(find).find(Boolean)
+
+const findById: Handler<SchemaVersion> = (catalog, input) => {
   // Called only to reject a subject that names a context, in which the ID would mean another
   // schema.
   withoutContext(input.query.get('subject') ?? '')
   const id = input.parameter('id')
-  return requireSchema(/^\d+$/.test(id) ? state.byId.first(Number(id)) : undefined, id)
+  return requireSchema(
+    /^\d+$/.test(id) ? findInAnyState(catalog, state => state.byId.first(Number(id))) : undefined,
+    id,
+  )
 }
 
 const getSchemaById: Handler = (catalog, input) => {
@@ -111,12 +126,22 @@ const getSchemaById: Handler = (catalog, input) => {
   }
 }
 
-const findByGuid: Handler<SchemaVersion> = ({ state }, input) =>
-  requireSchema(state.byGuid.first(input.parameter('guid').toLowerCase()), input.parameter('guid'))
+const findByGuid: Handler<SchemaVersion> = (catalog, input) => {
+  const guid = input.parameter('guid')
+  return requireSchema(
+    findInAnyState(catalog, state => state.byGuid.first(guid.toLowerCase())),
+    guid,
+  )
+}
+
+/** Consumers need such a version to decode records, and it cannot be deleted while referenced. */
+const isReferenced: Handler<boolean> = ({ state }, { subject, version }) =>
+  version !== 'latest' && state.referrers.first(versionKey({ subject, version })) !== undefined
 
 const findByVersion: Handler<SchemaVersion> = ({ state }, input) => {
   const { subject, version } = input
-  const found = selectVersion(requireVersions(state, subject, includesDeleted(input)), version)
+  const mayBeDeleted = includesDeleted(input) || isArchiveSubject(subject)
+  const found = selectVersion(requireVersions(state, subject, mayBeDeleted), version)
   // Fail if the latest version's ID resolves to a different schema, because producers would write
   // that ID into records. A request by version number still succeeds: schema references use it, and
   // ignore the ID.
@@ -129,7 +154,10 @@ const findByVersion: Handler<SchemaVersion> = ({ state }, input) => {
 }
 
 const findByContent: Handler<SchemaVersion> = (catalog, input) =>
-  lookUpSchema(catalog, input.subject, readContent(input.json()), includesDeleted(input))
+  lookUpSchema(catalog, input.subject, readContent(input.json()), {
+    includesDeleted: includesDeleted(input),
+    isNormalized: input.flag('normalize'),
+  })
 
 const findByMetadata: Handler<SchemaVersion> = ({ state }, input) => {
   const values = input.query.getAll('value')
@@ -148,7 +176,9 @@ const versionsWithId: Handler<SchemaVersion[]> = (catalog, input) =>
 
 const listSubjects: Handler<string[]> = ({ state }, input) => {
   const prefix = withoutContext(input.query.get('subjectPrefix') ?? '')
-  const subjects = state.subjects().filter(subject => subject.startsWith(prefix))
+  const subjects = state
+    .subjects()
+    .filter(subject => subject.startsWith(prefix) && subject !== resetSubject)
   const isLive = (subject: string): boolean => state.versions(subject).length > 0
   if (input.flag('deletedOnly')) return subjects.filter(subject => !isLive(subject))
   return input.flag('deleted') ? subjects : subjects.filter(isLive)
@@ -181,9 +211,11 @@ const listReferrers: Handler = ({ state }, input) => {
 }
 
 const registerSchema: Handler<WritePlan<unknown>> = (catalog, input) => {
-  const { records, result } = register(catalog, readRegistration(input))
+  const { result, ...plan } = register(catalog, readRegistration(input))
   const { id, version } = result
-  return { records, result: { id, version, ...schemaJson(catalog, input, result) } }
+  // Formatting can parse the schema, which must not be repeated after each write conflict.
+  const toJSON = () => ({ id, version, ...schemaJson(catalog, input, result) })
+  return { ...plan, result: { toJSON } }
 }
 
 const checkCompatibility: Handler = (catalog, input) => {
@@ -194,8 +226,9 @@ const checkCompatibility: Handler = (catalog, input) => {
   const content = pinReferences(catalog.state, readContent(input.json()))
   let messages
   try {
-    const parsed = catalog.parser.parseSubmitted(content, 'strict')
-    messages = findConflicts(catalog, input.subject, parsed, versions)
+    const validation = effectiveValidation(catalog.state, input.subject)
+    const submission = catalog.parser.submit(content, validation)
+    messages = findConflicts(catalog, input.subject, submission, versions)
   } catch (error) {
     if (!(error instanceof SchemaError) || !input.flag('verbose')) throw error
     messages = [invalidSchema(error).message]
@@ -234,6 +267,7 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /associations/resources/:namespace/:name?': immutable(() => []),
 
   'GET /schemas': read(listSchemas),
+  'DELETE /schemas/lost': { kind: 'acceptLoss' },
   'GET /schemas/types': immutable(() => schemaTypes),
   'GET /schemas/ids/:id': immutable(getSchemaById),
   'GET /schemas/ids/:id/schema': immutable(findAndFormat(findById, schemaText)),
@@ -258,11 +292,19 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /subjects/:subject/metadata': read(findAndFormat(findByMetadata, versionJson)),
   'GET /subjects/:subject/versions': read(listVersions),
   'POST /subjects/:subject/versions': write(registerSchema),
-  'GET /subjects/:subject/versions/:version': read(findAndFormat(findByVersion, versionJson)),
+  'GET /subjects/:subject/versions/:version': {
+    kind: 'read',
+    handle: findAndFormat(findByVersion, versionJson),
+    isStable: isReferenced,
+  },
   'DELETE /subjects/:subject/versions/:version': write(({ state }, input) =>
     deleteVersion(state, input.subject, input.version, input.flag('permanent')),
   ),
-  'GET /subjects/:subject/versions/:version/schema': read(findAndFormat(findByVersion, schemaText)),
+  'GET /subjects/:subject/versions/:version/schema': {
+    kind: 'read',
+    handle: findAndFormat(findByVersion, schemaText),
+    isStable: isReferenced,
+  },
   'GET /subjects/:subject/versions/:version/referencedby': read(listReferrers),
   'POST /compatibility/subjects/:subject/versions/:version?': read(checkCompatibility),
 

@@ -1,6 +1,6 @@
 import { type ParsedSchema, SchemaError } from '@trimaran/schema/format'
 import type { SchemaVersion } from './content.ts'
-import type { SchemaCatalog } from './parser.ts'
+import type { SchemaCatalog, Submission } from './parser.ts'
 import { effectiveConfig } from './settings.ts'
 
 const messagesMax = 10
@@ -13,16 +13,17 @@ const howToSkipCheck = 'use a new subject, or set the compatibility level of thi
 export function findConflicts(
   { state, parser }: SchemaCatalog,
   subject: string,
-  parsed: ParsedSchema,
+  submission: Submission,
   versions: readonly SchemaVersion[],
 ): string[] {
   const { compatibilityLevel: level, compatibilityPolicy } = effectiveConfig(state, subject)
+  submission.derive('valid', () => true)
   if (level === 'NONE') return []
   const isLenient = compatibilityPolicy === 'LENIENT'
   const directions = (['backward', 'forward'] as const).filter(
     direction => level.startsWith('FULL') || level.startsWith(direction.toUpperCase()),
   )
-  const compareWith = (old: SchemaVersion): string[] => {
+  const compareWith = (parsed: ParsedSchema, old: SchemaVersion): string[] => {
     const conflict = `Not ${level} compatible with version ${old.version}`
     if (old.schemaType !== parsed.type)
       return [
@@ -41,7 +42,8 @@ export function findConflicts(
     }
   }
   for (const old of level.endsWith('_TRANSITIVE') ? versions.toReversed() : versions.slice(-1)) {
-    const messages = [...new Set(compareWith(old))]
+    const name = ['conflicts', level, isLenient, old.version, old.id, old.guid].join()
+    const messages = submission.derive(name, parsed => [...new Set(compareWith(parsed, old))])
     if (messages.length > messagesMax)
       return [...messages.slice(0, messagesMax), 'Further conflicts are not shown.']
     if (messages.length > 0) return messages

@@ -2,9 +2,20 @@
  * Soft and permanent deletion of schema versions and subjects. Each function validates the request
  * and returns a `WritePlan`: the records to append to the schemas topic, and the response.
  */
+import { relocate, resetSubject } from './archive.ts'
 import type { SchemaVersion } from './content.ts'
 import { RegistryError } from './errors.ts'
-import { type WritePlan, highestIdRecord, scopeKey, scopeRecord, versionKey } from './records.ts'
+import { deletedIdCountMax } from './limits.ts'
+import {
+  type WritePlan,
+  deletedIdRecord,
+  firstBatch,
+  versionRecord,
+  highestIdRecord,
+  scopeKey,
+  scopeRecord,
+  versionKey,
+} from './records.ts'
 import { requireWritable } from './settings.ts'
 import type { RegistryState } from './state.ts'
 import {
@@ -50,11 +61,16 @@ function removeKeys<T>(
   keys: readonly string[],
   result: T,
   lastKeys: readonly string[] = [],
+  versions: readonly SchemaVersion[] = [],
 ): WritePlan<T> {
   const hasMore = keys.length > keysPerBatchMax
   const batch = hasMore ? keys.slice(0, keysPerBatchMax) : [...keys, ...lastKeys]
   const tombstones = batch.flatMap(key => state.tombstones(key))
-  return { records: [highestIdRecord(state.highestId), ...tombstones], result, hasMore }
+  const batchKeys = new Set(state.deletedIds.size < deletedIdCountMax ? batch : [])
+  const ids = versions
+    .filter(each => batchKeys.has(versionKey(each)) && state.ownsId(each))
+    .map(deletedIdRecord)
+  return { records: [highestIdRecord(state.highestId), ...ids, ...tombstones], result, hasMore }
 }
 
 /** The keys to remove together with a subject's last version. */
@@ -82,7 +98,9 @@ export function deleteVersion(
   const result = target.version
   if (!isPermanent) return { records: state.updateRecords({ ...target, isDeleted: true }), result }
   const keys = [...state.hiddenKeys, versionKey(target)]
-  return removeKeys(state, keys, result, versions.length === 1 ? subjectKeys(subject) : [])
+  return removeKeys(state, keys, result, versions.length === 1 ? subjectKeys(subject) : [], [
+    target,
+  ])
 }
 
 const notSoftDeleted = 'was not deleted first. Delete it without ?permanent=true, then retry.'
@@ -108,18 +126,31 @@ export function deleteSubject(
   // calls this function again.
   if (state.hiddenKeys.size > 0)
     return { ...removeKeys(state, [...state.hiddenKeys], result), hasMore: true }
-  if (isPermanent) return removeKeys(state, all.map(versionKey), result, subjectKeys(subject))
+  if (isPermanent) return removeKeys(state, all.map(versionKey), result, subjectKeys(subject), all)
   // A DELETE_SUBJECT record soft-deletes all versions up to `version`. Compaction keeps only the
   // subject's last such record, so it must also cover the versions that were deleted earlier.
   const version = all.at(-1)?.version
   return { records: [scopeRecord('DELETE_SUBJECT', subject, { version })], result }
 }
 
-/** Removes all versions and settings, regardless of modes and references. */
+/** Removes all subjects and settings, regardless of modes and references. IDs still resolve. */
 export function deleteEverything(state: RegistryState): WritePlan<void> {
+  const versions = state
+    .subjects()
+    .flatMap(subject => (subject === resetSubject ? [] : state.versions(subject, true)))
+  const archived = firstBatch(
+    versions
+      .filter(each => state.ownsId(each) && state.version(resetSubject, each.id) === undefined)
+      .map(each =>
+        relocate(each, resetSubject, name => state.version(name.subject, name.version)?.id),
+      )
+      .map(versionRecord),
+  )
+  if (archived.records.length > 0) return archived
   const keys = [
     ...state.hiddenKeys,
-    ...state.subjects().flatMap(subject => state.versions(subject, true).map(versionKey)),
+    ...versions.map(versionKey),
+    ...[...state.deletedIds.keys()].map(id => deletedIdRecord({ id, guid: '' }).key),
     ...[...state.configs.keys()].map(scope => scopeKey('CONFIG', scope)),
     ...[...state.modes.keys()].map(scope => scopeKey('MODE', scope)),
   ]

@@ -44,3 +44,9 @@ export const subjectNotFound = (subject: string): RegistryError =>
 
 export const invalidSchema = ({ message }: Error): RegistryError =>
   new RegistryError('invalidSchema', `Invalid schema: ${message}.`)
+
+export const usedId = (id: number, history: string): RegistryError =>
+  new RegistryError(
+    'notPermitted',
+    `ID ${id} ${history}, so existing records could be decoded with the wrong schema. If this is its original schema, or no record has that ID, add ?force=true to this request.`,
+  )

@@ -37,3 +37,8 @@ export const parsedBytesPerRequestMax = 32_000_000
  * its own limit, because such subjects need not have any versions.
  */
 export const settingCountMax = 50_000
+/**
+ * The number of permanently deleted IDs whose GUID is kept, at about 100 bytes each. Beyond it, any
+ * free ID below the highest one counts as previously used.
+ */
+export const deletedIdCountMax = 100_000

@@ -58,14 +58,16 @@ export function* matchingVersions(
   { state, parser }: SchemaCatalog,
   content: SchemaContent,
   versions: readonly SchemaVersion[],
-  isNormalized: boolean,
+  comparison: 'canonical' | 'equivalent' | 'normalized',
 ): Generator<SchemaVersion> {
   const candidates = versions
     .filter(each => each.schemaType === content.schemaType && state.ownsId(each))
     .reverse()
   if (candidates.length === 0) return
   yield* candidates.filter(each => isSameSchema(each, content))
-  const submittedFingerprint = computeFingerprint(parser.parseSubmitted(content, 'lenient'))
+  const submittedFingerprint = parser
+    .submit(content, 'lenient', candidates)
+    .derive('fingerprint', computeFingerprint)
   const references = sortReferences(content.references)
   const hasSameReferences = (each: SchemaVersion): boolean =>
     isDeepStrictEqual(sortReferences(each.references), references)
@@ -75,11 +77,14 @@ export function* matchingVersions(
       parser.fingerprint(each)?.canonical === submittedFingerprint.canonical
     )
       yield each
+  // A client that normalizes takes the message indexes from the normalized schema.
+  const indexes = comparison === 'normalized' ? '' : submittedFingerprint.messageIndexes
   for (const each of candidates) {
     // Generated Avro classes inline the types that the registered schema references.
     const mayBeInlined = references.length === 0 && each.references.length > 0
-    const mayMatch = mayBeInlined || (isNormalized && hasSameReferences(each))
-    if (mayMatch && parser.fingerprint(each)?.equivalent === submittedFingerprint.equivalent)
+    const mayMatch = mayBeInlined || (comparison !== 'canonical' && hasSameReferences(each))
+    const stored = mayMatch ? parser.fingerprint(each) : null
+    if (stored?.equivalent === submittedFingerprint.equivalent && stored.messageIndexes === indexes)
       yield each
   }
 }
@@ -88,18 +93,22 @@ export function lookUpSchema(
   catalog: SchemaCatalog,
   subject: string,
   submitted: SchemaContent,
-  includesDeleted: boolean,
+  {
+    includesDeleted,
+    isNormalized,
+  }: { readonly includesDeleted: boolean; readonly isNormalized: boolean },
 ): SchemaVersion {
   const versions = requireVersions(catalog.state, subject, includesDeleted)
   const content = pinReferences(catalog.state, submitted)
   // Serializers send no metadata, and should still find a version that has some.
   let withMetadata: SchemaVersion | undefined
-  for (const each of matchingVersions(catalog, content, versions, true)) {
+  const comparison = isNormalized ? 'normalized' : 'equivalent'
+  for (const each of matchingVersions(catalog, content, versions, comparison)) {
     if (hasSameMetadata(each, content)) return each
     if (hasSameMetadata(each, inheritMetadata(content, each))) withMetadata ??= each
   }
   if (withMetadata !== undefined) return withMetadata
   // Parse the schema, so that an invalid one is reported as invalid rather than as not found.
-  catalog.parser.parseSubmitted(content, 'lenient')
+  catalog.parser.validate(content)
   throw new RegistryError('schemaNotFound', 'Schema not found')
 }

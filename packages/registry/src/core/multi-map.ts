@@ -11,6 +11,10 @@ export class MultiMap<K, V> {
     if (set?.delete(value) && set.size === 0) this.#sets.delete(key)
   }
 
+  keys(): Iterable<K> {
+    return this.#sets.keys()
+  }
+
   first(key: K): V | undefined {
     return this.#sets.get(key)?.values().next().value
   }

@@ -6,17 +6,19 @@ import {
   type SchemaSource,
   schemaTypes,
 } from '@trimaran/schema/format'
+import { parsedMemoryBytes } from '@trimaran/schema/memory-estimate'
 import { parseSchema } from '@trimaran/schema/parse'
 import type { SchemaContent, SchemaVersion } from './content.ts'
 import { RegistryError } from './errors.ts'
 import { parsedBytesPerRequestMax, referenceCountMax, referencedBytesMax } from './limits.ts'
+import { type MemoryShares, memoryShares, outOfMemory } from './memory.ts'
 import { versionKey } from './records.ts'
 import type { RegistryState } from './state.ts'
 import { describeVersion } from './versions.ts'
 
-/** The total source size of cached schemas, which take up to 250 times as much memory. */
-const cachedBytesMax = 500_000
-const cacheEntryOverheadBytes = 500
+/** The fixed cost of parsing a schema, as a source size and in memory. */
+const sourceOverheadBytes = 500
+const parsedOverheadBytes = 16_000
 
 /**
  * Hashes of a schema's canonical text and of its equivalence key. They identify the schema however
@@ -25,12 +27,18 @@ const cacheEntryOverheadBytes = 500
 export interface Fingerprint {
   readonly canonical: string
   readonly equivalent: string
+  /** Empty unless declared map entry types shift the indexes of Protobuf messages. */
+  readonly messageIndexes: string
 }
 
-export const computeFingerprint = (parsed: ParsedSchema): Fingerprint => ({
-  canonical: hash('sha256', parsed.canonical(), 'base64'),
-  equivalent: hash('sha256', parsed.equivalenceKey(), 'base64'),
-})
+export function computeFingerprint(parsed: ParsedSchema): Fingerprint {
+  const indexKey = parsed.messageIndexKey?.() ?? ''
+  return {
+    canonical: hash('sha256', parsed.canonical(), 'base64'),
+    equivalent: hash('sha256', parsed.equivalenceKey(), 'base64'),
+    messageIndexes: indexKey && hash('sha256', indexKey, 'base64'),
+  }
+}
 
 /** Returns the transitive references in dependency order. */
 function collectReferences(state: RegistryState, root: SchemaContent): SchemaSource['references'] {
@@ -69,16 +77,41 @@ function collectReferences(state: RegistryState, root: SchemaContent): SchemaSou
   return [...collected.values()]
 }
 
-function parseWithReferences(state: RegistryState, content: SchemaContent, isRegistered: boolean) {
+function resolveSource(state: RegistryState, content: SchemaContent) {
   const type = schemaTypes.find(each => each === content.schemaType)
   if (type === undefined)
     throw new SchemaError(`the schema type must be one of ${schemaTypes.join(', ')}`)
   const references = collectReferences(state, content)
-  const ownBytes = content.schema.length + cacheEntryOverheadBytes
+  const texts = [content.schema, ...references.map(({ text }) => text)]
   return {
-    parsed: parseSchema(type, { text: content.schema, references, isRegistered }),
-    sizeBytes: references.reduce((sum, { text }) => sum + text.length, ownBytes),
+    texts,
+    parse: (isRegistered: boolean) =>
+      parseSchema(type, { text: content.schema, references, isRegistered }),
+    sizeBytes: texts.reduce((sum, text) => sum + text.length, sourceOverheadBytes),
+    memoryBytes: () => texts.reduce((sum, text) => sum + parsedMemoryBytes(text), 0),
   }
+}
+
+/** A submitted schema, which is parsed only if a result is not known from an earlier attempt. */
+export interface Submission {
+  /** `name` must identify everything that the result depends on, other than the schema. */
+  derive<T>(name: string, compute: (parsed: ParsedSchema) => T): T
+}
+
+/** Lenient validation accepts what other registries may have accepted. */
+export type Validation = 'strict' | 'lenient'
+
+/**
+ * The request has used up its parsing budget on filling a cache, so another attempt gets further.
+ */
+export class ColdCacheError extends Error {
+  override readonly name = 'ColdCacheError'
+}
+
+interface CacheEntry {
+  readonly parsed: ParsedSchema
+  readonly sizeBytes: number
+  readonly memoryBytes: number
 }
 
 /**
@@ -86,41 +119,92 @@ function parseWithReferences(state: RegistryState, content: SchemaContent, isReg
  * version cannot be removed while another one references it.
  */
 export class SchemaParser {
+  readonly shares: MemoryShares
   readonly #state: RegistryState
   /** The least recently used entry is first. */
-  readonly #cache = new Map<SchemaVersion, ReturnType<typeof parseWithReferences>>()
+  readonly #cache = new Map<SchemaVersion, CacheEntry>()
   readonly #fingerprints = new WeakMap<SchemaVersion, Fingerprint>()
   #cachedBytes = 0
   #requestBytes = 0
+  #hasNewFingerprints = false
+  #results = new Map<string, unknown>()
 
-  constructor(state: RegistryState) {
+  constructor(state: RegistryState, memoryBytes = Infinity) {
     this.#state = state
+    this.shares = memoryShares(memoryBytes)
   }
 
-  startRequest(): void {
+  /**
+   * All attempts of a request pass the same `results`. A retry after a write conflict then repeats
+   * no parsing or comparison, so that faster writers cannot starve it.
+   */
+  startRequest(results: Map<string, unknown>): void {
     this.#requestBytes = 0
+    this.#hasNewFingerprints = false
+    this.#results = results
   }
 
-  /** Lenient validation accepts what other registries may have accepted. @throws SchemaError */
-  parseSubmitted(content: SchemaContent, validation: 'strict' | 'lenient'): ParsedSchema {
-    return parseWithReferences(this.#state, content, validation === 'lenient').parsed
+  /**
+   * A schema that may be another spelling of one of `stored` is exempt from the memory limit,
+   * because producers must still find their schema. @throws SchemaError
+   */
+  submit(
+    content: SchemaContent,
+    validation: Validation,
+    stored: readonly SchemaVersion[] = [],
+  ): Submission {
+    const source = resolveSource(this.#state, content)
+    const digests = source.texts.map(text => hash('sha256', text))
+    const prefix = hash('sha256', [content.schemaType, validation, ...digests].join())
+    const results = this.#results
+    const parse = (): ParsedSchema => {
+      const { parsedBytes } = this.shares
+      const bytes = source.memoryBytes()
+      const ownBytes = parsedMemoryBytes(content.schema)
+      if (
+        bytes > parsedBytes &&
+        !stored.some(each => ownBytes <= 3 * parsedMemoryBytes(each.schema))
+      )
+        throw outOfMemory('Parsing the schema', bytes, parsedBytes, 'use a smaller schema')
+      return source.parse(validation === 'lenient')
+    }
+    let parsed: ParsedSchema | undefined
+    return {
+      derive<T>(name: string, compute: (parsed: ParsedSchema) => T): T {
+        const key = prefix + name
+        if (!results.has(key)) results.set(key, compute((parsed ??= parse())))
+        return results.get(key) as T
+      },
+    }
+  }
+
+  /** @throws SchemaError */
+  validate(content: SchemaContent): void {
+    this.submit(content, 'lenient').derive('valid', () => true)
+  }
+
+  #load(version: SchemaVersion): CacheEntry {
+    const { parse, sizeBytes, memoryBytes } = resolveSource(this.#state, version)
+    return { parsed: parse(true), sizeBytes, memoryBytes: memoryBytes() + parsedOverheadBytes }
   }
 
   /** @throws SchemaError */
   parseStored(version: SchemaVersion): ParsedSchema {
-    const entry = this.#cache.get(version) ?? parseWithReferences(this.#state, version, true)
+    const entry = this.#cache.get(version) ?? this.#load(version)
     this.#requestBytes += entry.sizeBytes
+    if (this.#requestBytes > parsedBytesPerRequestMax && this.#hasNewFingerprints)
+      throw new ColdCacheError()
     if (this.#requestBytes > parsedBytesPerRequestMax)
       throw new RegistryError(
         'tooLarge',
         `The request needs more than ${parsedBytesPerRequestMax} bytes of stored schemas and their references. Delete old versions, or request fewer schemas.`,
       )
-    if (!this.#cache.delete(version)) this.#cachedBytes += entry.sizeBytes
+    if (!this.#cache.delete(version)) this.#cachedBytes += entry.memoryBytes
     this.#cache.set(version, entry)
-    for (const [oldest, { sizeBytes }] of this.#cache) {
-      if (this.#cachedBytes <= cachedBytesMax) break
+    for (const [oldest, { memoryBytes }] of this.#cache) {
+      if (this.#cachedBytes <= this.shares.cacheBytes) break
       this.#cache.delete(oldest)
-      this.#cachedBytes -= sizeBytes
+      this.#cachedBytes -= memoryBytes
     }
     return entry.parsed
   }
@@ -130,6 +214,7 @@ export class SchemaParser {
     try {
       const fingerprint =
         this.#fingerprints.get(version) ?? computeFingerprint(this.parseStored(version))
+      this.#hasNewFingerprints ||= !this.#fingerprints.has(version)
       this.#fingerprints.set(version, fingerprint)
       return fingerprint
     } catch (error) {
@@ -143,4 +228,8 @@ export class SchemaParser {
 export interface SchemaCatalog {
   readonly state: RegistryState
   readonly parser: SchemaParser
+  /** Earlier states with records that the topic has lost, until those are written again. */
+  readonly lostStates?: readonly RegistryState[]
+  /** The ID for a new schema. Without it, a plan has a provisional ID and is not written. */
+  readonly allocatedId?: number | undefined
 }

@@ -1,7 +1,7 @@
 /** Confluent's record format for the schemas topic. */
 import { computeGuid, contentJson, isObject, isReference } from './content.ts'
 import type { SchemaContent, JsonObject, SchemaVersion } from './content.ts'
-import { int32Max } from './limits.ts'
+import { int32Max, versionBytesMax } from './limits.ts'
 
 export interface StoredRecord {
   readonly key: string
@@ -17,6 +17,29 @@ export interface WritePlan<T> {
    * True if the change needs more batches. The store then computes the next one after this commits.
    */
   readonly hasMore?: boolean
+  /** An ID that the records introduce. The store has the controller record it before appending. */
+  readonly newId?: NewId | undefined
+}
+
+export interface NewId {
+  readonly id: number
+  /** A `verified` import is known to give the ID its original schema. */
+  readonly kind: 'allocated' | 'imported' | 'verified'
+}
+
+/** The size of a record's header and framing, rounded up. */
+const recordOverheadBytes = 64
+
+/** Plans to write as many records as fit in one batch. */
+export function firstBatch(records: Iterable<StoredRecord>): WritePlan<void> {
+  const batch: StoredRecord[] = []
+  let sizeBytes = 0
+  for (const record of records) {
+    sizeBytes += Buffer.byteLength(record.key + (record.value ?? '')) + recordOverheadBytes
+    if (batch.length > 0 && sizeBytes > versionBytesMax) break
+    batch.push(record)
+  }
+  return { records: batch, result: undefined, hasMore: batch.length > 0 }
 }
 
 /** A subject, or null for the whole registry. */
@@ -57,7 +80,14 @@ const highestIdSubject = 'highest-id'
 export const highestIdRecord = (id: number): StoredRecord =>
   scopeRecord('NOOP', highestIdSubject, { id })
 
+const deletedIdPrefix = 'deleted-id-'
+
+/** Remembers which schema a permanently deleted ID had, so that an import cannot reassign it. */
+export const deletedIdRecord = ({ id, guid }: Pick<SchemaVersion, 'id' | 'guid'>): StoredRecord =>
+  scopeRecord('NOOP', deletedIdPrefix + id, { guid })
+
 export type Change =
+  | { readonly kind: 'deletedId'; readonly id: number; readonly guid: string | null }
   | { readonly kind: 'putVersion'; readonly version: SchemaVersion }
   | {
       readonly kind: 'removeVersion' | 'softDeleteUpTo'
@@ -132,7 +162,8 @@ export function decodeRecord(record: StoredRecord): DecodedRecord | null {
     return { canonicalKey: versionKey(name), sequence, change }
   }
   if (typeof keytype !== 'string' || !Object.hasOwn(scopeDecoders, keytype)) return null
-  if (keytype === 'NOOP' && scope !== highestIdSubject) return null
+  if (keytype === 'NOOP' && scope !== highestIdSubject && !scope?.startsWith(deletedIdPrefix))
+    return null
   const type = keytype as ScopeKeyType
   const change = scopeDecoders[type](scope, readValue())
   return { canonicalKey: scopeKey(type, scope), sequence, change }
@@ -158,7 +189,13 @@ const scopeDecoders: Record<
     return value && { kind: 'softDeleteUpTo', subject, version: readInt32(value, 'version') }
   },
   CLEAR_SUBJECT: (scope, value) => value && { kind: 'clearDeleted', scope },
-  NOOP: (_, value) => value && { kind: 'highestId', id: readInt32(value, 'id') },
+  NOOP(subject, value) {
+    if (subject === highestIdSubject)
+      return value && { kind: 'highestId', id: readInt32(value, 'id') }
+    const id = readInt32({ id: Number(subject?.slice(deletedIdPrefix.length)) }, 'id')
+    const guid = value?.['guid']
+    return { kind: 'deletedId', id, guid: typeof guid === 'string' ? guid : null }
+  },
 }
 
 function decodeVersion(subject: string, version: number, value: JsonObject): SchemaVersion {

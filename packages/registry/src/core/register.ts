@@ -3,10 +3,17 @@
  * to append to the schemas topic, and the resulting version.
  */
 import { SchemaError } from '@trimaran/schema/format'
+import { resetSubject } from './archive.ts'
 import { findConflicts } from './compatibility.ts'
 import { computeGuid, type SchemaContent, isSameContent, type SchemaVersion } from './content.ts'
-import { RegistryError } from './errors.ts'
-import { int32Max, storedBytesMax, versionBytesMax, versionCountMax } from './limits.ts'
+import { RegistryError, usedId } from './errors.ts'
+import {
+  deletedIdCountMax,
+  int32Max,
+  storedBytesMax,
+  versionBytesMax,
+  versionCountMax,
+} from './limits.ts'
 import {
   hasSameMetadata,
   inheritMetadata,
@@ -16,9 +23,10 @@ import {
   sortReferences,
   versionProperty,
 } from './lookup.ts'
+import { outOfMemory, stateMemoryBytes } from './memory.ts'
 import type { SchemaCatalog } from './parser.ts'
-import type { WritePlan } from './records.ts'
-import { effectiveConfig, effectiveMode, requireWritable } from './settings.ts'
+import { versionKey, type WritePlan } from './records.ts'
+import { effectiveConfig, effectiveMode, effectiveValidation, requireWritable } from './settings.ts'
 import type { RegistryState } from './state.ts'
 import { describeVersion, type VersionSelector } from './versions.ts'
 
@@ -30,6 +38,8 @@ export interface Registration {
   /** The version that the schema must have afterwards. */
   readonly version: VersionSelector | null
   readonly isNormalized: boolean
+  /** The caller confirms that an imported ID has its original schema, or that no record uses it. */
+  readonly isForced: boolean
 }
 
 /** @throws RegistryError, SchemaError */
@@ -39,7 +49,6 @@ export function register(catalog: SchemaCatalog, request: Registration): WritePl
   const registration = {
     ...request,
     content: pinReferences(state, withSchemaText(state, request)),
-    isNormalized: request.isNormalized || effectiveConfig(state, subject)['normalize'] === true,
   }
   const isImport = effectiveMode(state, subject) === 'IMPORT'
   if (isImport && id !== null) return importVersion(catalog, registration, id)
@@ -81,17 +90,22 @@ function findExisting(
     each => (requestedVersion ?? each.version) === each.version && (id ?? each.id) === each.id,
   )
   const inherited = inheritMetadata(content, live.at(-1))
-  for (const each of matchingVersions(catalog, content, candidates, isNormalized))
+  const configured = normalizesByDefault(catalog.state, subject) ? 'equivalent' : 'canonical'
+  const comparison = isNormalized ? 'normalized' : configured
+  for (const each of matchingVersions(catalog, content, candidates, comparison))
     if (hasSameMetadata(each, content) || hasSameMetadata(each, inherited)) return each
   return undefined
 }
+
+const normalizesByDefault = (state: RegistryState, subject: string): boolean =>
+  effectiveConfig(state, subject)['normalize'] === true
 
 const nextVersion = (state: RegistryState, subject: string): number =>
   (state.versions(subject, true).at(-1)?.version ?? 0) + 1
 
 function addVersion(catalog: SchemaCatalog, registration: Registration): WritePlan<SchemaVersion> {
   const { state, parser } = catalog
-  const { subject, content: submitted, version: requested, isNormalized } = registration
+  const { subject, content: submitted, version: requested } = registration
   const version = nextVersion(state, subject)
   if (typeof requested === 'number' && requested !== version)
     throw new SchemaError(`version ${requested} was requested, but the next version is ${version}`)
@@ -100,17 +114,23 @@ function addVersion(catalog: SchemaCatalog, registration: Registration): WritePl
   )
   if (deleted !== undefined)
     throw new SchemaError(`it references ${describeVersion(deleted)}, which is deleted`)
-  const parsed = parser.parseSubmitted(submitted, 'strict')
+  const submission = parser.submit(submitted, effectiveValidation(state, subject))
   const live = state.versions(subject)
-  const conflicts = findConflicts(catalog, subject, parsed, live)
+  const conflicts = findConflicts(catalog, subject, submission, live)
   if (conflicts.length > 0)
     throw new RegistryError(
       'incompatible',
       `Schema being registered is incompatible with an earlier schema for subject "${subject}". ${conflicts.join(' ')}`,
     )
+  // A client that did not ask for normalization relies on the message indexes of its own text.
+  const isNormalized =
+    registration.isNormalized ||
+    (normalizesByDefault(state, subject) &&
+      submission.derive('keepsIndexes', parsed => !parsed.messageIndexKey?.()))
+  const style = isNormalized ? 'normalized' : 'canonical'
   const content = {
     ...inheritMetadata(submitted, live.at(-1)),
-    schema: isNormalized ? parsed.normalized() : parsed.canonical(),
+    schema: submission.derive(style, parsed => parsed[style]()),
     references: isNormalized ? sortReferences(submitted.references) : submitted.references,
   }
   const properties = metadataProperties(content)
@@ -132,8 +152,10 @@ function addVersion(catalog: SchemaCatalog, registration: Registration): WritePl
         .filter(each => each.isDeleted)
         .slice(-1),
     ])
-  const identified = identical ?? { ...content, guid, id: state.highestId + 1 }
-  return storeVersion(state, { ...identified, subject, version, isDeleted: false })
+  const id = catalog.allocatedId ?? state.highestId + 1
+  const identified = identical ?? { ...content, guid, id }
+  const plan = storeVersion(catalog, { ...identified, subject, version, isDeleted: false })
+  return identical === undefined ? { ...plan, newId: { id, kind: 'allocated' } } : plan
 }
 
 /** Finds a version that differs from `content` at most in how its schema is printed. */
@@ -145,7 +167,7 @@ function findSameContent(
   const candidates = versions.filter(each =>
     isSameContent({ ...content, schema: each.schema }, each),
   )
-  const [first] = matchingVersions(catalog, content, candidates, false)
+  const [first] = matchingVersions(catalog, content, candidates, 'canonical')
   return first
 }
 
@@ -160,8 +182,10 @@ function importVersion(
 ): WritePlan<SchemaVersion> {
   const { state, parser } = catalog
   const { subject, content, version: requested } = registration
-  parser.parseSubmitted(content, 'lenient')
-  const owner = state.byId.first(id)
+  parser.validate(content)
+  // Each test on a reused test cluster may import its own schema with the same ID.
+  const archived = state.version(resetSubject, id)
+  const owner = state.byId.all(id).find(each => each !== archived)
   if (owner !== undefined && !findSameContent(catalog, content, [owner]))
     throw new RegistryError(
       'notPermitted',
@@ -180,10 +204,35 @@ function importVersion(
     )
   if (existing?.isDeleted === false) return { records: [], result: existing }
   const identified = owner ?? { ...content, id, guid: computeGuid(content) }
-  return storeVersion(state, { ...identified, subject, version, isDeleted: false })
+  const plan = storeVersion(catalog, { ...identified, subject, version, isDeleted: false })
+  if (owner !== undefined) return plan
+  if (archived !== undefined)
+    return { ...plan, records: [...state.tombstones(versionKey(archived)), ...plan.records] }
+  const isVerified = registration.isForced || verifyDeletedId(catalog, content, id)
+  return { ...plan, newId: { id, kind: isVerified ? 'verified' : 'imported' } }
 }
 
-function storeVersion(state: RegistryState, version: SchemaVersion): WritePlan<SchemaVersion> {
+/** Returns true if the ID had this schema. Throws if it may have been deleted with another one. */
+function verifyDeletedId(
+  { state, parser }: SchemaCatalog,
+  content: SchemaContent,
+  id: number,
+): boolean {
+  const guid = state.deletedIds.get(id)
+  if (guid === undefined) {
+    if (state.deletedIds.size < deletedIdCountMax || id > state.highestId) return false
+    throw usedId(id, 'may have belonged to a schema that was permanently deleted')
+  }
+  const canonical = parser.submit(content, 'lenient').derive('canonical', each => each.canonical())
+  if ([content.schema, canonical].some(schema => computeGuid({ ...content, schema }) === guid))
+    return true
+  throw usedId(id, 'belonged to a different schema, which was permanently deleted')
+}
+
+function storeVersion(
+  { state, parser }: SchemaCatalog,
+  version: SchemaVersion,
+): WritePlan<SchemaVersion> {
   if (version.id > int32Max || version.version > int32Max)
     throw new RegistryError(
       'notPermitted',
@@ -201,5 +250,8 @@ function storeVersion(state: RegistryState, version: SchemaVersion): WritePlan<S
       'tooLarge',
       `The registry has reached its limit of ${storedBytesMax} bytes or ${versionCountMax} versions. Permanently delete versions that no record uses.`,
     )
+  const [bytes, bytesMax] = [stateMemoryBytes(state) + 2 * sizeBytes, parser.shares.stateBytes]
+  if (bytes > bytesMax)
+    throw outOfMemory('The stored schemas', bytes, bytesMax, 'permanently delete unused versions')
   return { records, result: version }
 }

@@ -2,6 +2,7 @@
 import type { JsonObject } from './content.ts'
 import { RegistryError, subjectNotFound } from './errors.ts'
 import { settingCountMax } from './limits.ts'
+import type { Validation } from './parser.ts'
 import { type WritePlan, type Scope, scopeKey, scopeRecord } from './records.ts'
 import type { RegistryState } from './state.ts'
 
@@ -23,6 +24,9 @@ export function effectiveConfig(state: RegistryState, scope: Scope): Config {
   const level = compatibilityLevels.find(each => each === config['compatibilityLevel'])
   return { ...config, compatibilityLevel: level ?? 'BACKWARD' }
 }
+
+export const effectiveValidation = (state: RegistryState, subject: string): Validation =>
+  effectiveConfig(state, subject)['validateNewSchemas'] === false ? 'lenient' : 'strict'
 
 export function effectiveMode(state: RegistryState, scope: Scope): string {
   const global = state.modes.get(null) ?? 'READWRITE'

@@ -1,3 +1,4 @@
+import { isArchiveSubject } from './archive.ts'
 import { isSameContent, type JsonObject, type SchemaVersion } from './content.ts'
 import { MultiMap } from './multi-map.ts'
 import {
@@ -49,6 +50,8 @@ export class RegistryState {
    * registry. They would reappear if compaction removed the records that hide them.
    */
   readonly hiddenKeys = new Set<string>()
+  /** The GUID that each permanently deleted ID had. */
+  readonly deletedIds = new Map<number, string>()
   highestId = 0
   /** The total record size of all versions. */
   storedBytes = 0
@@ -81,6 +84,10 @@ export class RegistryState {
 
   recordBytes(version: SchemaVersion): number {
     return this.#recordBytes.get(version) ?? 0
+  }
+
+  knowsId(id: number): boolean {
+    return this.byId.first(id) !== undefined || this.deletedIds.has(id)
   }
 
   /** Whether a consumer that looks up the version's ID gets this version's schema. */
@@ -143,6 +150,10 @@ export class RegistryState {
         if (change.mode === null) this.modes.delete(change.scope)
         else this.modes.set(change.scope, change.mode)
         return null
+      case 'deletedId':
+        if (change.guid === null) this.deletedIds.delete(change.id)
+        else this.deletedIds.set(change.id, change.guid)
+        return null
       case 'highestId':
         this.#recordedHighestId = change.id
         this.highestId = Math.max(this.highestId, change.id)
@@ -168,7 +179,9 @@ export class RegistryState {
     this.#recordBytes.set(added, recordBytes)
     this.storedBytes += recordBytes
     this.highestId = Math.max(this.highestId, id)
-    return this.ownsId(added) ? null : `its ID ${id} resolves to an earlier, different schema`
+    return this.ownsId(added) || isArchiveSubject(subject)
+      ? null
+      : `its ID ${id} resolves to an earlier, different schema`
   }
 
   #remove(subject: string, version: number): void {

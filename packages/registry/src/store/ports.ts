@@ -14,6 +14,8 @@ export interface StorePorts {
   readonly clock: Clock
   readonly random: Random
   readonly logEvent: LogEvent
+  /** The memory for schemas. Unlimited by default. */
+  readonly memoryBytes?: number | undefined
   /** Sends one request. Rejects with a `TransientError` if there is no response. */
   request<Q extends Struct, R extends Struct>(
     broker: NodeId | 'any',

@@ -6,14 +6,18 @@
  */
 import { backoffMs, sleepFor, waitAtMost } from '@trimaran/common'
 import { RegistryError } from '../core/errors.ts'
+import { lostRecords } from '../core/loss.ts'
 import type { SchemaCatalog } from '../core/parser.ts'
-import type { WritePlan } from '../core/records.ts'
+import { firstBatch, type WritePlan } from '../core/records.ts'
+import { IdLedger } from './id-ledger.ts'
 import { type StorePorts, TransientError } from './ports.ts'
 import { MisplacedBatchError, SchemaTopic } from './schema-topic.ts'
 import { TopicReader } from './topic-reader.ts'
 
 /** Long enough for a failover after Kafka's default session timeout of 9 s. */
 const requestTimeoutMs = 15_000
+/** How long a request that can be served from memory waits for the topic. */
+const optionalReadMs = 1000
 const backoffMsMax = 200
 /**
  * Every writer pauses briefly after this many writes. The registry on the partition leader's node
@@ -31,6 +35,7 @@ export class SchemaStore {
   readonly #ports: StorePorts
   readonly #topic: SchemaTopic
   readonly #reader: TopicReader
+  readonly #ledger: IdLedger
   /** Writes from one node run in order, so that they do not conflict with each other. */
   #writeQueue: Promise<unknown> = Promise.resolve()
   #pending: { readonly id: Buffer; isCommitted: boolean } | null = null
@@ -41,14 +46,19 @@ export class SchemaStore {
   constructor(topic: string, ports: StorePorts, onInvalidate: () => void) {
     this.#ports = ports
     this.#topic = new SchemaTopic(topic, ports)
-    this.#reader = new TopicReader(this.#topic, {
-      logEvent: ports.logEvent,
-      onInvalidate,
-      onRecord: ({ headers: [header] }) => {
-        if (header?.value && this.#pending?.id.equals(header.value))
-          this.#pending.isCommitted = true
+    this.#reader = new TopicReader(
+      this.#topic,
+      {
+        logEvent: ports.logEvent,
+        onInvalidate,
+        onRecord: ({ headers: [header] }) => {
+          if (header?.value && this.#pending?.id.equals(header.value))
+            this.#pending.isCommitted = true
+        },
       },
-    })
+      ports.memoryBytes,
+    )
+    this.#ledger = new IdLedger(this.#topic, this.#reader)
   }
 
   /** Contains only committed changes, but lacks recent ones unless `catchUp` was called. */
@@ -56,11 +66,46 @@ export class SchemaStore {
     return this.#reader.view
   }
 
-  async catchUp(): Promise<void> {
-    const deadlineMs = this.#ports.clock.monotonicMs() + requestTimeoutMs
+  catchUp(): Promise<void> {
+    return this.#afterReading(async () => {})
+  }
+
+  /** Like `catchUp`, but gives up quickly and without an error during an outage. */
+  async tryCatchUp(): Promise<void> {
+    const deadlineMs = this.#ports.clock.monotonicMs() + optionalReadMs
     await this.#retry(deadlineMs, () => this.#readToEnd(deadlineMs)).catch((error: unknown) => {
+      if (!(error instanceof TransientError)) throw error
+    })
+  }
+
+  /** Catches up, reports any loss to the controller, and writes lost records again if it can. */
+  async audit(): Promise<void> {
+    await this.#afterReading(async read => {
+      if (!this.#ledger.isCheckpointCurrent) await this.#ledger.audit(read)
+    })
+    await this.#rewriteLostRecords()
+  }
+
+  /** Ends the health warning about lost schemas, and returns their number. */
+  async acceptLoss(): Promise<number> {
+    await this.audit()
+    return this.#afterReading(read => this.#ledger.audit(read, { acceptsLoss: true }))
+  }
+
+  async #afterReading<T>(work: (readAgain: () => Promise<void>) => Promise<T>): Promise<T> {
+    const deadlineMs = this.#ports.clock.monotonicMs() + requestTimeoutMs
+    const read = (): Promise<void> => this.#readToEnd(deadlineMs)
+    return this.#retry(deadlineMs, () => read().then(() => work(read))).catch((error: unknown) => {
       throw error instanceof TransientError ? this.#unavailable(error) : error
     })
+  }
+
+  async #rewriteLostRecords(): Promise<void> {
+    for (const lost of this.#reader.view.lostStates) {
+      await this.#writeBatches(({ state }) => firstBatch(lostRecords(lost, state)))
+      const { view } = this.#reader
+      view.lostStates = view.lostStates.filter(each => each !== lost)
+    }
   }
 
   /** Calls `decide` again after each conflict. Resolves when its records are committed. */
@@ -68,23 +113,16 @@ export class SchemaStore {
     // Check outside the write queue whether there is anything to write. Most registrations change
     // nothing, and must not wait behind writes that cannot replicate.
     await this.catchUp()
-    const decideOnce = this.#memoize(decide)
-    const preview = decideOnce(this.catalog)
-    if (preview.records.length === 0) return preview.result
-    const first = await this.#enqueue(decideOnce)
-    for (let last = first; last.hasMore === true;) last = await this.#enqueue(decideOnce)
-    return first.result
+    await this.#rewriteLostRecords()
+    return this.#writeBatches(decide)
   }
 
-  /** Avoids repeating a compatibility check while the state is unchanged. */
-  #memoize<T>(decide: Decide<T>): Decide<T> {
-    let last: { catalog: SchemaCatalog; offset: number; decision: WritePlan<T> } | undefined
-    return catalog => {
-      const offset = this.#reader.view.nextOffset
-      if (last?.catalog !== catalog || last.offset !== offset)
-        last = { catalog, offset, decision: decide(catalog) }
-      return last.decision
-    }
+  async #writeBatches<T>(decide: Decide<T>): Promise<T> {
+    const preview = decide(this.catalog)
+    if (preview.records.length === 0) return preview.result
+    const first = await this.#enqueue(decide)
+    for (let last = first; last.hasMore === true;) last = await this.#enqueue(decide)
+    return first.result
   }
 
   #enqueue<T>(decide: Decide<T>): Promise<WritePlan<T>> {
@@ -109,6 +147,8 @@ export class SchemaStore {
     // Track only the last batch sent. Earlier ones can no longer commit, because other records have
     // taken their offsets.
     let sent: { readonly decision: WritePlan<T>; readonly view: SchemaCatalog } | undefined
+    // A write keeps its ID across conflicts, so a retry is faster than another node's new write.
+    let reservedId: number | undefined
     const attempt = async (): Promise<WritePlan<T>> => {
       let triedOffset = -1
       for (;;) {
@@ -119,13 +159,23 @@ export class SchemaStore {
         if (sent !== undefined && sent.view !== this.catalog)
           throw this.#unknownOutcome('the topic was reloaded')
         if (this.#reader.view.topicId === null) await this.#createTopic(deadlineMs)
-        if (sent === undefined) await this.#topic.requireSafeToWrite()
+        if (sent === undefined && reservedId === undefined) await this.#topic.requireSafeToWrite()
+        // Detect a loss first, because new records could mask it.
+        if (sent === undefined && !this.#ledger.isViewAudited)
+          await this.#ledger.audit(() => this.#readToEnd(deadlineMs))
         const { view, location } = this.#reader
         if (location?.topicId !== view.topicId) throw new TransientError('the leader is not known')
         if (view.nextOffset === triedOffset)
           throw new TransientError('an earlier write or transaction is not committed yet')
-        const decision = decide(view)
+        const decision = decide({ ...view, allocatedId: reservedId })
         if (decision.records.length === 0) return decision
+        const { newId } = decision
+        // An import, a mirroring tool or an earlier release can take an ID after it was allocated.
+        const isTaken = newId?.kind === 'allocated' && view.state.knowsId(newId.id)
+        if (newId !== undefined && (newId.id !== reservedId || isTaken)) {
+          reservedId = await this.#ledger.reserve(newId)
+          continue
+        }
         sent = { decision, view }
         const records = [...view.state.missingHighestIdRecord(), ...decision.records]
         triedOffset = view.nextOffset

@@ -8,7 +8,9 @@ import {
   encodeBatch,
   errorCodes,
   errorInfo,
+  privateApis,
   type RecordHeader,
+  type RequestOf,
 } from '@trimaran/protocol'
 import { RegistryError } from '../core/errors.ts'
 import type { StoredRecord } from '../core/records.ts'
@@ -203,6 +205,16 @@ export class SchemaTopic {
       )
   }
 
+  async updateIds(
+    highestId: number,
+    changes: Partial<RequestOf<typeof privateApis.updateSchemaIds>> = {},
+  ) {
+    const request = { highestId, importedId: 0, allocates: false, checkpoints: [], ...changes }
+    const response = await this.#ports.request('any', privateApis.updateSchemaIds, request)
+    this.#check(response)
+    return response
+  }
+
   async #requestCreation(replicationFactor: number, { validateOnly = false } = {}) {
     const configs = Object.entries({
       'cleanup.policy': 'compact',
@@ -257,7 +269,7 @@ export class SchemaTopic {
     if (policy.includes('delete'))
       throw new RegistryError(
         'storeFailed',
-        `Topic ${this.name} has cleanup.policy=${policy}, so retention would delete schemas. Set its cleanup.policy to compact.`,
+        `Topic ${this.name} has cleanup.policy=${policy}, so retention deletes schemas. Set its cleanup.policy to compact, and run "trimaran why" to see if any are lost.`,
       )
     await this.#requireNoOtherRegistry(brokers.map(each => each.nodeId))
   }

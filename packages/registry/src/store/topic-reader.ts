@@ -5,6 +5,7 @@ import {
   countSkippedOffsets,
 } from '@trimaran/client/fetched-records'
 import type { LogEvent } from '@trimaran/common'
+import { checkpointOf, countMissingIds } from '../core/loss.ts'
 import { type SchemaCatalog, SchemaParser } from '../core/parser.ts'
 import { RegistryState } from '../core/state.ts'
 import { TransientError } from './ports.ts'
@@ -13,16 +14,20 @@ import type { Location, SchemaTopic } from './schema-topic.ts'
 /** The state after replaying a topic up to `nextOffset`. */
 interface View extends SchemaCatalog {
   readonly topicId: string | null
+  readonly startOffset: number
+  lostStates: readonly RegistryState[]
   nextOffset: number
   lastEpoch: number
   warningCount: number
 }
 
-function emptyView(topicId: string | null, nextOffset: number): View {
+function emptyView(topicId: string | null, nextOffset: number, memoryBytes?: number): View {
   const state = new RegistryState()
   return {
     state,
-    parser: new SchemaParser(state),
+    parser: new SchemaParser(state, memoryBytes),
+    lostStates: [],
+    startOffset: nextOffset,
     topicId,
     nextOffset,
     lastEpoch: -1,
@@ -43,11 +48,12 @@ const decoder = new TextDecoder()
 
 /** Replays the committed records of the schemas topic. */
 export class TopicReader {
-  view = emptyView(null, 0)
+  view: View
   /** Null if the topic does not exist, or if the last read failed. */
   location: Location | null = null
   readonly #topic: SchemaTopic
   readonly #events: ReaderEvents
+  readonly #memoryBytes: number | undefined
   #currentRead: Promise<unknown> = Promise.resolve()
   #nextRead: Promise<void> | null = null
   /**
@@ -56,7 +62,9 @@ export class TopicReader {
    */
   #loading: { readonly view: View; readonly leaderEpoch: number } | null = null
 
-  constructor(topic: SchemaTopic, events: ReaderEvents) {
+  constructor(topic: SchemaTopic, events: ReaderEvents, memoryBytes?: number) {
+    this.#memoryBytes = memoryBytes
+    this.view = emptyView(null, 0, memoryBytes)
     this.#topic = topic
     this.#events = events
   }
@@ -84,7 +92,7 @@ export class TopicReader {
   async #read(): Promise<void> {
     const location = (this.location ??= await this.#topic.locate())
     if (location === null) {
-      if (this.view.topicId !== null) this.#replaceView(emptyView(null, 0))
+      if (this.view.topicId !== null) this.#replaceView(emptyView(null, 0, this.#memoryBytes))
       return
     }
     await this.#topic.confirmLeader(location)
@@ -97,7 +105,7 @@ export class TopicReader {
     const { topicId, leaderEpoch } = location
     if (this.#loading?.view.topicId !== topicId || this.#loading.leaderEpoch !== leaderEpoch)
       this.#loading = {
-        view: emptyView(topicId, await this.#topic.startOffset(location)),
+        view: emptyView(topicId, await this.#topic.startOffset(location), this.#memoryBytes),
         leaderEpoch,
       }
     const { view } = this.#loading
@@ -108,15 +116,15 @@ export class TopicReader {
   }
 
   #replaceView(view: View): void {
-    const { highestId } = this.view.state
+    const { state, lostStates } = this.view
+    const { highestId } = state
     const { logEvent, onInvalidate } = this.#events
     const topic = this.#topic.name
-    if (view.state.highestId < highestId) {
-      const hint = 'the topic was deleted or truncated; import the schemas from a backup'
-      logEvent('warn', 'schemas topic lost records', { topic, highestId, hint })
-      // Never reassign the lost IDs, since clients and existing records still use them.
-      view.state.highestId = highestId
-    }
+    const hasLostIds = countMissingIds(checkpointOf(this.view), view) > 0
+    const hint = 'this node still has them in memory, and writes them again'
+    if (hasLostIds) logEvent('warn', 'schemas topic lost records', { topic, highestId, hint })
+    view.lostStates = hasLostIds ? [state, ...lostStates] : lostStates
+    view.state.highestId = Math.max(view.state.highestId, highestId)
     this.view = view
     logEvent('info', 'schemas loaded', {
       topic,
@@ -131,7 +139,8 @@ export class TopicReader {
     for (;;) {
       const from = view.nextOffset
       const response = await this.#topic.fetch(location, from, view.lastEpoch)
-      if (response === null) return false
+      // Retention or DeleteRecords may have removed records that the view still contains.
+      if (response === null || response.logStartOffset > view.startOffset) return false
       const bytes = response.records ?? new Uint8Array()
       const aborted = response.abortedTransactions
       const { records, nextOffset } = decodeFetchedRecords(

@@ -61,6 +61,7 @@ const registryPermissions: PermissionCeiling = new Set([
   'read topic',
   'write topic',
   'describe group',
+  'clusterAction cluster',
 ])
 
 /** Returns the upper bound on the request's permissions, or undefined if only the ACLs apply. */

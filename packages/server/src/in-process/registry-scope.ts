@@ -3,7 +3,14 @@
  * node that executes its requests confines it to the APIs that it needs and to its own topic.
  */
 import type { Image } from '@trimaran/metadata'
-import { apis, codecsOf, ProtocolError, decodeRequestHeader, Reader } from '@trimaran/protocol'
+import {
+  apis,
+  codecsOf,
+  privateApis,
+  ProtocolError,
+  decodeRequestHeader,
+  Reader,
+} from '@trimaran/protocol'
 
 interface TopicReference {
   readonly name?: string | null
@@ -18,6 +25,7 @@ function referencedTopics(reader: Reader): readonly TopicReference[] | null {
   switch (apiKey) {
     case apis.apiVersions.key:
     case apis.listGroups.key:
+    case privateApis.updateSchemaIds.key:
       return []
     case apis.metadata.key:
       // In version 0, an empty list means all topics.

@@ -14,6 +14,7 @@ import {
   type MetadataRecord,
   newTier,
   recoveryProducerIdMargin,
+  withSchemaIdMargin,
   snapshotRecords,
 } from '@trimaran/metadata'
 import {
@@ -185,12 +186,12 @@ function withNewTierId(image: Image, history: HistoryName): Image {
 }
 
 /**
- * Returns the snapshot records, with epochs and the next producer ID raised above any value that
+ * Returns the snapshot records, with epochs, producer and schema IDs raised above any value that
  * the lost part of the metadata log may have assigned.
  */
 function recordsWithBumpedEpochs(image: Image): MetadataRecord[] {
   const nextProducerId = image.nextProducerId + recoveryProducerIdMargin
-  return [...snapshotRecords({ ...image, nextProducerId })].map(record =>
+  return [...snapshotRecords({ ...withSchemaIdMargin(image), nextProducerId })].map(record =>
     record.kind === 'partition'
       ? {
           ...record,

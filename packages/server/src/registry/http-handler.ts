@@ -108,13 +108,16 @@ export class HttpHandler {
 
   async #forward(request: IncomingMessage, method: string, url: string): Promise<RegistryResponse> {
     if (Number(request.headers['content-length']) > bodyBytesMax) return tooLarge
+    // A body is held as a buffer, as text in both threads, and parsed.
+    const shareBytes = this.#context.config.memory.workerBytes.registry / 32
+    const bytesMax = Math.min(inFlightBytesMax, Math.max(shareBytes, bodyBytesMax))
     let reservedBytes = 0
     try {
       const body = await readBody(request, sizeBytes => {
         reservedBytes += sizeBytes
         this.#inFlightBytes += sizeBytes
         if (reservedBytes > bodyBytesMax) return tooLarge
-        return this.#inFlightBytes > inFlightBytesMax ? overloaded : null
+        return this.#inFlightBytes > bytesMax ? overloaded : null
       })
       return typeof body === 'string' ? await this.service.execute({ method, url, body }) : body
     } finally {

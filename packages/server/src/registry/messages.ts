@@ -7,6 +7,8 @@ import type { Ping, Reply } from '@trimaran/runtime/threads/supervised-worker'
 import type { DialMessage } from '../in-process/dial.ts'
 
 export interface WorkerData {
+  /** The thread's share of the node's memory limit. */
+  readonly budgetBytes: number
   readonly topic: string
   readonly bootstrapServers: string
 }
@@ -25,12 +27,18 @@ export interface VerifiedLogin extends Login {
 export type Call =
   | { readonly kind: 'request'; readonly request: RegistryRequest }
   | { readonly kind: 'clear' }
+  | { readonly kind: 'status' }
   | LoginCall
 
 /** The result of each kind of call. Any call can also fail with an error response. */
 export type Result<Kind extends Call['kind'] = Call['kind']> =
   | RegistryResponse
-  | { request: never; clear: null; login: VerifiedLogin | null }[Kind]
+  | {
+      request: never
+      clear: null
+      status: { exceedsMemory: boolean }
+      login: VerifiedLogin | null
+    }[Kind]
 
 export type ToWorker = (Call & { readonly id: number }) | Ping
 

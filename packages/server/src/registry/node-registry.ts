@@ -1,4 +1,4 @@
-/** Binds the schema registry's port. Everything else is loaded at the first request. */
+/** Binds the schema registry's port. Everything else is loaded when it is first needed. */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { LogEvent } from '@trimaran/common'
@@ -17,6 +17,7 @@ import type { HttpHandler } from './http-handler.ts'
 import { inheritedTlsSettings, type RegistryPolicy, registryPolicy } from './policy.ts'
 import { internalError, Responder } from './responder.ts'
 import type { RegistryIdentity } from './service.ts'
+import { memoryWarning, schemasTopicWarnings } from './topic-health.ts'
 
 /**
  * The connection limit, above which the least recently used connection is closed. Serializers cache
@@ -34,6 +35,7 @@ const serverOptions = {
 }
 /** Closes the connection of a client that does not read its response. */
 const socketTimeoutMs = 90_000
+const monitorIntervalMs = 5000
 
 export interface NodeRegistry {
   /** The bound port of the first address. */
@@ -42,7 +44,7 @@ export interface NodeRegistry {
   readonly stores: Pick<Https, 'applyDynamicConfig'> | null
   /** Authorizes and handles a request of a user who is already authenticated. Never rejects. */
   request(identity: RegistryIdentity, request: RegistryRequest): Promise<RegistryResponse>
-  /** Permanently deletes all subjects, compatibility levels and modes. IDs are not reused. */
+  /** Deletes all subjects, compatibility levels and modes. Their IDs still resolve. */
   clear(): Promise<void>
   close(): Promise<void>
 }
@@ -105,13 +107,37 @@ class RegistryServer implements NodeRegistry {
   readonly #context: RegistryContext
   readonly #servers: Server[] = []
   readonly #closing = new AbortController()
+  readonly #monitor = setInterval(() => void this.#check(), monitorIntervalMs).unref()
   #handler: HttpHandler | null = null
+  #exceedsMemory = false
 
   constructor(context: Omit<RegistryContext, 'connections' | 'responder' | 'closed'>) {
     const connections = new ConnectionTable(connectionsMax)
-    const responder = new Responder(context.metrics)
+    const responder = new Responder(context.metrics, context.config.memory.workerBytes.registry)
     this.#context = { ...context, connections, responder, closed: this.#closing.signal }
     this.stores = context.https
+    context.host.warningSources.add(this)
+  }
+
+  warnings(): string[] {
+    const { host, policy, config } = this.#context
+    const found = host.node ? schemasTopicWarnings(host.node.image, policy.topic, config) : []
+    return this.#exceedsMemory ? [...found, memoryWarning] : found
+  }
+
+  /** The topic's leader runs its worker even without requests, so that a loss is detected. */
+  async #check(): Promise<void> {
+    const { host, policy, config } = this.#context
+    const leader = host.node?.image.topicsByName.get(policy.topic)?.partitions[0]?.leader
+    if (leader !== config.nodeId && this.#handler?.service.thread.isRunning !== true) return
+    try {
+      const { service } = await this.#load()
+      if (!service.isReady) return
+      const status = await service.thread.call({ kind: 'status' })
+      if ('exceedsMemory' in status) this.#exceedsMemory = status.exceedsMemory
+    } catch (error) {
+      this.#onError(error)
+    }
   }
 
   async listen(): Promise<void> {
@@ -151,6 +177,7 @@ class RegistryServer implements NodeRegistry {
 
   async close(): Promise<void> {
     this.#closing.abort()
+    clearInterval(this.#monitor)
     for (const server of this.#servers) server.close()
     this.#context.connections.close()
     this.#context.https?.close()

@@ -10,9 +10,10 @@ import {
 } from '@trimaran/registry/exchange'
 import { Registry } from '@trimaran/registry/registry'
 import { type Caller, connect, lowerThreadPriority } from '../in-process/dial.ts'
+import { limitWorkerGarbage } from '../in-process/worker-memory.ts'
 import type { Call, FromWorker, LoginCall, Result, ToWorker, WorkerData } from './messages.ts'
 
-const { topic, bootstrapServers } = workerData as WorkerData
+const { topic, bootstrapServers, budgetBytes } = workerData as WorkerData
 const parent = must(parentPort, 'the schema registry must run in a worker thread')
 const send = (message: FromWorker): void => parent.postMessage(message)
 const logEvent: LogEvent = (...event) => send({ kind: 'log', event })
@@ -30,9 +31,13 @@ const self: Caller = {
   isBackgroundPoller: false,
 }
 
+/** The idle thread takes this much of its share. The smallest node gets as much for schemas. */
+const threadBytes = 16 << 20
+
 const registry = new Registry({
   client: { bootstrapServers, prefersBootstrap: true, dial: async to => connect(to, self) },
   topic,
+  memoryBytes: Math.max(budgetBytes - threadBytes, threadBytes),
   logEvent,
   onInvalidate: () => send({ kind: 'invalidate' }),
 })
@@ -56,6 +61,7 @@ async function execute(call: Call): Promise<Result> {
   try {
     if (call.kind === 'request') return limitSize(await registry.handle(call.request))
     if (call.kind === 'login') return await logIn(call)
+    if (call.kind === 'status') return { exceedsMemory: registry.exceedsMemory }
     await registry.clear()
     return null
   } catch (err) {
@@ -67,6 +73,7 @@ async function execute(call: Call): Promise<Result> {
 }
 
 lowerThreadPriority()
+limitWorkerGarbage(budgetBytes)
 parent.on('message', (message: ToWorker) => {
   if (message.kind === 'ping') send({ kind: 'pong' })
   else void execute(message).then(result => send({ kind: 'result', id: message.id, result }))

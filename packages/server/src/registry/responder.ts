@@ -37,9 +37,11 @@ const requests = bean(
 export class Responder {
   readonly #metrics: MetricsRegistry
   readonly #counters: Record<number, Counter> = {}
+  readonly #unsentBytesMax: number
   #unsentBytes = 0
 
-  constructor(metrics: MetricsRegistry) {
+  constructor(metrics: MetricsRegistry, budgetBytes: number) {
+    this.#unsentBytesMax = Math.min(unsentBytesMax, Math.max(budgetBytes / 16, 2 << 20))
     this.#metrics = metrics
     // Create these series at 0, so that a Prometheus rate includes the first increment.
     for (const status of [200, 500]) this.#counter(status)
@@ -50,7 +52,7 @@ export class Responder {
     if (socket.destroyed) return
     const sizeBytes = Buffer.byteLength(body)
     if (sizeBytes > largeResponseBytes) {
-      if (this.#unsentBytes >= unsentBytesMax) return this.send(response, overloaded)
+      if (this.#unsentBytes >= this.#unsentBytesMax) return this.send(response, overloaded)
       this.#reserve(response, sizeBytes)
     }
     this.#counter(status).add()

@@ -12,6 +12,12 @@ const sizeOf = (url: string, { body }: RegistryResponse): number =>
 export class ResponseCache {
   #responses = new Map<string, RegistryResponse>()
   #chars = 0
+  readonly #charsMax: number
+
+  /** Takes at most a sixteenth of the registry's memory budget. */
+  constructor(budgetBytes = Infinity) {
+    this.#charsMax = Math.min(charsMax, budgetBytes / 32)
+  }
 
   get(url: string): RegistryResponse | undefined {
     return this.#responses.get(url)
@@ -26,7 +32,7 @@ export class ResponseCache {
     responses.set(url, response)
     this.#chars += sizeOf(url, response)
     for (const [oldestUrl, oldest] of responses) {
-      if (this.#chars <= charsMax) break
+      if (this.#chars <= this.#charsMax) break
       responses.delete(oldestUrl)
       this.#chars -= sizeOf(oldestUrl, oldest)
     }

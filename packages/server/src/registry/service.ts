@@ -21,6 +21,7 @@ import {
   requiredOperation,
 } from '@trimaran/registry/exchange'
 import { formatAddress, serveConnection } from '../in-process/connections.ts'
+import { workerResourceLimits } from '../in-process/worker-memory.ts'
 import { requestDelayMaxMs } from '../node/request-gate.ts'
 import type { WorkerData } from './messages.ts'
 import type { RegistryContext } from './node-registry.ts'
@@ -28,11 +29,10 @@ import { RegistryThread } from './registry-thread.ts'
 import { ResponseCache } from './response-cache.ts'
 
 /**
- * The heap limits of the registry's worker thread. The registry stores up to 64 MB of schema text,
- * which takes up to 128 MB as JavaScript strings. The rest of the heap is for indexes, parsing and
- * responses.
+ * The worker's heap limit. It does not depend on the memory limit, because the worker must load
+ * whatever the topic has: up to 64 MB of schema text, which takes up to 128 MB as strings.
  */
-const resourceLimits = { maxOldGenerationSizeMb: 512, maxYoungGenerationSizeMb: 16 }
+const heapMbMax = 512
 const readyPollMs = 25
 
 /**
@@ -49,7 +49,13 @@ function createThread(context: RegistryContext, onInvalidate: () => void): Regis
       host.endpoints[0],
     'a broker has no endpoint',
   )
-  const workerData: WorkerData = { topic: policy.topic, bootstrapServers: formatAddress(endpoint) }
+  const budgetBytes = config.memory.workerBytes.registry
+  const resourceLimits = workerResourceLimits(budgetBytes, heapMbMax)
+  const workerData: WorkerData = {
+    budgetBytes,
+    topic: policy.topic,
+    bootstrapServers: formatAddress(endpoint),
+  }
   // The worker opens two kinds of Kafka connection. One without a principal verifies a user's
   // password with SASL. The other is the registry's own, and reads and writes the schemas topic.
   const authenticationContext = { config, host, listenerName: policy.authListenerName }
@@ -76,7 +82,7 @@ function createThread(context: RegistryContext, onInvalidate: () => void): Regis
 export class RegistryService {
   readonly thread: RegistryThread
   readonly #context: RegistryContext
-  readonly #cache = new ResponseCache()
+  readonly #cache: ResponseCache
   readonly #logger: RateLimitedLogger
   readonly #authorizerSettings: AuthorizerSettings | null
   /** The authorizer for the latest ACLs. It is rebuilt when they change. */
@@ -84,6 +90,7 @@ export class RegistryService {
 
   constructor(context: RegistryContext) {
     this.#context = context
+    this.#cache = new ResponseCache(context.config.memory.workerBytes.registry)
     this.#logger = new RateLimitedLogger(context.logEvent, () => performance.now())
     this.#authorizerSettings = parseAuthorizerSettings(context.config.properties)
     this.thread = createThread(context, () => this.#cache.clear())

@@ -30,7 +30,7 @@ test('the worker starts at the first request, and requests are counted', async (
   )
 })
 
-test('a hard delete and clear() invalidate cached lookups', async () => {
+test('a hard delete invalidates cached lookups, and clear() keeps IDs', async () => {
   const lookups = []
   for (const type of ['int', 'long'])
     lookups.push(`GET /schemas/ids/${(await register(type, { type })).json.id}`)
@@ -40,7 +40,7 @@ test('a hard delete and clear() invalidate cached lookups', async () => {
   await call(host, 'DELETE /subjects/int?permanent=true')
   expect(await codes()).toEqual([40_403, 200])
   await host.registry.clear()
-  expect(await codes()).toEqual([40_403, 40_403])
+  expect(await codes()).toEqual([40_403, 200])
 })
 
 test.for([

@@ -94,7 +94,11 @@ export class DynamicConfigs {
     if (updates.length === 0) return
     requireSuccess(
       'features',
-      await this.#admin.request('updateFeatures', { validateOnly: false, updates }),
+      await this.#admin.request('updateFeatures', {
+        validateOnly: false,
+        updates,
+        schemaIds: null,
+      }),
     )
     await this.#admin.awaitPropagation(
       image => updates.every(({ name, level }) => featureLevelOf(image, name) === level),

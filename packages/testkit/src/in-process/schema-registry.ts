@@ -41,10 +41,7 @@ export class SchemaRegistry {
     await this.#proxy?.whenDrained()
   }
 
-  /**
-   * Deletes all schemas, but keeps their topic. Clients cache schema IDs, and a new topic would
-   * reuse those IDs for other schemas.
-   */
+  /** Deletes all subjects, but keeps their IDs resolvable, because clients cache them. */
   async clear(): Promise<void> {
     const { all, image, schemasTopic } = this.#nodes
     // Without the topic there is nothing to delete, and a call would start a worker thread.

@@ -9,6 +9,7 @@ import { schemasTopicOf } from '@trimaran/config/registry-listener'
 import { SupervisedWorker } from '@trimaran/runtime/threads/supervised-worker'
 import type { ConsoleNode } from '../lazy-console.ts'
 import { anyBroker, formatAddress, serveConnection } from '../../in-process/connections.ts'
+import { workerResourceLimits } from '../../in-process/worker-memory.ts'
 import type {
   BodyChunk,
   Notification,
@@ -26,6 +27,10 @@ const idleCheckIntervalMs = 5000
  */
 const restartBackoffMs = 2000
 const heapMbMax = 256
+
+/** A test cluster opens its console without `http.listener`, and so has no share for it. */
+const budgetOf = ({ memory }: ConsoleNode['config']): number =>
+  memory.limitBytes === Infinity ? Infinity : memory.workerBytes.console
 
 function createWorkerData(
   { config, consoleConfig, host, key, startedBy }: ConsoleNode,
@@ -65,6 +70,7 @@ function createWorkerData(
     sessions,
     mechanisms,
     bootstrapServers: formatAddress(endpoint ?? anyBroker),
+    budgetBytes: budgetOf(config),
     hasRegistry: host.registry !== null,
   }
 }
@@ -127,7 +133,7 @@ export class ConsoleThread {
       name: 'console',
       execArgv: [],
       workerData: createWorkerData(this.#node, this.#sessions),
-      resourceLimits: { maxOldGenerationSizeMb: heapMbMax, maxYoungGenerationSizeMb: 16 },
+      resourceLimits: workerResourceLimits(budgetOf(this.#node.config), heapMbMax),
     })
     if (!consoleConfig.isAlwaysOn) {
       const intervalMs = Math.min(idleCheckIntervalMs, idleMs)

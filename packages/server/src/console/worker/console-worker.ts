@@ -13,9 +13,10 @@ import { type HostPort, must } from '@trimaran/common'
 import type { RegistryResponse } from '@trimaran/registry/exchange'
 import { RegistryClientError, type RegistryTransport } from '@trimaran/registry/rest-client'
 import { connect, lowerThreadPriority } from '../../in-process/dial.ts'
+import { limitWorkerGarbage } from '../../in-process/worker-memory.ts'
 import type { BodyChunk, FromWorker, ResponseHead, ToWorker, WorkerData } from './messages.ts'
 
-const { settings, policy, sessions, mechanisms, bootstrapServers, hasRegistry } =
+const { settings, policy, sessions, mechanisms, bootstrapServers, hasRegistry, budgetBytes } =
   workerData as WorkerData
 const parent = must(parentPort, 'the console must run in a worker thread')
 const send = (message: FromWorker): void => parent.postMessage(message)
@@ -88,6 +89,7 @@ async function handleRequest(request: HttpRequest, port: MessagePort): Promise<v
 }
 
 lowerThreadPriority()
+limitWorkerGarbage(budgetBytes)
 parent.on('message', (message: ToWorker) => {
   if (message.kind === 'ping') send({ kind: 'pong' })
   else void handleRequest(message.request, message.port)

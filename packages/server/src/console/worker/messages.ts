@@ -14,6 +14,8 @@ import type { DialMessage } from '../../in-process/dial.ts'
 import type { RegistryIdentity } from '../../registry/service.ts'
 
 export interface WorkerData {
+  /** The thread's share of the node's memory limit. */
+  readonly budgetBytes: number
   readonly settings: ConsoleSettings
   readonly policy: AuthPolicy
   /** The login sessions. The main thread keeps a copy, so that they survive a worker restart. */

@@ -1,0 +1,61 @@
+/** How a broker protects the schema registry's IDs and topic. */
+import {
+  type ControllerRequests,
+  groupsFormatVersion,
+  schemaIdsOf,
+  Settings,
+} from '@trimaran/metadata'
+import { errorCodes, type privateApis, type RequestOf } from '@trimaran/protocol'
+import { forward } from '../forward.ts'
+import { awaitFormatVersion } from './cluster-format.ts'
+import type { AdminContext } from './handler.ts'
+
+/** Shorter than the registry's request timeout, so that it learns the cause. */
+const forwardTimeoutMs = 2500
+
+export async function forwardSchemaIds(
+  schemaIds: RequestOf<typeof privateApis.updateSchemaIds>,
+  context: AdminContext,
+) {
+  if (await awaitFormatVersion(context, groupsFormatVersion)) {
+    const request = { validateOnly: false, updates: [], schemaIds, asker: null }
+    const forwarded = await forward(context.controller, 'updateFeatures', request, forwardTimeoutMs)
+    if (forwarded.kind === 'failed') return forwarded
+    const { schemaIds: result, ...outcome } = forwarded.response
+    if (result || outcome.errorCode !== errorCodes.NONE) return { ...outcome, ...result }
+  }
+  // Until a rolling upgrade reaches the controller, conditional appends alone keep IDs unique.
+  const { floor, gap, lostIdMax } = schemaIdsOf(context.image())
+  const usedIdMax = Math.max(floor + gap, schemaIds.highestId)
+  return { errorCode: errorCodes.NONE, floor: usedIdMax + Number(schemaIds.allocates), lostIdMax }
+}
+
+/**
+ * Returns the reason to reject a destructive change, or null for any other topic. The registry
+ * cannot use a topic with several partitions, so such a topic can be deleted.
+ */
+export function schemasTopicProblem(
+  name: string | undefined,
+  change: string,
+  context: AdminContext,
+): string | null {
+  const settings = new Settings(context.config.properties)
+  const topic = settings.text('schema.registry.topic')?.trim() || '_schemas'
+  if (name !== topic || !settings.text('schema.registry.listener')?.trim()) return null
+  if (context.image().topicsByName.get(topic)?.partitions.length !== 1) return null
+  return `The schema registry stores its schemas in ${name}, and records cannot be decoded without them. To ${change}, first remove schema.registry.listener from all brokers.`
+}
+
+export function schemasConfigProblem(
+  resource: ControllerRequests['alterConfigs']['request']['resources'][number],
+  context: AdminContext,
+): string | null {
+  // Without an override, the topic has the brokers' policy, which is `delete` by default.
+  const mayEnableRetention = resource.changes.some(
+    ({ name, operation, value }) =>
+      name === 'cleanup.policy' && operation !== 'subtract' && (value?.includes('delete') ?? true),
+  )
+  return resource.resourceType === 'topic' && mayEnableRetention
+    ? schemasTopicProblem(resource.resourceName, 'change its cleanup.policy', context)
+    : null
+}

@@ -1,0 +1,41 @@
+import { withClient } from '@trimaran/client'
+import { zeroUuid } from '@trimaran/common'
+import { apis } from '@trimaran/protocol'
+import { startCluster } from 'trimaran'
+import { expect, test } from 'vitest'
+
+const name = '_schemas'
+
+test('clients cannot destroy the topic, and a loss is reported until it is accepted', async () => {
+  await using cluster = await startCluster({ nodes: 1, registry: true })
+  const call = async (method, path, schema?) =>
+    (await fetch(cluster.registryUrl + path, { method, body: JSON.stringify({ schema }) })).json()
+  const send = (api, body) =>
+    withClient({ bootstrapServer: cluster.bootstrapServers }, async client =>
+      JSON.stringify(await client.request(api, { timeoutMs: 5000, validateOnly: false, ...body })),
+    )
+  const report = () => JSON.stringify(cluster.explain())
+  await call('POST', '/subjects/a/versions', '"int"')
+  expect(await call('DELETE', '/schemas/lost')).toEqual({ lost: 0 })
+
+  const alter = (...configs) => ({ resources: [{ resourceType: 2, resourceName: name, configs }] })
+  const policy = (configOperation, value) =>
+    alter({ name: 'cleanup.policy', configOperation, value })
+  for (const [api, body] of [
+    [apis.deleteTopics, { topics: [{ name, topicId: zeroUuid }], topicNames: [] }],
+    [apis.createPartitions, { topics: [{ name, count: 2, assignments: null }] }],
+    [apis.incrementalAlterConfigs, policy(2, 'delete')],
+    [apis.alterConfigs, alter()],
+  ])
+    expect(await send(api, body)).toContain('first remove schema.registry.listener')
+  expect(await send(apis.incrementalAlterConfigs, policy(0, 'compact'))).toContain('"errorCode":0')
+
+  // The restart discards the copy in memory, and the test kit's deletion bypasses the brokers.
+  await cluster.restart(1)
+  await cluster.deleteTopic(name)
+  expect(report()).toContain('has lost 1 of 1 schema IDs')
+  expect(await call('POST', '/subjects/b/versions', '"long"')).toMatchObject({ id: 2 })
+  expect(report()).toContain('has lost 1 of 1 schema IDs')
+  expect(await call('DELETE', '/schemas/lost')).toEqual({ lost: 1 })
+  await expect.poll(report).not.toContain('has lost')
+}, 60_000)
