@@ -125,7 +125,9 @@ test.runIf(hasS3Server && hasKcat).each(s3ServerKinds)(
     const lost = await startSecured(settings)
     async function untilUploaded(topic: string, records): Promise<void> {
       const pending = async () => {
-        const ends = endsOf(JSON.parse(await lost.admin('restore --dry-run --json')), topic)
+        const report = await lost.admin('restore --dry-run --json')
+        if (/abortedTransactions|groupOffsetsTimeMs/.test(report)) return records.length
+        const ends = endsOf(JSON.parse(report), topic)
         return records.filter(({ partition, offset }) => offset >= ends[partition]).length
       }
       await expect.poll(pending, patiently).toBe(0)

@@ -202,6 +202,8 @@ describe('an incomplete bucket', () => {
       await backUp()
     }
     const options = { allowsIncomplete: true, tierId: lost.base.tier.id }
+    world.bucket.objects.get(world.keys('.1.chunk')[0])[30]++
+    await expect(lost.plan()).rejects.toThrow(/fails its checksum.*the previous backup/)
     lose(world.keys('.1.chunk'))
     await expect(lost.plan()).rejects.toThrow('the previous backup, which ends at offset 1')
     expect(contentOf((await replace(lost, options)).log)).toEqual(['0:a=1'])

@@ -66,11 +66,18 @@ test(
     // A corrupt chunk holds the restore up, so that the crash happens in the middle of it.
     const chunk = globSync(`${bucket}/*/backups/topics/${stateId}/0/*.chunk`).toSorted().at(-1)
     const intact = readFileSync(chunk)
-    writeFileSync(chunk, intact.toReversed())
     const second = await start(bucket, 3)
     await second.run('topics create state --partitions 2')
     // This starts a group coordinator on an empty offsets topic, which the restore must replace.
     await second.attempt('groups describe audit')
+    // The plan would reject a chunk that is already corrupt.
+    for (const { restores } of second.brokers().map(each => each.replicas.tiering)) {
+      const begin = restores.begin.bind(restores)
+      restores.begin = (...args) => {
+        writeFileSync(chunk, intact.toReversed())
+        return begin(...args)
+      }
+    }
     const restoring = second.attempt('restore')
     const problem = () => second.brokers()[0].replicas.tiering?.restores.progress().problem
     await expect.poll(problem, patiently).toMatch(/fails its checksum/)

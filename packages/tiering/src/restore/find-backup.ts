@@ -1,6 +1,5 @@
 /** Chooses the backup from which a compacted or internal partition is restored. */
 import type { TopicId } from '@trimaran/common'
-import type { ObjectStore } from '@trimaran/common/object-store'
 import {
   backupSizeBytes,
   chunksOf,
@@ -21,7 +20,7 @@ import {
   unusableSource,
 } from './partition-source.ts'
 
-export interface CompleteBackup {
+interface CompleteBackup {
   readonly key: string
   readonly backup: PartitionBackup
   readonly error: null
@@ -38,7 +37,7 @@ interface IncompleteBackup {
  * must be found before that starts.
  */
 export async function* readBackups(
-  store: ObjectStore,
+  { store, verifyChunks }: PlanContext,
   prefix: string,
 ): AsyncGenerator<CompleteBackup | IncompleteBackup> {
   const listed = await collect(listKeys(store, prefix))
@@ -54,9 +53,8 @@ export async function* readBackups(
     // A listing of a running cluster's objects is not a snapshot.
     if (findMissing(backup)) keys = new Set(await collect(listKeys(store, prefix)))
     const missing = findMissing(backup)
-    yield missing
-      ? { key, backup, error: missingObject(store, missing.key) }
-      : { key, backup, error: null }
+    const error = missing ? missingObject(store, missing.key) : await verifyChunks(chunksOf(backup))
+    yield error === null ? { key, backup, error: null } : { key, backup, error }
   }
 }
 
@@ -83,7 +81,7 @@ export async function findBackup(
   const prefix = partitionBackupsPrefix(tierId, topicId, partition)
   let damaged: PartitionSource | null = null
   let cause: string | null = null
-  for await (const { key, backup, error } of readBackups(search.store, prefix)) {
+  for await (const { key, backup, error } of readBackups(search, prefix)) {
     cause ??= error?.message ?? null
     if (backup === null) continue
     const isNewer = tierId === search.tierId && backup.metadataOffset > search.backup.metadataOffset

@@ -8,6 +8,7 @@ import {
 import type { RestoredPartition, RestoredTopic } from '@trimaran/common/restore-report'
 import type { Image, RemoteLog } from '@trimaran/metadata'
 import type { CheckpointFile, GroupPosition } from '../backup/checkpoints.ts'
+import type { BackupChunk } from '../backup/format.ts'
 import type { RestoreSource } from './source.ts'
 
 export interface PlanContext extends RestoreSource {
@@ -21,6 +22,7 @@ export interface PlanContext extends RestoreSource {
   readonly checkpoints: CheckpointFile['checkpoints']
   /** The keys of the partitions that are known to have had a backup. */
   readonly backedUp: ReadonlySet<string>
+  readonly verifyChunks: (chunks: readonly BackupChunk[]) => Promise<Error | null>
   readonly warnings: string[]
 }
 
@@ -49,7 +51,7 @@ export interface PartitionSource {
   /** True if the manifest or backup was written after the metadata backup. */
   readonly isNewer: boolean
   /**
-   * Set if the newest upload is incomplete. `offer` describes `planned`, unless that is unusable.
+   * Set if the newest upload is incomplete. `offer` describes `planned`, if that is usable.
    */
   readonly problem?: { readonly cause: string; readonly offer: string | null }
 }

@@ -82,14 +82,14 @@ const hasRecordsAfter = (backup: PartitionBackup, position: GroupPosition): bool
  * would restart at the log start offsets. This returns the backup before that copy, if it exists.
  */
 async function findBackupAt(
-  store: ObjectStore,
+  search: PlanContext,
   newest: { key: string; backup: PartitionBackup },
   position: GroupPosition,
 ) {
   let chosen = newest
   let later = newest.backup
   const prefix = newest.key.slice(0, newest.key.lastIndexOf('/') + 1)
-  for await (const earlier of readBackups(store, prefix)) {
+  for await (const earlier of readBackups(search, prefix)) {
     if (!hasRecordsAfter(later, position)) break
     if (earlier.error !== null || earlier.key >= newest.key) continue
     const { fullCopyWallMs, startOffset } = earlier.backup
@@ -123,7 +123,9 @@ export async function planGroups(
       applicable.get(partitionKey(topicId, partition)) ?? {}
     if (!backup.hasCheckpoints || !hasRecordsAfter(backup, position)) return planned
     const chosen =
-      position.offset === 0 ? { key, backup } : await findBackupAt(store, { key, backup }, position)
+      position.offset === 0
+        ? { key, backup }
+        : await findBackupAt(search, { key, backup }, position)
     oldestMs = Math.min(oldestMs, wallMs, chosen.backup.writtenWallMs)
     return { ...planBackup(partition, chosen.key, chosen.backup), rewindTo: position }
   }

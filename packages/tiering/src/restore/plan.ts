@@ -16,12 +16,16 @@ import {
 } from '../backup/format.ts'
 import { collect, runInSlices } from '../backup/steps.ts'
 import { listKeys, readDocument } from '../format/document.ts'
+import { ChunkVerifier } from './chunk-verifier.ts'
 import { orDamage, type PlanContext, type PlannedTopic } from './partition-source.ts'
 import { planGroups, readCheckpoints } from './plan-groups.ts'
 import { planTopics } from './plan-topics.ts'
 import { chooseSource, RestoreError, type RestoreSource } from './source.ts'
 
 export { RestoreError } from './source.ts'
+
+/** Limits how long large compacted topics delay a restore. It covers 12 GB at 100 MB/s. */
+const verificationMaxMs = 120_000
 
 export interface PlanOptions {
   readonly tierId?: string | null
@@ -33,7 +37,7 @@ export interface PlanOptions {
   readonly allowsIncomplete?: boolean
   /** Restores the newest group offsets, even if the groups' output is not restored. */
   readonly usesLatestOffsets?: boolean
-  /** Lets other tasks run while the metadata are decoded. */
+  /** Lets other tasks run while the metadata are decoded, and limits the verification time. */
   readonly clock?: Clock
 }
 
@@ -106,15 +110,21 @@ export async function planRestore(
   const { inherited } = must(image.tier, 'a metadata backup must have a tier')
   const tierIds = [...inherited.map(({ id }) => id), source.tierId]
   const plan = { ...source, backup, image, tierIds, warnings }
+  const nowMs = (): number => options.clock?.monotonicMs() ?? 0
+  const deadlineMs = nowMs() + verificationMaxMs
+  const verifier = new ChunkVerifier(store, () => nowMs() < deadlineMs)
   const search: PlanContext = {
     ...plan,
     ...(await readCheckpoints(store, source.tierId, warnings)),
     store,
+    verifyChunks: chunks => verifier.verify(chunks),
     excluded: new Set(options.excludedTopics),
     excludedPartitions: new Set(options.excludedPartitions),
     allowsIncomplete: options.allowsIncomplete === true,
   }
   const topics = await planTopics(search)
-  if (options.usesLatestOffsets === true) return { ...plan, topics }
-  return { ...plan, ...(await planGroups(search, topics)) }
+  const rewound = options.usesLatestOffsets === true ? { topics } : await planGroups(search, topics)
+  if (verifier.hasSkipped)
+    warnings.push('Some backups are too large to verify now. They are verified during the restore.')
+  return { ...plan, ...rewound }
 }
