@@ -49,7 +49,7 @@ async function register(url: string, subject: string, schema: object, schemaType
 async function fillRegistry(url: string): Promise<void> {
   const nullable = { anyOf: [{ type: 'string' }, { type: 'null' }] }
   const wide = (count: number) => {
-    const entries = Array.from({ length: count * 1500 }, (_, at) => [`p${at}`, nullable])
+    const entries = Array.from({ length: count * 1000 }, (_, at) => [`p${at}`, nullable])
     const schema = { additionalProperties: false, properties: Object.fromEntries(entries) }
     return register(url, 'wide', schema, 'JSON')
   }

@@ -6,5 +6,6 @@ export function parsedMemoryBytes(text: string): number {
   let bytes = 0
   for (const [mark, cost] of Object.entries({ '{': 600, '[': 200, ',': 100, ';': 2000 }))
     for (let at = text.indexOf(mark); at >= 0; at = text.indexOf(mark, at + 1)) bytes += cost
-  return bytes + text.length * (bytes === 0 ? 100 : 8)
+  // Parsing and printing copy the text about ten times, at up to two bytes per character.
+  return bytes + text.length * (bytes === 0 ? 100 : 20)
 }

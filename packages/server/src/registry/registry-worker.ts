@@ -31,13 +31,15 @@ const self: Caller = {
   isBackgroundPoller: false,
 }
 
-/** The idle thread takes this much of its share. The smallest node gets as much for schemas. */
-const threadBytes = 16 << 20
+/** The measured cost of the thread itself: its code, stacks and malloc arena. */
+const threadBytes = 32 << 20
+/** Even the smallest node accepts about a thousand typical versions. */
+const schemaBytesMin = 10 << 20
 
 const registry = new Registry({
   client: { bootstrapServers, prefersBootstrap: true, dial: async to => connect(to, self) },
   topic,
-  memoryBytes: Math.max(budgetBytes - threadBytes, threadBytes),
+  memoryBytes: Math.max(budgetBytes - threadBytes, schemaBytesMin),
   logEvent,
   onInvalidate: () => send({ kind: 'invalidate' }),
 })
