@@ -195,6 +195,18 @@ describe('an incomplete bucket', () => {
     expect((await replace(lost, { allowsIncomplete: true })).base.log().endOffset).toBe(endOffset)
   })
 
+  test('offers the previous upload after its manifest was deleted', async () => {
+    const { world, lost, lose } = await start()
+    const { topicId } = await lost.base.upload({ producers: openTransaction(15) })
+    await lost.base.upload()
+    lose(world.keys(topicId).filter(key => /manifests\/0+[12]-|segments\/0+3-/.test(key)))
+    const { base } = await replace(lost, { allowsIncomplete: true })
+    expect(base.log()).toMatchObject({ endOffset: 20, segmentCount: 2, abortedProducerIds: [7] })
+    const { log, segments } = await readManifest(world.bucket, base.log().manifestKey)
+    expect(log).toEqual(base.log())
+    expect(segments.map(each => each.endOffset)).toEqual([10, 20])
+  })
+
   test('offers the previous backup, and does not mistake a lost one for an empty log', async () => {
     const { world, lost, backUp, lose } = await start()
     for (const key of 'ab') {

@@ -52,7 +52,9 @@ export async function rebuildSegments(
     }
     const filled = await fillHole(context, log, hole, candidates)
     isChanged ||= !('key' in entry) || filled.some(each => !each.isLost)
-    for (const each of filled) segments.push({ ...each, isRepair: true })
+    const aborted = 'key' in entry ? entry.aborted : undefined
+    for (const each of filled)
+      segments.push({ ...each, ...(aborted && { aborted }), isRepair: true })
   }
   return { segments, isChanged }
 }

@@ -18,7 +18,7 @@ import type { TierContext } from '../context.ts'
 import { requireAccepted, brokerIdentity } from '../ownership/tier-updates.ts'
 import { type AccessPlan, accessRemovals } from './access.ts'
 import type { RestoreJob } from './job.ts'
-import { abortTransactions } from './partial-transactions.ts'
+import { writeRestoredManifest } from './partial-transactions.ts'
 import { readImage } from './plan.ts'
 
 /** The controller handles a request in one event loop iteration, at about 20 µs per record. */
@@ -116,18 +116,20 @@ export async function applyMetadata(
       parts.map(({ topic }) => topic),
     )
   const pending = job.topics.flatMap(({ leaderEpoch, partitions }) =>
-    partitions.flatMap(({ remoteLog: log, abortedTransactions: partial }) =>
-      log ? { log, partial, leaderEpoch } : [],
+    partitions.flatMap(({ remoteLog: log, isTruncated, abortedTransactions: partial = [] }) =>
+      log ? { log, partial, leaderEpoch, needsManifest: isTruncated ?? partial.length > 0 } : [],
     ),
   )
-  for (const part of splitIntoRequests(pending, ({ partial }) => (partial ? manifestWeight : 1))) {
+  for (const part of splitIntoRequests(pending, each =>
+    each.needsManifest ? manifestWeight : 1,
+  )) {
     const logs: RemoteLog[] = await Promise.all(
       part
         .filter(
           ({ log }) => !context.image().remoteLogs.has(partitionKey(log.topicId, log.partition)),
         )
-        .map(async ({ log, partial, leaderEpoch }) =>
-          partial ? abortTransactions(store, { tierId, leaderEpoch }, log, partial) : log,
+        .map(async ({ log, partial, leaderEpoch, needsManifest }) =>
+          needsManifest ? writeRestoredManifest(store, { tierId, leaderEpoch }, log, partial) : log,
         ),
     )
     const response = await controller.request('adoptRemoteLogs', {

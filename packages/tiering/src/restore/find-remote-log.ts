@@ -21,6 +21,7 @@ import {
   type PlanContext,
   unusableSource,
 } from './partition-source.ts'
+import { withoutLastSegment } from './previous-upload.ts'
 
 export const findRemoteLog = (
   search: PlanContext,
@@ -79,11 +80,12 @@ class RemoteLogLookup {
     return this.#sourceOf({ ...emptyRemoteLog(topicId, partition), sequence }, null)
   }
 
-  async #inspect(manifest: Manifest): Promise<PartitionSource> {
+  async #inspect(manifest: Manifest): Promise<PartitionSource & { hasIntactEnd?: boolean }> {
     const { log, segments } = manifest
     this.#startOffset = Math.max(this.#startOffset, log.startOffset)
     if (log.endOffset <= this.#startOffset) return this.#sourceOf(log, manifest)
     const gaps = await this.#check.findGaps(manifest, this.#startOffset)
+    const lastGap = gaps.at(-1)
     const last = must(segments.at(-1), 'a manifest with records has a segment')
     const partial = await orDamage(findPartialTransactions(this.#search.store, log, last))
     // Without the producer snapshot, no replica could become the leader.
@@ -93,29 +95,41 @@ class RemoteLogLookup {
     if (gaps[0] === undefined) return source
     const ranges = gaps.map(gap => `${gap.baseOffset} to ${gap.endOffset - 1}`).join(', ')
     const offer = `the log up to offset ${log.endOffset}, in which offsets ${ranges} are unreadable`
-    return { ...source, problem: { cause: gaps[0].cause, offer } }
+    const hasIntactEnd = lastGap?.endOffset !== log.endOffset
+    return { ...source, hasIntactEnd, problem: { cause: gaps[0].cause, offer } }
   }
 
-  /** Prefers the newest complete manifest, and then the newest from which a leader can start. */
+  /** Omits the incomplete segments at the end, unless no intact one precedes them. */
+  async #inspectPrefix(stored: Manifest): Promise<PartitionSource> {
+    const whole = await this.#inspect(stored)
+    let [manifest, source] = [stored, whole]
+    for (let count = 0; source.problem !== undefined && source.hasIntactEnd !== true; count++) {
+      const shorter = await orDamage(withoutLastSegment(this.#search.store, manifest))
+      if (shorter === null || shorter instanceof Error) return whole
+      if (count === earlierUploadsMax || shorter.log.endOffset <= this.#startOffset) return whole
+      manifest = shorter
+      source = await this.#inspect(manifest)
+    }
+    if (source === whole) return whole
+    return { ...source, planned: { ...source.planned, isTruncated: true } }
+  }
+
+  /** Prefers the newest complete upload, and then the newest from which a leader can start. */
   async #withFallback(newest: PartitionSource): Promise<PartitionSource> {
     if (newest.problem === undefined) return newest
     const { cause } = newest.problem
-    let best = newest
+    let usable: PartitionSource | null = null
     for (const key of await this.#listManifests()) {
       const manifest = await orDamage(readManifest(this.#search.store, key))
       if (manifest instanceof Error || manifest.log.endOffset <= this.#startOffset) continue
-      const source = await this.#inspect(manifest)
-      const { offer = `the previous upload, which ends at offset ${manifest.log.endOffset}` } =
-        source.problem ?? {}
-      const offered = {
-        ...source,
-        isNewer: source.isNewer || newest.isNewer,
-        problem: { cause, offer },
-      }
+      const source = await this.#inspectPrefix(manifest)
+      const previous = `the previous upload, which ends at offset ${source.planned.endOffset}`
+      const problem = { cause, offer: source.problem ? source.problem.offer : previous }
+      const offered = { ...source, isNewer: source.isNewer || newest.isNewer, problem }
       if (source.problem === undefined) return offered
-      if (best.problem?.offer === null && offer !== null) best = offered
+      if (problem.offer !== null) usable ??= offered
     }
-    return best
+    return usable ?? newest
   }
 
   /** Returns the newest keys first. The recorded one may be in an inherited tier. */

@@ -182,6 +182,7 @@ export function reportOf(job: RestoreJob): RestoreReport {
         backupKey: _key,
         stableOffset: _offset,
         rewindTo: _position,
+        isTruncated: _isTruncated,
         ...partition
       }) => partition,
     ),

@@ -45,7 +45,7 @@ export class ManifestCheck {
     const newest = new Set(segments.slice(-indexesReadMax))
     const check = async (entries: readonly SegmentEntry[]): Promise<void> => {
       for (const segment of entries.filter(isLive)) {
-        const error = await this.#checkSegment(segment, newest.has(segment))
+        const error = await this.#checkSegment(segment, segment.isClipped ?? newest.has(segment))
         if (error !== null) add(segment, error)
       }
     }
@@ -72,7 +72,8 @@ export class ManifestCheck {
     if (!hasIndex && !segment.packed) return missingObject(this.#store, indexKey(key))
     const index = readsIndex ? await orDamage(readIndex(this.#store, segment)) : null
     if (index instanceof Error) return index
-    const lacksChunk = hasLaterChunk || chunkCount < (index?.length ?? 1)
+    const needed = index?.filter(({ baseOffset }) => baseOffset < segment.endOffset)
+    const lacksChunk = needed ? chunkCount < needed.length : hasLaterChunk || chunkCount === 0
     return lacksChunk ? missingObject(this.#store, chunkKey(key, chunkCount)) : null
   }
 

@@ -22,6 +22,7 @@ import {
   readProducerSnapshot,
   type SegmentEntry,
 } from '../format/manifest.ts'
+import { withoutLastSegment } from './previous-upload.ts'
 
 export type PartialTransactions = NonNullable<RestoredPartition['abortedTransactions']>
 
@@ -41,13 +42,15 @@ export async function findPartialTransactions(
  * Writes the manifest under the restored cluster's tier ID. Every broker writes the same bytes. The
  * first leader then appends the abort markers.
  */
-export async function abortTransactions(
+export async function writeRestoredManifest(
   store: ObjectStore,
   { tierId, leaderEpoch }: { readonly tierId: string; readonly leaderEpoch: LeaderEpoch },
   base: RemoteLog,
   transactions: PartialTransactions,
 ): Promise<RemoteLog> {
-  const manifest = await readManifest(store, must(base.manifestKey, 'the log has a manifest'))
+  let manifest = await readManifest(store, must(base.manifestKey, 'the log has a manifest'))
+  while (manifest.log.endOffset > base.endOffset)
+    manifest = must(await withoutLastSegment(store, manifest), 'the plan ends at a segment')
   const prefix = partitionPrefix(tierId, base.topicId, base.partition)
   const sequence = base.sequence + 1
   const rangesIn = ({ endOffset }: SegmentEntry) =>

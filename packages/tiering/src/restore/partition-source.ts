@@ -28,6 +28,8 @@ export interface PlanContext extends RestoreSource {
 
 export interface PlannedPartition extends RestoredPartition {
   readonly remoteLog?: RemoteLog
+  /** Set if `remoteLog` ends before its manifest does. */
+  readonly isTruncated?: true
   readonly backupKey?: string
   /** Every transaction that starts below this offset is restored with its original outcome. */
   readonly stableOffset?: Offset
