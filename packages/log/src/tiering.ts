@@ -1,5 +1,6 @@
 /** The operations on a local log that only tiered storage needs. */
 import { ClusterError, type LeaderEpoch, must, type Offset } from '@trimaran/common'
+import { tieredMarkerName } from './directory/file-names.ts'
 import { readFetch } from './fetching.ts'
 import type { EpochStart } from './leader-epochs.ts'
 import { failDirectoryOnError, type LogState } from './log-state.ts'
@@ -207,5 +208,23 @@ export function writeComparedEpoch(log: PartitionLog, epoch: LeaderEpoch): void 
   } catch (error) {
     // Retention waits for the comparison, so a full disk must not hold it up.
     if (!(error instanceof ClusterError) || error.code !== 'DISK_FULL') throw error
+  }
+}
+
+/** True if the records before the local log were in tiered storage when the log was last in use. */
+export const hasTieredPrefix = (log: PartitionLog): boolean =>
+  log.fileState?.context.disk.exists(`${log.directory}/${tieredMarkerName}`) === true
+
+/** A disk error fails the data directory. */
+export function setTieredPrefix(log: PartitionLog, isTiered: boolean): void {
+  if (hasTieredPrefix(log) === isTiered) return
+  const { context } = stateOf(log)
+  const path = `${log.directory}/${tieredMarkerName}`
+  try {
+    if (isTiered) context.disk.open(path, { create: true }).close()
+    else context.disk.removeFile(path)
+    context.disk.queueDirectorySync(log.directory)
+  } catch (error) {
+    context.fail(error, log.directory)
   }
 }

@@ -180,6 +180,17 @@ test('disabling keeps the records of the longest replica, and reports no loss', 
   expect(tiered.cluster.told.map(({ kind }) => kind)).not.toContain('replica.salvaged')
 })
 
+test('a replica that was down during the disabling also defers to longer logs', async () => {
+  await using tiered = await withNewLeader()
+  const { tiering } = tiered.manager
+  tiering.onRemoteLogsChange = () => {}
+  tiered.cluster.controller.commit([{ kind: 'resetRemoteLogs', topicId: tiered.topic.id }])
+  await tiered.configure({ 'remote.storage.enable': 'false' })
+  tiering.onHosted(tiered.leader)
+  const { missingPrefixes } = tiered.cluster.logs.get(2)
+  expect(missingPrefixes.get(tiered.leader.log)).toMatchObject({ toOffset: 15, isTiered: true })
+})
+
 test.each([false, true])('a removed replica waits for the bucket (loss: %s)', async isLost => {
   await using tiered = await withNewLeader()
   const { log } = tiered.replica(1)

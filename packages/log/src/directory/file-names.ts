@@ -163,6 +163,8 @@ export function parentOf(path: string): string {
 
 /** An empty file that records a log's manually deleted oldest offsets. See missing-prefixes.ts. */
 export const missingMarkerPrefix = '.trimaran_missing_'
+/** An empty file in a log whose partition's oldest records are only in tiered storage. */
+export const tieredMarkerName = `${missingMarkerPrefix}0_tiered`
 
 /** See sent-marker.ts. */
 export const sentMarkerPrefix = '.trimaran_sent_'
@@ -170,7 +172,8 @@ export const sentMarkerPrefix = '.trimaran_sent_'
 /** True for an empty file whose name holds its value. */
 export const isMarkerPath = (path: string): boolean =>
   [startMarkerPrefix, missingMarkerPrefix, sentMarkerPrefix].some(
-    prefix => path.startsWith(prefix, path.lastIndexOf('/') + 1) && /_\d+(_new)?$/.test(path),
+    prefix =>
+      path.startsWith(prefix, path.lastIndexOf('/') + 1) && /_\d+(_new|_tiered)?$/.test(path),
   )
 
 const headerJournalPrefix = '.trimaran_headers_'

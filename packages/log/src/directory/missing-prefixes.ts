@@ -2,7 +2,7 @@ import { ClusterError, type Offset, type ServingDisk } from '@trimaran/common'
 import type { PartitionLog } from '../partition-log.ts'
 import { systemCodeOf } from '../segment/read-error.ts'
 import type { LogContext } from './context.ts'
-import { missingMarkerPrefix } from './file-names.ts'
+import { missingMarkerPrefix, tieredMarkerName } from './file-names.ts'
 
 /**
  * Offsets missing from the start of a log because its oldest segments were deleted manually. Unlike
@@ -14,21 +14,33 @@ export interface MissingPrefix {
   readonly toOffset: Offset
   /** True until a broker registration has reported the deletion to the controller. */
   readonly isNew: boolean
+  /** Set if the log starts late because it was tiered, which is not a fault. */
+  readonly isTiered?: true
 }
 
 /**
  * The range is encoded in the name of an empty file, so that one rename updates it, even on a full
  * disk.
  */
-const markerPath = (directory: string, { fromOffset, toOffset, isNew }: MissingPrefix): string =>
-  `${directory}/${missingMarkerPrefix}${fromOffset}_${toOffset}${isNew ? '_new' : ''}`
+const markerPath = (
+  directory: string,
+  { fromOffset, toOffset, isNew, isTiered }: MissingPrefix,
+): string =>
+  `${directory}/${missingMarkerPrefix}${fromOffset}_${toOffset}${isNew ? '_new' : isTiered ? '_tiered' : ''}`
 
 function readMarkers(disk: ServingDisk, directory: string): MissingPrefix[] {
   return disk.list(directory).flatMap(name => {
-    const match = /^\.trimaran_missing_(0|[1-9]\d{0,14})_([1-9]\d{0,14})(_new)?$/.exec(name)
+    const match = /^\.trimaran_missing_(0|[1-9]\d{0,14})_([1-9]\d{0,14})(_new|_tiered)?$/.exec(name)
     if (match === null) return []
-    const isNew = match[3] !== undefined
-    return [{ fromOffset: Number(match[1]), toOffset: Number(match[2]), isNew }]
+    const isNew = match[3] === '_new'
+    return [
+      {
+        fromOffset: Number(match[1]),
+        toOffset: Number(match[2]),
+        isNew,
+        ...(match[3] === '_tiered' && { isTiered: true as const }),
+      },
+    ]
   })
 }
 
@@ -47,6 +59,9 @@ function writeMarker(disk: ServingDisk, directory: string, prefix: MissingPrefix
   const outdated = readMarkers(disk, directory)
     .map(each => markerPath(directory, each))
     .filter(each => each !== path)
+  // One rename replaces the marker of a tiered log, so that a power loss leaves one of the two.
+  const tiered = `${directory}/${tieredMarkerName}`
+  if (prefix?.isTiered && disk.exists(tiered)) outdated.push(tiered)
   if (path !== null && !disk.exists(path)) {
     const renamed = outdated.pop()
     if (renamed === undefined) disk.open(path, { create: true }).close()
@@ -105,9 +120,17 @@ export class MissingPrefixes {
   }
 
   /** Records that only the offsets below `offset` were deleted by retention or DeleteRecords. */
-  setIntentionallyDeletedBelow(log: PartitionLog, offset: Offset): void {
+  setIntentionallyDeletedBelow(log: PartitionLog, offset: Offset, isFromTiering = false): void {
     const toOffset = log.logStartOffset
-    if (offset < toOffset) this.#store(log, { fromOffset: offset, toOffset, isNew: false })
+    const existing = this.get(log)
+    const isTiered = existing === null ? isFromTiering : existing.isTiered
+    if (offset < toOffset)
+      this.#store(log, {
+        fromOffset: offset,
+        toOffset,
+        isNew: false,
+        ...(isTiered && { isTiered }),
+      })
     else if (this.#byLog.has(log)) this.#store(log, null)
   }
 

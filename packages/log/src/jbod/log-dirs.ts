@@ -247,8 +247,8 @@ export class LogDirs implements BrokerLogs {
   readonly missingPrefixes: BrokerLogs['missingPrefixes'] = {
     get: log => this.#logsOf(log)?.missingPrefixes.get(log) ?? null,
     all: () => this.#online.flatMap(logs => logs.missingPrefixes.all()),
-    setIntentionallyDeletedBelow: (log, offset) =>
-      this.#logsOf(log)?.missingPrefixes.setIntentionallyDeletedBelow(log, offset),
+    setIntentionallyDeletedBelow: (log, ...args) =>
+      this.#logsOf(log)?.missingPrefixes.setIntentionallyDeletedBelow(log, ...args),
     findManuallyDeleted: async log =>
       this.#logsOf(log)?.missingPrefixes.findManuallyDeleted(log) ?? null,
     dropManuallyDeleted: (log, offset) =>

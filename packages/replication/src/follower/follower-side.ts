@@ -252,6 +252,7 @@ export class FollowerSide {
       this.#context.missingPrefixes.setIntentionallyDeletedBelow(
         partition.log,
         leaderLogStartOffset,
+        partition.remote?.manifestKey === null,
       )
     partition.clampHighWatermark()
     this.#fetchPurgatory.wake(partition)

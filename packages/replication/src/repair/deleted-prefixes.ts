@@ -5,7 +5,6 @@
  */
 import type { BrokerId, Offset } from '@trimaran/common'
 import type { BrokerLogs, MissingPrefix } from '@trimaran/log'
-import { isPrefixExpected } from '@trimaran/log/tiered-prefix'
 import { internalTopics } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { Services } from '../services.ts'
@@ -52,7 +51,7 @@ export function reportMissingPrefix(
   partition: Partition,
 ): void {
   const prefix = context.missingPrefixes.get(partition.log)
-  if (prefix === null || isPrefixExpected(partition.log)) return
+  if (prefix === null || prefix.isTiered) return
   const { directory, logStartOffset } = partition.log
   context.emit({
     kind: 'replica.damaged',
@@ -70,7 +69,7 @@ export function missingPrefixWarnings(
   brokerId: BrokerId,
   prefixes: BrokerLogs['missingPrefixes'],
 ): string[] {
-  const { length } = [...prefixes.all()].filter(([log]) => !isPrefixExpected(log))
+  const { length } = [...prefixes.all()].filter(([, { isTiered }]) => !isTiered)
   if (length === 0) return []
   return [
     `Node ${brokerId} lacks the oldest records of ${length} of its replicas, because segment ` +
@@ -184,10 +183,10 @@ export class DeletedPrefixes {
     onServing?.()
   }
 
-  #acceptLoss(partition: Partition, { fromOffset, toOffset }: MissingPrefix): void {
+  #acceptLoss(partition: Partition, { fromOffset, toOffset, isTiered }: MissingPrefix): void {
     shrinkMissingPrefix(this.#context, partition, toOffset)
     this.#wakeFollowers(partition)
-    if (isPrefixExpected(partition.log)) return
+    if (isTiered) return
     this.#context.emit({
       kind: 'replica.salvaged',
       about: aboutReplica(this.#context.brokerId, partition),

@@ -5,18 +5,13 @@
  * delete the records, and moves leadership to that replica.
  */
 import type { Offset } from '@trimaran/common'
-import {
-  hasTieredPrefix,
-  isPrefixExpected,
-  setTieredPrefixMarker,
-} from '@trimaran/log/tiered-prefix'
+import { setTieredPrefix } from '@trimaran/log/tiering'
 import type { Partition } from '../partition.ts'
 import type { Services } from '../services.ts'
 
 /** Records on disk that the log relies on the bucket, because its broker may miss the disabling. */
 export function noteTieredPrefix({ log, logStartOffset }: Partition): void {
-  if (logStartOffset < log.logStartOffset && !log.isClosed && !hasTieredPrefix(log))
-    setTieredPrefixMarker(log, 'tiered')
+  if (logStartOffset < log.logStartOffset && !log.isClosed) setTieredPrefix(log, true)
 }
 
 /** Makes the replica defer to any other whose local log has offsets from `startOffset` on. */
@@ -25,7 +20,6 @@ export function deferToLongerLogs(
   { log, replicas }: Partition,
   startOffset: Offset,
 ): void {
-  const wasComplete = missingPrefixes.get(log) === null || isPrefixExpected(log)
-  if (replicas.length > 1) missingPrefixes.setIntentionallyDeletedBelow(log, startOffset)
-  setTieredPrefixMarker(log, wasComplete ? 'expected' : null)
+  if (replicas.length > 1) missingPrefixes.setIntentionallyDeletedBelow(log, startOffset, true)
+  setTieredPrefix(log, false)
 }

@@ -1,6 +1,5 @@
 import { nextRunMs, type Offset, partitionKey, sleepFor, type TopicId } from '@trimaran/common'
-import { hasTieredPrefix } from '@trimaran/log/tiered-prefix'
-import { measureTail } from '@trimaran/log/tiering'
+import { hasTieredPrefix, measureTail } from '@trimaran/log/tiering'
 import {
   deletableOffset,
   hasRemoteRecords,
