@@ -125,7 +125,10 @@ describe('adoption', () => {
       await changeTier(fork.context, () => ({ ...newTier('63d2630e88bd7487803efc'), inherited }))
       // A restored copy shares no log directory with the original.
       if (forker === 'a restored copy')
-        fork.context.image = () => ({ ...fork.metadata.image, brokers: new Map() })
+        fork.context.image = () => ({
+          ...fork.metadata.image,
+          brokers: new Map([[1, { ...fork.metadata.image.brokers.get(1), logDirs: [] }]]),
+        })
       await fork.brokers[0].ownership.verify()
       await fork.upload()
       await world.run(3 * intervalMs)

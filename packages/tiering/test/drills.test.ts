@@ -121,6 +121,12 @@ describe('a cluster that has lost its lease', () => {
   })
 })
 
+test('a fresh clone and its original are never both allowed to upload', async () => {
+  const { production } = await start()
+  await production.clone().brokers[0].ownership.verify()
+  await expect(production.brokers[0].ownership.verify()).rejects.toThrow('copy of the same disks')
+})
+
 test("an outage of the source store does not affect the cluster's own tier", async () => {
   const source = { get: outage, list: outage }
   const store = withSourceStore({ own: new MemoryObjectStore(), source }, () => newTier('own'))

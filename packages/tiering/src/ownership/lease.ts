@@ -20,7 +20,13 @@ import {
   readOwner,
   type StoredOwner,
 } from './owner-object.ts'
-import { activeTier, tierContentionError, replaceTier, updateAttemptsMax } from './tier-updates.ts'
+import {
+  activeTier,
+  tierContentionError,
+  replaceTier,
+  updateAttemptsMax,
+  waitForImage,
+} from './tier-updates.ts'
 
 /** The broker that renewed the lease last. A token is `BROKER_ID:RANDOM`. */
 export const leaseHolderOf = ({ lease }: Tier): BrokerId | null =>
@@ -76,6 +82,8 @@ export class Lease {
    * that object disappears, the bucket has lost it, and is not merely the wrong one.
    */
   #heldTierId: string | null = null
+  /** The lease when this broker started. A cluster with a copy of the disks has its tokens too. */
+  #initialLease: Tier['lease'] | null = null
 
   constructor(context: TierContext) {
     this.#context = context
@@ -87,6 +95,7 @@ export class Lease {
     for (let attempt = 0; attempt < updateAttemptsMax; attempt++) {
       const tier = activeTier(context)
       const { token, nextToken } = tier.lease
+      if (this.#isCaughtUp()) this.#initialLease ??= tier.lease
       const owner = await readOwner(context.store, tier.id)
       if (owner === null && token !== null) {
         await this.#recreateOwner(tier, token)
@@ -122,9 +131,25 @@ export class Lease {
     })
   }
 
-  /** Like `check`, but first creates the owner object if the tier is new. */
+  /**
+   * Like `check`, but first renews the lease until the owner object has a token that was drawn
+   * after this broker started. A clone could otherwise write backups and manifests before it loses
+   * the lease, and a restore would prefer them to the original's, for their higher leader epochs.
+   */
   async verify(): Promise<void> {
-    if ((await this.check()).tier.lease.token === null) await this.renew(null)
+    for (;;) {
+      const { token } = (await this.check()).tier.lease
+      const initial = this.#initialLease
+      if (initial === null) await waitForImage(this.#context, () => this.#isCaughtUp())
+      else if ([null, initial.token, initial.nextToken].includes(token)) await this.renew(token)
+      else return
+    }
+  }
+
+  /** An image with this broker's current registration has everything that was on the disks. */
+  #isCaughtUp(): boolean {
+    const { image, brokerId, brokerEpoch } = this.#context
+    return image().brokers.get(brokerId)?.epoch === brokerEpoch()
   }
 
   /** Advances the lease beyond `token`, unless another broker does so first. */
