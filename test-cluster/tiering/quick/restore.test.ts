@@ -101,6 +101,10 @@ test(
 
     const third = await start(bucket, 1)
     expect((await third.attempt('restore')).stderr).toContain('add --max-replication-factor 1')
+    const dryRun =
+      'restore --dry-run --max-replication-factor 1 --allow-incomplete --latest-offsets'
+    expect(await third.run(`${dryRun} --exclude-partition jobs:0`)).toMatch(/^jobs +0 +excluded/m)
+    expect((await third.attempt(`${dryRun} --keep-user typo`)).stderr).toContain('Cannot keep typo')
     expect(await third.run('restore --max-replication-factor 1')).toMatch(
       /^jobs +0 +tiered +0 +3 /m,
     )

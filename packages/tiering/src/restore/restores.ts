@@ -1,4 +1,4 @@
-import { randomUuid, Semaphore, type TopicId } from '@trimaran/common'
+import { randomUuid, Semaphore, sleepFor, type TopicId } from '@trimaran/common'
 import type { RestoreProgress, RestoreReport } from '@trimaran/common/restore-report'
 import { errorCodes } from '@trimaran/protocol'
 import type { StaticConfig } from '../backup/format.ts'
@@ -16,6 +16,9 @@ import { RestoreError } from './source.ts'
  * run would otherwise stay in memory forever.
  */
 const planLifetimeMs = 300_000
+const tierPollMs = 100
+/** After five seconds, the controller's error tells the operator to start the other nodes. */
+const tierPollsMax = 50
 
 /**
  * Serves `trimaran restore` on one broker. Its methods throw RestoreError if they reject a request.
@@ -86,6 +89,9 @@ export class Restores {
    */
   async begin(tierId: string, emptyTopicIds: readonly TopicId[]): Promise<void> {
     const context = this.#context
+    // A cluster that has just started is still creating its tier.
+    for (let polls = 0; context.image().tier === null && polls < tierPollsMax; polls++)
+      await sleepFor(context.clock, tierPollMs)
     if (context.image().tier?.id === tierId) return
     if (this.#planned?.tierId !== tierId)
       throw new RestoreError(
