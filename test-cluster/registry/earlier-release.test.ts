@@ -71,6 +71,7 @@ test(
 
     await cluster.stop(2)
     cluster.start(2, currentMain, settings)
-    await expect.poll(register, eventually).toMatchObject({ id: 1 })
+    // The rejected write may have used up an ID.
+    await expect.poll(register, eventually).toMatchObject({ version: 1 })
   },
 )

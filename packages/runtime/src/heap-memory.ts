@@ -28,7 +28,9 @@ export function tuneHeapGrowth(memory = memoryBudgets(new Settings(new Map()))):
   setFlagsFromString('--no-parallel-scavenge')
   deadBytesMax = memory.deadBytes
   deadBytes = 0
-  hasLargeMemoryLimit = memory.limitBytes >= largeMemoryLimitBytesMin
+  // The console's share is not subtracted, because its thread stops when it is idle.
+  const { registry, objectStore } = memory.workerBytes
+  hasLargeMemoryLimit = memory.limitBytes - registry - objectStore >= largeMemoryLimitBytesMin
 }
 
 /**
