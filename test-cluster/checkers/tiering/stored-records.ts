@@ -26,9 +26,12 @@ export function serialsOnDisks(disks: readonly LogDirFiles[]): Set<number> {
 export class StoredRecords {
   readonly #serials = new WeakMap<Uint8Array, readonly number[]>()
 
-  /** A corrupt object is no copy of its records, even if their values are still legible. */
-  markCorrupt(object: Uint8Array): void {
-    this.#serials.set(object, [])
+  /**
+   * A corrupt object is no copy of its records, even if their values are still legible. If the
+   * corruption follows the last record, only a read can tell. `rest` is the original from there on.
+   */
+  markCorrupt(object: Uint8Array, rest: Uint8Array): void {
+    if (findSerials(rest).length > 0) this.#serials.set(object, [])
   }
 
   inObjects(objects: Iterable<Uint8Array>): Set<number> {

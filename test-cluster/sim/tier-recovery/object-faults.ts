@@ -12,7 +12,7 @@ export function destroyObject(cluster: TierCluster, key: string, how: 'lose' | '
   if (how === 'lose') return void bucket.objects.delete(key)
   const at = random.between(0, bytes.length - 1)
   const corrupt = random.chance(1, 3) ? bytes.slice(0, at) : bytes.with(at, (bytes[at] ?? 0) ^ 1)
-  env.stored.markCorrupt(corrupt)
+  env.stored.markCorrupt(corrupt, bytes.subarray(at))
   bucket.objects.set(key, corrupt)
 }
 
