@@ -1,65 +1,17 @@
 /** Deletes the volumes of a secured three-node cluster, and restores it from a real S3 server. */
-import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Kafka, logLevel, Partitioners } from 'kafkajs'
+import { type Kafka, Partitioners } from 'kafkajs'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
-import { CliCluster } from '../support/cli-cluster.ts'
-import { hasKcat, kcatConsume, parseLines } from '../support/kcat.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { hasKcat, parseLines } from '../support/kcat.ts'
 import { hasS3Server, S3Server, s3ServerKinds, s3Settings } from '../support/s3-server.ts'
 import { fastTieringSettings } from '../support/tiering.ts'
+import { labelsOf, password, startSecured } from './test/secured-cluster.ts'
 
 const patiently = { timeout: 90_000, interval: 500 }
-const password = 'password-of-shop'
 const partitions = [0, 1, 2]
-
-async function startSecured(settings) {
-  const port = await allocatePorts()
-  const cluster = new CliCluster({ port })
-  onTestFinished(() => cluster.destroy())
-  const overrides = Object.entries(settings).flatMap(pair => ['--override', pair.join('=')])
-  await cluster.command(
-    'up',
-    '--detach',
-    '--secure',
-    '--port',
-    `${port}`,
-    '--registry-port',
-    `${port + 3300}`,
-    ...overrides,
-  )
-  const [caFile] = globSync(join(cluster.directory, '**/ca.{crt,pem}'))
-  const asShop = [
-    'security.protocol=SASL_SSL',
-    'sasl.mechanism=SCRAM-SHA-512',
-    'sasl.username=shop',
-    `sasl.password=${password}`,
-    `ssl.ca.location=${caFile}`,
-  ].flatMap(each => ['-X', each])
-  return {
-    cluster,
-    async admin(line: string, input = ''): Promise<string> {
-      const { code, stdout, stderr } = await command(`${line} --dir ${cluster.directory}`, input)
-      expect(code, `${line}: ${stderr}`).toBe(0)
-      return stdout
-    },
-    shop: new Kafka({
-      brokers: cluster.brokers,
-      logLevel: logLevel.NOTHING,
-      connectionTimeout: 10_000,
-      ssl: { ca: readFileSync(caFile) },
-      sasl: { mechanism: 'scram-sha-512', username: 'shop', password },
-    }),
-    async readAsShop(topic: string) {
-      const lines = await kcatConsume(cluster.bootstrapServers, topic, ...asShop)
-      return lines
-        .map(line => ({ ...line, text: `${labelsOf(line.text)} ${line.text.length}` }))
-        .toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)
-    },
-  }
-}
 
 /** Every third transaction is aborted. */
 async function transact(shop: Kafka, label: string, count: number): Promise<void> {
@@ -82,7 +34,6 @@ async function transact(shop: Kafka, label: string, count: number): Promise<void
   await producer.disconnect()
 }
 
-const labelsOf = (output: string): string[] => (output.match(/^\w+-\d+/gm) ?? []).toSorted()
 const endsOf = (report, topic: string): number[] =>
   report.topics.find(({ name }) => name === topic).partitions.map(each => each.endOffset)
 const consumeAs = (group: string): string =>
