@@ -12,6 +12,7 @@ type Topics = readonly { readonly topicName: string; readonly partitions: readon
 
 export interface MemberAssignment {
   readonly memberId: string
+  readonly clientId: string
   readonly assigned: Topics
   /** Differs from `assigned` only in a consumer group. */
   readonly target: Topics
@@ -21,25 +22,35 @@ export function assignmentsOf(shard: GroupShard, groupId: string): MemberAssignm
   const context = shard.decisionExecutor
   const summary = context.summaryOf(groupId)
   if (summary?.type === 'consumer')
-    return describe(context, groupId).members.map(({ memberId, assignment, targetAssignment }) => ({
-      memberId,
-      assigned: assignment.topicPartitions,
-      target: targetAssignment.topicPartitions,
-    }))
-  if (summary?.type === 'share')
-    return describeShareGroup(context, groupId).members.map(({ memberId, assignment }) =>
-      reconciledAssignment(memberId, assignment.topicPartitions),
+    return describe(context, groupId).members.map(
+      ({ memberId, clientId, assignment, targetAssignment }) => ({
+        memberId,
+        clientId,
+        assigned: assignment.topicPartitions,
+        target: targetAssignment.topicPartitions,
+      }),
     )
-  return describeGroup(shard.peek(groupId)).members.map(({ memberId, memberAssignment }) =>
-    reconciledAssignment(
-      memberId,
-      summary?.protocolType === 'consumer' ? decodeTopics(memberAssignment) : [],
-    ),
+  if (summary?.type === 'share')
+    return describeShareGroup(context, groupId).members.map(({ memberId, clientId, assignment }) =>
+      reconciledAssignment(memberId, clientId, assignment.topicPartitions),
+    )
+  return describeGroup(shard.peek(groupId)).members.map(
+    ({ memberId, clientId, memberAssignment }) =>
+      reconciledAssignment(
+        memberId,
+        clientId,
+        summary?.protocolType === 'consumer' ? decodeTopics(memberAssignment) : [],
+      ),
   )
 }
 
-const reconciledAssignment = (memberId: string, assigned: Topics): MemberAssignment => ({
+const reconciledAssignment = (
+  memberId: string,
+  clientId: string,
+  assigned: Topics,
+): MemberAssignment => ({
   memberId,
+  clientId,
   assigned,
   target: assigned,
 })
