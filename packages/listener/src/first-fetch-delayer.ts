@@ -1,3 +1,5 @@
+import { realTimers } from '@trimaran/runtime/real-timers'
+
 /**
  * While connections keep arriving, one waiting fetch is released per this many event loop
  * iterations.
@@ -24,7 +26,7 @@ export class FirstFetchDelayer {
     this.#hasAccepted = true
     if (this.#isTicking) return
     this.#isTicking = true
-    setImmediate(this.#tick)
+    realTimers.setImmediate(this.#tick)
   }
 
   /** Calls `resume` once, when the client may fetch. Call this only if `mustWait` is true. */
@@ -46,6 +48,6 @@ export class FirstFetchDelayer {
       first[1]()
     }
     this.#isTicking = isBusy || this.#waiting.size > 0
-    if (this.#isTicking) setImmediate(this.#tick)
+    if (this.#isTicking) realTimers.setImmediate(this.#tick)
   }
 }

@@ -1,3 +1,4 @@
+import { realTimers } from '@trimaran/runtime/real-timers'
 import type { Socket } from 'node:net'
 import {
   CloseConnection,
@@ -430,13 +431,13 @@ export class KafkaConnection {
       this.#backpressure.updateUnreadBytes()
     }
     if (isLast) process.nextTick(uncork)
-    else setImmediate(uncork)
+    else realTimers.setImmediate(uncork)
   }
 
   #yieldToEventLoop(): void {
     this.#isYielding = true
     this.#socket.pause()
-    setImmediate(() => {
+    realTimers.setImmediate(() => {
       this.#isYielding = false
       this.#processFrames()
     })

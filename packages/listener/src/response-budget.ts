@@ -1,3 +1,4 @@
+import { realTimers } from '@trimaran/runtime/real-timers'
 import type { RecordMemory } from '@trimaran/broker'
 
 /**
@@ -96,7 +97,7 @@ export class ResponseBudget {
   #resumeNextConnection(): void {
     if (this.#isResumeScheduled || !this.hasCapacity) return
     this.#isResumeScheduled = true
-    setImmediate(() => {
+    realTimers.setImmediate(() => {
       this.#isResumeScheduled = false
       const [first] = this.#waitingConnections
       if (first === undefined || !this.hasCapacity) return

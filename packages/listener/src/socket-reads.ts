@@ -1,3 +1,4 @@
+import { realTimers } from '@trimaran/runtime/real-timers'
 import type { Socket } from 'node:net'
 import { isMainThread } from 'node:worker_threads'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
@@ -86,7 +87,7 @@ const destroyRetargetedSocket = (): void => void retargetedSocket?.destroy()
 function destroyOnUncaughtException(socket: Socket): void {
   if (retargetedSocket === null) {
     process.on('uncaughtExceptionMonitor', destroyRetargetedSocket)
-    setImmediate(() => {
+    realTimers.setImmediate(() => {
       process.off('uncaughtExceptionMonitor', destroyRetargetedSocket)
       retargetedSocket = null
     })

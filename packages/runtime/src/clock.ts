@@ -1,4 +1,5 @@
 import { type Clock, nextRunMs } from '@trimaran/common'
+import type { Timers } from './real-timers.ts'
 
 /** A Node timer above 2^31 − 1 ms fires immediately, so longer delays chain several timers. */
 const longestTimerMs = 2 ** 31 - 1
@@ -8,27 +9,29 @@ const longestTimerMs = 2 ** 31 - 1
  * synchronously. If the deadline has already passed, it runs through `setImmediate`: a timer would
  * add a millisecond to every hop of a record from leader to follower.
  */
-export const systemClock: Clock = {
-  monotonicMs: () => performance.now(),
+export const createSystemClock = (timers: Timers): Clock => ({
+  monotonicMs: () => timers.performance.now(),
   wallMs: () => Date.now(),
   wakeAt(deadlineMs, wake) {
-    if (deadlineMs <= performance.now()) {
-      const immediate = setImmediate(wake)
-      return () => clearImmediate(immediate)
+    if (deadlineMs <= timers.performance.now()) {
+      const immediate = timers.setImmediate(wake)
+      return () => timers.clearImmediate(immediate)
     }
     let timer: NodeJS.Timeout
     const arm = (): void => {
-      const leftMs = Math.max(0, deadlineMs - performance.now())
-      timer = setTimeout(fire, Math.min(Math.ceil(leftMs), longestTimerMs))
+      const leftMs = Math.max(0, deadlineMs - timers.performance.now())
+      timer = timers.setTimeout(fire, Math.min(Math.ceil(leftMs), longestTimerMs))
     }
     const fire = (): void => {
-      if (performance.now() < deadlineMs) arm()
+      if (timers.performance.now() < deadlineMs) arm()
       else wake()
     }
     arm()
-    return () => clearTimeout(timer)
+    return () => timers.clearTimeout(timer)
   },
-}
+})
+
+export const systemClock: Clock = createSystemClock(globalThis)
 
 /**
  * Like an unref'd `setInterval`, but aligned with the other periodic jobs, so that an idle process

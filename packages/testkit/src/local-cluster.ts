@@ -1,3 +1,4 @@
+import { performance } from 'node:perf_hooks'
 import { ClusterError } from '@trimaran/common'
 import { formatCount } from '@trimaran/common/tool'
 import { Cluster, type StartClusterOptions } from './index.ts'

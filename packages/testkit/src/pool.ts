@@ -1,3 +1,4 @@
+import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError } from '@trimaran/common'
 import type { StartClusterOptions } from './index.ts'

@@ -1,3 +1,4 @@
+import { performance } from 'node:perf_hooks'
 import { Buffer } from 'node:buffer'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError } from '@trimaran/common'

@@ -1,3 +1,4 @@
+import { performance } from 'node:perf_hooks'
 import { ClusterError, type ClusterEvent, type EventKind, type NodeId } from '@trimaran/common'
 import type { Cluster, TransactionReport } from './index.ts'
 import { checkOptions, mustBe, isObject, optional } from './in-process/arguments.ts'
@@ -12,7 +13,7 @@ import type { Until, WaitOptions } from './test-cluster.ts'
 import type { TopicClient } from './topic-client.ts'
 
 /** Captured at load time, because tests may install fake timers. */
-const { setTimeout, clearTimeout, performance } = globalThis
+const { setTimeout, clearTimeout } = globalThis
 
 const pollIntervalMs = 5
 

@@ -165,7 +165,7 @@ test('frozen timers cause an error that says what to do', async () => {
   vi.useRealTimers()
   const cluster = await start({ nodes: 1 })
   vi.useFakeTimers()
-  await expect(cluster.clock.advance(1_000)).rejects.toThrow(cure)
+  await expect(cluster.clock.advance(3_600_000)).rejects.toThrow(cure)
 })
 
 test.for([[{ toFake: ['Date'] }], [{ shouldAdvanceTime: true }]] as const)(

@@ -1,3 +1,4 @@
+import { realTimers } from '../real-timers.ts'
 import { siblingModuleUrl } from '@trimaran/common'
 import type { Clock, Job, OffloadedResult, LogEvent, JobPayload, Threads } from '@trimaran/common'
 import { ThreadDemand } from './demand.ts'
@@ -143,7 +144,7 @@ export class ThreadPool implements Threads {
     if (this.#isDispatchScheduled || this.#queuedTasks.length + this.#fallbackTasks.length === 0)
       return
     this.#isDispatchScheduled = true
-    setImmediate(() => {
+    realTimers.setImmediate(() => {
       this.#isDispatchScheduled = false
       if (this.#isClosed) return
       if (this.#queuedTasks.length > 0) this.#dispatch()

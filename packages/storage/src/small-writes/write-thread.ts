@@ -1,3 +1,4 @@
+import { realTimers } from '@trimaran/runtime/real-timers'
 import * as fs from 'node:fs'
 import { getSystemErrorMessage, getSystemErrorName } from 'node:util'
 import { Worker } from 'node:worker_threads'
@@ -84,7 +85,7 @@ export class WriteThread {
   #scheduleSend(): void {
     if (this.#isSendScheduled || this.#inFlight.length > 0 || this.#waiting.length === 0) return
     this.#isSendScheduled = true
-    setImmediate(this.#send)
+    realTimers.setImmediate(this.#send)
   }
 
   readonly #send = (): void => {

@@ -1,6 +1,7 @@
-import { systemClock } from '@trimaran/runtime/clock'
+import { realTimers } from '@trimaran/runtime/real-timers'
 import type { LinkFaults } from './link-faults.ts'
 import type { NodeHandles } from './node-handles.ts'
+import { realClock } from './real-clock.ts'
 
 /** The nodes are idle after this many event loop iterations with no frame or write in flight. */
 const idleIterationsMin = 3
@@ -12,9 +13,9 @@ const idleTimeoutMs = 100
  * `clock.advance`.
  */
 export async function awaitIdle(nodes: NodeHandles, links: LinkFaults): Promise<void> {
-  const deadlineMs = systemClock.monotonicMs() + idleTimeoutMs
-  for (let idle = 0; idle < idleIterationsMin && systemClock.monotonicMs() < deadlineMs;) {
-    await new Promise(resolve => setImmediate(resolve))
+  const deadlineMs = realClock.monotonicMs() + idleTimeoutMs
+  for (let idle = 0; idle < idleIterationsMin && realClock.monotonicMs() < deadlineMs;) {
+    await new Promise(resolve => realTimers.setImmediate(resolve))
     const isIdle =
       links.framesInFlight === 0 && nodes.all.every(handle => handle.writesInFlight === 0)
     idle = isIdle ? idle + 1 : 0

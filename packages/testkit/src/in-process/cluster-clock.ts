@@ -1,6 +1,6 @@
 import type { Clock } from '@trimaran/common'
-import { systemClock } from '@trimaran/runtime/clock'
 import { SerialQueue } from './serial-queue.ts'
+import { realClock } from './real-clock.ts'
 
 /**
  * Time advances in steps of this length, and the nodes exchange messages after each step. A step is
@@ -30,11 +30,11 @@ export class ClusterClock implements Clock {
   }
 
   monotonicMs(): number {
-    return systemClock.monotonicMs() + this.#advancedMs
+    return realClock.monotonicMs() + this.#advancedMs
   }
 
   wallMs(): number {
-    return systemClock.wallMs() + Math.round(this.aheadMs)
+    return realClock.wallMs() + Math.round(this.aheadMs)
   }
 
   wakeAt(deadlineMs: number, wake: () => void): () => void {
@@ -80,7 +80,7 @@ export class ClusterClock implements Clock {
   }
 
   #arm(entry: ScheduledTimer): void {
-    entry.cancel = systemClock.wakeAt(entry.deadlineMs - this.#advancedMs, () => {
+    entry.cancel = realClock.wakeAt(entry.deadlineMs - this.#advancedMs, () => {
       this.#timers.delete(entry)
       entry.wake()
     })

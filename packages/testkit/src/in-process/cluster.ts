@@ -3,7 +3,6 @@ import type { ClusterEvent, LogEvent, NodeId } from '@trimaran/common'
 import { storedClusterId } from '@trimaran/config/data-directory'
 import type { VoterAddress } from '@trimaran/config/listeners'
 import type { ClusterNode } from '@trimaran/server/node'
-import { systemClock } from '@trimaran/runtime/clock'
 import { openLogger } from '@trimaran/runtime/logger'
 import { systemRandom } from '@trimaran/runtime/random'
 import { type Credentials, buildCredentials } from '@trimaran/local-cluster/secure/credentials'
@@ -45,6 +44,7 @@ import { endTransactions, isTransactionalId, transactionCoordinatorOf } from './
 import { LogMaintenance } from './log-maintenance.ts'
 import { addVoter, removeVoter } from './voters.ts'
 import { stoppedError, Waits } from './waits.ts'
+import { realClock } from './real-clock.ts'
 
 /**
  * Starts a real cluster in this process. Each node has its own sockets, quorum state and logs.
@@ -365,7 +365,7 @@ export class Cluster implements AsyncDisposable {
     await this.closeClients()
     this.throwIfStopped()
     this.#requestFaults.cancelAll()
-    this.#clock.jump(systemClock.wallMs())
+    this.#clock.jump(realClock.wallMs())
     this.heal()
     await Promise.all(this.#nodes.all.map(handle => handle.clearFaults()))
     this.throwIfStopped()

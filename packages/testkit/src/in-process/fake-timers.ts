@@ -6,8 +6,8 @@ const realSetTimeout = setTimeout
 const tickTimeoutMs = 200
 
 /**
- * Rejects if the test has frozen this process's timers. The nodes run in the same process and would
- * freeze too, so any wait would hang. Auto-advancing fake timers are fine.
+ * Rejects if the test has frozen this process's timers. The nodes' clock keeps running, but quotas
+ * and client timeouts use the global timers, so a wait could hang. Auto-advancing timers are fine.
  */
 export async function requireRunningTimers(): Promise<void> {
   // The fake timers of Sinon, Jest and vitest add a `clock` property to the functions they replace.

@@ -3,12 +3,12 @@ import type { NodeId } from '@trimaran/common'
 import { type GroupCoordinator, partitionFor, ShareGroups } from '@trimaran/coordinator'
 import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
-import { systemClock } from '@trimaran/runtime/clock'
 import { requireSuccess } from './admin.ts'
 import { committedLag, mayHaveConsumed, shareGroupLag } from './lag.ts'
 import type { NodeHandles } from './node-handles.ts'
 import type { Waits } from './waits.ts'
 import { checkName } from './option-rules.ts'
+import { realClock } from './real-clock.ts'
 
 /** Inspects and deletes groups of all types through their coordinators. */
 export class Groups {
@@ -151,7 +151,7 @@ const isShareGroup = (coordinator: GroupCoordinator | null, groupId: string): bo
 async function removeMembers(coordinator: GroupCoordinator, groupId: string): Promise<void> {
   const memberIds = [...(coordinator.summaryOf(groupId)?.memberIds() ?? [])]
   if (isShareGroup(coordinator, groupId)) {
-    const groups = new ShareGroups(coordinator, systemClock)
+    const groups = new ShareGroups(coordinator, realClock)
     const unchanged = { rackId: null, subscribedTopicNames: null, clientId: '', clientHost: '' }
     await Promise.all(
       memberIds.map(memberId =>

@@ -6,13 +6,13 @@ import type { VoterAddress } from '@trimaran/config/listeners'
 import type { ClusterNode } from '@trimaran/server/node'
 import { NodeHost, type NodeStorage } from '@trimaran/server/node-host'
 import { MemoryStorage, openDiskStorage } from '@trimaran/server/node-storage'
-import { systemClock } from '@trimaran/runtime/clock'
 import type { LinkFaults } from './link-faults.ts'
 import type { LogDirFaults } from './log-dir-faults.ts'
 import { loopbackHost, type NodePorts, withPorts } from './node-config.ts'
 import { NodeConsole } from './node-console.ts'
 import { PauseGate } from './pause-gate.ts'
 import type { RequestFaults } from './request-faults.ts'
+import { realClock } from './real-clock.ts'
 
 export type MemberState = 'running' | 'paused' | 'stopped' | 'killed'
 
@@ -175,7 +175,7 @@ export class NodeHandle {
       clusterId,
       // Inter-node connections use real sockets, so their timeouts use the system clock rather than
       // the cluster's adjustable one.
-      clock: systemClock,
+      clock: realClock,
       random,
       logEvent: (level, message, fields) => logEvent(level, message, { nodeId, ...fields }),
       openStorage: async () => {

@@ -1,6 +1,7 @@
+import { realTimers } from '@trimaran/runtime/real-timers'
 import { ClusterError, type NodeId } from '@trimaran/common'
-import { systemClock } from '@trimaran/runtime/clock'
 import { requireRunningTimers } from './fake-timers.ts'
+import { realClock } from './real-clock.ts'
 
 const defaultTimeoutMs = 30_000
 /** Short, because the cause of a failed attempt usually clears within a few round trips. */
@@ -37,7 +38,7 @@ export class Waits {
     timeoutMs: number = defaultTimeoutMs,
   ): Promise<T> {
     const { promise, resolve, reject } = Promise.withResolvers<T>()
-    const cancel = systemClock.wakeAt(systemClock.monotonicMs() + timeoutMs, () => {
+    const cancel = realClock.wakeAt(realClock.monotonicMs() + timeoutMs, () => {
       const text = typeof description === 'string' ? description : description()
       reject(this.createError('RPC_TIMEOUT', `${text} within ${timeoutMs} ms`))
     })
@@ -63,7 +64,7 @@ export class Waits {
       for (;;) {
         const result = await attempt()
         if (result !== null || isFinished) return result as T
-        await new Promise(resolve => setTimeout(resolve, retryBackoffMs))
+        await new Promise(resolve => realTimers.setTimeout(resolve, retryBackoffMs))
       }
     }
     try {
