@@ -70,6 +70,10 @@ test('records that are appended during a flush share the next one', async () => 
   await syncNames(syncs)
   syncs.shift()?.()
   await new Promise(resolve => setImmediate(resolve))
+  // The first flush also syncs the header journal.
+  expect(log.recoveryPoint).toBe(0)
+  syncs.shift()?.()
+  await new Promise(resolve => setImmediate(resolve))
   expect(log.recoveryPoint).toBe(1)
   syncs.shift()?.()
   await new Promise(resolve => setImmediate(resolve))
