@@ -73,7 +73,11 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   'recovery-election': ['controller/src/recovery-election.ts'],
   leaderless: ['diagnostics/src/leaderless.ts'],
   explain: ['testkit/src/in-process/explain.ts', 'diagnostics/src/describe-event.ts'],
-  'injected-response': ['testkit/src/in-process/injected-response.ts'],
+  'test-faults': [
+    'testkit/src/requests/*.ts',
+    'testkit/src/faults/{actions,injected-fault,kill-options,named-faults,scripts}.ts',
+  ],
+  'test-assertions': ['testkit/src/faults/{assertions,under-faults}.ts'],
   'test-bucket': ['testkit/src/in-process/tiered-storage.ts'],
   'test-security': ['testkit/src/in-process/security.ts'],
 }

@@ -88,6 +88,7 @@ const platformaticDefaults = {
 
 interface ClusterEndpoint {
   readonly brokers: string[]
+  readonly timing: 'fast' | 'kafka'
   credentials(user?: AuthenticateAs['as']): Credentials
 }
 
@@ -114,11 +115,12 @@ export class Clients {
     const { brokers } = this.#cluster
     const credentials = this.#cluster.credentials(user)
     const clientId = 'test'
+    const isFast = this.#cluster.timing === 'fast'
     if (hasAll(methods, ['producer', 'consumer', 'admin'])) {
       // Only the kafkajs class has `logger`. Confluent's takes the same options nested under
       // `kafkaJS`.
       const isKafkajs = typeof methods['logger'] === 'function'
-      const common = { clientId, brokers, retry }
+      const common = { clientId, brokers, ...(isFast && { retry }) }
       const options = isKafkajs
         ? deepMerge(
             {
@@ -132,11 +134,16 @@ export class Clients {
             deepMerge({ kafkaJS: { ...common, logLevel: logNothing } }, forConfluent(credentials)),
             overrides,
           )
-      return this.#trackClients(new Class(options as never), isKafkajs, options)
+      return this.#trackClients(new Class(options as never), { isKafkajs, isFast }, options)
     }
     if (hasAll(methods, ['close', 'listApis', 'metadata'])) {
       const secured = deepMerge(forPlatformatic(credentials), overrides)
-      const options = { clientId, bootstrapBrokers: brokers, ...platformaticDefaults, ...secured }
+      const options = {
+        clientId,
+        bootstrapBrokers: brokers,
+        ...(isFast && platformaticDefaults),
+        ...secured,
+      }
       const client = new Class(options as never)
       // A client with open streams closes only with `force`. The other clients have no such
       // parameter.
@@ -149,8 +156,9 @@ export class Clients {
         clientId,
         bootstrapServers: brokers.join(),
         security: forTrimaranClient(credentials),
+        ...(isFast && { maxWaitMs: 50 }),
       }
-      const client = new Class({ ...connectionOptions, maxWaitMs: 50, ...overrides } as never)
+      const client = new Class({ ...connectionOptions, ...overrides } as never)
       this.#closers.push(() => call(client, 'close'))
       return client
     }
@@ -181,14 +189,18 @@ export class Clients {
    * `Kafka` has no connections of its own, so track the clients that it creates in order to close
    * them.
    */
-  #trackClients<Client>(kafka: Client, isKafkajs: boolean, common: Fields): Client {
+  #trackClients<Client>(
+    kafka: Client,
+    { isKafkajs, isFast }: { readonly isKafkajs: boolean; readonly isFast: boolean },
+    common: Fields,
+  ): Client {
     const consumerDefaults = (options: object): object =>
       isKafkajs ? kafkajsConsumerDefaults : confluentConsumerDefaults(deepMerge(common, options))
     const factories = kafka as Fields
     for (const kind of ['producer', 'consumer', 'admin']) {
       const create = factories[kind] as (options?: object) => unknown
       factories[kind] = (options?: object) => {
-        const defaults = kind === 'consumer' ? consumerDefaults(options ?? {}) : {}
+        const defaults = kind === 'consumer' && isFast ? consumerDefaults(options ?? {}) : {}
         const client = create.call(kafka, deepMerge(defaults, options ?? {}))
         this.#closers.push(() => call(client, 'disconnect'))
         if (kind === 'consumer') this.errors.watch(client, extractGroupId(options), isKafkajs)

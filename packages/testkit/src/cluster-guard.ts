@@ -10,11 +10,17 @@ const syncMethods: ReadonlySet<string> = new Set([
   'controller',
   'coordinatorOf',
   'credentials',
+  'cutOff',
+  'endWaitsIn',
   'events.all',
   'explain',
   'failNext',
+  'faults.inject',
+  'faults.list',
+  'faults.status',
   'groupIds',
   'heal',
+  'holdNext',
   'lagOf',
   'leaderOf',
   'logDirs.paths',
@@ -23,6 +29,8 @@ const syncMethods: ReadonlySet<string> = new Set([
   'partition',
   'partitionOneWay',
   'pause',
+  'requests.all',
+  'requests.record',
   'resume',
   'topicNames',
   'transactionCoordinatorOf',
@@ -68,7 +76,9 @@ export class ClusterGuard {
         const method = `${prefix}${String(key)}`
         if (typeof member === 'function')
           return (...args: unknown[]) => this.#call(method, () => member.apply(owner, args))
-        if (['clock', 'events', 'logDirs', 'until'].includes(method))
+        if (
+          ['assert', 'clock', 'events', 'faults', 'logDirs', 'requests', 'until'].includes(method)
+        )
           return this.#createProxy(member as object, `${method}.`)
         if (this.#isRevoked && method !== 'clusterId') throw testEndedError(method)
         return member

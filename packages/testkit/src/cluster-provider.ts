@@ -97,7 +97,7 @@ export class HostProvider implements ClusterProvider {
     const cluster = await RemoteCluster.acquire(await this.#open(), options)
     return {
       begin: waitMs => {
-        cluster.begin(waitMs)
+        cluster.endWaitsIn(waitMs)
         return cluster
       },
       end: hasFailed => cluster.release(hasFailed),

@@ -2,6 +2,7 @@ import type { StartClusterOptions } from './index.ts'
 import { warn } from './warnings.ts'
 import { type ClusterProvider, type Lease, waitTimeoutFor } from './cluster-provider.ts'
 import type { TestCluster } from './test-cluster.ts'
+import { faultTests, type UnderFaults, type WithFaults } from './faults/under-faults.ts'
 
 /** Captured at load time, because tests may install a fake clock. */
 const { performance } = globalThis
@@ -36,9 +37,9 @@ export interface ClusterTest extends RunWithCluster {
 
 /** A runner's test functions, with a cluster fixture. */
 export interface ClusterTests {
-  readonly test: ClusterTest
+  readonly test: WithFaults<ClusterTest>
   /** Returns a `test` function whose clusters use the given options: `testWith({ nodes: 5 })`. */
-  readonly testWith: (options: StartClusterOptions) => ClusterTest
+  readonly testWith: (options: StartClusterOptions) => WithFaults<ClusterTest>
 }
 
 /** The test timeout to assume if the test sets none and the runner's default is unknown. */
@@ -54,7 +55,7 @@ export function clusterTests(
 ): ClusterTests {
   beforeAll(() => provider.load(), loadTimeoutMs)
   afterAll(() => provider.close())
-  const testWith = (options: StartClusterOptions): ClusterTest => {
+  const testWith = (options: StartClusterOptions): WithFaults<ClusterTest> => {
     provider.setUpcomingOptions(options)
     const withCluster =
       (run: Run): RunWithCluster =>
@@ -68,10 +69,23 @@ export function clusterTests(
     return Object.assign(withCluster(test), {
       only: withCluster(test.only),
       skip: withCluster(test.skip),
+      underFaults: underFaultsFor(withCluster(test), options, pattern => `filter by ${pattern}`),
     })
   }
   return { test: testWith({}), testWith }
 }
+
+/** Implements `test.underFaults` for a runner that cannot skip a test once it has started. */
+export const underFaultsFor =
+  (
+    test: RunWithCluster,
+    options: StartClusterOptions,
+    rerun: (pattern: string) => string,
+  ): UnderFaults =>
+  (...args) => {
+    for (const { name, run, timeoutMs } of faultTests(args, options, rerun))
+      test(name, ({ cluster }) => run(cluster), timeoutMs)
+  }
 
 interface LeaseRequest {
   readonly provider: ClusterProvider

@@ -66,6 +66,12 @@ export class ConsumerErrors {
     return this.#isReported ? [] : this.#all.map(({ text }) => text)
   }
 
+  /** Returns the errors for a failure message, and marks them as reported. */
+  report(): string[] {
+    this.#isReported = true
+    return this.#all.map(({ text }) => text)
+  }
+
   clear(): void {
     this.#handlerErrors.clear()
     this.#crashes.clear()

@@ -1,12 +1,13 @@
 /** An in-process cluster of real nodes, with fault injection for tests. */
-export { Cluster, startCluster } from './in-process/cluster.ts'
+export { Cluster } from './in-process/cluster.ts'
+export { startCluster } from './in-process/start-cluster.ts'
 export type {
   ClusterReport,
   FailingReport,
   NodeReport,
   PartitionReport,
 } from './in-process/explain.ts'
-export type { FailNextOptions } from './in-process/fail-next-rule.ts'
+export type { FailNextOptions } from './requests/fail-next-rule.ts'
 export type {
   ConfigValues,
   LogDirControls,

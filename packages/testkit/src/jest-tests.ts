@@ -19,7 +19,9 @@ import {
   type Fixtures,
   loadTimeoutMs,
   type Runner,
+  underFaultsFor,
 } from './cluster-tests.ts'
+import type { UnderFaults } from './faults/under-faults.ts'
 
 type Define<Args extends readonly unknown[]> = (
   name: string,
@@ -38,6 +40,7 @@ type Variant = Define<[]> & { readonly each: Each }
 
 /** Jest's `test` with a cluster fixture, including `test.each`. */
 export interface JestTest extends ClusterTest {
+  readonly underFaults: UnderFaults
   readonly each: Each
   readonly only: Variant
   readonly skip: Variant
@@ -245,7 +248,9 @@ export function jestTests(
       })
     const { only, skip, todo } = jest.test
     const variants = { only: variant(only), skip: variant(skip), todo }
-    return Object.assign(variant(jest.test), variants) as unknown as JestTest
+    const test = Object.assign(variant(jest.test), variants) as unknown as JestTest
+    const underFaults = underFaultsFor(test, options, pattern => `npx jest -t ${pattern}`)
+    return Object.assign(test, { underFaults })
   }
   const hook =
     (define: Hook): JestHook =>

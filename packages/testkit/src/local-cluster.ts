@@ -1,8 +1,15 @@
 import { performance } from 'node:perf_hooks'
-import { ClusterError } from '@trimaran/common'
+import { ClusterError, must, type NodeId } from '@trimaran/common'
 import { formatCount } from '@trimaran/common/tool'
-import { Cluster, type StartClusterOptions } from './index.ts'
-import { checkOptions, mustBe, isObject, optional, warnOnlyIf } from './in-process/arguments.ts'
+import { Cluster, type Failure, type StartClusterOptions } from './index.ts'
+import {
+  checkOptions,
+  durationRule,
+  mustBe,
+  isObject,
+  optional,
+  warnOnlyIf,
+} from './in-process/arguments.ts'
 import { parseEventFilter } from './in-process/event-log.ts'
 import { warnAboutExtraArguments } from './warnings.ts'
 import { Clients, type Connect } from './clients.ts'
@@ -10,12 +17,27 @@ import type { ConsumerErrors } from './consumer-errors.ts'
 import { encodeRecord, type Seed, type StoredRecord, toStored } from './record.ts'
 import type { Events, RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
 import { TopicClient } from './topic-client.ts'
-import { checkIsOptionsObject, ClusterWaits, durationRule } from './until.ts'
+import { checkIsOptionsObject, ClusterWaits } from './until.ts'
+import { evict, moveLeader } from './faults/actions.ts'
+import { createAssertions } from './faults/assertions.ts'
+import { NamedFaults } from './faults/named-faults.ts'
+import type {
+  Assertions,
+  CutOffOptions,
+  EvictOptions,
+  Faults,
+  Hold,
+  HoldOptions,
+  Requests,
+} from './faults/types.ts'
+import { internals } from './in-process/internals.ts'
 
 /**
  * Shorter than the usual five-second test timeout, so that a wait fails first, with diagnostics.
  */
 const defaultWaitMs = 4000
+/** With Kafka's timing, a wait must outlast a failover and a consumer's session. */
+const kafkaWaitMs = 60_000
 
 /**
  * The minimum timeout of a wait, so that one that starts just before the test's deadline can still
@@ -80,12 +102,16 @@ export class LocalCluster extends Cluster implements TestCluster {
   readonly #clients: Clients = new Clients(this)
   #cachedTopicClient: TopicClient | null = null
   readonly #nodeCount = this.nodeIds.length
-  #waitMs = defaultWaitMs
+  readonly #parts = must(internals.get(this), 'the cluster has no internals')
+  #namedFaults: NamedFaults | null = null
+  #waitMs: number | null = null
   #waitDeadlineMs = Infinity
 
   readonly #clusterWaits = new ClusterWaits({
     cluster: this,
     topics: () => this.#topicClient,
+    unconsumed: (group, topic) =>
+      this.#parts.groups.lagOf(group, topic, this.#parts.requestFaults.abandonedCommits(group)),
     waitMs: () => this.waitMs,
     events: filter => this.findEvents(filter),
     errors: this.#clients.errors,
@@ -96,6 +122,10 @@ export class LocalCluster extends Cluster implements TestCluster {
     all: (filter = {}) => this.findEvents(parseEventFilter('events.all', filter)),
     until: (filter, options) => this.#clusterWaits.event(filter, options),
   } as Events
+  readonly requests: Requests = {
+    record: () => this.#parts.requestFaults.enable().record(),
+    all: selector => this.#parts.requestFaults.enable().logged(selector),
+  }
 
   static {
     const counts = { createTopic: 1, records: 2, reset: 0, stop: 1, disconnect: 0 }
@@ -109,7 +139,8 @@ export class LocalCluster extends Cluster implements TestCluster {
 
   get waitMs(): number {
     const leftMs = Math.round(this.#waitDeadlineMs - performance.now())
-    return Math.min(this.#waitMs, Math.max(leftMs, waitMsMin))
+    const waitMs = this.#waitMs ?? (this.timing === 'kafka' ? kafkaWaitMs : defaultWaitMs)
+    return Math.min(waitMs, Math.max(leftMs, waitMsMin))
   }
 
   set waitMs(waitMs: number) {
@@ -127,6 +158,34 @@ export class LocalCluster extends Cluster implements TestCluster {
     return this.#clients.connect
   }
 
+  override get timing(): 'fast' | 'kafka' {
+    return this.#namedFaults?.needsKafkaTiming ? 'kafka' : super.timing
+  }
+
+  get faults(): Faults {
+    return (this.#namedFaults ??= new NamedFaults(this, this.#parts))
+  }
+
+  get assert(): Assertions {
+    return createAssertions(this, this.#clients.errors)
+  }
+
+  holdNext(options: HoldOptions): Hold {
+    return this.#parts.requestFaults.enable().holdNext(options)
+  }
+
+  cutOff(options: CutOffOptions): Failure {
+    return this.#parts.requestFaults.enable().cutOff(options)
+  }
+
+  evict(group: string, options?: EvictOptions): Promise<string[]> {
+    return evict(this.#parts, group, options)
+  }
+
+  moveLeader(topic: string, partition: number, to?: NodeId): Promise<NodeId> {
+    return moveLeader(this.#parts, topic, partition, to)
+  }
+
   override async createTopic(options: TopicOptions): Promise<void> {
     // Destructuring a string would hide the mistake, so pass it on to validation.
     if (typeof options !== 'object' || options === null) return super.createTopic(options)
@@ -136,7 +195,31 @@ export class LocalCluster extends Cluster implements TestCluster {
     if (encodedRecords.length > 0) await this.#produce(topic.name, encodedRecords)
   }
 
-  async produce(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]> {
+  produce(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]> {
+    return this.#checkAndProduce(topic, records, false)
+  }
+
+  async produceAborted(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]> {
+    const stored = await this.#checkAndProduce(topic, records, true)
+    await this.#clusterWaits.markers(topic, this.waitMs)
+    return stored
+  }
+
+  async produceTwice(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]> {
+    const first = await this.produce(topic, ...records)
+    const copies = first.map(({ partition, timestamp }, at) => ({
+      ...records[at],
+      partition,
+      timestamp,
+    }))
+    return [...first, ...(await this.produce(topic, ...copies))]
+  }
+
+  async #checkAndProduce(
+    topic: string,
+    records: readonly Seed[],
+    isAborted: boolean,
+  ): Promise<StoredRecord[]> {
     if (typeof topic !== 'string')
       throw new ClusterError(
         'BAD_CONFIG',
@@ -144,7 +227,7 @@ export class LocalCluster extends Cluster implements TestCluster {
       )
     const encodedRecords = records.map(encodeRecord)
     this.#requireTopic(topic)
-    return encodedRecords.length === 0 ? [] : this.#produce(topic, encodedRecords)
+    return encodedRecords.length === 0 ? [] : this.#produce(topic, encodedRecords, isAborted)
   }
 
   async records<Value = unknown>(
@@ -185,8 +268,9 @@ export class LocalCluster extends Cluster implements TestCluster {
    * Closes the clients from `connect`, which could otherwise keep joining groups and creating
    * topics during a reset.
    */
-  protected override closeClients(): Promise<void> {
-    return this.disconnect()
+  protected override async closeClients(): Promise<void> {
+    if (this.#namedFaults !== null) await this.#namedFaults.cancel()
+    await this.disconnect()
   }
 
   /**
@@ -209,12 +293,14 @@ export class LocalCluster extends Cluster implements TestCluster {
   async #produce(
     topic: string,
     encodedRecords: ReturnType<typeof encodeRecord>[],
+    isAborted = false,
   ): Promise<StoredRecord[]> {
     const timeoutMs = this.waitMs
     let batches = 0
     const producing = this.#topicClient.produce(topic, encodedRecords, {
       nowMs: this.clock.nowMs(),
       timeoutMs,
+      isAborted,
       onStored: () => batches++,
     })
     const stored = await this.#clusterWaits.answer(producing, {

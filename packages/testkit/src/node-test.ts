@@ -15,6 +15,7 @@ import type { StartClusterOptions } from './index.ts'
 import { warn } from './warnings.ts'
 import { type Lease, openProvider, waitTimeoutFor } from './cluster-provider.ts'
 import type { Fixtures } from './cluster-tests.ts'
+import { faultTests, type UnderFaults, type WithFaults } from './faults/under-faults.ts'
 
 export type { TestCluster } from './test-cluster.ts'
 
@@ -105,9 +106,9 @@ async function leaseFor(
  * Returns a `test` function whose clusters use the given options:
  * `const test = testWith({ nodes: 5 })`.
  */
-export const testWith = (options: StartClusterOptions): NodeTest => {
+export const testWith = (options: StartClusterOptions): WithFaults<NodeTest> => {
   provider.setUpcomingOptions(options)
-  return (name, ...rest) => {
+  const define: NodeTest = (name, ...rest) => {
     const [testOptions, body] = rest.length === 1 ? [{}, rest[0]] : rest
     const testMs = Math.min(testOptions.timeout ?? Number(flagMs ?? Infinity), defaultTestMs)
     optionsByName.set(name, options)
@@ -119,7 +120,15 @@ export const testWith = (options: StartClusterOptions): NodeTest => {
       acquired.hasFailed = context.signal.aborted
     })
   }
+  const underFaults: UnderFaults = (...args) => {
+    const tests = faultTests(args, options, pattern => `node --test --test-name-pattern=${pattern}`)
+    for (const { name, run, timeoutMs: timeout } of tests)
+      void define(name, { timeout }, ({ cluster, context }) =>
+        run(cluster, reason => context.skip(reason)),
+      )
+  }
+  return Object.assign(define, { underFaults })
 }
 
 /** `test` from `node:test` with a cluster fixture: `test('…', async ({ cluster }) => …)`. */
-export const test: NodeTest = testWith({})
+export const test: WithFaults<NodeTest> = testWith({})

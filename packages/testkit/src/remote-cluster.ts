@@ -11,6 +11,8 @@ import { testEndedError } from './host-protocol.ts'
 import { encodeRecord, type RawRecord, type Seed, type StoredRecord, toStored } from './record.ts'
 import type { RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
 import type { passThroughMethods } from './remote-methods.ts'
+import { createAssertions } from './faults/assertions.ts'
+import type { Assertions, CutOffOptions, Hold, HoldOptions } from './faults/types.ts'
 
 type PlainMethod = (typeof passThroughMethods)[number]
 /** The type of a member of a cluster by its path, such as `clock.advance`. */
@@ -59,7 +61,7 @@ export class RemoteCluster implements TestCluster {
   }
 
   /** Sets a shared deadline for all subsequent waits. */
-  begin(waitMs: number): void {
+  endWaitsIn(waitMs: number): void {
     this.#requestSync('begin', waitMs)
   }
 
@@ -111,6 +113,10 @@ export class RemoteCluster implements TestCluster {
     return this.#requestSync('nodeIds') as number[]
   }
 
+  get timing(): TestCluster['timing'] {
+    return this.#requestSync('timing') as TestCluster['timing']
+  }
+
   readonly pause = this.#syncMethod('pause')
   readonly resume = this.#syncMethod('resume')
   readonly partition = this.#syncMethod('partition')
@@ -138,14 +144,36 @@ export class RemoteCluster implements TestCluster {
   }
 
   failNext(options: FailNextOptions): Failure {
-    const failureIndex = this.#requestSync('failNext', options)
-    const left = (): number => this.#requestSync('failure.left', failureIndex) as number
-    const happened = this.#request(this.failNext, 'failure.happened', failureIndex) as Promise<void>
+    return this.#failure(this.failNext, this.#requestSync('failNext', options))
+  }
+
+  cutOff(options: CutOffOptions): Failure {
+    return this.#failure(this.cutOff, this.#requestSync('cutOff', options))
+  }
+
+  holdNext(options: HoldOptions): Hold {
+    const holdIndex = this.#requestSync('holdNext', options)
+    const arrived = this.#request(this.holdNext, 'hold.arrived', holdIndex) as Hold['arrived']
+    // A test need not await `arrived`, so avoid an unhandled rejection.
+    arrived.catch(() => {})
+    return {
+      arrived,
+      release: () => void this.#requestSync('hold.release', holdIndex),
+      drop: () => void this.#requestSync('hold.drop', holdIndex),
+    }
+  }
+
+  #failure(caller: Caller, failureIndex: unknown): Failure {
+    const count = (method: string): number => this.#requestSync(method, failureIndex) as number
+    const happened = this.#request(caller, 'failure.happened', failureIndex) as Promise<void>
     // A test need not await `happened`, so avoid an unhandled rejection.
     happened.catch(() => {})
     return {
       get left() {
-        return left()
+        return count('failure.left')
+      },
+      get hits() {
+        return count('failure.hits')
       },
       happened,
       cancel: () => void this.#requestSync('failure.cancel', failureIndex),
@@ -165,6 +193,26 @@ export class RemoteCluster implements TestCluster {
   readonly expire = this.#asyncMethod('expire')
   readonly configureGroup = this.#asyncMethod('configureGroup')
   readonly deleteGroup = this.#asyncMethod('deleteGroup')
+  readonly evict = this.#asyncMethod('evict')
+  readonly moveLeader = this.#asyncMethod('moveLeader')
+
+  readonly requests: TestCluster['requests'] = {
+    record: this.#syncMethod('requests.record'),
+    all: this.#syncMethod('requests.all'),
+  }
+
+  readonly faults: TestCluster['faults'] = {
+    list: this.#syncMethod('faults.list'),
+    inject: this.#syncMethod('faults.inject'),
+    status: this.#syncMethod('faults.status'),
+    recover: this.#asyncMethod('faults.recover'),
+    settle: this.#asyncMethod('faults.settle'),
+    verify: this.#asyncMethod('faults.verify'),
+  }
+
+  get assert(): Assertions {
+    return createAssertions(this, this.#clients.errors)
+  }
 
   readonly logDirs: TestCluster['logDirs'] = {
     paths: this.#syncMethod('logDirs.paths'),
@@ -208,10 +256,14 @@ export class RemoteCluster implements TestCluster {
     await this.#request(this.reset, 'reset')
   }
 
-  async produce(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]> {
-    return toStoredRecords(
-      await this.#request(this.produce, 'produce', topic, ...records.map(encodeForHost)),
-    )
+  readonly produce = this.#produceMethod('produce')
+  readonly produceAborted = this.#produceMethod('produceAborted')
+  readonly produceTwice = this.#produceMethod('produceTwice')
+
+  #produceMethod(method: string): TestCluster['produce'] {
+    const call: TestCluster['produce'] = async (topic, ...records) =>
+      toStoredRecords(await this.#request(call, method, topic, ...records.map(encodeForHost)))
+    return call
   }
 
   async records<Value = unknown>(

@@ -1,11 +1,17 @@
 import type { Failure } from './index.ts'
 import type { LocalCluster } from './local-cluster.ts'
 import { type RawRecord, type StoredRecord, toRaw } from './record.ts'
+import type { Hold } from './faults/types.ts'
+import { badConfig } from './in-process/arguments.ts'
+import { parseFailNextRule } from './requests/fail-next-rule.ts'
 
 /** Cluster members whose arguments and results cross the process boundary unchanged. */
 export const passThroughMethods = [
   'addNode',
   'addVoter',
+  'assert.atLeastOnce',
+  'assert.exactlyOnce',
+  'assert.orderedByKey',
   'brokers',
   'clock.advance',
   'clock.jump',
@@ -19,7 +25,14 @@ export const passThroughMethods = [
   'deleteTopic',
   'events.all',
   'events.until',
+  'evict',
   'expire',
+  'faults.inject',
+  'faults.list',
+  'faults.recover',
+  'faults.settle',
+  'faults.status',
+  'faults.verify',
   'groupIds',
   'heal',
   'kill',
@@ -30,6 +43,7 @@ export const passThroughMethods = [
   'logDirs.repair',
   'logDirs.replace',
   'membersOf',
+  'moveLeader',
   'nodeIds',
   'partition',
   'partitionOneWay',
@@ -37,10 +51,13 @@ export const passThroughMethods = [
   'registryUrl',
   'registryUrls',
   'removeVoter',
+  'requests.all',
+  'requests.record',
   'reset',
   'restart',
   'resume',
   'stop',
+  'timing',
   'topicNames',
   'transactionCoordinatorOf',
   'until.consumed',
@@ -50,7 +67,13 @@ export const passThroughMethods = [
 ] as const
 
 /** Methods whose records are transferred as raw bytes. */
-const recordMethods = ['produce', 'records', 'until.stored'] as const
+const recordMethods = [
+  'produce',
+  'produceAborted',
+  'produceTwice',
+  'records',
+  'until.stored',
+] as const
 
 type Method = (...args: readonly unknown[]) => unknown
 
@@ -60,10 +83,14 @@ type Method = (...args: readonly unknown[]) => unknown
  */
 export class RemoteMethods {
   readonly #cluster: LocalCluster
-  /** The results of `failNext`. The caller refers to them by their index. */
+  /** The caller refers to failures and holds by their index. */
   readonly #failures: Failure[] = []
+  readonly #holds: Hold[] = []
+  readonly #isStrict: boolean
 
-  constructor(cluster: LocalCluster) {
+  /** With `isStrict`, `failNext` also rejects the mistakes that earlier releases accepted. */
+  constructor(cluster: LocalCluster, { isStrict = false } = {}) {
+    this.#isStrict = isStrict
     this.#cluster = cluster
   }
 
@@ -85,13 +112,21 @@ export class RemoteMethods {
         this.#cluster.waitMs = args[0] as number
         return undefined
       case 'failNext':
+        if (this.#isStrict) parseFailNextRule(args[0] as never, true)
         return this.#failures.push(this.#cluster.failNext(args[0] as never)) - 1
+      case 'cutOff':
+        return this.#failures.push(this.#cluster.cutOff(args[0] as never)) - 1
+      case 'holdNext':
+        return this.#holds.push(this.#cluster.holdNext(args[0] as never)) - 1
       case 'failure.left':
-        return this.#failures[args[0] as number]?.left
+      case 'failure.hits':
       case 'failure.cancel':
-        return this.#failures[args[0] as number]?.cancel()
       case 'failure.happened':
-        return this.#failures[args[0] as number]?.happened
+        return callHandle(this.#failures, method, args[0])
+      case 'hold.arrived':
+      case 'hold.release':
+      case 'hold.drop':
+        return callHandle(this.#holds, method, args[0])
       default:
         throw new TypeError(`${method} is not available on a cluster in another process`)
     }
@@ -110,5 +145,13 @@ export class RemoteMethods {
 }
 
 type Members = Record<string, unknown>
+
+function callHandle(handles: readonly object[], method: string, id: unknown): unknown {
+  const [kind, name = ''] = method.split('.')
+  const handle = typeof id === 'number' ? handles[id] : undefined
+  if (handle === undefined) throw badConfig(method, [`there is no ${kind} ${JSON.stringify(id)}`])
+  const member = (handle as Members)[name]
+  return typeof member === 'function' ? (member as Method)() : member
+}
 
 const isOneOf = (methods: readonly string[], method: string): boolean => methods.includes(method)

@@ -3,6 +3,7 @@ import type { Cluster, NewTopicOptions } from './index.ts'
 import type { EventFilter } from './in-process/event-log.ts'
 import type { Connect } from './clients.ts'
 import type { Seed, StoredRecord } from './record.ts'
+import type { ApplicationFaults } from './faults/types.ts'
 
 /** The members that in-process and remote clusters have in common. */
 type Shared = Pick<
@@ -14,6 +15,7 @@ type Shared = Pick<
   | 'clusterId'
   | 'credentials'
   | 'nodeIds'
+  | 'timing'
   | 'kill'
   | 'restart'
   | 'stop'
@@ -48,7 +50,7 @@ type Shared = Pick<
 /**
  * The cluster API available to tests: lifecycle, fault injection, records, inspection and waits.
  */
-export interface TestCluster extends Shared, AsyncDisposable {
+export interface TestCluster extends Shared, ApplicationFaults, AsyncDisposable {
   /**
    * Creates a topic. Resolves when it has propagated to all reachable nodes, every partition has a
    * leader, and `records` are stored.
@@ -80,6 +82,8 @@ export interface TestCluster extends Shared, AsyncDisposable {
    * the test's timeout.
    */
   waitMs: number
+  /** Sets a shared deadline for all subsequent waits. `testMs` is the test's remaining time. */
+  endWaitsIn(testMs: number): void
 }
 
 /** A topic for `createTopic`. */

@@ -15,9 +15,17 @@ import {
 import { CliError } from '@trimaran/common/tool'
 import { forTrimaranClient, type Login } from '@trimaran/local-cluster/secure/credentials'
 import { mergeByTimestamp, type EncodedRecord, type RawRecord } from './record.ts'
+import { writeAborted } from './faults/actions.ts'
 
 /** The interval for polling for new records. */
 const pollIntervalMs = 5
+
+interface ProduceOptions {
+  readonly nowMs: number
+  readonly timeoutMs: number
+  readonly isAborted: boolean
+  readonly onStored: () => void
+}
 
 interface ReadOptions {
   /** Returns true while a partition may still have wanted records. */
@@ -54,7 +62,7 @@ export class TopicClient {
   async produce(
     topic: string,
     newRecords: readonly EncodedRecord[],
-    options: { readonly nowMs: number; readonly timeoutMs: number; readonly onStored: () => void },
+    options: ProduceOptions,
   ): Promise<RawRecord[]> {
     const deadlineMs = performance.now() + options.timeoutMs
     const { partitions } = await this.#retry(deadlineMs, () => this.#client.topic(topic))
@@ -63,6 +71,26 @@ export class TopicClient {
       const text = `topic ${topic} has no partition ${outOfRange.partition}; it has ${partitions.length}, numbered from 0`
       throw new ClusterError('BAD_CONFIG', text)
     }
+    const records = newRecords.map(newRecord => ({
+      ...newRecord,
+      timestampMs: newRecord.timestampMs ?? options.nowMs,
+    }))
+    const positionsByRecord = options.isAborted
+      ? await writeAborted(this.#client, { topic, partitionCount: partitions.length }, records)
+      : await this.#write(topic, records, options)
+    return records.map(record => {
+      const { partition, offset } = positionsByRecord.get(record) ?? { partition: -1, offset: -1 }
+      const { key, value, headers = [], timestampMs } = record
+      return {
+        partition,
+        offset,
+        timestamp: timestampMs,
+        bytes: copyRecordBytes({ key, value, headers }),
+      }
+    })
+  }
+
+  async #write(topic: string, records: readonly EncodedRecord[], options: ProduceOptions) {
     const positionsByRecord = new Map<
       unknown,
       { readonly partition: number; readonly offset: number }
@@ -82,25 +110,12 @@ export class TopicClient {
       },
     })
     await producer.open()
-    const records = newRecords.map(newRecord => ({
-      ...newRecord,
-      timestampMs: newRecord.timestampMs ?? options.nowMs,
-    }))
     for (const record of records) await producer.send(record, record.partition ?? undefined)
     await producer.flush()
     const [failure] = failures
     if (failure !== undefined)
       throw new ClusterError('RPC_UNAVAILABLE', `topic ${topic}: ${failure}`)
-    return records.map(record => {
-      const { partition, offset } = positionsByRecord.get(record) ?? { partition: -1, offset: -1 }
-      const { key, value, headers = [], timestampMs } = record
-      return {
-        partition,
-        offset,
-        timestamp: timestampMs,
-        bytes: copyRecordBytes({ key, value, headers }),
-      }
-    })
+    return positionsByRecord
   }
 
   /** Returns all records that a consumer could read now. */

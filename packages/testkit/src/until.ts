@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks'
 import { ClusterError, type ClusterEvent, type EventKind, type NodeId } from '@trimaran/common'
 import type { Cluster, TransactionReport } from './index.ts'
-import { checkOptions, mustBe, isObject, optional } from './in-process/arguments.ts'
+import { checkOptions, durationRule, isObject, optional } from './in-process/arguments.ts'
 import { type EventFilter, parseEventFilter } from './in-process/event-log.ts'
 import { checkPartition } from './in-process/option-rules.ts'
 import { stoppedError } from './in-process/waits.ts'
@@ -31,6 +31,7 @@ const requestMsMin = 1500
 interface Sources {
   readonly cluster: Cluster
   readonly topics: () => TopicClient
+  readonly unconsumed: (group: string, topic?: string) => number
   readonly waitMs: () => number
   readonly events: (filter: EventFilter) => readonly ClusterEvent[]
   readonly errors: ConsumerErrors
@@ -95,7 +96,7 @@ export class ClusterWaits implements Until {
   async consumed(group: string, topic?: string, options?: WaitOptions): Promise<void> {
     const { cluster } = this.#sources
     await this.#until(this.#resolveTimeoutMs('until.consumed', options), {
-      poll: () => (cluster.lagOf(group, topic) === 0 ? true : null),
+      poll: () => (this.#sources.unconsumed(group, topic) === 0 ? true : null),
       expected: `group ${group} to commit all of ${topic === undefined ? 'its topics' : `topic ${topic}`}`,
       actual: () => {
         const lag = cluster.lagOf(group, topic)
@@ -230,11 +231,6 @@ export class ClusterWaits implements Until {
     return this.#sources.errors.attachTo(new ClusterError('RPC_TIMEOUT', message))
   }
 }
-
-export const durationRule = mustBe(
-  'a number of milliseconds',
-  value => Number.isFinite(value) && Number(value) >= 0,
-)
 
 /** Warns and returns false if `options` is not an object. */
 export function checkIsOptionsObject(method: string, options: unknown): boolean {

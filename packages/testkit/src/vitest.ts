@@ -13,6 +13,7 @@ import {
   waitTimeoutFor,
 } from './cluster-provider.ts'
 import { endLease, type Fixtures, loadTimeoutMs } from './cluster-tests.ts'
+import { faultTests, type UnderFaults, type WithFaults } from './faults/under-faults.ts'
 
 export { expect }
 export type { Fixtures } from './cluster-tests.ts'
@@ -40,9 +41,11 @@ const withProvider = vitest.extend<{ provider: ClusterProvider }>({
  * Returns a `test` function whose clusters use the given options:
  * `const test = testWith({ nodes: 5 })`.
  */
-export const testWith = (options: StartClusterOptions): TestAPI<Fixtures> => {
+export const testWith = (options: StartClusterOptions): WithFaults<TestAPI<Fixtures>> => {
   provider.setUpcomingOptions(options)
-  return withProvider.extend<Fixtures & { clusterLease: () => Promise<Lease> }>({
+  const extended: TestAPI<Fixtures> = withProvider.extend<
+    Fixtures & { clusterLease: () => Promise<Lease> }
+  >({
     clusterLease: [
       async ({ provider, task }, use) => {
         const acquiring = provider.acquire(options)
@@ -57,7 +60,20 @@ export const testWith = (options: StartClusterOptions): TestAPI<Fixtures> => {
       await use((await clusterLease()).begin(waitTimeoutFor(task.timeout)))
     },
   })
+  return withFaults(extended, options)
+}
+
+function withFaults(
+  define: TestAPI<Fixtures>,
+  options: StartClusterOptions,
+): WithFaults<TestAPI<Fixtures>> {
+  const underFaults: UnderFaults = (...args) => {
+    const tests = faultTests(args, options, pattern => `npx vitest run -t ${pattern}`)
+    for (const { name, run, timeoutMs } of tests)
+      define(name, ({ cluster, skip }) => run(cluster, skip), timeoutMs)
+  }
+  return Object.assign(define, { underFaults })
 }
 
 /** vitest's `test` with a cluster fixture: `test('…', async ({ cluster }) => …)`. */
-export const test: TestAPI<Fixtures> = testWith({})
+export const test: WithFaults<TestAPI<Fixtures>> = testWith({})

@@ -26,6 +26,33 @@ export type {
   UserOptions,
 } from '@trimaran/testkit'
 export type { Connect } from '@trimaran/testkit/clients'
+export type { Application } from '@trimaran/testkit/faults/application'
+export type {
+  ApplicationFaults,
+  AssertOptions,
+  Assertions,
+  CutOffOptions,
+  EvictOptions,
+  FaultName,
+  FaultScope,
+  FaultStatus,
+  Faults,
+  Hold,
+  HoldOptions,
+  KillOptions,
+  LoggedRequest,
+  NamedFault,
+  OrderOptions,
+  Output,
+  RequestSelector,
+  Requests,
+} from '@trimaran/testkit/faults/types'
+export type {
+  FaultFixtures,
+  UnderFaults,
+  UnderFaultsOptions,
+  WithFaults,
+} from '@trimaran/testkit/faults/under-faults'
 export { LocalCluster, startCluster } from '@trimaran/testkit/local-cluster'
 export type { Content, NewRecord, RecordBytes, Seed, StoredRecord } from '@trimaran/testkit/record'
 export type { EventFilter } from '@trimaran/testkit/in-process/event-log'

@@ -10,7 +10,7 @@ export const argumentCounts = {
   credentials: 1,
   consoleLink: 1,
   node: 1,
-  kill: 1,
+  kill: 2,
   restart: 1,
   addNode: 1,
   addVoter: 1,

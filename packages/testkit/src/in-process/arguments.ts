@@ -44,6 +44,11 @@ export const integer = (expected: string, min = 0, max = Infinity): Rule =>
 export const nonEmptyString = (expected: string): Rule =>
   mustBe(expected, value => typeof value === 'string' && value !== '')
 
+export const durationRule = mustBe(
+  'a number of milliseconds',
+  value => Number.isFinite(value) && Number(value) >= 0,
+)
+
 /** Applies `rule` to each entry of an object. `rule` returns the entry's problem, or null. */
 export const eachEntry =
   (rule: (key: string, value: unknown) => Problem | null): Rule =>
@@ -91,6 +96,17 @@ export function checkOptions<T extends object>(
     ...unknown.map(key => ({ warning: unknownOptionMessage(key, names, aliases[key]) })),
     ...Object.entries<Rule>(rules).flatMap(([name, rule]) => findProblems(name, rule)),
   ])
+}
+
+/** Like `checkOptions`, but rejects unknown options. */
+export const checkOptionsStrictly: typeof checkOptions = (method, rules, given, aliases = {}) => {
+  const names = Object.keys(rules)
+  const unknown = Object.keys(isObject(given) ? given : {}).filter(key => !names.includes(key))
+  reportProblems(
+    method,
+    unknown.map(key => unknownOptionMessage(key, names, aliases[key])),
+  )
+  checkOptions(method, rules, given)
 }
 
 /** Throws BAD_CONFIG with all problems if any is an error. Otherwise emits them as warnings. */

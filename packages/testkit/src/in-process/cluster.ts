@@ -7,6 +7,9 @@ import { openLogger } from '@trimaran/runtime/logger'
 import { systemRandom } from '@trimaran/runtime/random'
 import { type Credentials, buildCredentials } from '@trimaran/local-cluster/secure/credentials'
 import { adminUserName } from '@trimaran/local-cluster/secure/users'
+import { parseDetectionDelay } from '../faults/kill-options.ts'
+import type { KillOptions } from '../faults/types.ts'
+import type { FailNextOptions } from '../requests/fail-next-rule.ts'
 import { warn, warnAboutExtraArguments } from '../warnings.ts'
 import { AccessControl } from './access-control.ts'
 import { Admin } from './admin.ts'
@@ -16,7 +19,7 @@ import { ClusterClock } from './cluster-clock.ts'
 import { SchemaRegistry } from './schema-registry.ts'
 import { type EventFilter, EventLog } from './event-log.ts'
 import { type ClusterReport, explain } from './explain.ts'
-import { parseFailNextRule, type FailNextOptions } from './fail-next-rule.ts'
+import { internals } from './internals.ts'
 import { requireRunningTimers } from './fake-timers.ts'
 import { warnIfNotStopped } from './unstopped-warning.ts'
 import { Groups } from './groups.ts'
@@ -34,7 +37,8 @@ import {
 import type { ConfigValues, NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
 import { partitionSides } from './partition-sides.ts'
 import { SecurityFailures } from './security-failures.ts'
-import { type Failure, RequestFaults, testkitClientId } from './request-faults.ts'
+import { type Failure, RequestFaults } from './request-faults.ts'
+import { testkitClientId } from './client-id.ts'
 import { ClusterSecurity, type User } from './security.ts'
 import { DynamicConfigs } from './dynamic-configs.ts'
 import { awaitIdle } from './await-idle.ts'
@@ -46,21 +50,6 @@ import { addVoter, removeVoter } from './voters.ts'
 import { stoppedError, Waits } from './waits.ts'
 import { realClock } from './real-clock.ts'
 
-/**
- * Starts a real cluster in this process. Each node has its own sockets, quorum state and logs.
- * Resolves when the cluster accepts writes.
- */
-export async function startCluster(options: StartClusterOptions = {}): Promise<Cluster> {
-  const cluster = new Cluster(options)
-  try {
-    await cluster.start()
-    return cluster
-  } catch (error) {
-    await cluster.stop()
-    throw error
-  }
-}
-
 /** An in-process cluster for tests, with fault injection and state inspection. */
 export class Cluster implements AsyncDisposable {
   readonly #options: StartClusterOptions
@@ -68,7 +57,7 @@ export class Cluster implements AsyncDisposable {
   readonly #clusterId: string
   readonly #clock = new ClusterClock()
   readonly #linkFaults = new LinkFaults()
-  readonly #requestFaults: RequestFaults
+  readonly #requestFaults = new RequestFaults(this.#clock, nodeId => void this.#nodes.get(nodeId))
   readonly #context: NodeContext
   readonly #nodes = new NodeHandles(this.#linkFaults)
   readonly #waits = new Waits(() => String(this.explain()))
@@ -104,7 +93,12 @@ export class Cluster implements AsyncDisposable {
     const stored = directory === undefined ? null : storedClusterId(dataDirectoryOf(directory, 1))
     this.#clusterId = stored ?? randomUuid(random)
     this.#logEvent = openLogger({ level: options.logLevel ?? 'silent', base: {} }).logEvent
-    this.#requestFaults = new RequestFaults(this.#clock)
+    internals.set(this, {
+      admin: this.#admin,
+      groups: this.#groups,
+      topics: this.#topics,
+      requestFaults: this.#requestFaults,
+    })
     this.#context = {
       clusterId: this.#clusterId,
       hasConsole: options.console === true,
@@ -130,6 +124,11 @@ export class Cluster implements AsyncDisposable {
 
   get clusterId(): string {
     return this.#clusterId
+  }
+
+  /** Whether crashes and clients have Kafka's timing. See the option `timing`. */
+  get timing(): 'fast' | 'kafka' {
+    return this.#options.timing ?? 'fast'
   }
 
   /** The client ID of the test kit's internal clients, which `failNext` ignores. */
@@ -257,17 +256,18 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Kills a node like `kill -9`: no controlled shutdown and no flush. The other nodes see its
-   * connections break.
+   * connections break, at once or after `detectAfterMs`.
    */
-  async kill(nodeId: NodeId): Promise<void> {
-    await this.#nodes.get(nodeId).kill()
+  async kill(nodeId: NodeId, options?: KillOptions): Promise<void> {
+    const delayMs = options === undefined ? null : parseDetectionDelay(this.#nodes, nodeId, options)
+    await this.#nodes.get(nodeId).kill(delayMs ?? (this.timing === 'kafka' ? Infinity : 0))
     await this.#registry.whenDrained()
   }
 
   /**
    * Restarts a node on the same ports and with its existing data. A running node is shut down
-   * gracefully first. Resolves when the node is unfenced. A node in a network partition may never
-   * be unfenced, so in that case it resolves once the node is running.
+   * gracefully first. Resolves when the node is unfenced. In a network partition or without a
+   * quorum, that depends on the caller's next step, so it resolves once the node is running.
    */
   async restart(nodeId: NodeId): Promise<void> {
     const handle = this.#nodes.get(nodeId)
@@ -275,9 +275,7 @@ export class Cluster implements AsyncDisposable {
     await handle.restart(() => this.#votersFor(nodeId))
     // A node can be restarted after the whole cluster has stopped.
     if (handle.registry !== null) await this.#registry.open(this.#logEvent)
-    if (this.#linkFaults.blockedLinks.some(({ from, to }) => from === nodeId || to === nodeId))
-      return
-    await this.#admin.awaitRejoined(this.node(nodeId), nodeId)
+    if (this.#nodes.canRejoin(nodeId)) await this.#admin.awaitRejoined(this.node(nodeId), nodeId)
   }
 
   /**
@@ -350,6 +348,7 @@ export class Cluster implements AsyncDisposable {
         handle.resume()
         if (isOnDisk) await handle.shutdown({ handOver: false })
         else await handle.kill()
+        this.#linkFaults.revealCrash(handle.nodeId)
       }),
     )
   }
@@ -414,9 +413,10 @@ export class Cluster implements AsyncDisposable {
     for (const sender of from) for (const receiver of to) this.#linkFaults.block(sender, receiver)
   }
 
-  /** Removes all network partitions. Nodes retry lost requests immediately. */
+  /** Removes all network partitions, and ends `cutOff`. Nodes retry lost requests immediately. */
   heal(): void {
     this.#linkFaults.heal()
+    this.#requestFaults.interceptor?.heal()
   }
 
   // Request faults
@@ -428,9 +428,7 @@ export class Cluster implements AsyncDisposable {
    * delayed.
    */
   failNext(options: FailNextOptions): Failure {
-    const rule = parseFailNextRule(options)
-    if (rule.nodeId !== undefined) this.#nodes.get(rule.nodeId)
-    return this.#requestFaults.failNext(rule)
+    return this.#requestFaults.enable().failNext(options)
   }
 
   // Time
@@ -571,10 +569,7 @@ export class Cluster implements AsyncDisposable {
     await this.#groups.delete(group)
   }
 
-  /**
-   * Returns the static voter list for a node. A node added later has none, and uses bootstrap
-   * servers instead.
-   */
+  /** Returns the static voter list. A node added later has none, and uses bootstrap servers. */
   #votersFor(id: NodeId): VoterAddress[] {
     return this.#initialVoterIds.includes(id)
       ? this.#nodes.voterAddressesOf(this.#initialVoterIds)

@@ -19,7 +19,6 @@ import {
 import { warningLines } from '@trimaran/server/warning-lines'
 import { textTable } from '@trimaran/common/text-table'
 import { computeHealth } from '@trimaran/diagnostics/health'
-import { describeEffect } from './fail-next-rule.ts'
 import type { Cut } from './link-faults.ts'
 import type { MemberState } from './node-handle.ts'
 import type { NodeHandles } from './node-handles.ts'
@@ -159,13 +158,7 @@ export function explain(sources: {
     ),
     transactions,
     cuts,
-    failing: requests.rules.map(rule => ({
-      api: rule.target.api.name,
-      error: describeEffect(rule),
-      left: rule.left,
-      nodeId: rule.nodeId ?? null,
-      topic: rule.topic ?? null,
-    })),
+    failing: requests.interceptor?.reports ?? [],
     refusals,
     events: sources.events.slice(-eventsMax),
     clockAheadMs,
@@ -389,6 +382,7 @@ function blockerText(blocker: OpenTransactionReport | undefined): string {
 
 function failNextRuleText({ api, error, left, nodeId, topic }: FailingReport): string {
   const where = `${nodeId === null ? '' : ` to node ${nodeId}`}${topic === null ? '' : ` of topic ${topic}`}`
+  if (left === Infinity) return `All ${api} requests${where}: ${error}.`
   return `The next ${left === 1 ? `${api} request` : `${left} ${api} requests`}${where}: ${error}.`
 }
 

@@ -9,6 +9,7 @@ import type { NodeHandles } from './node-handles.ts'
 import type { Waits } from './waits.ts'
 import { checkName } from './option-rules.ts'
 import { realClock } from './real-clock.ts'
+import type { Offsets } from '../requests/failed-commits.ts'
 
 /** Inspects and deletes groups of all types through their coordinators. */
 export class Groups {
@@ -40,23 +41,24 @@ export class Groups {
   /** Returns false if the group exists or its coordinator is unavailable. */
   isUnknown(groupId: string): boolean {
     if (this.#offsetsTopic === undefined) return true
-    return this.#coordinator(groupId) !== null && !this.ids.includes(groupId)
+    return this.coordinator(groupId) !== null && !this.ids.includes(groupId)
   }
 
   membersOf(groupId: string): number {
     checkName('membersOf', 'group', groupId)
-    return this.#coordinator(groupId)?.summaryOf(groupId)?.size ?? 0
+    return this.coordinator(groupId)?.summaryOf(groupId)?.size ?? 0
   }
 
-  lagOf(groupId: string, topic?: string): number {
+  /** `assumed` replaces committed offsets. */
+  lagOf(groupId: string, topic?: string, assumed?: Offsets): number {
     checkName('lagOf', 'group', groupId)
     if (topic !== undefined) checkName('lagOf', 'topic', topic)
-    const coordinator = this.#coordinator(groupId)
+    const coordinator = this.coordinator(groupId)
     // Until the first group is created, the offsets topic does not exist and nothing is committed.
     if (coordinator === null && this.#offsetsTopic !== undefined) return Infinity
     const names = topic === undefined ? this.#topicsOf(coordinator, groupId) : [topic]
     if (names.length === 0) return Infinity
-    return names.reduce((sum, name) => sum + this.#lag(coordinator, groupId, name), 0)
+    return names.reduce((sum, name) => sum + this.#lag(coordinator, groupId, name, assumed), 0)
   }
 
   async delete(groupId: string): Promise<void> {
@@ -71,7 +73,7 @@ export class Groups {
 
   /** Ignores groups that are deleted concurrently. */
   async deleteAll(): Promise<void> {
-    await this.#waits.retryUntil(() => this.#areLoaded || null, 'the groups were not loaded')
+    await this.#waits.retryUntil(() => this.areLoaded || null, 'the groups were not loaded')
     await Promise.all(this.ids.map(groupId => this.#forceDelete(groupId)))
   }
 
@@ -81,18 +83,18 @@ export class Groups {
    */
   #forceDelete(groupId: string): Promise<number> {
     return this.#waits.retryUntil(async () => {
-      const coordinator = this.#coordinator(groupId)
+      const coordinator = this.coordinator(groupId)
       if (coordinator === null) {
         return this.#offsetsTopic === undefined ? errorCodes.GROUP_ID_NOT_FOUND : null
       }
-      await removeMembers(coordinator, groupId)
+      await removeMembers(coordinator, groupId, 'the group is being deleted')
       const outcome = await coordinator.deleteGroup(groupId)
       return isRetriable(outcome.errorCode) ? null : outcome.errorCode
     }, `group ${groupId} was not deleted`)
   }
 
   /** False while any coordinator is unavailable or still loading its groups. */
-  get #areLoaded(): boolean {
+  get areLoaded(): boolean {
     const leaders = (this.#offsetsTopic?.partitions ?? []).map(({ leader }) => leader)
     return leaders.every(leader => {
       const status = this.#nodes.liveNode(leader)?.broker?.groups.status()
@@ -107,7 +109,7 @@ export class Groups {
   }
 
   /** Returns null while the coordinator is down or still loading the group. */
-  #coordinator(groupId: string): GroupCoordinator | null {
+  coordinator(groupId: string): GroupCoordinator | null {
     const nodeId = this.coordinatorOf(groupId)
     const groups = this.#nodes.liveNode(nodeId ?? -1)?.broker?.groups
     const { errorCode } = groups?.describeGroup(groupId) ?? { errorCode: -1 }
@@ -124,7 +126,12 @@ export class Groups {
     return [...new Set([...names, ...consumedTopics.map(({ name }) => name)])]
   }
 
-  #lag(coordinator: GroupCoordinator | null, groupId: string, name: string): number {
+  #lag(
+    coordinator: GroupCoordinator | null,
+    groupId: string,
+    name: string,
+    assumed?: Offsets,
+  ): number {
     const topic = this.#nodes.image?.topicsByName.get(name)
     if (topic === undefined) return Infinity
     if (isShareGroup(coordinator, groupId)) return shareGroupLag(this.#nodes, groupId, topic)
@@ -137,7 +144,7 @@ export class Groups {
     const committed = new Map(
       fetched?.topics[0]?.partitions.map(({ partition, offset }) => [partition, offset]),
     )
-    return committedLag(this.#nodes, topic, committed)
+    return committedLag(this.#nodes, topic, new Map([...committed, ...(assumed?.get(name) ?? [])]))
   }
 }
 
@@ -148,21 +155,23 @@ const isShareGroup = (coordinator: GroupCoordinator | null, groupId: string): bo
  * LeaveGroup removes members of classic and consumer groups. A share group member can leave only
  * through a heartbeat.
  */
-async function removeMembers(coordinator: GroupCoordinator, groupId: string): Promise<void> {
-  const memberIds = [...(coordinator.summaryOf(groupId)?.memberIds() ?? [])]
+export async function removeMembers(
+  coordinator: GroupCoordinator,
+  groupId: string,
+  reason: string,
+  memberIds = [...(coordinator.summaryOf(groupId)?.memberIds() ?? [])],
+): Promise<{ readonly errorCode: number }[]> {
   if (isShareGroup(coordinator, groupId)) {
     const groups = new ShareGroups(coordinator, realClock)
     const unchanged = { rackId: null, subscribedTopicNames: null, clientId: '', clientHost: '' }
-    await Promise.all(
+    return Promise.all(
       memberIds.map(memberId =>
         groups.heartbeat({ ...unchanged, groupId, memberId, memberEpoch: -1 }),
       ),
     )
-  } else if (memberIds.length > 0) {
-    const reason = 'the group is being deleted'
-    const leaving = memberIds.map(memberId => ({ memberId, groupInstanceId: null, reason }))
-    await coordinator.leaveGroup({ groupId, members: leaving })
   }
+  const members = memberIds.map(memberId => ({ memberId, groupInstanceId: null, reason }))
+  return members.length === 0 ? [] : [await coordinator.leaveGroup({ groupId, members })]
 }
 
 /** Returns true if a retry can succeed: a member has rejoined, or the coordinator has moved. */

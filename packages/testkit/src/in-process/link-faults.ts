@@ -1,4 +1,4 @@
-import { type HostPort, type NodeId, totalLength } from '@trimaran/common'
+import { type Clock, type HostPort, type NodeId, totalLength } from '@trimaran/common'
 import type {
   Direction,
   Lane,
@@ -34,6 +34,24 @@ export class LinkFaults {
   readonly #nodeLinks = new Map<NodeId, FaultyLinks>()
   /** Frames sent and not received yet. */
   readonly #inFlight = new Map<string, number>()
+  /** The killed nodes whose broken connections are hidden, each with its timer's cancellation. */
+  readonly #undetected = new Map<NodeId, () => void>()
+
+  /** Kafka detects a crash only through its timeouts, and ignores the broken connections. */
+  hideCrash(nodeId: NodeId, clock: Clock, forMs: number): void {
+    const reveal = (): void => this.revealCrash(nodeId)
+    this.#undetected.set(nodeId, clock.wakeAt(clock.monotonicMs() + forMs, reveal))
+  }
+
+  revealCrash(nodeId: NodeId): void {
+    this.#undetected.get(nodeId)?.()
+    if (!this.#undetected.delete(nodeId)) return
+    for (const nodeLinks of this.#nodeLinks.values()) nodeLinks.deliverPending(nodeId)
+  }
+
+  isUndetected(nodeId: NodeId): boolean {
+    return this.#undetected.has(nodeId)
+  }
 
   wrap(nodeId: NodeId, links: PeerLinks, gate: PauseGate): PeerLinks {
     const nodeLinks = new FaultyLinks(nodeId, links, gate, this)
@@ -150,7 +168,7 @@ class FaultyLinks implements PeerLinks {
     // Work that was in progress at the time of the pause may still complete. Hold what it sends.
     if (this.#gate.isPaused)
       return this.#buffer(totalLength(frame), () => this.send(to, frame, lane))
-    if (this.#faults.isBlocked(this.#nodeId, to)) return true
+    if (this.#faults.isBlocked(this.#nodeId, to) || this.#faults.isUndetected(to)) return true
     const isSent = this.#links.send(to, frame, lane)
     if (isSent) this.#faults.onFrameSent(this.#nodeId, to)
     return isSent
@@ -193,6 +211,7 @@ class FaultyLinks implements PeerLinks {
   deliverPending(peer: NodeId): void {
     const event = this.#pendingEvents.get(peer)
     if (event === undefined || this.#faults.isBlocked(peer, this.#nodeId)) return
+    if (this.#faults.isUndetected(peer)) return
     const isUnreachable = this.#faults.isBlocked(this.#nodeId, peer) || this.#faults.isPaused(peer)
     if (event === 'reachable' && isUnreachable) return
     this.#pendingEvents.delete(peer)

@@ -93,8 +93,12 @@ export function nodeConfig(
 export const withPorts = (config: ServerConfig, ports: NodePorts): ServerConfig => ({
   ...config,
   listeners: config.listeners.map(listener => ({ ...listener, port: ports.client })),
-  advertised: config.advertised.map(listener => ({ ...listener, port: ports.client })),
+  // A configured port may be that of a proxy.
+  advertised: config.advertised.map(listener => ({
+    ...listener,
+    port: listener.port || ports.client,
+  })),
   nodeListener: { ...config.nodeListener, port: ports.node },
-  nodeAdvertised: { ...config.nodeAdvertised, port: ports.node },
+  nodeAdvertised: { ...config.nodeAdvertised, port: config.nodeAdvertised.port || ports.node },
   registryListener: config.registryListener && { ...config.registryListener, port: ports.registry },
 })

@@ -70,6 +70,10 @@ export class NodeHandle {
     return this.#host !== null && this.#gate.isPaused ? 'paused' : this.#state
   }
 
+  get isRestarting(): boolean {
+    return this.#restarting !== null
+  }
+
   /** The broker configs that the node was started with. */
   get properties(): ReadonlyMap<string, string> {
     return this.#config.properties
@@ -168,6 +172,7 @@ export class NodeHandle {
   async #open(stopCount: number): Promise<void> {
     const { clusterId, clock, random, logEvent, links, requests } = this.#context
     const { nodeId } = this
+    links.revealCrash(nodeId)
     const gate = new PauseGate()
     this.#gate = gate
     const host = await NodeHost.open({
@@ -215,12 +220,14 @@ export class NodeHandle {
     this.#state = 'running'
   }
 
-  kill(): Promise<void> {
+  kill(detectAfterMs = 0): Promise<void> {
     const host = this.#detachHost() ?? this.#draining?.host
     this.#draining?.interrupt()
     this.#draining = null
     if (host === undefined) return this.#track(Promise.resolve())
     this.#state = 'killed'
+    if (detectAfterMs > 0)
+      this.#context.links.hideCrash(this.nodeId, this.#context.clock, detectAfterMs)
     return this.#track(this.#kill(host))
   }
 

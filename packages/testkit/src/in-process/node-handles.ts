@@ -62,6 +62,18 @@ export class NodeHandles {
     return this.all.filter(isConnected).flatMap(({ node }) => node ?? [])
   }
 
+  /** False if the node is in a network partition, or too few voters are up to form a quorum. */
+  canRejoin(nodeId: NodeId): boolean {
+    if (this.#links.blockedLinks.some(({ from, to }) => from === nodeId || to === nodeId))
+      return false
+    const voters = this.nodeWithNewestMetadata?.raft.status.voters ?? []
+    const up = voters.filter(voter => {
+      const handle = this.#byId.get(voter.nodeId)
+      return handle?.state === 'running' || handle?.isRestarting
+    })
+    return voters.length === 0 || up.length > voters.length / 2
+  }
+
   /** The active controller, or null. If several nodes claim the role, the newest epoch wins. */
   get controller(): NodeId | null {
     const [highestEpochNode] = this.all

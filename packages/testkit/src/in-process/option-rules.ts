@@ -110,6 +110,7 @@ export function checkStartOptions(options: StartClusterOptions): void {
         ),
       ),
       config: optional(brokerConfig),
+      timing: optional(mustBe("'fast' or 'kafka'", value => value === 'fast' || value === 'kafka')),
       security: optional(securityRule),
       console: optional(mustBe('true or false', value => typeof value === 'boolean')),
       registry: optional(mustBe('true or false', value => typeof value === 'boolean')),
@@ -135,6 +136,10 @@ export function checkStartOptions(options: StartClusterOptions): void {
       ssl: 'security',
     },
   )
+  checkCombinations(options)
+}
+
+function checkCombinations(options: StartClusterOptions): void {
   const { nodes = 3, inMemory = true, directory, ports } = options
   if (!inMemory && directory === undefined) {
     throw badConfig('startCluster', ['directory is required with inMemory: false'])

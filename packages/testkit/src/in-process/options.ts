@@ -27,6 +27,11 @@ export interface StartClusterOptions {
   readonly ports?: readonly number[]
   /** Broker configs for every node. */
   readonly config?: ConfigValues
+  /**
+   * With `kafka`, a killed node is detected only after Kafka's timeouts, and `connect` keeps the
+   * clients' own retries and timeouts. Defaults to `fast`.
+   */
+  readonly timing?: 'fast' | 'kafka'
   readonly logLevel?: LogLevel | 'silent'
   /** Enables authentication and ACL authorization. `true` uses the default `SecurityOptions`. */
   readonly security?: boolean | SecurityOptions

@@ -12,6 +12,8 @@ interface TopicLists {
   readonly requestField: string
   /** The response field that lists topics. */
   readonly responseField: string
+  /** The fields of a topic that list its partitions, if errors are per partition. */
+  readonly partitionFields?: readonly [inRequest: string, inResponse: string]
   /**
    * Field overrides for the request that is forwarded to the broker with the non-failing topics.
    */
@@ -32,25 +34,36 @@ export interface FailNextApi {
 }
 
 const sameNames = { requestField: 'topics', responseField: 'topics' }
+const perPartition = { ...sameNames, partitionFields: ['partitions', 'partitions'] } as const
 /** Bypass fetch sessions, whose state would not reflect the omitted partitions. */
 const withoutSession = { sessionId: 0, sessionEpoch: -1, maxWaitMs: 0 }
 
 const topicListsByKey = new Map<number, TopicLists>([
-  [apis.produce.key, { requestField: 'topicData', responseField: 'responses' }],
+  [
+    apis.produce.key,
+    {
+      requestField: 'topicData',
+      responseField: 'responses',
+      partitionFields: ['partitionData', 'partitionResponses'],
+    },
+  ],
   [
     apis.fetch.key,
-    { requestField: 'topics', responseField: 'responses', forwardedFields: withoutSession },
+    { ...perPartition, responseField: 'responses', forwardedFields: withoutSession },
   ],
-  [apis.listOffsets.key, sameNames],
+  [apis.listOffsets.key, perPartition],
   // Without brokers in the response, a client would have no node to retry on.
   [apis.metadata.key, { ...sameNames, alwaysForwards: true }],
-  [apis.offsetCommit.key, sameNames],
+  [apis.offsetCommit.key, perPartition],
   [apis.createTopics.key, sameNames],
-  [apis.deleteRecords.key, sameNames],
-  [apis.offsetForLeaderEpoch.key, sameNames],
-  [apis.txnOffsetCommit.key, sameNames],
+  [apis.deleteRecords.key, perPartition],
+  [apis.offsetForLeaderEpoch.key, perPartition],
+  [apis.txnOffsetCommit.key, perPartition],
   [apis.createPartitions.key, { requestField: 'topics', responseField: 'results' }],
-  [apis.describeProducers.key, sameNames],
+  [
+    apis.describeProducers.key,
+    { ...sameNames, partitionFields: ['partitionIndexes', 'partitions'] },
+  ],
   [apis.describeTopicPartitions.key, sameNames],
 ])
 

@@ -1,0 +1,130 @@
+/** Faults that take effect once: evicting members, moving a leader and aborting a transaction. */
+import { randomUUID } from 'node:crypto'
+import { type ClusterClient, partitionForKey, TransactionalProducer } from '@trimaran/client'
+import type { NodeId } from '@trimaran/common'
+import { requireSuccess } from '../in-process/admin.ts'
+import {
+  badConfig,
+  checkOptionsStrictly,
+  nonEmptyString,
+  optional,
+} from '../in-process/arguments.ts'
+import { removeMembers } from '../in-process/groups.ts'
+import type { Internals } from '../in-process/internals.ts'
+import { checkName, checkPartition } from '../in-process/option-rules.ts'
+import type { EncodedRecord } from '../record.ts'
+import type { EvictOptions } from './types.ts'
+
+export async function evict(
+  parts: Internals,
+  group: string,
+  options: EvictOptions = {},
+): Promise<string[]> {
+  checkName('evict', 'group', group)
+  const rules = {
+    clientId: optional(nonEmptyString('a client ID')),
+    memberId: optional(nonEmptyString('a member ID')),
+  }
+  checkOptionsStrictly<EvictOptions>('evict', rules, options)
+  const evicted = await evictMatching(parts, group, options)
+  if (evicted.length > 0) return evicted
+  const members = (parts.groups.coordinator(group)?.assignmentsOf(group) ?? []).map(
+    ({ memberId, clientId }) => `${memberId} (client ${clientId})`,
+  )
+  throw badConfig('evict', [
+    members.length === 0
+      ? `group ${group} has no members; the groups are: ${parts.groups.ids.join(', ') || 'none'}`
+      : `no member of group ${group} matches; the members are ${members.join(', ')}`,
+  ])
+}
+
+export async function evictMatching(
+  { admin, groups }: Internals,
+  group: string,
+  { clientId, memberId }: EvictOptions,
+): Promise<string[]> {
+  if (groups.isUnknown(group)) return []
+  const coordinator = await admin.waits.retryUntil(
+    () => groups.coordinator(group),
+    `group ${group} got no coordinator`,
+  )
+  const memberIds = coordinator
+    .assignmentsOf(group)
+    .filter(each => (clientId ?? each.clientId) === each.clientId)
+    .map(each => each.memberId)
+    .filter(id => (memberId ?? id) === id)
+  const removing = removeMembers(coordinator, group, 'evicted by a test', memberIds)
+  for (const { errorCode } of await admin.waits.withTimeout(removing, 'no member was evicted'))
+    requireSuccess(`evict: group ${group}`, { errorCode, errorMessage: null })
+  return memberIds
+}
+
+export async function moveLeader(
+  { admin, topics }: Internals,
+  topic: string,
+  partition: number,
+  to?: NodeId,
+): Promise<NodeId> {
+  checkPartition('moveLeader', topic, partition)
+  const { partitions } = topics.requireTopic('moveLeader', topic)
+  const state = partitions[partition]
+  if (state === undefined)
+    throw badConfig('moveLeader', [
+      `topic ${topic} has the partitions 0 to ${partitions.length - 1}, got ${partition}`,
+    ])
+  const name = `${topic}-${partition}`
+  const candidates = state.isr.filter(id => admin.nodes.get(id).state === 'running')
+  const leader = to ?? candidates.find(id => id !== state.leader)
+  if (leader === undefined || !candidates.includes(leader)) {
+    const reason = to === undefined ? 'no other node can' : `node ${JSON.stringify(to)} cannot`
+    throw badConfig('moveLeader', [
+      `${reason} lead ${name}; its running in-sync replicas are: ${candidates.join(', ') || 'none'}`,
+    ])
+  }
+  const replicas = [leader, ...state.replicas.filter(id => id !== leader)]
+  const reordered = await admin.request('alterPartitionReassignments', {
+    allowReplicationFactorChange: false,
+    partitions: [{ topic, partition, replicas }],
+    asker: null,
+  })
+  requireSuccess(`moveLeader: ${name}`, reordered.partitions[0] ?? reordered)
+  if (leader === state.leader) return leader
+  const elected = await admin.request('electLeaders', {
+    kind: 'preferred',
+    partitions: [{ topic, partition }],
+    asker: null,
+  })
+  requireSuccess(`moveLeader: ${name}`, elected.partitions[0] ?? elected)
+  await admin.awaitPropagation(
+    image =>
+      (image.topicsByName.get(topic)?.partitions[partition]?.leaderEpoch ?? Infinity) >
+      state.leaderEpoch,
+    `the new leader of ${name} did not propagate to all nodes`,
+  )
+  return leader
+}
+
+/** Writes the records in a transaction and aborts it. Resolves with their positions. */
+export async function writeAborted(
+  client: ClusterClient,
+  { topic, partitionCount }: { readonly topic: string; readonly partitionCount: number },
+  records: readonly EncodedRecord[],
+): Promise<Map<unknown, { readonly partition: number; readonly offset: number }>> {
+  // Concurrent calls must not fence each other.
+  const transactionalId = `trimaran-testkit-${randomUUID()}`
+  const producer = await TransactionalProducer.open(client, { transactionalId })
+  const positions = new Map<unknown, { partition: number; offset: number }>()
+  try {
+    for (const record of records) {
+      const partition =
+        record.partition ?? (record.key === null ? 0 : partitionForKey(record.key, partitionCount))
+      positions.set(record, { partition, offset: await producer.send(topic, partition, [record]) })
+    }
+  } catch (error) {
+    // A producer cannot abort after a failed send, but its successor does.
+    await TransactionalProducer.open(client, { transactionalId })
+    throw error
+  }
+  await producer.abort()
+  return positions
+}

@@ -1,0 +1,65 @@
+import { sleepFor } from '@trimaran/common'
+import { realClock } from '../in-process/real-clock.ts'
+import type { TestCluster } from '../test-cluster.ts'
+
+/** Starts and stops the application under test, so that a fault can crash it. */
+export interface Application<Instance> {
+  /** Resolves when the application is running. After a crash, it is called again. */
+  start(): Instance | Promise<Instance>
+  /** Stops the application, as abruptly as possible. It is also called when the test ends. */
+  stop(instance: Instance): unknown
+}
+
+const pollIntervalMs = 10
+/** A client may hang in its shutdown while a node is down, and must not hide the test's result. */
+const stopTimeoutMs = 10_000
+
+/** Runs the applications of one test, and restarts them when the fault crashes them. */
+export class Supervisor {
+  readonly #applications: Application<unknown>[] = []
+  readonly #stops: (() => Promise<unknown>)[] = []
+  #isClosed = false
+
+  async run<Instance>(application: Application<Instance>): Promise<Instance> {
+    if (typeof application?.start !== 'function' || typeof application.stop !== 'function')
+      throw new TypeError('run: expected { start, stop }, two functions')
+    if (this.#isClosed) throw new TypeError('run: the test has ended')
+    this.#applications.push(application)
+    return this.#start(application)
+  }
+
+  /** Resolves after the restart, or when the test ends without a crash. */
+  async restartOnCrash({ faults }: TestCluster): Promise<void> {
+    while (!this.#isClosed && faults.status()?.state !== 'crashed')
+      await sleepFor(realClock, pollIntervalMs)
+    if (this.#isClosed) return
+    // The cluster rejects a crashed application's requests, so its shutdown is expected to fail.
+    await Promise.allSettled(this.#stopAll())
+    if (!this.#isClosed) await faults.recover()
+    for (const application of this.#applications.slice())
+      if (!this.#isClosed) await this.#start(application)
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    const { promise: timeout, resolve } = Promise.withResolvers<void>()
+    const cancel = realClock.wakeAt(realClock.monotonicMs() + stopTimeoutMs, resolve)
+    await Promise.race([Promise.all(this.#stopAll()), timeout]).finally(cancel)
+  }
+
+  async #start<Instance>(application: Application<Instance>): Promise<Instance> {
+    const starting = Promise.resolve(application.start())
+    // The caller receives the error of a failed start, which leaves nothing to stop.
+    this.#stops.push(() =>
+      starting.then(
+        instance => application.stop(instance),
+        () => {},
+      ),
+    )
+    return starting
+  }
+
+  #stopAll(): Promise<unknown>[] {
+    return this.#stops.splice(0).map(stop => stop())
+  }
+}

@@ -1,0 +1,110 @@
+/** Implements `cluster.assert`. It runs in the test's process, where the effects are. */
+import { sleepFor } from '@trimaran/common'
+import type { ConsumerErrors } from '../consumer-errors.ts'
+import {
+  checkOptionsStrictly,
+  durationRule,
+  mustBe,
+  nonEmptyString,
+  optional,
+  reportProblems,
+} from '../in-process/arguments.ts'
+import { realClock } from '../in-process/real-clock.ts'
+import type { TestCluster } from '../test-cluster.ts'
+import { assertionError, formatFault } from './fault-report.ts'
+import { Guarantee } from './guarantees.ts'
+import type { Assertions, AssertOptions, OrderOptions, Output } from './types.ts'
+
+const titles = {
+  atLeastOnce: 'At-least-once delivery',
+  exactlyOnce: 'Exactly-once delivery',
+  orderedByKey: 'Per-key order',
+}
+/** Each poll reads the whole output, so the interval grows. */
+const pollIntervalMs = { first: 10, max: 250 }
+/** The last read starts at the deadline, and must still complete. */
+const readMsMin = 1000
+
+function checkArguments(
+  kind: keyof Assertions,
+  output: Output,
+  expected: unknown,
+  options: OrderOptions,
+): void {
+  const isOutput =
+    typeof output === 'string' || typeof output === 'function' || Array.isArray(output)
+  reportProblems(`assert.${kind}`, [
+    ...mustBe('a topic name, an array or a function', () => isOutput)(output, 'output'),
+    ...mustBe('a non-empty array', value => Array.isArray(value) && value.length > 0)(
+      expected,
+      'expected',
+    ),
+  ])
+  const rules = {
+    timeoutMs: optional(durationRule),
+    allowOthers: optional(mustBe('true or false', value => typeof value === 'boolean')),
+    ...(kind === 'orderedByKey' && { key: optional(nonEmptyString('a path such as value.id')) }),
+  }
+  checkOptionsStrictly<AssertOptions>(`assert.${kind}`, rules, options, { timeout: 'timeoutMs' })
+}
+
+async function read(cluster: TestCluster, output: Output): Promise<readonly unknown[]> {
+  if (typeof output === 'string') {
+    // The application may not have created the topic yet.
+    if (!cluster.topicNames().includes(output)) return []
+    return cluster.records(output, { timeoutMs: Math.max(cluster.waitMs, readMsMin) })
+  }
+  const effects = typeof output === 'function' ? await output() : output
+  reportProblems('assert', mustBe('an array', Array.isArray)(effects, "the function's result"))
+  return effects
+}
+
+function describeOutput(cluster: TestCluster, output: Output): string {
+  if (typeof output !== 'string') return 'the effects'
+  return `topic ${output}${cluster.topicNames().includes(output) ? '' : ', which does not exist'}`
+}
+
+export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): Assertions {
+  const assertion =
+    (kind: keyof Assertions) =>
+    async (
+      output: Output,
+      expected: readonly unknown[],
+      options: OrderOptions = {},
+    ): Promise<void> => {
+      checkArguments(kind, output, expected, options)
+      const guarantee = new Guarantee(kind, [...expected], options)
+      const { timeoutMs = cluster.waitMs } = options
+      const deadlineMs = realClock.monotonicMs() + timeoutMs
+      const leftMs = (): number => Math.max(0, deadlineMs - realClock.monotonicMs())
+      let result = guarantee.compare(await read(cluster, output))
+      let intervalMs = pollIntervalMs.first
+      while (result.problems.length > 0 && !result.isFinal && leftMs() > 0) {
+        await sleepFor(realClock, Math.min(intervalMs, leftMs()))
+        intervalMs = Math.min(intervalMs * 1.2, pollIntervalMs.max)
+        result = guarantee.compare(await read(cluster, output))
+      }
+      if (result.problems.length === 0) {
+        // Duplicates come after the complete output, and so may the fault itself.
+        await cluster.faults.settle({ timeoutMs: leftMs() })
+        result = guarantee.compare(await read(cluster, output))
+      }
+      if (result.problems.length === 0) return
+      const waited = result.isFinal ? '' : `, after waiting ${Math.round(timeoutMs)} ms`
+      const status = cluster.faults.status()
+      const paragraphs = [
+        [
+          `${titles[kind]} is violated in ${describeOutput(cluster, output)}${waited}.`,
+          ...result.problems,
+        ].join('\n'),
+        ...errors.report(),
+        ...(status === null ? [] : [formatFault(status)]),
+      ]
+      throw assertionError(paragraphs.join('\n\n'))
+    }
+  return {
+    atLeastOnce: assertion('atLeastOnce'),
+    exactlyOnce: assertion('exactlyOnce'),
+    orderedByKey: assertion('orderedByKey'),
+  }
+}

@@ -1,0 +1,15 @@
+import type { FaultStatus, NamedFault } from './types.ts'
+
+/** The name lets runners and the control API distinguish a broken guarantee from a usage error. */
+export const assertionError = (message: string): Error =>
+  Object.assign(new Error(message), { name: 'AssertionError' })
+
+export const neverFiredMessage = ({ name }: NamedFault): string =>
+  `The fault ${name} never fired, because the application sent no request that triggers it.`
+
+export const faultHeading = ({ name }: NamedFault): string => `Fault ${name}`
+
+export function formatFault(status: FaultStatus): string {
+  const heading = `${faultHeading(status)}${status.state === 'armed' ? ', which has not fired' : ''}`
+  return [`${heading}: ${status.description}`, ...status.timeline].join('\n')
+}

@@ -1,0 +1,179 @@
+import { CloseConnection } from '@trimaran/broker'
+import type { apis, ResponseOf } from '@trimaran/protocol'
+import type { Internals } from '../in-process/internals.ts'
+import { realClock } from '../in-process/real-clock.ts'
+import type { Exchange, Response } from '../requests/exchange.ts'
+import type { Middleware } from '../requests/interceptor.ts'
+import { topicNameOf } from '../requests/selector.ts'
+import type { TestCluster } from '../test-cluster.ts'
+import { evictMatching } from './actions.ts'
+import { type Script, scripts, type Trigger } from './scripts.ts'
+import type { Step } from './timeline.ts'
+import type { FaultScope, FaultStatus, NamedFault } from './types.ts'
+
+/** Longer than the first retry backoff of common producers, including a reconnect. */
+const retryMsMax = 2000
+const memberApis = new Set(['joinGroup', 'heartbeat', 'consumerGroupHeartbeat'])
+
+/** Watches the application's requests for the trigger of a named fault, and runs its script. */
+export class InjectedFault {
+  readonly definition: NamedFault
+  readonly cluster: TestCluster
+  readonly parts: Internals
+  readonly steps: Step[] = []
+  state: FaultStatus['state'] = 'armed'
+  problem: string | null = null
+  isCancelled = false
+  /** The application's produce requests so far. */
+  produceCount = 0
+  readonly #scope: FaultScope
+  readonly #script: Script
+  /** The groups in which the application has members. */
+  readonly #groups = new Set<string>()
+  #hasDelivered = false
+  #retryDeadlineMs = 0
+  #acting: Promise<void> = Promise.resolve()
+
+  constructor(definition: NamedFault, scope: FaultScope, cluster: TestCluster, parts: Internals) {
+    this.definition = definition
+    this.#scope = scope
+    this.#script = scripts[definition.name]
+    this.cluster = cluster
+    this.parts = parts
+  }
+
+  get isInProgress(): boolean {
+    return this.state === 'active' || this.state === 'crashed'
+  }
+
+  /** True while the retry of a failed produce request, which may store a duplicate, is due. */
+  get expectsRetry(): boolean {
+    return realClock.monotonicMs() < this.#retryDeadlineMs
+  }
+
+  note(text: string): void {
+    this.steps.push({ atMs: this.cluster.clock.nowMs(), text })
+  }
+
+  /** From now on the application's requests fail, so that it cannot shut down gracefully. */
+  crash(): void {
+    this.state = 'crashed'
+    this.note('the application crashed')
+  }
+
+  async recover(): Promise<void> {
+    // This saves waiting for the sessions of the crashed members to expire.
+    await this.evictMembers()
+    this.note('the application restarts')
+    this.state = 'fired'
+  }
+
+  async evictMembers(): Promise<void> {
+    for (const group of this.#groups) {
+      const { length } = await evictMatching(this.parts, group, this.#scope)
+      this.note(`group ${group} lost ${length} ${length === 1 ? 'member' : 'members'}`)
+    }
+  }
+
+  cancel(): Promise<void> {
+    this.isCancelled = true
+    return this.#acting
+  }
+
+  readonly middleware: Middleware = async (exchange, next) => {
+    const { api, clientId, groups } = exchange.entry
+    if (this.isCancelled || (this.#scope.clientId ?? clientId) !== clientId) return next()
+    const proceed = async (): Promise<Response> => {
+      this.#closeIfCrashed()
+      return next()
+    }
+    if (!this.#isInScope(exchange)) return proceed()
+    if (memberApis.has(api)) for (const group of groups) this.#groups.add(group)
+    if (api === 'produce') {
+      this.produceCount++
+      this.#retryDeadlineMs = 0
+    }
+    if (this.#isTriggeredBy(this.#triggersBefore(exchange))) {
+      const acting = this.#fire(exchange, [])
+      if (this.#script.respond === undefined) return exchange.hold(acting, proceed)
+      this.#retryDeadlineMs = realClock.monotonicMs() + retryMsMax
+      return this.#script.respond(exchange)
+    }
+    const response = await proceed()
+    if (this.state === 'armed' && response !== null) await this.#onResponse(exchange, response)
+    this.#closeIfCrashed()
+    return response
+  }
+
+  #closeIfCrashed(): void {
+    if (this.state === 'crashed') throw new CloseConnection('the application crashed')
+  }
+
+  #isInScope({ entry: { api, groups, topics } }: Exchange): boolean {
+    const { group } = this.#scope
+    if (group !== undefined && groups.length > 0 && !groups.includes(group)) return false
+    // A fetch in a session can return topics that it does not name.
+    return api === 'fetch' || topics.length === 0 || topics.some(each => this.#hasTopic(each.topic))
+  }
+
+  #hasTopic(topic: string): boolean {
+    return this.#scope.topics?.includes(topic) ?? true
+  }
+
+  #isTriggeredBy(triggers: readonly Trigger[]): boolean {
+    return (
+      this.state === 'armed' &&
+      !this.isCancelled &&
+      triggers.some(each => this.#script.triggers.includes(each))
+    )
+  }
+
+  #triggersBefore({ entry: { api }, body }: Exchange): Trigger[] {
+    const triggers: Trigger[] = api === 'produce' ? ['request', 'produce'] : ['request']
+    // Some consumers commit their initial position, where a fault would have no effect.
+    if (!this.#hasDelivered) return triggers
+    if (this.#groups.size > 0 && (api === 'offsetCommit' || api === 'txnOffsetCommit'))
+      triggers.push('offsets')
+    if (api === 'offsetCommit' || (api === 'endTxn' && body['committed'] === true))
+      triggers.push('commit')
+    return triggers
+  }
+
+  async #onResponse(exchange: Exchange, response: readonly Uint8Array[]): Promise<void> {
+    const topics = exchange.entry.api === 'fetch' ? this.#deliveredTopics(exchange, response) : []
+    const triggers: Trigger[] = []
+    if (topics.length > 0) {
+      this.#hasDelivered = true
+      triggers.push('delivery')
+      if (this.#groups.size > 0) triggers.push('group delivery')
+    }
+    if (
+      this.#triggersBefore(exchange).includes('commit') &&
+      exchange.errorsIn(response).length === 0
+    )
+      triggers.push('committed')
+    if (this.#isTriggeredBy(triggers)) await this.#fire(exchange, topics)
+  }
+
+  #deliveredTopics(exchange: Exchange, response: readonly Uint8Array[]): string[] {
+    return (exchange.decode(response) as ResponseOf<typeof apis.fetch>).responses
+      .filter(({ partitions }) => partitions.some(({ records }) => (records?.length ?? 0) > 0))
+      .map(topic => topicNameOf(topic, exchange.metadata))
+      .filter(topic => this.#hasTopic(topic) && !topic.startsWith('__'))
+  }
+
+  #fire(exchange: Exchange, topics: readonly string[]): Promise<void> {
+    const { name } = this.definition
+    this.state = 'active'
+    exchange.entry.fault = name
+    this.note(`${name} fired`)
+    this.#acting = Promise.resolve(this.#script.act?.(this, exchange, topics))
+      .catch((error: unknown) => {
+        this.problem = `The fault could not be injected: ${String(error)}`
+      })
+      .then(() => {
+        if (this.state === 'active') this.state = 'fired'
+      })
+    return this.#acting
+  }
+}

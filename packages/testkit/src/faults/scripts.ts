@@ -1,0 +1,104 @@
+/** What triggers each named fault, and what it then does. */
+import { must } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import type { Exchange, Response } from '../requests/exchange.ts'
+import { injectedResponse } from '../requests/injected-response.ts'
+import type { FaultName } from './catalog.ts'
+import type { InjectedFault } from './injected-fault.ts'
+
+/**
+ * A point in the application's traffic. `commit` is an offset commit or the commit of a
+ * transaction, and `offsets` is an offset commit inside or outside one. Both count only after the
+ * application has received records. `delivery` and `committed` follow the request's execution.
+ */
+export type Trigger =
+  | 'request'
+  | 'produce'
+  | 'offsets'
+  | 'commit'
+  | 'committed'
+  | 'delivery'
+  | 'group delivery'
+
+export interface Script {
+  readonly triggers: readonly Trigger[]
+  /** Responds in place of the broker. */
+  readonly respond?: (exchange: Exchange) => Promise<Response>
+  /** Runs while the request or its response is held. `topics` are those that delivered records. */
+  readonly act?: (
+    fault: InjectedFault,
+    exchange: Exchange,
+    topics: readonly string[],
+  ) => Promise<void>
+}
+
+const failProduce = (errorCode: number | null): Script => ({
+  triggers: ['produce'],
+  respond: exchange =>
+    injectedResponse(exchange, { selector: {}, errorCode, executesRequest: errorCode === null }),
+})
+
+async function slowFailover(fault: InjectedFault, { entry: { nodeId } }: Exchange): Promise<void> {
+  const { cluster, parts } = fault
+  fault.note(`node ${nodeId} crashed`)
+  // The cluster has Kafka's timing under this fault.
+  await cluster.kill(nodeId)
+  await parts.admin.waits.retryUntil(
+    () => fault.isCancelled || parts.admin.nodes.image?.brokers.get(nodeId)?.fenced || null,
+    `node ${nodeId} was not fenced`,
+  )
+  if (fault.isCancelled) return
+  fault.note(`the crash was detected, and node ${nodeId} restarts`)
+  // A partition with one replica would otherwise stay offline.
+  await cluster.restart(nodeId)
+}
+
+async function bootstrapNodeDown(fault: InjectedFault): Promise<void> {
+  const { cluster, parts } = fault
+  const nodeId = must(cluster.nodeIds[0], 'a cluster has a node')
+  fault.note(`node ${nodeId} (${cluster.brokers[0]}) is down`)
+  await cluster.kill(nodeId, { detectAfterMs: 0 })
+  await parts.admin.waits.retryUntil(
+    () =>
+      fault.isCancelled ||
+      parts.admin.nodes.running.every(({ image }) => image.brokers.get(nodeId)?.fenced) ||
+      null,
+    `node ${nodeId} was not fenced`,
+  )
+}
+
+async function abortedInput(
+  fault: InjectedFault,
+  { entry, body }: Exchange,
+  [topic = '']: readonly string[],
+): Promise<void> {
+  const { cluster } = fault
+  // A copy is valid input, whatever format the application expects.
+  const original = (await cluster.records(topic, { isolation: 'read_uncommitted' })).at(-1)
+  const { bytes, partition } = must(original, `topic ${topic} has no record to copy`)
+  const headers = Object.fromEntries(bytes.headers.map(({ key, value }) => [key, value]))
+  const [copy] = await cluster.produceAborted(topic, { ...bytes, headers, partition })
+  const position = `offset ${copy?.offset} of ${topic}-${partition}`
+  fault.note(`a record was aborted at ${position}`)
+  // In the output, the copy looks like a permitted duplicate, so the assertions cannot detect it.
+  if (body['isolationLevel'] !== 1)
+    fault.problem = `Client ${entry.clientId} fetches with read_uncommitted, so it receives aborted records, such as ${position}. Set isolation.level=read_committed, or exclude this fault if no producer uses transactions.`
+}
+
+const crash = (trigger: Trigger): Script => ({
+  triggers: [trigger],
+  act: async fault => fault.crash(),
+})
+
+export const scripts: Readonly<Record<FaultName, Script>> = {
+  'lost-produce-response': failProduce(null),
+  'retriable-produce-error': failProduce(errorCodes.NOT_ENOUGH_REPLICAS),
+  'fatal-produce-error': failProduce(errorCodes.UNKNOWN_SERVER_ERROR),
+  'slow-failover': { triggers: ['produce', 'offsets'], act: slowFailover },
+  'bootstrap-node-down': { triggers: ['request'], act: bootstrapNodeDown },
+  eviction: { triggers: ['group delivery'], act: fault => fault.evictMembers() },
+  redelivery: { triggers: ['offsets'], act: fault => fault.evictMembers() },
+  'aborted-input': { triggers: ['delivery'], act: abortedInput },
+  'crash-before-commit': crash('commit'),
+  'crash-after-commit': crash('committed'),
+}
