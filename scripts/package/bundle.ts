@@ -9,7 +9,7 @@ import { toEntryFileName, processEntries, publicEntries, root } from './entries.
 
 /** The code that users step through: the API, and the path of a request through a broker. */
 const mappedPackages =
-  /packages[\\/](broker|client|common|coordinator|listener|log|replication|testkit)[\\/]src[\\/]/
+  /packages[\\/](broker|client|common|coordinator|listener|replication|testkit)[\\/]src[\\/]/
 
 /**
  * To limit the installed size, a chunk has a source map only if it contains code that users are
@@ -68,17 +68,17 @@ const awsSdkAsEsm: Plugin = {
   },
 }
 
-/** Large libraries that a node's main thread does not load. */
-const workerLibraries = /node_modules[\\/](?:@aws-sdk|@smithy|node-forge)[\\/]/
+const largeLibraries =
+  /node_modules[\\/](?:@aws-sdk|@bufbuild|@grpc|@smithy|classic-level|node-forge|pino|protobufjs)[\\/]/
 
 /**
- * Reduces the installed size. Functions and classes keep their names for stack traces, and a
- * comment names each library for the startup tests.
+ * Reduces the installed size, and the source text that V8 keeps in memory. Functions and classes
+ * keep their names for stack traces, and comments name the contents for the startup tests.
  */
-const minifyWorkerLibraries: Plugin = {
-  name: 'minify-worker-libraries',
+const minifyLargeLibraries: Plugin = {
+  name: 'minify-large-libraries',
   renderChunk(source, { fileName, moduleIds }) {
-    const libraries = new Set(moduleIds.flatMap(id => workerLibraries.exec(id) ?? []))
+    const libraries = new Set(moduleIds.flatMap(id => largeLibraries.exec(id) ?? []))
     if (libraries.size === 0) return null
     const { code, errors } = minifySync(fileName, source, {
       module: true,
@@ -86,7 +86,8 @@ const minifyWorkerLibraries: Plugin = {
       mangle: { keepNames: true },
     })
     if (errors.length > 0) throw new Error(`cannot minify ${fileName}: ${errors[0]?.message}`)
-    const header = [...libraries].map(path => `// ${path}\n`).join('')
+    const modules = source.match(/(?<=^\/\/(?:#region)? )packages\/.*/gm) ?? []
+    const header = [...libraries, ...modules].map(path => `// ${path}\n`).join('')
     return { code: header + code, map: { mappings: '' } }
   },
 }
@@ -117,7 +118,7 @@ export async function bundleCode(directory: string): Promise<readonly OutputChun
       awsSdkAsEsm,
       withoutNeedlessMaps,
       withoutBuiltInGetters,
-      minifyWorkerLibraries,
+      minifyLargeLibraries,
     ],
     treeshake: { moduleSideEffects },
     transform: {

@@ -78,6 +78,9 @@ export function startupChunkNames(chunks: readonly OutputChunk[]): Map<string, s
   // Features also import the proxies of lazy modules, and `startCluster` loads core-node on demand.
   for (const [id, name] of names)
     if (id.startsWith('lazy:') && name === 'core-node') names.set(id, 'core-cluster')
+  // A chunk with a large library is minified (bundle.ts), and the node's code must stay readable.
+  for (const id of startup)
+    if (/node_modules[\\/](?:long|protobufjs)[\\/]/.test(id)) names.set(id, 'core-protobufjs')
   return names
 }
 

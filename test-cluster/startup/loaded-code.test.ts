@@ -205,8 +205,9 @@ test('each lazy feature can be the first to load', () => {
     execFileSync(process.execPath, ['--eval', `require(${JSON.stringify(file)})`])
 })
 
-const staticImport = /^(?:import|export) .*"\.\/(.*\.js)";$/gm
-const anyImport = /(?:^(?:import|export) .*|import\()"\.\/(.*?\.js)"/gm
+// Some chunks are minified.
+const staticImport = /\b(?:from|import) ?"\.\/([\w.-]+\.js)"/g
+const anyImport = /\b(?:from ?|import[ (]?)["`]\.\/([\w.-]+\.js)["`]/g
 
 /** Returns the chunks that match the globs, and all chunks that they import. */
 function reachableChunks(globs: string[], importPattern: RegExp): Set<string> {
