@@ -7,6 +7,7 @@ import { setImmediate as nextIteration } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { assert } from '@trimaran/common'
 import { MemoryObjectStore } from '@trimaran/common/testing/memory-object-store'
+import { Settings } from '@trimaran/metadata'
 import { encodeBatch, errorCodes, readBatchHeader } from '@trimaran/protocol'
 
 const minuteMs = 60_000
@@ -31,7 +32,11 @@ export const defaultCostOptions: CostOptions = {
   measuredHours: 24,
 }
 
-async function startCluster({ checkout }: CostOptions, onRequest: (method: Method) => void) {
+async function startCluster(
+  partitionCount: number,
+  { checkout }: CostOptions,
+  onRequest: (method: Method) => void,
+) {
   const bucket = new MemoryObjectStore(1000)
   const counted = methods.map(method => [
     method,
@@ -42,18 +47,25 @@ async function startCluster({ checkout }: CostOptions, onRequest: (method: Metho
   ])
   const harness = join(checkout, 'packages/broker/test/support/test-cluster.ts')
   const { TestCluster } = await import(pathToFileURL(harness).href)
+  // The scrubber's budget is per broker, so each partition gets the share that it would have if
+  // three brokers led 1,000.
+  const scrubKey = 'log.scrub.io.max.bytes.per.second'
+  const scrubRate = (new Settings(new Map()).number(scrubKey) * 3 * partitionCount) / 1000
   return TestCluster.start({
     brokerCount: 3,
     objectStore: { location: bucket.location, ...Object.fromEntries(counted) },
-    // Fewer idle replica fetches make the run faster.
-    properties: { 'replica.fetch.wait.max.ms': String(recordIntervalMs) },
+    properties: {
+      [scrubKey]: String(Math.ceil(scrubRate)),
+      // Fewer idle replica fetches make the run faster.
+      'replica.fetch.wait.max.ms': String(recordIntervalMs),
+    },
   })
 }
 
 /** Returns the requests of the measured period, during which retention is active. */
 async function countRequests(partitionCount: number, options: CostOptions): Promise<Method[]> {
   const requests: Method[] = []
-  const cluster = await startCluster(options, method => requests.push(method))
+  const cluster = await startCluster(partitionCount, options, method => requests.push(method))
   const retentionMs = options.retentionHours * hourMs
   const partitions = Array.from({ length: partitionCount }, (_, partition) => partition)
   const { id: topicId } = await cluster.addTopic(
