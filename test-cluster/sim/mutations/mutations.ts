@@ -15,6 +15,7 @@ import { raftMutations } from './raft-mutations.ts'
 import { registryMutations } from './registry-mutations.ts'
 import { regressionMutations } from './regression-mutations.ts'
 import { replicationMutations } from './replication-mutations.ts'
+import { tierRecoveryMutations } from './tier-recovery-mutations.ts'
 import { tieringMutations } from './tiering-mutations.ts'
 import { transactionMutations } from './transaction-mutations.ts'
 
@@ -26,6 +27,7 @@ const all = {
   ...diskMutations,
   ...logDirMutations,
   ...tieringMutations,
+  ...tierRecoveryMutations,
   ...registryMutations,
   ...compactionMutations,
   ...controlMutations,

@@ -5,7 +5,7 @@ import { serialsOnDisks } from '../../checkers/tiering/stored-records.ts'
 import { shuffled } from '../shuffled.ts'
 import type { TierCluster } from './cluster.ts'
 import type { Environment } from './environment.ts'
-import { runClients, runWithFaults } from './load.ts'
+import { Load, runClients, runWithFaults } from './load.ts'
 import { destroyObjects } from './object-faults.ts'
 import { alterTier, restore, startClone, startProduction } from './operator.ts'
 import { auditMaxMs, confirmationMaxMs, sweepMaxMs } from './settings.ts'
@@ -30,7 +30,11 @@ const segmentKinds = ['chunks', 'indexes and producer snapshots', 'manifests and
 export async function expireAfterLoss(env: Environment): Promise<void> {
   const cluster = await startProduction(env, keepsSegments)
   const kind = env.random.pick([...segmentKinds, 'chunks', 'all data', 'the whole bucket'] as const)
+  const load = env.random.chance(1, 2) ? new Load(cluster) : null
+  await cluster.pause(env.random.between(0, 800))
   destroyObjects(cluster, kind)
+  await cluster.pause(env.random.between(0, 400))
+  await load?.finish()
   await expireLocalSegments(cluster)
   await verify(cluster, 'S11')
   if (kind === 'the whole bucket') await cluster.retry('a fork', () => alterTier(cluster, 'fork'))
@@ -41,7 +45,8 @@ export async function expireAfterLoss(env: Environment): Promise<void> {
 /** Nothing reads or deletes the lost objects, so only an audit can find them. */
 export async function loseIdleObjects(env: Environment): Promise<void> {
   const cluster = await startProduction(env, keepsSegments)
-  destroyObjects(cluster, env.random.pick([...segmentKinds, 'backups', 'all data'] as const))
+  destroyObjects(cluster, env.random.pick(segmentKinds))
+  destroyObjects(cluster, 'backups')
   await checkRepair(cluster)
 }
 

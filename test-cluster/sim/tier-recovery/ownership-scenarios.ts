@@ -81,7 +81,7 @@ export async function moveBucket(env: Environment): Promise<void> {
 
 /** A copy forces a takeover. The original is either given up, or forked and must lose nothing. */
 export async function forceTakeover(env: Environment): Promise<void> {
-  const production = await startProduction(env)
+  const production = await startProduction(env, { localRetentionMs: 1 })
   const copy = await restore(production, 'the copy')
   await Promise.all([runClients(production), runClients(copy)])
   await production.waitForUploads()
@@ -92,7 +92,8 @@ export async function forceTakeover(env: Environment): Promise<void> {
     await copy.retry('S19: a takeover', () => alterTier(copy, 'takeOver', { force: true }))
     await copy.pause(env.random.pick([0, 3 * taskIntervalMs]))
     await production.retry('a fork', () => alterTier(production, 'fork'))
-    await Promise.all([runClients(production), copy.pause(sweepMaxMs(env.settings))])
+    await runClients(production)
+    await copy.pause(sweepMaxMs(env.settings))
     await verify(production, 'S18')
   }
   await verify(copy, 'S11')
@@ -121,12 +122,12 @@ const reportsConflict = (cluster: TierCluster, nodeId: NodeId): boolean =>
 export async function forkClone(env: Environment): Promise<void> {
   const production = await startProduction(env)
   const snapshot = production.snapshot()
-  if (env.random.chance(2, 3)) {
+  if (env.random.chance(1, 2)) {
     await runClients(production)
     await production.pause(env.random.pick([0, sweepMaxMs(env.settings)]))
   }
   const clone = await startClone(production, snapshot)
-  await clone.pause(env.random.pick([0, 5 * taskIntervalMs]))
+  if (env.random.chance(2, 3)) await Promise.all([production, clone].map(writeDuringConflict))
   await clone.retry('a fork', () => alterTier(clone, 'fork'))
   // This does nothing unless the clone has won the lease.
   await production.retry('S19: a takeover', () =>
@@ -156,7 +157,7 @@ export async function rollBackDisks(env: Environment): Promise<void> {
   if (outageMs > 0) cluster.store.suspend()
   await cluster.start()
   void cluster.pause(outageMs).then(() => cluster.store.resume())
-  const unaware = await writeAfterRollback(cluster)
+  const unaware = await writeDuringConflict(cluster)
   const acknowledged = new Map(cluster.ledger.records)
   cluster.ledger.forget(record => unaware.has(record))
   for (const [record, offset] of uploaded) cluster.ledger.records.set(record, offset)
@@ -172,7 +173,7 @@ export async function rollBackDisks(env: Environment): Promise<void> {
  * Returns the records that were sent before their leader reported the conflict. Produce requests
  * do not wait for the store (S8), so a recovery may quarantine these instead of serving them.
  */
-async function writeAfterRollback(cluster: TierCluster): Promise<Set<SentRecord>> {
+async function writeDuringConflict(cluster: TierCluster): Promise<Set<SentRecord>> {
   const unaware = new Set<SentRecord>()
   const batch = Array.from({ length: cluster.random.pick([1, 8]) }, () => ({}))
   for (let attempt = 0; attempt < 12; attempt++) {

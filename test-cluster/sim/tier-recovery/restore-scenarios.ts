@@ -43,8 +43,9 @@ export async function restoreLaggingBucket(env: Environment): Promise<void> {
   const written = new Map(objects)
   production.store.watches.push({ writing: (_nodeId, key, bytes) => void written.set(key, bytes) })
   await destroyUnderLoad(production)
-  // Deletions follow the writes that caused them, so they have not been replicated either.
-  for (const [key, bytes] of written) if (!objects.has(key)) objects.set(key, bytes)
+  // Not every replication rule copies deletions.
+  if (env.random.chance(1, 2))
+    for (const [key, bytes] of written) if (!objects.has(key)) objects.set(key, bytes)
   const keys = keysOf(production, env.random.pick([...inputs, output]))
   const newest = keys.filter(key => key.includes('/manifests/')).toSorted()
   const sequence = newest.at(-1)?.split('/').at(-1)?.split('-')[0]

@@ -6,7 +6,6 @@ import {
   checkServed,
   checkTransactions,
   type SentRecord,
-  type Served,
 } from '../../checkers/tiering/ledger.ts'
 import { violated } from '../../checkers/violation.ts'
 import type { TierCluster } from './cluster.ts'
@@ -16,7 +15,7 @@ import { listGrants } from './security.ts'
 import { allPartitions, listOffset, locate, readAll } from './topics.ts'
 
 /** Reads an idle cluster as a client. A missing record violates `invariant`. */
-export async function verify(cluster: TierCluster, invariant: string): Promise<Served> {
+export async function verify(cluster: TierCluster, invariant: string) {
   const { name, ledger, env } = cluster
   cluster.note('verify')
   env.checkCopies(cluster)
@@ -37,7 +36,7 @@ export async function verify(cluster: TierCluster, invariant: string): Promise<S
   for (const { id, text } of ledger.schemas)
     if (!listed.some(each => each.id === id && each.text === text))
       violated(invariant, `${name} has lost the schema with ID ${id}`)
-  return served
+  return { served, listed }
 }
 
 /**
@@ -50,7 +49,10 @@ export async function verifyRestore(
   report: RestoreReport,
 ): Promise<void> {
   cluster.ledger = original.backedUp.copy()
-  const served = await verify(cluster, 'S17')
+  const { served, listed } = await verify(cluster, 'S17')
+  for (const [{ partition, schema }, offset] of served)
+    if (schema !== undefined && !listed.some(({ id }) => id === schema.id))
+      violated('S15', `${cluster.name} lacks schema ${schema.id} of ${partition}@${offset}`)
   for (const name of allPartitions) {
     const { topic, partition } = locate(cluster, name)
     const planned =

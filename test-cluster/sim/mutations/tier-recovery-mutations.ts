@@ -1,0 +1,116 @@
+import { at, type Edit, type Mutation } from './mutation.ts'
+
+const tiering = (file: string) => at(`tiering/src/${file}.ts`)
+const replication = (file: string) => at(`replication/src/tier/${file}.ts`)
+
+const inRecovery = (rule: string, ...edits: Edit[]): Mutation => ({
+  row: null,
+  rule,
+  edits,
+  focus: 'tierRecovery',
+})
+
+const deletionMutations = {
+  deletesOnMetadataAlone: inRecovery(
+    'local retention deletes uploaded segments without confirming their copy',
+    replication('local-retention')('Math.min(expiredEnd, startOffset)', 'expiredEnd'),
+    tiering('deletion/rule')('!isRecent(copy, nowMs)) return false', 'false) return true'),
+  ),
+  auditsNoRemoteLogs: inRecovery(
+    'lost objects of tiered topics are not uploaded again',
+    replication('audits')('void this.#run(partition, schedule, isDue)', 'return'),
+  ),
+  keepsLostBackups: inRecovery(
+    'a lost backup is not written again',
+    tiering('audit/backup-audit')('current.rewrite()', 'void 0'),
+  ),
+  disablingKeepsShortestLog: inRecovery(
+    'after tiering is disabled, a new replica makes the others delete their older records',
+    replication('disabling')('if (replicas.length > 1)', 'if (false)'),
+  ),
+}
+
+const restoreMutations = {
+  restoresHalfTransaction: inRecovery(
+    'a restore commits the uploaded part of a transaction',
+    tiering('restore/partial-transactions')(
+      '!log.abortedProducerIds.includes(producerId)',
+      'false',
+    ),
+  ),
+  restoresLatestOffsets: inRecovery(
+    'a restore keeps group offsets whose output was not uploaded',
+    tiering('restore/plan-groups')('offset <= stableOffset', 'true'),
+  ),
+  reusesSchemaIdsAfterRecovery: inRecovery(
+    'a recovered cluster assigns the schema IDs that its lost history had assigned',
+    at('metadata/src/recovery-margins.ts')('SchemaIdMargin = 1_000_000', 'SchemaIdMargin = 0'),
+  ),
+  uploadsBeforeSchemas: inRecovery(
+    'records are uploaded before their schemas are backed up',
+    tiering('backup/schema-barrier')('await this.#wait()', 'return'),
+    tiering('backup/backups')('isSchemas && writer.hasChanges', 'false'),
+  ),
+  revivesRevokedAccess: inRecovery(
+    'a restore keeps the initial users and ACLs that the lost cluster had deleted',
+    tiering('restore/apply-metadata')(', ...accessRemovals(access)', ''),
+  ),
+  offersNoPreviousUpload: inRecovery(
+    'an incomplete newest upload costs its whole partition',
+    tiering('restore/find-remote-log')('if (newest.problem === undefined) return', 'return'),
+  ),
+  badPartitionCostsTopic: inRecovery(
+    'excluding a partition excludes its whole topic',
+    tiering('restore/plan-topics')(
+      'if (excludedPartitions.has(name))',
+      'if ([...excludedPartitions].some(each => each.startsWith(topic.name)))',
+    ),
+  ),
+  dryRunOmitsAborts: inRecovery(
+    'the dry run announces transactions that the restore aborts',
+    tiering('restore/job')('remoteLog: _log,', 'remoteLog: _log, abortedTransactions: _aborted,'),
+  ),
+}
+
+const ownershipMutations = {
+  writesToSource: inRecovery(
+    'a drill also writes to its read-only source',
+    tiering('source-store')(
+      'own.put(key, parts)',
+      'own.put(key, parts).then(() => source.put(key, parts))',
+    ),
+  ),
+  continuesTrialRestore: inRecovery(
+    'a restore prefers a copy that has not taken over the original',
+    tiering('restore/source')(
+      'if (!isInherited(tierId, all)) return false',
+      'return isInherited(tierId, all)',
+    ),
+  ),
+  takesOverLiveOwner: inRecovery(
+    'a takeover displaces a running cluster without --force',
+    tiering('ownership/takeover')('if (!force)', 'if (false)'),
+  ),
+  takeoverHidesDeletions: inRecovery(
+    'the dry run of a takeover does not list what will be deleted',
+    tiering('ownership/takeover')('await listDeletions(context, tierId)', '[]'),
+  ),
+  sweepsObjectsOfFork: inRecovery(
+    'a takeover deletes objects that a fork of the previous owner still reads',
+    tiering('ownership/forks')('if (forkId === undefined) return', 'return'),
+  ),
+  acknowledgesAfterRollback: inRecovery(
+    'a cluster accepts writes although it knows that its disks were rolled back',
+    tiering('ownership/rollback')('conflict.outdatedPartitions.add(key)', 'continue'),
+  ),
+  keepsDivergedRecords: inRecovery(
+    'quorum recovery does not quarantine the records that differ from the adopted uploads',
+    replication('recovered-logs')('await this.#findDifference(partition)', 'null'),
+  ),
+}
+
+export const tierRecoveryMutations = {
+  ...deletionMutations,
+  ...restoreMutations,
+  ...ownershipMutations,
+} satisfies Record<string, Mutation>
