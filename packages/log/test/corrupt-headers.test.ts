@@ -257,6 +257,20 @@ test.each([
   }
   for (let kills = 0; kills < 2; kills++) bench.kill('process')
   expect(consume(bench, 1)).toEqual(expected)
+  const strays = bench.disk
+    .list(parentOf(bench.logDirectory))
+    .filter(name => name.endsWith('-stray'))
+  expect(strays).toHaveLength(expected.includes(9) ? 0 : 1)
+})
+
+test('a journal that was copied before its segment does not invalidate a flushed batch', async () => {
+  const { bench } = filled([0, 2])
+  const journal = Uint8Array.from(bench.disk.content(journalOf(bench)))
+  bench.log.appendAsFollower(batch({ count: 2, baseOffset: 4, leaderEpoch: 1, timestampMs: 3000 }))
+  await bench.restart()
+  bench.disk.writeFileAtomic(journalOf(bench), journal)
+  bench.kill('process')
+  expect(consume(bench, 1)).toEqual([0, 2, 4])
 })
 
 test.each(['restart', 'truncation'])('a gap that follows a %s is confirmed', async event => {

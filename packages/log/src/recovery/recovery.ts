@@ -29,6 +29,7 @@ import {
 } from '../producers/snapshots.ts'
 import { positionOfBatchAfter, scanBatches, type ScanResult } from '../segment/batch-scan.ts'
 import type { StoredJournal } from '../segment/header-journal.ts'
+import { journalMismatch } from '../segment/journal-check.ts'
 import { readSync } from '../segment/reading.ts'
 import type { Segment } from '../segment/segment.ts'
 import { Segments, type QuarantineTarget } from '../segment/segments.ts'
@@ -499,7 +500,9 @@ function truncateAtCorruption(
     later.reduce((sum, other) => sum + other.sizeBytes, 0) + file.sizeBytes - corruption.position
   options.context.events.beforeTornTailTruncation()
   let quarantine: QuarantineTarget | undefined
-  if (hasLaterBatches || (mayBeCommitted && truncatedBytes > 0)) {
+  // The batch is intact if only its journal entry was lost.
+  const mayBeIntact = corruption.problem === journalMismatch
+  if (hasLaterBatches || mayBeIntact || (mayBeCommitted && truncatedBytes > 0)) {
     // The copy is named after its offset, unless the next segment has that name.
     const offset =
       later[0]?.baseOffset === corruption.offset ? segment.baseOffset : corruption.offset

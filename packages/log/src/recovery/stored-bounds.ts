@@ -1,7 +1,9 @@
 import type { Offset } from '@trimaran/common'
+import { parseEpochs } from '../directory/checkpoints.ts'
+import { epochsFileName } from '../directory/file-names.ts'
 import { readSnapshot } from '../producers/snapshots.ts'
 import type { SegmentBounds } from '../segment/header-validator.ts'
-import type { ReadTask } from '../segment/reading.ts'
+import { type ReadTask, readWholeFile } from '../segment/reading.ts'
 import { loadIndexes } from '../segment/segment-indexes.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { Segments } from '../segment/segments.ts'
@@ -19,7 +21,9 @@ export function* readStoredBounds(
   const { baseOffset, sizeBytes } = segment
   const { context, directory } = segments
   const { endOffset } = segments.boundsOf(segment)
-  const bounds = { baseOffset, endOffset, sizeBytes, journal: yield* segment.journal.read() }
+  const epochs = yield* readWholeFile(context.disk, `${directory}/${epochsFileName}`)
+  const journal = { ...(yield* segment.journal.read()), checkpoint: epochs && parseEpochs(epochs) }
+  const bounds = { baseOffset, endOffset, sizeBytes, journal }
   if (segment === segments.active) return { ...bounds, recordedEndOffset }
   const summary = (yield* readSnapshot(context.disk, directory, endOffset))?.summary
   if (summary?.baseOffset !== baseOffset || summary.sizeBytes !== sizeBytes) return bounds

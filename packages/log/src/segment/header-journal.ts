@@ -11,6 +11,7 @@
 import { emptyBytes, type Offset, type ServingDisk } from '@trimaran/common'
 import { type BatchHeader, crc32c, int32At, setInt32, setInt64 } from '@trimaran/protocol'
 import { headerJournalName } from '../directory/file-names.ts'
+import type { EpochStart } from '../leader-epochs.ts'
 import { openTruncatedTo } from './file-pool.ts'
 import { IndexEntries } from './index-entries.ts'
 import { type ReadTask, readWholeFile } from './reading.ts'
@@ -29,6 +30,8 @@ export interface StoredJournal {
   readonly entryBytes: number
   /** False if later entries are corrupt or were omitted. */
   readonly isComplete: boolean
+  /** The leader epoch checkpoint. A backup can have a newer copy of it than of the journal. */
+  readonly checkpoint?: readonly EpochStart[] | null
 }
 
 /** Both properties change when the log moves to another log directory. */

@@ -8,7 +8,7 @@ import { type BatchHeader, int32At } from '@trimaran/protocol/records'
 import { epochAt, type EpochStart } from '../leader-epochs.ts'
 import { relativeOffsetMax } from './offset-index.ts'
 import type { StoredJournal } from './header-journal.ts'
-import { JournalCheck } from './journal-check.ts'
+import { JournalCheck, journalMismatch } from './journal-check.ts'
 
 /** What is known about a segment apart from its batches. It can be sent to a worker thread. */
 export interface SegmentBounds {
@@ -68,7 +68,7 @@ export class HeaderValidator {
     const problem =
       this.#offsetProblem(header, position, neighbor) ?? this.#epochProblem(header, neighbor)
     if (problem !== null) return problem
-    if (recorded === 'corrupt') return 'offset or leader epoch differs from the header journal'
+    if (recorded === 'corrupt') return journalMismatch
     this.#nextOffset = header.lastOffset + 1
     this.#latestEpoch = Math.max(this.#latestEpoch, header.partitionLeaderEpoch)
     return null

@@ -2,6 +2,8 @@ import type { LeaderEpoch, Offset } from '@trimaran/common'
 import { type BatchHeader, int32At, batchBaseOffset } from '@trimaran/protocol/records'
 import type { StoredJournal } from './header-journal.ts'
 
+export const journalMismatch = 'offset or leader epoch differs from the header journal'
+
 /** Compares consecutive batches with their segment's header journal (header-journal.ts). */
 export class JournalCheck {
   readonly #journal: StoredJournal
@@ -18,7 +20,7 @@ export class JournalCheck {
     position: number,
     hasSuccessor: boolean,
   ): 'confirmed' | 'corrupt' | 'unknown' {
-    const { entries, isComplete } = this.#journal
+    const { entries, isComplete, checkpoint } = this.#journal
     let expected = this.#implied
     this.#implied = null
     const isRecorded = this.#seek(position)
@@ -34,10 +36,13 @@ export class JournalCheck {
       this.#implied = { baseOffset: header.lastOffset + 1, epoch }
       return 'confirmed'
     }
+    if (isRecorded) return 'corrupt'
+    const start = checkpoint?.find(each => each.epoch === header.partitionLeaderEpoch)
+    if (header.baseOffset === baseOffset && start?.startOffset === baseOffset) return 'unknown'
     // A power loss can keep unsynced batches without their entries. An unrecorded successor tells
-    // that from corruption. Without one, the batch is treated like a torn write.
+    // that from corruption. Without one, the batch is truncated and quarantined.
     const endsRun = !hasSuccessor || this.#seek(position + header.sizeBytes)
-    return isRecorded || (isComplete && endsRun) ? 'corrupt' : 'unknown'
+    return isComplete && endsRun ? 'corrupt' : 'unknown'
   }
 
   /** Returns whether there is an entry for `position`. */
