@@ -16,6 +16,7 @@ export type BlockingFs = Pick<
 > & {
   fstatSync(fd: number): FileStatus
   statSync(path: string): FileStatus
+  statfsSync(path: string): Pick<fs.StatsFs, 'type'>
   readdirSync(path: string): string[]
   realpathSync(path: string): string
   readFileSync(path: string): Buffer

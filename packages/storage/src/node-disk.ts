@@ -52,6 +52,12 @@ function mountSuffix(dev: number): string {
   return entry === undefined ? '' : ` ${fs.statSync(entry).ino}`
 }
 
+/**
+ * The `statfs` types of ZFS, Btrfs, bcachefs, NFS, CIFS and SMB2. They can return to a snapshot
+ * without a new mount or new inodes, so nothing shows that the writes of a killed process survive.
+ */
+const revertibleTypes = [0x2fc12fc1, 0x9123683e, 0xca451a4e, 0x6969, 0xff534d42, 0xfe534d42]
+
 interface Io {
   readonly fs: BlockingFs
   readonly write: (write: Write) => void
@@ -212,10 +218,11 @@ export class NodeDisk implements AsyncDisk {
     const bootId = currentBootId()
     if (bootId === null) return null
     const absolutePath = this.#resolve(path)
-    const { dev, ino, birthtimeMs } = withDiskErrors('stat', absolutePath, () =>
-      this.#io.fs.statSync(absolutePath),
-    )
-    return `${bootId} ${dev} ${ino} ${birthtimeMs}${withDiskErrors('stat', absolutePath, () => mountSuffix(dev))}`
+    return withDiskErrors('stat', absolutePath, () => {
+      if (revertibleTypes.includes(this.#io.fs.statfsSync(absolutePath).type >>> 0)) return null
+      const { dev, ino, birthtimeMs } = this.#io.fs.statSync(absolutePath)
+      return `${bootId} ${dev} ${ino} ${birthtimeMs}${mountSuffix(dev)}`
+    })
   }
 
   async volume(): Promise<VolumeSize | null> {

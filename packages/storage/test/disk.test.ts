@@ -153,6 +153,15 @@ test('a copy of a file has a different page cache ID', () => {
   expect(disk.pageCacheId('life') === before).toBe(before === null)
 })
 
+test.each([
+  ['ZFS', 0x2fc12fc1],
+  ['Btrfs', 0x9123683e],
+])('%s can roll back in place, so its files have no page cache ID', (_, type) => {
+  const disk = new NodeDisk(newRoot(), undefined, { ...fs, statfsSync: () => ({ type }) })
+  disk.writeFileAtomic('marker', Buffer.from('one'))
+  expect(disk.pageCacheId('marker')).toBeNull()
+})
+
 test('the disk reports when a file was last modified', () => {
   const disk = new GuardedDisk(writeThrough(new NodeDisk(newRoot())), () => {})
   disk.replaceFile('a', Buffer.from('one'))
