@@ -1,4 +1,5 @@
-import type { Image } from '@trimaran/metadata'
+import type { TopicId } from '@trimaran/common'
+import type { Image, PartitionImage } from '@trimaran/metadata'
 import type { Position, Reader } from './clients/reader.ts'
 import type { SimNode } from './node-host.ts'
 import type { Workload } from './workload.ts'
@@ -39,7 +40,8 @@ export function clusterProblem(nodes: readonly SimNode[], image: Image): string 
       const name = `${topic.name}-${partition}`
       if (leader < 0)
         return `${name} has no leader (ISR ${isr.join(' ')}, ELR ${elr?.join(' ')}, in doubt ${image.lastKnownElr?.join(' ')})`
-      if (isr.length < Math.min(replicas.length, replicaCount)) {
+      const waiting = replicas.filter(id => awaitsSecondRebuild(nodes, id, topic.id, image))
+      if (isr.length < Math.min(replicas.length - waiting.length, replicaCount)) {
         return `${name} is led by ${leader} with ${isr.join(' ')} of ${replicas.join(' ')} in sync`
       }
       if (image.addingReplicas.length + image.removingReplicas.length > 0) {
@@ -48,6 +50,32 @@ export function clusterProblem(nodes: readonly SimNode[], image: Image): string 
     }
   }
   return null
+}
+
+/**
+ * A damaged follower that cannot truncate stays out of the ISR for an hour after a rebuild. That is
+ * intended only if its node warns about it, and the partition accepts writes without it.
+ */
+function awaitsSecondRebuild(
+  nodes: readonly SimNode[],
+  id: number,
+  topicId: TopicId,
+  { partition, leader, isr }: PartitionImage,
+): boolean {
+  if (isr.includes(id)) return false
+  const replicasOf = (nodeId: number) =>
+    nodes.find(each => each.id === nodeId)?.node?.broker?.replicas
+  const [ours, theirs] = [id, leader].map(each => replicasOf(each)?.partition(topicId, partition))
+  const last = ours?.lastEpochs(1)[0]
+  if (!ours || !theirs || !last) return false
+  const { epoch, endOffset } = theirs.endOffsetForEpoch(last.epoch)
+  const isDiverged = epoch !== last.epoch || endOffset < ours.logEndOffset
+  const warnings = replicasOf(id)?.warnings() ?? []
+  return (
+    isDiverged &&
+    isr.length >= theirs.effectiveMinIsr &&
+    warnings.some(text => text.includes('already rebuilt within the last hour'))
+  )
 }
 
 /** G7: the members of a generation together have all partitions that their leader has assigned. */

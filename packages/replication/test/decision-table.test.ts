@@ -8,13 +8,16 @@ const examples = [
   ['unusable leaderless isEligible', 'stayOffline'],
   ['failed leader isEligible isOnlyInSync isLossAccepted', 'leaveIsr'],
   ['failed follower', 'stayOffline'],
+  ['unusable follower wasRebuiltRecently isNeededForMinIsr', 'rebuild'],
   ['unusable follower wasRebuiltRecently', 'stayOffline recentRebuild'],
-  ['unusable follower isNeededForMinIsr', 'rebuild'],
+  ['unusable follower isNeededForMinIsr lacksSpace', 'rebuild'],
   ['corrupt leader isEligible hasBetterLeader wasRebuiltRecently lacksSpace', 'yieldLeadership'],
   ['corrupt leaderless', 'serve onlyCopy'],
   ['unreadable leader isEligible isOnlyInSync isLossAccepted', 'serve onlyCopy'],
+  ['corrupt follower isEligible isDiverged wasRebuiltRecently isNeededForMinIsr', 'leaveIsr'],
+  ['unreadable follower isDiverged wasRebuiltRecently isNeededForMinIsr', 'rebuild'],
   ['corrupt follower complete wasRebuiltRecently', 'serve recentRebuild'],
-  ['corrupt follower isEligible isDiverged isNeededForMinIsr', 'leaveIsr'],
+  ['corrupt follower isEligible isDiverged isNeededForMinIsr lacksSpace', 'leaveIsr'],
   ['unreadable follower isDiverged isFetching', 'rebuild'],
   ['corrupt follower incomplete isNeededForMinIsr', 'serve lastCopy'],
   ['corrupt follower complete isEligible isNeededForMinIsr', 'serve minIsr'],
@@ -70,9 +73,14 @@ const isServing = ({ fault }) => fault === 'corrupt' || fault === 'unreadable'
 
 test.each([
   [
-    'only a follower that cannot be elected is rebuilt, at most once an hour',
+    'only a follower that cannot be elected is rebuilt',
     each => each.action === 'rebuild',
-    each => each.role === 'follower' && !each.isEligible && !each.wasRebuiltRecently,
+    each => each.role === 'follower' && !each.isEligible,
+  ],
+  [
+    'a second rebuild within an hour needs free space, and producers that would stall without it',
+    each => each.action === 'rebuild' && each.wasRebuiltRecently,
+    each => each.isNeededForMinIsr && !each.lacksSpace && (each.isDiverged || !isServing(each)),
   ],
   [
     'a log that can serve is given up only with other copies, free space and a large enough ISR',

@@ -83,6 +83,9 @@ const rows = (
     ...(deferral && { deferral }),
   }))
 
+/** A replica that cannot replicate stalls `acks=all` if the ISR needs it, so it does not wait. */
+const urgent = { isNeededForMinIsr: true, lacksSpace: false }
+
 /** The first matching row applies. */
 export const decisionTable: readonly Row[] = [
   // The controller moves the leaderships. The replica stays in the ELR, because its records may
@@ -102,6 +105,7 @@ export const decisionTable: readonly Row[] = [
   // This log serves nothing, so waiting would protect nothing.
   ...rows(
     ['unusable'],
+    [urgent, 'rebuild'],
     [{ wasRebuiltRecently: true }, 'stayOffline', 'recentRebuild'],
     [{}, 'rebuild'],
   ),
@@ -116,6 +120,8 @@ export const decisionTable: readonly Row[] = [
     ['corrupt', 'unreadable'],
     [{ role: 'leaderless' }, 'serve', 'onlyCopy'],
     [{ isOnlyInSync: true }, 'serve', 'onlyCopy'],
+    [{ ...urgent, isDiverged: true, isEligible: true }, 'leaveIsr'],
+    [{ ...urgent, isDiverged: true }, 'rebuild'],
     // Repeated faults point to a bad disk, which quarantined logs would fill.
     [{ wasRebuiltRecently: true }, 'serve', 'recentRebuild'],
     // A diverged follower is as useless as an unusable one.
