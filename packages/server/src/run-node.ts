@@ -123,6 +123,7 @@ export async function runConfiguredNode(
   enlargeThreadPool(config.logDirs.length)
   useChunkArchive()
   const roles = [config.roles.broker ? 'broker' : '', config.roles.controller ? 'controller' : '']
+  logDirectories(config)
   const stored = storedDiscovery(config)
   // A broker without a configured ID gets one during ZooKeeper discovery.
   const nodeId = stored === null || config.discovery?.isIdGiven ? config.nodeId : stored.nodeId
@@ -172,6 +173,16 @@ export async function runConfiguredNode(
   // Remaining handles, such as idle timers or a monitoring connection, must not keep the process
   // alive.
   setImmediate(() => process.exit(0))
+}
+
+/**
+ * A hung volume blocks this thread, so the paths are written synchronously before their first use.
+ * The node's logger cannot do that, because its node ID may be stored on that volume.
+ */
+function logDirectories({ logLevel, logFormat, logDirs, metadataDirectory }: ServerConfig): void {
+  const logger = openLogger({ level: logLevel, format: logFormat, base: {} })
+  logger.logEvent('info', 'opening directories', { logDirs, metadataDirectory })
+  logger.flush()
 }
 
 /**

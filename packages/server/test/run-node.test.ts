@@ -1,4 +1,5 @@
-import { existsSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
@@ -212,4 +213,13 @@ test('a node keeps its cluster ID when the voter list that it was derived from g
   const clusterId = await start(voters[0])
   expect(clusterId).toHaveLength(22)
   expect(await start(voters.join())).toBe(clusterId)
+})
+
+test.skipIf(process.platform === 'win32')('a node logs the path of a hung directory', async () => {
+  const directory = join(scratch, 'hung')
+  mkdirSync(directory)
+  // Opening a FIFO blocks until it has a writer.
+  execFileSync('mkfifo', [join(directory, 'meta.properties')])
+  const node = new NodeProcess({ ...anyPorts, 'log.dirs': directory })
+  expect(await node.logged('opening directories')).toMatchObject({ logDirs: [directory] })
 })
