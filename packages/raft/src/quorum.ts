@@ -203,7 +203,8 @@ export class Quorum {
     const history = this.#durableHistory
     if (history === null) return null
     const committedOffset = Math.min(this.committedOffset, this.durableEndOffset)
-    return { history, epoch: this.#durableEpoch, committedOffset }
+    const hasForked = this.withdrawal?.cause === 'outdatedVoters'
+    return { history, epoch: this.#durableEpoch, committedOffset, ...(hasForked && { hasForked }) }
   }
 
   get committedPosition(): CommittedPosition {
