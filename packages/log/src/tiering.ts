@@ -111,7 +111,10 @@ export async function producerSnapshotAt(log: PartitionLog, offset: Offset): Pro
 export async function hasStartSnapshot(log: PartitionLog): Promise<boolean> {
   const { segments, context } = stateOf(log)
   return segments.readAsync(function* () {
-    return (yield* readSnapshot(context.disk, log.directory, segments.first.baseOffset)) !== null
+    const { baseOffset } = segments.first
+    return (
+      baseOffset === 0 || (yield* readSnapshot(context.disk, log.directory, baseOffset)) !== null
+    )
   })
 }
 

@@ -432,7 +432,10 @@ export class ReplicaManager {
   /** Warns of replicas that await repair, or whose oldest segments were deleted manually. */
   warnings(): string[] {
     const { brokerId, missingPrefixes } = this.#context
-    return missingPrefixWarnings(brokerId, missingPrefixes).concat(this.#health?.warnings() ?? [])
+    return missingPrefixWarnings(brokerId, missingPrefixes).concat(
+      this.#health?.warnings() ?? [],
+      this.tiering?.warnings() ?? [],
+    )
   }
 
   incompleteReplicas(): IncompleteReplica[] {

@@ -1,3 +1,4 @@
+import { errorCodes } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
 import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
 
@@ -26,6 +27,14 @@ const strays = (tiered, id) => [...tiered.cluster.logs.get(id).strayDirectories(
 const secondSegment = /segments\/0+2-/
 const rejectUploads = (method, key) =>
   method === 'put' && /segments|manifests/.test(key) ? unavailable() : undefined
+
+async function fetchError({ manager, name }, fetchOffset) {
+  const epochs = { currentLeaderEpoch: -1, lastFetchedEpoch: -1 }
+  const partitions = [{ ...name, ...epochs, fetchOffset, maxBytes: 1000 }]
+  const limits = { maxWaitMs: 0, minBytes: 0, maxBytes: 1000 }
+  const request = { ...limits, isolation: 'read_uncommitted', partitions }
+  return (await manager.reads.fetch(request, { onClose: () => () => {} }))[0].errorCode
+}
 
 async function start({ isPacked = false, properties = {}, ...options }) {
   const chunkBytes = { 'remote.log.chunk.bytes': isPacked ? '4000' : '400' }
@@ -273,7 +282,77 @@ test('a lost local producer snapshot is restored from the bucket', async () => {
   for (const name of disk.list(log.directory))
     if (name.endsWith('.snapshot')) disk.removeFile(`${log.directory}/${name}`)
   expect(log.fileState.producers.expire(Number.MAX_SAFE_INTEGER, 0)).toBe(1)
+  tiered.intercept = (method, key) =>
+    method === 'get' && key.endsWith('.snapshot') ? unavailable() : undefined
   tiered.manager.tiering.onHosted(tiered.leader)
+  expect((await tiered.append(producer)).errorCode).toBe(errorCodes.KAFKA_STORAGE_ERROR)
+  // The snapshot of this upload lacks the producer.
+  await tiered.fill(1)
+  expect(tiered.remote.endOffset).toBe(11)
+  expect(failures(tiered)).toContainEqual(expect.objectContaining({ operation: 'bootstrap' }))
+  tiered.intercept = () => {}
   await tiered.run()
   expect(await tiered.append(producer)).toMatchObject({ errorCode: 0, baseOffset: 0 })
+  expect(failures(tiered)).toEqual([])
+})
+
+test.each([1, 2])('intact replica %i accepts new producers during a store outage', async leader => {
+  await using tiered = await withNewLeader()
+  await tiered.change({ leader })
+  tiered.intercept = unavailable
+  tiered.manager.tiering.onHosted(tiered.leader)
+  await tiered.run(100)
+  const producer = { producerId: 9, producerEpoch: 0, baseSequence: 0 }
+  expect((await tiered.append(producer)).errorCode).toBe(0)
+})
+
+test('a briefly missing object does not quarantine a replica', async () => {
+  await using tiered = await withNewLeader()
+  const { log } = tiered.replica(1)
+  const restore = lose(tiered, secondSegment)
+  tiered.cluster.changePartition(tiered.topic, 0, { replicas: [2], isr: [2] })
+  await tiered.run(300)
+  restore()
+  await tiered.run()
+  expect(log.isClosed).toBe(true)
+  expect(strays(tiered, 1)).toEqual([])
+})
+
+test.each([false, true])('objects that return are found again (packed: %s)', async isPacked => {
+  await using tiered = await start({ isPacked, properties: sweeping })
+  const { manifestKey } = tiered.remote
+  const restoreSegments = lose(tiered, /segments|pages/)
+  const restoreManifests = lose(tiered, /manifests/)
+  await tiered.fill(3)
+  expect(lostOffsets(tiered)).toBe(15)
+  // Only the old manifest could identify segments in an inherited tier.
+  restoreManifests()
+  await tiered.fill(1)
+  await tiered.run(8000)
+  expect(tiered.bucket.objects.has(manifestKey)).toBe(true)
+  restoreSegments()
+  await tiered.run(30_000)
+  expect((await tiered.uploaded()).offsets).toEqual(upTo(35))
+  expect(failures(tiered)).toEqual([])
+  expect(keysOf(tiered, /manifests/)).toHaveLength(1)
+})
+
+test('after disabling, consumers do not skip the records that only one replica has', async () => {
+  await using tiered = await withNewLeader()
+  const warnings = id => tiered.cluster.broker(id).replicas.warnings()
+  await followHandover(tiered, async () => {
+    tiered.cluster.controller.commit([{ kind: 'resetRemoteLogs', topicId: tiered.topic.id }])
+    await tiered.configure({ 'remote.storage.enable': 'false' })
+    expect(await fetchError(tiered, 5)).toBe(errorCodes.NOT_LEADER_OR_FOLLOWER)
+  })
+  expect(warnings(1)).toEqual([])
+  expect(warnings(2)).toEqual([expect.stringContaining('under-replicated')])
+  tiered.cluster.unreachable.add(1)
+  await tiered.change({ leader: 2, isr: [2] })
+  expect(await fetchError(tiered, 4)).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
+  expect(await fetchError(tiered, 5)).toBe(errorCodes.OFFSET_NOT_AVAILABLE)
+  expect(await fetchError(tiered, 15)).toBe(errorCodes.NONE)
+  await tiered.deleteRecords(15)
+  expect(await fetchError(tiered, 5)).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
+  expect(warnings(2)).toEqual([])
 })

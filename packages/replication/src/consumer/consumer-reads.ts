@@ -66,7 +66,12 @@ interface ConsumerReadContext extends FileFetchContext, FetchSources {
     'codeForReadError' | 'codeForNotHosted' | 'codeForOffline'
   >
   readonly hungDisk: HungDiskEffects | undefined
-  readonly tiering: (FetchSources['tiering'] & { readonly lookups: RemoteTimeLookups }) | null
+  readonly tiering:
+    | (FetchSources['tiering'] & {
+        readonly lookups: RemoteTimeLookups
+        errorBelowLogStart(partition: Partition, offset: Offset): number | null
+      })
+    | null
 }
 
 const nothingLoaded: LoadedReads = new Map()
@@ -372,8 +377,10 @@ export class ConsumerReads {
     }
     const { log } = partition
     const { fetchOffset } = part
-    if (fetchOffset < partition.logStartOffset)
-      return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
+    if (fetchOffset < partition.logStartOffset) {
+      const retriable = this.#context.tiering?.errorBelowLogStart(partition, fetchOffset)
+      return this.#failed(part, retriable ?? errorCodes.OFFSET_OUT_OF_RANGE)
+    }
     if (
       !partition.leading &&
       (part.lastFetchedEpoch > partition.latestEpoch || fetchOffset > log.logEndOffset)

@@ -20,7 +20,9 @@ type Context = Services<
   | 'timers'
 > &
   RejectedWritesServices & {
-    readonly tiering: { checkAppend(name: PartitionName): string | null } | null
+    readonly tiering: {
+      checkAppend(partition: Partition, part: AppendPartition): string | null
+    } | null
   }
 
 /**
@@ -154,7 +156,7 @@ export class Produces {
         ...rejectedResult(part.rejection.errorCode),
         errorMessage: part.rejection.errorMessage,
       }
-    const errorMessage = this.#context.tiering?.checkAppend(part)
+    const errorMessage = this.#context.tiering?.checkAppend(partition, part)
     if (errorMessage) return { ...rejectedResult(errorCodes.KAFKA_STORAGE_ERROR), errorMessage }
     const diskFull = this.#context.fullDisks.checkAppend(partition, part)
     const isUnderMinIsr = acks === -1 && !leading.hasEnoughReplicas

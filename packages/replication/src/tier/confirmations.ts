@@ -1,4 +1,4 @@
-import { type Offset, Semaphore } from '@trimaran/common'
+import { backoffMs, type Offset, Semaphore, sleepFor } from '@trimaran/common'
 import { type CheckOptions, checkRemoteLog, intactRange } from '@trimaran/tiering/audit/check'
 import {
   addLoss,
@@ -13,6 +13,10 @@ import type { Confirmation, OffsetRange } from '@trimaran/tiering/deletion/rule'
 import { partitionPrefix } from '@trimaran/tiering/format/keys'
 import { activeTier } from '@trimaran/tiering/ownership/tier-updates'
 import type { Partition } from '../partition.ts'
+
+/** By default, an object must stay missing or corrupt for 13 s. */
+const lossRetriesMax = 7
+const retryFirstMs = 100
 
 export interface RemoteCopy extends Confirmation, OffsetRange {
   /** Why the copy ends before the requested range does. */
@@ -65,6 +69,22 @@ export class Confirmations {
         return copy
       }
     })
+  }
+
+  /**
+   * Like `confirm`, for a caller that quarantines records and reports them as lost. One corrupt
+   * download or transient 404 response must not cause that.
+   */
+  async confirmWithRetries(partition: Partition, range: OffsetRange): Promise<RemoteCopy> {
+    const { clock, config } = this.#context
+    let copy = await this.confirm(partition, range)
+    for (let retries = 0; copy.loss !== undefined && retries < lossRetriesMax;) {
+      await sleepFor(clock, backoffMs(retryFirstMs, retries, config().taskIntervalMs))
+      const rest = await this.confirm(partition, { ...range, baseOffset: copy.endOffset })
+      retries = rest.endOffset > copy.endOffset ? 0 : retries + 1
+      copy = { ...rest, baseOffset: copy.baseOffset }
+    }
+    return copy
   }
 
   async #notifyLeader(partition: Partition, loss: Loss): Promise<void> {

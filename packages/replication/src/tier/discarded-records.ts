@@ -63,7 +63,7 @@ export class DiscardedRecords {
     const range = { baseOffset: partition.log.logStartOffset, endOffset: check.endOffset }
     this.#checks.set(partition, check)
     try {
-      check.copy = await this.#confirmations.confirm(partition, range)
+      check.copy = await this.#confirmations.confirmWithRetries(partition, range)
     } catch (error) {
       this.#checks.delete(partition)
       return this.#onFailure(partition, error)

@@ -1,39 +1,62 @@
-import { Semaphore, sleepFor } from '@trimaran/common'
+import { backoffMs, Semaphore, sleepFor } from '@trimaran/common'
+import { isMissingOrCorrupt } from '@trimaran/common/object-store'
 import { addEarlierProducers, hasStartSnapshot, restoreProducers } from '@trimaran/log/tiering'
+import type { RemoteLog } from '@trimaran/metadata'
+import type { BatchHeader } from '@trimaran/protocol'
 import { readNewestSnapshot } from '@trimaran/tiering/audit/newest-snapshot'
 import type { TierContext } from '@trimaran/tiering/context'
 import { isOperationalError } from '@trimaran/tiering/operational-error'
 import type { Partition } from '../partition.ts'
 
-const concurrentChecksMax = 4
+const concurrentReadsMax = 8
+const retryFirstMs = 100
+const retryMaxMs = 5_000
 
 /**
- * Restores producer state from the bucket if a log has lost the snapshot at its start. It runs in
- * the background, because elections must not wait for the object store.
+ * Restores producer state from the bucket if a log has lost the snapshot at its start. Elections
+ * must not wait for the object store, so only the producers that the log does not know wait.
  */
 export class LostProducers {
   readonly #context: TierContext
   readonly #verifyOwnership: () => Promise<void>
-  readonly #slots = new Semaphore(concurrentChecksMax)
+  readonly #pending = new Set<Partition>()
+  readonly #downloadSlots = new Semaphore(concurrentReadsMax)
+  /** Per log directory, so that neither a hung disk nor a hung store delays intact logs. */
+  readonly #diskSlots = new WeakMap<object, Semaphore>()
 
   constructor(context: TierContext, verifyOwnership: () => Promise<void>) {
     this.#context = context
     this.#verifyOwnership = verifyOwnership
   }
 
+  /** True if the log cannot tell yet whether the batch is a retry. */
+  mayBeDuplicate(partition: Partition, { producerId, isControl }: BatchHeader): boolean {
+    if (!this.#pending.has(partition) || producerId < 0 || isControl) return false
+    return partition.log.producer(producerId) === undefined
+  }
+
   async restore(partition: Partition): Promise<void> {
-    const { clock, config, logEvent } = this.#context
-    for (let failures = 0; this.#hasRemotePrefix(partition); failures++) {
+    const { clock, config, monitor } = this.#context
+    // Later uploads may come from this log, and then lack the same producers.
+    let remote = partition.remoteOrEmpty
+    let isLost = false
+    let failures = 0
+    this.#pending.add(partition)
+    while (this.#hasRemotePrefix(partition)) {
       try {
-        return await this.#slots.run(() => this.#restoreIfLost(partition))
-      } catch (err) {
-        if (!isOperationalError(err)) throw err
-        const fields = { topic: partition.topicName, partition: partition.partition, err }
-        if (failures === 0 && this.#hasRemotePrefix(partition))
-          logEvent('warn', 'cannot restore a lost producer snapshot yet', fields)
-        await sleepFor(clock, config().taskIntervalMs)
+        isLost ||= await this.#isSnapshotLost(partition)
+        if (isLost) await this.#download(partition, remote)
+        break
+      } catch (error) {
+        if (!isOperationalError(error)) throw error
+        if (isLost && this.#hasRemotePrefix(partition)) monitor.fail('bootstrap', partition, error)
+        const delayMaxMs = Math.min(retryMaxMs, config().taskIntervalMs)
+        await sleepFor(clock, backoffMs(retryFirstMs, failures++, delayMaxMs))
+        if (isMissingOrCorrupt(error)) remote = partition.remoteOrEmpty
       }
     }
+    this.#pending.delete(partition)
+    if (failures > 0) monitor.clear('bootstrap', partition)
   }
 
   #hasRemotePrefix({ log, logStartOffset, failure }: Partition): boolean {
@@ -41,12 +64,19 @@ export class LostProducers {
     return isUsable && logStartOffset < log.logStartOffset
   }
 
-  async #restoreIfLost(partition: Partition): Promise<void> {
-    const { log, remoteOrEmpty: remote } = partition
-    if (!this.#hasRemotePrefix(partition) || (await hasStartSnapshot(log))) return
+  #isSnapshotLost(partition: Partition): Promise<boolean> {
+    const { log } = partition
+    const slots = this.#diskSlots.get(log.diskCapacity) ?? new Semaphore(concurrentReadsMax)
+    this.#diskSlots.set(log.diskCapacity, slots)
+    return slots.run(async () => this.#hasRemotePrefix(partition) && !(await hasStartSnapshot(log)))
+  }
+
+  async #download(partition: Partition, remote: RemoteLog): Promise<void> {
     const leader = { isSelf: false, hasLastRecord: false }
-    const snapshot = await readNewestSnapshot(this.#context, remote, leader, this.#verifyOwnership)
+    const snapshot = await this.#downloadSlots.run(() =>
+      readNewestSnapshot(this.#context, remote, leader, this.#verifyOwnership),
+    )
     if (snapshot !== null && this.#hasRemotePrefix(partition))
-      addEarlierProducers(log, restoreProducers(snapshot, remote.endOffset))
+      addEarlierProducers(partition.log, restoreProducers(snapshot, remote.endOffset))
   }
 }

@@ -34,6 +34,9 @@ export interface AuditPorts {
   readonly handOver: (partition: Partition, offset: Offset) => void
 }
 
+/** A search lists the whole partition, so a lasting loss gets one only every 40 minutes. */
+const repairsPerSearch = 8
+
 const only = (offset: Offset): OffsetRange => ({ baseOffset: offset, endOffset: offset + 1 })
 const from = (baseOffset: Offset): OffsetRange => ({ baseOffset, endOffset: Infinity })
 
@@ -48,6 +51,7 @@ export class PartitionAudit {
   readonly #partition: Partition
   #losses: readonly Loss[] = []
   #runCount = 0
+  #repairCount = 0
   /** Where the scrub pass continues, or null between passes. */
   #scrubOffset: Offset | null
   #nextPassMs = 0
@@ -169,6 +173,11 @@ export class PartitionAudit {
       await this.#commit(repair => repair.rebuild())
       for (const loss of this.losses) await this.check(loss)
       this.shouldSearch = false
+      this.#repairCount = 0
+    } else if (this.losses.length > 0 && this.#repairCount++ % repairsPerSearch === 0) {
+      // Objects also return without an operator, after a store fault or from bucket replication.
+      await this.#commit(repair => repair.rebuild())
+      await this.#recheck(this.losses)
     }
     const { log } = this.leadership
     // A recorded loss may include offsets that have been repaired.

@@ -39,7 +39,7 @@ export function removeWhenConfirmed(
   const confirmAndRemove = async (): Promise<void> => {
     for (let failures = 0; isPending(); failures++) {
       try {
-        const copy = allows(null) ? null : await confirmations.confirm(replica, range)
+        const copy = allows(null) ? null : await confirmations.confirmWithRetries(replica, range)
         if (isPending()) remove(allows(copy) ? 'delete' : 'moved')
         return
       } catch (err) {

@@ -20,13 +20,13 @@ import type { Services } from '../services.ts'
 import { tryCompleteDeleteRecords } from '../leader/delete-records.ts'
 import type { Partition } from '../partition.ts'
 import { isCompactedOrInternal, shrinkMissingPrefix } from '../repair/deleted-prefixes.ts'
-import type { PartitionName, TierOptions } from '../types.ts'
+import type { AppendPartition, PartitionName, TierOptions } from '../types.ts'
 import { Audits } from './audits.ts'
 import { createBackups, createRestores } from './backup-ports.ts'
 import { Confirmations } from './confirmations.ts'
 import { createTierContext, type TierContextServices } from './create-tier-context.ts'
 import { RecoveredLogs } from './recovered-logs.ts'
-import { deferToLongerLogs } from './disabling.ts'
+import { deferToLongerLogs, errorBelowLogStart, shortLogWarnings } from './disabling.ts'
 import { LocalRetention } from './local-retention.ts'
 import { LostProducers } from './lost-producers.ts'
 import { RemoteFetches } from './remote-fetches.ts'
@@ -287,10 +287,20 @@ export class Tiering {
   }
 
   /** Returns why the partition rejects writes, or null. */
-  checkAppend({ topicId, partition }: PartitionName): string | null {
+  checkAppend(replica: Partition, { topicId, partition, header }: AppendPartition): string | null {
+    if (this.#lostProducers.mayBeDuplicate(replica, header))
+      return 'The producer state of this partition is still loading. See: trimaran tier status'
     return this.ownership.rollback.rejectsWrites(topicId, partition)
       ? 'Tiered storage has later records of this partition, so the disks were probably rolled back. See: trimaran why'
       : null
+  }
+
+  errorBelowLogStart(partition: Partition, offset: Offset): number | null {
+    return errorBelowLogStart(this.#replication, partition, offset)
+  }
+
+  warnings(): string[] {
+    return shortLogWarnings(this.#replication)
   }
 
   /** Calls `remove` once it is known whether the bucket has the replica's uploaded records. */

@@ -66,9 +66,10 @@ export async function checkChunk(
   entry: ChunkEntry,
   downloadsAll = false,
 ): Promise<void> {
-  const hasOnlyRecords = entry.abortedCrc === 0 && entry.producersPosition === undefined
-  const mayAskStore = !downloadsAll && hasOnlyRecords && entry.sizeBytes >= checksumRequestBytesMin
-  if (mayAskStore && (await store.checksum?.(key)) === entry.recordsCrc) return
+  const objectCrc = entry.abortedCrc === 0 ? entry.recordsCrc : entry.objectCrc
+  const isCrcKnown = objectCrc !== undefined && entry.producersPosition === undefined
+  const mayAskStore = !downloadsAll && isCrcKnown && entry.sizeBytes >= checksumRequestBytesMin
+  if (mayAskStore && (await store.checksum?.(key)) === objectCrc) return
   const bytes = await readObject(store, key)
   decodeChunk(bytes, entry, store.location + key)
   freeBuffer(bytes)

@@ -83,6 +83,7 @@ async function fillHole(
     maxTimestampMs: log.retentionTimestampMs,
     retentionTimestampMs: log.retentionTimestampMs,
     isLost: true,
+    lostAtSequence: log.sequence,
   })
   const isUsable = (each: SegmentEntry): boolean =>
     each.baseOffset < endOffset && sequenceOf(each) <= sequenceMax

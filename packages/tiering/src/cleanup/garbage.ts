@@ -5,7 +5,12 @@ import { checkRemoteLog, intactRange, orLoss } from '../audit/check.ts'
 import { describeSegment } from '../audit/surviving-segments.ts'
 import { type Confirmation, type Deletion, isRecent } from '../deletion/rule.ts'
 import type { ParsedKey } from '../format/keys.ts'
-import { type Manifest, readManifest, type SegmentEntry } from '../format/manifest.ts'
+import {
+  lastLossSequence,
+  type Manifest,
+  readManifest,
+  type SegmentEntry,
+} from '../format/manifest.ts'
 import { LiveSegments } from './live-segments.ts'
 
 interface Ports {
@@ -35,6 +40,7 @@ class UnreferencedObjects implements Garbage {
   readonly #log: RemoteLog
   readonly #documents: ReadonlySet<string | null>
   readonly #segments: LiveSegments
+  readonly #lossSequence: number
   #manifestCopy: Confirmation
   /** The objects of a segment are listed consecutively, and share one check. */
   #last: { readonly reference: string; readonly deletion: Deletion } | null = null
@@ -44,12 +50,15 @@ class UnreferencedObjects implements Garbage {
     this.#log = log
     this.#documents = new Set([log.manifestKey, ...manifest.pages.map(({ key }) => key)])
     this.#segments = new LiveSegments(ports.store, manifest)
+    this.#lossSequence = lastLossSequence([...manifest.pages, ...manifest.segments])
     this.#manifestCopy = { atMs: ports.clock.monotonicMs() }
   }
 
-  async document({ reference }: ParsedKey): Promise<Deletion | null> {
+  async document({ reference, sequence }: ParsedKey): Promise<Deletion | null> {
     const { store, clock } = this.#ports
     if (this.#documents.has(reference)) return null
+    // A manifest with lost segments does not replace the earlier ones, which may still list them.
+    if (sequence <= this.#lossSequence) return null
     if (!isRecent(this.#manifestCopy, clock.monotonicMs())) {
       await readManifest(store, this.#log.manifestKey as string)
       this.#manifestCopy = { atMs: clock.monotonicMs() }

@@ -4,7 +4,7 @@
  */
 import type { Offset } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
-import { batchSizeBytes, crc32c, readBatchHeader } from '@trimaran/protocol'
+import { batchSizeBytes, crc32c, extendCrc32c, readBatchHeader } from '@trimaran/protocol'
 import { corruptObject, readObject } from './document.ts'
 import type { AbortedRange, ChunkEntry } from './manifest.ts'
 
@@ -33,7 +33,12 @@ export function encodeChunk(
   let maxTimestampMs = -1
   for (let position = 0; position < records.length; position += batchSizeBytes(records, position))
     maxTimestampMs = Math.max(maxTimestampMs, readBatchHeader(records, position).maxTimestampMs)
-  const checksums = { recordsCrc: crc32c(records), abortedCrc: crc32c(trailer) }
+  const recordsCrc = crc32c(records)
+  const checksums = {
+    recordsCrc,
+    abortedCrc: crc32c(trailer),
+    ...(aborted.length > 0 && { objectCrc: extendCrc32c(recordsCrc, trailer) }),
+  }
   return {
     entry: { baseOffset, endOffset, sizeBytes: records.length, maxTimestampMs, ...checksums },
     parts: aborted.length === 0 ? [records] : [records, trailer],

@@ -29,6 +29,8 @@ export interface ChunkEntry extends Extent {
   /** The CRC32C of the batches, and of the list of aborted transactions that follows them. */
   readonly recordsCrc: number
   readonly abortedCrc: number
+  /** The CRC32C of both together, which the store can confirm. Omitted if the list is empty. */
+  readonly objectCrc?: number
   /** In a packed segment, the byte position at which the producer snapshot follows the chunk. */
   readonly producersPosition?: number
 }
@@ -46,13 +48,18 @@ export interface SegmentEntry extends Extent {
   readonly isRepair?: true
   /** Set if a repair found no objects for these offsets. Reading them fails. */
   readonly isLost?: true
+  /**
+   * On a lost segment, the sequence number of the manifest that was rebuilt. On a page, the highest
+   * of its segments.
+   */
+  readonly lostAtSequence?: number
   /** Set if a repair replaced its last records. Its objects and its size still include them. */
   readonly isClipped?: true
   /**
    * Set if the segment is a single object, which saves two PUT requests: its only chunk, followed
    * by the producer snapshot. These fields replace the index.
    */
-  readonly packed?: Required<Omit<ChunkEntry, keyof Extent>>
+  readonly packed?: Required<Omit<ChunkEntry, keyof Extent | 'objectCrc'>>
   /** Transactions that a restore has aborted, in addition to those that the chunks list. */
   readonly aborted?: readonly AbortedRange[]
 }
@@ -74,6 +81,10 @@ export interface Manifest {
   /** The segments after the last page. It is empty only if there are no pages either. */
   readonly segments: readonly SegmentEntry[]
 }
+
+/** Returns −1 if no segment is lost. */
+export const lastLossSequence = (entries: readonly SegmentEntry[]): number =>
+  entries.reduce((max, { lostAtSequence = -1 }) => Math.max(max, lostAtSequence), -1)
 
 export const readManifest = (store: ObjectStore, key: string): Promise<Manifest> =>
   readJson(store, 'manifest', key) as Promise<Manifest>

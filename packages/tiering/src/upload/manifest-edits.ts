@@ -5,6 +5,7 @@ import { isInTier } from '../format/keys.ts'
 import {
   encodePage,
   type Extent,
+  lastLossSequence,
   type Manifest,
   type PageEntry,
   readPage,
@@ -46,6 +47,7 @@ const summarizePage = (key: string, segments: readonly SegmentEntry[]): PageEntr
   key,
   ...combineExtents(segments),
   ...computeManifestTotals({ pages: [], segments }),
+  ...(lastLossSequence(segments) >= 0 && { lostAtSequence: lastLossSequence(segments) }),
 })
 
 async function writePage(

@@ -1,0 +1,19 @@
+import { crc32c, encodeBatch } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import { checkChunk } from '../src/audit/check.ts'
+import { encodeChunk } from '../src/format/chunk.ts'
+
+test.each([0, 2])('a chunk with %i aborted transactions needs no download', async length => {
+  const record = { key: null, value: new Uint8Array(70_000), headers: [], timestampMs: 1 }
+  const aborted = Array.from({ length }, () => ({ producerId: 1, firstOffset: 0, lastOffset: 1 }))
+  const { entry, parts } = encodeChunk(
+    { records: encodeBatch({ records: [record] }), aborted },
+    0,
+    1,
+  )
+  const bytes = Buffer.concat(parts)
+  const store = { location: '', checksum: async () => crc32c(bytes), get: async () => null }
+  await expect(checkChunk(store, 'key', entry)).resolves.toBeUndefined()
+  bytes[bytes.length - 1] ^= 1
+  await expect(checkChunk(store, 'key', entry)).rejects.toMatchObject({ reason: 'missing' })
+})
