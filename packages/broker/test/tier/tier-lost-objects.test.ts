@@ -294,6 +294,28 @@ test('a lost local producer snapshot is restored from the bucket', async () => {
   await tiered.run()
   expect(await tiered.append(producer)).toMatchObject({ errorCode: 0, baseOffset: 0 })
   expect(failures(tiered)).toEqual([])
+  // A truncation reloads the producer state from the disk.
+  tiered.cluster.unreachable.add(2)
+  await tiered.change({ replicas: [1, 2], isr: [1, 2] })
+  await tiered.append({ ...producer, producerId: 10 })
+  log.truncateTo(11)
+  expect(await tiered.append(producer)).toMatchObject({ errorCode: 0, baseOffset: 0 })
+})
+
+test('an unreferenced segment is kept while the listed copy of its records is lost', async () => {
+  await using tiered = await start({ isPacked: true, properties: sweeping })
+  const { objects } = tiered.bucket
+  const [key] = keysOf(tiered, secondSegment)
+  const copyKey = key.replace(/(segments\/0+)2-/, (_, prefix) => `${prefix}3-`)
+  await tiered.bucket.put(copyKey, [objects.get(key)])
+  const restore = lose(tiered, secondSegment)
+  await tiered.fill(1)
+  await tiered.run(8000)
+  expect(objects.has(copyKey)).toBe(true)
+  restore()
+  await tiered.fill(1)
+  await tiered.run(8000)
+  expect(objects.has(copyKey)).toBe(false)
 })
 
 test.each([1, 2])('intact replica %i accepts new producers during a store outage', async leader => {

@@ -1,4 +1,4 @@
-import { backoffMs, Semaphore, sleepFor } from '@trimaran/common'
+import { backoffMs, type Offset, Semaphore, sleepFor } from '@trimaran/common'
 import { isMissingOrCorrupt } from '@trimaran/common/object-store'
 import { addEarlierProducers, hasStartSnapshot, restoreProducers } from '@trimaran/log/tiering'
 import type { RemoteLog } from '@trimaran/metadata'
@@ -12,6 +12,13 @@ const concurrentReadsMax = 8
 const retryFirstMs = 100
 const retryMaxMs = 5_000
 
+interface Download {
+  readonly snapshot: Uint8Array
+  readonly offset: Offset
+  /** The log's version when it was applied. A truncation reloads the state from the disk. */
+  logVersion: number | null
+}
+
 /**
  * Restores producer state from the bucket if a log has lost the snapshot at its start. Elections
  * must not wait for the object store, so only the producers that the log does not know wait.
@@ -20,6 +27,7 @@ export class LostProducers {
   readonly #context: TierContext
   readonly #verifyOwnership: () => Promise<void>
   readonly #pending = new Set<Partition>()
+  readonly #downloads = new WeakMap<Partition, Download>()
   readonly #downloadSlots = new Semaphore(concurrentReadsMax)
   /** Per log directory, so that neither a hung disk nor a hung store delays intact logs. */
   readonly #diskSlots = new WeakMap<object, Semaphore>()
@@ -31,6 +39,7 @@ export class LostProducers {
 
   /** True if the log cannot tell yet whether the batch is a retry. */
   mayBeDuplicate(partition: Partition, { producerId, isControl }: BatchHeader): boolean {
+    this.#apply(partition)
     if (!this.#pending.has(partition) || producerId < 0 || isControl) return false
     return partition.log.producer(producerId) === undefined
   }
@@ -76,7 +85,17 @@ export class LostProducers {
     const snapshot = await this.#downloadSlots.run(() =>
       readNewestSnapshot(this.#context, remote, leader, this.#verifyOwnership),
     )
-    if (snapshot !== null && this.#hasRemotePrefix(partition))
-      addEarlierProducers(partition.log, restoreProducers(snapshot, remote.endOffset))
+    if (snapshot === null) return
+    this.#downloads.set(partition, { snapshot, offset: remote.endOffset, logVersion: null })
+    this.#apply(partition)
+  }
+
+  #apply(partition: Partition): void {
+    const { log } = partition
+    const download = this.#downloads.get(partition)
+    if (download === undefined || download.logVersion === log.version) return
+    download.logVersion = log.version
+    if (this.#hasRemotePrefix(partition))
+      addEarlierProducers(log, restoreProducers(download.snapshot, download.offset))
   }
 }

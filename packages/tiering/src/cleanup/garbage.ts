@@ -69,11 +69,8 @@ class UnreferencedObjects implements Garbage {
   async segment(key: ParsedKey): Promise<Deletion | null> {
     if (await this.#segments.has(key)) return null
     const successors = await this.#segments.successors()
-    // Only a repair drops a committed segment that the user has not deleted.
-    if (!successors.some(each => each.isRepair)) {
-      const isOldest = (successors[0]?.baseOffset ?? this.#log.endOffset) <= this.#log.startOffset
-      return { kind: isOldest ? 'requested' : 'uncommitted' }
-    }
+    const isOldest = (successors[0]?.baseOffset ?? this.#log.endOffset) <= this.#log.startOffset
+    if (isOldest && !successors.some(each => each.isRepair)) return { kind: 'requested' }
     const { reference } = key
     if (this.#last?.reference !== reference)
       this.#last = { reference, deletion: await this.#confirmReplaced(reference, successors) }
@@ -84,6 +81,10 @@ class UnreferencedObjects implements Garbage {
     const { store, clock } = this.#ports
     const log = this.#log
     const described = await orLoss(describeSegment(store, key, 0))
+    // Only a repair drops a committed segment that the user has not deleted. A complete segment is
+    // checked in any case, because a rebuild may have listed an older, damaged upload in its place.
+    if (described instanceof ObjectStoreError && !successors.some(each => each.isRepair))
+      return { kind: 'uncommitted' }
     const extents = described instanceof ObjectStoreError ? successors : [described]
     const range = {
       baseOffset: (extents[0] as SegmentEntry).baseOffset,

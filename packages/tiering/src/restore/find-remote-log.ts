@@ -11,7 +11,7 @@ import { collect } from '../backup/steps.ts'
 import { findNewestManifest } from '../format/discovery.ts'
 import { listKeys } from '../format/document.ts'
 import { manifestsPrefix, parseKey, partitionPrefix } from '../format/keys.ts'
-import { type Manifest, readManifest } from '../format/manifest.ts'
+import { lastLossSequence, type Manifest, readManifest } from '../format/manifest.ts'
 import { ManifestCheck } from './manifest-check.ts'
 import { findPartialTransactions, type PartialTransactions } from './partial-transactions.ts'
 import {
@@ -128,6 +128,8 @@ class RemoteLogLookup {
       const offered = { ...source, isNewer: source.isNewer || newest.isNewer, problem }
       if (source.problem === undefined) return offered
       if (problem.offer !== null) usable ??= offered
+      // The manifests from before a loss are kept, so they may lack days of later records.
+      if (usable !== null && lastLossSequence([...manifest.pages, ...manifest.segments]) >= 0) break
     }
     return usable ?? newest
   }
