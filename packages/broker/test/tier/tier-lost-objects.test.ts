@@ -378,3 +378,15 @@ test('after disabling, consumers do not skip the records that only one replica h
   expect(await fetchError(tiered, 5)).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
   expect(warnings(2)).toEqual([])
 })
+
+test('a new replica does not give up a briefly missing producer snapshot', async () => {
+  await using tiered = await start({ isPacked: true, replicas: [1] })
+  await tiered.append({ producerId: 9, producerEpoch: 0, baseSequence: 0 })
+  await tiered.roll()
+  const restore = lose(tiered, /segments/)
+  tiered.cluster.changePartition(tiered.topic, 0, { replicas: [1, 2] })
+  await tiered.run(500)
+  restore()
+  await tiered.run()
+  expect(tiered.replica(2).log.producer(9)).toBeDefined()
+})

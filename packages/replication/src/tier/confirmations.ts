@@ -1,10 +1,12 @@
-import { backoffMs, type Offset, Semaphore, sleepFor } from '@trimaran/common'
+import { type Offset, Semaphore } from '@trimaran/common'
 import { type CheckOptions, checkRemoteLog, intactRange } from '@trimaran/tiering/audit/check'
 import {
   addLoss,
   type Loss,
   lossMarkerKey,
+  lossRetriesMax,
   readLossMarker,
+  waitBeforeLossRetry,
   writeLossMarker,
 } from '@trimaran/tiering/audit/losses'
 import { LocalRewriter } from '@trimaran/tiering/audit/rewriter'
@@ -13,10 +15,6 @@ import type { Confirmation, OffsetRange } from '@trimaran/tiering/deletion/rule'
 import { partitionPrefix } from '@trimaran/tiering/format/keys'
 import { activeTier } from '@trimaran/tiering/ownership/tier-updates'
 import type { Partition } from '../partition.ts'
-
-/** By default, an object must stay missing or corrupt for 13 s. */
-const lossRetriesMax = 7
-const retryFirstMs = 100
 
 export interface RemoteCopy extends Confirmation, OffsetRange {
   /** Why the copy ends before the requested range does. */
@@ -76,10 +74,9 @@ export class Confirmations {
    * download or transient 404 response must not cause that.
    */
   async confirmWithRetries(partition: Partition, range: OffsetRange): Promise<RemoteCopy> {
-    const { clock, config } = this.#context
     let copy = await this.confirm(partition, range)
     for (let retries = 0; copy.loss !== undefined && retries < lossRetriesMax;) {
-      await sleepFor(clock, backoffMs(retryFirstMs, retries, config().taskIntervalMs))
+      await waitBeforeLossRetry(this.#context, retries)
       const rest = await this.confirm(partition, { ...range, baseOffset: copy.endOffset })
       retries = rest.endOffset > copy.endOffset ? 0 : retries + 1
       copy = { ...rest, baseOffset: copy.baseOffset }

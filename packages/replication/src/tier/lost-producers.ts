@@ -82,9 +82,12 @@ export class LostProducers {
 
   async #download(partition: Partition, remote: RemoteLog): Promise<void> {
     const leader = { isSelf: false, hasLastRecord: false }
-    const snapshot = await this.#downloadSlots.run(() =>
-      readNewestSnapshot(this.#context, remote, leader, this.#verifyOwnership),
-    )
+    const snapshot = await readNewestSnapshot(this.#context, {
+      log: remote,
+      leader,
+      verifyOwnership: this.#verifyOwnership,
+      slots: this.#downloadSlots,
+    })
     if (snapshot === null) return
     this.#downloads.set(partition, { snapshot, offset: remote.endOffset, logVersion: null })
     this.#apply(partition)

@@ -102,11 +102,11 @@ export class ReplicaBootstrap {
     const { remote } = download
     const isSelf = partition.leader === context.brokerId
     const leader = { isSelf, hasLastRecord: leaderStart < remote.endOffset }
-    const read = () =>
-      readNewestSnapshot(context, remote, leader, this.#confirmations.verifyOwnership)
+    const { verifyOwnership } = this.#confirmations
+    const request = { log: remote, leader, verifyOwnership, slots: this.#slots }
     this.#downloads.set(partition, download)
     try {
-      download.snapshot = (await this.#slots.run(read)) ?? 'lost'
+      download.snapshot = (await readNewestSnapshot(context, request)) ?? 'lost'
     } catch (error) {
       this.#downloads.delete(partition)
       return this.#fail(partition, error)

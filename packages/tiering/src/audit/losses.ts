@@ -1,15 +1,25 @@
 /** The offsets of a remote log whose objects are missing or corrupt. */
+import { backoffMs, sleepFor } from '@trimaran/common'
 import {
   isMissingOrCorrupt,
   type ObjectStore,
   ObjectStoreError,
   type ObjectStoreFailure,
 } from '@trimaran/common/object-store'
+import type { TierContext } from '../context.ts'
 import type { OffsetRange } from '../deletion/rule.ts'
 import { encodeJson, readJson } from '../format/document.ts'
 
 /** Further losses extend the last range, which then also covers intact offsets. */
 const lossesMax = 16
+/** An object must stay missing or corrupt, by default for 13 s, before an irreversible step. */
+export const lossRetriesMax = 7
+const retryFirstMs = 100
+
+export const waitBeforeLossRetry = (
+  { clock, config }: TierContext,
+  retries: number,
+): Promise<void> => sleepFor(clock, backoffMs(retryFirstMs, retries, config().taskIntervalMs))
 
 export interface Loss extends OffsetRange {
   /** `list` is a manifest or page. The segments that it listed may still exist. */

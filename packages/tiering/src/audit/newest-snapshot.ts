@@ -1,11 +1,20 @@
-import { must } from '@trimaran/common'
+import { must, type Semaphore } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import type { RemoteLog } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { isInTier } from '../format/keys.ts'
 import { readManifest, readProducerSnapshot } from '../format/manifest.ts'
 import { orLoss } from './check.ts'
+import { lossRetriesMax, waitBeforeLossRetry } from './losses.ts'
 import { rebuildSegments } from './rebuild.ts'
+
+interface SnapshotRequest {
+  readonly log: RemoteLog
+  readonly leader: { readonly isSelf: boolean; readonly hasLastRecord: boolean }
+  readonly verifyOwnership: () => Promise<void>
+  /** Held for each attempt, so that the retries of many partitions overlap. */
+  readonly slots: Semaphore
+}
 
 /**
  * Reads the producer state at the tiered end. Rejects if it is lost but the leader will upload it
@@ -13,9 +22,18 @@ import { rebuildSegments } from './rebuild.ts'
  */
 export async function readNewestSnapshot(
   context: TierContext,
-  log: RemoteLog,
-  leader: { readonly isSelf: boolean; readonly hasLastRecord: boolean },
-  verifyOwnership: () => Promise<void>,
+  request: SnapshotRequest,
+): Promise<Uint8Array | null> {
+  for (let retries = 0; ; retries++) {
+    const snapshot = await request.slots.run(() => readOnce(context, request))
+    if (snapshot !== null || retries === lossRetriesMax) return snapshot
+    await waitBeforeLossRetry(context, retries)
+  }
+}
+
+async function readOnce(
+  context: TierContext,
+  { log, leader, verifyOwnership }: SnapshotRequest,
 ): Promise<Uint8Array | null> {
   const { store } = context
   const manifest = await orLoss(readManifest(store, log.manifestKey as string))

@@ -13,6 +13,7 @@ import {
   type RemoteLog,
   tierFormatVersion,
 } from '@trimaran/metadata'
+import { crc32c } from '@trimaran/protocol'
 import { TestCluster } from '../../../controller/test/harness.ts'
 import { encodeProducerSnapshot } from '../../../log/src/producers/producer-snapshot.ts'
 import { ProducerStates } from '../../../log/src/producers/producer-state.ts'
@@ -256,7 +257,10 @@ export class OwningCluster {
     const endOffset = base.endOffset + records
     const extent = { baseOffset: base.endOffset, endOffset, sizeBytes: 1, maxTimestampMs: 0 }
     const segment = { ...extent, key: newKey('segments'), retentionTimestampMs: 0 }
-    for (const key of objectsOf(segment.key)) await store.put(key, [encodeJson('index', [extent])])
+    const chunk = new Uint8Array(extent.sizeBytes)
+    const index = [{ ...extent, recordsCrc: crc32c(chunk), abortedCrc: 0 }]
+    await store.put(chunkKey(segment.key, 0), [chunk])
+    await store.put(indexKey(segment.key), [encodeJson('index', index)])
     const snapshot = encodeProducerSnapshot(producers, { summary: null, epochsCrc: null })
     await store.put(snapshotKey(segment.key), [encodeDocument('producers', snapshot)])
 
