@@ -53,6 +53,8 @@ export class CommittedLog {
   begin: Offset = 0
   /** Committed objects hold the records below this offset, as S4 verifies. */
   tieredEnd: Offset = 0
+  /** The tiered end when tiering was disabled. A replica may refetch the records below it. */
+  disabledTieredEnd: Offset = 0
   /** DeleteRecords requests that may take effect, which is all except the rejected ones. */
   readonly asked = new Set<RequestedDeletion>()
   /**

@@ -98,7 +98,8 @@ export class ReplicatedLogs {
     for (const replica of node.replicas()) {
       const mirror = this.#mirrorOf(node, replica)
       const isRefetching =
-        replica.log.logStartOffset < mirror.start && mirror.start <= mirror.erasedBelow
+        replica.log.logStartOffset < mirror.start &&
+        mirror.start <= Math.max(mirror.erasedBelow, mirror.log.disabledTieredEnd)
       if (mirror.incarnation !== incarnation || isRefetching) this.#restarted(mirror, node, replica)
       this.#update(mirror, node, replica)
       mirror.leading = replica.leading

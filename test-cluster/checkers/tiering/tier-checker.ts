@@ -154,6 +154,7 @@ export class TierChecker {
       this.#options.mark(`tier: topic ${reason}`)
       this.#referenced.delete(log)
       log.begin = Math.max(log.begin, log.tieredEnd)
+      log.disabledTieredEnd = Math.max(log.disabledTieredEnd, log.tieredEnd)
       log.tieredEnd = 0
     }
   }
