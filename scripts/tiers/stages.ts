@@ -204,7 +204,14 @@ export const stages: readonly Stage[] = [
     tier: 'ci',
     name: 'cli',
     about: "the CLI, Kafka's scripts, the node process, examples and slower library tests",
-    files: [cli, slowServer, slowLibrary, 'examples/**/*', 'test-cluster/async-api/*'],
+    files: [
+      cli,
+      slowServer,
+      slowLibrary,
+      'examples/**/*',
+      'test-cluster/applications/{quick,kafka-timing}',
+      'test-cluster/async-api/*',
+    ],
     except: [slowCli],
     usesBuiltPackage: true,
     workers: 3,
@@ -347,6 +354,12 @@ export const stages: readonly Stage[] = [
     files: ['test-cluster/registry/*'],
     usesBuiltPackage: true,
     workers: 1,
+  },
+  {
+    tier: 'extended',
+    name: 'application-bugs',
+    about: 'the named faults find the example bugs, and pass the fixed applications',
+    files: ['test-cluster/applications/bugs'],
   },
   {
     tier: 'extended',

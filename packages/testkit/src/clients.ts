@@ -66,6 +66,18 @@ const closeTimeoutMs = 2000
 const retry = { initialRetryTime: 20, maxRetryTime: 200, retries: 20 }
 
 /**
+ * The defaults of kafkajs in production. With NODE_ENV=test, which vitest and Jest set, it uses 15
+ * retries instead, and survives a failover that it would not survive in production.
+ */
+const kafkajsProductionRetry = {
+  initialRetryTime: 300,
+  maxRetryTime: 30_000,
+  factor: 0.2,
+  multiplier: 2,
+  retries: 5,
+}
+
+/**
  * A kafkajs consumer rediscovers its coordinator only after exhausting its retries, so it gets few
  * of them. It then joins as a new member, and the rebalance waits for the old member's session to
  * expire.
@@ -124,6 +136,7 @@ export class Clients {
       const options = isKafkajs
         ? deepMerge(
             {
+              retry: kafkajsProductionRetry,
               ...common,
               ...credentials.kafkajs,
               ...('logLevel' in overrides ? {} : silentLogOptions()),
