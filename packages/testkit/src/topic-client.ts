@@ -15,7 +15,6 @@ import {
 import { CliError } from '@trimaran/common/tool'
 import { forTrimaranClient, type Login } from '@trimaran/local-cluster/secure/credentials'
 import { mergeByTimestamp, type EncodedRecord, type RawRecord } from './record.ts'
-import { writeAborted } from './faults/actions.ts'
 
 /** The interval for polling for new records. */
 const pollIntervalMs = 5
@@ -76,7 +75,9 @@ export class TopicClient {
       timestampMs: newRecord.timestampMs ?? options.nowMs,
     }))
     const positionsByRecord = options.isAborted
-      ? await writeAborted(this.#client, { topic, partitionCount: partitions.length }, records)
+      ? await (
+          await import('./faults/aborted-records.ts')
+        ).writeAborted(this.#client, { topic, partitionCount: partitions.length }, records)
       : await this.#write(topic, records, options)
     return records.map(record => {
       const { partition, offset } = positionsByRecord.get(record) ?? { partition: -1, offset: -1 }

@@ -52,6 +52,22 @@ test('a fault fires only in its scope, and fails if the runner cannot skip it', 
   }
 })
 
+test('a consumer that ends under a fault fails the test, although its output is complete', async () => {
+  await using cluster = await startCluster({ nodes: 1 })
+  const body = async ({ run }): Promise<void> => {
+    await cluster.createTopic({ name: 'orders', records: [{ value: 'a' }] })
+    const consumer = cluster.connect(Kafka).consumer({ groupId: 'billing' })
+    const { promise: received, resolve } = Promise.withResolvers()
+    await consumer.subscribe({ topic: 'orders', fromBeginning: true })
+    await run({ start: () => consumer.run({ autoCommit: false, eachMessage: resolve }), stop() {} })
+    await received
+    await consumer.disconnect()
+    cluster.waitMs = 200
+  }
+  const [, eviction] = faultTests(['a', { faults: ['eviction'] }, body], {}, String)
+  await expect(eviction.run(cluster)).rejects.toThrow('stopped consuming: group billing')
+})
+
 const program = `
   import { Kafka } from 'kafkajs'
   import { testWith } from 'trimaran/node-test'

@@ -1,6 +1,4 @@
-/** Faults that take effect once: evicting members, moving a leader and aborting a transaction. */
-import { randomUUID } from 'node:crypto'
-import { type ClusterClient, partitionForKey, TransactionalProducer } from '@trimaran/client'
+/** Faults that take effect once: evicting members and moving a leader. */
 import type { NodeId } from '@trimaran/common'
 import { requireSuccess } from '../in-process/admin.ts'
 import {
@@ -12,7 +10,6 @@ import {
 import { removeMembers } from '../in-process/groups.ts'
 import type { Internals } from '../in-process/internals.ts'
 import { checkName, checkPartition } from '../in-process/option-rules.ts'
-import type { EncodedRecord } from '../record.ts'
 import type { EvictOptions } from './types.ts'
 
 export async function evict(
@@ -102,29 +99,4 @@ export async function moveLeader(
     `the new leader of ${name} did not propagate to all nodes`,
   )
   return leader
-}
-
-/** Writes the records in a transaction and aborts it. Resolves with their positions. */
-export async function writeAborted(
-  client: ClusterClient,
-  { topic, partitionCount }: { readonly topic: string; readonly partitionCount: number },
-  records: readonly EncodedRecord[],
-): Promise<Map<unknown, { readonly partition: number; readonly offset: number }>> {
-  // Concurrent calls must not fence each other.
-  const transactionalId = `trimaran-testkit-${randomUUID()}`
-  const producer = await TransactionalProducer.open(client, { transactionalId })
-  const positions = new Map<unknown, { partition: number; offset: number }>()
-  try {
-    for (const record of records) {
-      const partition =
-        record.partition ?? (record.key === null ? 0 : partitionForKey(record.key, partitionCount))
-      positions.set(record, { partition, offset: await producer.send(topic, partition, [record]) })
-    }
-  } catch (error) {
-    // A producer cannot abort after a failed send, but its successor does.
-    await TransactionalProducer.open(client, { transactionalId })
-    throw error
-  }
-  await producer.abort()
-  return positions
 }

@@ -20,6 +20,10 @@ export class Supervisor {
   readonly #stops: (() => Promise<unknown>)[] = []
   #isClosed = false
 
+  get hasApplications(): boolean {
+    return this.#applications.length > 0
+  }
+
   async run<Instance>(application: Application<Instance>): Promise<Instance> {
     if (typeof application?.start !== 'function' || typeof application.stop !== 'function')
       throw new TypeError('run: expected { start, stop }, two functions')

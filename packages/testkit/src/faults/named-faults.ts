@@ -83,7 +83,12 @@ export class NamedFaults implements Faults {
         groups.lagOf(id, undefined, requestFaults.abandonedCommits(id)),
       )
       const progress = `${fault?.produceCount} ${lags.join()}`
-      if (progress !== last.progress || fault?.isInProgress || fault?.expectsRetry)
+      // A rebalance can wait for a whole session, and then deliver records again.
+      const isRebalancing = groups.ids.some(
+        (id, at) =>
+          lags[at] !== 0 && groups.coordinator(id)?.summaryOf(id)?.state.includes('Rebalance'),
+      )
+      if (progress !== last.progress || isRebalancing || fault?.isInProgress || fault?.expectsRetry)
         last = { progress, atMs: nowMs }
       const isConsumed = groups.areLoaded && lags.every(lag => lag === 0)
       if (nowMs - last.atMs >= (isConsumed ? quietMs : stalledMs)) return isConsumed

@@ -49,7 +49,9 @@ export function formatTimeline(
   const lines: (Step & { count: number })[] = []
   for (const request of requests) {
     const { api, atMs, errors, fault } = request
-    if (!shownApis.has(api) && errors.length === 0 && fault === null) continue
+    // Every first join gets this error.
+    const hasFailed = errors.some(error => error !== 'MEMBER_ID_REQUIRED')
+    if (!shownApis.has(api) && !hasFailed && fault === null) continue
     const text = describe(request)
     const last = lines.at(-1)
     if (last?.text === text) last.count++

@@ -179,7 +179,25 @@ async function runBody(
   if (state === 'armed') return neverFiredMessage(fault)
   await faults.verify()
   await restarting
+  if (supervisor.hasApplications) await checkStillConsuming(cluster)
   return null
+}
+
+/**
+ * A consumer that dies after it has processed a short input passes all assertions on its output.
+ */
+async function checkStillConsuming(cluster: TestCluster): Promise<void> {
+  const joins = (['joinGroup', 'consumerGroupHeartbeat'] as const).flatMap(api =>
+    cluster.requests.all({ api }),
+  )
+  const groups = [...new Set(joins.flatMap(request => request.groups))]
+  const hasStopped = (): boolean =>
+    groups.length > 0 && groups.every(id => cluster.membersOf(id) === 0 && cluster.lagOf(id) > 0)
+  if (hasStopped()) await cluster.faults.settle()
+  if (!hasStopped()) return
+  throw assertionError(
+    `The application stopped consuming: group ${groups.join(', ')} has uncommitted input and no members.`,
+  )
 }
 
 /** Extends the original error, so that the runner still shows its diff and location. */

@@ -10,5 +10,7 @@ export interface Internals {
   readonly requestFaults: RequestFaults
 }
 
-/** Gives `LocalCluster` access to the parts of a `Cluster` without adding them to the public API. */
+/**
+ * Gives `LocalCluster` access to the parts of a `Cluster` without adding them to the public API.
+ */
 export const internals = new WeakMap<object, Internals>()

@@ -43,7 +43,9 @@ const logEntriesMax = 10_000
 /** Sees each request before the rules do. `next` applies the rules and executes the request. */
 export type Middleware = (exchange: Exchange, next: () => Promise<Response>) => Promise<Response>
 
-/** Applies fault rules to client requests, in the order of their creation, and logs the requests. */
+/**
+ * Applies fault rules to client requests, in the order of their creation, and logs the requests.
+ */
 export class Interceptor {
   readonly failedCommits = new FailedCommits()
   middleware: Middleware | null = null
