@@ -1,4 +1,6 @@
-/** Runs the tests of `test.underFaults` without a runner, so that their failures can be expected. */
+/**
+ * Runs the tests of `test.underFaults` without a runner, so that their failures can be expected.
+ */
 import type { FaultFixtures, FaultName, UnderFaultsOptions } from 'trimaran'
 import { faultTests } from '../../packages/testkit/src/faults/under-faults.ts'
 import type { ClusterPool } from '../../packages/testkit/src/pool.ts'
