@@ -94,6 +94,9 @@ export async function readAbortedTransactions(
   return aborted.sort((a, b) => a.firstOffset - b.firstOffset)
 }
 
+/** The producers that `addEarlierProducers` has restored. The snapshots on disk lack them. */
+const earlierProducers = new WeakMap<PartitionLog, ProducerStates>()
+
 const encodeProducers = (states: ProducerStates): Uint8Array =>
   encodeProducerSnapshot(states, { summary: null, epochsCrc: null })
 
@@ -104,7 +107,9 @@ export const currentProducerSnapshot = (log: PartitionLog): Uint8Array =>
 /** Returns the producer state at `offset`. Unless a segment starts there, this needs a scan. */
 export async function producerSnapshotAt(log: PartitionLog, offset: Offset): Promise<Uint8Array> {
   const { segments } = stateOf(log)
-  return encodeProducers(await segments.readAsync(() => segments.producersAt(offset)))
+  const producers = await segments.readAsync(() => segments.producersAt(offset))
+  mergeEarlierProducers(log, producers)
+  return encodeProducers(producers)
 }
 
 /** False if the producer state from before the first segment, which no batch has, is lost. */
@@ -123,8 +128,12 @@ export async function hasStartSnapshot(log: PartitionLog): Promise<boolean> {
  * transaction is left out, because the log may have seen its marker and then expired it.
  */
 export function addEarlierProducers(log: PartitionLog, earlier: ProducerStates): void {
-  const { producers } = stateOf(log)
-  for (const entry of earlier.entries()) {
+  earlierProducers.set(log, earlier)
+  mergeEarlierProducers(log, stateOf(log).producers)
+}
+
+function mergeEarlierProducers(log: PartitionLog, producers: ProducerStates): void {
+  for (const entry of earlierProducers.get(log)?.entries() ?? []) {
     const isEarlier = (entry.batches.at(-1)?.lastOffset ?? Infinity) < log.logStartOffset
     if (isEarlier && entry.currentTransactionFirstOffset < 0) producers.addIfUnknown(entry)
   }

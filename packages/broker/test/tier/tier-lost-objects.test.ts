@@ -286,14 +286,17 @@ test('a lost local producer snapshot is restored from the bucket', async () => {
     method === 'get' && key.endsWith('.snapshot') ? unavailable() : undefined
   tiered.manager.tiering.onHosted(tiered.leader)
   expect((await tiered.append(producer)).errorCode).toBe(errorCodes.KAFKA_STORAGE_ERROR)
-  // The snapshot of this upload lacks the producer.
+  // The upload waits, because its snapshot would lack the producer.
   await tiered.fill(1)
-  expect(tiered.remote.endOffset).toBe(11)
+  expect(tiered.remote.endOffset).toBe(6)
   expect(failures(tiered)).toContainEqual(expect.objectContaining({ operation: 'bootstrap' }))
   tiered.intercept = () => {}
   await tiered.run()
   expect(await tiered.append(producer)).toMatchObject({ errorCode: 0, baseOffset: 0 })
   expect(failures(tiered)).toEqual([])
+  expect(tiered.remote.endOffset).toBe(11)
+  await tiered.change({ replicas: [1, 2] })
+  expect(tiered.replica(2).log.producer(9)).toBeDefined()
   // A truncation reloads the producer state from the disk.
   tiered.cluster.unreachable.add(2)
   await tiered.change({ replicas: [1, 2], isr: [1, 2] })

@@ -378,7 +378,7 @@ export class ProducerStates {
   /** The entry must have no open transaction. */
   addIfUnknown(entry: ProducerEntry): void {
     if (this.#entries.has(entry.producerId) || this.count >= producerCountMax) return
-    Object.assign(this.#touch(entry.producerId), entry)
+    Object.assign(this.#touch(entry.producerId), entry, { batches: [...entry.batches] })
   }
 
   /** Loads a snapshot taken at `offset` into this state, which must be empty. */

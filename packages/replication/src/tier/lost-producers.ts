@@ -27,6 +27,7 @@ export class LostProducers {
   readonly #context: TierContext
   readonly #verifyOwnership: () => Promise<void>
   readonly #pending = new Set<Partition>()
+  readonly #delayingUploads = new Set<Partition>()
   readonly #downloads = new WeakMap<Partition, Download>()
   readonly #downloadSlots = new Semaphore(concurrentReadsMax)
   /** Per log directory, so that neither a hung disk nor a hung store delays intact logs. */
@@ -44,6 +45,12 @@ export class LostProducers {
     return partition.log.producer(producerId) === undefined
   }
 
+  /** True while an upload's snapshot could lack producers that the bucket still has. */
+  delaysUploads(partition: Partition): boolean {
+    this.#apply(partition)
+    return this.#delayingUploads.has(partition)
+  }
+
   async restore(partition: Partition): Promise<void> {
     const { clock, config, monitor } = this.#context
     // Later uploads may come from this log, and then lack the same producers.
@@ -51,6 +58,7 @@ export class LostProducers {
     let isLost = false
     let failures = 0
     this.#pending.add(partition)
+    this.#delayingUploads.add(partition)
     while (this.#hasRemotePrefix(partition)) {
       try {
         isLost ||= await this.#isSnapshotLost(partition)
@@ -61,10 +69,14 @@ export class LostProducers {
         if (isLost && this.#hasRemotePrefix(partition)) monitor.fail('bootstrap', partition, error)
         const delayMaxMs = Math.min(retryMaxMs, config().taskIntervalMs)
         await sleepFor(clock, backoffMs(retryFirstMs, failures++, delayMaxMs))
-        if (isMissingOrCorrupt(error)) remote = partition.remoteOrEmpty
+        if (!isMissingOrCorrupt(error)) continue
+        // The bucket has lost the snapshot too, and only a later upload can replace it.
+        remote = partition.remoteOrEmpty
+        this.#delayingUploads.delete(partition)
       }
     }
     this.#pending.delete(partition)
+    this.#delayingUploads.delete(partition)
     if (failures > 0) monitor.clear('bootstrap', partition)
   }
 

@@ -9,11 +9,15 @@ import type { UploadRange } from '@trimaran/tiering/upload/segment-upload'
 import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
 import { findDivergence } from './remote-epochs.ts'
+import type { LostProducers } from './lost-producers.ts'
 import { TotalRetention } from './total-retention.ts'
 import type { UploadBacklog } from './upload-backlog.ts'
 
 export type TieredLeaderServices = Services<'stalledDirs' | 'fullDisks' | 'missingPrefixes'> & {
-  readonly tiering: { readonly backups: Pick<Backups, 'schemas'> } | null
+  readonly tiering: {
+    readonly backups: Pick<Backups, 'schemas'>
+    readonly lostProducers: Pick<LostProducers, 'delaysUploads'>
+  } | null
 }
 
 const retryFirstMs = 100
@@ -138,6 +142,7 @@ export class TieredLeader {
 
   #nextRange(): UploadRange | null {
     const { log, lastStableOffset, config } = this.#partition
+    if (this.#replication.tiering?.lostProducers.delaysUploads(this.#partition)) return null
     const baseOffset = this.backlog.startOffset
     if (baseOffset < log.logStartOffset) return this.#uploadForLostOffsets(baseOffset)
     if (config.tiering?.isCopyDisabled !== false || baseOffset >= log.logEndOffset) return null

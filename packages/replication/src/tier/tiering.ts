@@ -102,7 +102,7 @@ export class Tiering {
   readonly audits: Audits
   readonly #backupAudit: BackupAudit
   readonly #confirmations: Confirmations
-  readonly #lostProducers: LostProducers
+  readonly lostProducers: LostProducers
   readonly #localRetention: LocalRetention
   readonly #replication: Context
   readonly #hooks: TierHooks
@@ -134,7 +134,7 @@ export class Tiering {
     this.recoveredLogs = new RecoveredLogs(replication, context, each => this.#resume(each))
     const confirmations = new Confirmations(context, () => this.ownership.verify())
     this.#confirmations = confirmations
-    this.#lostProducers = new LostProducers(context, confirmations.verifyOwnership)
+    this.lostProducers = new LostProducers(context, confirmations.verifyOwnership)
     this.#localRetention = new LocalRetention(context, confirmations)
     this.#backupAudit = new BackupAudit(context, this.backups)
     this.audits = new Audits(
@@ -193,7 +193,7 @@ export class Tiering {
   onHosted(partition: Partition): void {
     const key = partitionKey(partition.topicId, partition.partition)
     partition.remote = this.context.image().remoteLogs.get(key) ?? null
-    if (partition.remote !== null) void this.#lostProducers.restore(partition)
+    if (partition.remote !== null) void this.lostProducers.restore(partition)
     // Tiering was disabled while this broker was down.
     if (partition.remote?.manifestKey === null && hasTieredPrefix(partition.log))
       this.#deferToLongerLogs(partition, 0)
@@ -288,7 +288,7 @@ export class Tiering {
 
   /** Returns why the partition rejects writes, or null. */
   checkAppend(replica: Partition, { topicId, partition, header }: AppendPartition): string | null {
-    if (this.#lostProducers.mayBeDuplicate(replica, header))
+    if (this.lostProducers.mayBeDuplicate(replica, header))
       return 'The producer state of this partition is still loading. See: trimaran tier status'
     return this.ownership.rollback.rejectsWrites(topicId, partition)
       ? 'Tiered storage has later records of this partition, so the disks were probably rolled back. See: trimaran why'
