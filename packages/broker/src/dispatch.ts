@@ -3,8 +3,8 @@
  * and encodes the result. A malformed request closes only its own connection. Handlers report all
  * other problems with error codes.
  *
- * Everything up to the handler's first `await` runs synchronously, so a connection's requests take
- * effect in order without waiting for earlier responses.
+ * Everything up to the handler's first `await` runs synchronously, so pipelined Produce requests
+ * are appended in order.
  */
 import { AssertionError, type ResponsePart } from '@trimaran/common'
 import {
@@ -24,6 +24,7 @@ import { AccessControl, authorizeAndHandle } from './access/access-control.ts'
 import { listAdvertisedApis, apiVersions, type AdvertisedApi } from './api/18-api-versions.ts'
 import type { AdminServices, Handler, RequestHeader, RequestOrigin } from './api/handler.ts'
 import { CloseConnection, type ConnectionContext } from './connection.ts'
+import { errorTranslator, type ErrorTranslator } from './error-versions.ts'
 import type { RequestMetrics } from './metrics.ts'
 import { ClientQuotas, type RequestQuota } from './quotas/client-quotas.ts'
 
@@ -34,6 +35,8 @@ interface Entry<S> {
   readonly handler: Handler<S & RequestOrigin>
   readonly decode: (version: number, reader: Reader) => unknown
   readonly metrics: RequestMetrics
+  /** Indexed by version, and built on first use. */
+  readonly errorTranslators: ErrorTranslator[]
 }
 
 export class Dispatcher<S extends AdminServices> {
@@ -58,6 +61,7 @@ export class Dispatcher<S extends AdminServices> {
         handler,
         decode: (version, reader) => codecs.request(version).decode(reader),
         metrics: services.metrics.forApi(handler.api.key, handler.api.name),
+        errorTranslators: [],
       })
     }
     this.#advertised = listAdvertisedApis([...this.#entries.values()].map(entry => entry.handler))
@@ -95,7 +99,8 @@ export class Dispatcher<S extends AdminServices> {
       const requestBytes = frame.length
       const outcome = authorizeAndHandle(entry.handler, request, context)
       quota?.chargeRequest(requestBytes, startMs)
-      const finish = (body: unknown): readonly ResponsePart[] | null => {
+      const finish = (result: unknown): readonly ResponsePart[] | null => {
+        const body = result === null ? null : translateErrors(entry, header.apiVersion, result)
         const response = body === null ? null : encode(entry.handler.api, header, body, quota)
         this.#recordMetrics(
           entry,
@@ -202,6 +207,11 @@ function createContext<S extends AdminServices>(
   context.caller = caller
   context.quota = quota
   return context
+}
+
+function translateErrors<S>(entry: Entry<S>, version: number, body: unknown): unknown {
+  entry.errorTranslators[version] ??= errorTranslator(entry.handler.api, version)
+  return entry.errorTranslators[version](body)
 }
 
 /** Encodes a response. Handlers omit the throttle time, so it is 0 unless a quota sets it. */

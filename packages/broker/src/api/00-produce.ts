@@ -278,13 +278,9 @@ function buildPartitionResponse(
   }
   const result = results[outcome] as AppendResult
   recordMetrics(checked, result.errorCode, context)
-  // Clients of v3 do not know KAFKA_STORAGE_ERROR and would not retry it, so Kafka sends them this
-  // instead.
-  const isCodeUnsupported =
-    result.errorCode === errorCodes.KAFKA_STORAGE_ERROR && context.header.apiVersion <= 3
   const partition: PartitionResponse = {
     index,
-    errorCode: isCodeUnsupported ? errorCodes.NOT_LEADER_OR_FOLLOWER : result.errorCode,
+    errorCode: result.errorCode,
     errorMessage: result.errorMessage,
     recordErrors: [],
     baseOffset: result.baseOffset,

@@ -218,9 +218,6 @@ function planReads(request: Request, context: HandlerContext): FetchPlan {
       const { maxMessageBytes } = topicConfig(image, context.config, context.nodeId, topic.name)
       batchBytesMax = Math.max(batchBytesMax, maxMessageBytes)
     }
-    const unknownTopicError = byId
-      ? errorCodes.UNKNOWN_TOPIC_ID
-      : errorCodes.UNKNOWN_TOPIC_OR_PARTITION
     const plannedPartitions = topicRequest.partitions.map((requested): PlannedPartition => {
       const plannedPartition = {
         partitionIndex: requested.partition,
@@ -231,7 +228,7 @@ function planReads(request: Request, context: HandlerContext): FetchPlan {
         outcome: { kind: 'rejected', errorCode },
       })
       if (isDenied) return rejected(errorCodes.TOPIC_AUTHORIZATION_FAILED)
-      if (topic === undefined) return rejected(unknownTopicError)
+      if (topic === undefined) return rejected(errorCodes.UNKNOWN_TOPIC_ID)
       if (partitionOf(topic, requested.partition) === undefined)
         return rejected(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
       const read: FetchPartition = {

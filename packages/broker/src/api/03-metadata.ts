@@ -206,18 +206,12 @@ function describeTopic(
     name: topic.name,
     topicId: topic.id,
     isInternal: internalTopics.has(topic.name),
-    partitions: topic.partitions.map(partition =>
-      downgradeForVersion(views.describe(topic.id, partition), apiVersion),
-    ),
+    partitions: topic.partitions.map(partition => {
+      const view = views.describe(topic.id, partition)
+      return apiVersion === 0 ? withoutOffline(view) : view
+    }),
     topicAuthorizedOperations: operations,
   }
-}
-
-function downgradeForVersion(response: PartitionView, apiVersion: number): PartitionView {
-  if (apiVersion === 0) return withoutOffline(response)
-  return apiVersion < 6 && response.errorCode === errorCodes.LISTENER_NOT_FOUND
-    ? { ...response, errorCode: errorCodes.LEADER_NOT_AVAILABLE }
-    : response
 }
 
 /** Omits offline replicas, because v0 clients assume that every listed broker is alive. */

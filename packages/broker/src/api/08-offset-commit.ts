@@ -6,12 +6,10 @@
  * - v10 uses topic ids (KIP-848) and returns UNKNOWN_TOPIC_ID for unknown ones.
  * - Unknown topics and partitions fail individually with UNKNOWN_TOPIC_OR_PARTITION.
  * - As in Kafka, any offset is accepted, even a negative one.
- *
- * Commits from one connection are appended in request order.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { checkTopicId, authorizeEach } from '../access/rules.ts'
-import { handler, type HandlerContext } from './handler.ts'
+import { handler } from './handler.ts'
 import { existingOffsets, partitionErrors } from './offset-commits.ts'
 
 const firstVersionWithGroupIdNotFound = 9
@@ -54,7 +52,7 @@ export const offsetCommit = handler({
           index => committed.topics[topicIndex]?.partitions[index]?.errorCode,
           topicImages[topicIndex]
             ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION
-            : unknownTopicError(context),
+            : errorCodes.UNKNOWN_TOPIC_ID,
         ),
       })),
     }
@@ -67,8 +65,3 @@ export const offsetCommit = handler({
     })),
   }),
 })
-
-const unknownTopicError = (context: HandlerContext): number =>
-  context.header.apiVersion >= firstVersionWithTopicIds
-    ? errorCodes.UNKNOWN_TOPIC_ID
-    : errorCodes.UNKNOWN_TOPIC_OR_PARTITION

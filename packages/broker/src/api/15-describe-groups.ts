@@ -10,8 +10,6 @@ import { authorizeEach } from '../access/rules.ts'
 import { authorizedOperations, operationsNotRequested } from '../access/caller.ts'
 import { handler } from './handler.ts'
 
-const firstVersionWithNotFound = 6
-
 export const describeGroups = handler({
   api: apis.describeGroups,
   versions: { min: 0, max: 6 },
@@ -20,7 +18,6 @@ export const describeGroups = handler({
       caller.check('describe', 'group', groupId),
     ),
   handle: (request, context) => {
-    const hidesNotFound = context.header.apiVersion < firstVersionWithNotFound
     return {
       groups: request.groups.map(groupId => {
         const described = context.groups.describeGroup(groupId)
@@ -28,7 +25,6 @@ export const describeGroups = handler({
         const isServed = described.errorCode === errorCodes.NONE || isMissing
         return {
           ...described,
-          errorCode: isMissing && hidesNotFound ? errorCodes.NONE : described.errorCode,
           authorizedOperations:
             request.includeAuthorizedOperations && isServed
               ? authorizedOperations(context.caller, 'group', groupId)

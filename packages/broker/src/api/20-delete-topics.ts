@@ -125,12 +125,7 @@ async function remove(
     if (forwarded.kind === 'responded') {
       context.quota?.throttle(forwarded.response.throttleTimeMs)
       for (const { name, topicId, errorCode, errorMessage } of forwarded.response.topics)
-        responses.push({
-          name,
-          topicId,
-          errorCode: errorCodeForVersion(errorCode, context),
-          errorMessage,
-        })
+        responses.push({ name, topicId, errorCode, errorMessage })
       continue
     }
     // The controller is not responding or the request has timed out, so fail the remaining parts.
@@ -146,12 +141,6 @@ async function remove(
   if (failure === null) await context.propagation.waitForAllBrokers()
   return responses
 }
-
-/** TOPIC_DELETION_DISABLED was added in version 3. */
-const errorCodeForVersion = (errorCode: number, { header }: AdminContext): number =>
-  errorCode === errorCodes.TOPIC_DELETION_DISABLED && header.apiVersion < 3
-    ? errorCodes.INVALID_REQUEST
-    : errorCode
 
 function partitionCountOf(topic: RequestedTopic, context: AdminContext): number {
   const { topicsById, topicsByName } = context.image()

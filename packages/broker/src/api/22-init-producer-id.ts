@@ -13,10 +13,7 @@
  */
 import { producerIdErrorResponse } from '@trimaran/coordinator'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { downgradeProducerFenced } from './producer-fenced.ts'
 import { handler } from './handler.ts'
-
-const firstVersionWithFenced = 4
 
 export const initProducerId = handler({
   api: apis.initProducerId,
@@ -27,19 +24,15 @@ export const initProducerId = handler({
       caller.isAllowed('idempotentWrite', 'cluster') || caller.isAllowedOnAny('write', 'topic')
     return isAllowed ? errorCodes.NONE : caller.check('idempotentWrite', 'cluster')
   },
-  handle: async (request, { transactions, producerIds, connection, header }) => {
+  handle: async (request, { transactions, producerIds, connection }) => {
     const { transactionalId, producerId, producerEpoch } = request
     if ((producerId === -1) !== (producerEpoch === -1)) return failed(errorCodes.INVALID_REQUEST)
     if (transactionalId !== null) {
-      const response = await transactions.coordinator.initProducerId({
+      return transactions.coordinator.initProducerId({
         ...request,
         transactionalId,
         connection,
       })
-      return {
-        ...response,
-        errorCode: downgradeProducerFenced(header, firstVersionWithFenced, response.errorCode),
-      }
     }
     const next = await producerIds.next()
     return next.kind === 'assigned'

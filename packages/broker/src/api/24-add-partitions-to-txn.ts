@@ -13,10 +13,8 @@ import { consumerOffsetsTopic, internalTopics } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { respondWith, type AccessResult } from '../access/rules.ts'
 import { partitionOf } from '../topics.ts'
-import { downgradeProducerFenced } from './producer-fenced.ts'
 import { handler, type AdminContext, type HandlerContext } from './handler.ts'
 
-const firstVersionWithFenced = 2
 const firstInterBrokerVersion = 4
 
 type Request = RequestOf<typeof apis.addPartitionsToTxn>
@@ -92,13 +90,7 @@ async function add({ topics, ...transaction }: Transaction, context: HandlerCont
     transactionVersion,
     connection,
   })
-  return topicResults(topics, index =>
-    downgradeProducerFenced(
-      header,
-      firstVersionWithFenced,
-      must(codes[index], 'missing result for a partition'),
-    ),
-  )
+  return topicResults(topics, index => must(codes[index], 'missing result for a partition'))
 }
 
 function partitionError(

@@ -9,11 +9,8 @@
 import { must } from '@trimaran/common'
 import { consumerOffsetsTopic } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { downgradeProducerFenced } from './producer-fenced.ts'
 import { buildChangeOrigin } from './forward-change.ts'
 import { handler } from './handler.ts'
-
-const firstVersionWithFenced = 2
 
 export const addOffsetsToTxn = handler({
   api: apis.addOffsetsToTxn,
@@ -35,10 +32,7 @@ export const addOffsetsToTxn = handler({
       transactionVersion: 0,
       connection: context.connection,
     })
-    const errorCode = must(codes[0], 'missing result for the partition')
-    return {
-      errorCode: downgradeProducerFenced(context.header, firstVersionWithFenced, errorCode),
-    }
+    return { errorCode: must(codes[0], 'missing result for the partition') }
   },
   errorResponse: (_request, errorCode) => ({ errorCode }),
 })

@@ -8,10 +8,8 @@
  */
 import { producerIdErrorResponse } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'
-import { downgradeProducerFenced } from './producer-fenced.ts'
 import { handler } from './handler.ts'
 
-const firstVersionWithFenced = 2
 const firstVersionWithEpochBump = 5
 
 export const endTxn = handler({
@@ -19,17 +17,12 @@ export const endTxn = handler({
   versions: { min: 0, max: 5 },
   access: ({ transactionalId }, { caller }) =>
     caller.check('write', 'transactionalId', transactionalId),
-  handle: async ({ committed, ...transaction }, { transactions, header, connection }) => {
-    const response = await transactions.coordinator.endTransaction({
+  handle: ({ committed, ...transaction }, { transactions, header, connection }) =>
+    transactions.coordinator.endTransaction({
       ...transaction,
       isCommit: committed,
       transactionVersion: header.apiVersion >= firstVersionWithEpochBump ? 2 : 0,
       connection,
-    })
-    return {
-      ...response,
-      errorCode: downgradeProducerFenced(header, firstVersionWithFenced, response.errorCode),
-    }
-  },
+    }),
   errorResponse: (_request, errorCode) => ({ ...producerIdErrorResponse(errorCode) }),
 })

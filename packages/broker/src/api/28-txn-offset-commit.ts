@@ -20,8 +20,6 @@ import { existingOffsets, partitionErrors } from './offset-commits.ts'
 
 type Request = RequestOf<typeof apis.txnOffsetCommit>
 
-const firstVersionWithLoadInProgress = 2
-const firstVersionWithAbortable = 4
 const firstVersionWithImplicitAdd = 5
 
 export const txnOffsetCommit = handler({
@@ -55,7 +53,6 @@ function verifyAndCommit(request: Request, context: HandlerContext) {
     producerId,
     producerEpoch,
     addsPartitions: context.header.apiVersion >= firstVersionWithImplicitAdd,
-    supportsAbortable: context.header.apiVersion >= firstVersionWithAbortable,
     partitions: [{ topicId, partition: context.groups.partitionFor(groupId) }],
   })
   const finish = ([verification]: readonly VerificationResult[]) => ({
@@ -77,8 +74,10 @@ async function commit(request: Request, verification: VerificationResult, contex
   return {
     topics: request.topics.map((topic, topicIndex) => ({
       name: topic.name,
-      partitions: partitionErrors(topic, topicsByName.get(topic.name), index =>
-        errorCodeForVersion(committed.topics[topicIndex]?.partitions[index]?.errorCode, context),
+      partitions: partitionErrors(
+        topic,
+        topicsByName.get(topic.name),
+        index => committed.topics[topicIndex]?.partitions[index]?.errorCode,
       ),
     })),
   }
@@ -87,17 +86,10 @@ async function commit(request: Request, verification: VerificationResult, contex
 const rejectedResponse = (request: Request, errorCode: number, context: HandlerContext) => ({
   topics: request.topics.map(topic => ({
     name: topic.name,
-    partitions: partitionErrors(topic, context.image().topicsByName.get(topic.name), () =>
-      errorCodeForVersion(errorCode, context),
+    partitions: partitionErrors(
+      topic,
+      context.image().topicsByName.get(topic.name),
+      () => errorCode,
     ),
   })),
 })
-
-/**
- * A Java producer that sends v0 or v1 may treat COORDINATOR_LOAD_IN_PROGRESS as fatal (KAFKA-7296).
- */
-const errorCodeForVersion = (errorCode: number | undefined, { header }: HandlerContext) =>
-  errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS &&
-  header.apiVersion < firstVersionWithLoadInProgress
-    ? errorCodes.COORDINATOR_NOT_AVAILABLE
-    : errorCode

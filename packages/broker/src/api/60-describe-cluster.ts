@@ -85,16 +85,17 @@ const buildResponse = (
 function checkEndpointType(
   request: Request,
   localKind: EndpointKind,
-  { clusterId, header }: AdminContext,
+  { clusterId }: AdminContext,
 ): Response | null {
   const { endpointType } = request
   if (endpointType === endpointTypes[localKind]) return null
   const other = localKind === 'broker' ? 'controller' : 'broker'
   const isOther = endpointType === endpointTypes[other]
-  const mismatch =
-    header.apiVersion === 0 ? errorCodes.INVALID_REQUEST : errorCodes.MISMATCHED_ENDPOINT_TYPE
   return {
-    ...failed(request, isOther ? mismatch : errorCodes.UNSUPPORTED_ENDPOINT_TYPE),
+    ...failed(
+      request,
+      isOther ? errorCodes.MISMATCHED_ENDPOINT_TYPE : errorCodes.UNSUPPORTED_ENDPOINT_TYPE,
+    ),
     errorMessage: isOther
       ? `The request was sent to a ${localKind} endpoint, but it requires a ${other} endpoint.`
       : `Unsupported endpoint type ${endpointType}`,

@@ -132,9 +132,8 @@ export interface Handler<C = HandlerContext> {
 }
 
 /**
- * Defines the handler and supported versions of an API. Order-sensitive effects (appends, offset
- * commits) must happen before the handler's first `await`, because a connection's requests are
- * dispatched in order without waiting for earlier responses.
+ * Defines the handler and supported versions of an API. A handler returns the error codes of the
+ * newest version; `error-versions.ts` translates them for older ones.
  */
 export function handler<A extends Api, C = HandlerContext>(definition: {
   readonly api: A

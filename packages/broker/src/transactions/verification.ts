@@ -35,11 +35,6 @@ export interface VerificationRequest {
   readonly producerEpoch: number
   /** True for transaction version 2, which applies from Produce v12 and TxnOffsetCommit v5. */
   readonly addsPartitions: boolean
-  /**
-   * True if the client supports TRANSACTION_ABORTABLE, as it does from Produce v11 and
-   * TxnOffsetCommit v4.
-   */
-  readonly supportsAbortable: boolean
   readonly partitions: readonly PartitionToVerify[]
 }
 
@@ -192,7 +187,7 @@ function rejection(code: number, request: VerificationRequest): VerificationResu
     case errorCodes.TRANSACTION_ABORTABLE:
     case errorCodes.INVALID_TXN_STATE:
       return rejected(
-        request.supportsAbortable ? code : errorCodes.INVALID_TXN_STATE,
+        code,
         'the partition is not part of an ongoing transaction: add it before writing to it',
       )
     case errorCodes.INVALID_PRODUCER_ID_MAPPING:

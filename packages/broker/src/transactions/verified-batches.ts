@@ -2,11 +2,7 @@ import { errorCodes } from '@trimaran/protocol'
 import type { AppendPartition } from '@trimaran/replication'
 import type { VerificationResult, Verification } from './verification.ts'
 
-/**
- * The first Produce versions in which clients support TRANSACTION_ABORTABLE, and in which the
- * leader adds partitions to the transaction.
- */
-const abortableVersionMin = 11
+/** The first Produce version in which the leader adds partitions to the transaction. */
 const addingVersionMin = 12
 
 export interface TransactionalProduce {
@@ -65,7 +61,6 @@ export function withVerifiedBatches<T>(
     producerId,
     producerEpoch,
     addsPartitions: apiVersion >= addingVersionMin,
-    supportsAbortable: apiVersion >= abortableVersionMin,
     partitions,
   }
   const finish = (results: readonly VerificationResult[]): T => {

@@ -1,6 +1,7 @@
 import { type BrokerId, isStaticAccessControlConfig } from '@trimaran/common'
 import { configKey, noConfigs } from '../image.ts'
 import type { Image } from '../image-types.ts'
+import { advertisedListenersKey } from './advertised-listeners.ts'
 import { type ConfigDef, normalizeConfigValue, configTypeIds } from './config-def.ts'
 import {
   type BrokerConfigLayer,
@@ -46,7 +47,8 @@ function describeConfig(
     name,
     value: isSensitive ? null : value,
     source: synonyms[0]?.source ?? configSources.DEFAULT_CONFIG,
-    readOnly: def?.dynamic === 'readOnly',
+    // Kafka 4 reports advertised.listeners as read-only. It can still be altered here.
+    readOnly: def?.dynamic === 'readOnly' || name === advertisedListenersKey,
     isSensitive,
     synonyms: synonyms.map(synonym => (isSensitive ? { ...synonym, value: null } : synonym)),
     configType: def === undefined ? 0 : configTypeIds[def.type],
