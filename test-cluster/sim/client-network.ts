@@ -1,6 +1,7 @@
 import { anonymousPrincipal } from '@trimaran/common'
 import { CloseConnection, type ConnectionContext } from '@trimaran/broker'
 import { apis } from '@trimaran/protocol'
+import { readApiKey, waitsForEarlierRequests } from '@trimaran/listener/request-order'
 import type { FetchReservation } from '@trimaran/listener/response-budget'
 import type { SimNetwork } from './network.ts'
 import type { SimNode } from './node-host.ts'
@@ -9,6 +10,7 @@ import type { World } from './world.ts'
 interface Slot {
   answer: readonly Uint8Array[] | null | undefined
   closes: boolean
+  readonly apiKey: number
   readonly isFetch: boolean
 }
 
@@ -59,6 +61,8 @@ export class ClientPort {
   readonly #received: (frame: Uint8Array) => void
   readonly #closed: () => void
   readonly #slots: Slot[] = []
+  /** Requests that have arrived and wait for earlier ones. */
+  readonly #queued: Uint8Array[] = []
   #toServerUs = 0
   #toClientUs = 0
 
@@ -86,7 +90,10 @@ export class ClientPort {
     if (!this.isOpen || owner.incarnation !== this.#incarnation) return
     if (this.#network.isBlocked(clientPlace, this.#server.id)) return
     this.#toServerUs = this.#later(this.#toServerUs, clientPlace, this.#server.id)
-    this.#world.at(this.#toServerUs, owner, () => this.#handle(frame))
+    this.#world.at(this.#toServerUs, owner, () => {
+      this.#queued.push(frame)
+      this.#handleQueued()
+    })
   }
 
   close(): void {
@@ -103,14 +110,19 @@ export class ClientPort {
     if (notifiesClient) this.#notifyClosed()
   }
 
+  #handleQueued(): void {
+    while (this.#queued[0] && !waitsForEarlierRequests(readApiKey(this.#queued[0]), this.#slots))
+      this.#handle(this.#queued.shift() as Uint8Array)
+  }
+
   #handle(frame: Uint8Array): void {
     const { node } = this.#server
     if (node === null || this.#context.closed) return
     if (this.#server.isForeign) return this.#refuse()
-    const isFetch =
-      frame[0] === 0 && (frame[1] === apis.fetch.key || frame[1] === apis.shareFetch.key)
+    const apiKey = readApiKey(frame)
+    const isFetch = apiKey === apis.fetch.key || apiKey === apis.shareFetch.key
     if (isFetch) this.#context.recordRoom ??= this.#server.newRecordMemory()
-    const slot: Slot = { answer: undefined, closes: false, isFetch }
+    const slot: Slot = { answer: undefined, closes: false, apiKey, isFetch }
     this.#slots.push(slot)
     node.handle(this.#context, frame).then(
       response => {
@@ -139,6 +151,7 @@ export class ClientPort {
       if (isFetch) this.#releaseWhenRead()
       if (closes) this.#refuse()
     }
+    this.#handleQueued()
   }
 
   /** A fetch response holds its memory reservation until the client has received it. */

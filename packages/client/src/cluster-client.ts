@@ -94,11 +94,10 @@ export function parseBootstrap(text: string): HostPort[] {
 
 /**
  * The purpose of a connection: `metadata` for requests to any broker, `data` for requests to a
- * leader or coordinator, and `node` for `nodeAt`. Brokers respond in request order, and a produce
- * request with acks=all can block on an unresponsive replica. Separate connections keep metadata
- * queries from queuing behind it.
+ * leader or coordinator, `node` for `nodeAt`, and the others for long polls. A broker
+ * handles a connection's requests in order, so those that can block need separate connections.
  */
-type ConnectionPurpose = 'metadata' | 'data' | 'node'
+type ConnectionPurpose = 'metadata' | 'data' | 'node' | 'fetch' | 'rebalance'
 
 /** Discovers brokers, leaders and coordinators, and rediscovers them after a failover. */
 export class ClusterClient {
@@ -285,12 +284,19 @@ export class ClusterClient {
     this.#suspects.add(address)
   }
 
-  async broker(nodeId: number): Promise<KafkaConnection> {
+  /**
+   * Each `purpose` has its own connection. On a shared one, a fetch would delay the produce that it
+   * waits for, and a JoinGroup would delay the LeaveGroup that cancels it.
+   */
+  async broker(
+    nodeId: number,
+    purpose: 'data' | 'fetch' | 'rebalance' = 'data',
+  ): Promise<KafkaConnection> {
     if (!this.#addresses.has(nodeId)) await this.metadata([])
     const address = this.#addresses.get(nodeId)
     if (address === undefined)
       throw new ConnectionError(`broker ${nodeId} is not in the cluster's list of live brokers`)
-    return this.#open('data', address.host, address.port)
+    return this.#open(purpose, address.host, address.port)
   }
 
   /** Sends a request to any broker, and retries on another if the connection fails. */

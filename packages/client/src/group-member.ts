@@ -131,7 +131,8 @@ export class GroupMember {
 
   #join(): Promise<AssignedPartition[]> {
     return this.#client.retry(async () => {
-      const coordinator = await this.#client.coordinator(this.#groupId)
+      const nodeId = await this.#client.findCoordinator('group', this.#groupId)
+      const coordinator = await this.#client.broker(nodeId, 'rebalance')
       if (this.#isJoinCancelled) return this.#undoJoin()
       const joined = await this.#joinOnce(coordinator)
       const assignments = joined.leader === this.#memberId ? await this.#assign(joined) : []

@@ -211,7 +211,7 @@ export class PartitionReader {
     waitMs: number,
   ): Promise<TopicResponses> {
     try {
-      const connection = await this.#client.broker(leaderId)
+      const connection = await this.#client.broker(leaderId, 'fetch')
       const topics = [...Map.groupBy(positions, position => position.topic)].map(
         ([topic, group]) => ({
           topic,

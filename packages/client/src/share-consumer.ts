@@ -300,7 +300,7 @@ export class ShareConsumer {
     const existing = this.#sessions.get(leaderId)
     if (existing?.isOpen === true) return existing
     const member = { groupId: this.#options.groupId, memberId: this.#heartbeats.memberId }
-    const session = new ShareSession(await this.#client.broker(leaderId), member)
+    const session = new ShareSession(await this.#client.broker(leaderId, 'fetch'), member)
     this.#sessions.set(leaderId, session)
     return session
   }

@@ -19,8 +19,8 @@ const guaranteedInFlight = 5
  */
 const pipelinedMax = 16
 /**
- * A client's requests wait while it has more unread response bytes than this. The responses that
- * are already being built, at most one per API, may exceed the limit.
+ * A client's requests wait while it has more unread response bytes than this. The response that
+ * is already being built may exceed the limit.
  */
 const unreadBytesMax = 1024 * 1024
 /**
@@ -54,15 +54,9 @@ const progressBytes = 64 * 1024
  * finish its frame. The connection loses that privilege if its client sends nothing for this long.
  */
 const privilegedIdleMs = 50
-/**
- * Produce is the only API of which a connection may have several requests in flight: its responses
- * are always small, and it is the only request that clients pipeline for speed.
- */
+/** Produce responses are always small, so they never wait for the response budget. */
 const produceKey = apis.produce.key
-/**
- * Fetch and ShareFetch share a connection's single memory reservation, so they are serialized as if
- * they were one API.
- */
+/** Fetch and ShareFetch share a connection's single memory reservation. */
 const isFetch = (apiKey: number): boolean =>
   apiKey === apis.fetch.key || apiKey === apis.shareFetch.key
 /**
@@ -112,10 +106,6 @@ export interface RequestInFlight {
 /**
  * Per-connection backpressure. Decides when to read from the socket and when to start the next
  * request, based on the memory held for this client and for all clients together.
- *
- * A request other than Produce waits until the previous response of the same API has been written.
- * A response's size is unknown until it is built, so fifty concurrent fetches could use fifty times
- * `fetch.max.bytes`. (In Kafka, every request waits for the previous response.)
  */
 export class ConnectionBackpressure {
   readonly fetchReservation: FetchReservation
@@ -305,11 +295,7 @@ export class ConnectionBackpressure {
       return false
     }
     if (apiKey === produceKey) return true
-    if (inFlight.some(request => request.apiKey === apiKey)) return false
-    if (isFetch(apiKey)) {
-      if (inFlight.some(request => isFetch(request.apiKey))) return false
-      if (!this.#mayFetch && this.#mustDelayFirstFetch()) return false
-    }
+    if (isFetch(apiKey) && !this.#mayFetch && this.#mustDelayFirstFetch()) return false
     // Under memory pressure, a client must read its pending responses before it gets more.
     if (!responses.hasCapacityForRecords && this.#socket.writableNeedDrain) return false
     if (responses.hasCapacity || budgetExemptApiKeys.has(apiKey)) return true

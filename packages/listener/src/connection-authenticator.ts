@@ -1,8 +1,7 @@
 import type { Socket } from 'node:net'
 import { CloseConnection, type ConnectionContext } from '@trimaran/broker'
 import { requireBytes } from '@trimaran/common'
-import { apis, FrameReader, FramingError } from '@trimaran/protocol'
-import type { RequestInFlight } from './backpressure.ts'
+import { FrameReader, FramingError } from '@trimaran/protocol'
 import type { ListenerContext } from './kafka-connection.ts'
 import type { PreAuthMemoryPool } from './pre-auth-memory-pool.ts'
 
@@ -135,20 +134,3 @@ export class ConnectionAuthenticator {
     return this.#frames.takeRest()
   }
 }
-
-const isSaslKey = (apiKey: number | undefined): boolean =>
-  apiKey === apis.saslHandshake.key || apiKey === apis.saslAuthenticate.key
-
-/**
- * Returns true if the request must wait, so that re-authentication frames are never in flight
- * together with other requests. Otherwise a Produce after a failed re-authentication would still
- * run, and an earlier one would be mistaken for part of the exchange.
- */
-export const waitsForSasl = (
-  { sasl }: ConnectionContext,
-  apiKey: number,
-  inFlight: readonly RequestInFlight[],
-): boolean =>
-  sasl !== undefined &&
-  inFlight.length > 0 &&
-  (sasl.isExchanging || isSaslKey(apiKey) || isSaslKey(inFlight[0]?.apiKey))

@@ -22,15 +22,12 @@ import {
   usesSasl,
   withOpenRegions,
 } from '@trimaran/common'
-import { apis, FrameReader, FramingError, tlsOnPlaintextMessage } from '@trimaran/protocol'
+import { FrameReader, FramingError, tlsOnPlaintextMessage } from '@trimaran/protocol'
 import { ConnectionBackpressure, type RequestInFlight, type SharedLimits } from './backpressure.ts'
-import {
-  ConnectionAuthenticator,
-  type AuthenticationLimits,
-  waitsForSasl,
-} from './connection-authenticator.ts'
+import { ConnectionAuthenticator, type AuthenticationLimits } from './connection-authenticator.ts'
 import type { RateLimitedLogger } from './rate-limited-logger.ts'
 import { ConnectionMuter } from './connection-muter.ts'
+import { readApiKey, waitsForEarlierRequests } from './request-order.ts'
 import { readSocket } from './socket-reads.ts'
 import type { ConnectionLimits } from '@trimaran/config/listener-limits'
 
@@ -92,8 +89,8 @@ interface ResponseSlot extends RequestInFlight {
 }
 
 /**
- * One client connection. Requests are handled without waiting for earlier responses, and responses
- * are written in request order. `ConnectionBackpressure` decides when the next request may start.
+ * One client connection. Requests take effect in order (`request-order.ts`), and responses are
+ * written in that order. `ConnectionBackpressure` can delay a request further.
  */
 export class KafkaConnection {
   readonly context: ClosableConnectionContext
@@ -249,8 +246,9 @@ export class KafkaConnection {
       }
       const apiKey = readApiKey(frame)
       isBlocked =
-        waitsForSasl(this.context, apiKey, this.#slots) ||
-        mustWaitForProduce(this.context, apiKey) ||
+        waitsForEarlierRequests(apiKey, this.#slots) ||
+        // A raw SASL message has no API key, and could be mistaken for a Produce request.
+        (this.#slots.length > 0 && this.context.sasl?.isExchanging === true) ||
         !this.#backpressure.mayHandle(apiKey, this.#slots)
       if (isBlocked) this.#waitingSinceMs ??= this.#lastActiveMs
       else this.#handle(frame)
@@ -329,16 +327,12 @@ export class KafkaConnection {
     )
   }
 
-  /**
-   * The request stays in flight while its regions are sent, so it keeps its memory reservation and
-   * later responses wait. If earlier responses are still pending, the regions are read into memory
-   * instead of being sent with `sendfile`.
-   */
+  /** The request stays in flight while its regions are sent, and keeps its memory reservation. */
   #sendRegions(slot: ResponseSlot, response: readonly ResponsePart[]): void {
     if (this.context.closed) return this.#onResponse(slot, null)
     const { sendRegions } = this.#listener
     withOpenRegions(response, parts =>
-      sendRegions !== undefined && this.#slots[0] === slot
+      sendRegions !== undefined
         ? sendRegions(this.#socket, parts, sizeBytes => (this.#zeroCopyBytes += sizeBytes))
         : readRegions(parts),
     ).then(
@@ -496,17 +490,6 @@ export class KafkaConnection {
     return { listener: listenerName, remoteAddress }
   }
 }
-
-/** Returns the API key at the start of the header, or -1 if the frame is too short. */
-const readApiKey = (frame: Uint8Array): number =>
-  frame.length < 2 ? -1 : ((frame[0] as number) << 8) | (frame[1] as number)
-
-/**
- * Returns true if the request must wait for a pending Produce, so that it sees the appended
- * records. Only another Produce can queue behind one that has not been appended yet.
- */
-const mustWaitForProduce = ({ pendingProduce }: ConnectionContext, apiKey: number): boolean =>
-  pendingProduce !== undefined && apiKey !== apis.produce.key
 
 /** The view of a connection that request handlers get. They can register close callbacks. */
 export class ClosableConnectionContext implements ConnectionContext {

@@ -7,6 +7,10 @@ import { CloseConnection } from '@trimaran/broker'
 import { processMetricsText, startListenerMetrics } from '../../server/src/metrics.ts'
 import { echo, framed, limitedBy, listening, text } from './support/listening.ts'
 
+/** A frame that starts with the API key of Produce. */
+const produce = (name: string) => text(`\0\0${name}`)
+const nameOf = (frame: Uint8Array) => Buffer.from(frame).toString().replaceAll('\0', '')
+
 test('a size that is negative, zero or above the limit closes the connection, and no other (K1, K2, K4) (bound: size of a request)', async () => {
   const { dial, log } = await listening(echo)
   const bystander = dial()
@@ -93,14 +97,14 @@ test('responses are written in request order, regardless of completion order', a
     (_connection, frame) => new Promise(resolve => responses.push(() => resolve([framed(frame)]))),
   )
   const client = dial()
-  client.send(Buffer.concat([text('one'), text('two'), text('six')]))
+  client.send(Buffer.concat(['one', 'two', 'six'].map(produce)))
   while (responses.length < 3) await nextTurn()
   responses[2]?.()
   responses[1]?.()
   await nextTurn()
   expect(client.received).toHaveLength(0)
   responses[0]?.()
-  expect((await client.receive(21)).toString('latin1').replaceAll(/[^a-z]/g, '')).toBe('onetwosix')
+  expect((await client.receive(27)).toString('latin1').replaceAll(/[^a-z]/g, '')).toBe('onetwosix')
 })
 
 // Retried because a queue time must be below 100 ms of wall-clock time.
@@ -165,22 +169,27 @@ test('the delay of the event loop is measured while a node runs, even between sc
   unwatch()
 })
 
-test('a request waits for the previous response of the same API, while other requests proceed', async () => {
-  const handled: string[] = []
-  const responses: (() => void)[] = []
-  const { dial } = await listening((_connection, frame) => {
-    handled.push(Buffer.from(frame).toString())
-    return new Promise(resolve => responses.push(() => resolve([framed(frame)])))
-  })
-  const client = dial()
-  client.send(Buffer.concat(['fetch 1', 'metadata', 'fetch 2'].map(text)))
-  while (handled.length < 2) await nextTurn()
-  expect(handled).toEqual(['fetch 1', 'metadata'])
-  responses[0]?.()
-  while (handled.length < 3) await nextTurn()
-  responses[1]?.()
-  responses[2]?.()
-  await client.receive(11 + 12 + 11)
+test('only consecutive Produce requests are handled concurrently', async () => {
+  const pending = new Map<string, () => void>()
+  const { dial } = await listening(
+    (_connection, frame) =>
+      new Promise(resolve => pending.set(nameOf(frame), () => resolve([framed(frame)]))),
+  )
+  const frames = [
+    text('commit'),
+    text('fetch'),
+    produce('a'),
+    produce('b'),
+    text('list'),
+    produce('c'),
+  ]
+  dial().send(Buffer.concat(frames))
+  for (const expected of [['commit'], ['fetch'], ['a', 'b'], ['b'], ['list'], ['c']]) {
+    await expect.poll(() => [...pending.keys()]).toEqual(expected)
+    pending.get(expected[0])()
+    pending.delete(expected[0])
+    await nextTurn()
+  }
 })
 
 test('unread responses are bounded across all connections', async () => {
@@ -238,15 +247,15 @@ test('a request that arrives after a failure is dropped, even with an earlier on
   const slow = Promise.withResolvers()
   const handled = []
   const { dial } = await listening((_connection, frame) => {
-    const name = Buffer.from(frame).toString()
+    const name = nameOf(frame)
     handled.push(name)
     if (name === 'bad') return Promise.reject(new CloseConnection('malformed request'))
     return name === 'slow' ? slow.promise : Promise.resolve([framed(frame)])
   })
   const client = dial()
-  client.send(Buffer.concat([text('slow'), text('bad')]))
+  client.send(Buffer.concat([produce('slow'), produce('bad')]))
   await expect.poll(() => handled).toEqual(['slow', 'bad'])
-  client.send(text('late'))
+  client.send(produce('late'))
   // A round trip on a new connection gives the listener time to read that request.
   const witness = dial()
   witness.send(text('ping'))
