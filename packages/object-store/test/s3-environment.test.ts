@@ -137,14 +137,24 @@ test.each([
   ['s3.test:9000', 's3.test', false],
   ['192.0.2.0/24', '192.0.2.7', true],
   ['192.0.2.0/30,2.7,192.0.2.0/99', '192.0.2.7', false],
-  ['::1', '::1', true],
-  ['[::1]:443', '::1', true],
+  ['2001:db8::1', '2001:db8::1', true],
+  ['[2001:db8::1]:443', '2001:db8::1', true],
 ])('NO_PROXY=%s excludes %s: %s', (NO_PROXY, host, isDirect) => {
   const proxy = findProxy(
     { HTTPS_PROXY: 'proxy.test:3128', NO_PROXY },
     { scheme: 'https', host, port: 443 },
   )
   expect(proxy?.href).toBe(isDirect ? undefined : 'http://proxy.test:3128/')
+})
+
+test.each(['localhost', '127.0.0.2', '::1'])('%s is not sent to a remote proxy', host => {
+  for (const HTTP_PROXY of ['proxy.test:3128', 'socks5://proxy.test'])
+    expect(findProxy({ HTTP_PROXY }, { scheme: 'http', host, port: 9000 })).toBeNull()
+})
+
+test.each(['/', '?', '#'])('an unescaped %s does not turn a password into an address', char => {
+  const env = { HTTP_PROXY: `http://me:123${char}4@proxy.test` }
+  expect(() => findProxy(env, { scheme: 'http', host: 's3.test', port: 80 })).toThrow('encoded')
 })
 
 async function startSts(status, body) {

@@ -1,5 +1,6 @@
 /** Interprets `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`. The lowercase names take precedence. */
 import { BlockList, isIP } from 'node:net'
+import { isLoopbackHost } from '@trimaran/config/listeners'
 import { S3Failure } from './s3-failures.ts'
 
 export interface Destination {
@@ -20,9 +21,14 @@ export function findProxy(env: NodeJS.ProcessEnv, destination: Destination): URL
     .split(/[\s,]+/)
   if (text === '' || exclusions.some(entry => matches(entry, destination))) return null
   const url = URL.parse(text.includes('://') ? text : `http://${text}`)
-  if (url?.protocol === 'http:' || url?.protocol === 'https:') return url
+  // A proxy on another host would send the request to its own loopback interface.
+  const proxyHost = url?.hostname.replaceAll(/[[\]]/g, '') ?? ''
+  if (isLoopbackHost(destination.host) && !isLoopbackHost(proxyHost)) return null
+  // With an unescaped `/`, `?` or `#`, the user name and password would be parsed as the address.
+  const isWellFormed = url !== null && !(url.pathname + url.search + url.hash).includes('@')
+  if (isWellFormed && (url.protocol === 'http:' || url.protocol === 'https:')) return url
   // The value may contain a password.
-  const problem = `${destination.scheme.toUpperCase()}_PROXY must be an http:// or https:// URL`
+  const problem = `${destination.scheme.toUpperCase()}_PROXY must be an http:// or https:// URL, with any password percent-encoded`
   throw new S3Failure('misconfigured', problem, 'never')
 }
 
