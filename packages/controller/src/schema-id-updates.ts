@@ -4,6 +4,12 @@ import { type Cluster, type Decision, failure, success } from './cluster.ts'
 
 type Call = ControllerRequests['updateFeatures']
 
+/**
+ * How many IDs to skip when the topic loses records. Earlier releases, other registries and
+ * mirroring tools assign IDs without raising the floor. A full registry has this many versions.
+ */
+const lossMargin = 100_000
+
 export function updateSchemaIds(
   { image }: Cluster,
   { highestId, importedId, allocates, checkpoints }: NonNullable<Call['request']['schemaIds']>,
@@ -14,9 +20,11 @@ export function updateSchemaIds(
     return { records: [], response: { ...outcome, schemaIds: null } }
   }
   const { floor: storedFloor, gap, lostIdMax: storedLostIdMax, ...stored } = schemaIdsOf(image)
-  const usedIdMax = Math.max(storedFloor, highestId) + gap
   const accepted = checkpoints.find(({ revision }) => revision === stored.revision)
-  const isNewLoss = gap > 0 || (accepted?.missingCount ?? 0) > stored.missingCount
+  const hasLostMore = (accepted?.missingCount ?? 0) > stored.missingCount
+  const margin = hasLostMore && stored.missingCount === 0 ? lossMargin : 0
+  const usedIdMax = Math.max(storedFloor, highestId) + Math.max(gap, margin)
+  const isNewLoss = gap > 0 || hasLostMore
   const ids = {
     floor: Math.max(usedIdMax, importedId) + Number(allocates),
     lostIdMax: isNewLoss ? usedIdMax : storedLostIdMax,

@@ -23,3 +23,14 @@ test('a stale checkpoint cannot hide a loss', () => {
   const lost = update(initial, { checkpoints: [{ ...checkpoint, missingCount: 1 }] })
   expect(schemaIdsOf(update(lost, { checkpoints: [checkpoint] })).missingCount).toBe(1)
 })
+
+test('a loss skips the IDs that other writers may have assigned, once (E1)', () => {
+  const checkpoint = { endOffset: 2, idCount: 2, highestId: 2, missingCount: 1, revision: 0 }
+  const lost = update(update(initial, { highestId: 2 }), { checkpoints: [checkpoint] })
+  const worse = update(lost, { checkpoints: [{ ...checkpoint, missingCount: 2, revision: 1 }] })
+  expect(schemaIdsOf(worse)).toMatchObject({ floor: 100_002, lostIdMax: 100_002 })
+})
+
+test('rebuilt metadata gets the margin, whichever topics it has (E1)', () => {
+  expect(schemaIdsOf(withSchemaIdMargin(emptyImage)).gap).toBe(1_000_000)
+})

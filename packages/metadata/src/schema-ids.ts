@@ -55,7 +55,7 @@ export function withSchemaIdMargin(image: Image): Image {
   const delta = new Delta(image)
   const gap = schemaIdsOf(image).gap + recoverySchemaIdMargin
   // Format 1 predates the registry, but metadata that was rebuilt from log directories has it too.
-  const isRebuilt = image.brokers.size === 0 && image.topicsByName.has('_schemas')
+  const isRebuilt = image.brokers.size === 0
   for (const record of schemaIdRecords(image, { gap }))
     if (isRebuilt || formatVersionOf(record) <= image.formatVersion) delta.replay(record)
   return delta.apply(image.endOffset)

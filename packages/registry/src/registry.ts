@@ -109,8 +109,7 @@ export class Registry {
   /** True if the topic has more schemas than fit in this node's memory limit. */
   get exceedsMemory(): boolean {
     const { state, parser } = this.#store.catalog
-    // The budget has room for a second copy of the state, which only a reload needs.
-    return stateMemoryBytes(state) > 2 * parser.shares.stateBytes
+    return stateMemoryBytes(state) > parser.shares.stateBytes
   }
 
   /** Deletes all subjects and settings. Their IDs still resolve. */

@@ -77,3 +77,14 @@ test('the memory limit rejects new schemas, but stored ones remain usable', asyn
   expect(await add('a', { schema: ` ${padded(1).schema}` })).toMatchObject({ id: 2 })
   expect(await call('GET /schemas/ids/3?format=resolved')).toHaveProperty('schema')
 })
+
+test('a new schema does not replace a lost version that another one references (E1)', async () => {
+  const references = [{ name: 'Order', subject: 'a', version: 1 }]
+  const outer = { ...avro([{ name: 'order', type: 'Order' }], 'Outer'), references }
+  const { add, call } = memoryRegistry([stored('b', 1, 2, outer)])
+  expect(await add('a', nth(3))).toMatchObject({ id: 3, version: 2 })
+  expect(await call('GET /subjects/a/versions/1')).toEqual(failure(40402))
+  await call('PUT /mode/a?force=true', { mode: 'IMPORT' })
+  await add('a', { ...nth(1), id: 1, version: 1 })
+  expect((await call('GET /schemas/ids/2?format=resolved')).schema).toContain('f1')
+})

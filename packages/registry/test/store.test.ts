@@ -23,9 +23,15 @@ async function setUp(nodes = 1, configs?) {
     await cluster.createTopic({ name: topic, configs: { 'cleanup.policy': 'compact', ...configs } })
   const events = []
   const logEvent = (_level, phrase) => events.push(phrase)
-  const open = () => {
+  const open = (memoryBytes = Infinity) => {
     const onInvalidate = () => events.push('invalidated')
-    const registry = new Registry({ client: { bootstrapServers }, topic, logEvent, onInvalidate })
+    const registry = new Registry({
+      client: { bootstrapServers },
+      topic,
+      logEvent,
+      memoryBytes,
+      onInvalidate,
+    })
     onTestFinished(() => registry.close())
     return Object.assign(
       caller(request => registry.handle(request)),
@@ -205,9 +211,11 @@ test('after the topic is deleted, a node warns and writes the schemas that it kn
   const { cluster, events, open } = await setUp()
   const call = open()
   await call(versions, nth(1))
+  // Stores the checkpoint without waiting for the next poll.
+  await call('DELETE /schemas/lost')
   await cluster.deleteTopic(topic)
   await call('PUT /config', { compatibility: 'FULL' })
-  expect(await open()(versions, nth(2))).toMatchObject({ id: 2, version: 2 })
+  expect(await open()(versions, nth(2))).toMatchObject({ id: 100_002, version: 2 })
   expect(await open()('GET /schemas/ids/1')).toMatchObject(nth(1))
   expect(events).toContain('schemas topic lost records')
 })
@@ -293,7 +301,7 @@ test('an ID is not reused although the topic and every copy in memory are gone (
   await openStore()('POST /subjects/b/versions', { ...nth(7), id: 7 })
   await cluster.deleteTopic(topic)
   const call = openStore()
-  expect(await call(versions, nth(2))).toMatchObject({ id: 8 })
+  expect(await call(versions, nth(2))).toMatchObject({ id: 100_008 })
   await call('PUT /mode/b', { mode: 'IMPORT' })
   expect(await call('POST /subjects/b/versions', { ...nth(3), id: 1 })).toEqual(
     failure(42205, /was lost/),
@@ -363,4 +371,12 @@ test('a write conflict repeats the compatibility check only if the subject chang
   expect(parses).toHaveBeenCalledTimes(2)
   conflicts.push([versions, avro([{ name: 'f9', type: 'string', default: '' }])])
   expect(await call(versions, nth(9))).toEqual(failure(40901))
+})
+
+test('a registry that has loaded too much to accept any schema reports it', async () => {
+  const { open, produce } = await setUp(1, {})
+  await produce(Array.from({ length: 30 }, (_, at) => stored('b', at + 1, at + 1)))
+  const call = open(120_000)
+  expect(await call(versions, nth(99))).toEqual(failure(42209, /stored schemas/))
+  expect(call.registry.exceedsMemory).toBe(true)
 })

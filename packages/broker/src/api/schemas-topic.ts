@@ -25,8 +25,15 @@ export async function forwardSchemaIds(
     if (result || outcome.errorCode !== errorCodes.NONE) return { ...outcome, ...result }
   }
   // Until a rolling upgrade reaches the controller, conditional appends alone keep IDs unique.
-  const { floor, gap, lostIdMax } = schemaIdsOf(context.image())
-  const usedIdMax = Math.max(floor + gap, schemaIds.highestId)
+  // That requires a topic that has lost nothing.
+  const { floor, gap, lostIdMax, missingCount, highestId } = schemaIdsOf(context.image())
+  const mayHaveLostIds = gap > 0 || missingCount > 0 || schemaIds.highestId < highestId
+  if (mayHaveLostIds && (schemaIds.allocates || schemaIds.importedId > 0))
+    return {
+      errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE,
+      errorMessage: 'Schemas may have been lost. Upgrade and start all nodes to assign new IDs.',
+    }
+  const usedIdMax = Math.max(floor, schemaIds.highestId)
   return { errorCode: errorCodes.NONE, floor: usedIdMax + Number(schemaIds.allocates), lostIdMax }
 }
 

@@ -106,7 +106,9 @@ const nextVersion = (state: RegistryState, subject: string): number =>
 function addVersion(catalog: SchemaCatalog, registration: Registration): WritePlan<SchemaVersion> {
   const { state, parser } = catalog
   const { subject, content: submitted, version: requested } = registration
-  const version = nextVersion(state, subject)
+  let version = nextVersion(state, subject)
+  // Taking the number of a lost version would change every schema that still references it.
+  while (state.referrers.first(versionKey({ subject, version })) !== undefined) version++
   if (typeof requested === 'number' && requested !== version)
     throw new SchemaError(`version ${requested} was requested, but the next version is ${version}`)
   const deleted = submitted.references.find(

@@ -125,11 +125,14 @@ class RegistryServer implements NodeRegistry {
     return this.#exceedsMemory ? [...found, memoryWarning] : found
   }
 
-  /** The topic's leader runs its worker even without requests, so that a loss is detected. */
+  /**
+   * Runs the worker even without requests, so that it records the highest ID and can detect and
+   * repair a loss. Every node does so, because the topic's leader may have no registry.
+   */
   async #check(): Promise<void> {
-    const { host, policy, config } = this.#context
-    const leader = host.node?.image.topicsByName.get(policy.topic)?.partitions[0]?.leader
-    if (leader !== config.nodeId && this.#handler?.service.thread.isRunning !== true) return
+    const { host, policy } = this.#context
+    const hasTopic = host.node?.image.topicsByName.has(policy.topic) === true
+    if (!hasTopic && this.#handler?.service.thread.isRunning !== true) return
     try {
       const { service } = await this.#load()
       if (!service.isReady) return

@@ -2,7 +2,8 @@ import { withClient } from '@trimaran/client'
 import { zeroUuid } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { startCluster } from 'trimaran'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
+import { RegistryThread } from '../../src/registry/registry-thread.ts'
 
 const name = '_schemas'
 
@@ -34,8 +35,15 @@ test('clients cannot destroy the topic, and a loss is reported until it is accep
   await cluster.restart(1)
   await cluster.deleteTopic(name)
   expect(report()).toContain('has lost 1 of 1 schema IDs')
-  expect(await call('POST', '/subjects/b/versions', '"long"')).toMatchObject({ id: 2 })
+  expect(await call('POST', '/subjects/b/versions', '"long"')).toMatchObject({ id: 100_002 })
   expect(report()).toContain('has lost 1 of 1 schema IDs')
   expect(await call('DELETE', '/schemas/lost')).toEqual({ lost: 1 })
   await expect.poll(report).not.toContain('has lost')
+}, 60_000)
+
+test('nodes that do not lead the topic also load it without a request', async () => {
+  using calls = vi.spyOn(RegistryThread.prototype, 'call')
+  await using cluster = await startCluster({ nodes: 2, registry: true })
+  await cluster.createTopic({ name, configs: { 'cleanup.policy': 'compact' } })
+  await expect.poll(() => new Set(calls.mock.contexts).size, { timeout: 30_000 }).toBe(2)
 }, 60_000)
