@@ -19,7 +19,7 @@ jobs:
         # more-bench need a dedicated machine. The tiering stage skips its tests of real S3 servers.
         stages:
           - mutations
-          - coverage-points group-seeds acls scale
+          - coverage-points group-seeds acls scale application-bugs
           - more-chaos operator disks tiering bounds containers groups
           - tiering-seeds
           - disk-seeds registry-seeds registry

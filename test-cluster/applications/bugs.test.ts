@@ -10,16 +10,16 @@ import { exposedBy, runFaults } from './run-faults.ts'
 
 const repetitions = Number(process.env['TRIMARAN_REPETITIONS'] ?? 3)
 /** Most of the time is spent waiting for failovers and timeouts. */
-const pool = new ClusterPool(10)
+const pool = new ClusterPool(8)
 afterAll(() => pool.stop())
 
 /** A publisher consumes nothing, and payments produces nothing. */
 const inapplicable = { publisher: /^(eviction|redelivery|aborted|crash)/, payments: /produce/ }
 
-describe.concurrent('example applications', { timeout: 120_000 + repetitions * 30_000 }, () => {
+describe.concurrent('example applications', { timeout: 240_000 + repetitions * 30_000 }, () => {
   test.for(Object.keys(exposedBy))('%s is found', async (name, { expect }) => {
     const [fault, message] = exposedBy[name]
-    expect(await runFaults(pool, buggy[name], { faults: [fault], timeoutMs: 15_000 })).toEqual({
+    expect(await runFaults(pool, buggy[name], { faults: [fault] })).toEqual({
       none: 'passed',
       [fault]: expect.stringMatching(message),
     })

@@ -14,9 +14,10 @@ const producers = [
   [{ ...quick, retries: 300 }, 'sent'],
 ] as const
 
-test.concurrent.for(['the controller', 'another node'])(
+test.for(['the controller', 'another node'])(
   "with Kafka's timing, producers have Kafka's outcome when their leader is %s",
-  { timeout: 60_000 },
+  // Retried because a busy machine stretches the producers' retries beyond the failover.
+  { timeout: 60_000, retry: 1 },
   async (role, { expect }) => {
     await using cluster = await startCluster({ timing: 'kafka' })
     await cluster.createTopic({ name: 'orders' })

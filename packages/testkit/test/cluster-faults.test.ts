@@ -43,7 +43,6 @@ test('a stopped node transfers leadership first, so that clients see no outage',
 test('a restart that times out reports the node states at the time of the timeout', async () => {
   const cluster = await start()
   await Promise.all([cluster.kill(1), cluster.kill(2)])
-  cluster.pause(3)
   // Shorten the timeout, and change the state of node 3 after the wait has begun.
   const spy = vi.spyOn(Waits.prototype, 'withTimeout')
   onTestFinished(() => spy.mockRestore())

@@ -11,6 +11,7 @@ export interface Application<Instance> {
 }
 
 const pollIntervalMs = 10
+const turnsBeforeStop = 5
 /** A client may hang in its shutdown while a node is down, and must not hide the test's result. */
 const stopTimeoutMs = 10_000
 
@@ -37,6 +38,9 @@ export class Supervisor {
     while (!this.#isClosed && faults.status()?.state !== 'crashed')
       await sleepFor(realClock, pollIntervalMs)
     if (this.#isClosed) return
+    // A handler must fail on its interrupted request, or a graceful stop would let it finish.
+    // Several short sleeps leave time for I/O even if the event loop is busy.
+    for (let turn = 0; turn < turnsBeforeStop; turn++) await sleepFor(realClock, pollIntervalMs)
     // The cluster rejects a crashed application's requests, so its shutdown is expected to fail.
     await Promise.allSettled(this.#stopAll())
     if (!this.#isClosed) await faults.recover()

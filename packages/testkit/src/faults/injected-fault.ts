@@ -1,8 +1,9 @@
 import { CloseConnection } from '@trimaran/broker'
-import type { apis, ResponseOf } from '@trimaran/protocol'
+import { type apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import type { Internals } from '../in-process/internals.ts'
 import { realClock } from '../in-process/real-clock.ts'
 import type { Exchange, Response } from '../requests/exchange.ts'
+import { injectedResponse } from '../requests/injected-response.ts'
 import type { Middleware } from '../requests/interceptor.ts'
 import { topicNameOf } from '../requests/selector.ts'
 import type { TestCluster } from '../test-cluster.ts'
@@ -101,6 +102,12 @@ export class InjectedFault {
     }
     const response = await proceed()
     if (this.state === 'armed' && response !== null) await this.#onResponse(exchange, response)
+    // Code in the test's process outlives the crash, and must not continue past its commit. After a
+    // closed connection, kafkajs retries the commit, and resolves it once the consumer is stopped.
+    if (this.state === 'crashed' && api === 'offsetCommit') {
+      const errorCode = errorCodes.UNKNOWN_SERVER_ERROR
+      return injectedResponse(exchange, { selector: {}, errorCode, executesRequest: false })
+    }
     this.#closeIfCrashed()
     return response
   }
@@ -169,6 +176,7 @@ export class InjectedFault {
     this.note(`${name} fired`)
     this.#acting = Promise.resolve(this.#script.act?.(this, exchange, topics))
       .catch((error: unknown) => {
+        this.note(`${name} could not be injected: ${String(error).split('\n')[0]}`)
         this.problem = `The fault could not be injected: ${String(error)}`
       })
       .then(() => {
