@@ -177,6 +177,23 @@ test('a follower with the last copy becomes the leader and uploads it', async ()
   expect(tiered.cluster.logs.get(2).missingPrefixes.all()).toEqual([])
 })
 
+test('the former leader has no warning once a lost chunk is uploaded again', async () => {
+  await using tiered = await withNewLeader(scrubbing)
+  lose(tiered, /segments\/0+2-.*0\.chunk/)
+  await followHandover(tiered, () => tiered.run())
+  await tiered.run()
+  expect((await tiered.uploaded()).offsets).toEqual(upTo(15))
+  expect(tiered.cluster.broker(2).replicas.warnings()).toEqual([])
+})
+
+test('the leader of an idle partition learns what its followers have deleted', async () => {
+  await using tiered = await start({ configs: keepLocal })
+  await tiered.configure({ ...keepLocal, 'local.retention.ms': '20000' })
+  await tiered.run(25_000)
+  expect(tiered.localStarts).toEqual([15, 15, 15])
+  expect(tiered.leader.leading.followerProgress.map(each => each.logStartOffset)).toEqual([15, 15])
+})
+
 test('disabling keeps the records of the longest replica, and reports no loss', async () => {
   await using tiered = await withNewLeader()
   await followHandover(tiered, () => {

@@ -29,11 +29,17 @@ interface Attempt {
 export class LocalRetention {
   readonly #context: TierContext
   readonly #confirmations: Confirmations
+  readonly #onDeleted: (partition: Partition) => void
   readonly #attempts = new WeakMap<Partition, Attempt>()
 
-  constructor(context: TierContext, confirmations: Confirmations) {
+  constructor(
+    context: TierContext,
+    confirmations: Confirmations,
+    onDeleted: (partition: Partition) => void,
+  ) {
     this.#context = context
     this.#confirmations = confirmations
+    this.#onDeleted = onDeleted
   }
 
   /** Does not wait for the object store. Uploaded segments are deleted in the background. */
@@ -105,6 +111,7 @@ export class LocalRetention {
     copy: RemoteCopy | null,
   ): Promise<void> {
     const { log } = partition
+    const { logStartOffset } = log
     // Decide again after every wait: the log may have been truncated, or tiering may have been
     // disabled, which discards the remote copy.
     const isAllowed = (): boolean => {
@@ -118,7 +125,9 @@ export class LocalRetention {
       return log.version === version && mayDelete(deletion, this.#context.clock.monotonicMs())
     }
     if (this.#isEligible(partition)) await deleteSegmentsBelow(log, endOffset, isAllowed)
-    if (this.#isEligible(partition)) noteTieredPrefix(partition)
+    if (!this.#isEligible(partition)) return
+    noteTieredPrefix(partition)
+    if (log.logStartOffset > logStartOffset) this.#onDeleted(partition)
   }
 }
 

@@ -135,7 +135,8 @@ export class Tiering {
     const confirmations = new Confirmations(context, () => this.ownership.verify())
     this.#confirmations = confirmations
     this.lostProducers = new LostProducers(context, confirmations.verifyOwnership)
-    this.#localRetention = new LocalRetention(context, confirmations)
+    // Without a fetch, the leader of an idle partition would count on the deleted records.
+    this.#localRetention = new LocalRetention(context, confirmations, hooks.refetch)
     this.#backupAudit = new BackupAudit(context, this.backups)
     this.audits = new Audits(
       {
@@ -225,6 +226,18 @@ export class Tiering {
     if (partition.failure || partition.log.isClosed) return
     deferToLongerLogs(this.#replication, partition, startOffset)
     this.#hooks.reviewLeader(partition)
+  }
+
+  /**
+   * Clears the missing prefix with which an audit moved leadership. An object that is repaired in
+   * place does not change the remote log, so an idle partition would keep the prefix forever.
+   */
+  #endHandover(partition: Partition): void {
+    const { remote, log, failure } = partition
+    if (remote === null || failure || !this.#replication.missingPrefixes.get(log)?.isTiered) return
+    if (this.audits.lostOffsetsOf(partition) > 0) return
+    if (shrinkMissingPrefix(this.#replication, partition, deletableOffset(remote)))
+      this.#hooks.reviewLeader(partition)
   }
 
   /**
@@ -367,6 +380,7 @@ export class Tiering {
         this.#uploads.check(partition)
         if (this.#replication.stalledDirs?.isHung(partition.log) !== true)
           this.audits.check(partition)
+        this.#endHandover(partition)
         if (shouldRunRetention || partition.log.diskCapacity.isLow)
           void this.#applyRetention(partition)
       }
