@@ -8,6 +8,8 @@
 export interface ObjectStore {
   /** Such as `s3://bucket/prefix/`, for messages. It contains no credentials. */
   readonly location: string
+  /** For a store that combines several: the `location` of the one from which `key` was read. */
+  locationOf?(key: string): string
   /**
    * Stores the concatenated parts atomically, without modifying them. Resolves once the store has
    * verified their checksum and made them durable.

@@ -13,6 +13,8 @@ export interface StorePair {
   readonly source: ObjectStore
 }
 
+const tierIdOf = (key: string): string => key.slice(0, key.indexOf('/'))
+
 /** Says which settings an error is about, because the stores' own messages name `rsm.config.*`. */
 function blameSource(error: unknown): never {
   if (!(error instanceof ObjectStoreError)) throw error
@@ -28,10 +30,14 @@ export function withSourceStore({ own, source }: StorePair, tier: () => Tier | n
   /** Only hits are cached, because the source may be a replica bucket that is still filling. */
   const sourceTierIds = new Set<string>()
 
-  async function read<T>(key: string, call: (store: ObjectStore) => Promise<T>): Promise<T> {
-    const tierId = key.slice(0, key.indexOf('/'))
+  function isOwned(tierId: string): boolean {
     const current = tier()
-    if (current !== null && ownedTierIds(current).includes(tierId)) return call(own)
+    return current !== null && ownedTierIds(current).includes(tierId)
+  }
+
+  async function read<T>(key: string, call: (store: ObjectStore) => Promise<T>): Promise<T> {
+    const tierId = tierIdOf(key)
+    if (isOwned(tierId)) return call(own)
     if (!sourceTierIds.has(tierId)) {
       const { done } = await listKeys(source, `${tierId}/`).next().catch(blameSource)
       if (done === true) return call(own)
@@ -42,6 +48,11 @@ export function withSourceStore({ own, source }: StorePair, tier: () => Tier | n
 
   return {
     location: own.location,
+    locationOf(key) {
+      if (key === '') return `${source.location} (combined with ${own.location})`
+      const tierId = tierIdOf(key)
+      return sourceTierIds.has(tierId) && !isOwned(tierId) ? source.location : own.location
+    },
     get: key => read(key, store => store.get(key)),
     async list(prefix, options) {
       if (prefix !== '') return read(prefix, store => store.list(prefix, options))

@@ -35,6 +35,7 @@ export class ObjectStoreMetrics {
     const checksum = store.checksum?.bind(store)
     return {
       location: store.location,
+      locationOf: key => store.locationOf?.(key) ?? store.location,
       async put(key, parts) {
         const sizeBytes = parts.reduce((sum, part) => sum + part.length, 0)
         await countPut(store.put(key, parts))

@@ -1,7 +1,9 @@
 import { MemoryObjectStore } from '@trimaran/common/testing/memory-object-store'
 import { newTier } from '@trimaran/metadata'
 import { describe, expect, test } from 'vitest'
+import { readJson } from '../src/format/document.ts'
 import { forkTier, planTakeover, takeOverTiers } from '../src/ownership/takeover.ts'
+import { chooseSource } from '../src/restore/source.ts'
 import { withSourceStore } from '../src/source-store.ts'
 import {
   intervalMs,
@@ -134,4 +136,14 @@ test("an outage of the source store does not affect the cluster's own tier", asy
   expect((await store.list('own/')).keys).toEqual(['own/a'])
   expect(await store.get('own/b')).toBeNull()
   await expect(store.get('old/a')).rejects.toThrow('rsm.config.source.*')
+})
+
+test('errors name the store that was read', async () => {
+  const source = Object.assign(new MemoryObjectStore(), { location: 'memory://source/' })
+  const store = withSourceStore({ own: new MemoryObjectStore(), source }, () => newTier('own'))
+  await source.put('old/corrupt', [])
+  for (const key of ['old/corrupt', 'old/missing'])
+    await expect(readJson(store, 'manifest', key)).rejects.toThrow(`memory://source/${key}`)
+  await expect(readJson(store, 'manifest', 'own/a')).rejects.toThrow('memory://bucket/own/a')
+  await expect(chooseSource(store, null, [])).rejects.toThrow('memory://source/')
 })

@@ -8,7 +8,7 @@ import {
 import type { RemoteLog } from '@trimaran/metadata'
 import type { OffsetRange } from '../deletion/rule.ts'
 import { decodeChunk } from '../format/chunk.ts'
-import { corruptObject, readObject } from '../format/document.ts'
+import { corruptObject, objectLocation, readObject } from '../format/document.ts'
 import { chunkKey, indexKey } from '../format/keys.ts'
 import {
   type ChunkEntry,
@@ -71,7 +71,7 @@ export async function checkChunk(
   const mayAskStore = !downloadsAll && isCrcKnown && entry.sizeBytes >= checksumRequestBytesMin
   if (mayAskStore && (await store.checksum?.(key)) === objectCrc) return
   const bytes = await readObject(store, key)
-  decodeChunk(bytes, entry, store.location + key)
+  decodeChunk(bytes, entry, objectLocation(store, key))
   freeBuffer(bytes)
 }
 
@@ -117,14 +117,20 @@ export async function* walkSegments(
   const key = must(log.manifestKey, 'a remote log with records has a manifest')
   const manifest = await orLoss(
     readManifest(store, key).then(found => {
-      requireCoverage([...found.pages, ...found.segments], liveRange(log), store.location + key)
+      requireCoverage(
+        [...found.pages, ...found.segments],
+        liveRange(log),
+        objectLocation(store, key),
+      )
       return found
     }),
   )
   if (manifest instanceof ObjectStoreError) return yield lossOf(liveRange(log), manifest, 'list')
   for (const page of manifest.pages.filter(overlaps)) {
     const segments = await orLoss(
-      readPage(store, page).then(found => requireCoverage(found, page, store.location + page.key)),
+      readPage(store, page).then(found =>
+        requireCoverage(found, page, objectLocation(store, page.key)),
+      ),
     )
     if (segments instanceof ObjectStoreError) yield lossOf(page, segments, 'list')
     else yield* segments.filter(overlaps)
@@ -178,7 +184,7 @@ class RemoteLogCheck {
 
   async #checkSegment(segment: SegmentEntry): Promise<void> {
     const [store, result] = [this.#store, this.#result]
-    const location = store.location + indexKey(segment.key)
+    const location = objectLocation(store, indexKey(segment.key))
     if (segment.isLost) {
       const message = 'Their objects were not found when the manifest was rebuilt.'
       return this.#addLoss(lossOf(segment, new ObjectStoreError('missing', message)))

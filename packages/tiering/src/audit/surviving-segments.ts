@@ -10,7 +10,13 @@ import {
 } from '@trimaran/protocol'
 import type { TierContext } from '../context.ts'
 import { decodeChunk, encodeChunk, readChunk } from '../format/chunk.ts'
-import { corruptObject, listKeys, readJson, readObject } from '../format/document.ts'
+import {
+  corruptObject,
+  listKeys,
+  objectLocation,
+  readJson,
+  readObject,
+} from '../format/document.ts'
 import {
   chunkKey,
   indexKey,
@@ -78,7 +84,7 @@ async function describePacked(
   key: string,
 ): Promise<Omit<SegmentEntry, 'key' | 'retentionTimestampMs'>> {
   const bytes = await readObject(store, key)
-  const invalid = corruptObject(store.location + key, 'is not a complete segment')
+  const invalid = corruptObject(objectLocation(store, key), 'is not a complete segment')
   let position = 0
   while (position + batchHeaderBytes <= bytes.length) {
     const sizeBytes = batchSizeBytes(bytes, position)
@@ -100,7 +106,7 @@ async function describePacked(
   const { entry } = encodeChunk({ records, aborted: [] }, baseOffset, nextOffset)
   const abortedCrc = crc32c(bytes, position, producersPosition)
   const packed = { recordsCrc: entry.recordsCrc, abortedCrc, producersPosition }
-  const { aborted } = decodeChunk(bytes, { ...entry, ...packed }, store.location + key)
+  const { aborted } = decodeChunk(bytes, { ...entry, ...packed }, objectLocation(store, key))
   if (aborted.some(each => each.firstOffset >= nextOffset || each.lastOffset < baseOffset))
     throw invalid
   return { ...combineExtents([entry]), packed }

@@ -5,7 +5,7 @@
 import type { Offset } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import { batchSizeBytes, crc32c, extendCrc32c, readBatchHeader } from '@trimaran/protocol'
-import { corruptObject, readObject } from './document.ts'
+import { corruptObject, objectLocation, readObject } from './document.ts'
 import type { AbortedRange, ChunkEntry } from './manifest.ts'
 
 export interface Chunk {
@@ -69,4 +69,4 @@ export const readChunk = async (
   store: ObjectStore,
   key: string,
   entry: ChunkEntry,
-): Promise<Chunk> => decodeChunk(await readObject(store, key), entry, store.location + key)
+): Promise<Chunk> => decodeChunk(await readObject(store, key), entry, objectLocation(store, key))

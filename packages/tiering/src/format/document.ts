@@ -61,13 +61,17 @@ export function decodeJson(kind: string, bytes: Uint8Array, location: string): u
   }
 }
 
+/** The full name of an object that has been read, for messages. */
+export const objectLocation = (store: ObjectStore, key: string): string =>
+  (store.locationOf?.(key) ?? store.location) + key
+
 /** Downloads an object that must exist. */
 export async function readObject(store: ObjectStore, key: string): Promise<Uint8Array> {
   const object = await store.get(key)
   if (object !== null) return object.bytes
   throw new ObjectStoreError(
     'missing',
-    `The object ${store.location}${key} does not exist. Check the bucket's name, key prefix and ` +
+    `The object ${objectLocation(store, key)} does not exist. Check the bucket's name, key prefix and ` +
       'lifecycle rules, or restore the object from a copy of the bucket.',
   )
 }
@@ -76,10 +80,11 @@ export const readDocument = async (
   store: ObjectStore,
   kind: string,
   key: string,
-): Promise<Uint8Array> => decodeDocument(kind, await readObject(store, key), store.location + key)
+): Promise<Uint8Array> =>
+  decodeDocument(kind, await readObject(store, key), objectLocation(store, key))
 
 export const readJson = async (store: ObjectStore, kind: string, key: string): Promise<unknown> =>
-  decodeJson(kind, await readObject(store, key), store.location + key)
+  decodeJson(kind, await readObject(store, key), objectLocation(store, key))
 
 /** Yields the keys of all pages of a listing. */
 export async function* listKeys(

@@ -2,7 +2,14 @@
 import type { Offset, ProducerId } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { RemoteLog } from '@trimaran/metadata'
-import { decodeDocument, encodeJson, readDocument, readJson, readObject } from './document.ts'
+import {
+  decodeDocument,
+  encodeJson,
+  objectLocation,
+  readDocument,
+  readJson,
+  readObject,
+} from './document.ts'
 import { chunkKey, indexKey, snapshotKey } from './keys.ts'
 
 /**
@@ -125,7 +132,7 @@ export async function readProducerSnapshot(
   const key = chunkKey(segment.key, 0)
   const document = (await readObject(store, key)).subarray(segment.packed.producersPosition)
   // The copy does not keep the records in memory.
-  return new Uint8Array(decodeDocument('producers', document, store.location + key))
+  return new Uint8Array(decodeDocument('producers', document, objectLocation(store, key)))
 }
 
 /** The object that a reader of the segment downloads first. */

@@ -58,8 +58,9 @@ const missingOwnerError = ({ store, brokerId }: TierContext, tierId: string): Ob
   new ObjectStoreError(
     'missing',
     `Broker ${brokerId} cannot find ${store.location}${ownerKey(tierId)}. Check that all brokers ` +
-      'use the bucket and key prefix that the cluster started with. If the object was deleted, ' +
-      'run `trimaran tier fork` to resume uploads under a new tier ID. That deletes nothing.',
+      'use the bucket and key prefix that the cluster started with. If only that object was ' +
+      'deleted, run `trimaran tier take-over`. If the bucket was emptied, run ' +
+      '`trimaran tier fork` to resume uploads under a new tier ID.',
   )
 
 interface LeaseState {

@@ -1,5 +1,5 @@
 import { must, type Offset } from '@trimaran/common'
-import { corruptObject } from '../format/document.ts'
+import { corruptObject, objectLocation } from '../format/document.ts'
 import { chunkKey, indexKey } from '../format/keys.ts'
 import {
   type ChunkEntry,
@@ -120,7 +120,7 @@ export class Catalog {
     const { store } = this.#context
     return this.#document(page.key, source, async () => {
       const segments = await withSkipHint(page, readPage(store, page))
-      requireCoverage(segments, page, store.location + page.key)
+      requireCoverage(segments, page, objectLocation(store, page.key))
       return segments
     })
   }
@@ -160,7 +160,7 @@ export class Catalog {
     if (entryIndex < 0) {
       const key = String(source.log.manifestKey)
       const problem = `lists no segment for offset ${offset}`
-      const error = corruptObject(this.#context.store.location + key, problem)
+      const error = corruptObject(objectLocation(this.#context.store, key), problem)
       this.#downloads.reportFailure(key, source, error)
       throw error
     }
@@ -175,7 +175,7 @@ export class Catalog {
     const key = indexKey(segment.key)
     return this.#downloads.request(key, source, async () => {
       const index = await withSkipHint(segment, readIndex(store, segment))
-      requireCoverage(index, segment, store.location + key)
+      requireCoverage(index, segment, objectLocation(store, key))
       this.#indexes.set(key, index, keyBytes + (index.length + 1) * entryBytes)
       return index
     })

@@ -1,6 +1,6 @@
 import { releaseBuffer, markShared, TokenBucket } from '@trimaran/common'
 import { type Chunk, decodeChunk } from '../format/chunk.ts'
-import { readObject } from '../format/document.ts'
+import { objectLocation, readObject } from '../format/document.ts'
 import { catalogCacheFraction, type ChunkLocation } from './catalog.ts'
 import { type Downloads, withSkipHint } from './downloads.ts'
 import type { ReadContext, RemoteSource } from './source.ts'
@@ -139,7 +139,7 @@ export class ChunkCache {
       // The cache must not retain a packed producer snapshot, whose size it does not count.
       if (entry.producersPosition !== undefined)
         bytes = new Uint8Array(bytes.subarray(0, entry.producersPosition))
-      return decodeChunk(markShared(bytes), entry, store.location + key)
+      return decodeChunk(markShared(bytes), entry, objectLocation(store, key))
     }
     const reservedBytes = await new Promise<number>(startDownload => {
       this.#queue.push({ location, startDownload })

@@ -83,7 +83,7 @@ export function createJob(
   const keptUsers = chooseKeptUsers(target, staticConfig, options)
   const access = { source: image, target, hadAuthorizer: backup.hasAuthorizer, keptUsers }
   return {
-    location: context.store.location,
+    location: context.store.locationOf?.(`${plan.tierId}/`) ?? context.store.location,
     sourceTierId: plan.tierId,
     sourceClusterId: backup.clusterId,
     metadataTimeMs: backup.writtenWallMs,

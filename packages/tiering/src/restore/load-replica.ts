@@ -5,7 +5,7 @@ import { chunksOf, readPartitionBackup } from '../backup/format.ts'
 import { runInSlices } from '../backup/steps.ts'
 import type { TierContext } from '../context.ts'
 import { readChunk } from '../format/chunk.ts'
-import { corruptObject } from '../format/document.ts'
+import { corruptObject, objectLocation } from '../format/document.ts'
 import type { GroupStateRewriter } from './group-state.ts'
 
 /** A replica whose partition has no acting leader, so that only the restore writes to its log. */
@@ -60,7 +60,10 @@ export async function loadReplica(
           records = await runInSlices(clock, rewriter.rewrite(log.topicName, records))
       } catch (error) {
         if (!(error instanceof ProtocolError)) throw error
-        throw corruptObject(store.location + chunk.key, `has an invalid record (${error.message})`)
+        throw corruptObject(
+          objectLocation(store, chunk.key),
+          `has an invalid record (${error.message})`,
+        )
       }
       requireWritable(replica)
       const batches = batchesFrom(records, log.logEndOffset)

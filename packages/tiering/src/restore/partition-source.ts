@@ -9,6 +9,7 @@ import type { RestoredPartition, RestoredTopic } from '@trimaran/common/restore-
 import type { Image, RemoteLog } from '@trimaran/metadata'
 import type { CheckpointFile, GroupPosition } from '../backup/checkpoints.ts'
 import type { BackupChunk } from '../backup/format.ts'
+import { objectLocation } from '../format/document.ts'
 import type { RestoreSource } from './source.ts'
 
 export interface PlanContext extends RestoreSource {
@@ -79,7 +80,7 @@ export const unusableSource = (partition: number, cause: string): PartitionSourc
 })
 
 export const missingObject = (store: ObjectStore, key: string): ObjectStoreError =>
-  new ObjectStoreError('missing', `The object ${store.location}${key} does not exist.`)
+  new ObjectStoreError('missing', `The object ${objectLocation(store, key)} does not exist.`)
 
 /** Returns the error of a missing or corrupt object. An outage must never cause a fallback. */
 export const orDamage = <T>(reading: Promise<T>): Promise<T | ObjectStoreError> =>

@@ -9,7 +9,7 @@ import {
   type GroupPosition,
 } from '../backup/checkpoints.ts'
 import { isGroupStateTopic, type PartitionBackup, readPartitionBackup } from '../backup/format.ts'
-import { listKeys, readObject } from '../format/document.ts'
+import { listKeys, objectLocation, readObject } from '../format/document.ts'
 import { isInTier } from '../format/keys.ts'
 import { planBackup, readBackups } from './find-backup.ts'
 import {
@@ -30,7 +30,7 @@ export async function readCheckpoints(
   const files: CheckpointFile[] = []
   for await (const key of listKeys(store, checkpointsPrefix(tierId))) {
     const file = await orDamage(
-      readObject(store, key).then(bytes => decodeCheckpoints(bytes, store.location + key)),
+      readObject(store, key).then(bytes => decodeCheckpoints(bytes, objectLocation(store, key))),
     )
     if (file instanceof Error) warnings.push(file.message)
     else files.push(file)

@@ -22,6 +22,7 @@ import {
 import { isGarbageCollected, listDirectories, listPartitionNumbers } from '../format/discovery.ts'
 import { topicsPrefix } from '../format/keys.ts'
 import { readManifest } from '../format/manifest.ts'
+import { objectLocation } from '../format/document.ts'
 import { findBackup } from './find-backup.ts'
 import { findRemoteLog } from './find-remote-log.ts'
 import {
@@ -220,7 +221,7 @@ class TopicPlanner {
   #lostBackup({ id, coverage }: TopicHeader, partition: number): PartitionSource | null {
     const { backedUp, store, tierId } = this.#search
     if (coverage !== 'backup' || !backedUp.has(partitionKey(id, partition))) return null
-    const location = store.location + partitionBackupsPrefix(tierId, id, partition)
+    const location = objectLocation(store, partitionBackupsPrefix(tierId, id, partition))
     return unusableSource(partition, `Its backup in ${location} no longer exists.`)
   }
 

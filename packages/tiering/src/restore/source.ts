@@ -4,6 +4,7 @@ import { findMetadataBackup, type MetadataBackup, topicBackupsPrefix } from '../
 import { hasObjects, listDirectories } from '../format/discovery.ts'
 import { topicsPrefix } from '../format/keys.ts'
 import { readIntactOwner, readOwner } from '../ownership/owner-object.ts'
+import { objectLocation } from '../format/document.ts'
 
 /** A restore that cannot start until the operator changes something. */
 export class RestoreError extends Error {
@@ -89,7 +90,7 @@ export async function chooseSource(
     if (!(await isSuperseded(store, source, sources))) candidates.push(source)
   if (candidates.length > 1)
     throw new RestoreError(
-      `${store.location} has backups of several clusters. Choose one with --tier:\n${describeChoices(candidates)}`,
+      `${objectLocation(store, '')} has backups of several clusters. Choose one with --tier:\n${describeChoices(candidates)}`,
     )
   const [chosen] = candidates
   if (chosen !== undefined) {
@@ -98,7 +99,7 @@ export async function chooseSource(
   }
   const problem =
     requestedId === null
-      ? `${store.location} has no backup. Check that this cluster has the bucket and key prefix of the lost one.`
-      : `${store.location} has no backup under tier ID ${requestedId}. Omit --tier to search the bucket.`
+      ? `${objectLocation(store, '')} has no backup. Check that this cluster has the bucket and key prefix of the lost one.`
+      : `${objectLocation(store, '')} has no backup under tier ID ${requestedId}. Omit --tier to search the bucket.`
   throw new RestoreError([problem, ...warnings].join(' '))
 }
