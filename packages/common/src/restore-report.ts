@@ -13,6 +13,8 @@ export interface RestoreReport {
    * if some groups restart at the log start offsets.
    */
   readonly groupOffsetsTimeMs?: number | null
+  /** Set if groups cannot be rewound, because an earlier release wrote their backups. */
+  readonly mayGroupsSkipInput?: true
   readonly topics: readonly RestoredTopic[]
   readonly warnings: readonly string[]
   /** The reasons why this cluster cannot restore the backup; empty if it can. */

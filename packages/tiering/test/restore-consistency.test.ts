@@ -1,10 +1,13 @@
+import { schemaIdsOf, tierFormatVersion } from '@trimaran/metadata'
 import { encodeBatch } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
+import { parseCredentials } from '../../config/src/initial-users.ts'
 import { decodeGroupRecord, encodeGroupRecord } from '../../coordinator/src/group/records.ts'
 import { shareStateCodec } from '../../coordinator/src/share-state/records.ts'
 import { ProducerStates } from '../../log/src/producers/producer-state.ts'
 import { appendCheckpoint } from '../src/backup/checkpoints.ts'
 import { collect } from '../src/backup/steps.ts'
+import { encodeJson, readJson } from '../src/format/document.ts'
 import { readManifest, segmentsOf } from '../src/format/manifest.ts'
 import { planRestore } from '../src/restore/plan.ts'
 import {
@@ -145,6 +148,16 @@ describe('restored groups', () => {
     expect(progressOf(await replace(second, { tierId: second.base.tier.id }))).toEqual([3, 3])
   })
 
+  test('are reported if their backup has no checkpoints', async () => {
+    const { world, lost } = await startPipeline()
+    expect((await lost.plan()).report.mayGroupsSkipInput).toBeUndefined()
+    for (const key of world.keys('/backups/topics/').filter(each => each.endsWith('.backup'))) {
+      const { hasCheckpoints: _, ...old } = await readJson(world.bucket, 'partition-backup', key)
+      await world.bucket.put(key, [encodeJson('partition-backup', old)])
+    }
+    expect((await lost.plan()).report.mayGroupsSkipInput).toBe(true)
+  })
+
   test('age the recovery point while a partition is offline', async () => {
     const { lost, backUp } = await start()
     lost.highWatermarks.output = -1
@@ -180,6 +193,16 @@ test('a partly uploaded transaction is aborted in every segment that it spans', 
   expect(segments.map(each => each.aborted)).toEqual([undefined, aborted, aborted, undefined])
 })
 
+test('a release that ignores the aborts of a restore can neither join nor read it', async () => {
+  const { world, lost } = await start()
+  await lost.base.upload({ producers: openTransaction(15) })
+  const { base } = await replace(lost)
+  const manifest = Buffer.from(world.bucket.objects.get(base.log().manifestKey)).toString()
+  expect(manifest).toMatch(/^trimaran manifest 2/)
+  world.formatVersion = tierFormatVersion
+  await expect(replace(lost, { tierId: lost.base.tier.id })).rejects.toThrow('metadata format 4')
+})
+
 describe('an incomplete bucket', () => {
   test.each([
     [/manifests\/0+3-/, 20],
@@ -193,6 +216,18 @@ describe('an incomplete bucket', () => {
     lose(world.keys().filter(key => pattern.test(key)))
     await expect(lost.plan()).rejects.toThrow(`previous upload, which ends at offset ${endOffset}`)
     expect((await replace(lost, { allowsIncomplete: true })).base.log().endOffset).toBe(endOffset)
+  })
+
+  test.each(['index', 'manifest'])('lacks the last chunk that an old %s lists', async kind => {
+    const { world, lost } = await start()
+    await lost.base.uploadSegments(12)
+    const part = kind === 'index' ? 'index' : 'page'
+    const key = world.keys(lost.base.log().topicId).find(each => each.includes(part))
+    const [first, ...rest] = await readJson(world.bucket, part, key)
+    const entries =
+      kind === 'index' ? [first, { ...first, baseOffset: 5 }] : [{ ...first, chunkCount: 2 }]
+    await world.bucket.put(key, [encodeJson(part, [...entries, ...rest])])
+    await expect(lost.plan()).rejects.toThrow('.000001.chunk does not exist')
   })
 
   test('offers the previous upload after its manifest was deleted', async () => {
@@ -262,7 +297,12 @@ describe('uploads', () => {
     expect(world.keys('/backups/topics/').join()).not.toContain('.backup')
     await world.run(20_000)
     expect(lost.base.warnings.join()).toContain('the newest schemas may not be backed up')
-    expect(contentOf((await replace(lost)).log)).toEqual(['0:a=1'])
+    const restored = await replace(lost)
+    expect(contentOf(restored.log)).toEqual(['0:a=1'])
+    expect(schemaIdsOf(restored.image).gap).toBe(1_000_000)
+    await world.run(recoveryPointMs)
+    const again = await replace(restored, { tierId: restored.base.tier.id })
+    expect(schemaIdsOf(again.image).gap).toBe(2_000_000)
   })
 })
 
@@ -304,9 +344,104 @@ describe('revoked access', () => {
     const cluster = await BackedUpCluster.start(world)
     await grant(cluster, ['admin', 'shop', 'contractor'], 1)
     await cluster.base.metadata.ask('createAcls', { acls: [aclOf('denied', 2)] })
-    const { warnings } = await cluster.restore({ caller: 'admin' })
+    await expect(cluster.restore({ caller: 'admin' })).rejects.toThrow('--keep-user admin')
+    await expect(cluster.restore({ caller: 'contractor' })).rejects.toThrow('is not in the backup')
+    const { warnings } = await cluster.restore({ caller: 'admin', keptUsers: ['admin'] })
     expect(accessOf(cluster)).toBe('User:admin User:denied User:shop admin=1 shop=2')
     expect(warnings.join()).toMatch(/backup.*: shop.*deleted.*: contractor.*revoked: admin/)
+  })
+
+  test.each([
+    ['kept its initial password', 2, 0],
+    ['changed its initial password', 3, 1],
+  ])('is checked for a node that %s', async (_, password, blockerCount) => {
+    const world = new World()
+    const properties = {
+      'node.link.principals': 'User:node',
+      'initial.scram.credentials': `SCRAM-SHA-256=[name=node,salt=${Buffer.alloc(32, 2).toString('base64')}]`,
+    }
+    const lost = await BackedUpCluster.start(world, { properties })
+    await lost.base.createTopic('orders')
+    await grant(lost, ['node'], password)
+    await world.run(recoveryPointMs)
+    const cluster = await BackedUpCluster.start(world, { properties })
+    await grant(cluster, ['node'], 1)
+    expect((await cluster.plan()).report.blockers).toHaveLength(blockerCount)
+  })
+
+  test.each([
+    ['initial', 0],
+    ['changed', 1],
+  ])('is checked for a caller whose backup has the %s password', async (password, blockerCount) => {
+    const world = new World()
+    const key = 'initial.scram.credentials'
+    const properties = { [key]: 'SCRAM-SHA-512=[name=admin,password=initial]' }
+    const startWith = async (current: string) => {
+      const cluster = await BackedUpCluster.start(world, { properties })
+      const upsertions = parseCredentials(key, properties[key].replace('initial', current))
+      await cluster.base.metadata.ask('alterScramCredentials', { deletions: [], upsertions })
+      return cluster
+    }
+    await (await startWith(password)).base.createTopic('orders')
+    const { report } = await (await startWith('initial')).plan({ caller: 'admin' })
+    expect(report.blockers).toHaveLength(blockerCount)
+  })
+
+  test('includes expired tokens, and those of the new cluster', async () => {
+    const { world, lost, backUp } = await start()
+    const principal = 'User:shop'
+    const token = { owner: principal, requester: principal, renewers: [] }
+    const create = ({ base }, tokenId) =>
+      base.metadata.ask('createDelegationToken', {
+        ...token,
+        tokenId,
+        lifetimeMs: 1e9,
+        periodMs: 1e9,
+      })
+    for (const tokenId of ['valid', 'expired']) await create(lost, tokenId)
+    await backUp()
+    await lost.base.metadata.ask('expireDelegationToken', {
+      tokenId: 'expired',
+      principal,
+      periodMs: -1,
+    })
+    await world.run(500)
+    lost.base.isStopped = true
+    const cluster = await BackedUpCluster.start(world)
+    await create(cluster, 'new')
+    await cluster.restore()
+    expect([...cluster.image.delegationTokens.keys()]).toEqual(['valid'])
+  })
+
+  test('is a health problem while its backup is overdue', async () => {
+    const { world, lost } = await start()
+    const slow = Promise.withResolvers()
+    lost.base.interceptStore((call, method, key) =>
+      method === 'put' && key.includes('/metadata/') ? slow.promise.then(call) : call(),
+    )
+    await grant(lost, ['shop'], 2)
+    await world.run(9_000)
+    expect(lost.base.problems).toBe('')
+    await world.run(4_000)
+    expect(lost.base.problems).toContain('a restore would undo it')
+    slow.resolve()
+    await world.run(1_000)
+    expect(lost.base.problems).toBe('')
+  })
+
+  test('is no longer a health problem once a later request has backed it up', async () => {
+    const { world, lost } = await start()
+    let isDown = true
+    lost.base.interceptStore((call, method, key) =>
+      isDown && method === 'put' && key.includes('/metadata/') ? outage() : call(),
+    )
+    await grant(lost, ['shop'], 2)
+    await world.run(1_200)
+    expect(lost.base.problems).toContain('The store is down')
+    isDown = false
+    await finish(world, Promise.all(lost.backups.map(each => each.backUpRevocation())))
+    await world.run(2_000)
+    expect(lost.base.problems).toBe('')
   })
 
   test('does not include the users of a new cluster if the lost one had no security', async () => {

@@ -112,7 +112,8 @@ export async function changeExpiry(
     context,
     kind,
     { tokenId, principal: requesterOf(context), periodMs },
-    { mayRevoke: kind === 'expireDelegationToken' },
+    // A renewal with a short period also shortens the token's validity.
+    { mayRevoke: true },
   )
   if ('failure' in changed) return expiryResponse(changed.failure.errorCode)
   const expiryTimestampMs = changed.response.times?.expiryTimestampMs ?? context.clock.wallMs()

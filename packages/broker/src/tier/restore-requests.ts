@@ -52,6 +52,7 @@ async function run(restores: Restores, request: Request, context: HandlerContext
       allowsIncomplete: request.allowIncomplete,
       usesLatestOffsets: request.latestOffsets,
       keptUsers: request.keptUsers,
+      hashing: context.hashing,
       caller: context.connection.principal?.replace(/^User:/, ''),
     })
   }

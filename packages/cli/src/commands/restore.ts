@@ -17,6 +17,7 @@ import { formatBytes } from '@trimaran/common/format'
 import type { RestoreProgress, RestoreReport } from '@trimaran/common/restore-report'
 import { CliError, formatCount } from '@trimaran/common/tool'
 import { errorCodes, privateApis, type RequestOf } from '@trimaran/protocol'
+import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice, printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
@@ -119,6 +120,10 @@ export async function restore(options: RestoreOptions): Promise<void> {
     if (report.blockers.length > 0) throw new CliError(report.blockers.join('\n'))
     if (isDryRun) return
     if (isNewRestore) {
+      const question =
+        'Groups may skip input whose output was lost, unless you reset them afterwards.'
+      if (report.mayGroupsSkipInput && !(await confirm(question)))
+        throw new CliError('Nothing was changed. To accept these offsets, add --latest-offsets.')
       // Check again, because clients may have written records during the minutes that planning can
       // take.
       const empty = await requireEmptyTopics(client)

@@ -1,4 +1,5 @@
 import { nextRunMs, sleepFor, Semaphore, waitAtMost } from '@trimaran/common'
+import { ObjectStoreError } from '@trimaran/common/object-store'
 import type { PartitionLog } from '@trimaran/log'
 import type { TierContext } from '../context.ts'
 import type { TierOperation, AffectedPartition } from '../monitor.ts'
@@ -19,6 +20,8 @@ const concurrentBackupsMax = 4
 const urgentIntervalMs = 500
 /** A revocation must succeed during a store outage too, well within the clients' timeouts. */
 const revocationWaitMaxMs = 3_000
+/** An access change that is not backed up after this long affects health. */
+const accessOverdueMs = 10_000
 
 interface BackupPorts {
   readonly ownership: Pick<Ownership, 'isLeaseHolder' | 'verify' | 'waitForDeletionPermit'>
@@ -49,7 +52,7 @@ export class Backups {
   readonly #pruner: BackupPruner
   readonly #slots = new Semaphore(concurrentBackupsMax)
   readonly #running = new Set<object>()
-  /** Owners whose last task failed. They are retried at the normal interval, even if urgent. */
+  /** Owners whose last task failed. They are not retried at the urgent interval. */
   readonly #failed = new WeakSet<object>()
   readonly #writeMetadata = coalesce(async () => {
     const { ownership, staticConfig } = this.#ports
@@ -57,6 +60,7 @@ export class Backups {
     if (writer.needsBackup()) await writer.write(() => ownership.verify())
   })
   #metadata: MetadataBackupWriter | null = null
+  #metadataStartedMs = 0
   #checkpoints: CheckpointWriter | null = null
   #schemasWriter: PartitionBackupWriter | null = null
   #partitions = new Map<PartitionLog, PartitionBackupWriter>()
@@ -118,8 +122,7 @@ export class Backups {
   async #checkUrgentChanges(): Promise<void> {
     const { clock, image, brokerId, isStopped } = this.#context
     while (!isStopped()) {
-      const metadata = this.#metadata
-      if (metadata?.hasAccessChange === true && !this.#failed.has(metadata)) this.#checkCluster()
+      this.#checkAccessChange()
       if (image().topicsByName.get(this.schemas.topicName)?.partitions[0]?.leader === brokerId) {
         const writer = this.#schemasWriter
         if (writer?.source.isLeader() !== true) this.#updateWriters()
@@ -128,6 +131,22 @@ export class Backups {
       }
       const nowMs = clock.monotonicMs()
       await sleepFor(clock, nextRunMs(nowMs, urgentIntervalMs) - nowMs)
+    }
+  }
+
+  #checkAccessChange(): void {
+    const { clock, monitor } = this.#context
+    const writer = this.#metadata
+    if (writer?.hasAccessChange !== true) return
+    const isOverdue = clock.monotonicMs() - this.#metadataStartedMs > accessOverdueMs
+    if (!this.#running.has(writer)) {
+      // A retry that fails this much later makes the problem persistent.
+      if (isOverdue || !this.#failed.has(writer)) this.#checkCluster()
+    } else if (isOverdue) {
+      this.#failed.add(writer)
+      const message =
+        'The metadata backup is overdue. If access was revoked since the last one, a restore would undo it.'
+      monitor.fail('backup', null, new ObjectStoreError('timeout', message))
     }
   }
 
@@ -153,7 +172,11 @@ export class Backups {
       return
     }
     const writer = (this.#metadata ??= new MetadataBackupWriter(this.#context, staticConfig))
-    if (writer.needsBackup()) void this.#run(writer, 'backup', null, this.#writeMetadata)
+    // A revocation may have written the backup that failed, and only a task clears the problem.
+    if (!this.#running.has(writer) && (writer.needsBackup() || this.#failed.has(writer))) {
+      this.#metadataStartedMs = this.#context.clock.monotonicMs()
+      void this.#run(writer, 'backup', null, this.#writeMetadata)
+    }
     void this.#run(this.#pruner, 'prune', null, () => this.#pruner.runRound())
   }
 

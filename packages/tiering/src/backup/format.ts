@@ -96,6 +96,8 @@ export interface MetadataBackup {
   readonly snapshotKey: string
   readonly topicCount: number
   readonly hasAuthorizer: boolean
+  /** The salts in `initial.scram.credentials`. A credential with one of them was never changed. */
+  readonly initialSalts?: readonly string[]
   readonly retentionDefaults: Readonly<Record<string, string>>
   /**
    * The inherited tiers, each with the lease token in its owner object at this tier's first backup.

@@ -101,14 +101,14 @@ export class PartitionBackupWriter {
     return nowMs - this.#upToDateAtMs
   }
 
-  /**
-   * True if a backup should start. The first one is due immediately, because a new leader cannot
-   * know how old the changes are that its predecessor had not backed up.
-   */
   get hasWritten(): boolean {
     return this.#written !== null
   }
 
+  /**
+   * True if a backup should start. The first one is due immediately, because a new leader cannot
+   * know how old the changes are that its predecessor had not backed up.
+   */
   needsBackup(): boolean {
     if (this.source.stableOffset() === null) return false
     return (

@@ -51,6 +51,8 @@ export interface SegmentEntry extends Extent {
   readonly key: string
   /** The largest timestamp, or the time of the upload if there is none. */
   readonly retentionTimestampMs: number
+  /** Lets a listing show that chunks are missing. If it is absent, the index has the count. */
+  readonly chunkCount?: number
   /** Set if a repair listed it. Unreferenced segments may then have the same records. */
   readonly isRepair?: true
   /** Set if a repair found no objects for these offsets. Reading them fails. */
@@ -97,7 +99,7 @@ export const readManifest = (store: ObjectStore, key: string): Promise<Manifest>
   readJson(store, 'manifest', key) as Promise<Manifest>
 
 const formatOf = (entries: readonly Partial<PageEntry>[]): 1 | 2 =>
-  entries.some(({ packed, isTrimmed }) => packed ?? isTrimmed) ? 2 : 1
+  entries.some(({ packed, isTrimmed, aborted }) => packed ?? isTrimmed ?? aborted) ? 2 : 1
 
 export const encodeManifest = (manifest: Manifest): Uint8Array =>
   encodeJson('manifest', manifest, formatOf([...manifest.pages, ...manifest.segments]))

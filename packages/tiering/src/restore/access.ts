@@ -15,6 +15,10 @@ export interface AccessPlan {
   readonly keptUsers: readonly string[]
 }
 
+/** The decoy key is written with the first credential, and never removed. */
+export const hasHadUsers = (image: Image): boolean =>
+  image.scramDecoyKey !== null || image.initialized.includes('scramCredentials')
+
 const isDenial = (acl: Acl): boolean => acl.permissionType === aclPermissions.deny
 
 /**
@@ -31,9 +35,7 @@ export function accessRemovals({
   for (const tokenId of target.delegationTokens.keys())
     if (!source.delegationTokens.has(tokenId))
       records.push({ kind: 'removeDelegationToken', tokenId })
-  // The decoy key is written with the first credential, and never removed.
-  const hadUsers = source.scramDecoyKey !== null || source.initialized.includes('scramCredentials')
-  for (const [user, credentials] of hadUsers ? target.scramCredentials : []) {
+  for (const [user, credentials] of hasHadUsers(source) ? target.scramCredentials : []) {
     if (keptUsers.includes(user)) continue
     for (const mechanism of credentials.keys())
       if (source.scramCredentials.get(user)?.has(mechanism) !== true)

@@ -39,7 +39,7 @@ class RemoteLogLookup {
 
   constructor(search: PlanContext, topicId: TopicId, partition: number) {
     this.#search = search
-    this.#check = new ManifestCheck(search.store)
+    this.#check = new ManifestCheck(search.store, search.mayReadIndex)
     this.#recorded =
       search.image.remoteLogs.get(partitionKey(topicId, partition)) ??
       emptyRemoteLog(topicId, partition)

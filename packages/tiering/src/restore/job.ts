@@ -2,6 +2,7 @@
  * Turns a restore plan into a job for the target cluster, checking its brokers and configs. A tier
  * ID is a cluster's key prefix in the bucket.
  */
+import type { Hashing } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { RestoreReport } from '@trimaran/common/restore-report'
 import {
@@ -9,6 +10,7 @@ import {
   type Image,
   isBrokerActive,
   isCordoned,
+  packedTierFormatVersion,
   recoveryProducerIdMargin,
 } from '@trimaran/metadata'
 import {
@@ -17,9 +19,11 @@ import {
   retentionDefaults,
   type StaticConfig,
 } from '../backup/format.ts'
+import { runInSlices } from '../backup/steps.ts'
 import type { TierContext } from '../context.ts'
 import { readJson } from '../format/document.ts'
 import { accessWarnings } from './access.ts'
+import { keptUserBlockers } from './kept-users.ts'
 import type { PlannedTopic } from './partition-source.ts'
 import type { RestorePlan } from './plan.ts'
 import { RestoreError } from './source.ts'
@@ -31,6 +35,7 @@ export interface JobOptions {
   readonly keptUsers?: readonly string[]
   /** The user who runs the restore, and is kept too. */
   readonly caller?: string | undefined
+  readonly hashing: Hashing
 }
 
 /**
@@ -52,12 +57,12 @@ export const jobKey = (tierId: string): string => `${restorePrefix(tierId)}job`
 export const readJob = (store: ObjectStore, tierId: string): Promise<RestoreJob> =>
   readJson(store, 'restore-job', jobKey(tierId)) as Promise<RestoreJob>
 
-export function createJob(
+export async function createJob(
   context: TierContext,
   staticConfig: StaticConfig,
   plan: RestorePlan,
   options: JobOptions,
-): RestoreJob {
+): Promise<RestoreJob> {
   const { backup, image } = plan
   const defaults = defaultsAfterRestore(image, context.image(), staticConfig)
   const otherDefault = (key: string): string | undefined =>
@@ -82,6 +87,14 @@ export function createJob(
   const target = context.image()
   const keptUsers = chooseKeptUsers(target, staticConfig, options)
   const access = { source: image, target, hadAuthorizer: backup.hasAuthorizer, keptUsers }
+  const isOriginal = image.tier?.id === target.tier?.id
+  if (!isOriginal) {
+    const unconfirmed = keptUsers.filter(user => options.keptUsers?.includes(user) !== true)
+    const { initialSalts = [] } = backup
+    const evidence = { initialSalts, properties: staticConfig.properties, hashing: options.hashing }
+    const steps = keptUserBlockers({ ...access, keptUsers: unconfirmed }, evidence)
+    blockers.push(...formatBlockers(target), ...(await runInSlices(context.clock, steps)))
+  }
   return {
     location: context.store.locationOf?.(`${plan.tierId}/`) ?? context.store.location,
     sourceTierId: plan.tierId,
@@ -90,6 +103,7 @@ export function createJob(
     aclCount: image.acls.size,
     userCount: image.scramCredentials.size,
     ...(plan.groupOffsetsTimeMs !== undefined && { groupOffsetsTimeMs: plan.groupOffsetsTimeMs }),
+    ...(plan.mayGroupsSkipInput && { mayGroupsSkipInput: true }),
     topics,
     warnings: [
       ...plan.warnings,
@@ -98,7 +112,7 @@ export function createJob(
           `The default of ${key} was ${value}, but is ${otherDefault(key)} here. Restored topics keep the old value as an override.`,
       ),
       ...metadataWarnings(image),
-      ...(image.tier?.id === target.tier?.id ? [] : accessWarnings(access)),
+      ...(isOriginal ? [] : accessWarnings(access)),
     ],
     blockers,
     keptUsers,
@@ -107,6 +121,18 @@ export function createJob(
     nextProducerId: image.nextProducerId + recoveryProducerIdMargin,
     createdWallMs: context.clock.wallMs(),
   }
+}
+
+/**
+ * Earlier releases neither rewind groups nor honor the aborts of a restore, so the format must
+ * exclude them, also from a later rollback.
+ */
+export function formatBlockers({ tier, formatVersion }: Image): string[] {
+  if (tier === null || formatVersion >= packedTierFormatVersion) return []
+  return [
+    `A restore needs metadata format ${packedTierFormatVersion}, but this cluster has format ${formatVersion}. ` +
+      'Upgrade all nodes, and set remote.log.format.upgrade.enable=true.',
+  ]
 }
 
 /** Replacing the password of the caller or of a node would interrupt the restore. */

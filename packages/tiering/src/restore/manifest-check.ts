@@ -7,8 +7,8 @@ import { type Manifest, readIndex, readPage, type SegmentEntry } from '../format
 import { missingObject, orDamage } from './partition-source.ts'
 
 /**
- * Only its index shows that a segment lacks its last chunks. Reading all indexes would take hours,
- * so this many of the newest are read, which a lagging copy of the bucket is most likely to lack.
+ * The indexes of this many of the newest segments are always verified, because a lagging copy of
+ * the bucket is most likely to lack their objects.
  */
 const indexesReadMax = 8
 
@@ -27,10 +27,12 @@ interface ListedSegment {
 
 export class ManifestCheck {
   readonly #store: ObjectStore
+  readonly #mayReadIndex: () => boolean
   readonly #listedPrefixes = new Set<string>()
   readonly #segments = new Map<string, ListedSegment>()
 
-  constructor(store: ObjectStore) {
+  constructor(store: ObjectStore, mayReadIndex: () => boolean) {
+    this.#mayReadIndex = mayReadIndex
     this.#store = store
   }
 
@@ -70,10 +72,14 @@ export class ManifestCheck {
       hasLaterChunk = false,
     } = this.#segments.get(key) ?? {}
     if (!hasIndex && !segment.packed) return missingObject(this.#store, indexKey(key))
-    const index = readsIndex ? await orDamage(readIndex(this.#store, segment)) : null
+    const expected = segment.packed ? 1 : segment.chunkCount
+    const needsIndex = readsIndex || (expected === undefined && this.#mayReadIndex())
+    const index = needsIndex ? await orDamage(readIndex(this.#store, segment)) : null
     if (index instanceof Error) return index
     const needed = index?.filter(({ baseOffset }) => baseOffset < segment.endOffset)
-    const lacksChunk = needed ? chunkCount < needed.length : hasLaterChunk || chunkCount === 0
+    const lacksChunk = needed
+      ? chunkCount < needed.length
+      : hasLaterChunk || chunkCount < (expected ?? 1)
     return lacksChunk ? missingObject(this.#store, chunkKey(key, chunkCount)) : null
   }
 

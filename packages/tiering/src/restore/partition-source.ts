@@ -24,6 +24,8 @@ export interface PlanContext extends RestoreSource {
   /** The keys of the partitions that are known to have had a backup. */
   readonly backedUp: ReadonlySet<string>
   readonly verifyChunks: (chunks: readonly BackupChunk[]) => Promise<Error | null>
+  /** False once the time for reading the indexes of segments without a chunk count is over. */
+  readonly mayReadIndex: () => boolean
   readonly warnings: string[]
 }
 

@@ -103,7 +103,11 @@ async function findBackupAt(
 export async function planGroups(
   search: PlanContext,
   topics: readonly PlannedTopic[],
-): Promise<{ topics: PlannedTopic[]; groupOffsetsTimeMs?: number | null }> {
+): Promise<{
+  topics: PlannedTopic[]
+  groupOffsetsTimeMs?: number | null
+  mayGroupsSkipInput?: true
+}> {
   const { store, warnings } = search
   const byId = new Map(topics.map(topic => [topic.id, topic]))
   const positions = newestPositions(
@@ -141,6 +145,7 @@ export async function planGroups(
     )
   return {
     topics: [...byId.values()],
+    ...(lacksCheckpoints ? { mayGroupsSkipInput: true } : {}),
     ...(oldestMs < Infinity && { groupOffsetsTimeMs: oldestMs === -Infinity ? null : oldestMs }),
   }
 }

@@ -49,6 +49,7 @@ export interface RestorePlan extends RestoreSource {
   readonly topics: readonly PlannedTopic[]
   /** See `RestoreReport`. */
   readonly groupOffsetsTimeMs?: number | null
+  readonly mayGroupsSkipInput?: true
   readonly warnings: readonly string[]
 }
 
@@ -113,11 +114,18 @@ export async function planRestore(
   const nowMs = (): number => options.clock?.monotonicMs() ?? 0
   const deadlineMs = nowMs() + verificationMaxMs
   const verifier = new ChunkVerifier(store, () => nowMs() < deadlineMs)
+  let skippedIndexes = 0
   const search: PlanContext = {
     ...plan,
     ...(await readCheckpoints(store, source.tierId, warnings)),
     store,
     verifyChunks: chunks => verifier.verify(chunks),
+    mayReadIndex() {
+      // The other half of the time is left for backups, whose corruption would block the restore.
+      const hasTime = nowMs() < deadlineMs - verificationMaxMs / 2
+      if (!hasTime) skippedIndexes++
+      return hasTime
+    },
     excluded: new Set(options.excludedTopics),
     excludedPartitions: new Set(options.excludedPartitions),
     allowsIncomplete: options.allowsIncomplete === true,
@@ -126,5 +134,9 @@ export async function planRestore(
   const rewound = options.usesLatestOffsets === true ? { topics } : await planGroups(search, topics)
   if (verifier.hasSkipped)
     warnings.push('Some backups are too large to verify now. They are verified during the restore.')
+  if (skippedIndexes > 0)
+    warnings.push(
+      `There was no time to count the chunks of ${skippedIndexes} segment(s) from an earlier release. Run trimaran verify after the restore.`,
+    )
   return { ...plan, ...rewound }
 }

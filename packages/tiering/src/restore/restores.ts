@@ -7,7 +7,15 @@ import { deleteObject } from '../deletion/rule.ts'
 import { encodeJson } from '../format/document.ts'
 import { brokerIdentity, waitForImage } from '../ownership/tier-updates.ts'
 import { type FindReplica, RestoreExecutor } from './executor.ts'
-import { createJob, jobKey, type JobOptions, readJob, reportOf, type RestoreJob } from './job.ts'
+import {
+  createJob,
+  formatBlockers,
+  jobKey,
+  type JobOptions,
+  readJob,
+  reportOf,
+  type RestoreJob,
+} from './job.ts'
 import { type PlanOptions, planRestore } from './plan.ts'
 import { RestoreError } from './source.ts'
 
@@ -69,7 +77,7 @@ export class Restores {
         return { tierId: tier.id, report: reportOf(job) }
       }
       const plan = await planRestore(store, { ...options, clock })
-      const job = createJob(context, this.#staticConfig, plan, options)
+      const job = await createJob(context, this.#staticConfig, plan, options)
       const tierId = randomUuid(context.random)
       this.#setPlan({ tierId, job })
       return { tierId, report: reportOf(job) }
@@ -98,7 +106,8 @@ export class Restores {
         'The plan has expired, or another one has replaced it. Run the command again.',
       )
     const { job } = this.#planned
-    if (job.blockers.length > 0) throw new RestoreError(job.blockers.join(' '))
+    const blockers = job.blockers.length > 0 ? job.blockers : formatBlockers(context.image())
+    if (blockers.length > 0) throw new RestoreError(blockers.join(' '))
     this.#setPlan(null)
     await context.store.put(jobKey(tierId), [encodeJson('restore-job', job)])
     const { errorCode, errorMessage } = await context.controller.request('beginRestore', {

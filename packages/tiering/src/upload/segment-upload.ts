@@ -83,7 +83,12 @@ export class SegmentUpload {
         ? clock.wallMs()
         : Math.min(extent.maxTimestampMs, Number.MAX_SAFE_INTEGER)
     return {
-      entry: { key: this.#key, ...extent, retentionTimestampMs, ...(packed && { packed }) },
+      entry: {
+        key: this.#key,
+        ...extent,
+        retentionTimestampMs,
+        ...(packed ? { packed } : { chunkCount: this.#chunks.length }),
+      },
       abortedProducerIds: lastAborted
         .filter(({ lastOffset }) => lastOffset >= endOffset)
         .map(({ producerId }) => producerId),

@@ -3,6 +3,7 @@ import { assert, partitionKey } from '@trimaran/common'
 import { decodeBatch, encodeBatch, forEachBatch } from '@trimaran/protocol'
 import { expect } from 'vitest'
 import { Bench } from '../../../log/test/support.ts'
+import { createHashing } from '../../../runtime/src/hashing.ts'
 import { Backups } from '../../src/backup/backups.ts'
 import { Restores } from '../../src/restore/restores.ts'
 import { intervalMs, type OwningCluster, type World } from './owning-cluster.ts'
@@ -174,7 +175,8 @@ export class BackedUpCluster {
   }
 
   plan(options = {}) {
-    const defaults = { replicationFactorMax: null, allowsNoAuthorizer: false }
+    const hashing = createHashing(this.base.world.random)
+    const defaults = { replicationFactorMax: null, allowsNoAuthorizer: false, hashing }
     return finish(this.base.world, this.restores[0].plan({ ...defaults, ...options }))
   }
 

@@ -10,8 +10,8 @@ import {
   emptyRemoteLog,
   type Image,
   newTier,
+  packedTierFormatVersion,
   type RemoteLog,
-  tierFormatVersion,
 } from '@trimaran/metadata'
 import { crc32c } from '@trimaran/protocol'
 import { TestCluster } from '../../../controller/test/harness.ts'
@@ -54,6 +54,8 @@ export class World {
   readonly random: Prng
   /** Every store request of a broker, as `METHOD KEY`. */
   readonly requests: string[] = []
+  /** The newest metadata format that the nodes support. */
+  formatVersion = packedTierFormatVersion
 
   constructor({ seed = 1, keysPerPage = 3 } = {}) {
     this.random = new Prng(seed)
@@ -86,9 +88,9 @@ export class World {
   }
 }
 
-const controllerOptions = ({ random }: World) => ({
-  seed: random.between(1, 1e9),
-  config: { formatVersions: () => new Map([1, 2, 3].map(id => [id, tierFormatVersion])) },
+const controllerOptions = (world: World) => ({
+  seed: world.random.between(1, 1e9),
+  config: { formatVersions: () => new Map([1, 2, 3].map(id => [id, world.formatVersion])) },
 })
 
 class Broker {
