@@ -149,11 +149,17 @@ export async function forkClone(env: Environment): Promise<void> {
 export async function rollBackDisks(env: Environment): Promise<void> {
   const cluster = await startProduction(env)
   const snapshot = cluster.snapshot()
+  // If both histories begin with a restart, they use the same leader epochs for different records.
+  if (env.random.chance(2, 3)) {
+    cluster.loadSnapshot(snapshot)
+    await cluster.start()
+    await cluster.waitUntilActive('a restart')
+  }
   await runClients(cluster)
   await cluster.waitForUploads()
   const uploaded = [...cluster.ledger.records].filter(([{ partition }]) => partition !== table)
   cluster.loadSnapshot(snapshot)
-  const outageMs = env.random.pick([0, 0, 500])
+  const outageMs = env.random.pick([0, 500, 1_000])
   if (outageMs > 0) cluster.store.suspend()
   await cluster.start()
   void cluster.pause(outageMs).then(() => cluster.store.resume())
