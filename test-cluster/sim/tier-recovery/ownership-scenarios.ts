@@ -150,7 +150,7 @@ export async function rollBackDisks(env: Environment): Promise<void> {
   const cluster = await startProduction(env)
   const snapshot = cluster.snapshot()
   // If both histories begin with a restart, they use the same leader epochs for different records.
-  if (env.random.chance(2, 3)) {
+  if (cluster.random.chance(3, 4)) {
     cluster.loadSnapshot(snapshot)
     await cluster.start()
     await cluster.waitUntilActive('a restart')
@@ -159,9 +159,10 @@ export async function rollBackDisks(env: Environment): Promise<void> {
   await cluster.waitForUploads()
   const uploaded = [...cluster.ledger.records].filter(([{ partition }]) => partition !== table)
   cluster.loadSnapshot(snapshot)
-  const outageMs = env.random.pick([0, 500, 1_000])
+  const outageMs = env.random.pick([0, 300, 600, 900])
   if (outageMs > 0) cluster.store.suspend()
   await cluster.start()
+  await cluster.waitUntilActive('S8: a restart')
   void cluster.pause(outageMs).then(() => cluster.store.resume())
   const unaware = await writeDuringConflict(cluster)
   const acknowledged = new Map(cluster.ledger.records)
