@@ -77,6 +77,7 @@ export interface BrokerOptions {
     readonly objectStoreProblem?: string | undefined
     /** A store with the data of earlier clusters. It is only read. */
     readonly sourceObjectStore?: ObjectStore | undefined
+    readonly mayBeClone?: boolean | undefined
     readonly logEvent: LogEvent
     readonly emit: EmitEvent
     readonly readEvents: ReadEvents
@@ -415,6 +416,7 @@ function createReplicaManager(
       store: ports.objectStore,
       storeProblem: ports.objectStoreProblem,
       sourceStore: ports.sourceObjectStore,
+      mayBeClone: ports.mayBeClone,
       properties: config.properties,
       hasAuthorizer: parseAuthorizerSettings(config.properties) !== null,
       fetchHighWatermarks: async partitions => {

@@ -56,6 +56,7 @@ export interface TierOptions {
   /** Why the store settings are invalid, if they are. */
   readonly storeProblem?: string | undefined
   readonly sourceStore?: ObjectStore | undefined
+  readonly mayBeClone?: boolean | undefined
   readonly properties: ReadonlyMap<string, string>
   readonly hasAuthorizer: boolean
   /** Asks the partitions' leaders. The result is −1 where the leader is unavailable. */

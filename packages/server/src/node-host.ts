@@ -323,7 +323,6 @@ export class NodeHost {
     const { config, clusterId, clock, random, logEvent, onFatal, faults } = this.#options
     const { identity, disk, ballast, durable, store, logDirectory, journal } = this.#storage
     const { host, port } = this.nodeAddress
-    const initial = config.initialSecurity
     const { tls, sasl } = this.#listener
     const node = new ClusterNode({
       config: {
@@ -341,7 +340,7 @@ export class NodeHost {
         nodePort: port,
         logDirectory,
         properties: config.properties,
-        initialSecurity: initial,
+        initialSecurity: config.initialSecurity,
       },
       clock: faults?.clock ?? clock,
       random,
@@ -349,6 +348,7 @@ export class NodeHost {
       objectStore: this.#objectStore,
       objectStoreProblem: config.objectStoreProblem,
       sourceObjectStore: this.#sourceStore,
+      mayBeClone: this.#copyGuard?.isCopied || this.#copyGuard?.isMoved,
       ...(this.#zeroCopy.isEnabled && { zeroCopy: this.#zeroCopy }),
       disk,
       ...(ballast && { ballast }),
@@ -378,7 +378,7 @@ export class NodeHost {
     )
     node.start()
     this.#copyGuard?.start(clock)
-    void offerInitialSecurity(node, initial, logEvent, config.properties)
+    void offerInitialSecurity(node, config.initialSecurity, logEvent, config.properties)
     for (const stores of [tls, this.#links.authenticator, this.#registry?.stores ?? null])
       if (stores !== null)
         void watchDynamicTlsConfig(

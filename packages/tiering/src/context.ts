@@ -50,6 +50,8 @@ export interface TierContext {
   readonly store: ObjectStore
   /** The two stores behind `store`, if the broker has a read-only source (source-store.ts). */
   readonly stores?: { readonly own: ObjectStore; readonly source: ObjectStore } | undefined
+  /** The node's files were copied or moved to another host since its previous start. */
+  readonly mayBeClone?: boolean | undefined
   /** Rejects with a `ClusterError` if no response arrives. The outcome is then unknown. */
   readonly controller: {
     request<K extends keyof ControllerRequests>(

@@ -2,6 +2,7 @@ import { MemoryObjectStore } from '@trimaran/common/testing/memory-object-store'
 import { newTier } from '@trimaran/metadata'
 import { describe, expect, test } from 'vitest'
 import { readJson } from '../src/format/document.ts'
+import { findNewestManifest } from '../src/format/discovery.ts'
 import { forkTier, planTakeover, takeOverTiers } from '../src/ownership/takeover.ts'
 import { chooseSource } from '../src/restore/source.ts'
 import { withSourceStore } from '../src/source-store.ts'
@@ -96,6 +97,17 @@ describe('a cluster that has lost its lease', () => {
     expect(rejectsWrites(snapshot)).toBe(false)
   })
 
+  test('rejects writes after a rollback to a snapshot from which a drill has run', async () => {
+    const { world, production } = await start()
+    const [drill, snapshot] = [production.clone(), production.clone()]
+    await production.upload()
+    await world.run(3 * intervalMs)
+    await drill.start().world.run(3 * intervalMs)
+    drill.isStopped = production.isStopped = true
+    await snapshot.start().world.run(3 * intervalMs)
+    expect(rejectsWrites(snapshot)).toBe(true)
+  })
+
   test('keeps accepting writes if a clone displaced it, also after a restart', async () => {
     const { world, production } = await start()
     const clone = production.clone().start()
@@ -127,6 +139,49 @@ test('a fresh clone and its original are never both allowed to upload', async ()
   const { production } = await start()
   await production.clone().brokers[0].ownership.verify()
   await expect(production.brokers[0].ownership.verify()).rejects.toThrow('copy of the same disks')
+})
+
+test.each([
+  ['leaves the lease to its running original', false, 'rejected'],
+  ['takes the lease of its stopped original', true, 'fulfilled'],
+])('a fresh copy %s', async (_name, isStopped, status) => {
+  const { world, production } = await start()
+  const copy = production.clone()
+  for (const { context } of copy.brokers) context.mayBeClone = true
+  production.isStopped = isStopped
+  const results = Promise.allSettled(copy.start().brokers.map(each => each.ownership.verify()))
+  await world.run(4 * intervalMs)
+  expect((await results).map(each => each.status)).toEqual([status, status, status])
+  expect(production.problems).not.toContain('copy of the same disks')
+})
+
+test('the uploads after an undetected rollback supersede the abandoned ones', async () => {
+  const { world, production } = await start()
+  const snapshot = production.clone()
+  await production.uploadSegments(3)
+  snapshot.metadata.kill(1)
+  for (const id of [1, 2, 3]) await snapshot.metadata.start(id)
+  await world.run(1)
+  const newest = async () =>
+    (await findNewestManifest(world.bucket, [snapshot.tier.id], snapshot.log().topicId, 0)).log
+  const afterRollback = await snapshot.upload()
+  expect(await newest()).toEqual(afterRollback)
+  // In earlier releases, a clone could write a manifest although its original kept the lease.
+  await world.run(1)
+  const ofOriginal = await production.upload()
+  expect(await newest()).toEqual(ofOriginal)
+})
+
+test('a recovery does not adopt a drill that ran on a copy while production was down', async () => {
+  const { production } = await start()
+  const [drill, recovered] = [production.clone(), production.restart()]
+  for (const { context } of drill.brokers) context.mayBeClone = true
+  await forkTier(drill.context, drill.tier.id)
+  await drill.start().world.run(5 * intervalMs)
+  await drill.upload()
+  await recovered.recover()
+  await recovered.start().world.run(5 * intervalMs)
+  expect([recovered.tier.state, recovered.log()]).toEqual(['active', production.log()])
 })
 
 test("an outage of the source store does not affect the cluster's own tier", async () => {

@@ -1,3 +1,4 @@
+import { ObjectStoreError } from '@trimaran/common/object-store'
 import { newTier, recoveryEpochMargin } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
@@ -9,7 +10,7 @@ const options = {
 const uploadedCount = 10
 
 /** Adopts ten uploaded records, of which the local logs share the first `sharedCount`. */
-async function recover(sharedCount: number, localCount: number) {
+async function recover(sharedCount: number, localCount: number, isLost = (_key: string) => false) {
   await using other = await tieredPartition(options)
   for (let offset = 0; offset < uploadedCount; offset++) await other.append({ timestampMs: offset })
   await other.roll()
@@ -30,7 +31,9 @@ async function recover(sharedCount: number, localCount: number) {
   ])
   await tiered.run()
   expect(tiered.leader.role).toBe('offline')
-  tiered.intercept = () => {}
+  tiered.intercept = (method, key) => {
+    if (method === 'get' && isLost(key)) throw new ObjectStoreError('missing', `${key} is missing.`)
+  }
   await tiered.run(6000)
   return tiered
 }
@@ -54,6 +57,17 @@ test.each([
     expect(await tiered.append()).toMatchObject({ errorCode: 0, baseOffset: uploadedCount })
   },
 )
+
+test('a manifest that is briefly missing does not skip the comparison', async () => {
+  let failures = 4
+  await using tiered = await recover(4, 14, key => key.includes('/manifests/') && failures-- > 0)
+  expect(quarantined(tiered)).toEqual([1, 2].map(() => [4, 14]))
+})
+
+test('a lost chunk does not hide the difference in another one', async () => {
+  await using tiered = await recover(0, 14, key => key.endsWith('.000000.chunk'))
+  expect(quarantined(tiered)).toEqual([1, 2].map(() => [0, 14]))
+})
 
 test('a log that continues the uploads keeps its tail, and then needs no store to lead', async () => {
   await using tiered = await recover(14, 14)

@@ -45,6 +45,7 @@ export function createTierContext(
     random,
     store: stores ? withSourceStore(stores, () => table.image.tier) : own,
     stores,
+    mayBeClone: options.mayBeClone,
     controller: {
       // Creating the tier prevents a rollback, which invalid settings must not do.
       request: (kind, ...args) =>

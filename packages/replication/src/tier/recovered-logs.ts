@@ -7,6 +7,7 @@ import { ClusterError, type LeaderEpoch, type Offset, Semaphore, sleepFor } from
 import { isMissingOrCorrupt } from '@trimaran/common/object-store'
 import { readComparedEpoch, writeComparedEpoch } from '@trimaran/log/tiering'
 import { deletableOffset, partitionOf, recoveryEpochMargin } from '@trimaran/metadata'
+import { lossRetriesMax, waitBeforeLossRetry } from '@trimaran/tiering/audit/losses'
 import type { TierContext } from '@trimaran/tiering/context'
 import { readManifest } from '@trimaran/tiering/format/manifest'
 import { findFirstDifference } from '@trimaran/tiering/ownership/compare-records'
@@ -89,7 +90,7 @@ export class RecoveredLogs {
     this.#comparedEpochs.set(partition, epoch)
   }
 
-  async #findDifference(partition: Partition): Promise<Offset | null> {
+  async #findDifference(partition: Partition, retries = 0): Promise<Offset | null> {
     const { store, logEvent } = this.#context
     const { log, remoteOrEmpty: remote } = partition
     const { manifestKey, startOffset, endOffset } = remote
@@ -112,6 +113,11 @@ export class RecoveredLogs {
       const isCorruptLog = err instanceof ClusterError && err.code === 'CORRUPT'
       if (!isCorruptLog && !isMissingOrCorrupt(err)) throw err
       if (partition.remote?.manifestKey !== manifestKey) throw err
+      // The comparison is not repeated, so one corrupt download or 404 response must not end it.
+      if (!isCorruptLog && retries < lossRetriesMax) {
+        await waitBeforeLossRetry(this.#context, retries)
+        return this.#isUsable(partition) ? this.#findDifference(partition, retries + 1) : null
+      }
       const fields = { topic: log.topicName, partition: log.partition, err }
       logEvent('warn', 'cannot compare the local log with the adopted uploads', fields)
       return isCorruptLog ? null : ifUnconfirmed

@@ -37,6 +37,8 @@ export interface CopyGuardHandle {
   readonly guard: RestoredCopyGuard
   /** The metadata log's files were copied since the previous start. */
   readonly isCopied: boolean
+  /** The previous start had another host name or address, as after a block-level copy. */
+  readonly isMoved: boolean
   start(clock: Clock): void
   /** Resolves when no write of the guard's file is pending. */
   close(): Promise<unknown>
@@ -59,7 +61,7 @@ export async function openCopyGuard(
         return false
       },
     )
-  const [built, fileId] = await Promise.all([
+  const [{ isMoved = false, ...built }, fileId] = await Promise.all([
     buildLocationRecord(start),
     readFileId(metadataDirectory),
   ])
@@ -82,6 +84,7 @@ export async function openCopyGuard(
   return {
     guard,
     isCopied: (built.fileId ?? fileId) !== fileId,
+    isMoved,
     start: scheduleAdvance,
     close() {
       cancelTimer?.()
@@ -91,7 +94,7 @@ export async function openCopyGuard(
 }
 
 /** The result has the `fileId` of the previous start. */
-async function buildLocationRecord(start: Start): Promise<LocationRecord> {
+async function buildLocationRecord(start: Start): Promise<LocationRecord & { isMoved?: boolean }> {
   const { config, durable, random, logEvent } = start
   const { nodeAdvertised: address, nodeListener: listener } = config
   const bound = `host ${hostname()}, listener ${formatHostPort(listener.host, listener.port)}`
@@ -116,10 +119,11 @@ async function buildLocationRecord(start: Start): Promise<LocationRecord> {
     previous?.lineage.origin ?? '',
     startId,
   )
+  const isMoved = previous !== null && previous.location !== location
   // Port 0 means a different port at every start.
   if (previous === null || address.port === 0 || !isSameAddress(previous.address, address)) {
     const state = await stateFromMetadata(start, previous, isReadable)
-    return { address, location, state, lineage, peers: [], fileId: previous?.fileId }
+    return { address, location, state, lineage, peers: [], fileId: previous?.fileId, isMoved }
   }
   // If this node's host or listener has changed, forget each peer's last known start. The nodes may
   // have been restored from backups of different ages, and must not reject each other as stale.
@@ -127,7 +131,7 @@ async function buildLocationRecord(start: Start): Promise<LocationRecord> {
     previous.location === location ? peer : { ...peer, lastStart: null },
   )
   const state = previous.state === 'relocated' ? 'relocated' : 'settled'
-  return { address, location, state, lineage, peers, fileId: previous.fileId }
+  return { address, location, state, lineage, peers, fileId: previous.fileId, isMoved }
 }
 
 /**

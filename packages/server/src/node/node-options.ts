@@ -92,6 +92,8 @@ export interface ClusterNodeOptions {
   readonly objectStoreProblem?: string | undefined
   /** A store with the data of earlier clusters. It is only read. */
   readonly sourceObjectStore?: ObjectStore | undefined
+  /** The node's files were copied or moved to another host since its previous start. */
+  readonly mayBeClone?: boolean | undefined
   /**
    * Stores the partition logs, and the file in which every node records its position in the
    * metadata log. `FormerDisk` is the disk interface of earlier releases.
@@ -155,6 +157,6 @@ export interface ClusterNodeOptions {
 }
 
 export function objectStorePorts(options: ClusterNodeOptions) {
-  const { objectStore, objectStoreProblem, sourceObjectStore } = options
-  return { objectStore, objectStoreProblem, sourceObjectStore }
+  const { objectStore, objectStoreProblem, sourceObjectStore, mayBeClone } = options
+  return { objectStore, objectStoreProblem, sourceObjectStore, mayBeClone }
 }

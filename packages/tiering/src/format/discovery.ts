@@ -8,8 +8,9 @@ import {
   type ObjectStore,
   ObjectStoreError,
 } from '@trimaran/common/object-store'
+import { nullIfLost } from '../operational-error.ts'
 import { listKeys } from './document.ts'
-import { manifestsPrefix, parseKey, partitionPrefix } from './keys.ts'
+import { manifestsPrefix, type ParsedKey, parseKey, partitionPrefix } from './keys.ts'
 import {
   firstObjectKey,
   type Manifest,
@@ -93,18 +94,26 @@ const hasLaterOffsets = ({ log }: Manifest, { log: other }: Manifest): boolean =
  * new leader reuses a sequence number only if its predecessor did not commit it.
  */
 async function listCandidates(store: ObjectStore, prefix: string): Promise<string[]> {
-  let keys: string[] = []
-  let newest = { sequence: -1, leaderEpoch: -1 }
+  const all: ParsedKey[] = []
   for await (const key of listKeys(store, manifestsPrefix(prefix))) {
     const parsed = parseKey(key)
-    if (parsed?.reference !== key) continue
-    const order = parsed.sequence - newest.sequence || parsed.leaderEpoch - newest.leaderEpoch
-    if (order < 0) continue
-    if (order > 0) keys = []
-    keys.push(key)
-    newest = parsed
+    if (parsed?.reference === key) all.push(parsed)
   }
-  return keys
+  all.sort((a, b) => a.sequence - b.sequence || a.leaderEpoch - b.leaderEpoch)
+  const last = all.at(-1)
+  if (last === undefined) return []
+  // After an undetected rollback to a disk snapshot, the abandoned history has higher sequence
+  // numbers until it is swept, but lower leader epochs and earlier times.
+  const ofLastLeader = all.reduce((a, b) => (b.leaderEpoch >= a.leaderEpoch ? b : a))
+  const timeOf = async ({ reference }: ParsedKey): Promise<number | undefined> =>
+    (await readManifest(store, reference).catch(nullIfLost))?.writtenWallMs
+  const isAbandoned =
+    ofLastLeader !== last &&
+    ((await timeOf(ofLastLeader)) ?? Infinity) > ((await timeOf(last)) ?? Infinity)
+  const { sequence, leaderEpoch } = isAbandoned ? ofLastLeader : last
+  return all
+    .filter(each => each.sequence === sequence && each.leaderEpoch === leaderEpoch)
+    .map(each => each.reference)
 }
 
 const isUploadedWith =

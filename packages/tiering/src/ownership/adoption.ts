@@ -63,7 +63,8 @@ function requireNewerEpoch({ image, store }: TierContext, log: RemoteLog): void 
   throw new TierError(
     'notOwner',
     `${store.location}${log.manifestKey} was uploaded after an earlier recovery that the metadata ` +
-      'lack. Run `trimaran quorum recover` once more, so that no epoch or producer ID is reused.',
+      'lack. If that was a trial on a copy of the disks, delete the objects under its tier ID. ' +
+      'Otherwise run `trimaran quorum recover` once more, so that no epoch or producer ID is reused.',
   )
 }
 

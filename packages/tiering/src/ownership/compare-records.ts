@@ -3,10 +3,11 @@
  * one disk snapshot assign the same leader epochs, so epochs cannot distinguish them.
  */
 import { ClusterError, type Offset } from '@trimaran/common'
-import type { ObjectStore } from '@trimaran/common/object-store'
+import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
 import type { PartitionLog } from '@trimaran/log'
 import { readForUpload } from '@trimaran/log/tiering'
 import { type BatchHeader, batchSizeBytes, readBatchHeader } from '@trimaran/protocol'
+import { orLoss } from '../audit/check.ts'
 import { readChunk } from '../format/chunk.ts'
 import { corruptObject } from '../format/document.ts'
 import { chunkKey } from '../format/keys.ts'
@@ -21,7 +22,8 @@ function* headersOf(batches: Uint8Array): Generator<BatchHeader> {
 
 /**
  * Returns the first offset in [from, to) at which the records differ, or null. Histories do not
- * converge again, so equal logs cost one chunk, and others a binary search.
+ * converge again, so equal logs cost one chunk, and others a binary search. It rejects if lost
+ * objects leave the result open.
  */
 export async function findFirstDifference(
   store: ObjectStore,
@@ -30,32 +32,41 @@ export async function findFirstDifference(
   [from, to]: readonly [Offset, Offset],
 ): Promise<Offset | null> {
   let difference: Offset | null = null
+  let loss: ObjectStoreError | null = null
   let [low, high] = [from, to]
   while (low < high) {
     const offset: Offset = difference === null ? high - 1 : Math.floor((low + high) / 2)
     const { entry, records } = await readChunkAt(store, manifest, offset)
     const [start, end] = [Math.max(low, entry.baseOffset), Math.min(high, entry.endOffset)]
-    // An empty chunk stands for records that were lost before their upload, and proves nothing.
-    if (records.length > 0) {
+    if (records instanceof ObjectStoreError) {
+      loss = records
+      // The difference may begin in the lost records.
+      if (difference !== null) difference = start
+    } else if (records.length > 0) {
+      // An empty chunk stands for records that were lost before their upload, and proves nothing.
       const found = await compareChunk(log, records, start, end)
       if (found === null) low = end
       else difference = found
     }
     if (low < end) high = start
   }
+  if (difference === null && loss !== null) throw loss
   return difference
 }
 
 async function readChunkAt(store: ObjectStore, manifest: Manifest, offset: Offset) {
   const covers = (each: Extent): boolean => each.baseOffset <= offset && offset < each.endOffset
   const page = manifest.pages.find(covers)
-  const segment = (page ? await readPage(store, page) : manifest.segments).find(covers)
-  const chunks = segment ? await readIndex(store, segment) : []
+  const segments = page ? await orLoss(readPage(store, page)) : manifest.segments
+  if (segments instanceof ObjectStoreError) return { entry: page as Extent, records: segments }
+  const segment = segments.find(covers)
+  const chunks = segment ? await orLoss(readIndex(store, segment)) : []
+  if (chunks instanceof ObjectStoreError) return { entry: segment as Extent, records: chunks }
   const entry = chunks.find(covers)
   if (segment === undefined || entry === undefined)
     throw corruptObject(store.location + manifest.log.manifestKey, `lacks offset ${offset}`)
-  const { records } = await readChunk(store, chunkKey(segment.key, chunks.indexOf(entry)), entry)
-  return { entry, records }
+  const chunk = readChunk(store, chunkKey(segment.key, chunks.indexOf(entry)), entry)
+  return { entry, records: await orLoss(chunk.then(({ records }) => records)) }
 }
 
 async function compareChunk(

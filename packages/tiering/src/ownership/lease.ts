@@ -7,7 +7,7 @@
  * `nextToken`. Clones draw different tokens, so after two renewals one of them finds a token that
  * it does not know.
  */
-import { type BrokerId, randomUuid, Semaphore } from '@trimaran/common'
+import { type BrokerId, randomUuid, Semaphore, sleepFor } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import type { Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
@@ -22,6 +22,7 @@ import {
 } from './owner-object.ts'
 import {
   activeTier,
+  changeTier,
   tierContentionError,
   replaceTier,
   updateAttemptsMax,
@@ -31,6 +32,28 @@ import {
 /** The broker that renewed the lease last. A token is `BROKER_ID:RANDOM`. */
 export const leaseHolderOf = ({ lease }: Tier): BrokerId | null =>
   lease.nextToken === null ? null : Number.parseInt(lease.nextToken, 10)
+
+/**
+ * Appended to `nextToken` by a cluster that lost the lease to a running clone, and so was not
+ * rolled back. A marker in the bucket would also apply to later copies of the same snapshot.
+ */
+const displacedSuffix = ':displaced'
+
+export const isDisplaced = ({ lease }: Tier): boolean =>
+  lease.nextToken?.endsWith(displacedSuffix) === true
+
+export function markDisplaced(context: TierContext, lost: Tier): Promise<void> {
+  const { nextToken } = lost.lease
+  return changeTier(context, tier =>
+    nextToken === null || tier.lease.nextToken !== nextToken || isDisplaced(tier)
+      ? null
+      : { ...tier, lease: { ...tier.lease, nextToken: nextToken + displacedSuffix } },
+  )
+}
+
+/** A running cluster renews twice within this many task intervals, which excludes its clones. */
+const cloneWaitIntervals = 3
+const clonePollsPerInterval = 4
 
 export class OwnershipConflict extends TierError {
   readonly tierId: string
@@ -85,6 +108,7 @@ export class Lease {
   #heldTierId: string | null = null
   /** The lease when this broker started. A cluster with a copy of the disks has its tokens too. */
   #initialLease: Tier['lease'] | null = null
+  #hasWaitedForOriginal = false
 
   constructor(context: TierContext) {
     this.#context = context
@@ -102,7 +126,8 @@ export class Lease {
         await this.#recreateOwner(tier, token)
         continue
       }
-      if (owner === null || owner.token === token || owner.token === nextToken) {
+      const ownTokens = [token, nextToken, nextToken?.replace(displacedSuffix, '')]
+      if (owner === null || ownTokens.includes(owner.token)) {
         this.#lostInTier = null
         if (owner !== null) this.#heldTierId = tier.id
         return { tier, owner }
@@ -157,12 +182,33 @@ export class Lease {
   renew(token: string | null): Promise<void> {
     const isRenewed = (tier: Tier): boolean => ![token, null].includes(tier.lease.token)
     return this.#renewals.run(async () => {
+      if (this.#context.mayBeClone && !this.#hasWaitedForOriginal) await this.#waitForOriginal()
+      this.#hasWaitedForOriginal = true
       for (let attempt = 0; attempt < updateAttemptsMax; attempt++) {
         const state = await this.check()
         if (isRenewed(state.tier) || (await this.#advance(state))) return
       }
       throw tierContentionError()
     })
+  }
+
+  /**
+   * A recent copy has valid tokens, and would win the lease because it renews twice at its start.
+   * This gives a running original the time to renew first, and then throws.
+   */
+  async #waitForOriginal(): Promise<void> {
+    const { clock, config } = this.#context
+    const startedMs = clock.monotonicMs()
+    for (;;) {
+      const { tier, owner } = await this.check()
+      const initial = this.#initialLease ?? tier.lease
+      if (owner === null || ![initial.token, initial.nextToken].includes(owner.token)) return
+      const intervalMs = owner.taskIntervalMs ?? config().taskIntervalMs
+      const ownerAgeMs = clock.wallMs() - owner.writtenWallMs
+      const waitedMs = Math.max(ownerAgeMs, clock.monotonicMs() - startedMs)
+      if (waitedMs >= cloneWaitIntervals * intervalMs) return
+      await sleepFor(clock, intervalMs / clonePollsPerInterval)
+    }
   }
 
   /** Returns true if a token was written and committed. */

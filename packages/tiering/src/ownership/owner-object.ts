@@ -30,6 +30,8 @@ export interface Owner {
   readonly writtenWallMs: number
   /** How often the writer renews its lease. Earlier releases omit it. */
   readonly taskIntervalMs?: number
+  /** The tier was created by a node that had started from copied files. */
+  readonly isCreatedByCopy?: boolean | undefined
 }
 
 export const directoryIdsOf = ({ brokers }: Image): string[] =>
@@ -50,6 +52,7 @@ export function encodeOwner(
     createdWallMs: previous?.createdWallMs ?? writtenWallMs,
     writtenWallMs,
     taskIntervalMs: context.config().taskIntervalMs,
+    isCreatedByCopy: previous === null ? context.mayBeClone : previous.isCreatedByCopy,
   }
   return encodeJson('owner', owner)
 }

@@ -8,12 +8,8 @@
 import { partitionKey, type TopicId } from '@trimaran/common'
 import type { Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
-import { encodeJson } from '../format/document.ts'
+import { isDisplaced, markDisplaced } from './lease.ts'
 import { findNewerLogs } from './newer-logs.ts'
-
-/** Shows the other brokers, and this one after a restart, that the cluster was not rolled back. */
-const displacedKey = ({ id, lease }: Tier): string =>
-  `${id}/displaced-${String(lease.nextToken).replace(':', '-')}`
 
 interface Conflict {
   readonly tierId: string
@@ -52,7 +48,7 @@ export class RollbackGuard {
   }
 
   async onLeaseLost(tier: Tier, ownerToken: string): Promise<void> {
-    const { store, image } = this.#context
+    const { image } = this.#context
     if (this.#conflict?.tierId !== tier.id) {
       const outdatedPartitions = new Set<string>()
       this.#conflict = { tierId: tier.id, firstToken: ownerToken, outdatedPartitions, state: 'new' }
@@ -61,9 +57,9 @@ export class RollbackGuard {
     if (conflict.state === 'displaced') return
     // The history before a rollback has ended, so it cannot write while this broker is running.
     const sawOtherCluster = this.#heldTierId === tier.id || conflict.firstToken !== ownerToken
-    if (sawOtherCluster || (await store.get(displacedKey(tier))) !== null) {
+    if (sawOtherCluster || isDisplaced(tier)) {
       conflict.outdatedPartitions.clear()
-      await store.put(displacedKey(tier), [encodeJson('displaced', null)])
+      await markDisplaced(this.#context, tier)
       conflict.state = 'displaced'
     }
     if (conflict.state !== 'new') return

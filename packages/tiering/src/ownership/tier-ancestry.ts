@@ -129,6 +129,8 @@ export async function findSuccessors(context: TierContext, sourceId: string): Pr
   }
   const isOwn = (copy: Candidate): boolean =>
     copy.owner?.directoryIds.some(id => directoryIds.has(id)) === true &&
+    // A drill on copied disks has the same directory IDs, and may run while the original is down.
+    (copy.owner.isCreatedByCopy !== true || context.mayBeClone === true) &&
     [source, ...copies]
       .filter(({ id }) => ancestorsOf(copy).includes(id))
       .every(ancestor => isSuccessor(copy, ancestor, context.config().taskIntervalMs))

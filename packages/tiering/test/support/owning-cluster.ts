@@ -282,7 +282,14 @@ export class OwningCluster {
       endOffset,
       epochs: [{ epoch: leaderEpoch, startOffset: 0 }],
     }
-    await store.put(log.manifestKey, [encodeJson('manifest', { topicName: topic, log, ...list })])
+    await store.put(log.manifestKey, [
+      encodeJson('manifest', {
+        writtenWallMs: this.world.clock.wallMs(),
+        topicName: topic,
+        log,
+        ...list,
+      }),
+    ])
     const request = {
       ...brokerIdentity(this.brokers[leader - 1].context),
       tierId,
