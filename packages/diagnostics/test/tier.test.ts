@@ -49,6 +49,7 @@ test.each([
   ['tierFailing', 'credentials', failing('delete', 'denied')],
   ['tierFailing', 'newReason', failing('newOperation', 'newReason')],
   ['tierUnavailable', 'topics truncate', failing('read', 'missing')],
+  ['tierUnavailable', 'after the last lost one', failing('integrity', 'missing')],
   ['tierUnavailable', 'ISR', failing('bootstrap', 'unavailable')],
   ['tierUnavailable', 'trimaran restore', { state: 'restoring' }],
   ['tierUnavailable', 'quorum recovery', { state: 'adopting' }],

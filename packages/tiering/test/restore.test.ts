@@ -167,6 +167,17 @@ describe('the plan', () => {
     }
   })
 
+  test('does not suggest an earlier tier that has no backup', async () => {
+    const { world, lost } = await start()
+    const { base } = await replace(lost)
+    await world.run(recoveryPointMs)
+    for (const key of world.bucket.objects.keys())
+      if (key.startsWith(`${lost.base.tier.id}/backups/`)) world.bucket.objects.delete(key)
+    const { tierId, warnings } = await planRestore(world.bucket)
+    expect(tierId).toBe(base.tier.id)
+    expect(warnings.join()).not.toContain('--tier')
+  })
+
   test('uses inherited backups until a restored cluster has its own', async () => {
     const { world, lost } = await start()
     lost.base.isStopped = true

@@ -98,7 +98,7 @@ const showStatus = (remedies: Remedies): Remedy => ({
 function fixesFor({ operation, reason }: NodeFailure): Remedy[] {
   const isLost = ['read', 'integrity'].includes(operation) && fixes.get(reason) === repairObject
   const skip =
-    'If it cannot be restored, "trimaran topics truncate TOPIC -p PARTITION --before OFFSET", with the offset from the error message, lets consumers continue. That deletes its records and all earlier ones.'
+    'If it cannot be restored, "trimaran topics truncate TOPIC -p PARTITION --before OFFSET", with the offset after the last lost one, lets consumers continue. That deletes its records and all earlier ones.'
   return [fixes.get(reason) ?? [], isLost ? skip : []].flat().map(text => ({ text, command: null }))
 }
 

@@ -41,9 +41,13 @@ async function isSuperseded(
 const isInherited = (tierId: string, all: readonly RestoreSource[]): boolean =>
   all.some(({ backup }) => backup.inherited.some(({ id }) => id === tierId))
 
-function warnIfCopy({ tierId, backup }: RestoreSource, warnings: string[]): void {
+function warnIfCopy(
+  { tierId, backup }: RestoreSource,
+  all: readonly RestoreSource[],
+  warnings: string[],
+): void {
   const parent = backup.inherited.at(-1)
-  if (parent === undefined) return
+  if (parent === undefined || !all.some(each => each.tierId === parent.id)) return
   warnings.push(
     `Tier ID ${tierId} continues ${parent.id} after a restore, fork or quorum recovery. If that was only a trial, use --tier ${parent.id}.`,
   )
@@ -94,7 +98,7 @@ export async function chooseSource(
     )
   const [chosen] = candidates
   if (chosen !== undefined) {
-    if (requestedId === null) warnIfCopy(chosen, warnings)
+    if (requestedId === null) warnIfCopy(chosen, sources, warnings)
     return chosen
   }
   const problem =
