@@ -111,6 +111,8 @@ export interface ReplicaFetchResult {
    * keep their copies of those records, and sets this field only if the follower has some of them.
    */
   readonly missingFromOffset: Offset | null
+  /** With a divergence or OFFSET_OUT_OF_RANGE: disabling tiering has deleted the missing prefix. */
+  readonly wasPrefixTiered: boolean
   /**
    * The leader's largest epoch not above the follower's last epoch, and its end offset, to which
    * the follower truncates.

@@ -206,6 +206,20 @@ test('disabling keeps the records of the longest replica, and reports no loss', 
   expect(tiered.cluster.told.map(({ kind }) => kind)).not.toContain('replica.salvaged')
 })
 
+test('a follower that lags behind the local start at the disabling reports no loss', async () => {
+  await using tiered = await start({ replicas: [1, 2], configs: keepLocal })
+  tiered.cluster.unreachable.add(2)
+  await tiered.change({ isr: [1] })
+  await tiered.fill(2)
+  tiered.leader.log.incrementLogStartOffset(20)
+  tiered.cluster.controller.commit([{ kind: 'resetRemoteLogs', topicId: tiered.topic.id }])
+  await tiered.configure({ 'remote.storage.enable': 'false' })
+  tiered.cluster.unreachable.delete(2)
+  await tiered.run()
+  const truncations = tiered.cluster.told.filter(({ kind }) => kind === 'log.truncated')
+  expect(truncations).toMatchObject([{ facts: { reason: 'behind', to: 20, records: 15 } }])
+})
+
 test('a replica that was down during the disabling also defers to longer logs', async () => {
   await using tiered = await withNewLeader()
   const { tiering } = tiered.manager

@@ -20,7 +20,8 @@ export const draftMetadataFileName = 'stray.json.copying'
  * - `unknownTopic`: the cluster metadata has neither the topic nor a record of its deletion.
  * - `tail`: the leader was missing records not known to be committed. This is normal after a
  *   failover.
- * - `outdated`: the replica was rebuilt, because it had missed deletions by compaction.
+ * - `outdated`: the replica was rebuilt, because it had missed deletions by compaction or by
+ *   disabling tiered storage.
  * - `moved`: the partition was reassigned to other brokers.
  * - `damaged`: the log is corrupt.
  * - `unidentified`: the directory had no readable `partition.metadata`.

@@ -140,6 +140,7 @@ export class FollowerSide {
     const action = follower.decide(requested, result, partition.log)
     if (result.wasElectedUncleanly) follower.isLeaderUnclean = true
     follower.leaderMissingFromOffset = result.missingFromOffset
+    follower.wasLeaderPrefixTiered = result.wasPrefixTiered
     if (action.kind === 'append')
       partition.mayHaveLastCopyOfPrefix = result.missingFromOffset !== null
     try {
@@ -252,7 +253,7 @@ export class FollowerSide {
       this.#context.missingPrefixes.setIntentionallyDeletedBelow(
         partition.log,
         leaderLogStartOffset,
-        partition.remote?.manifestKey === null,
+        follower.wasLeaderPrefixTiered,
       )
     partition.clampHighWatermark()
     this.#fetchPurgatory.wake(partition)

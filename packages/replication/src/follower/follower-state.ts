@@ -73,6 +73,7 @@ export class FollowerState {
    * before that, as of its last response.
    */
   leaderMissingFromOffset: Offset | null = null
+  wasLeaderPrefixTiered = false
   /** The error from the reads that prepare a truncation. It is handled with the next response. */
   truncationFailure: Error | null = null
 

@@ -207,11 +207,18 @@ function truncationOptions(
   const isOutdated =
     truncation.kind === 'rebuild' &&
     (follower.isProbing || follower.leaderMissingFromOffset === null)
+  // The user deleted the remote records that would connect this log to the leader's, along with the
+  // remote copy of its own. That is no data loss.
+  const wasDeletedByDisabling =
+    truncation.kind === 'restart' &&
+    follower.wasLeaderPrefixTiered &&
+    highWatermark <= truncation.offset
+  const lossReason = isUncleanElection ? 'uncleanElection' : 'cut'
   return {
     toOffset: truncation.kind === 'truncate' ? truncation.offset : null,
     leaderLogStartOffset: truncation.leaderLogStartOffset,
     highWatermark,
-    reason: isOutdated ? 'outdated' : isUncleanElection ? 'uncleanElection' : 'cut',
+    reason: isOutdated || wasDeletedByDisabling ? 'outdated' : lossReason,
     mayBeLastCopy: truncation.kind === 'rebuild' && !isOutdated,
   }
 }

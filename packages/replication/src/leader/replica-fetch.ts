@@ -111,7 +111,11 @@ export class ReplicaFetches {
     if (!position.isProgressRecorded) this.#recordProgress(partition, position)
     const diverging = findDivergence(partition, position)
     if (!diverging) return this.#readRecords(partition, position, responseLimits)
-    const missingFromOffset = this.#context.missingPrefixes.get(partition.log)?.fromOffset ?? null
+    const prefix = this.#context.missingPrefixes.get(partition.log)
+    const missingFromOffset = prefix?.fromOffset ?? null
+    // With a manifest, the prefix is what the bucket has lost, and not what a user deleted.
+    const wasPrefixTiered =
+      prefix?.isTiered === true && partition.remoteOrEmpty.manifestKey === null
     const fields =
       diverging === 'outOfRange'
         ? {
@@ -119,7 +123,7 @@ export class ReplicaFetches {
             logStartOffset: partition.log.logStartOffset,
           }
         : { diverging }
-    return buildResult(position, partition, { ...fields, missingFromOffset })
+    return buildResult(position, partition, { ...fields, missingFromOffset, wasPrefixTiered })
   }
 
   #readRecords(
@@ -312,7 +316,12 @@ function buildResult(
   fields: Partial<
     Pick<
       ReplicaFetchResult,
-      'errorCode' | 'diverging' | 'records' | 'logStartOffset' | 'missingFromOffset'
+      | 'errorCode'
+      | 'diverging'
+      | 'records'
+      | 'logStartOffset'
+      | 'missingFromOffset'
+      | 'wasPrefixTiered'
     >
   >,
 ): ReplicaFetchResult {
@@ -324,6 +333,7 @@ function buildResult(
     highWatermark: partition?.highWatermark ?? -1,
     logStartOffset: fields.logStartOffset ?? partition?.logStartOffset ?? -1,
     missingFromOffset: fields.missingFromOffset ?? null,
+    wasPrefixTiered: fields.wasPrefixTiered ?? false,
     diverging: fields.diverging ?? null,
     wasElectedUncleanly: (partition?.uncleanEpoch ?? -1) > position.lastFetchedEpoch,
     records: fields.records ?? emptyBytes,

@@ -48,6 +48,7 @@ const fetchResult: FieldsOf<ReplicaFetchResult> = {
   records: bytes(8),
   wasElectedUncleanly: bool(9),
   missingFromOffset: nullable(int(15)),
+  wasPrefixTiered: bool(16),
 }
 
 const request: FieldsOf<ReplicaFetchRequest> = {
