@@ -84,3 +84,10 @@ test('journal files show a failure until the same operation recovers', () => {
   expect(evaluateStoppedCluster(events.slice(0, 2)).rule).toBe('tierFailing')
   expect(evaluateStoppedCluster(events).rule).toBe('well')
 })
+
+test('a mistyped key prefix does not lead to the advice to delete records', () => {
+  const failures = [failing('read', 'missing'), failing('ownership', 'missing', false)]
+  const verdict = JSON.stringify(verdictOf({ failures: failures.flatMap(each => each.failures) }))
+  expect(verdict).not.toContain('truncate')
+  expect(verdict).toContain('rsm.config.key.prefix')
+})

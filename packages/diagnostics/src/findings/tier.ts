@@ -95,10 +95,21 @@ const showStatus = (remedies: Remedies): Remedy => ({
   command: remedies.clientCommand('tier status', null),
 })
 
-function fixesFor({ operation, reason }: NodeFailure): Remedy[] {
+const checkLocation =
+  "The cluster's owner object is missing, so the settings may name the wrong location. Check the bucket and rsm.config.key.prefix on every broker, and restart those that you correct."
+
+const isOwnerMissing = (cluster: ClusterState): boolean =>
+  tierStatuses(cluster)
+    .flatMap(({ failures }) => failures)
+    .some(({ operation, reason }) => operation === 'ownership' && reason === 'missing')
+
+function fixesFor({ operation, reason }: NodeFailure, cluster: ClusterState): Remedy[] {
+  // Under a wrong prefix, intact records look lost, and truncating would still delete them.
+  if (reason === 'missing' && isOwnerMissing(cluster))
+    return [{ text: checkLocation, command: null }]
   const isLost = ['read', 'integrity'].includes(operation) && fixes.get(reason) === repairObject
-  const skip =
-    'If it cannot be restored, "trimaran topics truncate TOPIC -p PARTITION --before OFFSET", with the offset after the last lost one, lets consumers continue. That deletes its records and all earlier ones.'
+  const offset = operation === 'read' ? 'from the error message' : 'after the last lost one'
+  const skip = `If it cannot be restored, "trimaran topics truncate TOPIC -p PARTITION --before OFFSET", with the offset ${offset}, lets consumers continue. That deletes its records and all earlier ones.`
   return [fixes.get(reason) ?? [], isLost ? skip : []].flat().map(text => ({ text, command: null }))
 }
 
@@ -122,7 +133,7 @@ function describeFailures(
         event.facts.operation === operation &&
         ids.includes(event.node),
     ),
-    remedies: [...fixesFor(first), showStatus(remedies)],
+    remedies: [...fixesFor(first, cluster), showStatus(remedies)],
   }
 }
 
@@ -136,7 +147,7 @@ function inactiveTier(cluster: ClusterState, remedies: Remedies) {
     return {
       sentence: 'A restore from tiered storage has not finished.',
       remedies: [
-        ...persistentFailures(cluster).flatMap(fixesFor),
+        ...persistentFailures(cluster).flatMap(each => fixesFor(each, cluster)),
         { text, command: remedies.clientCommand('restore', null) },
       ],
     }
@@ -144,7 +155,10 @@ function inactiveTier(cluster: ClusterState, remedies: Remedies) {
   if (!states.has('adopting')) return null
   return {
     sentence: 'The cluster is reading the state of tiered storage after a quorum recovery.',
-    remedies: [...persistentFailures(cluster).flatMap(fixesFor), showStatus(remedies)],
+    remedies: [
+      ...persistentFailures(cluster).flatMap(each => fixesFor(each, cluster)),
+      showStatus(remedies),
+    ],
   }
 }
 
@@ -223,13 +237,17 @@ export const tierFailing: HealthRule = (cluster, remedies) => {
 
 function lagCause(
   status: TierStatus & { readonly node: NodeId },
+  cluster: ClusterState,
   remedies: Remedies,
 ): { readonly cause: string; readonly remedies: readonly Remedy[] } {
   const { node, failures, delayedBy } = status
   const operation = status.backupAgeMs > status.pendingAgeMs ? 'backup' : 'upload'
   const failure = failures.find(each => each.operation === operation)
   if (failure !== undefined)
-    return { cause: tierReasonText(failure.reason), remedies: fixesFor({ ...failure, node }) }
+    return {
+      cause: tierReasonText(failure.reason),
+      remedies: fixesFor({ ...failure, node }, cluster),
+    }
   if (operation === 'upload' && delayedBy === 'openTransaction') {
     const command = remedies.clientCommand('transactions list', null, '--open')
     return {
@@ -255,7 +273,7 @@ export const tierLag: HealthRule = (cluster, remedies) => {
     .filter(each => recoveryPointAgeMs(each) > each.recoveryPointTargetMs + lagGraceMs)
     .sort((a, b) => recoveryPointAgeMs(b) - recoveryPointAgeMs(a))
   if (worst === undefined) return null
-  const { cause, remedies: found } = lagCause(worst, remedies)
+  const { cause, remedies: found } = lagCause(worst, cluster, remedies)
   return {
     rule: 'tierLag',
     severity: 'warn',
