@@ -45,6 +45,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   salvage: ['log/src/recovery/salvage.ts'],
   'log-check': ['log/src/scrub/check-log.ts'],
   scrub: ['replication/src/scrub/{damaged-logs,pass,verifier}.ts'],
+  'log-comparison': ['replication/src/follower/{log-comparison,unverified-logs}.ts'],
   'replica-health': ['replication/src/repair/{health-machine,decision-table}.ts'],
   grpc: ['transport/src/grpc/library.ts'],
   monitoring: [

@@ -29,6 +29,7 @@ import {
   Scrubber,
   type HostedPartition,
   type ReplicationStatus,
+  type UnverifiedMarker,
 } from '@trimaran/replication'
 import { parseAuthorizerSettings } from './access/settings.ts'
 import type { CheckStores } from './api/tls-store-changes.ts'
@@ -92,6 +93,7 @@ export interface BrokerOptions {
   readonly diskReport?: LifecycleOptions['diskReport']
   /** Reports a disk whose I/O has stopped completing. */
   readonly hungDisk?: LifecycleOptions['hungDisk']
+  readonly unverifiedMarker?: UnverifiedMarker | null | undefined
   readonly areReadsStalled?: (logDirectory: string) => boolean
   /** True while the node cannot serve clients, so that its partitions should fail over. */
   readonly wantsFencing?: LifecycleOptions['wantsFencing']
@@ -425,6 +427,7 @@ function createReplicaManager(
       },
     },
     brokerEpoch: () => lifecycle.brokerEpoch,
+    unverifiedMarker: options.unverifiedMarker,
     hungDisk: {
       isHung: () => options.hungDisk?.stall?.isHung === true,
       areReadsStalled: logDirectory => options.areReadsStalled?.(logDirectory) === true,

@@ -492,7 +492,6 @@ export class RaftDriver {
     const isSame =
       now?.history === before?.history &&
       now?.epoch === before?.epoch &&
-      now?.hasForked === before?.hasForked &&
       now?.committedOffset === before?.committedOffset
     if (!isSame) listener.checkpointChanged?.()
     const { directoryId } = this.#raft.state

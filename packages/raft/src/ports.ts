@@ -35,8 +35,6 @@ export interface QuorumCheckpoint {
   readonly history: HistoryName | null
   readonly epoch: QuorumEpoch
   readonly committedOffset: Offset
-  /** The node withdrew because a second set of voters had committed different entries. */
-  readonly hasForked?: boolean
 }
 
 export interface Snapshot {

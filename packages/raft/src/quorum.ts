@@ -203,8 +203,7 @@ export class Quorum {
     const history = this.#durableHistory
     if (history === null) return null
     const committedOffset = Math.min(this.committedOffset, this.durableEndOffset)
-    const hasForked = this.withdrawal?.cause === 'outdatedVoters'
-    return { history, epoch: this.#durableEpoch, committedOffset, ...(hasForked && { hasForked }) }
+    return { history, epoch: this.#durableEpoch, committedOffset }
   }
 
   get committedPosition(): CommittedPosition {

@@ -5,6 +5,7 @@ import { permanentLease } from './leader-lease.ts'
 import { replicationMetrics } from './metrics.ts'
 import { ReplicationThrottle } from './replication-throttle.ts'
 import type { AllServices, Services } from './services.ts'
+import type { UnverifiedLogs } from './follower/unverified-logs.ts'
 import { FullDisks } from './full-disks.ts'
 import { directoriesOf, jbodOf } from './log-dirs.ts'
 import { PartitionEventLogger } from './partition-event-logger.ts'
@@ -16,6 +17,7 @@ import type { ReplicaManagerOptions } from './types.ts'
 export interface ManagerServices extends AllServices {
   /** Null while neither this broker nor the cluster uses tiered storage. */
   tiering: Tiering | null
+  unverifiedLogs: UnverifiedLogs | null
 }
 
 type ManagerParts = 'table' | 'imminentFetches' | 'takeOffline' | 'onTruncationError'
@@ -40,6 +42,7 @@ export function createServices(
     fullDisks: new FullDisks(brokerId, directoriesOf(logs), storageErrors),
     jbod,
     tiering: null,
+    unverifiedLogs: null,
     stalledDirs: jbod && new StalledDirs(clock, jbod),
     throttles: {
       leader: new ReplicationThrottle(base, 'leader', metrics.throttledBytesOut),

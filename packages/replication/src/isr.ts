@@ -65,3 +65,9 @@ export const roleIn = (
   brokerId: BrokerId,
 ): 'leader' | 'follower' | 'leaderless' =>
   leader === brokerId ? 'leader' : leader === noLeader ? 'leaderless' : 'follower'
+
+/**
+ * The partition epoch of a fetch that only compares records, and acknowledges none. To an earlier
+ * release it looks outdated, so that leader does not add the follower to the ISR either.
+ */
+export const comparisonPartitionEpoch = -2

@@ -69,7 +69,7 @@ export class Partition implements HostedPartition {
    * can precede the replica's removal.
    */
   mayHaveLastCopyOfPrefix = false
-  /** The latest epoch in which this replica won an unclean election, since the broker started. */
+  /** The latest epoch in which this replica won an unclean election or led an unverified log. */
   uncleanEpoch: LeaderEpoch = -1
   /**
    * True until a log from a previous process has caught up with a leader, because it may have lost

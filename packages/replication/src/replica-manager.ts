@@ -17,6 +17,7 @@ import { MissingRecords } from './repair/missing-records.ts'
 import { checkRecoveredEpoch } from './repair/recovered-epoch.ts'
 import { Flusher } from './flusher.ts'
 import { FollowerSide } from './follower/follower-side.ts'
+import { UnverifiedLogs } from './follower/unverified-logs.ts'
 import { ImminentFetches } from './imminent-fetches.ts'
 import { createServices, type ManagerServices, startTieringIfUsed } from './create-services.ts'
 import { connectLogDirs } from './jbod.ts'
@@ -182,6 +183,12 @@ export class ReplicaManager {
     this.#stepRunner.run(this.#applyDelta(delta))
   }
 
+  /** A snapshot from the quorum leader does not show whether it continues the local metadata. */
+  onRemoteSnapshot(): void {
+    const marker = this.#options.unverifiedMarker
+    if (!this.#isStarted && marker?.cause === null) marker.set('snapshot')
+  }
+
   #startTieringIfUsed(): void {
     startTieringIfUsed(this.#context, this.#options, {
       reviewLeader: partition => this.#leaderSide.applyDecisions(partition),
@@ -222,12 +229,14 @@ export class ReplicaManager {
     }
     const isAssigned = (topicId: TopicId, partition: number): boolean =>
       partitionOf(image, topicId, partition)?.replicas.includes(this.#context.brokerId) === true
-    const { logs } = this.#options
+    const { logs, unverifiedMarker } = this.#options
     this.#missing.forgetUnassigned(isAssigned)
     const stored = this.#context.jbod?.placements() ?? [...logs.logs(), ...logs.corruptLogs()]
     for (const { topicId, partition } of stored) {
       if (!isAssigned(topicId, partition)) yield this.#delete(topicId, partition)
     }
+    if (unverifiedMarker?.cause)
+      this.#context.unverifiedLogs = new UnverifiedLogs(logs, unverifiedMarker)
     this.#housekeeping.start()
     configureThrottles(this.#context)
     yield* this.#apply(changes, new Set(), false)
@@ -281,6 +290,7 @@ export class ReplicaManager {
       this.#health?.act(partition)
       return
     }
+    this.#context.unverifiedLogs?.onLeading(partition, image)
     if (!isNewEpoch) {
       this.#leaderSide.onMetadata(partition, image)
       this.#health?.act(partition)

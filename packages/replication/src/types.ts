@@ -45,7 +45,16 @@ export interface ReplicaManagerOptions {
    */
   readonly replicasPerTurn?: number
   readonly hungDisk?: HungDiskEffects
+  readonly unverifiedMarker?: UnverifiedMarker | null | undefined
   readonly tier?: TierOptions
+}
+
+/** Records durably that the logs may have been written under another metadata log. */
+export interface UnverifiedMarker {
+  /** `replaced` by an operator, or by the quorum leader's `snapshot`. Null if it is not set. */
+  readonly cause: string | null
+  set(cause: 'snapshot'): void
+  remove(): void
 }
 
 /** The options of tiered storage. */

@@ -48,6 +48,7 @@ import { PeerMonitor } from './node/peer-monitor.ts'
 import { type PeerServices, servePeerRequest } from './node/peer-requests.ts'
 import { SnapshotLoader } from './node/snapshot-loader.ts'
 import { RequestGate } from './node/request-gate.ts'
+import { openUnverifiedMarker } from './node/unverified-logs-marker.ts'
 import { OverrideMonitor } from './overrides/override-monitor.ts'
 import { createHashing } from '@trimaran/runtime/hashing'
 import type { Wait } from './readiness/unmet-conditions.ts'
@@ -166,6 +167,7 @@ export class ClusterNode {
     const parts = { disks, failed: this.#diskFailed, image: () => this.image, metrics, memory }
     const logs = (this.#logs = broker && openLogs(options, broker, { ...this.#ports, ...parts }))
     if (broker === null) guarded.makeDirectory(config.logDirectory)
+    const unverifiedMarker = logs && openUnverifiedMarker(options, guarded, logs)
     disks.startWriteBehind()
     this.broker =
       broker === null || logs === null
@@ -184,6 +186,7 @@ export class ClusterNode {
             diskReport: () => disks.report(),
             areReadsStalled: path => disks.areReadsStalled(path),
             hungDisk,
+            unverifiedMarker,
             wantsFencing: () => this.#snapshotLoader.isProlonged,
             ...(options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }),
           })
@@ -525,6 +528,7 @@ export class ClusterNode {
         const toOffset = snapshot.id.endOffset
         const isLocal = toOffset === this.#options.durable.snapshot?.id.endOffset
         this.#events.snapshotLoaded({ fromOffset: this.image.endOffset, toOffset, isLocal })
+        if (!isLocal) this.broker?.replicas.onRemoteSnapshot()
         this.#metadataLog.reset()
         this.#snapshotLoader.start(snapshot)
       },

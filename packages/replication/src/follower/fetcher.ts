@@ -369,7 +369,6 @@ export class ReplicaFetcher {
       listed.push({
         topicId: partition.topicId,
         partition: partition.partition,
-        ...requested,
         partitionEpoch: partition.image.partitionEpoch,
         logStartOffset: partition.log.logStartOffset,
         remoteOffsetCount: partition.log.logStartOffset - partition.logStartOffset,
@@ -380,6 +379,7 @@ export class ReplicaFetcher {
         // A replica with a full disk would drop the records, but still needs the leader's log start
         // offset.
         maxBytes: follower.isDiskFull ? 1 : maxBytes,
+        ...requested,
       })
     }
     this.#changed.clear()

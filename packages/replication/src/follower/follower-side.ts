@@ -12,6 +12,8 @@ import type { Partition } from '../partition.ts'
 import { type ApplyResult, ReplicaFetcher, type FetcherServices } from './fetcher.ts'
 import { type FetchPosition, type FollowerAction, FollowerState } from './follower-state.ts'
 import { type TruncationRequest, LogTruncator, type LogTruncatorServices } from './log-truncator.ts'
+import { LogComparison } from './log-comparison.ts'
+import type { UnverifiedLogs } from './unverified-logs.ts'
 import { hasGapBeforeMarkers, mayMissTombstone, oldOpenTransactions } from './missed-deletions.ts'
 import type { ReplicaBootstrap } from '../tier/replica-bootstrap.ts'
 
@@ -27,6 +29,7 @@ type Context = Services<
 > &
   FetcherServices &
   LogTruncatorServices & {
+    readonly unverifiedLogs: UnverifiedLogs | null
     readonly tiering: {
       readonly recoveredLogs: { ensureCompared(partition: Partition): boolean }
       readonly bootstrap: Pick<ReplicaBootstrap, 'planRestart' | 'discards'>
@@ -75,8 +78,27 @@ export class FollowerSide {
       isCompactedOrInternal(partition) &&
       !partition.hasLostPrefixSinceStartup &&
       !isInIsrOrElr(partition.image, this.#context.brokerId)
+    const { unverifiedLogs, brokerId } = this.#context
+    if (unverifiedLogs?.has(partition))
+      this.#compare(
+        partition,
+        follower,
+        () => unverifiedLogs.allowsRebuild && !isInIsrOrElr(partition.image, brokerId),
+      )
     partition.following = follower
     this.#fetcher(leader).add(partition, follower)
+  }
+
+  #compare(partition: Partition, follower: FollowerState, mayRebuild: () => boolean): void {
+    follower.comparison ??= new LogComparison(partition, {
+      mayRebuild,
+      refetch: () => this.refetch(partition),
+      onUnreadable: offset =>
+        this.#log('warn', 'cannot compare log with the leader', partition, {
+          offset,
+          hint: 'a batch is unreadable; run trimaran verify after its repair',
+        }),
+    })
   }
 
   unfollow(partition: Partition): void {
@@ -137,14 +159,20 @@ export class FollowerSide {
     result: ReplicaFetchResult,
   ): ApplyResult {
     if (this.#context.tiering?.recoveredLogs.ensureCompared(partition) === false) return 'backOff'
-    const action = follower.decide(requested, result, partition.log)
+    // Such a leader's log may be unverified. This fetch may have added the replica to the ISR.
+    if (result.wasElectedUncleanly && !follower.isLeaderUnclean)
+      this.#compare(partition, follower, () => false)
     if (result.wasElectedUncleanly) follower.isLeaderUnclean = true
+    const compared =
+      follower.comparison?.isDone === false && follower.comparison.onResponse(requested, result)
+    if (typeof compared === 'string') return compared
+    const action = compared || follower.decide(requested, result, partition.log)
     follower.leaderMissingFromOffset = result.missingFromOffset
     follower.wasLeaderPrefixTiered = result.wasPrefixTiered
     if (action.kind === 'append')
       partition.mayHaveLastCopyOfPrefix = result.missingFromOffset !== null
     try {
-      if (follower.isProbing) return this.#restorePrefix(partition, follower, result)
+      if (follower.isProbing && !compared) return this.#restorePrefix(partition, follower, result)
       return this.#perform(partition, follower, action)
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
@@ -207,11 +235,14 @@ export class FollowerSide {
         return this.#truncate(partition, follower, {
           kind: 'truncate',
           offset: action.toOffset,
+          isForked: action.isForked,
           leaderLogStartOffset: action.leaderLogStartOffset,
         })
       case 'restart':
+      case 'rebuild':
         return this.#truncate(partition, follower, {
-          kind: 'restart',
+          kind: action.kind,
+          isForked: action.isForked,
           offset: action.atOffset,
           leaderLogStartOffset: action.atOffset,
         })
@@ -268,6 +299,8 @@ export class FollowerSide {
     const { log } = partition
     const { records, leaderLogStartOffset } = action
     follower.matchesLeaderLog = true
+    if (follower.comparison !== null) this.#context.unverifiedLogs?.onVerified(partition)
+    follower.comparison = null
     follower.isDiskFull =
       records.length > 0 && !this.#context.fullDisks.mayReplicate(partition, records)
     if (records.length > 0 && !follower.isDiskFull) {
@@ -364,6 +397,7 @@ export class FollowerSide {
    * within a leader epoch.
    */
   #applyStale(partition: Partition, follower: FollowerState, result: ReplicaFetchResult): void {
+    if (follower.comparison !== null) return
     if (result.errorCode !== errorCodes.NONE || result.diverging) return
     if (result.leaderEpoch === follower.leaderEpoch)
       this.#raiseHighWatermark(partition, follower, result.highWatermark)

@@ -17,12 +17,17 @@ export type FollowerAction =
    * The logs have diverged. The follower truncates and fetches again, since it may need to truncate
    * further.
    */
-  | { readonly kind: 'truncate'; readonly toOffset: Offset; readonly leaderLogStartOffset: Offset }
+  | {
+      readonly kind: 'truncate'
+      readonly toOffset: Offset
+      readonly leaderLogStartOffset: Offset
+      readonly isForked?: boolean
+    }
   /**
    * The leader's log does not continue this one. The follower empties its log and restarts at the
    * leader's log start offset.
    */
-  | { readonly kind: 'restart'; readonly atOffset: Offset }
+  | { readonly kind: 'restart' | 'rebuild'; readonly atOffset: Offset; readonly isForked?: boolean }
   /**
    * The follower's next records are only in tiered storage, so it restarts its log after the last
    * uploaded offset.
@@ -36,6 +41,16 @@ export type FollowerAction =
       readonly leaderLogStartOffset: Offset
     }
   | { readonly kind: 'error'; readonly errorCode: number }
+
+/** See log-comparison.ts. */
+interface Comparison {
+  readonly isDone: boolean
+  nextFetch(): Omit<FetchPosition, 'currentLeaderEpoch'>
+  onResponse(
+    requested: FetchPosition,
+    result: ReplicaFetchResult,
+  ): FollowerAction | 'again' | 'idle' | 'backOff'
+}
 
 /**
  * The follower state of a partition for one leader epoch. It checks each response against the
@@ -76,6 +91,8 @@ export class FollowerState {
   wasLeaderPrefixTiered = false
   /** The error from the reads that prepare a truncation. It is handled with the next response. */
   truncationFailure: Error | null = null
+  /** Set from the start of a comparison until the leader accepts an ordinary fetch. */
+  comparison: Comparison | null = null
 
   constructor(leader: BrokerId, leaderEpoch: LeaderEpoch) {
     this.leader = leader
@@ -87,6 +104,7 @@ export class FollowerState {
       currentLeaderEpoch: this.leaderEpoch,
       fetchOffset: this.isProbing ? Number.MAX_SAFE_INTEGER : log.logEndOffset,
       lastFetchedEpoch: log.latestEpoch,
+      ...(this.comparison?.isDone === false && this.comparison.nextFetch()),
     }
   }
 

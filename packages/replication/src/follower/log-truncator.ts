@@ -20,6 +20,8 @@ export interface TruncationRequest {
    * The producer state at `offset`, if the log restarts after the last offset in tiered storage.
    */
   readonly producers?: ProducerStates
+  /** Another quorum accepted the records, so any of them may have been committed. */
+  readonly isForked?: boolean | undefined
 }
 
 /** The reason in the `log.truncated` event, for each kind of truncation. */
@@ -191,7 +193,7 @@ export class LogTruncator {
 }
 
 function truncationOptions(
-  { highWatermark, image, config }: Partition,
+  { highWatermark, logEndOffset, image, config }: Partition,
   follower: FollowerState,
   truncation: TruncationRequest,
 ): TruncationOptions {
@@ -211,13 +213,14 @@ function truncationOptions(
   // remote copy of its own. That is no data loss.
   const wasDeletedByDisabling =
     truncation.kind === 'restart' &&
+    !truncation.isForked &&
     follower.wasLeaderPrefixTiered &&
     highWatermark <= truncation.offset
   const lossReason = isUncleanElection ? 'uncleanElection' : 'cut'
   return {
     toOffset: truncation.kind === 'truncate' ? truncation.offset : null,
     leaderLogStartOffset: truncation.leaderLogStartOffset,
-    highWatermark,
+    highWatermark: truncation.isForked ? logEndOffset : highWatermark,
     reason: isOutdated || wasDeletedByDisabling ? 'outdated' : lossReason,
     mayBeLastCopy: truncation.kind === 'rebuild' && !isOutdated,
   }

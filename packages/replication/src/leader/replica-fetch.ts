@@ -6,6 +6,7 @@ import { isThrottledReplica } from '../replication-throttle.ts'
 import type { Services } from '../services.ts'
 import { findDivergingEpoch } from '../epoch-ends.ts'
 import { FileFetch } from '../file-fetch.ts'
+import { comparisonPartitionEpoch } from '../isr.ts'
 import { leaderEpochError } from '../partition-table.ts'
 import type { Partition } from '../partition.ts'
 import { tryCompleteDeleteRecords } from './delete-records.ts'
@@ -65,6 +66,7 @@ export class ReplicaFetches {
     const leader = partition.leading
     if (!leader || position.currentLeaderEpoch !== leader.leaderEpoch) return
     if (findDivergence(partition, position)) return
+    if (position.partitionEpoch === comparisonPartitionEpoch) return
     const { clock, table, throttles } = this.#context
     const { session, partitionEpoch, fetchOffset, logStartOffset } = position
     const isThrottled =

@@ -45,13 +45,13 @@ export function readQuorumCheckpoint(
 /** Without `expectedId`, the checkpoint of any directory is accepted. */
 export function parseQuorumCheckpoint(text: string, expectedId?: Uuid): QuorumCheckpoint | null {
   try {
-    const { directoryId, history, epoch, committedOffset, hasForked } = JSON.parse(text) ?? {}
+    const { directoryId, history, epoch, committedOffset } = JSON.parse(text) ?? {}
     const isValid =
       typeof history === 'string' &&
       Number.isSafeInteger(epoch) &&
       Number.isSafeInteger(committedOffset)
     return isValid && directoryId === (expectedId ?? directoryId)
-      ? { history, epoch, committedOffset, ...(hasForked === true && { hasForked }) }
+      ? { history, epoch, committedOffset }
       : null
   } catch (error) {
     if (error instanceof SyntaxError) return null
@@ -62,8 +62,7 @@ export function parseQuorumCheckpoint(text: string, expectedId?: Uuid): QuorumCh
 /**
  * Returns the data directory's checkpoint, after checking it against the metadata log that the node
  * starts with.
- * @throws ClusterError WRONG_DIRECTORY if the two belong to different quorum histories, or if the
- * metadata log was discarded after a fork
+ * @throws ClusterError WRONG_DIRECTORY if the two belong to different quorum histories
  */
 export function verifiedCheckpoint(
   { vote, entries, snapshot }: DurableState,
@@ -72,19 +71,12 @@ export function verifiedCheckpoint(
   others?: OtherDirectories,
 ): QuorumCheckpoint | null {
   const recorded = readQuorumCheckpoint(disk, location)
-  const isEmpty = entries.length === 0 && snapshot === null
-  // Both sides of a fork assign the same leader epochs, so replication would not truncate the logs.
-  if (isEmpty && recorded?.hasForked)
-    throw new ClusterError(
-      'WRONG_DIRECTORY',
-      `${location.logDirectory} was used by a second quorum, and may hold records that the cluster does not have; ` +
-        'move the log directories away, and start empty or from a backup without its metadata directory',
-    )
   if (recorded === null) {
     // A replaced directory has no checkpoint, nor has one written with metadata format 1. A node
     // with partitions but an empty metadata log has been in a quorum and has lost that log.
     const isLost =
-      isEmpty &&
+      entries.length === 0 &&
+      snapshot === null &&
       (hasPartitions(disk, location.logDirectory) || others?.hasOrphanedPartitions() === true)
     return isLost
       ? { history: null, epoch: 0, committedOffset: 0 }

@@ -147,8 +147,8 @@ function withdrawalText({ cause, peer, history }: Withdrawal, localHistory: stri
       return (
         `Node ${peer} is a voter that this node's metadata does not list, and has committed different metadata. ` +
         'This happens after a restore from a backup that predates a change of the voters. ' +
-        'Stop the restored node and move its directories away: only they have the records that it has accepted since. ' +
-        'Start it empty, or from the backup without its metadata directory. Restart any other node that has withdrawn.'
+        'Stop the restored node, move its metadata directory away and restart it. It quarantines the records that their leaders lack. ' +
+        'Restart any other node that has withdrawn.'
       )
     case 'aheadOfRecovery':
       return `Node ${peer} is in a quorum that was recovered from a node with less metadata than this one has. ${choice}`

@@ -34,7 +34,7 @@ export function buildRaftConfig(
     bootstrapHistoryId: newHistoryId(ports),
     // How long a new sole voter waits before it bootstraps a quorum.
     bootstrapDelayMs: config.foundingDelayMs ?? 0,
-    restoreDelayMs: config.isMetadataCopied || recorded?.hasForked ? restoreDelayMs : 0,
+    restoreDelayMs: config.isMetadataCopied === true ? restoreDelayMs : 0,
     externalCheckpoint: recorded,
     formatVersion: newestFormatVersion,
     electionTimeoutMs: settings.number('controller.quorum.election.timeout.ms'),

@@ -1,0 +1,64 @@
+import { ClusterError } from '@trimaran/common'
+import type { LogDirectory, LogDirs, PartitionLog } from '@trimaran/log'
+import type { PartitionImage } from '@trimaran/metadata'
+import { jbodOf } from '../log-dirs.ts'
+import type { Partition } from '../partition.ts'
+import type { UnverifiedMarker } from '../types.ts'
+
+/**
+ * The logs that may have been written under another metadata log, and have not been compared
+ * since (log-comparison.ts). The marker is removed with the last of them.
+ */
+export class UnverifiedLogs {
+  /** Any long outage ends with a snapshot, which is too common a reason to replace a log. */
+  readonly allowsRebuild: boolean
+  readonly #logs: LogDirectory | LogDirs
+  readonly #pending: Set<PartitionLog>
+  #marker: UnverifiedMarker | null
+
+  constructor(logs: LogDirectory | LogDirs, marker: UnverifiedMarker) {
+    this.allowsRebuild = marker.cause !== 'snapshot'
+    this.#logs = logs
+    this.#pending = new Set([...logs.logs()].filter(log => log.sizeBytes > 0))
+    this.#marker = marker
+    this.#removeMarkerIfDone()
+  }
+
+  has({ log }: Partition): boolean {
+    return this.#pending.has(log)
+  }
+
+  /** A leader has nothing to compare with. Its followers do so, as after an unclean election. */
+  onLeading(partition: Partition, { leaderEpoch, isr, replicas }: PartitionImage): void {
+    if (!this.has(partition)) return
+    partition.uncleanEpoch = leaderEpoch
+    if (isr.length === replicas.length) this.onVerified(partition)
+  }
+
+  onVerified({ log }: Partition): void {
+    if (!this.#pending.has(log)) return
+    // A power loss must not undo a truncation after the marker is gone.
+    log
+      .flush()
+      .then(() => {
+        this.#pending.delete(log)
+        if (!log.isClosed) this.#removeMarkerIfDone()
+      })
+      .catch((error: unknown) => {
+        // The log directory reports its own failure, and the next startup compares again.
+        if (!(error instanceof ClusterError)) throw error
+      })
+  }
+
+  #removeMarkerIfDone(): void {
+    for (const log of this.#pending) {
+      if (this.#logs.log(log.topicId, log.partition) === log) return
+      this.#pending.delete(log)
+    }
+    const jbod = jbodOf(this.#logs)
+    for (const { topicId, partition } of jbod?.placements() ?? [])
+      if (jbod?.isOffline(topicId, partition)) return
+    this.#marker?.remove()
+    this.#marker = null
+  }
+}
