@@ -48,6 +48,7 @@ import { PeerMonitor } from './node/peer-monitor.ts'
 import { type PeerServices, servePeerRequest } from './node/peer-requests.ts'
 import { SnapshotLoader } from './node/snapshot-loader.ts'
 import { RequestGate } from './node/request-gate.ts'
+import { TransferWaiter } from './node/transfer-waiter.ts'
 import { openUnverifiedMarker } from './node/unverified-logs-marker.ts'
 import { OverrideMonitor } from './overrides/override-monitor.ts'
 import { createHashing } from '@trimaran/runtime/hashing'
@@ -65,12 +66,6 @@ import type { UnreachablePeer } from '@trimaran/transport/rpc/peer-links'
 import { PeerRpc } from '@trimaran/transport/rpc/peer-rpc'
 
 export type { ClusterNodeOptions } from './node/node-options.ts'
-
-/**
- * How long shutdown waits for a leadership transfer. Container runtimes send SIGKILL ten seconds
- * after SIGTERM, and the other half of that time is for closing the logs.
- */
-const leadershipTransferTimeoutMs = 5_000
 
 /**
  * One node: wires the Raft quorum, controller and broker to the injected ports. It has no sockets
@@ -116,7 +111,7 @@ export class ClusterNode {
   readonly #peerMonitor: PeerMonitor
   readonly #startGate: RequestGate
   readonly #disconnectedPeers = new Set<NodeId>()
-  #abortTransfer: () => void = () => {}
+  readonly #transfer = new TransferWaiter()
   #overrides: OverrideMonitor | null = null
   #stopping: Promise<void> | null = null
 
@@ -383,7 +378,7 @@ export class ClusterNode {
     this.#activation.halt()
     this.#startGate.rejectAll()
     this.#snapshotLoader.gate?.rejectAll()
-    this.#abortTransfer()
+    this.#transfer.abort()
   }
 
   async #shutdown(handOver: boolean): Promise<void> {
@@ -411,12 +406,7 @@ export class ClusterNode {
    */
   #awaitTransfer(done: Promise<void> | undefined): Promise<void> {
     if (done === undefined || this.#isMajorityDown()) return Promise.resolve()
-    return new Promise((resolve, reject) => {
-      const deadlineMs = this.#ports.clock.monotonicMs() + leadershipTransferTimeoutMs
-      const cancel = this.#ports.clock.wakeAt(deadlineMs, resolve)
-      this.#abortTransfer = resolve
-      done.finally(cancel).then(resolve, reject)
-    })
+    return this.#transfer.wait(this.#ports.clock, done)
   }
 
   /** Returns true if too many voters are down to form a majority. */
@@ -577,7 +567,7 @@ export class ClusterNode {
     this.#rpc.onPeerDown(nodeId)
     this.raft.peerDisconnected(nodeId)
     this.controller?.peerDisconnected(nodeId)
-    if (this.#isMajorityDown()) this.#abortTransfer()
+    if (this.#isMajorityDown()) this.#transfer.abort()
   }
 
   #onPeerReachable(nodeId: NodeId): void {
