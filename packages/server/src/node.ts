@@ -67,6 +67,14 @@ import { PeerRpc } from '@trimaran/transport/rpc/peer-rpc'
 
 export type { ClusterNodeOptions } from './node/node-options.ts'
 
+type NodePorts = Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent' | 'checkStores'> & {
+  readonly hashing: Hashing
+  readonly threads: Threads
+  readonly emit: EmitEvent
+  readonly readEvents: ReadEvents
+  readonly inspection: Inspection
+}
+
 /**
  * One node: wires the Raft quorum, controller and broker to the injected ports. It has no sockets
  * and no protocol logic, so production and the simulator use the same class.
@@ -88,13 +96,7 @@ export class ClusterNode {
   readonly #options: ClusterNodeOptions
   readonly #failStop: FailStop
   /** The dependencies injected into the components. They become no-ops when the node halts. */
-  readonly #ports: Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent' | 'checkStores'> & {
-    readonly hashing: Hashing
-    readonly threads: Threads
-    readonly emit: EmitEvent
-    readonly readEvents: ReadEvents
-    readonly inspection: Inspection
-  }
+  readonly #ports: NodePorts
   readonly #disks: NodeDisks
   readonly #loader: MetadataLoader
   readonly #snapshotLoader: SnapshotLoader
@@ -116,7 +118,7 @@ export class ClusterNode {
   #stopping: Promise<void> | null = null
 
   constructor(options: ClusterNodeOptions) {
-    const { config, random } = (this.#options = options)
+    const { config } = (this.#options = options)
     this.metrics = options.metrics ?? new MetricsRegistry()
     this.journal = options.journal ?? new Journal()
     const ports = { ...options, nodeId: config.nodeId, emit: this.journal.emit }
@@ -124,17 +126,7 @@ export class ClusterNode {
     this.#failStop = new FailStop(ports, () => this.#haltComponents())
     const { clock, logEvent, emit } = this.#failStop
     this.#events = new NodeEvents(config.nodeId, this.journal, options.links, { clock, emit })
-    this.#ports = {
-      clock,
-      random,
-      hashing: createHashing(random),
-      threads: this.#failStop.threads(options.threads ?? inlineThreads),
-      logEvent,
-      emit,
-      readEvents: query => this.journal.read(query),
-      checkStores: options.checkStores,
-      inspection: this.#inspection(clock.monotonicMs()),
-    }
+    this.#ports = this.#createPorts()
     const settings = new Settings(config.properties)
     const diskPorts = { ...this.#ports, metrics: this.metrics, failed: this.#diskFailed }
     const disks = (this.#disks = new NodeDisks(options, settings, diskPorts))
@@ -422,6 +414,22 @@ export class ClusterNode {
     if (this.#channel === undefined) throw error
     this.#logs?.invalidateIncarnationMarker()
     this.#failStop.fail(error)
+  }
+
+  #createPorts(): NodePorts {
+    const { random, threads, checkStores } = this.#options
+    const { clock, logEvent, emit } = this.#failStop
+    return {
+      clock,
+      random,
+      hashing: createHashing(random),
+      threads: this.#failStop.threads(threads ?? inlineThreads),
+      logEvent,
+      emit,
+      readEvents: query => this.journal.read(query),
+      checkStores,
+      inspection: this.#inspection(clock.monotonicMs()),
+    }
   }
 
   #createRaft(settings: Settings): RaftDriver {
