@@ -366,6 +366,9 @@ importers:
       '@trimaran/terminal':
         specifier: workspace:*
         version: link:../terminal
+      '@trimaran/testkit':
+        specifier: workspace:*
+        version: link:../testkit
       commander:
         specifier: 'catalog:'
         version: 15.1.0

@@ -178,6 +178,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'server',
     'storage',
     'terminal',
+    'testkit',
   ],
 }
 

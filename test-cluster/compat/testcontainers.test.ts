@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { KafkaContainer } from '@testcontainers/kafka'
-import { Wait } from 'testcontainers'
+import { GenericContainer, Wait } from 'testcontainers'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { buildTimeoutMs, ComposeCluster, docker, hasDocker } from '../support/docker.ts'
 import { copyJars, javaArguments, hasJava } from '../support/java.ts'
@@ -21,6 +21,35 @@ describe.skipIf(!hasDocker)("testcontainers' modules for Kafka with another imag
     for (const name of Object.values(image)) await docker('tag', 'trimaran:latest', name)
   }, buildTimeoutMs)
   afterAll(() => docker('rmi', ...Object.values(image)))
+
+  test('the test server works behind mapped ports', { timeout }, async () => {
+    const ports = [9092, 9093, 9094]
+    await using container = await new GenericContainer(image.withKraft)
+      .withCommand('test-server --host 0.0.0.0 --port 9092 --control-port 8080'.split(' '))
+      .withEnvironment({ TRIMARAN_TEST_TOKEN: 'secret' })
+      .withExposedPorts(8080, ...ports)
+      .withWaitStrategy(Wait.forAll([Wait.forHttp('/livez', 8080), Wait.forHealthCheck()]))
+      .start()
+    const mapped = (port: number) => `${container.getHost()}:${container.getMappedPort(port)}`
+    const call = async (method: string, body = {}) => {
+      const response = await fetch(`http://${mapped(8080)}/v1/${method}`, {
+        method: 'POST',
+        headers: { authorization: 'Bearer secret' },
+        body: JSON.stringify(body),
+      })
+      const { result, error } = await response.json()
+      expect(error).toBeUndefined()
+      return result
+    }
+    const { brokers } = await call('advertise', { brokers: ports.map(mapped) })
+    for (const nodeId of [1, 2, 3]) await call('kill', { nodeId })
+    await call('reset')
+    await call('faults.inject', { name: 'retriable-produce-error' })
+    await write(kafkaJs(brokers), 'orders', 'order-1')
+    await call('assert.exactlyOnce', { output: 'orders', expected: [{ value: 'order-1' }] })
+    await call('faults.verify')
+    expect(await read(kafkaJs(brokers), 'orders')).toBe('order-1')
+  })
 
   test.each([
     ['KRaft', () => new KafkaContainer(image.withKraft).withWaitStrategy(whenServing)],

@@ -18,6 +18,7 @@ import { schemas } from './program/schemas.ts'
 import { completion, script, scripts } from './program/scripts.ts'
 import { acls, quotas, security, users } from './program/security.ts'
 import { strays } from './program/strays.ts'
+import { testServer } from './program/test-server.ts'
 import { tier } from './program/tier.ts'
 import { topics } from './program/topics.ts'
 import { transactions } from './program/transactions.ts'
@@ -46,6 +47,7 @@ const commands: readonly CommandDefinition[] = [
   perf,
   chaos,
   lab,
+  testServer,
   scripts,
   script,
   security,

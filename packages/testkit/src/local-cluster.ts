@@ -319,6 +319,7 @@ export class LocalCluster extends Cluster implements TestCluster {
       clientId: this.ownClientId,
       timeoutMs: this.waitMs,
       login: this.credentials(),
+      dial: this.#parts.dial,
     })
     return this.#cachedTopicClient
   }

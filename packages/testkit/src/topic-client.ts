@@ -3,6 +3,7 @@ import { Buffer } from 'node:buffer'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError } from '@trimaran/common'
 import {
+  type ClientOptions,
   ClusterClient,
   Producer,
   earliest,
@@ -45,6 +46,7 @@ export class TopicClient {
     readonly clientId: string
     readonly timeoutMs: number
     readonly login: Login
+    readonly dial: ClientOptions['dial']
   }) {
     const { timeoutMs, login, ...rest } = options
     this.#client = new ClusterClient({

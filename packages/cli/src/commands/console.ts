@@ -10,7 +10,7 @@ import type { ServedConsole } from '@trimaran/console/serve'
 import { bold, dim, printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import {
-  isContainerConsole,
+  isContainerService,
   readConsoleLocation,
   writeHealthAddress,
 } from '@trimaran/container/image/health'
@@ -77,7 +77,7 @@ export async function openConsole(options: Options, command: Command): Promise<v
  */
 function targetsRemoteCluster(): boolean {
   const { env } = process
-  if (isContainerConsole() || env['KAFKA_BROKERS']) return true
+  if (isContainerService() || env['KAFKA_BROKERS']) return true
   if (readConsoleLocation() !== null) return false
   return (
     Boolean(env[bootstrapServerEnvVar] || env[contextEnvVar]) ||
@@ -129,7 +129,7 @@ function resolveBrokers({ bootstrapServer, security }: Options, areExplicit: boo
     areExplicit || brokersFromEnv === ''
       ? { bootstrapServers: bootstrapServer, security }
       : { bootstrapServers: brokersFromEnv }
-  if (isContainerConsole() && /^(?:localhost|127\.)/.test(brokers.bootstrapServers)) {
+  if (isContainerService() && /^(?:localhost|127\.)/.test(brokers.bootstrapServers)) {
     printWarning(
       `${brokers.bootstrapServers} refers to this container unless it uses host networking. Set the brokers in KAFKA_BROKERS; ZK_HOSTS is ignored.`,
     )
@@ -144,7 +144,7 @@ async function serve(
 ): Promise<void> {
   const {
     port = defaultPort,
-    host = isContainerConsole() ? '0.0.0.0' : '127.0.0.1',
+    host = isContainerService() ? '0.0.0.0' : '127.0.0.1',
     schemaRegistryUrl,
     schemaDir,
   } = options
@@ -176,7 +176,7 @@ async function serve(
       schemaDir: schemaDir ?? null,
     },
   })
-  if (isContainerConsole())
+  if (isContainerService())
     writeHealthAddress({ host, port: Number(new URL(served.url).port || 80) })
   const stopPrompt = printConsoleLink(
     served,

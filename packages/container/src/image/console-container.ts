@@ -3,7 +3,7 @@
  * container.
  */
 import type { EnvironmentVariables } from './environment.ts'
-import { markContainerConsole } from './health.ts'
+import { markContainerService } from './health.ts'
 import { containerUser } from './ownership.ts'
 
 const cmakVariable = /^(?:ZK_HOSTS|KAFKA_MANAGER_\w+)$/
@@ -20,11 +20,11 @@ export function isCmakEnvironment(variables: EnvironmentVariables): boolean {
 }
 
 /**
- * Prepares this process to run as the container's standalone console, and drops root privileges.
+ * Prepares this process to run as the container's console or test server, and drops root.
  */
-export function prepareContainerConsole(assignments: EnvironmentVariables): void {
+export function prepareContainerService(assignments: EnvironmentVariables): void {
   Object.assign(process.env, assignments)
-  markContainerConsole()
+  markContainerService()
   if (process.getuid?.() !== 0) return
   try {
     process.setgroups?.([containerUser.gid])

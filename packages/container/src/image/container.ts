@@ -1,5 +1,5 @@
 import type { CommandLine } from './command-line.ts'
-import { prepareContainerConsole, isCmakEnvironment } from './console-container.ts'
+import { prepareContainerService, isCmakEnvironment } from './console-container.ts'
 import { parseEnvAssignments, type EnvironmentVariables } from './environment.ts'
 import { findProgram, execProgram } from './exec-program.ts'
 import { extractRedpandaArguments, translateRedpanda } from './redpanda.ts'
@@ -28,10 +28,11 @@ export async function runContainer(
   const [name] = rest
   if (
     name === 'console' ||
+    name === 'test-server' ||
     (name === undefined && isCmakEnvironment({ ...environment, ...assignments }))
   ) {
-    prepareContainerConsole(assignments)
-    return cli.run(['console', ...rest.slice(1)])
+    prepareContainerService(assignments)
+    return cli.run([name ?? 'console', ...rest.slice(1)])
   }
   if (name === 'security') Object.assign(process.env, assignments, { TRIMARAN_CONTAINER: 'true' })
   if (name === 'chart') {

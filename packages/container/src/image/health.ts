@@ -53,10 +53,10 @@ export function readConsoleLocation(): {
   }
 }
 
-let isConsoleProcess = false
-export const markContainerConsole = (): void => void (isConsoleProcess = true)
-/** Returns true if the console is the main process of the image's container. */
-export const isContainerConsole = (): boolean => isConsoleProcess
+let isServiceProcess = false
+export const markContainerService = (): void => void (isServiceProcess = true)
+/** Returns true if the console or test server is the main process of the image's container. */
+export const isContainerService = (): boolean => isServiceProcess
 
 /**
  * Logs the readiness lines that Testcontainers and scripts wait for: those of a ZooKeeper-mode

@@ -4,7 +4,7 @@
  * requests for this node directly, and relays the others over the inter-node links.
  */
 import type { HostPort, NodeId } from '@trimaran/common'
-import type { Endpoint } from '@trimaran/metadata'
+import { advertisedAddress, type Endpoint } from '@trimaran/metadata'
 import type { ClusterNode } from '../node.ts'
 import { closedResponse } from '@trimaran/transport/rpc/client-request'
 import type { ServerConfig } from '@trimaran/config/server-config'
@@ -61,10 +61,14 @@ function findTarget(
   const isTargetAddress = (address: HostPort): boolean =>
     address.host === to.host && address.port === to.port
   const isAny = isTargetAddress(anyBroker)
-  const registered = [...node.image.brokers].map(([nodeId, { endpoints, fenced }]) => ({
+  const registered = [...node.image.brokers].map(([nodeId, broker]) => ({
     nodeId,
-    endpoints,
-    fenced,
+    // Metadata responses list a dynamic `advertised.listeners` instead of the registered address.
+    endpoints: broker.endpoints.map(endpoint => ({
+      ...endpoint,
+      ...advertisedAddress(node.image, broker, endpoint.listener),
+    })),
+    fenced: broker.fenced,
   }))
   const self = { nodeId: config.nodeId, endpoints: host.endpoints, fenced: false }
   for (const { nodeId, endpoints, fenced } of [self, ...registered]) {

@@ -98,6 +98,8 @@ export class Cluster implements AsyncDisposable {
       groups: this.#groups,
       topics: this.#topics,
       requestFaults: this.#requestFaults,
+      dynamicConfigs: this.#dynamicConfigs,
+      cancelUnstoppedWarning: () => this.#cancelStopWarning(),
     })
     this.#context = {
       clusterId: this.#clusterId,

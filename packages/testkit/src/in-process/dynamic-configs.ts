@@ -30,6 +30,15 @@ export class DynamicConfigs {
     this.#initialImage = this.#admin.nodes.image ?? undefined
   }
 
+  keepAcrossResets(key: ReturnType<typeof configKey>, name: string, value: string): void {
+    const initial = this.#initialImage
+    const values = new Map(initial?.configs.get(key)).set(name, value)
+    this.#initialImage = initial && {
+      ...initial,
+      configs: new Map(initial.configs).set(key, values),
+    }
+  }
+
   async configureGroup(groupId: string, settings: ConfigValues): Promise<void> {
     checkGroupSettings(groupId, settings)
     const desired = new Map(Object.entries(stringifyConfigs(settings)))

@@ -84,9 +84,15 @@ export function nodeConfig(
     },
   })
   for (const { level, message, fields } of loaded.notices) logEvent(level, message, fields)
+  const host = options.host === '0.0.0.0' ? options.host : loopbackHost
+  const listeners = loaded.listeners.map(listener => ({ ...listener, host }))
   // The voters are not in the settings, since their ports are known only when all nodes listen. So
   // set `peers`, which says whether the node has other nodes to connect to, explicitly.
-  return { ...loaded, links: { ...loaded.links, peers: options.nodes > 1 ? 'some' : 'unknown' } }
+  return {
+    ...loaded,
+    listeners,
+    links: { ...loaded.links, peers: options.nodes > 1 ? 'some' : 'unknown' },
+  }
 }
 
 /** Returns the configuration for a restart, with the ports that the node got at its first start. */

@@ -98,6 +98,12 @@ export function checkStartOptions(options: StartClusterOptions): void {
       ),
       directory: optional(warnOnlyIf(value => value === '', nonEmptyString('a directory path'))),
       logDirs: optional(integer('an integer from 1 to 32', 1, 32)),
+      host: optional(
+        warnOnlyIf(
+          anyValue,
+          mustBe('127.0.0.1 or 0.0.0.0', value => value === '127.0.0.1' || value === '0.0.0.0'),
+        ),
+      ),
       ports: optional(
         warnOnlyIf(
           anyValue,

@@ -23,6 +23,8 @@ export interface StartClusterOptions {
   readonly directory?: string
   /** The number of log directories per node, up to 32. Defaults to 1. See `cluster.logDirs`. */
   readonly logDirs?: number
+  /** The address on which the client ports listen. Nodes still advertise the default, loopback. */
+  readonly host?: '127.0.0.1' | '0.0.0.0'
   /** The client ports, one per node. Defaults to free ports. */
   readonly ports?: readonly number[]
   /** Broker configs for every node. */

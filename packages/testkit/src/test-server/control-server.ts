@@ -1,0 +1,116 @@
+/** The HTTP side of the control API: authentication, routing, limits and error responses. */
+import { hash, timingSafeEqual } from 'node:crypto'
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
+import { AssertionError, ClusterError } from '@trimaran/common'
+import type { CallMethod } from './json-methods.ts'
+import { errorStatuses, methodPrefix, openApiDocument } from './openapi.ts'
+import { routes } from './routes.ts'
+
+/** Enough for a record of Kafka's default maximum size, 1 MiB, in Base64. */
+const bodyBytesMax = 2 << 20
+/** A test has a few waits at a time. With `bodyBytesMax`, this bounds the bodies to 256 MiB. */
+const callsMax = 128
+/** The time allowed for sending a request. The method's own duration does not count. */
+const requestTimeoutMs = 5000
+
+type ErrorCode = keyof typeof errorStatuses
+
+class RequestError extends Error {
+  readonly code: ErrorCode
+
+  constructor(code: ErrorCode, message: string) {
+    super(message)
+    this.code = code
+  }
+}
+
+export function createControlServer(token: string, call: CallMethod): Server {
+  const digest = (text: string): Buffer => hash('sha256', text, 'buffer')
+  let callCount = 0
+
+  async function handle(request: IncomingMessage): Promise<unknown> {
+    const { url = '', headers } = request
+    if (request.method === 'GET' && url === '/livez') return {}
+    if (request.method === 'GET' && url === '/openapi.json') return openApiDocument()
+    const given = /^Bearer (.+)$/i.exec(headers.authorization ?? '')?.[1]
+    if (given === undefined || !timingSafeEqual(digest(given), digest(token)))
+      throw new RequestError(
+        'UNAUTHORIZED',
+        'send the token that the server printed, as "Authorization: Bearer TOKEN"',
+      )
+    // A query string is rejected too: ignoring a selector in it would widen a fault.
+    const method = url.startsWith(methodPrefix) ? url.slice(methodPrefix.length) : ''
+    const route = Object.hasOwn(routes, method) ? routes[method] : undefined
+    if (route === undefined)
+      throw new RequestError(
+        'NOT_FOUND',
+        `unknown path ${url}; use ${methodPrefix} followed by one of ${Object.keys(routes).join(', ')}`,
+      )
+    if (request.method !== 'POST') throw new RequestError('METHOD_NOT_ALLOWED', 'use POST')
+    // `reset` ends the calls that wait for a failure or hold, so it has a reserved slot.
+    if (callCount >= callsMax + (method === 'reset' ? 1 : 0))
+      throw new RequestError('TOO_MANY_REQUESTS', `${callsMax} calls are already in progress`)
+    callCount++
+    try {
+      return { result: await call(method, route, parseBody(await readBody(request))) }
+    } finally {
+      callCount--
+    }
+  }
+
+  // Clients do not retry a POST, so closing an idle connection could race with one and fail a test.
+  const timeouts = {
+    requestTimeout: requestTimeoutMs,
+    connectionsCheckingInterval: 1000,
+    keepAliveTimeout: 0,
+  }
+  return createServer(timeouts, (request, response) => {
+    handle(request)
+      .then(body => send(response, 200, body))
+      .catch((error: Error) => {
+        const code = errorCodeOf(error)
+        if (code === 'UNAUTHORIZED') response.setHeader('www-authenticate', 'Bearer')
+        if (code === 'METHOD_NOT_ALLOWED') response.setHeader('allow', 'POST')
+        send(response, errorStatuses[code], { error: { code, message: error.message } })
+      })
+  })
+}
+
+/** The rest of an oversized body is discarded: closing the socket could lose the response. */
+const readBody = (request: IncomingMessage): Promise<Buffer> =>
+  new Promise((resolve, reject) => {
+    const rejectSize = (): void =>
+      reject(new RequestError('TOO_LARGE', `the body exceeds ${bodyBytesMax} bytes`))
+    if (Number(request.headers['content-length']) > bodyBytesMax) return rejectSize()
+    const chunks: Buffer[] = []
+    let sizeBytes = 0
+    request.on('data', (chunk: Buffer) => {
+      sizeBytes += chunk.length
+      if (sizeBytes > bodyBytesMax) rejectSize()
+      else chunks.push(chunk)
+    })
+    request.on('end', () => resolve(Buffer.concat(chunks))).on('error', reject)
+  })
+
+function parseBody(bytes: Buffer): unknown {
+  try {
+    return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes) || '{}')
+  } catch (error) {
+    throw new RequestError('BAD_REQUEST', `the body is not valid JSON: ${(error as Error).message}`)
+  }
+}
+
+function errorCodeOf(error: Error): ErrorCode {
+  if (error instanceof RequestError) return error.code
+  if (error instanceof ClusterError && error.code === 'BAD_CONFIG') return 'BAD_REQUEST'
+  if (error instanceof ClusterError && error.code === 'RPC_TIMEOUT') return 'TIMEOUT'
+  // A violated invariant of the broker has the same name, but is no bug of the application.
+  if (error instanceof AssertionError) return 'FAILED'
+  return error.name === 'AssertionError' ? 'ASSERTION_FAILED' : 'FAILED'
+}
+
+function send(response: ServerResponse, status: number, body: unknown): void {
+  const text = `${JSON.stringify(body)}\n`
+  response.statusCode = status
+  response.setHeader('content-type', 'application/json').end(text)
+}
