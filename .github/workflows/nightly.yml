@@ -23,7 +23,7 @@ jobs:
           - more-chaos operator disks tiering bounds containers groups
           - tiering-seeds
           - disk-seeds registry-seeds registry
-          - old-clients apache-tools streams on-top migration import
+          - old-clients test-server apache-tools streams on-top migration import
           - tutorials images zookeeper more-console bench-tests
           - installs releases runtimes
           - differential

@@ -100,6 +100,7 @@ const apacheTools = compat('{apache-*,scripts-*,consoles,transactions/apache-*}'
 const images = compat('{images/*,testcontainers}')
 const zookeeper = compat('zookeeper/*')
 const streams = compat('transactions/streams')
+const testServer = compat('test-server')
 const wire = compat('wire-differences')
 const migration = 'test-cluster/recipes/move-from-kafka'
 const install = 'test-cluster/install/*'
@@ -266,7 +267,7 @@ export const stages: readonly Stage[] = [
     name: 'clients',
     about: 'the newest clients in JavaScript, C, Go, Python and Java',
     files: [compat('**/*'), 'test-cluster/groups/{clients,history}'],
-    except: [kafkajs, apacheTools, images, zookeeper, streams, wire],
+    except: [kafkajs, apacheTools, images, zookeeper, streams, testServer, wire],
     usesBuiltPackage: true,
   },
   {
@@ -411,6 +412,12 @@ export const stages: readonly Stage[] = [
     name: 'bench-tests',
     about: "the benchmark's own tests",
     files: ['test-cluster/bench/test/*'],
+  },
+  {
+    tier: 'extended',
+    name: 'test-server',
+    about: "the test server's examples in Python, Java and Go",
+    files: [testServer],
   },
   {
     tier: 'extended',
