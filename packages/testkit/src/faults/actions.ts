@@ -7,7 +7,7 @@ import {
   nonEmptyString,
   optional,
 } from '../in-process/arguments.ts'
-import { removeMembers } from '../in-process/groups.ts'
+import { removeMembers } from '../in-process/remove-members.ts'
 import type { Internals } from '../in-process/internals.ts'
 import { checkName, checkPartition } from '../in-process/option-rules.ts'
 import type { EvictOptions } from './types.ts'

@@ -1,6 +1,6 @@
 import { consumerOffsetsTopic, internalTopics } from '@trimaran/broker'
 import type { NodeId } from '@trimaran/common'
-import { type GroupCoordinator, partitionFor, ShareGroups } from '@trimaran/coordinator'
+import { type GroupCoordinator, partitionFor } from '@trimaran/coordinator'
 import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import { requireSuccess } from './admin.ts'
@@ -8,7 +8,7 @@ import { committedLag, mayHaveConsumed, shareGroupLag } from './lag.ts'
 import type { NodeHandles } from './node-handles.ts'
 import type { Waits } from './waits.ts'
 import { checkName } from './option-rules.ts'
-import { realClock } from './real-clock.ts'
+import { isShareGroup, removeMembers } from './remove-members.ts'
 import type { Offsets } from '../requests/failed-commits.ts'
 
 /** Inspects and deletes groups of all types through their coordinators. */
@@ -146,32 +146,6 @@ export class Groups {
     )
     return committedLag(this.#nodes, topic, new Map([...committed, ...(assumed?.get(name) ?? [])]))
   }
-}
-
-const isShareGroup = (coordinator: GroupCoordinator | null, groupId: string): boolean =>
-  coordinator?.summaryOf(groupId)?.type === 'share'
-
-/**
- * LeaveGroup removes members of classic and consumer groups. A share group member can leave only
- * through a heartbeat.
- */
-export async function removeMembers(
-  coordinator: GroupCoordinator,
-  groupId: string,
-  reason: string,
-  memberIds = [...(coordinator.summaryOf(groupId)?.memberIds() ?? [])],
-): Promise<{ readonly errorCode: number }[]> {
-  if (isShareGroup(coordinator, groupId)) {
-    const groups = new ShareGroups(coordinator, realClock)
-    const unchanged = { rackId: null, subscribedTopicNames: null, clientId: '', clientHost: '' }
-    return Promise.all(
-      memberIds.map(memberId =>
-        groups.heartbeat({ ...unchanged, groupId, memberId, memberEpoch: -1 }),
-      ),
-    )
-  }
-  const members = memberIds.map(memberId => ({ memberId, groupInstanceId: null, reason }))
-  return members.length === 0 ? [] : [await coordinator.leaveGroup({ groupId, members })]
 }
 
 /** Returns true if a retry can succeed: a member has rejoined, or the coordinator has moved. */
