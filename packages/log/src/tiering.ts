@@ -211,7 +211,13 @@ export function readComparedEpoch(log: PartitionLog): LeaderEpoch {
   return Math.max(-1, ...names.map(name => Number(name.slice(comparedMarkerPrefix.length)) || -1))
 }
 
-export function writeComparedEpoch(log: PartitionLog, epoch: LeaderEpoch): void {
+/** An empty file that shows that a comparison was impossible. Only an operator deletes it. */
+export const failedComparisonMarkerName = `${comparedMarkerPrefix}failed`
+
+export const hasFailedComparison = (log: PartitionLog): boolean =>
+  log.fileState?.context.disk.exists(`${log.directory}/${failedComparisonMarkerName}`) === true
+
+export function writeComparedEpoch(log: PartitionLog, epoch: LeaderEpoch | 'failed'): void {
   const { context, segments } = stateOf(log)
   try {
     context.disk

@@ -202,3 +202,29 @@ test('errors name the store that was read', async () => {
   await expect(readJson(store, 'manifest', 'own/a')).rejects.toThrow('memory://bucket/own/a')
   await expect(chooseSource(store, null, [])).rejects.toThrow('memory://source/')
 })
+
+test.each(['trial', 'production'])('a recovered copy asks whether another was %s', async kind => {
+  const { world, production } = await start()
+  const [earlier, copy] = [production.clone(), production.restart()]
+  for (const { context } of [...earlier.brokers, ...copy.brokers]) context.mayBeClone = true
+  await earlier.recover()
+  await earlier.start().world.run(5 * intervalMs)
+  await earlier.upload()
+  earlier.isStopped = true
+  await copy.recover()
+  await copy.start().world.run(5 * intervalMs)
+  // Nodes detect a copy only at their first start.
+  const restarted = copy.restart().start()
+  await world.run(8 * intervalMs)
+  expect([restarted.tier.state, restarted.log()]).toEqual(['adopting', production.log()])
+  expect(restarted.problems).toContain(`${earlier.tier.id}/adopt`)
+  if (kind === 'production') await world.bucket.put(`${earlier.tier.id}/adopt`, [])
+  else for (const key of world.keys(`${earlier.tier.id}/`)) await world.bucket.delete(key)
+  await world.run(8 * intervalMs)
+  const expected = (kind === 'trial' ? production : earlier).log()
+  expect([restarted.tier.state, restarted.log(), restarted.problems]).toEqual([
+    'active',
+    expected,
+    '',
+  ])
+})

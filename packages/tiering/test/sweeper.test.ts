@@ -26,12 +26,13 @@ test('expired objects stay for the delete delay, and are deleted within twice th
   expect(world.keys('.chunk')).toHaveLength(5)
 })
 
-test('an uncommitted upload stays until its leader is deposed (S9)', async () => {
+test('an uncommitted upload stays until the next leader has uploaded its records (S9)', async () => {
   const { world, cluster } = await withSegments(1)
   await cluster.upload({ commits: false })
   await world.run(2 * twoRoundsMs)
   expect(world.keys()).toHaveLength(8)
   cluster.metadata.kill(1)
+  await cluster.upload()
   await world.run(twoRoundsMs)
   expect(world.keys()).toEqual(await cluster.liveKeys())
 })
@@ -170,17 +171,21 @@ test.each([1, 2, 3, 4])(
     const { random } = world
     cluster.deleteDelayMs = 0
     cluster.interceptStore(call => (random.between(1, 30) === 1 ? outage() : call()))
+    let logEndOffset = 0
     for (let step = 0; step < 60; step++) {
       const choice = random.between(1, 20)
       if (choice === 1) for (const isTiered of [false, true]) await cluster.setTiered(isTiered)
       const startOffset = choice < 5 ? random.between(0, cluster.log().endOffset) : 0
-      await cluster.upload({ startOffset, commits: random.between(1, 4) > 1 })
+      const log = await cluster.upload({ startOffset, commits: random.between(1, 4) > 1 })
+      logEndOffset = Math.max(logEndOffset, log.endOffset)
       if (step === 20 || step === 40) cluster.metadata.kill(step / 20)
       await world.run(random.between(0, 3_000))
       expect((await cluster.liveKeys()).filter(key => !world.bucket.objects.has(key))).toEqual([])
     }
     cluster.interceptStore(passThrough)
-    await cluster.upload()
+    // Disabling restarts the uploads at offset 0. A leader then catches up with its log.
+    do await cluster.upload()
+    while (cluster.log().endOffset < logEndOffset)
     await world.run(twoRoundsMs)
     expect(world.keys()).toEqual(await cluster.liveKeys())
   },

@@ -1,4 +1,5 @@
 import { ObjectStoreError } from '@trimaran/common/object-store'
+import { hasFailedComparison } from '@trimaran/log/tiering'
 import { newTier, recoveryEpochMargin } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
@@ -10,13 +11,20 @@ const options = {
 const uploadedCount = 10
 
 /** Adopts ten uploaded records, of which the local logs share the first `sharedCount`. */
-async function recover(sharedCount: number, localCount: number, isLost = (_key: string) => false) {
+async function recover(
+  sharedCount: number,
+  localCount: number,
+  isLost = (_key: string) => false,
+  hasElection = false,
+) {
   await using other = await tieredPartition(options)
   for (let offset = 0; offset < uploadedCount; offset++) await other.append({ timestampMs: offset })
   await other.roll()
   const tiered = await tieredPartition(options)
-  for (let offset = 0; offset < localCount; offset++)
+  for (let offset = 0; offset < localCount; offset++) {
+    if (hasElection && offset === sharedCount) await tiered.change({ leader: 2 })
     await tiered.append({ timestampMs: offset < sharedCount ? offset : 99 })
+  }
   for (const [key, object] of other.bucket.objects) tiered.bucket.objects.set(key, object)
   const inherited = [{ id: other.cluster.controller.image.tier.id, isTakenOver: false }]
   tiered.intercept = unavailable
@@ -75,4 +83,20 @@ test('a log that continues the uploads keeps its tail, and then needs no store t
   await tiered.change({ leader: 2 })
   expect(quarantined(tiered)).toEqual([])
   expect(await tiered.append()).toMatchObject({ errorCode: 0, baseOffset: 14 })
+})
+
+test("a new leader's records are quarantined if the deposed leader's upload is adopted", async () => {
+  await using tiered = await recover(4, 8, () => false, true)
+  expect(quarantined(tiered)).toEqual([1, 2].map(() => [4, 8]))
+  expect(await tiered.append()).toMatchObject({ errorCode: 0, baseOffset: uploadedCount })
+})
+
+test('records that could not be compared are kept, and stay reported', async () => {
+  await using tiered = await recover(4, 14, key => key.endsWith('.chunk'))
+  await tiered.run(20_000)
+  expect(await tiered.append()).toMatchObject({ errorCode: 0, baseOffset: 14 })
+  tiered.intercept = () => {}
+  await tiered.run(5_000)
+  expect(tiered.manager.warnings()).toEqual([expect.stringContaining('could not be compared')])
+  expect(hasFailedComparison(tiered.leader.log)).toBe(true)
 })

@@ -5,7 +5,12 @@
  */
 import { ClusterError, type LeaderEpoch, type Offset, Semaphore, sleepFor } from '@trimaran/common'
 import { isMissingOrCorrupt } from '@trimaran/common/object-store'
-import { readComparedEpoch, writeComparedEpoch } from '@trimaran/log/tiering'
+import {
+  failedComparisonMarkerName,
+  hasFailedComparison,
+  readComparedEpoch,
+  writeComparedEpoch,
+} from '@trimaran/log/tiering'
 import { deletableOffset, partitionOf, recoveryEpochMargin } from '@trimaran/metadata'
 import { lossRetriesMax, waitBeforeLossRetry } from '@trimaran/tiering/audit/losses'
 import type { TierContext } from '@trimaran/tiering/context'
@@ -31,6 +36,7 @@ export class RecoveredLogs {
   readonly #slots = new Semaphore(comparisonsMax)
   readonly #comparedEpochs = new WeakMap<Partition, LeaderEpoch>()
   readonly #running = new Set<Partition>()
+  readonly #uncompared = new Set<Partition>()
 
   constructor(
     replication: LogTruncatorServices,
@@ -40,6 +46,24 @@ export class RecoveredLogs {
     this.#context = context
     this.#resume = resume
     this.#truncator = new LogTruncator(replication, resume)
+  }
+
+  onHosted(partition: Partition): void {
+    const { log, remote } = partition
+    if (remote === null || !this.#context.image().tier?.inherited.length) return
+    if (this.#isUsable(partition) && hasFailedComparison(log)) this.#uncompared.add(partition)
+  }
+
+  warnings(): string[] {
+    for (const each of this.#uncompared) if (each.log.isClosed) this.#uncompared.delete(each)
+    if (this.#uncompared.size === 0) return []
+    return [
+      `${this.#uncompared.size} replica(s) could not be compared with tiered storage after a ` +
+        'quorum recovery, because data was missing or corrupt. If the disks were rolled back, ' +
+        'their partitions may mix records from before and after the rollback. Their directories ' +
+        `contain ${failedComparisonMarkerName}. Check the records, delete that file, and restart ` +
+        'the node.',
+    ]
   }
 
   /** If it returns false, it starts the comparison, and calls `resume` after it. */
@@ -120,7 +144,12 @@ export class RecoveredLogs {
       }
       const fields = { topic: log.topicName, partition: log.partition, err }
       logEvent('warn', 'cannot compare the local log with the adopted uploads', fields)
-      return isCorruptLog ? null : ifUnconfirmed
+      if (!isCorruptLog && ifUnconfirmed !== null) return ifUnconfirmed
+      if (!this.#isUsable(partition)) return null
+      // The audit's report of the loss ends once it has uploaded the local records instead.
+      this.#uncompared.add(partition)
+      writeComparedEpoch(log, 'failed')
+      return null
     }
   }
 

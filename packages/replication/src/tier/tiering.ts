@@ -107,6 +107,7 @@ export class Tiering {
   readonly #replication: Context
   readonly #hooks: TierHooks
   readonly #uploads: Uploads
+  readonly #sweeper: Sweeper
   /** Elected replicas that cannot lead yet. */
   readonly #waitingToLead = new Set<Partition>()
   readonly #retentionInProgress = new Set<Partition>()
@@ -125,6 +126,7 @@ export class Tiering {
     this.#hooks = hooks
     this.reporter = new TierReporter(replication, traffic, this)
     this.ownership = new Ownership(context)
+    this.#sweeper = new Sweeper(context, this.ownership)
     this.backups = createBackups(context, options, replication.table, this.ownership)
     this.restores = createRestores(context, options, replication.table, hooks.refetch)
     this.reader = new RemoteReader(context)
@@ -156,7 +158,7 @@ export class Tiering {
   start(): void {
     this.reporter.start()
     this.ownership.start()
-    new Sweeper(this.context, this.ownership).start()
+    this.#sweeper.start()
     this.backups.start()
     void this.#backupAudit.run()
     void this.#checkPeriodically()
@@ -195,6 +197,7 @@ export class Tiering {
     const key = partitionKey(partition.topicId, partition.partition)
     partition.remote = this.context.image().remoteLogs.get(key) ?? null
     if (partition.remote !== null) void this.lostProducers.restore(partition)
+    this.recoveredLogs.onHosted(partition)
     // Tiering was disabled while this broker was down.
     if (partition.remote?.manifestKey === null && hasTieredPrefix(partition.log))
       this.#deferToLongerLogs(partition, 0)
@@ -313,7 +316,11 @@ export class Tiering {
   }
 
   warnings(): string[] {
-    return shortLogWarnings(this.#replication)
+    return [
+      ...shortLogWarnings(this.#replication),
+      ...this.#sweeper.warnings(),
+      ...this.recoveredLogs.warnings(),
+    ]
   }
 
   /** Calls `remove` once it is known whether the bucket has the replica's uploaded records. */

@@ -7,7 +7,7 @@ import { newObjectName, parseKey, partitionPrefix, segmentsPrefix } from '../for
 import type { SegmentEntry } from '../format/manifest.ts'
 import { liveRange, walkSegments } from './check.ts'
 import type { Loss } from './losses.ts'
-import { findSurvivingSegments, matchesHistory } from './surviving-segments.ts'
+import { findSurvivingSegments, matchesHistory, withoutConflicts } from './surviving-segments.ts'
 
 type Context = Pick<TierContext, 'store' | 'clock' | 'random'>
 
@@ -67,7 +67,10 @@ async function fillHole(
   candidates: readonly SegmentEntry[],
 ): Promise<SegmentEntry[]> {
   const isFirst = hole.baseOffset === log.startOffset
-  const waiting = candidates
+  const inHole = candidates.filter(
+    each => each.baseOffset < hole.endOffset && each.endOffset > hole.baseOffset,
+  )
+  const waiting = (await withoutConflicts(store, log, inHole))
     .filter(each => each.endOffset <= log.endOffset)
     .filter(each => isFirst || each.baseOffset >= hole.baseOffset)
     .sort((a, b) => a.endOffset - b.endOffset)

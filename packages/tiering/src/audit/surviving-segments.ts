@@ -26,6 +26,7 @@ import {
   segmentsPrefix,
 } from '../format/keys.ts'
 import { type ChunkEntry, readIndex, readManifest, type SegmentEntry } from '../format/manifest.ts'
+import { compareSegment } from '../ownership/compare-records.ts'
 import { combineExtents } from '../upload/manifest-edits.ts'
 import { orLoss } from './check.ts'
 
@@ -123,7 +124,7 @@ export async function matchesHistory(
 ): Promise<boolean> {
   const epochAt = (offset: number) => epochs.findLast(each => each.startOffset <= offset)?.epoch
   const epoch = epochAt(segment.endOffset - 1)
-  // The metadata keeps only the newest epochs. Uncommitted uploads of older ones have been swept.
+  // The metadata keeps only the newest epochs. `withoutConflicts` covers the older ones.
   if (epoch === undefined || epoch === parseKey(segment.key)?.leaderEpoch) return true
   const chunk = await orLoss(
     readIndex(store, segment).then(index =>
@@ -136,4 +137,30 @@ export async function matchesHistory(
     matches = header.partitionLeaderEpoch === epochAt(header.lastOffset)
   })
   return matches
+}
+
+/**
+ * Omits the segments that have different records at the same offsets, if leader epochs do not show
+ * which was committed. The sweeper keeps the uploads of a rolled-back history.
+ */
+export async function withoutConflicts(
+  store: ObjectStore,
+  log: RemoteLog,
+  segments: readonly SegmentEntry[],
+): Promise<SegmentEntry[]> {
+  const conflicting = new Set<SegmentEntry>()
+  let overlapping: SegmentEntry[] = []
+  for (const segment of segments.toSorted((a, b) => a.baseOffset - b.baseOffset)) {
+    if (segment.sizeBytes === 0 || segment.endOffset <= log.startOffset) continue
+    overlapping = overlapping.filter(each => each.endOffset > segment.baseOffset)
+    for (const other of overlapping) {
+      const list = { log, pages: [], segments: [other] }
+      const range = [segment.baseOffset, Math.min(segment.endOffset, other.endOffset)] as const
+      if ((await orLoss(compareSegment(store, list, segment, range))) !== 'different') continue
+      if ((await matchesHistory(store, log, segment)) && (await matchesHistory(store, log, other)))
+        conflicting.add(segment).add(other)
+    }
+    overlapping.push(segment)
+  }
+  return segments.filter(each => !conflicting.has(each))
 }

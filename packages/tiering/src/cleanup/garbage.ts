@@ -4,13 +4,15 @@ import type { RemoteLog } from '@trimaran/metadata'
 import { checkRemoteLog, intactRange, orLoss } from '../audit/check.ts'
 import { describeSegment } from '../audit/surviving-segments.ts'
 import { type Confirmation, type Deletion, isRecent } from '../deletion/rule.ts'
-import type { ParsedKey } from '../format/keys.ts'
+import { isInTier, type ParsedKey } from '../format/keys.ts'
 import {
   lastLossSequence,
   type Manifest,
   readManifest,
   type SegmentEntry,
 } from '../format/manifest.ts'
+import { compareSegment } from '../ownership/compare-records.ts'
+import type { KeptSegments } from './kept-segments.ts'
 import { LiveSegments } from './live-segments.ts'
 
 interface Ports {
@@ -18,34 +20,48 @@ interface Ports {
   readonly clock: Clock
 }
 
-/** Gathers the facts for the deletion rule. Each method returns null for a referenced object. */
+/** Gathers the facts for the deletion rule. Each method returns null for an object to keep. */
 export interface Garbage {
   document(key: ParsedKey): Promise<Deletion | null>
   segment(key: ParsedKey): Promise<Deletion | null>
 }
 
-/** The objects of a topic that the user has deleted, or whose tiering was disabled. */
+/** The objects of a topic that the user has deleted. */
 export const everything: Garbage = {
   document: async () => ({ kind: 'requested' }),
   segment: async () => ({ kind: 'requested' }),
 }
 
-export const garbageOf = async (ports: Ports, log: RemoteLog): Promise<Garbage> =>
-  log.manifestKey === null
-    ? everything
-    : new UnreferencedObjects(ports, log, await readManifest(ports.store, log.manifestKey))
+interface SweepState {
+  readonly ownTierId: string
+  /** What this broker's previous sweep kept, or null if there was none. */
+  readonly previous: KeptSegments | null
+  readonly kept: KeptSegments
+}
+
+export async function garbageOf(ports: Ports, log: RemoteLog, state: SweepState): Promise<Garbage> {
+  const manifest =
+    log.manifestKey === null
+      ? { topicName: '', writtenWallMs: 0, log, pages: [], segments: [] }
+      : await readManifest(ports.store, log.manifestKey)
+  return new UnreferencedObjects(ports, log, manifest, state)
+}
 
 class UnreferencedObjects implements Garbage {
   readonly #ports: Ports
   readonly #log: RemoteLog
+  readonly #manifest: Manifest
+  readonly #state: SweepState
   readonly #documents: ReadonlySet<string | null>
   readonly #segments: LiveSegments
   readonly #lossSequence: number
   #manifestCopy: Confirmation
   /** The objects of a segment are listed consecutively, and share one check. */
-  #last: { readonly reference: string; readonly deletion: Deletion } | null = null
+  #last: { readonly reference: string; readonly deletion: Deletion | null } | null = null
 
-  constructor(ports: Ports, log: RemoteLog, manifest: Manifest) {
+  constructor(ports: Ports, log: RemoteLog, manifest: Manifest, state: SweepState) {
+    this.#manifest = manifest
+    this.#state = state
     this.#ports = ports
     this.#log = log
     this.#documents = new Set([log.manifestKey, ...manifest.pages.map(({ key }) => key)])
@@ -56,11 +72,12 @@ class UnreferencedObjects implements Garbage {
 
   async document({ reference, sequence }: ParsedKey): Promise<Deletion | null> {
     const { store, clock } = this.#ports
+    if (this.#log.manifestKey === null) return { kind: 'requested' }
     if (this.#documents.has(reference)) return null
     // A manifest with lost segments does not replace the earlier ones, which may still list them.
     if (sequence <= this.#lossSequence) return null
     if (!isRecent(this.#manifestCopy, clock.monotonicMs())) {
-      await readManifest(store, this.#log.manifestKey as string)
+      await readManifest(store, this.#log.manifestKey)
       this.#manifestCopy = { atMs: clock.monotonicMs() }
     }
     return { kind: 'replaced', copy: this.#manifestCopy }
@@ -68,23 +85,44 @@ class UnreferencedObjects implements Garbage {
 
   async segment(key: ParsedKey): Promise<Deletion | null> {
     if (await this.#segments.has(key)) return null
-    const successors = await this.#segments.successors()
-    const isOldest = (successors[0]?.baseOffset ?? this.#log.endOffset) <= this.#log.startOffset
-    if (isOldest && !successors.some(each => each.isRepair)) return { kind: 'requested' }
     const { reference } = key
     if (this.#last?.reference !== reference)
-      this.#last = { reference, deletion: await this.#confirmReplaced(reference, successors) }
+      this.#last = { reference, deletion: await this.#classify(key) }
     return this.#last.deletion
   }
 
-  async #confirmReplaced(key: string, successors: readonly SegmentEntry[]): Promise<Deletion> {
+  async #classify({ reference: key, sequence }: ParsedKey): Promise<Deletion | null> {
     const { store, clock } = this.#ports
     const log = this.#log
+    const { ownTierId, previous } = this.#state
+    // Disabling tiering gave up all earlier uploads.
+    if (log.manifestKey === null && sequence <= log.sequence) return { kind: 'requested' }
+    const successors = await this.#segments.successors()
+    const isRepaired = successors.some(each => each.isRepair)
+    const isOldest = (successors[0]?.baseOffset ?? log.endOffset) <= log.startOffset
+    // The operator has confirmed the deletion of other histories in a tier that was taken over.
+    const isOwn = isInTier(key, ownTierId)
+    // A rollback restarts the broker, so its first sweep finds all abandoned segments. Later ones
+    // need no download to delete expired segments.
+    const mayBeAbandoned = isOwn && (previous?.has(key) ?? true)
+    if (isOldest && !isRepaired && !mayBeAbandoned) return { kind: 'requested' }
+    const known = previous?.get(key)
+    if (known?.isDifferent && known.endOffset > log.startOffset) {
+      this.#state.kept.set(key, known)
+      return null
+    }
     const described = await orLoss(describeSegment(store, key, 0))
     // Only a repair drops a committed segment that the user has not deleted. A complete segment is
     // checked in any case, because a rebuild may have listed an older, damaged upload in its place.
-    if (described instanceof ObjectStoreError && !successors.some(each => each.isRepair))
-      return { kind: 'uncommitted' }
+    if (described instanceof ObjectStoreError) {
+      // The store may fail only briefly, so the next sweep must find the segment incomplete too.
+      if (mayBeAbandoned && known !== null && !isOldest && !isRepaired) {
+        this.#state.kept.set(key, null)
+        return null
+      }
+      if (!isRepaired) return { kind: 'uncommitted' }
+    } else if (described.endOffset <= log.startOffset) return { kind: 'requested' }
+    else if (isOwn && (await this.#keepUnlessDuplicate(described))) return null
     const extents = described instanceof ObjectStoreError ? successors : [described]
     const range = {
       baseOffset: (extents[0] as SegmentEntry).baseOffset,
@@ -95,5 +133,16 @@ class UnreferencedObjects implements Garbage {
     })
     const copy = { ...intactRange(check), atMs: clock.monotonicMs() }
     return { kind: 'records', range, startOffset: log.startOffset, copy }
+  }
+
+  async #keepUnlessDuplicate(segment: SegmentEntry): Promise<boolean> {
+    const log = this.#log
+    const { key, baseOffset, endOffset } = segment
+    const range = [log.startOffset, log.endOffset] as const
+    const result = await compareSegment(this.#ports.store, this.#manifest, segment, range)
+    if (result === 'same' && endOffset <= log.endOffset) return false
+    const kept = { baseOffset, endOffset, isDifferent: result === 'different' }
+    this.#state.kept.set(key, result === 'unknown' ? null : kept)
+    return true
   }
 }

@@ -20,6 +20,7 @@ import {
   sequencePrefix,
 } from '../format/keys.ts'
 import { everything, type Garbage, garbageOf } from './garbage.ts'
+import type { KeptSegments } from './kept-segments.ts'
 
 /** At 50 ms per request, this many concurrent deletions reach the sweeper's request rate. */
 const deletionsPerBatch = 10
@@ -44,13 +45,19 @@ export interface SweptPartition {
   readonly tierIds: readonly string[]
   /** Below this sequence number, the sweep lists only the oldest segments. 0 lists all of them. */
   readonly tailSequence: number
+  /** The result of this broker's previous sweep of the partition. */
+  readonly previous: KeptSegments | null
 }
 
 type Candidate = readonly [key: string, deletion: Deletion]
 
-export async function sweepPartition(ports: SweepPorts, partition: SweptPartition): Promise<void> {
-  const { log, leaderEpoch, tailSequence } = partition
-  const garbage = await garbageOf(ports, log)
+export async function sweepPartition(
+  ports: SweepPorts,
+  partition: SweptPartition,
+): Promise<KeptSegments> {
+  const { log, leaderEpoch, tailSequence, ownTierId, previous } = partition
+  const kept: KeptSegments = new Map()
+  const garbage = await garbageOf(ports, log, { ownTierId, previous, kept })
   // Sweep the cluster's own tier first, so that an ownership conflict over an inherited tier does
   // not block it.
   for (const tierId of partition.tierIds.toReversed()) {
@@ -62,10 +69,16 @@ export async function sweepPartition(ports: SweepPorts, partition: SweptPartitio
     const prefix = partitionPrefix(tierId, log.topicId, log.partition)
     const count = await sweepPrefix(ports, prefix, tailSequence, {
       document: async key => (isCommittable(key) ? null : garbage.document(key)),
-      segment: async key => (isCommittable(key) ? null : garbage.segment(key)),
+      segment: async key => {
+        const isPending = isCommittable(key)
+        // An abandoned history may have used the current leader epoch too.
+        if (isPending && (previous?.has(key.reference) ?? true)) kept.set(key.reference, null)
+        return isPending ? null : garbage.segment(key)
+      },
     })
     if (log.manifestKey === null && count > 0) await deleteLossMarker(ports, prefix)
   }
+  return kept
 }
 
 /** Returns the number of deleted objects. */

@@ -10,11 +10,12 @@ import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-stor
 import { hasRemoteRecords, partitionOf, type RemoteLog } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { hasObjects, listDirectories } from '../format/discovery.ts'
-import { topicsPrefix } from '../format/keys.ts'
+import { parseKey, topicsPrefix } from '../format/keys.ts'
 import { isTransientError } from '../operational-error.ts'
 import type { DeletionPermit } from '../ownership/deletion-permit.ts'
 import type { Ownership } from '../ownership/ownership.ts'
 import { requireAccepted, brokerIdentity } from '../ownership/tier-updates.ts'
+import { abandonedSegments, abandonedSegmentWarnings, type KeptSegments } from './kept-segments.ts'
 import { sweepPartition, type SweepPorts, sweepTopic } from './sweep.ts'
 
 /** Deletes up to 800 MiB of default chunks per second, at 6 % of S3's request limit per prefix. */
@@ -49,6 +50,7 @@ interface Progress {
   /** The sequence number in the previous round, and for how many rounds it has kept changing. */
   readonly seenSequence: number
   readonly busyRounds: number
+  readonly kept: KeptSegments
 }
 
 type Task = () => Promise<void>
@@ -77,6 +79,10 @@ export class Sweeper {
 
   start(): void {
     void this.#run()
+  }
+
+  warnings(): string[] {
+    return abandonedSegmentWarnings(this.#context.image(), this.#progress)
   }
 
   async #run(): Promise<void> {
@@ -156,14 +162,19 @@ export class Sweeper {
     }
     if (isIdle && round < last.nextSweepRound) return
     const isFull = last === undefined || round >= last.fullSweepRound
-    const tailSequence = isFull ? 0 : last.sequence
+    const previous = last?.kept ?? null
+    let tailSequence = isFull ? 0 : last.sequence
+    for (const segmentKey of previous?.keys() ?? [])
+      tailSequence = Math.min(tailSequence, parseKey(segmentKey)?.sequence ?? 0)
+    let kept: KeptSegments
     try {
-      await sweepPartition(ports, {
+      kept = await sweepPartition(ports, {
         log,
         leaderEpoch,
         ownTierId: permit.tier.id,
         tierIds: permit.tierIds,
         tailSequence,
+        previous,
       })
     } catch (error) {
       // Another leader may have swept with a newer image, and deleted this manifest.
@@ -173,7 +184,20 @@ export class Sweeper {
       if ((await ports.store.get(log.manifestKey)) !== null) throw error
       return
     }
-    const idleSweeps = isIdle ? last.idleSweeps + 1 : 0
+    const { image, logEvent, store } = this.#context
+    const abandoned = abandonedSegments(kept, image().remoteLogs.get(key) ?? log)
+    for (const { key: segmentKey, baseOffset, endOffset, isDifferent } of abandoned) {
+      if (previous?.get(segmentKey)?.isDifferent === isDifferent) continue
+      logEvent('warn', 'an unreferenced segment is kept, because it may be the last copy', {
+        topic: permit.image.topicsById.get(topicId)?.name,
+        partition,
+        baseOffset,
+        endOffset,
+        location: store.location + segmentKey,
+      })
+    }
+    // Without backoff, the warning ends soon after an operator has deleted the objects.
+    const idleSweeps = isIdle && abandoned.length === 0 ? last.idleSweeps + 1 : 0
     const fullSweepRound = isFull ? round + fullSweepRounds : last.fullSweepRound
     const nextSweepRound = Math.min(round + 2 ** idleSweeps, fullSweepRound)
     this.#progress.set(key, {
@@ -183,6 +207,7 @@ export class Sweeper {
       nextSweepRound,
       fullSweepRound,
       sweepRound: round,
+      kept,
       ...activity,
     })
   }

@@ -1,6 +1,7 @@
 /**
- * Compares a local log with the uploaded records by batch checksums. Two histories that start from
- * one disk snapshot assign the same leader epochs, so epochs cannot distinguish them.
+ * Compares a local log or an unreferenced segment with the uploaded records by batch checksums. Two
+ * histories that start from one disk snapshot assign the same leader epochs, so epochs cannot
+ * distinguish them.
  */
 import { ClusterError, type Offset } from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
@@ -11,7 +12,15 @@ import { orLoss } from '../audit/check.ts'
 import { readChunk } from '../format/chunk.ts'
 import { corruptObject } from '../format/document.ts'
 import { chunkKey } from '../format/keys.ts'
-import { type Extent, type Manifest, readIndex, readPage } from '../format/manifest.ts'
+import {
+  type Extent,
+  type Manifest,
+  readIndex,
+  readPage,
+  type SegmentEntry,
+} from '../format/manifest.ts'
+
+type SegmentList = Pick<Manifest, 'log' | 'pages' | 'segments'>
 
 const readBytesMax = 1024 * 1024
 
@@ -54,7 +63,44 @@ export async function findFirstDifference(
   return difference
 }
 
-async function readChunkAt(store: ObjectStore, manifest: Manifest, offset: Offset) {
+/**
+ * Checks that the manifest lists the same batches in [from, to) as the segment's surviving chunks.
+ * The result is unknown if listed objects are lost.
+ */
+export async function compareSegment(
+  store: ObjectStore,
+  manifest: SegmentList,
+  segment: SegmentEntry,
+  [from, to]: readonly [Offset, Offset],
+): Promise<'same' | 'different' | 'unknown'> {
+  for (const [index, entry] of (await readIndex(store, segment)).entries()) {
+    const [start, end] = [Math.max(from, entry.baseOffset), Math.min(to, entry.endOffset)]
+    if (start >= end) continue
+    const chunk = await orLoss(readChunk(store, chunkKey(segment.key, index), entry))
+    if (chunk instanceof ObjectStoreError) continue
+    for (let offset = start; offset < end;) {
+      const listed = await readChunkAt(store, manifest, offset)
+      if (listed.records instanceof ObjectStoreError) return 'unknown'
+      const next = Math.min(end, listed.entry.endOffset)
+      if (!containsBatches(listed.records, chunk.records, offset, next)) return 'different'
+      offset = next
+    }
+  }
+  return 'same'
+}
+
+function containsBatches(copy: Uint8Array, batches: Uint8Array, from: Offset, to: Offset): boolean {
+  if (Buffer.compare(copy, batches) === 0) return true
+  const checksums = checksumsOf(copy)
+  for (const { baseOffset, lastOffset, crc } of headersOf(batches))
+    if (lastOffset >= from && baseOffset < to && checksums.get(baseOffset) !== crc) return false
+  return true
+}
+
+const checksumsOf = (batches: Uint8Array): Map<Offset, number> =>
+  new Map(Array.from(headersOf(batches), each => [each.baseOffset, each.crc]))
+
+async function readChunkAt(store: ObjectStore, manifest: SegmentList, offset: Offset) {
   const covers = (each: Extent): boolean => each.baseOffset <= offset && offset < each.endOffset
   const page = manifest.pages.find(covers)
   const segments = page ? await orLoss(readPage(store, page)) : manifest.segments
@@ -75,7 +121,7 @@ async function compareChunk(
   from: Offset,
   to: Offset,
 ): Promise<Offset | null> {
-  const checksums = new Map(Array.from(headersOf(uploaded), each => [each.baseOffset, each.crc]))
+  const checksums = checksumsOf(uploaded)
   for (let offset = from; offset < to;) {
     // A differing batch may extend beyond `to`.
     const batches = await readForUpload(log, offset, log.logEndOffset, readBytesMax)

@@ -3,6 +3,7 @@
  * in the bucket. A restore, fork or quorum recovery starts a new tier, which inherits (keeps
  * reading) its ancestors.
  */
+import { randomUuid } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import type { Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
@@ -11,6 +12,7 @@ import { topicsPrefix } from '../format/keys.ts'
 import { TierError } from '../monitor.ts'
 import { isTransientError } from '../operational-error.ts'
 import { directoryIdsOf, type Owner, readIntactOwner, readOwner } from './owner-object.ts'
+import { changeTier } from './tier-updates.ts'
 
 interface Candidate {
   readonly id: string
@@ -49,7 +51,40 @@ async function searchBucketForAncestry(context: TierContext): Promise<string[]> 
   const sameDisks = all.filter(
     ({ owner }) => owner?.directoryIds.some(id => directoryIds.has(id)) ?? true,
   )
-  return latestLineage(context, sameDisks.length > 0 ? sameDisks : all)
+  const lineage = latestLineage(context, sameDisks.length > 0 ? sameDisks : all)
+  await requireNoTrial(context, lineage.slice(1))
+  return lineage
+}
+
+/** An operator creates this object to confirm that a copy of the disks became production. */
+const confirmationKey = (tierId: string): string => `${tierId}/adopt`
+
+/** Ends `nextToken` during an adoption, because nodes detect a copy only at their first start. */
+const copySuffix = ':copy'
+
+const isMarkedAsCopy = (tier: Tier | null): boolean =>
+  tier?.lease.nextToken?.endsWith(copySuffix) === true
+
+const mayBeTrial = async ({ store }: TierContext, { id, owner }: Candidate): Promise<boolean> =>
+  owner?.isCreatedByCopy === true && (await store.get(confirmationKey(id))) === null
+
+async function requireNoTrial(context: TierContext, tierIds: readonly string[]): Promise<void> {
+  const { store, brokerId, random } = context
+  for (const id of tierIds) {
+    if (!(await mayBeTrial(context, { id, owner: await readIntactOwner(store, id) }))) continue
+    const nextToken = `${brokerId}:${randomUuid(random)}${copySuffix}`
+    await changeTier(context, tier =>
+      tier.state !== 'adopting' || isMarkedAsCopy(tier)
+        ? null
+        : { ...tier, lease: { ...tier.lease, nextToken } },
+    )
+    throw new TierError(
+      'notOwner',
+      `${store.location}${id}/ was created by a copy of this cluster's disks. If that was a ` +
+        'trial, stop it, and move or delete that prefix. If it was production, create the empty ' +
+        `object ${confirmationKey(id)} to adopt its records. The recovery then continues.`,
+    )
+  }
 }
 
 /** Returns the candidate that succeeds all others, after its ancestors. */
@@ -127,15 +162,19 @@ export async function findSuccessors(context: TierContext, sourceId: string): Pr
       logEvent('warn', "cannot read the owner object under another cluster's tier ID", fields)
     }
   }
+  // A drill on copied disks has the same directory IDs, and may run while the original is down.
+  const drills = new Set<Candidate>()
+  if (context.mayBeClone !== true && !isMarkedAsCopy(context.image().tier))
+    for (const copy of copies) if (await mayBeTrial(context, copy)) drills.add(copy)
   const isOwn = (copy: Candidate): boolean =>
     copy.owner?.directoryIds.some(id => directoryIds.has(id)) === true &&
-    // A drill on copied disks has the same directory IDs, and may run while the original is down.
-    (copy.owner.isCreatedByCopy !== true || context.mayBeClone === true) &&
+    !drills.has(copy) &&
     [source, ...copies]
       .filter(({ id }) => ancestorsOf(copy).includes(id))
       .every(ancestor => isSuccessor(copy, ancestor, context.config().taskIntervalMs))
   const lineage = latestLineage(context, copies.filter(isOwn))
   const successorIds = lineage.slice(lineage.indexOf(sourceId) + 1)
+  await requireNoTrial(context, successorIds)
   for (const { id } of copies) {
     const message = successorIds.includes(id)
       ? 'adopting the uploads of a later fork or recovery of this cluster'

@@ -13,7 +13,7 @@ import {
   packedTierFormatVersion,
   type RemoteLog,
 } from '@trimaran/metadata'
-import { crc32c } from '@trimaran/protocol'
+import { crc32c, encodeBatch } from '@trimaran/protocol'
 import { TestCluster } from '../../../controller/test/harness.ts'
 import { encodeProducerSnapshot } from '../../../log/src/producers/producer-snapshot.ts'
 import { ProducerStates } from '../../../log/src/producers/producer-state.ts'
@@ -96,6 +96,7 @@ const controllerOptions = (world: World) => ({
 class Broker {
   readonly context: TierContext
   readonly ownership: Ownership
+  readonly sweeper: Sweeper
   /** The current failures, by operation. */
   readonly problems = new Map<string, string>()
   store: ObjectStore
@@ -144,6 +145,7 @@ class Broker {
       isStopped: () => cluster.isStopped,
     }
     this.ownership = new Ownership(this.context)
+    this.sweeper = new Sweeper(this.context, this.ownership)
   }
 }
 
@@ -175,9 +177,9 @@ export class OwningCluster {
   }
 
   start(): this {
-    for (const { context, ownership } of this.brokers) {
+    for (const { sweeper, ownership } of this.brokers) {
       ownership.start()
-      new Sweeper(context, ownership).start()
+      sweeper.start()
     }
     return this
   }
@@ -246,6 +248,7 @@ export class OwningCluster {
     records = 10,
     startOffset = 0,
     commits = true,
+    value = null as string | null,
     producers = new ProducerStates(),
   } = {}): Promise<RemoteLog> {
     const { bucket: store, random } = this.world
@@ -257,9 +260,14 @@ export class OwningCluster {
     const newKey = (kind: string) =>
       `${prefix}${kind}/${newObjectName(sequence, leaderEpoch, random)}`
     const endOffset = base.endOffset + records
-    const extent = { baseOffset: base.endOffset, endOffset, sizeBytes: 1, maxTimestampMs: 0 }
+    const chunk = value === null ? new Uint8Array(1) : batchesOf(value, base.endOffset, records)
+    const extent = {
+      baseOffset: base.endOffset,
+      endOffset,
+      sizeBytes: chunk.length,
+      maxTimestampMs: 0,
+    }
     const segment = { ...extent, key: newKey('segments'), retentionTimestampMs: 0 }
-    const chunk = new Uint8Array(extent.sizeBytes)
     const index = [{ ...extent, recordsCrc: crc32c(chunk), abortedCrc: 0 }]
     await store.put(chunkKey(segment.key, 0), [chunk])
     await store.put(indexKey(segment.key), [encodeJson('index', index)])
@@ -319,3 +327,10 @@ export class OwningCluster {
 }
 
 const objectsOf = (key: string): string[] => [chunkKey(key, 0), indexKey(key), snapshotKey(key)]
+
+function batchesOf(value: string, baseOffset: number, length: number): Uint8Array {
+  const records = [{ key: null, value: Buffer.from(value), headers: [], timestampMs: 0 }]
+  return Buffer.concat(
+    Array.from({ length }, (_, index) => encodeBatch({ records, baseOffset: baseOffset + index })),
+  )
+}

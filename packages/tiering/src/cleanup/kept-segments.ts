@@ -1,0 +1,43 @@
+/**
+ * After an undetected rollback or an unclean election, an unreferenced segment may be the last copy
+ * of acknowledged records. Each sweep of a partition passes such segments on to the next one.
+ */
+import type { Image, RemoteLog } from '@trimaran/metadata'
+import type { OffsetRange } from '../deletion/rule.ts'
+
+export interface KeptSegment extends OffsetRange {
+  /** False if it only extends beyond the listed end, so that a later upload may replace it. */
+  readonly isDifferent: boolean
+}
+
+/** Keyed by segment key. The value is null for a segment that could not be compared yet. */
+export type KeptSegments = Map<string, KeptSegment | null>
+
+/** Omits the segments that retention or uploads may have made obsolete since the sweep. */
+export const abandonedSegments = (kept: KeptSegments, log: RemoteLog) =>
+  [...kept].flatMap(([key, segment]) =>
+    segment !== null &&
+    segment.endOffset > log.startOffset &&
+    (segment.isDifferent || segment.endOffset > log.endOffset)
+      ? { ...segment, key }
+      : [],
+  )
+
+/** `partitions` is keyed by `partitionKey`. Warnings bypass topic ACLs, so they name no topic. */
+export function abandonedSegmentWarnings(
+  image: Image,
+  partitions: ReadonlyMap<string, { readonly kept: KeptSegments }>,
+): string[] {
+  let count = 0
+  for (const [key, { kept }] of partitions) {
+    const log = kept.size > 0 && image.remoteLogs.get(key)
+    if (log) count += abandonedSegments(kept, log).length
+  }
+  if (count === 0) return []
+  return [
+    `${count} uploaded segment(s) have records that tiered storage does not list, probably after ` +
+      'a disk rollback or an unclean election. Search the log for "unreferenced segment". They ' +
+      'are kept until their offsets expire. To read them, save each .chunk object as 0.log ' +
+      'and run "trimaran dump-log 0.log --print-data". To discard them, delete those objects.',
+  ]
+}
