@@ -12,7 +12,7 @@ export const output = 'output-0'
 /** A compacted topic. Its keys are unique, so every record stays. */
 export const table = 'table-0'
 export const allPartitions = [...inputs, output, table]
-export const tieredTopics = ['input', 'output']
+const tieredTopics = ['input', 'output']
 
 export function locate({ image }: TierCluster, name: string) {
   const [topic = '', index] = name.split('-')

@@ -95,7 +95,7 @@ export const liveRange = ({ startOffset, endOffset }: RemoteLog): OffsetRange =>
 })
 
 /** A checksum does not detect an intact object that was copied to the wrong key. */
-export function requireCoverage<Entry extends OffsetRange>(
+function requireCoverage<Entry extends OffsetRange>(
   entries: Entry[],
   { baseOffset, endOffset }: OffsetRange,
   location: string,

@@ -10,7 +10,7 @@ import { listKeys, readJson } from '../format/document.ts'
 import type { ChunkEntry } from '../format/manifest.ts'
 import { collect } from './steps.ts'
 
-export const groupOffsetsTopic = '__consumer_offsets'
+const groupOffsetsTopic = '__consumer_offsets'
 export const shareStateTopic = '__share_group_state'
 export const transactionsTopic = '__transaction_state'
 
