@@ -1,5 +1,5 @@
 /** Implements `cluster.assert`. It runs in the test's process, where the effects are. */
-import { sleepFor } from '@trimaran/common'
+import { ClusterError, sleepFor } from '@trimaran/common'
 import type { ConsumerErrors } from '../consumer-errors.ts'
 import {
   checkOptionsStrictly,
@@ -64,6 +64,15 @@ function describeOutput(cluster: TestCluster, output: Output): string {
   return `topic ${output}${cluster.topicNames().includes(output) ? '' : ', which does not exist'}`
 }
 
+function rejectIfFaultFired({ faults }: TestCluster, timeoutMs: number): void {
+  const status = faults.status()
+  if (status?.state !== 'fired') return
+  throw new ClusterError(
+    'RPC_TIMEOUT',
+    `assert.exactlyOnce: after ${Math.round(timeoutMs)} ms the application is still producing or has uncommitted input, so duplicates may follow. Raise timeoutMs, or limit the fault to the relevant topics.\n\n${formatFault(status)}`,
+  )
+}
+
 export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): Assertions {
   const assertion =
     (kind: keyof Assertions) =>
@@ -86,8 +95,12 @@ export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): 
       }
       if (result.problems.length === 0) {
         // Duplicates come after the complete output, and so may the fault itself.
-        await cluster.faults.settle({ timeoutMs: leftMs() })
+        const isSettled = await cluster.faults.settle({ timeoutMs: leftMs() })
+        // A timeout of 0 asks for a check of the current output only.
+        const hasTimedOut = !isSettled && timeoutMs > 0 && leftMs() === 0
         result = guarantee.compare(await read(cluster, output))
+        if (kind === 'exactlyOnce' && hasTimedOut && result.problems.length === 0)
+          rejectIfFaultFired(cluster, timeoutMs)
       }
       if (result.problems.length === 0) return
       const waited = result.isFinal ? '' : `, after waiting ${Math.round(timeoutMs)} ms`

@@ -5,7 +5,7 @@ import { realClock } from '../in-process/real-clock.ts'
 import type { Exchange, Response } from '../requests/exchange.ts'
 import { injectedResponse } from '../requests/injected-response.ts'
 import type { Middleware } from '../requests/interceptor.ts'
-import { topicNameOf } from '../requests/selector.ts'
+import { matches, type Selector, topicNameOf } from '../requests/selector.ts'
 import type { TestCluster } from '../test-cluster.ts'
 import { evictMatching } from './actions.ts'
 import { type Script, scripts, type Trigger } from './scripts.ts'
@@ -14,6 +14,8 @@ import type { FaultScope, FaultStatus, NamedFault } from './types.ts'
 
 /** Longer than the first retry backoff of common producers, including a reconnect. */
 const retryMsMax = 2000
+/** The time for a restarted application to join its group and fetch. */
+const restartMsMax = 15_000
 const memberApis = new Set(['joinGroup', 'heartbeat', 'consumerGroupHeartbeat'])
 
 /** Watches the application's requests for the trigger of a named fault, and runs its script. */
@@ -25,14 +27,16 @@ export class InjectedFault {
   state: FaultStatus['state'] = 'armed'
   problem: string | null = null
   isCancelled = false
-  /** The application's produce requests so far. */
+  /** True if the latest `settle`, which every assertion calls, ended before the fault fired. */
+  wasArmedWhenSettled = false
+  /** Increases when a produce request of the application starts or completes. */
   produceCount = 0
   readonly #scope: FaultScope
   readonly #script: Script
   /** The groups in which the application has members. */
   readonly #groups = new Set<string>()
   #hasDelivered = false
-  #retryDeadlineMs = 0
+  #expected: { readonly anyOf: readonly Selector[]; readonly deadlineMs: number } | null = null
   #acting: Promise<void> = Promise.resolve()
 
   constructor(definition: NamedFault, scope: FaultScope, cluster: TestCluster, parts: Internals) {
@@ -47,9 +51,16 @@ export class InjectedFault {
     return this.state === 'active' || this.state === 'crashed'
   }
 
-  /** True while the retry of a failed produce request, which may store a duplicate, is due. */
-  get expectsRetry(): boolean {
-    return realClock.monotonicMs() < this.#retryDeadlineMs
+  /** True while a request that may cause duplicates is due: a retry, or a fetch after a restart. */
+  get expectsRequest(): boolean {
+    return realClock.monotonicMs() < (this.#expected?.deadlineMs ?? 0)
+  }
+
+  /** Waits for the next trigger, because this one had no effect. */
+  rearm({ entry }: Exchange): void {
+    this.state = 'armed'
+    this.steps.length = 0
+    entry.fault = null
   }
 
   note(text: string): void {
@@ -66,14 +77,19 @@ export class InjectedFault {
     // This saves waiting for the sessions of the crashed members to expire.
     await this.evictMembers()
     this.note('the application restarts')
+    this.#expect([{ api: 'fetch' }], restartMsMax)
     this.state = 'fired'
   }
 
-  async evictMembers(): Promise<void> {
+  /** Resolves with the number of evicted members. */
+  async evictMembers(): Promise<number> {
+    let count = 0
     for (const group of this.#groups) {
       const { length } = await evictMatching(this.parts, group, this.#scope)
       this.note(`group ${group} lost ${length} ${length === 1 ? 'member' : 'members'}`)
+      count += length
     }
+    return count
   }
 
   cancel(): Promise<void> {
@@ -90,17 +106,20 @@ export class InjectedFault {
     }
     if (!this.#isInScope(exchange)) return proceed()
     if (memberApis.has(api)) for (const group of groups) this.#groups.add(group)
-    if (api === 'produce') {
-      this.produceCount++
-      this.#retryDeadlineMs = 0
-    }
+    if (api === 'produce') this.produceCount++
+    if (this.#expected?.anyOf.some(each => matches(each, exchange.entry))) this.#expected = null
     if (this.#isTriggeredBy(this.#triggersBefore(exchange))) {
       const acting = this.#fire(exchange, [])
       if (this.#script.respond === undefined) return exchange.hold(acting, proceed)
-      this.#retryDeadlineMs = realClock.monotonicMs() + retryMsMax
-      return this.#script.respond(exchange)
+      // Until the client sees the failure, a request is pipelined and cannot be the retry.
+      this.#expect([], Infinity)
+      const retries = exchange.entry.topics.flatMap(({ topic, partitions }) =>
+        partitions.map(partition => ({ api, topic, partition })),
+      )
+      return this.#script.respond(this, exchange).finally(() => this.#expect(retries, retryMsMax))
     }
     const response = await proceed()
+    if (api === 'produce') this.produceCount++
     if (this.state === 'armed' && response !== null) await this.#onResponse(exchange, response)
     // Code in the test's process outlives the crash, and must not continue past its commit. After a
     // closed connection, kafkajs retries the commit, and resolves it once the consumer is stopped.
@@ -110,6 +129,10 @@ export class InjectedFault {
     }
     this.#closeIfCrashed()
     return response
+  }
+
+  #expect(anyOf: readonly Selector[], withinMs: number): void {
+    this.#expected = { anyOf, deadlineMs: realClock.monotonicMs() + withinMs }
   }
 
   #closeIfCrashed(): void {

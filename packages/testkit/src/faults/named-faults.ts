@@ -88,8 +88,14 @@ export class NamedFaults implements Faults {
         (id, at) =>
           lags[at] !== 0 && groups.coordinator(id)?.summaryOf(id)?.state.includes('Rebalance'),
       )
-      if (progress !== last.progress || isRebalancing || fault?.isInProgress || fault?.expectsRetry)
+      if (
+        progress !== last.progress ||
+        isRebalancing ||
+        fault?.isInProgress ||
+        fault?.expectsRequest
+      )
         last = { progress, atMs: nowMs }
+      if (fault !== null) fault.wasArmedWhenSettled = fault.state === 'armed'
       const isConsumed = groups.areLoaded && lags.every(lag => lag === 0)
       if (nowMs - last.atMs >= (isConsumed ? quietMs : stalledMs)) return isConsumed
       if (nowMs >= deadlineMs) break
@@ -110,6 +116,10 @@ export class NamedFaults implements Faults {
     const fault = this.#fault
     if (fault === null) throw badConfig('faults.verify', ['no fault was injected'])
     if (fault.state === 'armed') throw assertionError(neverFiredMessage(fault.definition))
+    if (fault.wasArmedWhenSettled)
+      throw assertionError(
+        `The fault ${fault.definition.name} fired only after the last assertion. End the test with an assertion, or call faults.settle before your own checks.`,
+      )
     if (fault.isInProgress) await this.settle()
     if (fault.problem !== null) throw assertionError(fault.problem)
   }

@@ -1,4 +1,5 @@
 /** What triggers each named fault, and what it then does. */
+import { CloseConnection } from '@trimaran/broker'
 import { must } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { Exchange, Response } from '../requests/exchange.ts'
@@ -23,7 +24,7 @@ export type Trigger =
 export interface Script {
   readonly triggers: readonly Trigger[]
   /** Responds in place of the broker. */
-  readonly respond?: (exchange: Exchange) => Promise<Response>
+  readonly respond?: (fault: InjectedFault, exchange: Exchange) => Promise<Response>
   /** Runs while the request or its response is held. `topics` are those that delivered records. */
   readonly act?: (
     fault: InjectedFault,
@@ -32,11 +33,23 @@ export interface Script {
   ) => Promise<void>
 }
 
-const failProduce = (errorCode: number | null): Script => ({
+const failProduce = (errorCode: number): Script => ({
   triggers: ['produce'],
-  respond: exchange =>
-    injectedResponse(exchange, { selector: {}, errorCode, executesRequest: errorCode === null }),
+  respond: (_fault, exchange) =>
+    injectedResponse(exchange, { selector: {}, errorCode, executesRequest: false }),
 })
+
+async function loseResponse(fault: InjectedFault, exchange: Exchange): Promise<Response> {
+  const response = await exchange.forward()
+  if (exchange.errorsIn(response).length === 0) throw new CloseConnection('the response was lost')
+  // The retry of a rejected request, such as the first to a new topic, stores no duplicate.
+  fault.rearm(exchange)
+  return response
+}
+
+async function evict(fault: InjectedFault, exchange: Exchange): Promise<void> {
+  if ((await fault.evictMembers()) === 0) fault.rearm(exchange)
+}
 
 async function slowFailover(fault: InjectedFault, { entry: { nodeId } }: Exchange): Promise<void> {
   const { cluster, parts } = fault
@@ -91,13 +104,13 @@ const crash = (trigger: Trigger): Script => ({
 })
 
 export const scripts: Readonly<Record<FaultName, Script>> = {
-  'lost-produce-response': failProduce(null),
+  'lost-produce-response': { triggers: ['produce'], respond: loseResponse },
   'retriable-produce-error': failProduce(errorCodes.NOT_ENOUGH_REPLICAS),
   'fatal-produce-error': failProduce(errorCodes.UNKNOWN_SERVER_ERROR),
   'slow-failover': { triggers: ['produce', 'offsets'], act: slowFailover },
   'bootstrap-node-down': { triggers: ['request'], act: bootstrapNodeDown },
-  eviction: { triggers: ['group delivery'], act: fault => fault.evictMembers() },
-  redelivery: { triggers: ['offsets'], act: fault => fault.evictMembers() },
+  eviction: { triggers: ['group delivery'], act: evict },
+  redelivery: { triggers: ['offsets'], act: evict },
   'aborted-input': { triggers: ['delivery'], act: abortedInput },
   'crash-before-commit': crash('commit'),
   'crash-after-commit': crash('committed'),

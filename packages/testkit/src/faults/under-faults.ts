@@ -177,6 +177,10 @@ async function runBody(
   if (state === undefined && fault.needsRestart)
     return `The fault ${fault.name} never fired, because the test does not call run({ start, stop }).`
   if (state === 'armed') return neverFiredMessage(fault)
+  if (state === 'crashed')
+    throw assertionError(
+      'The test ended before the application restarted. End it with cluster.assert, or await cluster.faults.settle() before your own checks.',
+    )
   await faults.verify()
   await restarting
   if (supervisor.hasApplications) await checkStillConsuming(cluster)
