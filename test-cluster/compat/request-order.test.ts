@@ -1,9 +1,9 @@
 /**
  * Sends each write and the read that observes it on one connection, without awaiting the write.
  *
- * To compare with Kafka, set TRIMARAN_ORDER_BOOTSTRAP to an empty single-node cluster with the
- * `config` below. Kafka's brokers apply metadata changes asynchronously, so those reads are
- * repeated there.
+ * To compare with Kafka, set TRIMARAN_ORDER_BOOTSTRAP to an empty cluster of two brokers, each with
+ * two log directories and the `config` below. Kafka's brokers apply metadata changes
+ * asynchronously, so those reads are repeated there.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
@@ -65,7 +65,7 @@ const offsetFetch = (groupId: string): Call => [
 const offsets = (committedOffset: number) => select({ committedOffset, committedMetadata: '' })
 
 function createTopic(topic: string): Call {
-  const layout = { numPartitions: 1, replicationFactor: external === undefined ? 3 : 1 }
+  const layout = { numPartitions: 1, replicationFactor: external === undefined ? 3 : 2 }
   const topics = [{ name: topic, ...layout, assignments: [], configs: [] }]
   return ['createTopics', 5, { topics, timeoutMs, validateOnly: false }]
 }
@@ -98,7 +98,7 @@ async function connectToGroup(groupId: string): Promise<void> {
 }
 
 beforeAll(async () => {
-  if (external === undefined) cluster = await startCluster({ config })
+  if (external === undefined) cluster = await startCluster({ config, logDirs: 2 })
   client = new ClusterClient({ bootstrapServers: external ?? cluster.bootstrapServers })
   await connectToNewTopic(name)
 }, 60_000)
@@ -291,6 +291,53 @@ test('topics and their configs', async () => {
     metadata(topic),
     { topics: [{ errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION }] },
   )
+})
+
+test('reassignments and elections', async () => {
+  const topic = 'reassigned'
+  await connectToNewTopic(topic)
+  const replicas = (await send(metadata(topic))).topics[0].partitions[0].replicaNodes.toReversed()
+  await expectMetadataOrder(
+    ['alterPartitionReassignments', 0, { topics: select({ replicas }, topic), timeoutMs }],
+    metadata(topic),
+    partition({ replicaNodes: replicas }),
+  )
+  const topicPartitions = [{ topic, partitions: [0] }]
+  await expectMetadataOrder(
+    ['electLeaders', 2, { electionType: 0, topicPartitions, timeoutMs }],
+    metadata(topic),
+    partition({ leaderId: replicas[0] }),
+  )
+})
+
+test('log directories', async () => {
+  const topic = 'moved'
+  await connectToNewTopic(topic)
+  const topics = [{ name: topic, topic, partitions: [0] }]
+  const describe: Call = ['describeLogDirs', 4, { topics }]
+  const { results } = await send(describe)
+  const target = results.find(each => each.topics.length === 0)
+  await expectOrder(
+    ['alterReplicaLogDirs', 2, { dirs: [{ path: target.logDir, topics }] }],
+    describe,
+    { results: results.map(each => (each === target ? partition({ partitionIndex: 0 }) : {})) },
+  )
+})
+
+test('features', async () => {
+  const feature = 'group.version'
+  const enabled = [expect.objectContaining({ name: feature, maxVersionLevel: 1 })]
+  for (const [maxVersionLevel, upgradeType, finalizedFeatures] of [
+    [0, 2, expect.not.arrayContaining(enabled)],
+    [1, 1, expect.arrayContaining(enabled)],
+  ]) {
+    const featureUpdates = [{ feature, maxVersionLevel, upgradeType }]
+    await expectMetadataOrder(
+      ['updateFeatures', 1, { featureUpdates, timeoutMs, validateOnly: false }],
+      ['apiVersions', 3, { clientSoftwareName: 'test', clientSoftwareVersion: '1' }],
+      { finalizedFeatures },
+    )
+  }
 })
 
 test('ACLs, quotas and credentials', async () => {
