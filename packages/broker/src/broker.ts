@@ -79,6 +79,7 @@ export interface BrokerOptions {
     /** A store with the data of earlier clusters. It is only read. */
     readonly sourceObjectStore?: ObjectStore | undefined
     readonly mayBeClone?: boolean | undefined
+    readonly isCopied?: boolean | undefined
     readonly logEvent: LogEvent
     readonly emit: EmitEvent
     readonly readEvents: ReadEvents
@@ -419,6 +420,7 @@ function createReplicaManager(
       storeProblem: ports.objectStoreProblem,
       sourceStore: ports.sourceObjectStore,
       mayBeClone: ports.mayBeClone,
+      isCopied: ports.isCopied,
       properties: config.properties,
       hasAuthorizer: parseAuthorizerSettings(config.properties) !== null,
       fetchHighWatermarks: async partitions => {

@@ -66,6 +66,7 @@ export interface TierOptions {
   readonly storeProblem?: string | undefined
   readonly sourceStore?: ObjectStore | undefined
   readonly mayBeClone?: boolean | undefined
+  readonly isCopied?: boolean | undefined
   readonly properties: ReadonlyMap<string, string>
   readonly hasAuthorizer: boolean
   /** Asks the partitions' leaders. The result is −1 where the leader is unavailable. */

@@ -52,6 +52,8 @@ export interface TierContext {
   readonly stores?: { readonly own: ObjectStore; readonly source: ObjectStore } | undefined
   /** The node's files were copied or moved to another host since its previous start. */
   readonly mayBeClone?: boolean | undefined
+  /** The stronger evidence for `mayBeClone`: the files are copies, not just on another host. */
+  readonly isCopied?: boolean | undefined
   /** Rejects with a `ClusterError` if no response arrives. The outcome is then unknown. */
   readonly controller: {
     request<K extends keyof ControllerRequests>(

@@ -54,6 +54,7 @@ export function withSourceStore({ own, source }: StorePair, tier: () => Tier | n
       return sourceTierIds.has(tierId) && !isOwned(tierId) ? source.location : own.location
     },
     get: key => read(key, store => store.get(key)),
+    checksum: key => read(key, async store => (await store.checksum?.(key)) ?? null),
     async list(prefix, options) {
       if (prefix !== '') return read(prefix, store => store.list(prefix, options))
       // The root is listed only to find the tiers, which fit in one page.

@@ -155,6 +155,40 @@ test.each([
   expect(production.problems).not.toContain('copy of the same disks')
 })
 
+test('a copy deletes nothing of its stopped original until it takes over', async () => {
+  const { world, production } = await start()
+  const copy = production.clone()
+  for (const { context } of copy.brokers) context.mayBeClone = context.isCopied = true
+  production.isStopped = true
+  const needed = await production.liveKeys()
+  await copy.start().world.run(4 * intervalMs)
+  await copy.upload()
+  // Nodes detect a copy only at their first start.
+  const restarted = copy.restart().start()
+  await world.run(120 * intervalMs + twoRoundsMs)
+  expect(world.keys()).toEqual(expect.arrayContaining(needed))
+  expect(restarted.problems).toContain('started from a copy of its disks')
+
+  await forkTier(restarted.context, restarted.tier.id)
+  await world.run(6 * intervalMs)
+  await takeOver(restarted)
+  await world.run(twoRoundsMs)
+  expect(world.keys()).not.toEqual(expect.arrayContaining(needed))
+  expect(restarted.problems).toBe('')
+})
+
+test('one copied node does not suspend the deletions of its running cluster', async () => {
+  const { world, production } = await start()
+  const restarted = production.restart()
+  Object.assign(restarted.brokers[2].context, { mayBeClone: true, isCopied: true })
+  const verified = restarted.start().brokers[2].ownership.verify()
+  await world.run(4 * intervalMs)
+  await verified
+  await restarted.upload()
+  await world.run(twoRoundsMs)
+  expect([world.keys(), restarted.problems]).toEqual([await restarted.liveKeys(), ''])
+})
+
 test('the uploads after an undetected rollback supersede the abandoned ones', async () => {
   const { world, production } = await start()
   const snapshot = production.clone()

@@ -137,7 +137,7 @@ export async function restore(options: RestoreOptions): Promise<void> {
     if (options.json === true) return printJson({ isDone: true, ...report })
     printLine(`Restored ${formatCount(report.topics.length, 'topic')}.`)
     printLine(
-      "Retention deletes none of the old cluster's objects until this cluster is their only owner. Once the old cluster is permanently shut down, run: trimaran tier take-over",
+      "Retention deletes none of the old cluster's objects until this cluster is their only owner. Unless this is a drill, shut the old cluster down permanently and run: trimaran tier take-over",
     )
   })
 }

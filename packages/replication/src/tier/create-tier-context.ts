@@ -46,6 +46,7 @@ export function createTierContext(
     store: stores ? withSourceStore(stores, () => table.image.tier) : own,
     stores,
     mayBeClone: options.mayBeClone,
+    isCopied: options.isCopied,
     controller: {
       // Creating the tier prevents a rollback, which invalid settings must not do.
       request: (kind, ...args) =>

@@ -158,5 +158,6 @@ export interface ClusterNodeOptions {
 
 export function objectStorePorts(options: ClusterNodeOptions) {
   const { objectStore, objectStoreProblem, sourceObjectStore, mayBeClone } = options
-  return { objectStore, objectStoreProblem, sourceObjectStore, mayBeClone }
+  const isCopied = options.config.isMetadataCopied
+  return { objectStore, objectStoreProblem, sourceObjectStore, mayBeClone, isCopied }
 }

@@ -33,20 +33,47 @@ export const ownedTierIds = ({ id, inherited }: Tier): string[] => [
   id,
 ]
 
-export function writeConflictMarker(context: TierContext, tierId: string): Promise<void> {
-  const lifetimeMs = lifetimeIntervals * context.config().taskIntervalMs
+/** The lifetime of the marker that a copy writes for its stopped original, which cannot. */
+export const untilTakeoverMs = Number.MAX_SAFE_INTEGER
+
+export function writeConflictMarker(
+  context: TierContext,
+  tierId: string,
+  lifetimeMs = lifetimeIntervals * context.config().taskIntervalMs,
+): Promise<void> {
   const marker: Marker = { nonce: randomUuid(context.random), lifetimeMs }
   return context.store.put(conflictKey(tierId), [encodeJson('conflict', marker)])
 }
 
-export const deletionsSuspendedError = (store: ObjectStore, tierId: string): TierError =>
-  new TierError(
+export async function readConflictMarker(
+  store: ObjectStore,
+  tierId: string,
+): Promise<Marker | null> {
+  const key = conflictKey(tierId)
+  const object = await store.get(key)
+  return object && (decodeJson('conflict', object.bytes, store.location + key) as Marker)
+}
+
+export function deletionsSuspendedError(
+  store: ObjectStore,
+  tierId: string,
+  marker: Marker,
+): TierError {
+  if (marker.lifetimeMs === untilTakeoverMs)
+    return new TierError(
+      'notOwner',
+      'This cluster started from a copy of its disks, and the original may still need ' +
+        `${store.location}${tierId}/, so deletions there are suspended. Run \`trimaran tier fork\`. ` +
+        'If the original is gone for good, then run `trimaran tier take-over`.',
+    )
+  return new TierError(
     'notOwner',
     `Another cluster also uses ${store.location}${tierId}/, so deletions there are suspended. ` +
       'If this cluster is the clone, run `trimaran tier fork`, which gives it its own tier and ' +
       'deletes nothing. Otherwise stop or fork the other cluster. ' +
       `Deletions resume ${lifetimeIntervals} task intervals later (one hour by default).`,
   )
+}
 
 /** Expires markers by the local monotonic clock, so clock skew between clusters does not matter. */
 export class ConflictMarkers {
@@ -59,10 +86,12 @@ export class ConflictMarkers {
 
   /** Deletes expired markers, and throws if one remains. */
   async check(tier: Tier): Promise<void> {
-    const conflictingIds: string[] = []
-    for (const id of ownedTierIds(tier)) if (await this.#hasLiveMarker(id)) conflictingIds.push(id)
-    if (conflictingIds[0] !== undefined)
-      throw deletionsSuspendedError(this.#context.store, conflictingIds[0])
+    let error: TierError | undefined
+    for (const id of ownedTierIds(tier)) {
+      const marker = await this.#liveMarker(id)
+      if (marker !== null) error ??= deletionsSuspendedError(this.#context.store, id, marker)
+    }
+    if (error !== undefined) throw error
   }
 
   /** Restarts the expiry: during a store outage, the other cluster cannot refresh its marker. */
@@ -70,21 +99,16 @@ export class ConflictMarkers {
     this.#seen.clear()
   }
 
-  async #hasLiveMarker(tierId: string): Promise<boolean> {
+  async #liveMarker(tierId: string): Promise<Marker | null> {
     const { store, clock } = this.#context
-    const key = conflictKey(tierId)
-    const object = await store.get(key)
-    if (object === null) return false
-    const { nonce, lifetimeMs } = decodeJson(
-      'conflict',
-      object.bytes,
-      store.location + key,
-    ) as Marker
+    const marker = await readConflictMarker(store, tierId)
+    if (marker === null) return null
+    const { nonce, lifetimeMs } = marker
     const seen = this.#seen.get(tierId)
     const sinceMs = seen?.nonce === nonce ? seen.sinceMs : clock.monotonicMs()
     this.#seen.set(tierId, { nonce, sinceMs })
-    if (clock.monotonicMs() - sinceMs < lifetimeMs) return true
-    await deleteObject(this.#context, key, { kind: 'control' })
-    return false
+    if (clock.monotonicMs() - sinceMs < lifetimeMs) return marker
+    await deleteObject(this.#context, conflictKey(tierId), { kind: 'control' })
+    return null
   }
 }

@@ -7,10 +7,10 @@ import { sleepFor } from '@trimaran/common'
 import type { Image, Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { TierError } from '../monitor.ts'
-import { deletionsSuspendedError, ownedTierIds } from './conflict-markers.ts'
+import { deletionsSuspendedError, ownedTierIds, readConflictMarker } from './conflict-markers.ts'
 import { requireNoForks } from './forks.ts'
 import type { Lease } from './lease.ts'
-import { conflictKey, readOwner } from './owner-object.ts'
+import { readOwner } from './owner-object.ts'
 
 /**
  * The lease renewals to wait for before deleting, so that a clone of this cluster is detected first
@@ -66,8 +66,10 @@ export class DeletionPermit {
     const { store } = this.#context
     await this.#lease.check()
     // A clone of this cluster also refers to the tiers that this cluster has taken over.
-    for (const id of this.tierIds.slice(this.tierIds.indexOf(tierId)))
-      if ((await store.get(conflictKey(id))) !== null) throw deletionsSuspendedError(store, id)
+    for (const id of this.tierIds.slice(this.tierIds.indexOf(tierId))) {
+      const marker = await readConflictMarker(store, id)
+      if (marker !== null) throw deletionsSuspendedError(store, id, marker)
+    }
     if (tierId === this.tier.id) return
     if ((await readOwner(store, tierId))?.tierId === this.tier.id)
       return requireNoForks(this.#context.stores?.own ?? store, this.tier, tierId)

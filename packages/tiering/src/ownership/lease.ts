@@ -12,6 +12,7 @@ import { ObjectStoreError } from '@trimaran/common/object-store'
 import type { Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { TierError } from '../monitor.ts'
+import { untilTakeoverMs, writeConflictMarker } from './conflict-markers.ts'
 import {
   encodeOwner,
   type Owner,
@@ -194,7 +195,8 @@ export class Lease {
 
   /**
    * A recent copy has valid tokens, and would win the lease because it renews twice at its start.
-   * This gives a running original the time to renew first, and then throws.
+   * This gives a running original the time to renew first, and then throws. A stopped original may
+   * return, so its objects are kept.
    */
   async #waitForOriginal(): Promise<void> {
     const { clock, config } = this.#context
@@ -206,7 +208,11 @@ export class Lease {
       const intervalMs = owner.taskIntervalMs ?? config().taskIntervalMs
       const ownerAgeMs = clock.wallMs() - owner.writtenWallMs
       const waitedMs = Math.max(ownerAgeMs, clock.monotonicMs() - startedMs)
-      if (waitedMs >= cloneWaitIntervals * intervalMs) return
+      if (waitedMs >= cloneWaitIntervals * intervalMs) {
+        if (this.#context.isCopied)
+          await writeConflictMarker(this.#context, tier.id, untilTakeoverMs)
+        return
+      }
       await sleepFor(clock, intervalMs / clonePollsPerInterval)
     }
   }
