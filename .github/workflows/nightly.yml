@@ -24,7 +24,7 @@ jobs:
           - tiering-seeds
           - disk-seeds registry-seeds registry
           - old-clients test-server apache-tools streams on-top migration import
-          - tutorials images zookeeper more-console bench-tests
+          - manual tutorials images zookeeper more-console bench-tests
           - installs releases runtimes
           - differential
           - soak

@@ -402,6 +402,13 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'extended',
+    name: 'manual',
+    about: 'the experiments of the tutorial, and the programs of the clients page',
+    files: ['test-cluster/manual/*'],
+    usesBuiltPackage: true,
+  },
+  {
+    tier: 'extended',
     name: 'import',
     about: 'trimaran import of real Kafka 4.3 and 3.9 clusters, and the return to Kafka',
     files: ['test-cluster/import/*'],
