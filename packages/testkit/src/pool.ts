@@ -4,6 +4,7 @@ import { ClusterError } from '@trimaran/common'
 import type { StartClusterOptions } from './index.ts'
 import type { Lease } from './cluster-provider.ts'
 import { ClusterGuard } from './cluster-guard.ts'
+import { internals } from './in-process/internals.ts'
 import { consumerErrors, type LocalCluster, startCluster } from './local-cluster.ts'
 
 /** How long to wait for the brokers to detect closed client connections. */
@@ -137,7 +138,7 @@ export class ClusterPool {
         () => {},
       )
     }
-    const slot: Slot = { options, ready: startCluster(options), leased: 'reserved' }
+    const slot: Slot = { options, ready: startPooled(options), leased: 'reserved' }
     this.#slots.push(slot)
     return slot
   }
@@ -172,9 +173,16 @@ async function resetOrReplace(
   return replace(cluster, options)
 }
 
+async function startPooled(options: StartClusterOptions): Promise<LocalCluster> {
+  const cluster = await startCluster(options)
+  // The pool stops its clusters, so a test that only waits has not forgotten to.
+  internals.get(cluster)?.cancelUnstoppedWarning()
+  return cluster
+}
+
 async function replace(cluster: LocalCluster, options: StartClusterOptions): Promise<LocalCluster> {
   await cluster.stop()
-  const next = await startCluster(options)
+  const next = await startPooled(options)
   if (options.inMemory !== false) return next
   // The directory still contains the previous test's topics.
   try {

@@ -38,3 +38,15 @@ test('a script that stops its cluster exits without output', async () => {
     await cluster.stop()`
   expect(await saidBy(script, 'never')).toBe('')
 })
+
+test("a fixture's cluster causes no warning while its test waits", async () => {
+  const script = `
+    const { ClusterPool } = await import(${source('pool.ts')})
+    const { setInterval } = globalThis
+    globalThis.setInterval = (run, ms) => setInterval(run, Math.min(ms, 20))
+    const pool = new ClusterPool()
+    await pool.acquire({ nodes: 1 })
+    await new Promise(resolve => setTimeout(resolve, 500))
+    await pool.stop()`
+  expect(await saidBy(script, 'never')).toBe('')
+})

@@ -98,6 +98,11 @@ test('concurrent calls are limited, and reset ends them', async () => {
   await Promise.all(calls)
 })
 
+test('createTopic stores its records', async () => {
+  await call('createTopic', { name: 'input', records: [{ key: 'a', valueBase64: '/wA=' }] })
+  expect(await call('records', { topic: 'input' })).toMatchObject([{ valueBase64: '/wA=' }])
+})
+
 test('a broken guarantee and a fault that never fired are assertion failures', async () => {
   await call('produceTwice', { topic, records: [{ key: 'a', value: { id: 1 } }] })
   const expected = [{ value: { id: 1 } }]

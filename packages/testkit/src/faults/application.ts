@@ -20,9 +20,19 @@ export class Supervisor {
   readonly #applications: Application<unknown>[] = []
   readonly #stops: (() => Promise<unknown>)[] = []
   #isClosed = false
+  readonly #pendingCalls = { start: 0, stop: 0 }
 
   get hasApplications(): boolean {
     return this.#applications.length > 0
+  }
+
+  /** Names the hook that a failed test was still waiting for. */
+  describePendingCalls(): string[] {
+    if (this.#pendingCalls.start > 0)
+      return ['run: start has not resolved. It must resolve once the application is running.']
+    if (this.#pendingCalls.stop > 0 && !this.#isClosed)
+      return ['run: stop has not resolved since the crash, so the application was not restarted.']
+    return []
   }
 
   async run<Instance>(application: Application<Instance>): Promise<Instance> {
@@ -56,15 +66,27 @@ export class Supervisor {
   }
 
   async #start<Instance>(application: Application<Instance>): Promise<Instance> {
-    const starting = Promise.resolve(application.start())
+    const starting = this.#track('start', () => application.start())
     // The caller receives the error of a failed start, which leaves nothing to stop.
     this.#stops.push(() =>
       starting.then(
-        instance => application.stop(instance),
+        instance => this.#track('stop', () => application.stop(instance)),
         () => {},
       ),
     )
     return starting
+  }
+
+  async #track<Result>(
+    hook: 'start' | 'stop',
+    call: () => Result | Promise<Result>,
+  ): Promise<Result> {
+    this.#pendingCalls[hook]++
+    try {
+      return await call()
+    } finally {
+      this.#pendingCalls[hook]--
+    }
   }
 
   #stopAll(): Promise<unknown>[] {

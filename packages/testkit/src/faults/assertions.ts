@@ -13,6 +13,7 @@ import { realClock } from '../in-process/real-clock.ts'
 import type { TestCluster } from '../test-cluster.ts'
 import { assertionError, formatFault } from './fault-report.ts'
 import { Guarantee } from './guarantees.ts'
+import { explainMissingOutput } from './missing-output.ts'
 import type { Assertions, AssertOptions, OrderOptions, Output } from './types.ts'
 
 const titles = {
@@ -110,6 +111,7 @@ export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): 
           `${titles[kind]} is violated in ${describeOutput(cluster, output)}${waited}.`,
           ...result.problems,
         ].join('\n'),
+        ...(result.isFinal ? [] : explainMissingOutput(cluster, result.isEmpty)),
         ...errors.report(),
         ...(status === null ? [] : [formatFault(status)]),
       ]

@@ -10,6 +10,7 @@ export interface Comparison {
   readonly problems: readonly string[]
   /** True if more output cannot repair the violation. */
   readonly isFinal: boolean
+  readonly isEmpty: boolean
 }
 
 /** Limits the items in a failing test's message. */
@@ -108,6 +109,7 @@ export class Guarantee {
     return {
       problems: [...final, ...listProblem(label, missing, format)],
       isFinal: final.length > 0,
+      isEmpty: output.length === 0,
     }
   }
 

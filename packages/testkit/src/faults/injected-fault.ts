@@ -16,7 +16,24 @@ import type { FaultScope, FaultStatus, NamedFault } from './types.ts'
 const retryMsMax = 2000
 /** The time for a restarted application to join its group and fetch. */
 const restartMsMax = 15_000
+/** The time to kill a crashed application before it can see an error that is not retriable. */
+const killMsMax = 2000
+/** A client needs these to send a write, and they change nothing. */
+const discoveryApis = new Set([
+  'apiVersions',
+  'saslHandshake',
+  'saslAuthenticate',
+  'metadata',
+  'findCoordinator',
+])
+const writeApis = new Set(['produce', 'offsetCommit'])
 const memberApis = new Set(['joinGroup', 'heartbeat', 'consumerGroupHeartbeat'])
+
+const fatalError = {
+  selector: {},
+  errorCode: errorCodes.UNKNOWN_SERVER_ERROR,
+  executesRequest: false,
+}
 
 /** Watches the application's requests for the trigger of a named fault, and runs its script. */
 export class InjectedFault {
@@ -36,6 +53,9 @@ export class InjectedFault {
   /** The groups in which the application has members. */
   readonly #groups = new Set<string>()
   #hasDelivered = false
+  #killDeadlineMs = Infinity
+  /** The topics whose delivery triggered the fault. */
+  #triggerTopics: readonly string[] = []
   #expected: { readonly anyOf: readonly Selector[]; readonly deadlineMs: number } | null = null
   #acting: Promise<void> = Promise.resolve()
 
@@ -70,6 +90,7 @@ export class InjectedFault {
   /** From now on the application's requests fail, so that it cannot shut down gracefully. */
   crash(): void {
     this.state = 'crashed'
+    this.#killDeadlineMs = realClock.monotonicMs() + killMsMax
     this.note('the application crashed')
   }
 
@@ -100,6 +121,11 @@ export class InjectedFault {
   readonly middleware: Middleware = async (exchange, next) => {
     const { api, clientId, groups } = exchange.entry
     if (this.isCancelled || (this.#scope.clientId ?? clientId) !== clientId) return next()
+    // A graceful stop waits for its handlers, whose retries would use up the test's time.
+    if (this.state === 'crashed' && realClock.monotonicMs() >= this.#killDeadlineMs) {
+      if (discoveryApis.has(api)) return next()
+      if (writeApis.has(api)) return injectedResponse(exchange, fatalError)
+    }
     const proceed = async (): Promise<Response> => {
       this.#closeIfCrashed()
       return next()
@@ -121,12 +147,11 @@ export class InjectedFault {
     const response = await proceed()
     if (api === 'produce') this.produceCount++
     if (this.state === 'armed' && response !== null) await this.#onResponse(exchange, response)
+    if (api === 'fetch' && response !== null) this.#checkFetch(exchange, response)
     // Code in the test's process outlives the crash, and must not continue past its commit. After a
     // closed connection, kafkajs retries the commit, and resolves it once the consumer is stopped.
-    if (this.state === 'crashed' && api === 'offsetCommit') {
-      const errorCode = errorCodes.UNKNOWN_SERVER_ERROR
-      return injectedResponse(exchange, { selector: {}, errorCode, executesRequest: false })
-    }
+    if (this.state === 'crashed' && api === 'offsetCommit')
+      return injectedResponse(exchange, fatalError)
     this.#closeIfCrashed()
     return response
   }
@@ -185,6 +210,14 @@ export class InjectedFault {
     if (this.#isTriggeredBy(triggers)) await this.#fire(exchange, topics)
   }
 
+  #checkFetch(exchange: Exchange, response: readonly Uint8Array[]): void {
+    const { checkDelivery } = this.#script
+    const [topic] = this.#triggerTopics
+    if (checkDelivery === undefined || topic === undefined) return
+    if (this.#deliveredTopics(exchange, response).includes(topic))
+      this.problem ??= checkDelivery(exchange, topic)
+  }
+
   #deliveredTopics(exchange: Exchange, response: readonly Uint8Array[]): string[] {
     return (exchange.decode(response) as ResponseOf<typeof apis.fetch>).responses
       .filter(({ partitions }) => partitions.some(({ records }) => (records?.length ?? 0) > 0))
@@ -195,6 +228,7 @@ export class InjectedFault {
   #fire(exchange: Exchange, topics: readonly string[]): Promise<void> {
     const { name } = this.definition
     this.state = 'active'
+    this.#triggerTopics = topics
     exchange.entry.fault = name
     this.note(`${name} fired`)
     this.#acting = Promise.resolve(this.#script.act?.(this, exchange, topics))

@@ -31,6 +31,8 @@ export interface Script {
     exchange: Exchange,
     topics: readonly string[],
   ) => Promise<void>
+  /** Checks each fetch that delivers the first of those topics, and returns any problem. */
+  readonly checkDelivery?: (exchange: Exchange, topic: string) => string | null
 }
 
 const failProduce = (errorCode: number): Script => ({
@@ -82,7 +84,7 @@ async function bootstrapNodeDown(fault: InjectedFault): Promise<void> {
 
 async function abortedInput(
   fault: InjectedFault,
-  { entry, body }: Exchange,
+  _exchange: Exchange,
   [topic = '']: readonly string[],
 ): Promise<void> {
   const { cluster } = fault
@@ -91,11 +93,13 @@ async function abortedInput(
   const { bytes, partition } = must(original, `topic ${topic} has no record to copy`)
   const headers = Object.fromEntries(bytes.headers.map(({ key, value }) => [key, value]))
   const [copy] = await cluster.produceAborted(topic, { ...bytes, headers, partition })
-  const position = `offset ${copy?.offset} of ${topic}-${partition}`
-  fault.note(`a record was aborted at ${position}`)
-  // In the output, the copy looks like a permitted duplicate, so the assertions cannot detect it.
-  if (body['isolationLevel'] !== 1)
-    fault.problem = `Client ${entry.clientId} fetches with read_uncommitted, so it receives aborted records, such as ${position}. Set isolation.level=read_committed, or exclude this fault if no producer uses transactions.`
+  fault.note(`a record was aborted at offset ${copy?.offset} of ${topic}-${partition}`)
+}
+
+/** In the output, the copy looks like a permitted duplicate, so the assertions cannot detect it. */
+function checkIsolation({ entry, body }: Exchange, topic: string): string | null {
+  if (body['isolationLevel'] === 1) return null
+  return `Client ${entry.clientId} fetches with read_uncommitted, so it receives the aborted records of topic ${topic}. Set isolation.level=read_committed, or exclude this fault if no producer uses transactions.`
 }
 
 const crash = (trigger: Trigger): Script => ({
@@ -111,7 +115,7 @@ export const scripts: Readonly<Record<FaultName, Script>> = {
   'bootstrap-node-down': { triggers: ['request'], act: bootstrapNodeDown },
   eviction: { triggers: ['group delivery'], act: evict },
   redelivery: { triggers: ['offsets'], act: evict },
-  'aborted-input': { triggers: ['delivery'], act: abortedInput },
+  'aborted-input': { triggers: ['delivery'], act: abortedInput, checkDelivery: checkIsolation },
   'crash-before-commit': crash('commit'),
   'crash-after-commit': crash('committed'),
 }

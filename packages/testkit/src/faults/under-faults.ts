@@ -14,7 +14,7 @@ import type { TestCluster } from '../test-cluster.ts'
 import { type Application, Supervisor } from './application.ts'
 import { type FaultName, listFaults, type NamedFault, requireFault } from './catalog.ts'
 import { assertionError, faultHeading, formatFault, neverFiredMessage } from './fault-report.ts'
-import { scopeRules } from './scope.ts'
+import { scopeRules, unmatchedScope } from './scope.ts'
 import type { FaultScope } from './types.ts'
 
 /** The fixtures passed to the function of `test.underFaults`. */
@@ -67,6 +67,8 @@ const kafkaTimingMs = 60_000
 const reportMs = 2000
 /** The runner's own timeout must leave time to stop the application. */
 const cleanupMs = 15_000
+/** Timeouts are rounded, so a wait can end slightly before the test's deadline. */
+const roundingMs = 10
 
 function selectFaults(options: UnderFaultsOptions): NamedFault[] {
   const names = optional(mustBe('an array of fault names', Array.isArray))
@@ -107,6 +109,7 @@ export function faultTests(
     timeoutMs: baseMs = defaultTimeoutMs,
     ...scope
   }: UnderFaultsOptions = options
+  let hasBaselineTimedOut = false
   return [null, ...selected].map(fault => {
     const name = `${title} ${fault === null ? 'without faults' : `under ${fault.name}`}`
     const timeoutMs =
@@ -114,12 +117,25 @@ export function faultTests(
     // A dot matches any character, and needs no escaping in any shell.
     const command = rerun(`"${name.replaceAll(/[^\w ,:'-]/g, '.')}"`)
     const run: FaultTest['run'] = async (cluster, skip) => {
-      const reason = await runTest(cluster, { fault, scope, body, timeoutMs }, command)
+      if (fault === null) hasBaselineTimedOut = false
+      // Each fault would wait just as long, and be blamed for a failure that it did not cause.
+      if (hasBaselineTimedOut)
+        throw assertionError(
+          `Not run, because "${title} without faults" timed out. Fix that first.`,
+        )
+      const deadlineMs = realClock.monotonicMs() + timeoutMs - roundingMs
+      const plan = { fault, scope, body, timeoutMs }
+      const reason = await runTest(cluster, plan, command).catch((error: unknown) => {
+        if (fault === null) hasBaselineTimedOut = realClock.monotonicMs() >= deadlineMs
+        throw error
+      })
       if (reason === null) return
       if (skip !== undefined && faults === undefined) return skip(reason)
-      throw assertionError(
-        `${reason} If it does not apply, add it to the option except: ['${fault?.name}'].`,
-      )
+      const advice =
+        faults === undefined
+          ? `add it to the option except: ['${fault?.name}']`
+          : 'remove it from the option faults'
+      throw assertionError(`${reason} If it does not apply, ${advice}.`)
     }
     return { name, timeoutMs: timeoutMs + cleanupMs, run }
   })
@@ -144,7 +160,7 @@ async function runTest(cluster: TestCluster, plan: Plan, command: string): Promi
     await supervisor.close()
     return reason
   } catch (thrown) {
-    const error = explainFailure(thrown, cluster, command)
+    const error = explainFailure(thrown, cluster, supervisor, command)
     // The test's own error matters more than one from the shutdown that follows it.
     await Promise.allSettled([supervisor.close()])
     throw error
@@ -161,6 +177,7 @@ async function runBody(
 ): Promise<string | null> {
   const { faults } = cluster
   let restarting: Promise<void> | undefined
+  if (fault === null && scope.clientId !== undefined) cluster.requests.record()
   if (fault?.needsRestart === false) faults.inject(fault.name, scope)
   const run: FaultFixtures['run'] = application => {
     if (fault?.needsRestart && restarting === undefined) {
@@ -171,7 +188,10 @@ async function runBody(
     return supervisor.run(application)
   }
   await body({ cluster, fault: fault?.name ?? null, run })
-  if (fault === null) return null
+  if (fault === null) {
+    reportProblems(method, unmatchedScope(cluster, scope))
+    return null
+  }
   // A fault that fires from here on was not covered by the assertions.
   const state = faults.status()?.state
   if (state === undefined && fault.needsRestart)
@@ -205,14 +225,24 @@ async function checkStillConsuming(cluster: TestCluster): Promise<void> {
 }
 
 /** Extends the original error, so that the runner still shows its diff and location. */
-function explainFailure(thrown: unknown, cluster: TestCluster, command: string): Error {
+function explainFailure(
+  thrown: unknown,
+  cluster: TestCluster,
+  supervisor: Supervisor,
+  command: string,
+): Error {
   const error =
     types.isNativeError(thrown) || thrown instanceof Error ? thrown : new Error(String(thrown))
   const { message, stack } = error
   const status = cluster.faults.status()
   const report =
     status === null || message.includes(faultHeading(status)) ? [] : [formatFault(status)]
-  const value = [message, ...report, `Rerun this test: ${command}`].join('\n\n')
+  const value = [
+    message,
+    ...report,
+    ...supervisor.describePendingCalls(),
+    `Rerun this test: ${command}`,
+  ].join('\n\n')
   // Some errors, such as a DOMException, have no setter for their message.
   Reflect.defineProperty(error, 'message', { value, writable: true, configurable: true })
   Reflect.set(

@@ -28,11 +28,14 @@ export function jsonMethods(cluster: LocalCluster, addresses: AdvertisedAddresse
 
 function toArguments(route: Route, body: Body): unknown[] {
   const positional = { ...route.args, ...route.optionalArgs }
-  const args = Object.entries(positional).map(([name, schema]) =>
-    schema === newRecords ? (body[name] as Body[]).map(recordFromJson) : body[name],
-  )
+  const schemas = { ...positional, ...route.options }
+  const valueOf = (name: string): unknown =>
+    schemas[name] === newRecords ? (body[name] as Body[]).map(recordFromJson) : body[name]
+  const args = Object.keys(positional).map(valueOf)
   if (route.isVariadic) return args.flat()
-  const options = Object.entries(body).filter(([name]) => !Object.hasOwn(positional, name))
+  const options = Object.keys(body)
+    .filter(name => !Object.hasOwn(positional, name))
+    .map(name => [name, valueOf(name)])
   return options.length === 0 ? args : [...args, Object.fromEntries(options)]
 }
 

@@ -202,7 +202,7 @@ export const routes: Readonly<Record<string, Route>> = {
   createTopic: {
     summary: 'Creates a topic.',
     requiredOptions: { name },
-    options: { partitions: integer, replicationFactor: integer, configs },
+    options: { partitions: integer, replicationFactor: integer, configs, records: newRecords },
   },
   deleteTopic: { summary: 'Deletes a topic.', args: { name } },
   topicNames: { summary: 'Lists the topics.', result: arrayOf(name) },
