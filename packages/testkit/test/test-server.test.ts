@@ -194,8 +194,11 @@ test('the OpenAPI document describes every method of the test kit, and each one 
       (await client.coordinator(group)).requestVersion(apis.offsetCommit, 8, request),
     ])
     await expect.poll(() => call('faults.status')).toMatchObject({ state: 'crashed' })
+    await call('faults.recover')
+    // `settle` waits for the first fetch of the restarted application.
+    await (await client.anyBroker()).requestVersion(apis.fetch, 11, { ...limits, topics: [] })
   })
-  await each('faults.list faults.recover faults.settle faults.verify')
+  await each('faults.list faults.settle faults.verify')
   await each('until.consumed deleteGroup', { group })
   await call('transactionCoordinatorOf', { transactionalId: 'a' })
   await call('deleteTopic', { name: topic })
