@@ -93,3 +93,17 @@ test('aborted-input checks every consumer of the topic', async () => {
   await cluster.until.consumed('audit')
   await expect(cluster.faults.verify()).rejects.toThrow('fetches with read_uncommitted')
 })
+
+test('verify detects a stopped consumer, for tests that cannot use run', async () => {
+  cluster.faults.inject('eviction')
+  const consumer = await consume()
+  await cluster.assert.atLeastOnce(effects, ['a'])
+  await consumer.disconnect()
+  await cluster.produce('orders', { value: 'b' })
+  cluster.waitMs = 100
+  await cluster.faults.verify({ allowStopped: true })
+  await expect(cluster.faults.verify()).rejects.toMatchObject({
+    message: expect.stringContaining('stopped consuming: group billing'),
+    operator: 'fail',
+  })
+})

@@ -1,8 +1,11 @@
 import type { FaultStatus, NamedFault } from './types.ts'
 
-/** The name lets runners and the control API distinguish a broken guarantee from a usage error. */
+/**
+ * The name lets runners and the control API distinguish a broken guarantee from a usage error.
+ * Without the operator, Jest prints a comparison of two undefined values.
+ */
 export const assertionError = (message: string): Error =>
-  Object.assign(new Error(message), { name: 'AssertionError' })
+  Object.assign(new Error(message), { name: 'AssertionError', operator: 'fail' })
 
 export const neverFiredMessage = ({ name }: NamedFault): string =>
   `The fault ${name} never fired, because the application sent no request that triggers it.`

@@ -1,5 +1,11 @@
 import { ClusterError, sleepFor } from '@trimaran/common'
-import { badConfig, checkOptionsStrictly, durationRule, optional } from '../in-process/arguments.ts'
+import {
+  badConfig,
+  checkOptionsStrictly,
+  durationRule,
+  mustBe,
+  optional,
+} from '../in-process/arguments.ts'
 import type { Internals } from '../in-process/internals.ts'
 import { realClock } from '../in-process/real-clock.ts'
 import type { TestCluster, WaitOptions } from '../test-cluster.ts'
@@ -15,6 +21,23 @@ const pollIntervalMs = 10
 const quietMs = 100
 /** Longer than the 5 s for which most clients delay a commit, or a heartbeat and a rejoin. */
 const stalledMs = 10_000
+
+/**
+ * A consumer that dies after it has processed a short input passes all assertions on its output.
+ */
+async function checkStillConsuming(cluster: TestCluster): Promise<void> {
+  const joins = (['joinGroup', 'consumerGroupHeartbeat'] as const).flatMap(api =>
+    cluster.requests.all({ api }),
+  )
+  const groups = [...new Set(joins.flatMap(request => request.groups))]
+  const hasStopped = (): boolean =>
+    groups.length > 0 && groups.every(id => cluster.membersOf(id) === 0 && cluster.lagOf(id) > 0)
+  if (hasStopped()) await cluster.faults.settle()
+  if (!hasStopped()) return
+  throw assertionError(
+    `The application stopped consuming: group ${groups.join(', ')} has uncommitted input and no members.`,
+  )
+}
 
 /** Implements `cluster.faults`. */
 export class NamedFaults implements Faults {
@@ -112,7 +135,9 @@ export class NamedFaults implements Faults {
     )
   }
 
-  async verify(): Promise<void> {
+  async verify(options: Parameters<Faults['verify']>[0] = {}): Promise<void> {
+    const allowStopped = optional(mustBe('true or false', value => typeof value === 'boolean'))
+    checkOptionsStrictly<typeof options>('faults.verify', { allowStopped }, options)
     const fault = this.#fault
     if (fault === null) throw badConfig('faults.verify', ['no fault was injected'])
     if (fault.state === 'armed') throw assertionError(neverFiredMessage(fault.definition))
@@ -122,6 +147,7 @@ export class NamedFaults implements Faults {
       )
     if (fault.isInProgress) await this.settle()
     if (fault.problem !== null) throw assertionError(fault.problem)
+    if (!options.allowStopped) await checkStillConsuming(this.#cluster)
   }
 
   /** Resolves when the fault no longer changes the cluster. */

@@ -104,7 +104,11 @@ function checkIsolation({ entry, body }: Exchange, topic: string): string | null
 
 const crash = (trigger: Trigger): Script => ({
   triggers: [trigger],
-  act: async fault => fault.crash(),
+  act: async fault => {
+    // The timeline shows the error that the application received, which suggests otherwise.
+    if (trigger === 'committed') fault.note('the commit was stored')
+    fault.crash()
+  },
 })
 
 export const scripts: Readonly<Record<FaultName, Script>> = {

@@ -129,8 +129,11 @@ export interface Faults {
    * a group stops making progress or the wait times out, but rejects if the fault is still active.
    */
   settle(options?: WaitOptions): Promise<boolean>
-  /** Rejects if the fault has not fired or has a `problem`. Call it after the assertions. */
-  verify(): Promise<void>
+  /**
+   * Rejects if the fault has not fired or has a `problem`. Without `allowStopped`, it also rejects
+   * if all consumers have left their groups and input remains. Call it after the assertions.
+   */
+  verify(options?: { readonly allowStopped?: boolean }): Promise<void>
 }
 
 /** A topic name, an array that the application appends to, or a function that reads its effects. */

@@ -201,27 +201,10 @@ async function runBody(
     throw assertionError(
       'The test ended before the application restarted. End it with cluster.assert, or await cluster.faults.settle() before your own checks.',
     )
-  await faults.verify()
   await restarting
-  if (supervisor.hasApplications) await checkStillConsuming(cluster)
+  // Without `run`, the body stops its own consumers.
+  await faults.verify({ allowStopped: !supervisor.hasApplications })
   return null
-}
-
-/**
- * A consumer that dies after it has processed a short input passes all assertions on its output.
- */
-async function checkStillConsuming(cluster: TestCluster): Promise<void> {
-  const joins = (['joinGroup', 'consumerGroupHeartbeat'] as const).flatMap(api =>
-    cluster.requests.all({ api }),
-  )
-  const groups = [...new Set(joins.flatMap(request => request.groups))]
-  const hasStopped = (): boolean =>
-    groups.length > 0 && groups.every(id => cluster.membersOf(id) === 0 && cluster.lagOf(id) > 0)
-  if (hasStopped()) await cluster.faults.settle()
-  if (!hasStopped()) return
-  throw assertionError(
-    `The application stopped consuming: group ${groups.join(', ')} has uncommitted input and no members.`,
-  )
 }
 
 /** Extends the original error, so that the runner still shows its diff and location. */

@@ -144,7 +144,10 @@ export const routes: Readonly<Record<string, Route>> = {
     options: { timeoutMs },
     result: boolean,
   },
-  'faults.verify': { summary: 'Fails if the named fault has not fired.' },
+  'faults.verify': {
+    summary: 'Fails if the named fault has not fired, found a problem or stopped the consumers.',
+    options: { allowStopped: boolean },
+  },
   'assert.atLeastOnce': {
     summary: 'Fails if an expected item is missing.',
     args: { output, expected },
