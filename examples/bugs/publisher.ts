@@ -1,4 +1,5 @@
 /** Publishes orders, each exactly once and in order: the correct version, then four with a bug. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Kafka, KafkaConfig, Message, Producer } from 'kafkajs'
 import { retry } from './service.ts'
 
@@ -22,13 +23,17 @@ export const publish: Publisher = ({ brokers, createKafka }, orders) =>
 export const retryDuplicates: Publisher = ({ brokers, createKafka }, orders) =>
   sendInTurn(createKafka({ brokers }).producer({ retry }), orders)
 
-/** Later sends overtake one that is waiting for its retry. */
+/** A send is awaited for only a second, so later ones overtake one that waits for its retry. */
 export const retryReorders: Publisher = async ({ brokers, createKafka }, orders) => {
-  const producer = createKafka({ brokers }).producer({ retry })
+  const backoff = { initialRetryTime: 3000, maxRetryTime: 3000 }
+  const producer = createKafka({ brokers }).producer({ retry: { ...retry, ...backoff } })
   await producer.connect()
-  // Loads the topic's metadata, so that the sends leave in order.
-  await producer.send({ topic: 'orders', messages: [] })
-  await Promise.all(orders.map(order => producer.send({ topic: 'orders', messages: [order] })))
+  const sends = []
+  for (const order of orders) {
+    sends.push(producer.send({ topic: 'orders', messages: [order] }))
+    await Promise.race([Promise.all(sends), sleep(1000)])
+  }
+  await Promise.all(sends)
   await producer.disconnect()
 }
 
