@@ -177,6 +177,21 @@ test('a copy deletes nothing of its stopped original until it takes over', async
   expect(restarted.problems).toBe('')
 })
 
+test('a copy deletes nothing after its original has returned and stopped again', async () => {
+  const { world, production } = await start()
+  const copy = production.clone()
+  for (const { context } of copy.brokers) context.mayBeClone = context.isCopied = true
+  production.isStopped = true
+  const needed = await production.liveKeys()
+  await copy.start().world.run(4 * intervalMs)
+  await copy.upload()
+  const original = production.restart().start()
+  await world.run(4 * intervalMs)
+  original.isStopped = true
+  await world.run(120 * intervalMs + twoRoundsMs)
+  expect(world.keys()).toEqual(expect.arrayContaining(needed))
+})
+
 test('one copied node does not suspend the deletions of its running cluster', async () => {
   const { world, production } = await start()
   const restarted = production.restart()

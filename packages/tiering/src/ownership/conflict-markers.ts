@@ -36,11 +36,13 @@ export const ownedTierIds = ({ id, inherited }: Tier): string[] => [
 /** The lifetime of the marker that a copy writes for its stopped original, which cannot. */
 export const untilTakeoverMs = Number.MAX_SAFE_INTEGER
 
-export function writeConflictMarker(
+export async function writeConflictMarker(
   context: TierContext,
   tierId: string,
   lifetimeMs = lifetimeIntervals * context.config().taskIntervalMs,
 ): Promise<void> {
+  // An original that returns must not shorten that marker, because it may stop again.
+  if ((await readConflictMarker(context.store, tierId))?.lifetimeMs === untilTakeoverMs) return
   const marker: Marker = { nonce: randomUuid(context.random), lifetimeMs }
   return context.store.put(conflictKey(tierId), [encodeJson('conflict', marker)])
 }
