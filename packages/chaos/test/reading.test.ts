@@ -32,7 +32,7 @@ test('the final read reaches the end although deletions repeatedly overtake it',
   for (let number = 0; number < 8; number++) await producer.send(plainRecord(number))
   await producer.flush()
   // Each of the first five fetches finds that its record has just been deleted.
-  const connection = await client.broker(1)
+  const connection = await client.broker(1, 'fetch')
   const request = connection.request.bind(connection)
   let offset = 0
   connection.request = async (api, ...rest) => {

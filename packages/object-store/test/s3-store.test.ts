@@ -208,29 +208,29 @@ test('a conditional PUT waits for a limit of one write per second', async () => 
 })
 
 // Retried because a pause of the process looks like a stall.
-test('transfers outlast both timeouts while they make progress', { retry: 1 }, async () => {
-  const impatient = open({ attemptTimeoutMs: 1000, timeoutMs: 1000, endpoint: await slowLink() })
+test('transfers outlast both timeouts while they make progress', { timeout: 60_000 }, async () => {
+  const impatient = open({ attemptTimeoutMs: 3000, timeoutMs: 3000, endpoint: await slowLink() })
   await vi.waitFor(() => putAll(impatient, ['a']), 20_000)
   mock.faults = [
     async response => {
-      response.writeHead(200, { etag: 'x', 'content-length': 15 })
-      for (let count = 0; count < 15; count++) response.write(await sleep(100, 'x'))
+      response.writeHead(200, { etag: 'x', 'content-length': 35 })
+      for (let count = 0; count < 35; count++) response.write(await sleep(100, 'x'))
       response.end()
     },
   ]
-  expect(textOf(await impatient.get('a'))).toHaveLength(15)
+  expect(textOf(await impatient.get('a'))).toHaveLength(35)
   const startMs = performance.now()
   await impatient.put('slow', [new Uint8Array(48 * 2 ** 20)])
-  expect(performance.now() - startMs).toBeGreaterThan(1000)
+  expect(performance.now() - startMs).toBeGreaterThan(3000)
   expect(mock.requests.filter(({ url }) => url.includes('/slow'))).toHaveLength(1)
 })
 
-/** Returns an endpoint that forwards up to 32 MB/s to the mock. */
+/** Returns an endpoint that forwards up to 13 MB/s to the mock. */
 async function slowLink() {
   const server = createServer(client => {
     const upstream = connect(new URL(mock.endpoint).port, '127.0.0.1')
     const throttle = async function* (source) {
-      for await (const bytes of source) yield await sleep(2, bytes)
+      for await (const bytes of source) yield await sleep(5, bytes)
     }
     pipeline(client, throttle, upstream, client, () => {})
   })
