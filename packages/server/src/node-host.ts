@@ -377,7 +377,7 @@ export class NodeHost {
       () => node.raft.isLoadingSnapshot,
     )
     node.start()
-    this.#copyGuard?.start(clock)
+    this.#copyGuard?.start(clock, () => tierLeaseToken(node))
     void offerInitialSecurity(node, config.initialSecurity, logEvent, config.properties)
     for (const stores of [tls, this.#links.authenticator, this.#registry?.stores ?? null])
       if (stores !== null)
@@ -518,3 +518,6 @@ function openLinks(
     logEvent,
   })
 }
+
+const tierLeaseToken = (node: ClusterNode): string | null | undefined =>
+  node.hasBeenAdmitted ? (node.image.tier?.lease.token ?? null) : undefined

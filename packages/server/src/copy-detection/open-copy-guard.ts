@@ -24,6 +24,7 @@ import type { StartHistory, AddressState } from '@trimaran/transport/copy-detect
 const startIdsMax = 64
 /** Each advance costs two fsyncs. A copy made this soon before a crash is not detected. */
 const generationIntervalMs = 60_000
+const leasePollMs = 200
 
 interface Start {
   readonly config: ServerConfig
@@ -35,11 +36,16 @@ interface Start {
 
 export interface CopyGuardHandle {
   readonly guard: RestoredCopyGuard
-  /** The metadata log's files were copied since the previous start. */
+  /** The metadata log's files are copies. It stays true across restarts until `start` clears it. */
   readonly isCopied: boolean
   /** The previous start had another host name or address, as after a block-level copy. */
   readonly isMoved: boolean
-  start(clock: Clock): void
+  /**
+   * `leaseToken` returns the token of tiered storage: null without one, and undefined while the
+   * metadata is loading. A copy is remembered until that changes, because the renewal of the lease
+   * is what protects the original's objects.
+   */
+  start(clock: Clock, leaseToken?: () => string | null | undefined): void
   /** Resolves when no write of the guard's file is pending. */
   close(): Promise<unknown>
 }
@@ -52,8 +58,14 @@ export async function openCopyGuard(
   const { metadataDirectory, durable } = storage
   if (metadataDirectory === undefined) return null
   const start = { ...options, metadataDirectory, durable }
+  const [{ isMoved = false, ...built }, fileId] = await Promise.all([
+    buildLocationRecord(start),
+    readFileId(metadataDirectory),
+  ])
+  let storedFileId = built.fileId ?? fileId
+  const isCopied = storedFileId !== fileId
   const write = (record: LocationRecord): Promise<boolean> =>
-    writeLocation(start.metadataDirectory, record).then(
+    writeLocation(start.metadataDirectory, { ...record, fileId: storedFileId }).then(
       () => true,
       (err: unknown) => {
         // A node must start and serve on a full disk.
@@ -61,11 +73,7 @@ export async function openCopyGuard(
         return false
       },
     )
-  const [{ isMoved = false, ...built }, fileId] = await Promise.all([
-    buildLocationRecord(start),
-    readFileId(metadataDirectory),
-  ])
-  let latest: LocationRecord = { ...built, fileId }
+  let latest: LocationRecord = built
   let written: LocationRecord | null = null
   let writes = Promise.resolve(true)
   const guard = new RestoredCopyGuard(latest, await write(latest), record => {
@@ -81,13 +89,29 @@ export async function openCopyGuard(
       scheduleAdvance(clock)
     })
   }
+  let cancelPoll: (() => void) | undefined
   return {
     guard,
-    isCopied: (built.fileId ?? fileId) !== fileId,
+    isCopied,
     isMoved,
-    start: scheduleAdvance,
+    start(clock, leaseToken = () => null) {
+      scheduleAdvance(clock)
+      let initial: string | null | undefined
+      const poll = (): void => {
+        const token = leaseToken()
+        initial ??= token
+        if (token === undefined || (token !== null && token === initial)) {
+          cancelPoll = clock.wakeAt(clock.monotonicMs() + leasePollMs, poll)
+          return
+        }
+        storedFileId = fileId
+        writes = writes.then(() => write((written = latest)))
+      }
+      if (isCopied) poll()
+    },
     close() {
       cancelTimer?.()
+      cancelPoll?.()
       return writes
     },
   }
