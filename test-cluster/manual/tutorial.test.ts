@@ -26,7 +26,8 @@ test('every experiment prints what the tutorial shows', { timeout: 600_000 }, as
   const operator = new Operator(await allocatePorts())
   for (const { command, output } of steps) {
     if (command.endsWith('&')) {
-      const pid = await operator.run(`exec 3>&1 >/dev/null 2>&1\n${command}\necho $! >&3`)
+      // `run` would wait for a background process that inherits its output.
+      const pid = await operator.run(`>/dev/null 2>&1 ${command}\necho $!`)
       onTestFinished(async () => void (await operator.run(`kill ${pid.trim()} || true`)))
       continue
     }
