@@ -108,6 +108,9 @@ export class Flusher {
       await this.#awaitDirectorySync()
       const startedMs = this.#context.clock.monotonicMs()
       for (const segment of this.#segments.all.slice()) {
+        // The journal goes first, because recovery quarantines a last batch that lacks its entry.
+        if (segment.journal.needsSync && this.#needsSync(segment, target))
+          await this.#syncJournal(segment)
         if (this.#needsSync(segment, target)) await this.#sync(segment)
       }
       if (this.#isAbandoned) return
@@ -133,9 +136,11 @@ export class Flusher {
     const startedMs = clock.monotonicMs()
     await segment.file.sync()
     this.#context.events.flushed(clock.monotonicMs() - startedMs)
+  }
+
+  #syncJournal(segment: Segment): Promise<void> {
     const { journal } = segment
-    if (this.#isAbandoned || !journal.needsSync) return
-    await this.#context.directorySyncs.run(async () => {
+    return this.#context.directorySyncs.run(async () => {
       if (!this.#isAbandoned && !segment.file.isClosed && journal.needsSync) await journal.sync()
     })
   }

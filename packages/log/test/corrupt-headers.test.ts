@@ -263,6 +263,19 @@ test.each([
   expect(strays).toHaveLength(expected.includes(9) ? 0 : 1)
 })
 
+test('a flush syncs a journal entry before its batch', async () => {
+  const { bench } = filled([0, 2])
+  await bench.log.flush()
+  bench.log.appendAsFollower(batch({ count: 2, baseOffset: 4, leaderEpoch: 1, timestampMs: 3000 }))
+  const synced: string[] = []
+  bench.disk.fault = (operation, path) => {
+    if (operation === 'sync') synced.push(path)
+    return null
+  }
+  await bench.log.flush()
+  expect(synced).toEqual([journalOf(bench), bench.path(0)])
+})
+
 test('a journal that was copied before its segment does not invalidate a flushed batch', async () => {
   const { bench } = filled([0, 2])
   const journal = Uint8Array.from(bench.disk.content(journalOf(bench)))

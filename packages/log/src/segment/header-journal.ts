@@ -2,7 +2,7 @@
  * A batch's checksum covers neither its base offset nor its leader epoch. An open log confirms them
  * with its offset index and epoch cache, but recovery derives those from the batches. A segment's
  * header journal therefore records each batch whose offset or epoch does not follow from the
- * previous batch. An entry is written before its batch, and synced by the same flush.
+ * previous batch. An entry is written and synced before its batch.
  *
  *     position int32, batch CRC int32, base offset int64, leader epoch int32, entry CRC int32
  *
