@@ -52,6 +52,25 @@ test.each([
   expect([start - 1, 20].map(offset => bench.log.leaderEpochAt(offset))).toEqual([-1, 4])
 })
 
+test.each([
+  ['some', /0[05]\.log$/, 10, 1],
+  ['all', /[01][05]\.log$/, 20, 3],
+])(
+  'a stale recovery point keeps the epoch of %s deleted records',
+  async (_, files, start, epoch) => {
+    const bench = await fourSegments()
+    bench.log.roll()
+    for (let kills = 0; kills < 2; kills++) {
+      await bench.log.flush()
+      await stops['kill -9'](bench)
+      remove(bench, files)
+      bench.open()
+      expect(bench.log.recoveryPoint).toBeLessThan(start)
+      expect(bench.log.leaderEpochAt(start - 1)).toBe(epoch)
+    }
+  },
+)
+
 test('the last missing epoch is unknown if the epoch checkpoint may be stale', async () => {
   const bench = await fourSegments()
   await stopCleanly(bench)

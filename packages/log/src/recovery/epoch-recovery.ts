@@ -2,6 +2,7 @@ import { noEpoch, type Offset } from '@trimaran/common'
 import type { BatchHeader } from '@trimaran/protocol'
 import { epochsChecksum, parseEpochs } from '../directory/checkpoints.ts'
 import { epochsFileName } from '../directory/file-names.ts'
+import { hasMissingPrefix } from '../directory/missing-prefixes.ts'
 import { LeaderEpochs } from '../leader-epochs.ts'
 import { readSnapshot } from '../producers/snapshots.ts'
 import { scanBatches } from '../segment/batch-scan.ts'
@@ -51,6 +52,26 @@ export function loadEpochs(segments: Segments, range: EpochRange): LeaderEpochs 
   return agreeWithBatches(epochs, segments, endOffset)
     ? epochs
     : rebuildEpochs(segments, range.from)
+}
+
+/**
+ * Removes the epochs below the log start offset. If the oldest segments were deleted manually, the
+ * epoch of the last deleted record is kept, so that a leader can verify a follower whose log ends
+ * there and may be the last copy. Only the epoch checkpoint still has that epoch, so it must be
+ * known to be complete: below the recovery point, or by the checksum saved at the roll.
+ */
+export function removeDeletedEpochs(
+  epochs: LeaderEpochs,
+  { context: { disk }, directory }: Segments,
+  { logStartOffset, recoveryPoint }: { logStartOffset: Offset; recoveryPoint: Offset },
+): void {
+  if (!hasMissingPrefix(disk, directory, logStartOffset))
+    return epochs.truncateFromStart(logStartOffset)
+  if (logStartOffset <= recoveryPoint) return epochs.truncateFromStart(logStartOffset - 1)
+  const expectedCrc = readSync(readSnapshot(disk, directory, logStartOffset))?.epochsCrc
+  const deleted = epochs.starts.filter(each => each.startOffset < logStartOffset)
+  // On a match all entries stay, so that the checksum also matches after another crash.
+  if (expectedCrc !== epochsChecksum(deleted)) epochs.truncateFromStart(logStartOffset)
 }
 
 /**

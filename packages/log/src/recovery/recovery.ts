@@ -16,7 +16,6 @@ import {
   swapSuffix,
   truncatingFileName,
 } from '../directory/file-names.ts'
-import { hasMissingPrefix } from '../directory/missing-prefixes.ts'
 import type { LeaderEpochs } from '../leader-epochs.ts'
 import { type LogState, createLogState, type RecoveryReport } from '../log-state.ts'
 import type { ProducerStates } from '../producers/producer-state.ts'
@@ -36,7 +35,7 @@ import { Segments, type QuarantineTarget } from '../segment/segments.ts'
 import { sentEndOffset } from '../segment/sent-marker.ts'
 import { quarantineRanges } from './quarantine-ranges.ts'
 import { LogFiles } from './log-files.ts'
-import { loadEpochs } from './epoch-recovery.ts'
+import { loadEpochs, removeDeletedEpochs } from './epoch-recovery.ts'
 import {
   checkFirstSegment,
   checkSealedSegments,
@@ -146,7 +145,7 @@ function loadState(segments: Segments, checkpoints: LogCheckpoints): LogState {
     producers = readSync(segments.producersAt(logEndOffset))
   }
   epochs.truncateFromEnd(logEndOffset)
-  epochs.truncateFromStart(firstOffsetWithEpoch(logStartOffset, options))
+  removeDeletedEpochs(epochs, segments, { logStartOffset, recoveryPoint: options.recoveryPoint })
   // The checkpoint can predate a restart of the log at a later offset, which had another epoch.
   if (segments.sizeBytes === 0) epochs.truncateFromEnd(logEndOffset)
   removeSnapshots(options.context.disk, options.directory, offset => offset > logEndOffset)
@@ -160,19 +159,6 @@ function loadState(segments: Segments, checkpoints: LogCheckpoints): LogState {
     // A killed process may have left directory entries that were never synced.
     { recoveryPoint: Math.min(options.recoveryPoint, logEndOffset), isNew: !options.isClean },
   )
-}
-
-/**
- * Returns the first offset whose leader epoch is kept. If the oldest segments were deleted
- * manually, that is the last deleted offset, so that a leader can verify a follower whose log ends
- * there and may be the last copy. Only the epoch checkpoint still has that epoch, and it is
- * complete only below the recovery point.
- */
-function firstOffsetWithEpoch(logStartOffset: Offset, options: OpenLogOptions): Offset {
-  const retainsPreviousEpoch =
-    logStartOffset <= options.recoveryPoint &&
-    hasMissingPrefix(options.context.disk, options.directory, logStartOffset)
-  return retainsPreviousEpoch ? logStartOffset - 1 : logStartOffset
 }
 
 /**
