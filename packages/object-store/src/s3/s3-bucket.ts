@@ -92,6 +92,14 @@ async function retryIfRateLimited<T>(send: () => Promise<T>, signal: AbortSignal
   }
 }
 
+type WriteCondition = Pick<PutObjectCommandInput, 'IfMatch' | 'IfNoneMatch'>
+
+interface Upload {
+  readonly key: string
+  readonly bytes: Payload
+  readonly onProgress?: (() => void) | undefined
+}
+
 /** Maps one attempt at a call to S3 requests. It throws the SDK's errors and `S3Failure`. */
 export class S3Bucket {
   isLoadingCredentials = false
@@ -140,7 +148,7 @@ export class S3Bucket {
       case 'put':
         return this.#put(call.key, call.bytes, signal, onProgress)
       case 'putIf':
-        return this.#putIf(call, signal)
+        return this.#putIf(call, signal, onProgress)
       case 'get':
         return this.#get(call.key, signal, onProgress)
       case 'checksum':
@@ -183,20 +191,23 @@ export class S3Bucket {
   async #putIf(
     { key, bytes, version }: S3Call & { readonly kind: 'putIf' },
     signal: AbortSignal,
+    onProgress?: () => void,
   ): Promise<boolean> {
+    const read = () => this.#get(key, signal, onProgress)
+    const write = (condition: WriteCondition) =>
+      this.#writeIf({ key, bytes, onProgress }, condition, signal)
     if (!this.#isBucketConfirmed) await this.#confirmBucket(signal)
-    if (version === null) return this.#writeIf(key, bytes, { IfNoneMatch: '*' }, signal)
+    if (version === null) return write({ IfNoneMatch: '*' })
     // MinIO accepts If-Match for an object that does not exist.
-    const before = await this.#get(key, signal)
+    const before = await read()
     if (before === null) return false
     if (this.#needsUnquotedEtag !== true) {
-      if (await this.#writeIf(key, bytes, { IfMatch: version }, signal)) return true
-      if (before.version !== version || (await this.#get(key, signal))?.version !== version)
-        return false
+      if (await write({ IfMatch: version })) return true
+      if (before.version !== version || (await read())?.version !== version) return false
       this.#needsUnquotedEtag ??= await this.#probeUnquotedEtag(signal)
       if (!this.#needsUnquotedEtag) return false
     }
-    return this.#writeIf(key, bytes, { IfMatch: unquote(version) }, signal)
+    return write({ IfMatch: unquote(version) })
   }
 
   /**
@@ -210,20 +221,22 @@ export class S3Bucket {
     const stored = await this.#get(key, signal)
     if (stored === null) throw invalidResponse()
     const overwrite = (): Promise<boolean> =>
-      this.#writeIf(key, randomBytes(16), { IfMatch: unquote(stored.version) }, signal)
+      this.#writeIf({ key, bytes: randomBytes(16) }, { IfMatch: unquote(stored.version) }, signal)
     const isEnforced = (await overwrite()) && !(await overwrite())
     await this.#deleteProbe(key, signal)
     return isEnforced
   }
 
   async #writeIf(
-    key: string,
-    bytes: Payload,
-    condition: Pick<PutObjectCommandInput, 'IfMatch' | 'IfNoneMatch'>,
+    { key, bytes, onProgress }: Upload,
+    condition: WriteCondition,
     signal: AbortSignal,
   ): Promise<boolean> {
     try {
-      await this.#write(() => putWithMd5({ ...this.#address(key), ...condition }, bytes), signal)
+      await this.#write(
+        () => putWithMd5({ ...this.#address(key), ...condition }, bytes, onProgress),
+        signal,
+      )
       return true
     } catch (error) {
       if (statusOf(error) === 412 || codeOf(error) === 'NoSuchKey') return false
