@@ -135,6 +135,23 @@ describe('restored groups', () => {
     expect(progressOf(await replace(lost))).toEqual([offset, offset])
   })
 
+  test('are not rewound by a failed checkpoint write that takes effect late', async () => {
+    const { lost, backUp } = await start()
+    let lateWrite
+    lost.base.interceptStore((call, method, key) => {
+      if (lateWrite || !method.startsWith('put') || !key.includes('/checkpoints/')) return call()
+      lateWrite = call
+      return outage()
+    })
+    commit(lost, 3, 'snapshot')
+    await backUp()
+    commit(lost, 8)
+    await backUp()
+    lost.base.isStopped = true
+    await lateWrite()
+    expect(progressOf(await replace(lost))).toEqual([8, 8])
+  })
+
   test('stay rewound if the restored cluster is lost before its first backup', async () => {
     const { world, lost, backUp } = await startPipeline()
     lost.base.isStopped = true

@@ -55,7 +55,7 @@ export class CheckpointWriter {
 
   /** Without changes, it sends one GET per recovery point, to notice the loss of the object. */
   async update(): Promise<void> {
-    const { clock, config, store, image } = this.#context
+    const { clock, config, image } = this.#context
     const startedMs = clock.monotonicMs()
     this.pendingAgeMs()
     if (startedMs - this.#confirmedAtMs >= config().recoveryPointMs) await this.#confirm()
@@ -74,9 +74,27 @@ export class CheckpointWriter {
     if (file === this.#stored) return
     if (checkpoint === null) await this.#ports.verifyOwnership()
     if (image().tier?.id !== this.tierId) return
-    await store.put(this.#key, [encodeCheckpoints(file)])
+    if (!(await this.#write(encodeCheckpoints(file)))) return
     this.#stored = file
     if (checkpoint !== null) this.#upToDateAtMs = startedMs
+  }
+
+  /**
+   * The PUT is conditional, so that one that timed out cannot complete late and replace newer
+   * checkpoints. Returns false if such a PUT came first. The next update then writes again.
+   */
+  async #write(bytes: Uint8Array): Promise<boolean> {
+    const { store } = this.#context
+    let version: string | null
+    try {
+      version = (await store.get(this.#key))?.version ?? null
+    } catch (error) {
+      if (!isMissingOrCorrupt(error)) throw error
+      // The version of an unreadable object is unknown.
+      await store.put(this.#key, [bytes])
+      return true
+    }
+    return store.putIf(this.#key, bytes, version)
   }
 
   async #confirm(): Promise<void> {

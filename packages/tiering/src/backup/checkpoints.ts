@@ -22,7 +22,7 @@ export interface Checkpoint {
   readonly highWatermarks: Readonly<Record<TopicId, readonly Offset[]>>
 }
 
-/** Each broker overwrites one such object. A late PUT only makes a restore rewind further. */
+/** Each broker overwrites one such object. */
 export interface CheckpointFile {
   /** Oldest first. */
   readonly checkpoints: readonly Checkpoint[]
