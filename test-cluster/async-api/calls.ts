@@ -118,9 +118,17 @@ export const clusterCalls = {
     cluster.createTopic({ name: `topic-${n}` }).then(() => cluster.deleteTopic(`topic-${n}`)),
   disconnect: cluster => cluster.disconnect(),
   'events.until': cluster => cluster.events.until('topic.created'),
+  // The group is empty, so the call ends with that error once it has found the coordinator.
+  evict: cluster =>
+    cluster.evict('billing').catch(error => {
+      if (!error.message.includes('has no members')) throw error
+    }),
   expire: cluster => cluster.expire(topic),
   kill: cluster => cluster.kill(1),
+  moveLeader: cluster => cluster.moveLeader(topic, 0, 1),
   produce: cluster => cluster.produce(topic, { key: 'a' }),
+  produceAborted: cluster => cluster.produceAborted(topic, { key: 'a' }),
+  produceTwice: cluster => cluster.produceTwice(topic, { key: 'a' }),
   records: cluster => cluster.records(topic),
   removeVoter: async cluster => {
     const nodeId = await cluster.addNode()

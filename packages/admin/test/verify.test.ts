@@ -42,6 +42,7 @@ async function verify(
     // Time passes quickly, so that each log takes several requests.
     let nowMs = 0
     const clock = {
+      wallMs: () => nowMs,
       monotonicMs: () => (nowMs += 100),
       wakeAt: (atMs: number, wake: () => void) => {
         if (atMs <= nowMs) queueMicrotask(wake)

@@ -161,7 +161,7 @@ describe('a secured cluster', () => {
 test('the worker starts on the first visit and exits when idle or on failure, and sessions survive', async () => {
   const lines = []
   const door = new LazyConsole({
-    config: { nodeId: 1, roles: {}, properties: new Map() },
+    config: { nodeId: 1, roles: {}, properties: new Map(), memory: { limitBytes: Infinity } },
     consoleConfig: {
       anonymousAccess: 'nobody',
       account: { user: 'a', password: 'b' },

@@ -106,7 +106,7 @@ test.for([
 ])(
   'an acceptor of version 0 must prove the inter-broker password: user %s',
   async ([user, outcome]) => {
-    // This acceptor follows docs/security/inter-node-authentication.md, so it also pins the key
+    // This acceptor follows docs/reference/inter-node-protocol.md, so it also pins the key
     // derivation.
     const port = await listen(async socket => {
       const offer = await offerOf(socket)

@@ -1,5 +1,5 @@
 /**
- * Authenticates a connection before gRPC gets it. docs/security/inter-node-authentication.md
+ * Authenticates a connection before gRPC gets it. docs/reference/inter-node-protocol.md
  * specifies it.
  *
  *   initiator ── preface, offer ─▶  ◀─ choice ──  ◀═ TLS ═▶  ── proofs ─▶  ◀─ result ── acceptor
