@@ -241,7 +241,9 @@ export class Segments implements SegmentOwner {
   }
 
   *readIndexes(segment: Segment): ReadTask<SegmentIndexes> {
-    if (segment.indexes === null && segment.file.isPending) this.resetIndexes(segment)
+    // An append cannot wait for the reads of a rebuild.
+    const isNew = segment.file.isPending || (segment.isEmpty && segment === this.#list.at(-1))
+    if (segment.indexes === null && isNew) this.resetIndexes(segment)
     while (segment.indexes === null) {
       yield* yieldDiskCall({
         file: segment.file,

@@ -1,5 +1,5 @@
 import { ClusterError } from '@trimaran/common'
-import { apis, errorCodes } from '@trimaran/protocol'
+import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { throttleKey, TwoDisks } from './two-disks.ts'
 
@@ -31,6 +31,20 @@ test('a move keeps the leader epoch, the log start and the state of expired prod
   await nodes.boot(1)
   expect(nodes.replica(1)).toMatchObject({ logStartOffset: 5, logEndOffset: 6 })
   expect(nodes.replica(1).producer(7)).toBeDefined()
+})
+
+test('the first append after the move of an empty log does not rebuild its indexes', async () => {
+  const nodes = await TwoDisks.start(1)
+  await nodes.create('empty', [1], { 'segment.bytes': '1048576' })
+  // A rejected batch leaves the log with an empty segment.
+  const { log } = nodes.replica(1, 'empty')
+  const value = new Uint8Array(log.config.segmentBytes)
+  log.appendAsLeader(encodeBatch({ records: [{ value, timestampMs: 1 }] }), 0)
+  expect(log.fileState.segments.active.isEmpty).toBe(true)
+  expect(await nodes.move(1, 'second', 'empty')).toBe(0)
+  await nodes.until(() => nodes.lines('replica move completed').length > 0)
+  expect(await nodes.send('empty', 'a')).toBe(0)
+  expect(nodes.lines('segment indexes rebuilt')).toEqual([])
 })
 
 test('the throttle sets the duration of a move', async () => {
