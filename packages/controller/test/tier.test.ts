@@ -261,7 +261,8 @@ describe('commits', () => {
     const { endOffset } = cluster.image
     expect(await run(cluster, disable)).toBe('NONE')
     expect(cluster.image.endOffset).toBe(endOffset + 1)
-    expect(stored()).toEqual({ ...emptyRemoteLog(topicId, 0), sequence: 2 })
+    const epochs = [...log(1).epochs, { epoch: -1, startOffset: log(1).endOffset }]
+    expect(stored()).toEqual({ ...emptyRemoteLog(topicId, 0), sequence: 2, epochs })
     expect(await commit(log(3))).toBe('INVALID_REQUEST')
     await run(cluster, 'alter orders remote.storage.enable=true')
     expect(await commit(log(2))).toBe('INVALID_UPDATE_VERSION')

@@ -18,7 +18,7 @@ import { deletionKey, replicaStateOfDeletion } from './replica-states.ts'
 import { MutableSecurityImage } from './security-image.ts'
 import { internOverrides } from './intern.ts'
 import { StateChangeLog, type TransitionListener } from './state-change-log.ts'
-import { emptyRemoteLog, type RemoteLog, type Tier } from './tier-types.ts'
+import { discardedRemoteLog, emptyRemoteLog, type RemoteLog, type Tier } from './tier-types.ts'
 
 /**
  * The image under construction: the base plus everything replayed so far. Reads are as cheap as on
@@ -353,9 +353,8 @@ export class Delta {
       `topic ${topicId} does not exist`,
     )
     for (const { partition } of topic.partitions) {
-      const sequence =
-        this.#mutableImage.remoteLogs.get(partitionKey(topicId, partition))?.sequence ?? 0
-      this.#setRemoteLog({ ...emptyRemoteLog(topicId, partition), sequence: sequence + 1 })
+      const log = this.#mutableImage.remoteLogs.get(partitionKey(topicId, partition))
+      this.#setRemoteLog(discardedRemoteLog(log ?? emptyRemoteLog(topicId, partition)))
     }
   }
 

@@ -1,4 +1,10 @@
-import type { LeaderEpoch, Offset, ProducerId, TopicId } from '@trimaran/common'
+import {
+  type LeaderEpoch,
+  noEpoch,
+  type Offset,
+  type ProducerId,
+  type TopicId,
+} from '@trimaran/common'
 
 /**
  * The most leader epochs that a remote log keeps, newest last. At this limit they add 3 KiB to each
@@ -29,7 +35,7 @@ export interface RemoteLog {
   readonly segmentCount: number
   /** The time from which `retention.ms` counts for the newest data, or −1 without segments. */
   readonly retentionTimestampMs: number
-  /** The leader epochs of the uploaded records, oldest first. */
+  /** The leader epochs of the uploaded records, oldest first. See also `discardedRemoteLog`. */
   readonly epochs: readonly { readonly epoch: LeaderEpoch; readonly startOffset: Offset }[]
   /** The producers whose transaction is open at `endOffset`, and aborted by a later marker. */
   readonly abortedProducerIds: readonly ProducerId[]
@@ -54,6 +60,16 @@ export const emptyRemoteLog = (topicId: TopicId, partition: number): RemoteLog =
   epochs: [],
   abortedProducerIds: [],
 })
+
+/**
+ * Returns the remote log after tiering was disabled. It keeps the leader epochs, with which a
+ * leader verifies a follower that has older local records. An entry with epoch −1 marks their end.
+ */
+export function discardedRemoteLog(log: RemoteLog): RemoteLog {
+  const end = log.manifestKey === null ? [] : [{ epoch: noEpoch, startOffset: log.endOffset }]
+  const epochs = [...log.epochs, ...end].slice(-remoteEpochsMax)
+  return { ...emptyRemoteLog(log.topicId, log.partition), sequence: log.sequence + 1, epochs }
+}
 
 /** Encoded by index, so new states must be appended. */
 export const tierStates = ['active', 'adopting', 'restoring'] as const

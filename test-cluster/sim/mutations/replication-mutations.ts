@@ -158,7 +158,7 @@ export const replicationMutations = {
         'position.currentLeaderEpoch !== leader.leaderEpoch',
         'position.fetchOffset < 0',
       ),
-      replicaFetch('if (findDivergence(partition, position)) return', ''),
+      replicaFetch('if (findDivergence(this.#context, partition, position)) return', ''),
     ],
   },
   B09: {

@@ -206,6 +206,24 @@ test('disabling keeps the records of the longest replica, and reports no loss', 
   expect(tiered.cluster.told.map(({ kind }) => kind)).not.toContain('replica.salvaged')
 })
 
+test('after disabling, a replica that ends where the leader starts keeps its records', async () => {
+  await using tiered = await withNewLeader()
+  tiered.cluster.unreachable.add(1)
+  await tiered.change({ leader: -1, isr: [2] })
+  await tiered.change({ leader: 2 })
+  // Tiering may be enabled and disabled again before anything is uploaded.
+  const reset = { kind: 'resetRemoteLogs', topicId: tiered.topic.id }
+  tiered.cluster.controller.commit([reset, reset])
+  await tiered.configure({ 'remote.storage.enable': 'false' })
+  tiered.cluster.unreachable.delete(1)
+  await followHandover(tiered, async () => {
+    await tiered.run()
+    await tiered.change({ isr: [1, 2] })
+  })
+  expect(tiered.leader).toMatchObject({ role: 'leader', logStartOffset: 5 })
+  expect(strays(tiered, 1)).toEqual([])
+})
+
 test('a follower that lags behind the local start at the disabling reports no loss', async () => {
   await using tiered = await start({ replicas: [1, 2], configs: keepLocal })
   tiered.cluster.unreachable.add(2)

@@ -65,7 +65,7 @@ export class ReplicaFetches {
   #recordProgress(partition: Partition, position: FollowerPosition): void {
     const leader = partition.leading
     if (!leader || position.currentLeaderEpoch !== leader.leaderEpoch) return
-    if (findDivergence(partition, position)) return
+    if (findDivergence(this.#context, partition, position)) return
     if (position.partitionEpoch === comparisonPartitionEpoch) return
     const { clock, table, throttles } = this.#context
     const { session, partitionEpoch, fetchOffset, logStartOffset } = position
@@ -111,7 +111,7 @@ export class ReplicaFetches {
     if (errorCode !== errorCodes.NONE) return buildResult(position, partition, { errorCode })
     // The follower may have sent the position before this broker became the leader.
     if (!position.isProgressRecorded) this.#recordProgress(partition, position)
-    const diverging = findDivergence(partition, position)
+    const diverging = findDivergence(this.#context, partition, position)
     if (!diverging) return this.#readRecords(partition, position, responseLimits)
     const prefix = this.#context.missingPrefixes.get(partition.log)
     const missingFromOffset = prefix?.fromOffset ?? null
@@ -271,6 +271,7 @@ function validatePosition(partition: Partition, position: FollowerPosition): num
  * offset.
  */
 function findDivergence(
+  context: Services<'missingPrefixes'>,
   partition: Partition,
   position: FollowerPosition,
 ): ReplicaFetchResult['diverging'] | 'outOfRange' {
@@ -279,7 +280,7 @@ function findDivergence(
   const diverging = findDivergingEpoch(position.fetchOffset, position.lastFetchedEpoch, partition)
   if (diverging === 'unknown') return 'outOfRange'
   if (diverging) return diverging
-  if (isUnverifiable(partition, position)) return 'outOfRange'
+  if (isUnverifiable(context, partition, position)) return 'outOfRange'
   return position.fetchOffset > log.logEndOffset ? 'outOfRange' : null
 }
 
@@ -289,25 +290,35 @@ function findDivergence(
  * log. If it only deleted them, it would keep their producer state, and a transaction among them
  * could stay open forever.
  */
-function isUnverifiable(partition: Partition, position: FollowerPosition): boolean {
+function isUnverifiable(
+  context: Services<'missingPrefixes'>,
+  partition: Partition,
+  position: FollowerPosition,
+): boolean {
   const { log, leading } = partition
   const { fetchOffset, session } = position
   return (
     fetchOffset === log.logStartOffset &&
     position.logStartOffset < fetchOffset &&
-    position.lastFetchedEpoch !== expectedLastFetchedEpoch(partition) &&
+    position.lastFetchedEpoch !== expectedLastFetchedEpoch(context, partition) &&
     leading?.trustsLogOf(session.replicaId, session.brokerEpoch) === false
   )
 }
 
 /**
  * Returns the leader epoch of the record just before the log start offset. It is known only if that
- * record is in tiered storage or its segment was deleted manually. Otherwise returns the epoch of
- * the first record.
+ * record is in tiered storage, was there until tiering was disabled, or its segment was deleted
+ * manually. Otherwise returns the epoch of the first record.
  */
-function expectedLastFetchedEpoch(partition: Partition): LeaderEpoch {
+function expectedLastFetchedEpoch(
+  context: Services<'missingPrefixes'>,
+  partition: Partition,
+): LeaderEpoch {
   const { log } = partition
-  const previous = partition.leaderEpochAt(log.logStartOffset - 1)
+  const { manifestKey, epochs } = partition.remoteOrEmpty
+  let previous = partition.leaderEpochAt(log.logStartOffset - 1)
+  if (previous === noEpoch && manifestKey === null && context.missingPrefixes.get(log)?.isTiered)
+    previous = epochs.findLast(each => each.startOffset < log.logStartOffset)?.epoch ?? noEpoch
   return previous === noEpoch ? log.leaderEpochAt(log.logStartOffset) : previous
 }
 
