@@ -2,7 +2,7 @@ import { offsetAfter, type PartitionLog } from '@trimaran/log'
 import { producerSnapshotAt, readAbortedTransactions, readForUpload } from '@trimaran/log/tiering'
 import type { TierContext } from '../context.ts'
 import type { OffsetRange } from '../deletion/rule.ts'
-import { encodeChunk } from '../format/chunk.ts'
+import { encodeChunk, encodePackedSnapshot } from '../format/chunk.ts'
 import { encodeDocument } from '../format/document.ts'
 import { isInTier, snapshotKey } from '../format/keys.ts'
 import type { ChunkEntry, SegmentEntry } from '../format/manifest.ts'
@@ -47,7 +47,10 @@ export class LocalRewriter implements ObjectRewriter {
       entry.recordsCrc === expected.recordsCrc &&
       entry.abortedCrc === expected.abortedCrc
     if (!isSame || !this.#canWrite(key, expected)) return false
-    const producers = producersPosition === undefined ? [] : [await this.#producersAfter(expected)]
+    const producers =
+      producersPosition === undefined
+        ? []
+        : [encodePackedSnapshot(entry, await producerSnapshotAt(log, endOffset))]
     await this.#context.throttleCopy(sizeBytes)
     return this.#put(key, expected, [...parts, ...producers])
   }
@@ -55,11 +58,8 @@ export class LocalRewriter implements ObjectRewriter {
   async snapshot({ key, endOffset, packed }: SegmentEntry): Promise<boolean> {
     const range = { baseOffset: endOffset, endOffset }
     if (packed || !this.#canWrite(key, range)) return false
-    return this.#put(snapshotKey(key), range, [await this.#producersAfter(range)])
-  }
-
-  async #producersAfter({ endOffset }: OffsetRange): Promise<Uint8Array> {
-    return encodeDocument('producers', await producerSnapshotAt(this.#log, endOffset))
+    const producers = await producerSnapshotAt(this.#log, endOffset)
+    return this.#put(snapshotKey(key), range, [encodeDocument('producers', producers)])
   }
 
   #canWrite(key: string, { baseOffset, endOffset }: OffsetRange): boolean {

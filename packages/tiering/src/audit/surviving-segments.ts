@@ -12,6 +12,7 @@ import type { TierContext } from '../context.ts'
 import { decodeChunk, encodeChunk, readChunk } from '../format/chunk.ts'
 import {
   corruptObject,
+  followsIntactChunk,
   listKeys,
   objectLocation,
   readJson,
@@ -79,7 +80,7 @@ export async function describeSegment(
   return { key, ...extent, retentionTimestampMs: timestampMs < 0 ? nowWallMs : timestampMs }
 }
 
-/** The checksums of a packed segment are lost with its manifest, so those of its batches count. */
+/** Without the manifest, the batches show where the records of a packed segment end. */
 async function describePacked(
   store: ObjectStore,
   key: string,
@@ -96,9 +97,9 @@ async function describePacked(
   const view = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   const producersPosition = view.indexOf('trimaran producers ', position)
   if (position === 0 || producersPosition < 0) throw invalid
+  if (!followsIntactChunk(bytes, producersPosition)) throw invalid
   const records = bytes.subarray(0, position)
   const baseOffset = batchBaseOffset(records, 0)
-  // A batch's checksum does not cover its base offset.
   let nextOffset = baseOffset
   forEachBatch(records, header => {
     if (header.baseOffset !== nextOffset) throw invalid

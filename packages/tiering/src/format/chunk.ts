@@ -5,7 +5,7 @@
 import type { Offset } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import { batchSizeBytes, crc32c, extendCrc32c, readBatchHeader } from '@trimaran/protocol'
-import { corruptObject, objectLocation, readObject } from './document.ts'
+import { corruptObject, encodeDocument, objectLocation, readObject } from './document.ts'
 import type { AbortedRange, ChunkEntry } from './manifest.ts'
 
 export interface Chunk {
@@ -44,6 +44,13 @@ export function encodeChunk(
     parts: aborted.length === 0 ? [records] : [records, trailer],
   }
 }
+
+/**
+ * Encodes the end of a packed segment. It repeats the chunk's checksum, because the manifest may be
+ * lost, and batch checksums cover neither offsets, leader epochs nor aborted transactions.
+ */
+export const encodePackedSnapshot = (entry: ChunkEntry, producers: Uint8Array): Uint8Array =>
+  encodeDocument('producers', producers, 1, entry.objectCrc ?? entry.recordsCrc)
 
 /** Verifies the object against its index entry. `location` names it in errors. */
 export function decodeChunk(bytes: Uint8Array, entry: ChunkEntry, location: string): Chunk {

@@ -1,6 +1,7 @@
 /**
  * Every object except a chunk is a document: the line `trimaran KIND VERSION CRC32C`, followed by a
- * body. The body is JSON unless the kind says otherwise.
+ * body. The body is JSON unless the kind says otherwise. A document that follows a chunk in one
+ * object has that chunk's CRC32C as a fifth field.
  */
 import { type ListOptions, type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
 import { crc32c } from '@trimaran/protocol'
@@ -17,8 +18,10 @@ export function encodeDocument(
   kind: string,
   body: Uint8Array,
   formatVersion: FormatVersion = 1,
+  chunkCrc?: number,
 ): Uint8Array {
-  const header = encodeText(`trimaran ${kind} ${formatVersion} ${crc32c(body)}\n`)
+  const suffix = chunkCrc === undefined ? '' : ` ${chunkCrc}`
+  const header = encodeText(`trimaran ${kind} ${formatVersion} ${crc32c(body)}${suffix}\n`)
   const bytes = new Uint8Array(header.length + body.length)
   bytes.set(header)
   bytes.set(body, header.length)
@@ -37,10 +40,19 @@ export const corruptObject = (location: string, problem: string): ObjectStoreErr
     `The object ${location} ${problem}. Restore it from an earlier version or a copy of the bucket.`,
   )
 
+function parseHeader(bytes: Uint8Array): { header: RegExpExecArray | null; bodyAt: number } {
+  const bodyAt = bytes.subarray(0, headerBytesMax).indexOf(lineFeed) + 1
+  const line = decodeText(bytes.subarray(0, bodyAt))
+  return { header: /^trimaran (\S+) (\d+) (\d+)(?: (\d+))?\n$/.exec(line), bodyAt }
+}
+
+/** True if the document at `position` has the checksum of the bytes before it. */
+export const followsIntactChunk = (bytes: Uint8Array, position: number): boolean =>
+  parseHeader(bytes.subarray(position)).header?.[4] === String(crc32c(bytes, 0, position))
+
 /** Returns the verified body. `location` names the object in errors. */
 export function decodeDocument(kind: string, bytes: Uint8Array, location: string): Uint8Array {
-  const bodyAt = bytes.subarray(0, headerBytesMax).indexOf(lineFeed) + 1
-  const header = /^trimaran (\S+) (\d+) (\d+)\n$/.exec(decodeText(bytes.subarray(0, bodyAt)))
+  const { header, bodyAt } = parseHeader(bytes)
   if (header?.[1] !== kind) throw corruptObject(location, `has no valid ${kind} header`)
   if (header[2] !== '1' && header[2] !== '2') {
     const message = `The object ${location} has format ${header[2]}. Upgrade Trimaran to read it.`

@@ -3,7 +3,7 @@ import { offsetAfter, type PartitionLog } from '@trimaran/log'
 import { producerSnapshotAt, readAbortedTransactions, readForUpload } from '@trimaran/log/tiering'
 import { packedTierFormatVersion } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
-import { encodeChunk } from '../format/chunk.ts'
+import { encodeChunk, encodePackedSnapshot } from '../format/chunk.ts'
 import { encodeDocument, encodeJson } from '../format/document.ts'
 import { chunkKey, indexKey, snapshotKey } from '../format/keys.ts'
 import type { ChunkEntry, SegmentEntry } from '../format/manifest.ts'
@@ -147,7 +147,7 @@ export class SegmentUpload {
     if (!this.#canPack || !isOnlyChunk || !isSmall) return chunk
     return {
       entry: { ...entry, producersPosition },
-      parts: [...parts, encodeDocument('producers', producers)],
+      parts: [...parts, encodePackedSnapshot(entry, producers)],
     }
   }
 }
