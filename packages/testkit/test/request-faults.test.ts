@@ -220,4 +220,9 @@ test('a fetch fault ends a session, and fails the full fetch that follows', asyn
   const incremental = await fetch({ sessionId, sessionEpoch: 1, topics: [] })
   expect([incremental.errorCode, failure.left]).toEqual([errorCodes.FETCH_SESSION_ID_NOT_FOUND, 1])
   expect((await fetch({})).responses).toMatchObject([{ partitions: [{ errorCode: code }] }])
+
+  // A client that retries without backoff cannot use up the fault at once.
+  const repeated = local.failNext({ api: 'fetch', error, times: 1000 })
+  for (const endMs = performance.now() + 200; performance.now() < endMs;) await fetch({})
+  expect(repeated.hits).toBeLessThan(30)
 })

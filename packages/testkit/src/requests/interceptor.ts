@@ -39,6 +39,11 @@ import {
 
 /** About 5 MB, and a few minutes of an idle consumer's fetches. */
 const logEntriesMax = 10_000
+/**
+ * Apache's consumer retries a failed fetch without backoff. It would use up a fault's count within
+ * seconds, and starve the test that shares the cluster's event loop.
+ */
+const fetchErrorDelayMs = 10
 
 /** Sees each request before the rules do. `next` applies the rules and executes the request. */
 export type Middleware = (exchange: Exchange, next: () => Promise<Response>) => Promise<Response>
@@ -70,7 +75,9 @@ export class Interceptor {
 
   failNext(options: FailNextOptions): Failure {
     const rule = parseFailNextRule(options)
-    const { errorCode, delayMs, selector } = rule
+    const { errorCode, selector } = rule
+    const isFetchError = selector.api === 'fetch' && errorCode !== null
+    const delayMs = Math.max(rule.delayMs, isFetchError ? fetchErrorDelayMs : 0)
     const error = errorCode === null ? null : errorInfo(errorCode)
     const hasTopics =
       selector.api !== undefined && failNextApiOf(apis[selector.api])?.topics !== null
