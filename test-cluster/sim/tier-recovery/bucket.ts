@@ -5,6 +5,8 @@ export interface Bucket {
   readonly objects: Map<string, Uint8Array>
   /** True while objects are missing or corrupt, so that a restore may ask for consent to a loss. */
   isDamaged: boolean
+  /** A destroyed cluster's lease renewal has arrived late, so it may appear to be alive. */
+  hasLateRenewal?: true
 }
 
 /** One cluster's access to a shared bucket, so that each change can be attributed to a cluster. */

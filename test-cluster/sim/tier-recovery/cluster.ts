@@ -40,6 +40,8 @@ function openStore(env: Environment, name: string, bucket: Bucket, protectedPref
   const onChange = (key: string): void => {
     if (protectedPrefix !== undefined && key.startsWith(protectedPrefix))
       runner.fail(new Violation('S18', `${name} changes ${key} of its source`))
+    if (key.endsWith('/owner') && ![...env.clusters].some(each => each.name === name))
+      bucket.hasLateRenewal = true
   }
   return new SimObjectStore({
     world: runner.world,

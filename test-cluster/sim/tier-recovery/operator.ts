@@ -125,9 +125,11 @@ export async function alterTier(
 export async function takeOver(cluster: TierCluster, options = { force: false }): Promise<void> {
   const { env, bucket } = cluster
   const before = env.stored.inObjects(bucket.objects.values())
-  const { targets } = await cluster.retry('S19: a takeover', () =>
-    alterTier(cluster, 'takeOver', options),
-  )
+  const { targets } = await cluster.retry('S19: a takeover', async () => {
+    const response = await alterTier(cluster, 'takeOver', options)
+    const needsForce = bucket.hasLateRenewal && response?.errorMessage?.includes('kept running')
+    return needsForce ? alterTier(cluster, 'takeOver', { force: true }) : response
+  })
   await cluster.pause(sweepMaxMs(env.settings))
   const after = env.stored.inObjects(bucket.objects.values())
   const announced = targets.flatMap(({ deletions }) => deletions)
