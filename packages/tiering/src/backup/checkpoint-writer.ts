@@ -1,6 +1,7 @@
 import { type Offset, partitionKey, type Steps, type TopicId } from '@trimaran/common'
-import { isMissingOrCorrupt } from '@trimaran/common/object-store'
+import { isMissingOrCorrupt, type StoredObject } from '@trimaran/common/object-store'
 import { effectiveTopicConfig, type Image, partitionOf } from '@trimaran/metadata'
+import { crc32c } from '@trimaran/protocol'
 import type { TierContext } from '../context.ts'
 import {
   appendCheckpoint,
@@ -22,6 +23,13 @@ interface CheckpointPorts {
   readonly verifyOwnership: () => Promise<void>
 }
 
+type Download = StoredObject | Error | null
+
+function fingerprintOf(object: Download): string {
+  if (object === null) return 'missing'
+  return object instanceof Error ? 'unreadable' : String(crc32c(object.bytes))
+}
+
 const emptyFile: CheckpointFile = { checkpoints: [], backedUp: [] }
 
 /** Maintains this broker's `CheckpointFile` in one tier (the cluster's prefix in the bucket). */
@@ -34,6 +42,8 @@ export class CheckpointWriter {
   #file: CheckpointFile | null = null
   /** What the bucket is known to have. */
   #stored: CheckpointFile | null = null
+  /** The fingerprint of a missing or corrupt first download, until another confirms it. */
+  #unconfirmedLoss: string | null = null
   #confirmedAtMs = -Infinity
   #sampledTopics: Image['topicsById'] | null = null
   #upToDateAtMs: number
@@ -81,32 +91,44 @@ export class CheckpointWriter {
 
   /**
    * The PUT is conditional, so that one that timed out cannot complete late and replace newer
-   * checkpoints. Returns false if such a PUT came first. The next update then writes again.
+   * checkpoints. Returns false if the object has changed. The next update then writes again.
    */
   async #write(bytes: Uint8Array): Promise<boolean> {
     const { store } = this.#context
-    let version: string | null
-    try {
-      version = (await store.get(this.#key))?.version ?? null
-    } catch (error) {
-      if (!isMissingOrCorrupt(error)) throw error
-      // The version of an unreadable object is unknown.
-      await store.put(this.#key, [bytes])
-      return true
+    const object = await this.#download()
+    // A corrupt download must not cost the earlier checkpoints, so a second one has to agree.
+    if (this.#unconfirmedLoss !== null && this.#unconfirmedLoss !== fingerprintOf(object)) {
+      this.#file = this.#stored = this.#sampledTopics = null
+      this.#confirmedAtMs = -Infinity
+      return false
     }
-    return store.putIf(this.#key, bytes, version)
+    this.#unconfirmedLoss = null
+    if (!(object instanceof Error)) return store.putIf(this.#key, bytes, object?.version ?? null)
+    // The version of an unreadable object is unknown.
+    await store.put(this.#key, [bytes])
+    return true
+  }
+
+  #download(): Promise<Download> {
+    return this.#context.store.get(this.#key).catch((error: unknown) => {
+      if (!isMissingOrCorrupt(error)) throw error
+      return error
+    })
   }
 
   async #confirm(): Promise<void> {
     const { store, clock, logEvent } = this.#context
     let found = emptyFile
+    const object = await this.#download()
     try {
-      const object = await store.get(this.#key)
+      if (object instanceof Error) throw object
       if (object !== null) found = decodeCheckpoints(object.bytes, store.location + this.#key)
     } catch (err) {
       if (!isMissingOrCorrupt(err)) throw err
       logEvent('warn', 'corrupt group checkpoints will be replaced', { err })
     }
+    if (this.#file === null)
+      this.#unconfirmedLoss = found === emptyFile ? fingerprintOf(object) : null
     this.#file ??= found
     const versionOf = ({ checkpoints, backedUp }: CheckpointFile): string =>
       JSON.stringify([checkpoints.at(-1), backedUp])
