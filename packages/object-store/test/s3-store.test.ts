@@ -209,7 +209,10 @@ test('a conditional PUT waits for a limit of one write per second', async () => 
 
 // Retried because a pause of the process looks like a stall.
 test('transfers outlast both timeouts while they make progress', { timeout: 60_000 }, async () => {
-  const impatient = open({ attemptTimeoutMs: 3000, timeoutMs: 3000, endpoint: await slowLink() })
+  let startMs = Infinity
+  // Socket buffers can hold 36 MB, and no client sees the progress of draining them.
+  const endpoint = await slowLink(() => performance.now() < startMs + 3500)
+  const impatient = open({ attemptTimeoutMs: 3000, timeoutMs: 3000, endpoint })
   await vi.waitFor(() => putAll(impatient, ['a']), 20_000)
   mock.faults = [
     async response => {
@@ -219,18 +222,18 @@ test('transfers outlast both timeouts while they make progress', { timeout: 60_0
     },
   ]
   expect(textOf(await impatient.get('a'))).toHaveLength(35)
-  const startMs = performance.now()
+  startMs = performance.now()
   await impatient.put('slow', [new Uint8Array(48 * 2 ** 20)])
   expect(performance.now() - startMs).toBeGreaterThan(3000)
   expect(mock.requests.filter(({ url }) => url.includes('/slow'))).toHaveLength(1)
 })
 
-/** Returns an endpoint that forwards up to 13 MB/s to the mock. */
-async function slowLink() {
+/** Returns an endpoint that forwards up to 4 MB/s to the mock while `isSlow`. */
+async function slowLink(isSlow) {
   const server = createServer(client => {
     const upstream = connect(new URL(mock.endpoint).port, '127.0.0.1')
     const throttle = async function* (source) {
-      for await (const bytes of source) yield await sleep(5, bytes)
+      for await (const bytes of source) yield isSlow() ? await sleep(15, bytes) : bytes
     }
     pipeline(client, throttle, upstream, client, () => {})
   })
