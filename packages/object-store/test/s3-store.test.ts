@@ -207,7 +207,6 @@ test('a conditional PUT waits for a limit of one write per second', async () => 
   expect(await store.putIf('limited', bytesOf('a'), null)).toBe(true)
 })
 
-// Retried because a pause of the process looks like a stall.
 test('transfers outlast both timeouts while they make progress', { timeout: 60_000 }, async () => {
   let startMs = Infinity
   // Socket buffers can hold 36 MB, and no client sees the progress of draining them.
