@@ -50,6 +50,8 @@ export interface NodeView {
   readonly wallMs: number
   /** The highest value that `wallMs` has ever had. */
   readonly wallPeakMs: number
+  /** An operator has removed the node's metadata log during the run. */
+  readonly hasLostMetadata: boolean
   replicas(): Iterable<ReplicaView>
   replica(topicId: TopicId, partition: number): ReplicaView | undefined
 }

@@ -125,7 +125,7 @@ export class ReplicatedLogs {
     // A failed directory cannot be read. Its replicas stop serving in the next event.
     const needsRead = mirror.isCleaned || logEndOffset > mirror.end
     if (needsRead && replica.log.fileState?.context.failed) return
-    if (logEndOffset < mirror.end) this.#truncated(mirror, replica)
+    if (logEndOffset < mirror.end) this.#truncated(mirror, node, replica)
     if (mirror.isCleaned) {
       mirror.forget()
       mirror.end = logStartOffset
@@ -182,10 +182,12 @@ export class ReplicatedLogs {
     this.changed.add(mirror.log)
   }
 
-  #truncated(mirror: Mirror, replica: ReplicaView): void {
+  #truncated(mirror: Mirror, node: NodeView, replica: ReplicaView): void {
     const { logEndOffset } = replica
     this.truncations++
-    const isFullTruncation = logEndOffset === replica.log.logStartOffset && mayMissDeletion(mirror)
+    const isFullTruncation =
+      logEndOffset === replica.log.logStartOffset &&
+      (mayMissDeletion(mirror) || mayBeForked(mirror, node, replica))
     if (logEndOffset < mirror.highWatermark && !isFullTruncation) {
       violated(
         'P8',
@@ -325,4 +327,14 @@ function mayMissDeletion({ log, end }: Mirror): boolean {
   if (log.spans.wasOpenAt(end)) return true
   for (let offset = end; offset < log.end; offset++) if (log.mayLack(offset)) return true
   return false
+}
+
+/**
+ * A node without its metadata log cannot trust its leader epochs, and compaction may have removed
+ * the batch that it would compare. It may refetch such a log, but only while it cannot be elected.
+ */
+function mayBeForked({ log }: Mirror, node: NodeView, replica: ReplicaView): boolean {
+  const state = node.image.topicsById.get(replica.topicId)?.partitions[replica.partition]
+  if (!node.hasLostMetadata || !log.isCompacted || state === undefined) return false
+  return ![...state.isr, ...(state.elr ?? [])].includes(node.id)
 }

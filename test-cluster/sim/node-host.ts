@@ -117,6 +117,7 @@ export class SimNode {
    */
   #lastVoterId: string | null = null
   #whenDown: ((isClean: boolean) => void)[] = []
+  hasLostMetadata = false
   #wallPeakMs = 0
   #responses: ResponseBudget | null = null
 
@@ -336,6 +337,7 @@ export class SimNode {
 
   /** Wipes a stopped node's quorum store and keeps its logs. */
   loseStore(): void {
+    this.hasLostMetadata = true
     this.#storeBackup = null
     this.#replaceStore(null)
   }

@@ -32,6 +32,10 @@ export class SimNodeView implements NodeView {
     return this.#node.wallMs
   }
 
+  get hasLostMetadata(): boolean {
+    return this.#node.hasLostMetadata
+  }
+
   get wallPeakMs(): number {
     return this.#node.wallPeakMs
   }
