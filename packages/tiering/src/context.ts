@@ -54,6 +54,8 @@ export interface TierContext {
   readonly mayBeClone?: boolean | undefined
   /** The stronger evidence for `mayBeClone`: the files are copies, not just on another host. */
   readonly isCopied?: boolean | undefined
+  /** By tier ID: another owner's lease token, and the monotonic time when it was first read. */
+  readonly observedLeases: Map<string, { readonly token: string; readonly sinceMs: number }>
   /** Rejects with a `ClusterError` if no response arrives. The outcome is then unknown. */
   readonly controller: {
     request<K extends keyof ControllerRequests>(

@@ -71,6 +71,7 @@ describe('adoption', () => {
       expect(leaderEpoch).toBeGreaterThan(lastEpoch + recoveryEpochMargin)
     }
     await grow(stale, 30)
+    await stale.waitForLeases()
     const takeover = takeOverTiers(stale.context, stale.tier.id)
     await world.run(2 * twoRoundsMs)
     await takeover

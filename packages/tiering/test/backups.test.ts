@@ -233,6 +233,7 @@ describe('pruning', () => {
     await world.run(2 * twoRoundsMs)
     expect(inherited()).toEqual(before)
     expect(world.keys('/restore/')).toEqual([])
+    await second.base.waitForLeases()
     await finish(world, takeOverTiers(second.base.context, second.base.tier.id))
     await world.run(2 * twoRoundsMs)
     expect(inherited()).toEqual([])

@@ -42,11 +42,28 @@ describe('a takeover', () => {
     await expect(takeOver(drill)).rejects.toThrow('--force')
     await production.brokers[0].ownership.verify()
     production.isStopped = true
+    await planTakeover(drill.context)
     await world.run(2 * intervalMs)
     const impatient = { ...drill.context, config: () => ({ taskIntervalMs: 1 }) }
     await expect(takeOverTiers(impatient, drill.tier.id)).rejects.toThrow('has not expired')
     await world.run(3 * intervalMs)
     expect(await takeOver(drill)).toHaveLength(1)
+  })
+
+  test.each([600_000, -600_000])('ignores a clock skew of %i ms', async clockSkewMs => {
+    const { world, production } = await start()
+    const clone = Object.assign(production.clone(), { clockSkewMs })
+    await world.run(3 * intervalMs)
+    clone.start()
+    for (let attempt = 0; attempt < 2; attempt++) {
+      await expect(takeOver(clone)).rejects.toThrow('has not expired')
+      await world.run(5 * intervalMs)
+    }
+    production.isStopped = true
+    const [{ leaseRemainingMs }] = await planTakeover(clone.context)
+    expect(leaseRemainingMs).toBe(5 * intervalMs)
+    await world.run(leaseRemainingMs)
+    expect(await takeOver(clone)).toHaveLength(1)
   })
 
   test('announces later uploads and partitions that this cluster lacks', async () => {
@@ -142,11 +159,12 @@ test('a fresh clone and its original are never both allowed to upload', async ()
 })
 
 test.each([
-  ['leaves the lease to its running original', false, 'rejected'],
-  ['takes the lease of its stopped original', true, 'fulfilled'],
-])('a fresh copy %s', async (_name, isStopped, status) => {
+  ['leaves the lease to its running original', false, 0, 'rejected'],
+  ['whose clock is ahead leaves the lease to its running original', false, 600_000, 'rejected'],
+  ['takes the lease of its stopped original', true, 0, 'fulfilled'],
+])('a fresh copy %s', async (_name, isStopped, clockSkewMs, status) => {
   const { world, production } = await start()
-  const copy = production.clone()
+  const copy = Object.assign(production.clone(), { clockSkewMs })
   for (const { context } of copy.brokers) context.mayBeClone = true
   production.isStopped = isStopped
   const results = Promise.allSettled(copy.start().brokers.map(each => each.ownership.verify()))
@@ -170,11 +188,28 @@ test('a copy deletes nothing of its stopped original until it takes over', async
   expect(restarted.problems).toContain('started from a copy of its disks')
 
   await forkTier(restarted.context, restarted.tier.id)
-  await world.run(6 * intervalMs)
+  await restarted.waitForLeases()
   await takeOver(restarted)
   await world.run(twoRoundsMs)
   expect(world.keys()).not.toEqual(expect.arrayContaining(needed))
   expect(restarted.problems).toBe('')
+})
+
+test('a cluster that looks copied at every start reports it, and can resume deletions', async () => {
+  const { world, production } = await start()
+  let cluster = production
+  for (let starts = 0; starts < 2; starts++) {
+    cluster = cluster.restart()
+    for (const { context } of cluster.brokers) context.mayBeClone = context.isCopied = true
+    await cluster.start().world.run(6 * intervalMs)
+    expect(cluster.brokers[0].problems.get('ownership')).toMatch(/suspended.*fork.*take-over/)
+    await forkTier(cluster.context, cluster.tier.id)
+    await cluster.waitForLeases()
+    await takeOver(cluster)
+    await cluster.upload({ startOffset: cluster.log().endOffset })
+    await world.run(2 * twoRoundsMs)
+    expect([world.keys(), cluster.problems]).toEqual([await cluster.liveKeys(), ''])
+  }
 })
 
 test('a copy deletes nothing after its original has returned and stopped again', async () => {

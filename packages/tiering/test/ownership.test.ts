@@ -261,7 +261,7 @@ describe('a takeover', () => {
   test('can be repeated after a failure, and then ignores its own conflict marker', async () => {
     const { world, original, clone } = await loseToClone()
     clone.isStopped = true
-    await world.run(5 * intervalMs)
+    await original.waitForLeases()
     original.interceptStore((call, method) => (method === 'putIf' ? outage() : call()))
     await expect(takeOverTiers(original.context, original.tier.id)).rejects.toThrow('is down')
     expect(original.tier.inherited).toEqual([{ id: clone.tier.id, isTakenOver: false }])
@@ -282,6 +282,7 @@ describe('a takeover', () => {
     old.isStopped = true
     await forkTier(cluster.context, cluster.tier.id)
     await cluster.start().deleteTopic()
+    await planTakeover(cluster.context)
     await world.run(2 * twoRoundsMs)
     // SeaweedFS keeps listing empty directories.
     cluster.interceptStore(async (call, _, key) => {

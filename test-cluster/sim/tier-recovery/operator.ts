@@ -105,16 +105,19 @@ export async function restore(
   return cluster
 }
 
-/** Sends the dry run and then the operation. Returns both responses in one. */
+/** Sends the dry run, waits for the leases, and sends the operation. Returns both responses. */
 export async function alterTier(
   cluster: TierCluster,
   operation: 'fork' | 'takeOver',
   { force = false } = {},
 ) {
+  const { id } = cluster.random.pick(cluster.nodes)
   const send = (expectedTierId: string | null) =>
-    cluster.request('any', privateApis.alterTier, { operation, expectedTierId, force }, patiently)
+    cluster.request(id, privateApis.alterTier, { operation, expectedTierId, force }, patiently)
   const dryRun = await send(null)
   if (dryRun?.errorCode !== errorCodes.NONE) return dryRun
+  const waitMs = Math.max(0, ...dryRun.targets.map(each => each.leaseRemainingMs))
+  if (!force && waitMs > 0) await cluster.pause(waitMs)
   const response = await send(dryRun.tierId)
   cluster.note(`${operation}: ${response?.errorMessage ?? JSON.stringify(dryRun.targets)}`)
   if (response?.errorCode === errorCodes.NONE) cluster.env.count(`${operation}s`)

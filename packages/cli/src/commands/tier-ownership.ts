@@ -5,7 +5,7 @@
  * the only owner of the earlier tiers, so that it can delete their objects.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type ClusterClient, outcomeText } from '@trimaran/client'
+import { type KafkaConnection, outcomeText } from '@trimaran/client'
 import { formatBytes } from '@trimaran/common/format'
 import { printable } from '@trimaran/common/printable'
 import { CliError, formatCount } from '@trimaran/common/tool'
@@ -26,17 +26,16 @@ type Plan = Pick<
 
 /** A takeover lists every object of the earlier tiers, which can take minutes. */
 const requestTimeoutMs = 30 * 60_000
-/** Allows for clock skew between the brokers. */
+/** Allows for a timer that fires early. */
 const leaseMarginMs = 250
 
 /** With a null `expectedTierId`, only returns the plan. Otherwise performs the operation. */
 async function alterTier(
-  client: ClusterClient,
+  connection: KafkaConnection,
   operation: Operation,
   expectedTierId: string | null,
   force = false,
 ): Promise<Plan> {
-  const connection = await client.anyBroker()
   if (connection.versionOf(privateApis.alterTier) === null)
     throw new CliError('This command needs a Trimaran cluster that supports tiered storage.')
   const request = { operation, expectedTierId, force }
@@ -104,7 +103,8 @@ function run(operation: Operation, options: Options): Promise<void> {
       : printLine(lines.map(line => printable(line)).join('\n'))
 
   return withClient(options, async client => {
-    const plan = await alterTier(client, operation, null)
+    const broker = await client.anyBroker()
+    const plan = await alterTier(broker, operation, null)
     const isFork = operation === 'fork'
     if (!isFork && plan.targets.length === 0)
       return report(false, plan, ['The cluster already owns all of its tiered data.'])
@@ -117,7 +117,9 @@ function run(operation: Operation, options: Options): Promise<void> {
     )
       throw new CliError('Nothing was changed.')
     if (!isFork && options.force !== true) await waitForLeases(plan)
-    const result = await alterTier(client, operation, plan.tierId, options.force)
+    // Only this broker has observed the leases since the plan. Its connection may have closed.
+    const connection = broker.isOpen ? broker : await client.nodeAt(broker)
+    const result = await alterTier(connection, operation, plan.tierId, options.force)
     const summary = isFork
       ? 'Created a new tier (prefix in the bucket).'
       : `Took over ${formatCount(result.targets.length, 'tier')}.`

@@ -47,6 +47,7 @@ export function createTierContext(
     stores,
     mayBeClone: options.mayBeClone,
     isCopied: options.isCopied,
+    observedLeases: new Map(),
     controller: {
       // Creating the tier prevents a rollback, which invalid settings must not do.
       request: (kind, ...args) =>

@@ -196,7 +196,8 @@ export class Lease {
   /**
    * A recent copy has valid tokens, and would win the lease because it renews twice at its start.
    * This gives a running original the time to renew first, and then throws. A stopped original may
-   * return, so its objects are kept.
+   * return, so its objects are kept. The age of the owner object cannot shorten the wait, because
+   * the original's clock may be behind.
    */
   async #waitForOriginal(): Promise<void> {
     const { clock, config } = this.#context
@@ -206,9 +207,7 @@ export class Lease {
       const initial = this.#initialLease ?? tier.lease
       if (owner === null || ![initial.token, initial.nextToken].includes(owner.token)) return
       const intervalMs = owner.taskIntervalMs ?? config().taskIntervalMs
-      const ownerAgeMs = clock.wallMs() - owner.writtenWallMs
-      const waitedMs = Math.max(ownerAgeMs, clock.monotonicMs() - startedMs)
-      if (waitedMs >= cloneWaitIntervals * intervalMs) {
+      if (clock.monotonicMs() - startedMs >= cloneWaitIntervals * intervalMs) {
         if (this.#context.isCopied)
           await writeConflictMarker(this.#context, tier.id, untilTakeoverMs)
         return

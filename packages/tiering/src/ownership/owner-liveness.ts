@@ -1,4 +1,8 @@
-/** Decides whether another cluster may still use a tier (its key prefix in the bucket). */
+/**
+ * Decides whether another cluster may still use a tier (its key prefix in the bucket). The clocks of
+ * two clusters may differ by minutes, so a lease expires only after this broker has observed the
+ * same token for the whole duration of the lease.
+ */
 import type { Tier } from '@trimaran/metadata'
 import { findNewestBackup, metadataPrefix, readMetadataBackup } from '../backup/format.ts'
 import type { TierContext } from '../context.ts'
@@ -10,7 +14,7 @@ import { readIntactOwner } from './owner-object.ts'
 const leaseIntervals = 5
 
 export interface OwnerLiveness {
-  /** The time since its owner last wrote the owner object, or −1 if unknown. */
+  /** The wall-clock age of the owner object, or −1 if unknown. It is only displayed. */
   readonly ownerAgeMs: number
   /** The time until the owner's lease expires, unless it is renewed. */
   readonly leaseRemainingMs: number
@@ -23,7 +27,8 @@ export async function checkOwnerLiveness(
   tier: Tier,
   tierId: string,
 ): Promise<OwnerLiveness> {
-  const { store, clock, config } = context
+  const { store, clock, config, observedLeases } = context
+  const readAtMs = clock.monotonicMs()
   const owner = await readIntactOwner(store, tierId)
   if (owner === null) {
     const isUnknown = tierId !== tier.id && (await hasObjects(store, `${tierId}/topics/`))
@@ -38,12 +43,16 @@ export async function checkOwnerLiveness(
     return { ownerAgeMs, leaseRemainingMs: 0, forceReason }
   }
   const leaseMs = leaseIntervals * (owner.taskIntervalMs ?? config().taskIntervalMs)
-  // Unlike the age, this holds despite clock skew, and while the owner is being restarted.
+  const observed = observedLeases.get(tierId)
+  const isUnchanged = observed?.token === owner.token
+  if (!isUnchanged) observedLeases.set(tierId, { token: owner.token, sinceMs: clock.monotonicMs() })
+  const unchangedMs = isUnchanged ? Math.floor(readAtMs - observed.sinceMs) : 0
+  // Unlike the expiry of the lease, this also holds while the owner is being restarted.
   const isRenewed =
     owner.token !== ((await tokenAtInheritance(context, tier, tierId)) ?? owner.token)
   return {
     ownerAgeMs,
-    leaseRemainingMs: Math.max(0, leaseMs - ownerAgeMs),
+    leaseRemainingMs: Math.max(0, leaseMs - unchangedMs),
     forceReason: isRenewed ? 'its owner kept running after this cluster was copied from it' : null,
   }
 }

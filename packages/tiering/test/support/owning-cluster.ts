@@ -30,6 +30,7 @@ import {
 import { readManifest, segmentsOf } from '../../src/format/manifest.ts'
 import { isOperationalError } from '../../src/operational-error.ts'
 import { Ownership } from '../../src/ownership/ownership.ts'
+import { planTakeover } from '../../src/ownership/takeover.ts'
 import { changeTier, requireAccepted, brokerIdentity } from '../../src/ownership/tier-updates.ts'
 import {
   appendSegment,
@@ -120,10 +121,11 @@ class Broker {
       properties: new Map([['log.retention.bytes', '5000']]),
       clock: {
         monotonicMs: () => clock.monotonicMs(),
-        wallMs: () => clock.wallMs(),
+        wallMs: () => clock.wallMs() + cluster.clockSkewMs,
         wakeAt: (atMs, wake) => clock.wakeAt(atMs, () => cluster.isStopped || wake()),
       },
       random: world.random,
+      observedLeases: new Map(),
       store: { location: world.bucket.location, ...Object.fromEntries(methods) },
       controller: {
         request: (kind, request) =>
@@ -156,6 +158,7 @@ export class OwningCluster {
   readonly warnings: string[] = []
   deleteDelayMs = deleteDelayMs
   segmentsPerPage = 2
+  clockSkewMs = 0
   isStopped = false
 
   constructor(world: World, metadata: TestCluster) {
@@ -201,6 +204,12 @@ export class OwningCluster {
   restart(): OwningCluster {
     this.isStopped = true
     return this.clone()
+  }
+
+  /** Waits for the previous owners' leases to expire, as `tier take-over` does. */
+  async waitForLeases(): Promise<void> {
+    const targets = await planTakeover(this.context)
+    await this.world.run(Math.max(0, ...targets.map(each => each.leaseRemainingMs)))
   }
 
   /** Changes the tier as `quorum recover` does. */
