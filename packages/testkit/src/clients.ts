@@ -8,6 +8,7 @@ import {
 import { warnAboutExtraArguments } from './warnings.ts'
 import { confluentConsumerDefaults } from './confluent.ts'
 import { ConsumerErrors } from './consumer-errors.ts'
+import { createClosableConsumer } from './kafkajs-consumer.ts'
 import { silentLogCreator } from './kafkajs-log.ts'
 
 /** Captured at load time, because tests may install fake timers. */
@@ -211,11 +212,15 @@ export class Clients {
       isKafkajs ? kafkajsConsumerDefaults : confluentConsumerDefaults(deepMerge(common, options))
     const factories = kafka as Fields
     for (const kind of ['producer', 'consumer', 'admin']) {
-      const create = factories[kind] as (options?: object) => unknown
+      const create = (factories[kind] as (options?: object) => unknown).bind(kafka)
       factories[kind] = (options?: object) => {
         const defaults = kind === 'consumer' && isFast ? consumerDefaults(options ?? {}) : {}
-        const client = create.call(kafka, deepMerge(defaults, options ?? {}))
-        this.#closers.push(() => call(client, 'disconnect'))
+        const merged = deepMerge(defaults, options ?? {})
+        const [client, close]: [unknown, CloseFunction] =
+          kind === 'consumer' && isKafkajs
+            ? createClosableConsumer(create, deepMerge({ retry: common['retry'] }, merged))
+            : [create(merged), () => call(client, 'disconnect')]
+        this.#closers.push(close)
         if (kind === 'consumer') this.errors.watch(client, extractGroupId(options), isKafkajs)
         return client
       }

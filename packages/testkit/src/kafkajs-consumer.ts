@@ -1,0 +1,64 @@
+interface Options {
+  readonly retry?: { readonly restartOnFailure?: (error: unknown) => Promise<boolean> }
+}
+
+interface Consumer {
+  readonly events: Readonly<Record<'CONNECT' | 'GROUP_JOIN' | 'FETCH_START' | 'CRASH', string>>
+  on(event: string, listener: () => void): unknown
+  connect(): Promise<void>
+  run(config: unknown): Promise<void>
+  disconnect(): Promise<void>
+}
+
+/**
+ * Creates a kafkajs consumer and a function that closes it permanently. `disconnect` does not stop
+ * a consumer that is starting or restarting after a crash, and cannot reach it afterwards, so it
+ * would join the groups of later tests. `options` must include the inherited retry options.
+ */
+export function createClosableConsumer(
+  create: (options: object) => unknown,
+  options: Options,
+): [consumer: unknown, close: () => Promise<unknown>] {
+  let isClosed = false
+  let explicitConnects = 0
+  let joining: PromiseWithResolvers<void> | null = null
+  const restartOnFailure = async (error: unknown): Promise<boolean> =>
+    (!options.retry?.restartOnFailure || (await options.retry.restartOnFailure(error))) && !isClosed
+  const consumer = create({ ...options, retry: { ...options.retry, restartOnFailure } }) as Consumer
+  const close = async (): Promise<unknown> => {
+    isClosed = true
+    // A reset must not delete the groups before a join that is in flight has taken effect.
+    return Promise.all([consumer.disconnect(), joining?.promise])
+  }
+  // A test double may have no events.
+  if (consumer?.events === undefined) return [consumer, close]
+
+  const [connect, run] = [consumer.connect.bind(consumer), consumer.run.bind(consumer)]
+  consumer.connect = () => {
+    explicitConnects++
+    return connect().finally(() => explicitConnects--)
+  }
+  consumer.run = config => {
+    isClosed = false
+    return run(config)
+  }
+  // kafkajs treats an exception from a listener as a crash, which stops the consumer.
+  const crashIfClosed = (): void => {
+    if (isClosed) throw Object.assign(new Error('the consumer is closed'), { retriable: false })
+  }
+  const endJoin = (): void => {
+    joining?.resolve()
+    joining = null
+  }
+  const { events } = consumer
+  consumer.on(events.CONNECT, () => {
+    if (explicitConnects > 0) return
+    crashIfClosed()
+    joining ??= Promise.withResolvers()
+  })
+  consumer.on(events.GROUP_JOIN, crashIfClosed)
+  consumer.on(events.FETCH_START, crashIfClosed)
+  consumer.on(events.GROUP_JOIN, endJoin)
+  consumer.on(events.CRASH, endJoin)
+  return [consumer, close]
+}
