@@ -476,6 +476,7 @@ function lifecycleOptions(
       logDirs: [directoryId],
       losses: logs.lostPartitions,
       replicasOnReplacedDisks: reporter?.replicasOnReplacedDisks ?? [],
+      schemasTopic: config.schemasTopic,
     },
     logDirState: () => reporter?.state ?? singleDirectory,
     previousBrokerEpoch: logs.previousBrokerEpoch,

@@ -38,6 +38,8 @@ export interface BrokerConfig extends BrokerIdentity {
    */
   readonly properties: ReadonlyMap<string, string>
   readonly rack: string | null
+  /** The topic of this broker's schema registry. Empty if it serves none. */
+  readonly schemasTopic: string
   /** The value of `cordoned.log.dirs` in the properties file, without dynamic overrides. */
   readonly staticCordonedLogDirs: string
   readonly logDirFailureTimeoutMs: number
@@ -103,6 +105,9 @@ export function brokerConfig(
     directoryId,
     properties: explicitProperties,
     rack: settings.text('broker.rack') || null,
+    schemasTopic: settings.text('schema.registry.listener')?.trim()
+      ? settings.text('schema.registry.topic')?.trim() || '_schemas'
+      : '',
     staticCordonedLogDirs: settings.text('cordoned.log.dirs') ?? '',
     logDirFailureTimeoutMs: settings.number('log.dir.failure.timeout.ms'),
     autoCreateTopicsEnable: settings.boolean('auto.create.topics.enable'),

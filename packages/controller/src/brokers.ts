@@ -84,6 +84,7 @@ export function registerBroker(
     rack: request.rack,
     logDirs: request.logDirs,
     ...(request.logDirState && { logDirState: request.logDirState }),
+    ...(request.schemasTopic && { schemasTopic: request.schemasTopic }),
   }
   return { records: [record], response: { ...success, brokerEpoch } }
 }

@@ -214,6 +214,8 @@ export const controllerCalls = {
       logDirState: nullable(message(21, logDirState)),
       /** The replicas in log directories that are listed in `replaced.log.dir.ids`. */
       replicasOnReplacedDisks: list(22, topicPartitions),
+      /** The topic of the broker's schema registry. Empty if it serves none. */
+      schemasTopic: text(23),
     },
     response: { ...outcome, brokerEpoch: int<BrokerEpoch>(3) },
   },

@@ -43,6 +43,8 @@ export interface BrokerImage {
   readonly logDirs: readonly Uuid[]
   /** Absent if the broker or the controller runs a release without multiple log directories. */
   readonly logDirState?: LogDirState
+  /** The topic of the broker's schema registry. Absent without one, and in earlier releases. */
+  readonly schemasTopic?: string
   readonly fenced: boolean
   readonly inControlledShutdown: boolean
 }

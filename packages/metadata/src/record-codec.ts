@@ -82,14 +82,16 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     record => ({
       ...record,
       logDirState: record.logDirState ? [record.logDirState] : [],
+      schemasTopic: record.schemasTopic ?? '',
       endpoints: record.endpoints.map(endpoint => ({
         ...endpoint,
         securityProtocol: securityProtocols.indexOf(endpoint.securityProtocol),
       })),
     }),
-    ({ logDirState, ...value }) => ({
+    ({ logDirState, schemasTopic, ...value }) => ({
       kind: 'registerBroker',
       ...value,
+      ...optional('schemasTopic', schemasTopic || null),
       ...optional('logDirState', logDirState[0] ?? null),
       endpoints: value.endpoints.map(endpoint => ({
         ...endpoint,

@@ -62,6 +62,8 @@ export const registerBroker = record(0, 'RegisterBroker', {
   rack: nullable(string),
   logDirs: array(uuid),
   logDirState,
+  /** Earlier releases skip this field, and protect the topic only on brokers with a registry. */
+  schemasTopic: tagged(1, '0+', string),
 })
 
 export const unregisterBroker = record(1, 'UnregisterBroker', {

@@ -60,6 +60,7 @@ export interface RegisterBrokerRecord {
   readonly rack: string | null
   readonly logDirs: readonly Uuid[]
   readonly logDirState?: LogDirState
+  readonly schemasTopic?: string
 }
 
 /** A field that is null does not change. A registered broker starts fenced. */

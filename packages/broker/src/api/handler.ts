@@ -46,7 +46,8 @@ import type { RequestStalls } from '../request-stalls.ts'
 export interface AdminServices {
   readonly nodeId: BrokerId
   readonly clusterId: string
-  readonly config: Pick<BrokerConfig, 'properties' | 'requestTimeoutMs'>
+  readonly config: Pick<BrokerConfig, 'properties' | 'requestTimeoutMs'> &
+    Partial<Pick<BrokerConfig, 'schemasTopic'>>
   readonly clock: Clock
   readonly hashing: Hashing
   /** Validates new keystores and truststores. Present if any of the node's listeners uses TLS. */

@@ -1,10 +1,5 @@
 /** How a broker protects the schema registry's IDs and topic. */
-import {
-  type ControllerRequests,
-  groupsFormatVersion,
-  schemaIdsOf,
-  Settings,
-} from '@trimaran/metadata'
+import { type ControllerRequests, groupsFormatVersion, schemaIdsOf } from '@trimaran/metadata'
 import { errorCodes, type privateApis, type RequestOf } from '@trimaran/protocol'
 import { forward } from '../forward.ts'
 import { awaitFormatVersion } from './cluster-format.ts'
@@ -38,18 +33,19 @@ export async function forwardSchemaIds(
 }
 
 /**
- * Returns the reason to reject a destructive change, or null for any other topic. The registry
- * cannot use a topic with several partitions, so such a topic can be deleted.
+ * Returns the reason to reject a destructive change, or null if no registered broker's registry
+ * uses the topic. The registry cannot use a topic with several partitions, so such a topic can be
+ * deleted.
  */
 export function schemasTopicProblem(
   name: string | undefined,
   change: string,
   context: AdminContext,
 ): string | null {
-  const settings = new Settings(context.config.properties)
-  const topic = settings.text('schema.registry.topic')?.trim() || '_schemas'
-  if (name !== topic || !settings.text('schema.registry.listener')?.trim()) return null
-  if (context.image().topicsByName.get(topic)?.partitions.length !== 1) return null
+  const { brokers, topicsByName } = context.image()
+  if (name === undefined || topicsByName.get(name)?.partitions.length !== 1) return null
+  // A controller of an earlier release omits the topic from this broker's registration.
+  if (![context.config, ...brokers.values()].some(each => each.schemasTopic === name)) return null
   return `The schema registry stores its schemas in ${name}, and records cannot be decoded without them. To ${change}, first remove schema.registry.listener from all brokers.`
 }
 

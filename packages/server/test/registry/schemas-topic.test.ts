@@ -1,9 +1,10 @@
 import { withClient } from '@trimaran/client'
 import { zeroUuid } from '@trimaran/common'
-import { apis } from '@trimaran/protocol'
+import { apis, errorCodes } from '@trimaran/protocol'
 import { startCluster } from 'trimaran'
-import { expect, test, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { RegistryThread } from '../../src/registry/registry-thread.ts'
+import { codeOf, eventually, openHost, start } from './support.ts'
 
 const name = '_schemas'
 
@@ -46,4 +47,38 @@ test('nodes that do not lead the topic also load it without a request', async ()
   await using cluster = await startCluster({ nodes: 2, registry: true })
   await cluster.createTopic({ name, configs: { 'cleanup.policy': 'compact' } })
   await expect.poll(() => new Set(calls.mock.contexts).size, { timeout: 30_000 }).toBe(2)
+}, 60_000)
+
+async function deleteTopic(bootstrapServer: string, nodeId: number, topic: string) {
+  return withClient({ bootstrapServer }, async client => {
+    const request = {
+      topics: [{ name: topic, topicId: zeroUuid }],
+      topicNames: [],
+      timeoutMs: 5000,
+    }
+    return (await (await client.broker(nodeId)).request(apis.deleteTopics, request)).responses[0]
+  })
+}
+
+test('a broker without a registry protects the topic that another broker uses', async () => {
+  const hosts = await Promise.all([
+    openHost({ 'node.id': '1', 'schema.registry.topic': 'ours' }),
+    openHost({ 'node.id': '2', 'schema.registry.listener': '' }),
+  ])
+  onTestFinished(() => Promise.all(hosts.map(each => each.kill())))
+  await start(...hosts)
+  expect(await codeOf(hosts[0], 'POST /subjects/a/versions', { body: { schema: '"int"' } })).toBe(
+    200,
+  )
+  const bootstrapServer = `127.0.0.1:${hosts[1].endpoints[0].port}`
+  // Another registry, such as Confluent's, has the default topic.
+  const topics = [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }]
+  await withClient({ bootstrapServer }, client =>
+    client.request(apis.createTopics, { topics, timeoutMs: 5000, validateOnly: false }),
+  )
+  await expect.poll(() => hosts[1].node.image.topicsByName.has(name), eventually).toBe(true)
+  expect((await deleteTopic(bootstrapServer, 2, 'ours')).errorMessage).toContain(
+    'first remove schema.registry.listener',
+  )
+  expect((await deleteTopic(bootstrapServer, 2, name)).errorCode).toBe(errorCodes.NONE)
 }, 60_000)
