@@ -36,6 +36,26 @@ test('after a reset, an ID and its references resolve until an import replaces i
   expect(await call('GET /schemas/ids/2')).toMatchObject(nth(4))
 })
 
+test('after a reset, the GUID of a schema with references resolves until it is reused', async () => {
+  const { add, call, write, log, state } = memoryRegistry()
+  const references = [{ name: 'Order', subject: 'a', version: 1 }]
+  const outer = { ...avro([{ name: 'order', type: 'Order' }], 'Outer'), references }
+  for (const n of [1, 2]) {
+    await add('a', nth(n))
+    const { removalCount } = state
+    const { id, guid } = await add('b', outer)
+    // A GUID covers the names of the references, but not their content, so both rounds share one.
+    const path = `GET /schemas/guids/${guid}`
+    expect(await call(path)).toMatchObject({ guid, references })
+    expect(state.removalCount > removalCount, 'invalidates cached responses').toBe(n === 2)
+    await write(() => deleteEverything(state))
+    const reloaded = memoryRegistry(compacted(log)).call
+    const archived = [{ name: 'Order', subject: '__trimaran_reset', version: id - 1 }]
+    expect(await reloaded(path)).toMatchObject({ guid, references: archived })
+    expect(await reloaded(`${path}/ids`)).toEqual([{ context: '.', id }])
+  }
+})
+
 test('Protobuf schemas match only if their messages have the same indexes', async () => {
   const { add, call } = memoryRegistry()
   const file = body => ({

@@ -128,11 +128,19 @@ const getSchemaById: Handler = (catalog, input) => {
 
 const findByGuid: Handler<SchemaVersion> = (catalog, input) => {
   const guid = input.parameter('guid')
-  return requireSchema(
-    findInAnyState(catalog, state => state.byGuid.first(guid.toLowerCase())),
-    guid,
+  const key = guid.toLowerCase()
+  // A GUID does not cover the content of references, so the most recent use of it wins.
+  const found = findInAnyState(
+    catalog,
+    state => state.byGuid.first(key) ?? state.byOriginalGuid.all(key).at(-1),
   )
+  return requireSchema(found, guid)
 }
+
+const getSchemaByGuid: Handler = (catalog, input) => ({
+  ...schemaJson(catalog, input, findByGuid(catalog, input)),
+  guid: input.parameter('guid').toLowerCase(),
+})
 
 /** Consumers need such a version to decode records, and it cannot be deleted while referenced. */
 const isReferenced: Handler<boolean> = ({ state }, { subject, version }) =>
@@ -279,7 +287,7 @@ export const routes: Readonly<Record<string, Route>> = {
       versionsWithId(catalog, input).map(({ subject, version }) => ({ subject, version })),
     ),
   ),
-  'GET /schemas/guids/:guid': immutable(findAndFormat(findByGuid, schemaJson)),
+  'GET /schemas/guids/:guid': immutable(getSchemaByGuid),
   'GET /schemas/guids/:guid/ids': read((catalog, input) => [
     { context: '.', id: findByGuid(catalog, input).id },
   ]),

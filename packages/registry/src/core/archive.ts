@@ -24,5 +24,7 @@ export function relocate(
   })
   const id = archivedId(version)
   const moved = id !== undefined && { subject: archive, version: id, isDeleted: true }
-  return { ...version, references, ...moved }
+  const isRewritten = references.some((each, at) => each !== version.references[at])
+  const originalGuid = version.originalGuid ?? (isRewritten ? version.guid : undefined)
+  return { ...version, references, originalGuid, ...moved }
 }

@@ -33,6 +33,8 @@ export interface SchemaVersion extends SchemaContent {
   readonly version: number
   readonly id: number
   readonly guid: string
+  /** The GUID before its references moved to an archive subject. Records may still carry it. */
+  readonly originalGuid?: string | undefined
   /** A soft-deleted version is hidden, but its ID still resolves. */
   isDeleted: boolean
 }

@@ -57,9 +57,9 @@ export const scopeKey = (keytype: ScopeKeyType, scope: Scope): string =>
   JSON.stringify({ keytype, subject: scope ?? undefined, magic: 0 })
 
 export function versionRecord(stored: SchemaVersion): StoredRecord {
-  const { subject, version, id, isDeleted: deleted } = stored
-  const value = JSON.stringify({ subject, version, id, ...contentJson(stored), deleted })
-  return { key: versionKey(stored), value }
+  const { subject, version, id, isDeleted: deleted, originalGuid } = stored
+  const fields = { subject, version, id, ...contentJson(stored), deleted, originalGuid }
+  return { key: versionKey(stored), value: JSON.stringify(fields) }
 }
 
 export const scopeRecord = (
@@ -199,7 +199,7 @@ const scopeDecoders: Record<
 }
 
 function decodeVersion(subject: string, version: number, value: JsonObject): SchemaVersion {
-  const { schema, metadata, ruleSet, deleted } = value
+  const { schema, metadata, ruleSet, deleted, originalGuid } = value
   const schemaType = value['schemaType'] ?? 'AVRO'
   const references = value['references'] ?? []
   check(typeof schema === 'string' && typeof schemaType === 'string', 'it has no schema')
@@ -217,6 +217,7 @@ function decodeVersion(subject: string, version: number, value: JsonObject): Sch
     version,
     id,
     guid: computeGuid(content),
+    ...(typeof originalGuid === 'string' && { originalGuid }),
     isDeleted: deleted === true,
     ...content,
   }

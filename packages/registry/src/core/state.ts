@@ -37,6 +37,7 @@ export class RegistryState {
   /** If another registry gave one ID to two schemas, the ID resolves to the first. */
   readonly byId = new MultiMap<number, SchemaVersion>()
   readonly byGuid = new MultiMap<string, SchemaVersion>()
+  readonly byOriginalGuid = new MultiMap<string, SchemaVersion>()
   /** The versions that reference a version, by its `versionKey`. */
   readonly referrers = new MultiMap<string, SchemaVersion>()
   /**
@@ -175,6 +176,9 @@ export class RegistryState {
     this.#subjects.set(subject, versions.set(version, added))
     this.byId.add(id, added)
     this.byGuid.add(added.guid, added)
+    // The new version takes over a GUID that resolved to an archived one.
+    if (this.byOriginalGuid.first(added.originalGuid ?? added.guid)) this.removalCount += 1
+    if (added.originalGuid !== undefined) this.byOriginalGuid.add(added.originalGuid, added)
     for (const reference of added.references) this.referrers.add(versionKey(reference), added)
     this.#recordBytes.set(added, recordBytes)
     this.storedBytes += recordBytes
@@ -193,6 +197,8 @@ export class RegistryState {
     if (versions.size === 0) this.#subjects.delete(subject)
     this.byId.delete(removed.id, removed)
     this.byGuid.delete(removed.guid, removed)
+    if (removed.originalGuid !== undefined)
+      this.byOriginalGuid.delete(removed.originalGuid, removed)
     for (const reference of removed.references)
       this.referrers.delete(versionKey(reference), removed)
     this.storedBytes -= this.recordBytes(removed)
