@@ -1,5 +1,5 @@
 import { ClusterClient, Producer } from '@trimaran/client'
-import { apis, errorCodes } from '@trimaran/protocol'
+import { apis, errorCodes, privateApis } from '@trimaran/protocol'
 import { systemClock } from '@trimaran/runtime/clock'
 import { systemRandom } from '@trimaran/runtime/random'
 import { startCluster } from 'trimaran'
@@ -39,12 +39,13 @@ async function setUp(nodes = 1, configs?) {
     )
   }
   /** A store that does not poll. `intercept` sees every request, and can skip time. */
-  const openStore = (intercept = (_api, send, _skip) => send()) => {
+  const openStore = (intercept = (_api, send, _skip) => send(), { hasTimeouts = true } = {}) => {
     let skippedMs = 0
     const clock = {
       ...systemClock,
       monotonicMs: () => systemClock.monotonicMs() + skippedMs,
-      wakeAt: (atMs, wake) => systemClock.wakeAt(atMs - skippedMs, wake),
+      wakeAt: (atMs, wake) =>
+        systemClock.wakeAt(hasTimeouts ? atMs - skippedMs : atMs + 60_000, wake),
     }
     const request = async (broker, api, body) =>
       intercept(
@@ -52,6 +53,7 @@ async function setUp(nodes = 1, configs?) {
         () => client.request(api, body),
         ms => (skippedMs += ms),
         broker,
+        body,
       )
     const store = new SchemaStore(
       topic,
@@ -211,8 +213,6 @@ test('after the topic is deleted, a node warns and writes the schemas that it kn
   const { cluster, events, open } = await setUp()
   const call = open()
   await call(versions, nth(1))
-  // Stores the checkpoint without waiting for the next poll.
-  await call('DELETE /schemas/lost')
   await cluster.deleteTopic(topic)
   await call('PUT /config', { compatibility: 'FULL' })
   expect(await open()(versions, nth(2))).toMatchObject({ id: 100_002, version: 2 })
@@ -316,10 +316,48 @@ test('a lost schema keeps its ID although another node has reassigned its versio
   const survivor = openStore()
   await survivor(versions, nth(1))
   await cluster.deleteTopic(topic)
-  expect(await openStore()(versions, nth(2))).toMatchObject({ id: 2, version: 1 })
+  expect(await openStore()(versions, nth(2))).toMatchObject({ id: 100_002, version: 1 })
   expect(await survivor('DELETE /schemas/lost')).toEqual({ lost: 0 })
   expect(await openStore()('GET /schemas/ids/1')).toMatchObject(nth(1))
   expect(await openStore()('GET /subjects/a/versions/1')).toMatchObject(nth(2))
+})
+
+test('the loss of a schema is detected although no registry outlived its write', async () => {
+  const { cluster, openStore } = await setUp()
+  await Promise.all([1, 2, 3].map(n => openStore()(versions, nth(n))))
+  await cluster.deleteTopic(topic)
+  expect(await openStore()('DELETE /schemas/lost')).toEqual({ lost: 3 })
+})
+
+test('a new ID is not acknowledged without a checkpoint, and a retry stores one', async () => {
+  const { cluster, openStore } = await setUp()
+  const call = openStore((api, send, skip, _broker, body) => {
+    if (api !== privateApis.updateSchemaIds || !body.checkpoints[0]?.idCount) return send()
+    skip(5000)
+    throw new TransientError('no controller')
+  })
+  expect(await call(versions, nth(1))).toEqual(failure(50002, /no controller/))
+  // Registering a known schema does not need the controller.
+  expect(await call(versions, nth(1))).toMatchObject({ id: 1 })
+  const other = openStore(undefined, { hasTimeouts: false })
+  expect(await other(versions, nth(1))).toMatchObject({ id: 1 })
+  await cluster.deleteTopic(topic)
+  expect(await openStore()('DELETE /schemas/lost')).toEqual({ lost: 1 })
+})
+
+test('a write is acknowledged although another node stores every checkpoint first', async () => {
+  const { openStore } = await setUp()
+  const other = openStore()
+  let count = 1
+  const call = openStore(async (api, send, _skip, _broker, body) => {
+    if (api !== privateApis.updateSchemaIds) return send()
+    if (body.checkpoints.length > 0) await other('DELETE /schemas/lost')
+    const response = await send()
+    // Each audit then finds a record that the stored checkpoint lacks.
+    if (!body.allocates) await other(`PUT /config/s${count++}`, { compatibility: 'FULL' })
+    return response
+  })
+  expect(await call(versions, nth(1))).toMatchObject({ id: 1 })
 })
 
 test('schemas that DeleteRecords removed are written again once the policy allows it', async () => {

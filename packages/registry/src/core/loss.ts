@@ -18,7 +18,8 @@ interface Replayed {
 
 /** Permanently deleted IDs count too, because they are accounted for. */
 const knownIds = (state: RegistryState): number[] => [
-  ...new Set([...state.byId.keys(), ...state.deletedIds.keys()]),
+  ...state.byId.keys(),
+  ...[...state.deletedIds.keys()].filter(id => state.byId.first(id) === undefined),
 ]
 
 export const checkpointOf = ({ state, nextOffset }: Replayed): Checkpoint => ({

@@ -11,6 +11,9 @@ export class IdLedger {
   readonly #reader: TopicReader
   /** The offset up to which a view agrees with the stored checkpoint. */
   readonly #auditedOffsets = new WeakMap<object, number>()
+  #sharedAudit: Promise<unknown> | null = null
+  /** False while the controller runs an earlier release. */
+  #hasCheckpoints = true
 
   constructor(topic: SchemaTopic, reader: TopicReader) {
     this.#topic = topic
@@ -36,12 +39,23 @@ export class IdLedger {
     return id
   }
 
+  /** Resolves once a loss of the IDs below `endOffset` would be detected. Callers share audits. */
+  async ensureCheckpoint(endOffset: number, readToEnd: () => Promise<void>): Promise<void> {
+    const isNeeded = (): boolean =>
+      this.#hasCheckpoints && (this.#auditedOffsets.get(this.#reader.view) ?? -1) < endOffset
+    // An audit in progress may have read the topic too early, but the one after it cannot.
+    if (isNeeded()) await this.#sharedAudit
+    if (isNeeded())
+      await (this.#sharedAudit ??= this.audit(readToEnd).finally(() => (this.#sharedAudit = null)))
+  }
+
   /**
    * Compares the topic with the stored checkpoint, and returns how many IDs it has lost. The
    * checkpoint advances only if there are none, or if the operator accepts the loss.
    */
   async audit(readToEnd: () => Promise<void>, { acceptsLoss = false } = {}): Promise<number> {
     const [stored] = (await this.#topic.updateIds(this.#reader.view.state.highestId)).checkpoints
+    this.#hasCheckpoints = stored !== undefined
     if (stored === undefined) return 0
     await readToEnd()
     const { view } = this.#reader
@@ -51,8 +65,13 @@ export class IdLedger {
     if (Object.entries(changes).some(([name, value]) => Reflect.get(stored, name) !== value)) {
       const checkpoints = [{ ...stored, ...changes }]
       const response = await this.#topic.updateIds(view.state.highestId, { checkpoints })
-      if (response.checkpoints[0]?.revision !== stored.revision)
+      const [current] = response.checkpoints
+      if (current?.revision !== stored.revision) {
+        // The other node's checkpoint covers earlier writes too, so a slow node need not win.
+        if (missingCount === 0 && current?.missingCount === 0)
+          this.#auditedOffsets.set(view, Math.min(current.endOffset, nextOffset))
         throw new TransientError('another node has updated the checkpoint')
+      }
     }
     this.#auditedOffsets.set(view, nextOffset)
     return missingCount

@@ -31,6 +31,11 @@ const writeIdHeader = 'trimaran.write.id'
 /** Validates a request against the current state, and returns the records to append for it. */
 type Decide<T> = (catalog: SchemaCatalog) => WritePlan<T>
 
+/** For optional work. The background audit logs an outage. */
+function rethrowUnlessTransient(error: unknown): void {
+  if (!(error instanceof TransientError)) throw error
+}
+
 export class SchemaStore {
   readonly #ports: StorePorts
   readonly #topic: SchemaTopic
@@ -73,9 +78,7 @@ export class SchemaStore {
   /** Like `catchUp`, but gives up quickly and without an error during an outage. */
   async tryCatchUp(): Promise<void> {
     const deadlineMs = this.#ports.clock.monotonicMs() + optionalReadMs
-    await this.#retry(deadlineMs, () => this.#readToEnd(deadlineMs)).catch((error: unknown) => {
-      if (!(error instanceof TransientError)) throw error
-    })
+    await this.#retry(deadlineMs, () => this.#readToEnd(deadlineMs)).catch(rethrowUnlessTransient)
   }
 
   /** Catches up, reports any loss to the controller, and writes lost records again if it can. */
@@ -114,15 +117,45 @@ export class SchemaStore {
     // nothing, and must not wait behind writes that cannot replicate.
     await this.catchUp()
     await this.#rewriteLostRecords()
-    return this.#writeBatches(decide)
+    const { records, newId, result } = await this.#writeBatches(decide)
+    if (newId !== undefined) await this.#checkpointNewId(newId.id)
+    else if (records.length === 0) await this.#tryCheckpoint()
+    return result
   }
 
-  async #writeBatches<T>(decide: Decide<T>): Promise<T> {
+  /** A client may use the ID once it has the response, so its loss must be detectable by then. */
+  async #checkpointNewId(id: number): Promise<void> {
+    const deadlineMs = this.#ports.clock.monotonicMs() + requestTimeoutMs
+    const read = (): Promise<void> => this.#readToEnd(deadlineMs)
+    const { nextOffset } = this.#reader.view
+    await this.#retry(deadlineMs, () => this.#ledger.ensureCheckpoint(nextOffset, read)).catch(
+      (error: unknown) => {
+        throw error instanceof TransientError ? this.#unknownOutcome(error.message) : error
+      },
+    )
+    if (!this.catalog.state.knowsId(id)) throw this.#unknownOutcome('the topic has lost records')
+  }
+
+  /**
+   * A registration that changes nothing may be the retry of one that stored no checkpoint. It must
+   * succeed without a controller, because producers register their schemas at every start.
+   */
+  async #tryCheckpoint(): Promise<void> {
+    if (this.#ledger.isCheckpointCurrent) return
+    const { clock } = this.#ports
+    const deadlineMs = clock.monotonicMs() + requestTimeoutMs
+    const { nextOffset } = this.#reader.view
+    const stored = this.#ledger.ensureCheckpoint(nextOffset, () => this.#readToEnd(deadlineMs))
+    await waitAtMost(clock, optionalReadMs, stored).catch(rethrowUnlessTransient)
+  }
+
+  /** Returns the plan of the first batch. */
+  async #writeBatches<T>(decide: Decide<T>): Promise<WritePlan<T>> {
     const preview = decide(this.catalog)
-    if (preview.records.length === 0) return preview.result
+    if (preview.records.length === 0) return preview
     const first = await this.#enqueue(decide)
     for (let last = first; last.hasMore === true;) last = await this.#enqueue(decide)
-    return first.result
+    return first
   }
 
   #enqueue<T>(decide: Decide<T>): Promise<WritePlan<T>> {
