@@ -117,7 +117,12 @@ test('a running node, a missing backup and missing files are errors that change 
   fs.rmSync(join(directory, 'node-1/backup'), { recursive: true })
   await expect(files.applyFault('restore-data', 1)).rejects.toThrow('Node 1 has no backup')
   await expect(files.applyFault('new-disk', 2)).rejects.toThrow('Node 2 has no files for new-disk')
-  const node = spawn(process.execPath, ['-e', 'setTimeout(() => {}, 60_000)', data])
+  const node = spawn(process.execPath, [
+    '-e',
+    'setTimeout(() => {}, 60_000)',
+    '/node-process.js',
+    join(directory, 'node-1/server.properties'),
+  ])
   onTestFinished(() => void node.kill())
   writePid(directory, 1, node.pid)
   await expect(files.applyFault('new-disk', 1)).rejects.toThrow('Node 1 is running')

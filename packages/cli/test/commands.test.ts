@@ -40,7 +40,12 @@ test('without -b, all nodes of the local cluster are bootstrap servers', async (
   expect(await defaults(), 'none of its nodes runs').toContain('localhost:9092')
   const second = join(directory, 'node-2')
   mkdirSync(second)
-  const node = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)', second])
+  const node = spawn(process.execPath, [
+    '-e',
+    'setInterval(() => {}, 1000)',
+    '/node-process.js',
+    join(second, 'server.properties'),
+  ])
   try {
     writeFileSync(join(second, 'node.pid'), String(node.pid))
     const status = await trimaran('quorum status', '', environment)

@@ -16,7 +16,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { processFields } from '@trimaran/local-cluster/processes/state'
+import { processFields } from '@trimaran/local-cluster/platform/process-identity'
 
 /** A node that kafka-server-start or a container entrypoint started on this machine. */
 export interface RunningNode {

@@ -3,11 +3,10 @@ import { join } from 'node:path'
 import { postToNode } from '@trimaran/local-cluster/processes/node-control'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import {
+  pauseUnsupportedReason,
   sendSignal,
-  spawnNode,
-  stopNodes,
-  waitUntilExited,
-} from '@trimaran/local-cluster/processes/processes'
+} from '@trimaran/local-cluster/platform/process-control'
+import { spawnNode, stopNodes, waitUntilExited } from '@trimaran/local-cluster/processes/processes'
 import { waitUntilReady } from '@trimaran/local-cluster/processes/startup'
 import { nodeDirectory, readPid, requireNode } from '@trimaran/local-cluster/processes/state'
 import { CliError } from '@trimaran/common/tool'
@@ -80,7 +79,12 @@ export class LocalTarget implements Target {
       logDirs: route && logDirs !== null,
       store: route && isEnabled('remote.log.storage.system.enable'),
     }
-    this.supportedFaults = new Set(faults.filter(fault => supportedMechanisms[mechanismOf(fault)]))
+    const canPause = pauseUnsupportedReason() === null
+    this.supportedFaults = new Set(
+      faults.filter(fault =>
+        fault === 'pause' ? canPause : supportedMechanisms[mechanismOf(fault)],
+      ),
+    )
   }
 
   async applyAction(action: Action, node: number): Promise<void> {
@@ -181,7 +185,8 @@ export class LocalTarget implements Target {
 
   async #stop(node: number): Promise<void> {
     const killed = await stopNodes(this.#cluster.directory, [node])
-    if (killed.length > 0) throw new CliError(`Node ${node} did not stop on SIGTERM.`)
+    if (killed.length > 0)
+      throw new CliError(`Node ${node} did not shut down and was killed; see its node.log.`)
   }
 
   async #start(node: number): Promise<void> {

@@ -260,11 +260,11 @@ function localCluster(
     target,
     diskFaultsHint: 'trimaran cluster up --override test.faults=true',
     prepare: () => {
-      cluster.signalAll('SIGCONT')
+      cluster.resumeAll()
       return startAll(nodes, context, id => target.applyAction('start', id))
     },
     restoreNodeSync: (node, isKilled) => {
-      cluster.signalAll('SIGCONT')
+      cluster.resumeAll()
       if (isKilled) respawnSync(directory, state, node)
     },
     cleanUp: outcome => cleanUpTopics(bootstrapServers, security, outcome, context),

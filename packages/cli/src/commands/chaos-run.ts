@@ -22,6 +22,7 @@ import { withTiering } from '@trimaran/chaos/load/tiered-topics'
 import { Progress } from '@trimaran/chaos/progress'
 import { runChaos } from '@trimaran/chaos/run'
 import { scenarios } from '@trimaran/chaos/scenarios'
+import { pauseUnsupportedReason } from '@trimaran/local-cluster/platform/process-control'
 import { leaderKill } from '@trimaran/chaos/scenarios/leader-kill'
 import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
 import { outcomeText } from '@trimaran/client'
@@ -167,12 +168,15 @@ function validateOptions(
 /** Throws unless the cluster has enough nodes and supports every fault that the scenario needs. */
 function requireFaults(
   { name, needs, nodesMin = 1 }: Scenario,
-  { target, diskFaultsHint }: ChaosCluster,
+  { kind, target, diskFaultsHint }: ChaosCluster,
 ): void {
   if (target.nodes.length < nodesMin)
     throw new UsageError(`${name} needs at least ${nodesMin} nodes, not ${target.nodes.length}.`)
   const missing = needs.filter(capability => !target.supportedFaults.has(capability))
   if (missing.length === 0) return
+  const pauseProblem = kind === 'local' || kind === 'temporary' ? pauseUnsupportedReason() : null
+  if (pauseProblem !== null && missing.includes('pause'))
+    throw new UsageError(`Scenario ${name} pauses nodes. ${pauseProblem}`)
   // Disk faults use the `route` mechanism: an HTTP endpoint that needs `test.faults=true`.
   const needsDiskFaults = missing.every(
     capability => isFault(capability) && mechanismOf(capability) === 'route',

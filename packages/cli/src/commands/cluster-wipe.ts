@@ -4,8 +4,10 @@
  */
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { fetchStatus } from '@trimaran/local-cluster/processes/node-status'
+import { probePort } from '@trimaran/local-cluster/processes/processes'
 import { type LocalClusterState, nodeDirectory } from '@trimaran/local-cluster/processes/state'
-import { formatCount } from '@trimaran/common/tool'
+import { CliError, formatCount } from '@trimaran/common/tool'
 import { emptyImage } from '@trimaran/metadata'
 import { readStore } from '@trimaran/storage/quorum-store/recovery-files'
 import { readSurvivingMetadata } from '@trimaran/server/recovery/recover-quorum'
@@ -16,6 +18,7 @@ import { formatCountAndNames } from './name-lists.ts'
 
 /** Deletes the data of a stopped local cluster and returns a summary of what was deleted. */
 export async function wipe(directory: string, state: LocalClusterState) {
+  await requireStopped(directory, state)
   const nodes = state.nodes.map(({ id }) => nodeDirectory(directory, id))
   const all = [...nodes, ...removedNodeDirectories(directory)]
   const deleted = await summarizeData(all).catch((error: Error) => {
@@ -23,7 +26,8 @@ export async function wipe(directory: string, state: LocalClusterState) {
     printWarning(`The data cannot be read, and is deleted without a summary: ${error.message}`)
     return null
   })
-  for (const path of all) await rm(path, { recursive: true, force: true })
+  // Windows may close the files of a process shortly after it has exited.
+  for (const path of all) await rm(path, { recursive: true, force: true, maxRetries: 5 })
   if (state.isSecured === true)
     (await import('@trimaran/local-cluster/processes/secured')).removeSecrets(directory)
   await rm(join(directory, 'cluster.json'), { force: true })
@@ -39,6 +43,31 @@ export async function wipe(directory: string, state: LocalClusterState) {
     'and all group offsets, quotas and settings',
   ]
   return { deleted, text: `Deleted ${items.filter(item => item !== false).join(', ')}.` }
+}
+
+/** Allows for a slow response on a busy machine. */
+const statusTimeoutMs = 3_000
+
+/**
+ * Checks the ports, because a node whose process cannot be identified has not been stopped. Its PID
+ * file may be lost, or it may run in another PID namespace.
+ */
+async function requireStopped(directory: string, state: LocalClusterState): Promise<void> {
+  for (const node of state.nodes) {
+    const ports = [node.nodePort, node.httpPort]
+    const bindErrors = await Promise.all(ports.map(port => probePort(port)))
+    if (!bindErrors.includes('EADDRINUSE')) continue
+    const status = await fetchStatus(node, statusTimeoutMs)
+    // A paused node holds both ports without responding. Another cluster may use the same ports.
+    const mayBeRunning =
+      status === null
+        ? bindErrors.every(code => code === 'EADDRINUSE')
+        : status.clusterId === state.clusterId
+    if (mayBeRunning)
+      throw new CliError(
+        `Nothing was deleted: node ${node.id} appears to be running, but ${join(nodeDirectory(directory, node.id), 'node.pid')} does not identify its process. Stop the process that listens on 127.0.0.1:${node.httpPort}, and try again.`,
+      )
+  }
 }
 
 /** `topics` is null if no node has readable metadata. */

@@ -4,6 +4,7 @@ import type { IncomingMessage } from 'node:http'
 import { join, resolve } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { parseBootstrap } from '@trimaran/client'
+import { httpEndpointOf } from '@trimaran/local-cluster/processes/node-status'
 import { readState, type LocalNode } from '@trimaran/local-cluster/processes/state'
 import { CliError, UsageError } from '@trimaran/common/tool'
 
@@ -96,10 +97,7 @@ async function profileNode(
   const file = join(directory, `node-${node.id}.cpuprofile`)
   const response = await new Promise<IncomingMessage>((resolvePromise, reject) => {
     const path = `/profile?seconds=${seconds}`
-    get({ host: '127.0.0.1', port: node.httpPort, path, signal }, resolvePromise).on(
-      'error',
-      reject,
-    )
+    get({ ...httpEndpointOf(node), path, signal }, resolvePromise).on('error', reject)
   }).catch((error: Error) => {
     throw new CliError(`Node ${node.id} could not be profiled: ${error.message}`)
   })

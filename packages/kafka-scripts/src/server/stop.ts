@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { sendSignal } from '@trimaran/local-cluster/processes/processes'
+import { sendSignal } from '@trimaran/local-cluster/platform/process-control'
 import { single } from '../options.ts'
 import { runningNodes } from '../running-nodes.ts'
 import type { Script } from '../script.ts'

@@ -1,6 +1,6 @@
-import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CliError } from '@trimaran/common/tool'
+import { sendSignal } from '../platform/process-control.ts'
 import type {
   ManagedCluster,
   NodeAction,
@@ -11,10 +11,11 @@ import type {
 import { requireUsableConfig } from './node-config.ts'
 import { readFatalError } from './node-log.ts'
 import { fetchStatus } from './node-status.ts'
-import { sendSignal, spawnNode, stopNodes, waitUntilExited } from './processes.ts'
+import { killNode, spawnNode, stopNodes } from './processes.ts'
 import { printIgnoredVariables } from './shell-environment.ts'
 import { waitUntilReady } from './startup.ts'
 import {
+  findProcess,
   formatBootstrapServers,
   processState,
   readPid,
@@ -23,11 +24,11 @@ import {
   type LocalNode,
 } from './state.ts'
 
-const signals = { kill: 'SIGKILL', pause: 'SIGSTOP', resume: 'SIGCONT' } as const
+const signals = { pause: 'SIGSTOP', resume: 'SIGCONT' } as const
 /** Allows for a slow response on a busy machine. */
 const statusTimeoutMs = 3_000
-/** How long to wait for a killed process to exit. */
-const exitTimeoutMs = 5_000
+/** How long to wait for a signaled process to be paused. */
+const pauseTimeoutMs = 5_000
 
 /** Controls the node processes started by `cluster up`, for the other `cluster` commands. */
 export class LocalNodes implements ManagedCluster {
@@ -52,7 +53,7 @@ export class LocalNodes implements ManagedCluster {
   }
 
   async stateOf(id: number): Promise<NodeProcessState> {
-    return { state: processState(this.directory, id), pid: readPid(this.directory, id) }
+    return findProcess(this.directory, id)
   }
 
   observe(path?: StatusPath): Promise<readonly NodeObservation[]> {
@@ -73,17 +74,17 @@ export class LocalNodes implements ManagedCluster {
     const pid = readPid(this.directory, id)
     if (pid === null) throw new CliError(`Node ${id} is not running.`)
     if (action === 'stop') await stopNodes(this.directory, [id])
+    else if (action === 'kill') await killNode(this.directory, id)
     else sendSignal(pid, signals[action])
-    if (action === 'kill') await waitUntilExited(this.directory, id, exitTimeoutMs)
     if (action === 'pause') await this.#untilPaused(id)
   }
 
   /**
    * Waits until the process is stopped, because SIGSTOP takes effect only when it is next
-   * scheduled. Without /proc the state cannot be observed, so this returns immediately.
+   * scheduled.
    */
   async #untilPaused(id: number): Promise<void> {
-    const deadlineMs = performance.now() + (existsSync('/proc') ? exitTimeoutMs : 0)
+    const deadlineMs = performance.now() + pauseTimeoutMs
     while (processState(this.directory, id) === 'running' && performance.now() < deadlineMs)
       await sleep(5)
   }

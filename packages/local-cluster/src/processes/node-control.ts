@@ -1,4 +1,5 @@
 import { CliError } from '@trimaran/common/tool'
+import { httpEndpointOf } from './node-status.ts'
 import type { LocalNode } from './state.ts'
 
 const { request } = process.getBuiltinModule('node:http')
@@ -9,7 +10,7 @@ export function postToNode(node: LocalNode, path: string): Promise<void> {
   return new Promise((resolve, reject) => {
     const context = `Node ${node.id}, POST ${path}`
     const posting = request(
-      { host: '127.0.0.1', port: node.httpPort, path, method: 'POST', timeout: responseTimeoutMs },
+      { ...httpEndpointOf(node), path, method: 'POST', timeout: responseTimeoutMs },
       response => {
         response.resume()
         if (response.statusCode === 200) resolve()

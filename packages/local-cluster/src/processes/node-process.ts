@@ -28,16 +28,21 @@ if (import.meta.filename.endsWith('.ts')) {
     },
   })
 }
+const { acceptStopRequests } = await import('../platform/process-control.ts')
 const { runNode } = await import('@trimaran/server/run-node')
-await runNode({
-  configFile: process.argv[2] ?? null,
-  overrides: JSON.parse(process.argv[3] ?? '{}') as Record<string, string>,
-  environment: process.env,
-  startedBy: 'cluster up',
-  // `stopCluster` creates this file.
-  isClusterStopping: () => existsSync(join(dirname(process.argv[2] ?? ''), '.cluster-stopping')),
-  outputFile: join(dirname(process.argv[2] ?? ''), 'node.log'),
-}).catch((error: unknown) => {
+const nodePath = dirname(process.argv[2] ?? '')
+try {
+  await acceptStopRequests(nodePath)
+  await runNode({
+    configFile: process.argv[2] ?? null,
+    overrides: JSON.parse(process.argv[3] ?? '{}') as Record<string, string>,
+    environment: process.env,
+    startedBy: 'cluster up',
+    // `stopCluster` creates this file.
+    isClusterStopping: () => existsSync(join(nodePath, '.cluster-stopping')),
+    outputFile: join(nodePath, 'node.log'),
+  })
+} catch (error) {
   process.stderr.write(`error: ${error instanceof Error ? error.message : String(error)}\n`)
   process.exitCode = 1
-})
+}

@@ -1,8 +1,8 @@
 import { rmSync } from 'node:fs'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server'
 import { CliError } from '@trimaran/common/tool'
+import { pauseUnsupportedReason, sendSignal } from '../platform/process-control.ts'
 import { fetchStatus } from './node-status.ts'
-import { sendSignal } from './processes.ts'
 import { formatBootstrapServers, readPid, type LocalClusterState } from './state.ts'
 import type { PendingCondition } from './wait-until.ts'
 
@@ -49,6 +49,11 @@ export class ProcessCluster {
       const pid = readPid(this.directory, nodeId)
       if (pid !== null) sendSignal(pid, name)
     }
+  }
+
+  /** Resumes any paused nodes. */
+  resumeAll(): void {
+    if (pauseUnsupportedReason() === null) this.signalAll('SIGCONT')
   }
 
   /** Kills the nodes when this process exits. By default they keep running. */

@@ -3,16 +3,19 @@
  * `trimaran cluster up`.
  */
 import { spawn } from 'node:child_process'
-import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs'
+import { closeSync, existsSync, openSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { siblingModuleUrl } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
+import { requestStop, sendSignal } from '../platform/process-control.ts'
+import { openLock } from '../platform/process-identity.ts'
 import { shellEnvironment } from './shell-environment.ts'
 import {
+  clearPid,
   logFile,
   nodeDirectory,
   processState,
@@ -73,20 +76,25 @@ function joinArguments(directory: string, { nodes }: LocalClusterState, id: numb
  * directly.
  */
 export function spawnNode(directory: string, state: LocalClusterState, id: number): number {
-  const directoryOfNode = nodeDirectory(directory, id)
+  // The path identifies the process, so it must not depend on a link that may be removed.
+  const directoryOfNode = realpathSync(nodeDirectory(directory, id))
   rmSync(stoppingFile(directory, id), { force: true })
   const log = openSync(logFile(directory, id), 'a')
+  let lock: number | null = null
   try {
+    lock = openLock(directoryOfNode)
+    // The lock vouches for the PID file, which still names the previous process.
+    if (lock !== null) clearPid(directory, id)
     const child = spawn(
       process.execPath,
       [
         nodeProcess,
-        resolve(directoryOfNode, 'server.properties'),
+        join(directoryOfNode, 'server.properties'),
         ...joinArguments(directory, state, id),
       ],
       {
         detached: true,
-        stdio: ['ignore', log, log],
+        stdio: ['ignore', log, log, ...(lock === null ? [] : [lock])],
         env: { ...nodeEnvironment, ...shellEnvironment(), CLUSTER_ID: state.clusterId },
       },
     )
@@ -96,6 +104,7 @@ export function spawnNode(directory: string, state: LocalClusterState, id: numbe
     return child.pid
   } finally {
     closeSync(log)
+    if (lock !== null) closeSync(lock)
   }
 }
 
@@ -129,29 +138,38 @@ export async function waitUntilExited(
 }
 
 /**
- * Sends SIGTERM, then SIGKILL to nodes that do not stop in time. Returns the IDs of the killed
- * nodes.
+ * Requests controlled shutdowns, and kills the nodes that do not stop in time. Resolves with the
+ * IDs of the killed nodes once all nodes have exited.
  */
 export async function stopNodes(
   directory: string,
   ids: readonly number[],
 ): Promise<readonly number[]> {
-  for (const id of ids) {
-    const pid = readPid(directory, id)
-    if (pid === null) continue
-    // A paused process handles SIGTERM only after it is resumed.
-    sendSignal(pid, 'SIGCONT')
-    sendSignal(pid, 'SIGTERM')
-  }
-  const stopped = await Promise.all(
-    ids.map(async id => ({ id, hasExited: await waitUntilExited(directory, id, stopTimeoutMs) })),
+  const wasKilled = await Promise.all(
+    ids.map(async id => {
+      const pid = readPid(directory, id)
+      if (pid === null) return false
+      const isStopping = await requestStop(pid, nodeDirectory(directory, id))
+      if (isStopping && (await waitUntilExited(directory, id, stopTimeoutMs))) return false
+      await killNode(directory, id)
+      return true
+    }),
   )
-  const timedOut = stopped.filter(each => !each.hasExited).map(each => each.id)
-  for (const id of timedOut) {
-    const pid = readPid(directory, id)
-    if (pid !== null) sendSignal(pid, 'SIGKILL')
-  }
-  return timedOut
+  return ids.filter((_, index) => wasKilled[index])
+}
+
+/** A killed process exits only when its disk operations have returned. */
+const killTimeoutMs = 10_000
+
+/** Kills the node if it is running, and resolves when it has exited. */
+export async function killNode(directory: string, id: number): Promise<void> {
+  const pid = readPid(directory, id)
+  if (pid === null) return
+  sendSignal(pid, 'SIGKILL')
+  if (await waitUntilExited(directory, id, killTimeoutMs)) return
+  throw new CliError(
+    `Node ${id} (process ${pid}) is still running ${killTimeoutMs / 1000} s after it was killed. Check the disk of ${nodeDirectory(directory, id)}, and try again.`,
+  )
 }
 
 /** Read by node-process.ts. */
@@ -188,14 +206,6 @@ export async function stopCluster(
       ids.filter(id => !initial.includes(id)),
     )),
   ]
-}
-
-export function sendSignal(pid: number, name: NodeJS.Signals): void {
-  try {
-    process.kill(pid, name)
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error
-  }
 }
 
 /** Returns the error code from binding the port, or null if the port is free. */

@@ -13,6 +13,9 @@ import {
 import { dirname, join, resolve } from 'node:path'
 import { UsageError } from '@trimaran/common/tool'
 import { decodeTextFile } from '@trimaran/common/text-file'
+import { nodeProcessState, type ProcessState } from '../platform/process-identity.ts'
+
+export type { ProcessState }
 
 /** The state that `cluster up` saves so that the other `cluster` commands can find the nodes. */
 export interface LocalClusterState {
@@ -143,67 +146,30 @@ export function writePid(directory: string, id: number, pid: number): void {
   writeFileSync(pidFile(directory, id), `${pid}\n`)
 }
 
-/**
- * Returns the node's PID if it is running. To detect PID reuse, the process's command line must
- * contain the node's directory.
- */
-export function readPid(directory: string, id: number): number | null {
-  const file = pidFile(directory, id)
+/** Empties the file instead of deleting it, which could fail a concurrent `readPid`. */
+export function clearPid(directory: string, id: number): void {
+  writeFileSync(pidFile(directory, id), '')
+}
+
+/** Returns the node's PID and state. A process that has only reused the PID is not the node. */
+export function findProcess(
+  directory: string,
+  id: number,
+): { readonly state: ProcessState; readonly pid: number | null } {
+  const pid = readPidFile(pidFile(directory, id))
+  const state = pid === null ? 'down' : nodeProcessState(pid, nodeDirectory(directory, id))
+  return { state, pid: state === 'down' ? null : pid }
+}
+
+function readPidFile(file: string): number | null {
   if (!existsSync(file)) return null
   const pid = Number(readFileSync(file, 'utf8'))
-  return Number.isInteger(pid) && pid > 0 && isNodeProcess(pid, nodeDirectory(directory, id))
-    ? pid
-    : null
+  return Number.isInteger(pid) && pid > 0 ? pid : null
 }
 
-function isNodeProcess(pid: number, nodePath: string): boolean {
-  try {
-    process.kill(pid, 0)
-  } catch {
-    return false
-  }
-  try {
-    const commandLine = readFileSync(`/proc/${pid}/cmdline`, 'utf8')
-    return commandLine === '' ? isJustSpawned(pid) : commandLine.includes(resolve(nodePath))
-  } catch {
-    // Without /proc, rely on the signal above, which showed that the PID exists.
-    return !existsSync('/proc')
-  }
-}
+/** Returns the node's PID if it is running or paused. */
+export const readPid = (directory: string, id: number): number | null =>
+  findProcess(directory, id).pid
 
-/** Linux sets this flag (PF_EXITING) before it clears the command line of an exiting process. */
-const exitingFlag = 0x4
-
-/**
- * True for a child of this process that is not exiting. Such a process can have an empty command
- * line, because `spawn` may return before the kernel has set it.
- */
-function isJustSpawned(pid: number): boolean {
-  const [, parent, , , , , flags] = processFields(pid)
-  return Number(parent) === process.pid && (Number(flags) & exitingFlag) === 0
-}
-
-export type ProcessState = 'running' | 'paused' | 'down'
-
-export function processState(directory: string, id: number): ProcessState {
-  const pid = readPid(directory, id)
-  if (pid === null) return 'down'
-  const [state] = processFields(pid)
-  if (state === undefined) return existsSync('/proc') ? 'down' : 'running'
-  // Process states in /proc: Z (zombie) and X (dead) have exited; T and t are stopped.
-  if (state === 'Z' || state === 'X') return 'down'
-  return state === 'T' || state === 't' ? 'paused' : 'running'
-}
-
-/**
- * Returns the fields of /proc/PID/stat, starting with the state. Empty if the process or /proc does
- * not exist.
- */
-export function processFields(pid: number): readonly string[] {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
-    return stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-  } catch {
-    return []
-  }
-}
+export const processState = (directory: string, id: number): ProcessState =>
+  findProcess(directory, id).state
