@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { rebuildSegments } from '../src/audit/rebuild.ts'
 import { forkTier, takeOverTiers } from '../src/ownership/takeover.ts'
-import { twoRoundsMs, World } from './support/owning-cluster.ts'
+import { intervalMs, twoRoundsMs, World } from './support/owning-cluster.ts'
 
 /** Rolls the metadata back over two uploads of ten records each, and restarts the brokers. */
-async function rollBack(sharedSegments: number) {
+async function rollBack(sharedSegments: number, { keepsEpoch = false } = {}) {
   const world = new World()
   const original = await world.startCluster()
   await original.uploadSegments(sharedSegments)
@@ -13,10 +13,12 @@ async function rollBack(sharedSegments: number) {
   await original.upload({ value: 'old' })
   await original.upload({ value: 'old' })
   const abandoned = world.keys('/segments/').filter(key => !shared.includes(key))
-  cluster.metadata.kill(1)
-  for (const id of [1, 2, 3]) await cluster.metadata.start(id)
+  if (!keepsEpoch) {
+    cluster.metadata.kill(1)
+    for (const id of [1, 2, 3]) await cluster.metadata.start(id)
+  }
   cluster.start()
-  const warnings = () => cluster.brokers.flatMap(({ sweeper }) => sweeper.warnings())
+  const warnings = () => cluster.healthWarnings
   return { world, cluster, abandoned, warnings }
 }
 
@@ -35,7 +37,7 @@ test.each([
 
 test.each(['retention', 'manual deletion', 'takeover'])('%s discards them', async way => {
   const { world, cluster, abandoned, warnings } = await rollBack(1)
-  await cluster.upload({ records: 30, value: 'new' })
+  await cluster.startAudits().upload({ records: 30, value: 'new' })
   await world.run(2 * twoRoundsMs)
   expect(warnings()).toHaveLength(1)
   const { context } = cluster.brokers[1]
@@ -78,4 +80,56 @@ test('a transient 404 response does not make a segment count as incomplete', asy
   )
   await world.run(3 * twoRoundsMs)
   expect(world.keys()).toEqual(expect.arrayContaining(abandoned))
+})
+
+const twoSegments = [expect.stringMatching(/^2 uploaded segment/)]
+
+test.each([
+  ['the partition had no uploads', 0, false],
+  ['both histories use the same leader epoch', 1, true],
+])('rolled-back uploads are reported before any sweep if %s', async (_name, shared, keepsEpoch) => {
+  const { world, cluster, warnings } = await rollBack(shared, { keepsEpoch })
+  await cluster.startAudits().world.run(3 * intervalMs)
+  expect(warnings()).toEqual(twoSegments)
+  expect(cluster.warnings).toEqual(Array(2).fill(expect.stringContaining('unreferenced segment')))
+  await cluster.upload({ records: 30, value: 'new' })
+  expect(warnings()).toEqual(twoSegments)
+  await world.run(2 * twoRoundsMs)
+  expect(warnings()).toEqual(twoSegments)
+})
+
+test('a new leader reports them before its first sweep', async () => {
+  const { world, cluster } = await rollBack(1, { keepsEpoch: true })
+  await cluster.startAudits().upload({ records: 30, value: 'new' })
+  await world.run(3 * intervalMs)
+  cluster.metadata.kill(cluster.metadata.partition('orders', 0).leader)
+  await world.run(3 * intervalMs)
+  const { audit, sweeper } = cluster.brokers[cluster.metadata.partition('orders', 0).leader - 1]
+  expect(audit.warnings(sweeper)).toEqual(twoSegments)
+})
+
+test.each([
+  ['old', []],
+  ['new', twoSegments],
+])(
+  'uploads at offsets that the leader has are compared with its %s records',
+  async (value, expected) => {
+    const { world, cluster, warnings } = await rollBack(1)
+    cluster.pendingRecords = 20
+    await cluster.startAudits().world.run(3 * intervalMs)
+    expect(warnings()).toEqual([])
+    await cluster.upload({ records: 20, value })
+    await world.run(2 * intervalMs)
+    expect(warnings()).toEqual(expected)
+  },
+)
+
+test("a clone does not report its original's uploads", async () => {
+  const world = new World()
+  const original = await world.startCluster()
+  const clone = original.clone()
+  await original.upload({ value: 'old' })
+  await world.run(3 * intervalMs)
+  await clone.start().startAudits().world.run(twoRoundsMs)
+  expect(clone.healthWarnings).toEqual([])
 })

@@ -257,15 +257,41 @@ test('the uploads after an undetected rollback supersede the abandoned ones', as
 })
 
 test('a recovery does not adopt a drill that ran on a copy while production was down', async () => {
-  const { production } = await start()
+  const { world, production } = await start()
   const [drill, recovered] = [production.clone(), production.restart()]
   for (const { context } of drill.brokers) context.mayBeClone = true
   await forkTier(drill.context, drill.tier.id)
   await drill.start().world.run(5 * intervalMs)
   await drill.upload()
   await recovered.recover()
-  await recovered.start().world.run(5 * intervalMs)
+  await recovered
+    .start()
+    .startAudits()
+    .world.run(5 * intervalMs)
   expect([recovered.tier.state, recovered.log()]).toEqual(['active', production.log()])
+  // The copy may have been production, so health reports it, also after a restart.
+  const warnings = [expect.stringContaining(`restore --tier ${drill.tier.id}`)]
+  expect(recovered.healthWarnings).toEqual(warnings)
+  const restarted = recovered.restart().start().startAudits()
+  await world.run(3 * intervalMs)
+  expect(restarted.healthWarnings).toEqual(warnings)
+  drill.isStopped = true
+  for (const key of world.keys(`${drill.tier.id}/`)) await world.bucket.delete(key)
+  await world.run(twoRoundsMs)
+  expect(restarted.healthWarnings).toEqual([])
+})
+
+test('a recovery does not warn about a drill that ran beside production', async () => {
+  const { world, production } = await start()
+  const drill = production.clone()
+  for (const { context } of drill.brokers) context.mayBeClone = true
+  await forkTier(drill.context, drill.tier.id)
+  await drill.start().world.run(5 * intervalMs)
+  await drill.upload()
+  const recovered = await production.restart().recover()
+  recovered.start().startAudits()
+  await world.run(5 * intervalMs)
+  expect([recovered.tier.state, recovered.healthWarnings]).toEqual(['active', []])
 })
 
 test("an outage of the source store does not affect the cluster's own tier", async () => {

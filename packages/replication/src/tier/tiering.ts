@@ -6,6 +6,7 @@ import {
   type PartitionImage,
   partitionOf,
 } from '@trimaran/metadata'
+import { AbandonedUploads } from '@trimaran/tiering/audit/abandoned-uploads'
 import { BackupAudit } from '@trimaran/tiering/audit/backup-audit'
 import { Sweeper } from '@trimaran/tiering/cleanup/sweeper'
 import type { Backups } from '@trimaran/tiering/backup/backups'
@@ -100,6 +101,7 @@ export class Tiering {
   readonly restores: Restores
   readonly reporter: TierReporter
   readonly audits: Audits
+  readonly #abandonedUploads: AbandonedUploads
   readonly #backupAudit: BackupAudit
   readonly #confirmations: Confirmations
   readonly lostProducers: LostProducers
@@ -127,6 +129,13 @@ export class Tiering {
     this.reporter = new TierReporter(replication, traffic, this)
     this.ownership = new Ownership(context)
     this.#sweeper = new Sweeper(context, this.ownership)
+    this.#abandonedUploads = new AbandonedUploads(context, this.ownership, () =>
+      [...replication.table].flatMap(({ topicId, partition, log, leading, config }) =>
+        leading && config.tiering
+          ? { topicId, partition, log, leaderEpoch: leading.leaderEpoch }
+          : [],
+      ),
+    )
     this.backups = createBackups(context, options, replication.table, this.ownership)
     this.restores = createRestores(context, options, replication.table, hooks.refetch)
     this.reader = new RemoteReader(context)
@@ -161,6 +170,7 @@ export class Tiering {
     this.#sweeper.start()
     this.backups.start()
     void this.#backupAudit.run()
+    void this.#abandonedUploads.run()
     void this.#checkPeriodically()
   }
 
@@ -318,7 +328,7 @@ export class Tiering {
   warnings(): string[] {
     return [
       ...shortLogWarnings(this.#replication),
-      ...this.#sweeper.warnings(),
+      ...this.#abandonedUploads.warnings(this.#sweeper),
       ...this.recoveredLogs.warnings(),
     ]
   }

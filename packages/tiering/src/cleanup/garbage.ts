@@ -13,7 +13,7 @@ import {
 } from '../format/manifest.ts'
 import { compareSegment } from '../ownership/compare-records.ts'
 import type { KeptSegments } from './kept-segments.ts'
-import { LiveSegments } from './live-segments.ts'
+import { LiveSegments, readListedManifest } from './live-segments.ts'
 
 interface Ports {
   readonly store: ObjectStore
@@ -40,10 +40,7 @@ interface SweepState {
 }
 
 export async function garbageOf(ports: Ports, log: RemoteLog, state: SweepState): Promise<Garbage> {
-  const manifest =
-    log.manifestKey === null
-      ? { topicName: '', writtenWallMs: 0, log, pages: [], segments: [] }
-      : await readManifest(ports.store, log.manifestKey)
+  const manifest = await readListedManifest(ports.store, log)
   return new UnreferencedObjects(ports, log, manifest, state)
 }
 

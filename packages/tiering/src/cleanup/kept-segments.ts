@@ -3,6 +3,7 @@
  * of acknowledged records. Each sweep of a partition passes such segments on to the next one.
  */
 import type { Image, RemoteLog } from '@trimaran/metadata'
+import type { TierContext } from '../context.ts'
 import type { OffsetRange } from '../deletion/rule.ts'
 
 export interface KeptSegment extends OffsetRange {
@@ -14,7 +15,10 @@ export interface KeptSegment extends OffsetRange {
 export type KeptSegments = Map<string, KeptSegment | null>
 
 /** Omits the segments that retention or uploads may have made obsolete since the sweep. */
-export const abandonedSegments = (kept: KeptSegments, log: RemoteLog) =>
+export const abandonedSegments = (
+  kept: KeptSegments,
+  log: Pick<RemoteLog, 'startOffset' | 'endOffset'>,
+) =>
   [...kept].flatMap(([key, segment]) =>
     segment !== null &&
     segment.endOffset > log.startOffset &&
@@ -23,16 +27,39 @@ export const abandonedSegments = (kept: KeptSegments, log: RemoteLog) =>
       : [],
   )
 
-/** `partitions` is keyed by `partitionKey`. Warnings bypass topic ACLs, so they name no topic. */
+/** Logs the segments that `previous` did not have in the same state. */
+export function logAbandonedSegments(
+  { image, logEvent, store }: TierContext,
+  { topicId, partition }: RemoteLog,
+  abandoned: ReturnType<typeof abandonedSegments>,
+  previous: KeptSegments | undefined,
+): void {
+  for (const { key, baseOffset, endOffset, isDifferent } of abandoned) {
+    if (previous?.get(key)?.isDifferent === isDifferent) continue
+    logEvent('warn', 'an unreferenced segment is kept, because it may be the last copy', {
+      topic: image().topicsById.get(topicId)?.name,
+      partition,
+      baseOffset,
+      endOffset,
+      location: store.location + key,
+    })
+  }
+}
+
+/** Each source is keyed by `partitionKey`. Warnings bypass topic ACLs, so they name no topic. */
 export function abandonedSegmentWarnings(
   image: Image,
-  partitions: ReadonlyMap<string, { readonly kept: KeptSegments }>,
+  sources: readonly ReadonlyMap<string, { readonly kept: KeptSegments }>[],
 ): string[] {
-  let count = 0
-  for (const [key, { kept }] of partitions) {
-    const log = kept.size > 0 && image.remoteLogs.get(key)
-    if (log) count += abandonedSegments(kept, log).length
+  const keys = new Set<string>()
+  for (const partitions of sources) {
+    for (const [key, { kept }] of partitions) {
+      if (kept.size === 0) continue
+      const log = image.remoteLogs.get(key) ?? { startOffset: 0, endOffset: 0 }
+      for (const segment of abandonedSegments(kept, log)) keys.add(segment.key)
+    }
   }
+  const count = keys.size
   if (count === 0) return []
   return [
     `${count} uploaded segment(s) have records that tiered storage does not list, probably after ` +

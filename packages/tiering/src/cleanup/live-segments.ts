@@ -1,7 +1,15 @@
 import type { ObjectStore } from '@trimaran/common/object-store'
+import type { RemoteLog } from '@trimaran/metadata'
 import { corruptObject } from '../format/document.ts'
 import { type ParsedKey, parseKey } from '../format/keys.ts'
-import { type Manifest, readPage, type SegmentEntry } from '../format/manifest.ts'
+import { type Manifest, readManifest, readPage, type SegmentEntry } from '../format/manifest.ts'
+
+/** Returns an empty manifest for a log without one. */
+export async function readListedManifest(store: ObjectStore, log: RemoteLog): Promise<Manifest> {
+  if (log.manifestKey === null)
+    return { topicName: '', writtenWallMs: 0, log, pages: [], segments: [] }
+  return readManifest(store, log.manifestKey)
+}
 
 /**
  * Tests whether a manifest references a segment, with one page in memory. Segments are only ever

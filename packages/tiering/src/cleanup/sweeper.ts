@@ -15,7 +15,7 @@ import { isTransientError } from '../operational-error.ts'
 import type { DeletionPermit } from '../ownership/deletion-permit.ts'
 import type { Ownership } from '../ownership/ownership.ts'
 import { requireAccepted, brokerIdentity } from '../ownership/tier-updates.ts'
-import { abandonedSegments, abandonedSegmentWarnings, type KeptSegments } from './kept-segments.ts'
+import { abandonedSegments, type KeptSegments, logAbandonedSegments } from './kept-segments.ts'
 import { sweepPartition, type SweepPorts, sweepTopic } from './sweep.ts'
 
 /** Deletes up to 800 MiB of default chunks per second, at 6 % of S3's request limit per prefix. */
@@ -81,8 +81,9 @@ export class Sweeper {
     void this.#run()
   }
 
-  warnings(): string[] {
-    return abandonedSegmentWarnings(this.#context.image(), this.#progress)
+  /** The segments that the last sweeps kept, keyed by `partitionKey`. */
+  get results(): ReadonlyMap<string, { readonly kept: KeptSegments }> {
+    return this.#progress
   }
 
   async #run(): Promise<void> {
@@ -184,18 +185,8 @@ export class Sweeper {
       if ((await ports.store.get(log.manifestKey)) !== null) throw error
       return
     }
-    const { image, logEvent, store } = this.#context
-    const abandoned = abandonedSegments(kept, image().remoteLogs.get(key) ?? log)
-    for (const { key: segmentKey, baseOffset, endOffset, isDifferent } of abandoned) {
-      if (previous?.get(segmentKey)?.isDifferent === isDifferent) continue
-      logEvent('warn', 'an unreferenced segment is kept, because it may be the last copy', {
-        topic: permit.image.topicsById.get(topicId)?.name,
-        partition,
-        baseOffset,
-        endOffset,
-        location: store.location + segmentKey,
-      })
-    }
+    const abandoned = abandonedSegments(kept, this.#context.image().remoteLogs.get(key) ?? log)
+    logAbandonedSegments(this.#context, log, abandoned, last?.kept)
     // Without backoff, the warning ends soon after an operator has deleted the objects.
     const idleSweeps = isIdle && abandoned.length === 0 ? last.idleSweeps + 1 : 0
     const fullSweepRound = isFull ? round + fullSweepRounds : last.fullSweepRound

@@ -140,6 +140,56 @@ function isSuccessor(later: Candidate, { id, owner }: Candidate, clockSkewMs: nu
   return owner?.tierId !== id || owner.writtenWallMs <= later.owner.createdWallMs + clockSkewMs
 }
 
+/** Lists the tiers that inherit one of `sourceIds`, except this cluster's current tier. */
+async function listCopies(
+  context: TierContext,
+  sourceIds: readonly string[],
+): Promise<Candidate[]> {
+  const { store, logEvent } = context
+  const copies: Candidate[] = []
+  for await (const id of listDirectories(store, '')) {
+    if (id === context.image().tier?.id) continue
+    try {
+      const copy = { id, owner: await readOwner(store, id) }
+      if (ancestorsOf(copy).some(each => sourceIds.includes(each))) copies.push(copy)
+    } catch (err) {
+      // Another cluster's tier must not keep this cluster's partitions offline.
+      if (!(err instanceof ObjectStoreError) || isTransientError(err)) throw err
+      const fields = { location: `${store.location}${id}/`, err }
+      logEvent('warn', "cannot read the owner object under another cluster's tier ID", fields)
+    }
+  }
+  return copies
+}
+
+/**
+ * Returns the tiers with uploads that a copy of these disks created between the end of an inherited
+ * tier and the start of this one. Only the operator knows whether that was a trial or production.
+ */
+export async function findSkippedCopies(context: TierContext, tier: Tier): Promise<string[]> {
+  const { store } = context
+  const inheritedIds = tier.inherited.map(({ id }) => id)
+  // The dry run of a takeover names such tiers, and they then suspend deletions.
+  const sourceIds = tier.inherited.filter(each => !each.isTakenOver).map(({ id }) => id)
+  const own = sourceIds.length === 0 ? null : await readIntactOwner(store, tier.id)
+  if (own === null || own.isCreatedByCopy === true) return []
+  const directoryIds = new Set(directoryIdsOf(context.image()))
+  const { taskIntervalMs } = context.config()
+  const ids: string[] = []
+  for (const copy of await listCopies(context, sourceIds)) {
+    const { id, owner } = copy
+    if (owner?.isCreatedByCopy !== true || inheritedIds.includes(id)) continue
+    if (!owner.directoryIds.some(each => directoryIds.has(each))) continue
+    if (owner.createdWallMs > own.createdWallMs + taskIntervalMs) continue
+    const sourceId = ancestorsOf(copy).findLast(each => inheritedIds.includes(each)) as string
+    if (!sourceIds.includes(sourceId)) continue
+    const source = { id: sourceId, owner: await readIntactOwner(store, sourceId) }
+    if (isSuccessor(copy, source, taskIntervalMs) && (await hasObjects(store, topicsPrefix(id))))
+      ids.push(id)
+  }
+  return ids
+}
+
 /**
  * Returns the tiers, oldest first, in which this cluster continued after `sourceId` through a fork,
  * takeover or recovery that its metadata lack. A copy that has other disks, or that ran at the same
@@ -149,19 +199,7 @@ export async function findSuccessors(context: TierContext, sourceId: string): Pr
   const { store, logEvent } = context
   const directoryIds = new Set(directoryIdsOf(context.image()))
   const source = { id: sourceId, owner: await readIntactOwner(store, sourceId) }
-  const copies: Candidate[] = []
-  for await (const id of listDirectories(store, '')) {
-    if (id === context.image().tier?.id) continue
-    try {
-      const copy = { id, owner: await readOwner(store, id) }
-      if (ancestorsOf(copy).includes(sourceId)) copies.push(copy)
-    } catch (err) {
-      // Another cluster's tier must not keep this cluster's partitions offline.
-      if (!(err instanceof ObjectStoreError) || isTransientError(err)) throw err
-      const fields = { location: `${store.location}${id}/`, err }
-      logEvent('warn', "cannot read the owner object under another cluster's tier ID", fields)
-    }
-  }
+  const copies = await listCopies(context, [sourceId])
   // A drill on copied disks has the same directory IDs, and may run while the original is down.
   const drills = new Set<Candidate>()
   if (context.mayBeClone !== true && !isMarkedAsCopy(context.image().tier))

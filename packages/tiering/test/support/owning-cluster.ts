@@ -17,6 +17,7 @@ import { crc32c, encodeBatch } from '@trimaran/protocol'
 import { TestCluster } from '../../../controller/test/harness.ts'
 import { encodeProducerSnapshot } from '../../../log/src/producers/producer-snapshot.ts'
 import { ProducerStates } from '../../../log/src/producers/producer-state.ts'
+import { AbandonedUploads } from '../../src/audit/abandoned-uploads.ts'
 import { Sweeper } from '../../src/cleanup/sweeper.ts'
 import type { TierContext } from '../../src/context.ts'
 import { encodeDocument, encodeJson } from '../../src/format/document.ts'
@@ -98,6 +99,7 @@ class Broker {
   readonly context: TierContext
   readonly ownership: Ownership
   readonly sweeper: Sweeper
+  readonly audit: AbandonedUploads
   /** The current failures, by operation. */
   readonly problems = new Map<string, string>()
   store: ObjectStore
@@ -148,6 +150,16 @@ class Broker {
     }
     this.ownership = new Ownership(this.context)
     this.sweeper = new Sweeper(this.context, this.ownership)
+    this.audit = new AbandonedUploads(this.context, this.ownership, () =>
+      [...metadata.image.topicsById.values()].flatMap(({ id: topicId, name, partitions }) =>
+        partitions.flatMap(({ partition, leader, leaderEpoch }) => {
+          const logEndOffset = cluster.log(name, partition).endOffset + cluster.pendingRecords
+          return leader === brokerId
+            ? { topicId, partition, leaderEpoch, log: { logEndOffset } }
+            : []
+        }),
+      ),
+    )
   }
 }
 
@@ -159,6 +171,8 @@ export class OwningCluster {
   deleteDelayMs = deleteDelayMs
   segmentsPerPage = 2
   clockSkewMs = 0
+  /** The records that each leader has beyond its last upload. */
+  pendingRecords = 0
   isStopped = false
 
   constructor(world: World, metadata: TestCluster) {
@@ -177,6 +191,16 @@ export class OwningCluster {
 
   get problems(): string {
     return this.brokers.flatMap(broker => [...broker.problems.values()]).join('\n')
+  }
+
+  get healthWarnings(): string[] {
+    return this.brokers.flatMap(({ audit, sweeper }) => audit.warnings(sweeper))
+  }
+
+  /** Separate from `start`, so that other tests can count the sweeper's requests. */
+  startAudits(): this {
+    for (const { audit } of this.brokers) void audit.run()
+    return this
   }
 
   start(): this {

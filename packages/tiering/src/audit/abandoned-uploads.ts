@@ -1,0 +1,223 @@
+/**
+ * Reports uploads that the metadata do not list, after a disk rollback, an unclean election or a
+ * quorum recovery. The sweeper finds them too, but only after the delete delay, and it skips keys
+ * that may still be committed. This audit only reads, so it runs as soon as a replica leads.
+ */
+import {
+  type LeaderEpoch,
+  nextRunMs,
+  type Offset,
+  partitionKey,
+  sleepFor,
+  type TopicId,
+} from '@trimaran/common'
+import { ObjectStoreError } from '@trimaran/common/object-store'
+import { emptyRemoteLog, partitionOf, type RemoteLog, type Tier } from '@trimaran/metadata'
+import {
+  abandonedSegments,
+  abandonedSegmentWarnings,
+  type KeptSegment,
+  type KeptSegments,
+  logAbandonedSegments,
+} from '../cleanup/kept-segments.ts'
+import { LiveSegments, readListedManifest } from '../cleanup/live-segments.ts'
+import type { Sweeper } from '../cleanup/sweeper.ts'
+import type { TierContext } from '../context.ts'
+import { listKeys } from '../format/document.ts'
+import { type ParsedKey, parseKey, partitionPrefix, segmentsPrefix } from '../format/keys.ts'
+import type { Manifest } from '../format/manifest.ts'
+import { isOperationalError, isTransientError } from '../operational-error.ts'
+import { compareSegment } from '../ownership/compare-records.ts'
+import type { Ownership } from '../ownership/ownership.ts'
+import { findSkippedCopies } from '../ownership/tier-ancestry.ts'
+import { orLoss } from './check.ts'
+import { describeSegment } from './surviving-segments.ts'
+
+/** A tiered partition that this broker leads. */
+export interface AuditedLeader {
+  readonly topicId: TopicId
+  readonly partition: number
+  readonly leaderEpoch: LeaderEpoch
+  readonly log: { readonly logEndOffset: Offset }
+}
+
+interface Result {
+  readonly leaderEpoch: LeaderEpoch
+  readonly sequence: number
+  readonly atMs: number
+  /** Null for a segment that can be compared only after later uploads. */
+  readonly kept: KeptSegments
+}
+
+export class AbandonedUploads {
+  readonly #context: TierContext
+  readonly #ownership: Ownership
+  readonly #leaders: () => AuditedLeader[]
+  /** Keyed by `partitionKey`. */
+  readonly #results = new Map<string, Result>()
+  #copies: { readonly ids: readonly string[]; readonly atMs: number } | null = null
+  #tierId: string | null = null
+  #failureLoggedMs = -Infinity
+
+  constructor(context: TierContext, ownership: Ownership, leaders: () => AuditedLeader[]) {
+    this.#context = context
+    this.#ownership = ownership
+    this.#leaders = leaders
+  }
+
+  /** Includes the sweeper's findings, because only it lists objects whose PUT completed late. */
+  warnings(sweeper: Sweeper): string[] {
+    const segments = abandonedSegmentWarnings(this.#context.image(), [
+      this.#results,
+      sweeper.results,
+    ])
+    const copies = (this.#copies?.ids ?? []).map(
+      id =>
+        `The bucket has records under tier ID ${id} that this cluster does not serve. A copy of ` +
+        "this cluster's disks uploaded them while this cluster was stopped. If that was " +
+        `production, run "trimaran restore --tier ${id}" on a new cluster to read them. If it ` +
+        'was a trial, move or delete that prefix.',
+    )
+    return [...segments, ...copies]
+  }
+
+  async run(): Promise<void> {
+    const { clock, config, image, isStopped } = this.#context
+    let token: string | null = null
+    while (!isStopped()) {
+      const { tier } = image()
+      // Without renewals, the store is down or another cluster owns the tier.
+      if (tier?.state === 'active' && ![token, null].includes(tier.lease.token)) {
+        token = tier.lease.token
+        await this.#auditTier(tier)
+      }
+      const nowMs = clock.monotonicMs()
+      await sleepFor(clock, nextRunMs(nowMs, config().taskIntervalMs) - nowMs)
+    }
+  }
+
+  async #auditTier(tier: Tier): Promise<void> {
+    if (this.#tierId !== tier.id) {
+      this.#tierId = tier.id
+      this.#copies = null
+      this.#results.clear()
+    }
+    const leaders = new Map(
+      this.#leaders().map(each => [partitionKey(each.topicId, each.partition), each]),
+    )
+    for (const key of this.#results.keys()) if (!leaders.has(key)) this.#results.delete(key)
+    if (!(await this.#attempt(this.#auditCopies(tier)))) return
+    for (const [key, leader] of leaders)
+      if (!(await this.#attempt(this.#auditPartition(tier, key, leader)))) return
+  }
+
+  /**
+   * Returns false if the pass should end. Failures are only logged, because the ownership check
+   * reports outages, and the other audits report lost objects.
+   */
+  async #attempt(work: Promise<void>): Promise<boolean> {
+    const { isStopped, logEvent, clock } = this.#context
+    try {
+      await work
+    } catch (err) {
+      if (!isOperationalError(err)) throw err
+      if (!isStopped() && this.#isDue(this.#failureLoggedMs)) {
+        this.#failureLoggedMs = clock.monotonicMs()
+        logEvent('warn', 'the search for unreferenced uploads failed and will be retried', { err })
+      }
+      if (isTransientError(err)) return false
+    }
+    return !isStopped()
+  }
+
+  /** Findings are rechecked as often as the sweeper runs, because an operator may delete them. */
+  #isDue(lastMs: number): boolean {
+    return this.#context.clock.monotonicMs() - lastMs >= this.#context.config().deleteDelayMs
+  }
+
+  async #auditCopies(tier: Tier): Promise<void> {
+    if (!this.#ownership.isLeaseHolder) {
+      this.#copies = null
+      return
+    }
+    const last = this.#copies
+    if (last !== null && (last.ids.length === 0 || !this.#isDue(last.atMs))) return
+    const ids = await findSkippedCopies(this.#context, tier)
+    this.#copies = { ids, atMs: this.#context.clock.monotonicMs() }
+  }
+
+  async #auditPartition(tier: Tier, key: string, leader: AuditedLeader): Promise<void> {
+    const { store, image, clock } = this.#context
+    const { topicId, partition, leaderEpoch } = leader
+    const log = image().remoteLogs.get(key) ?? emptyRemoteLog(topicId, partition)
+    const last = this.#results.get(key)
+    // Another history ended before this leader epoch began, so one listing finds all its segments.
+    const isListed = last?.leaderEpoch === leaderEpoch
+    if (isListed) {
+      const isComparable = last.sequence !== log.sequence && [...last.kept.values()].includes(null)
+      if (last.kept.size === 0 || !(isComparable || this.#isDue(last.atMs))) return
+    }
+    const keys = isListed
+      ? last.kept.keys()
+      : listKeys(store, segmentsPrefix(partitionPrefix(tier.id, topicId, partition)))
+    const kept = await this.#findUnlisted(keys, log, leader, isListed ? last.kept : undefined)
+    // A later leader's uploads may be beyond this replica's log end.
+    if (partitionOf(image(), topicId, partition)?.leaderEpoch !== leaderEpoch) return
+    const abandoned = abandonedSegments(kept, log)
+    // To a clone that is about to lose the lease, its original's uploads look abandoned.
+    if (abandoned.length > 0) await this.#ownership.verify()
+    logAbandonedSegments(this.#context, log, abandoned, last?.kept)
+    this.#results.set(key, { leaderEpoch, sequence: log.sequence, atMs: clock.monotonicMs(), kept })
+  }
+
+  async #findUnlisted(
+    keys: Iterable<string> | AsyncIterable<string>,
+    log: RemoteLog,
+    leader: AuditedLeader,
+    previous: KeptSegments | undefined,
+  ): Promise<KeptSegments> {
+    const { store } = this.#context
+    const kept: KeptSegments = new Map()
+    let manifest: Manifest | undefined
+    let live: LiveSegments | undefined
+    let reference: string | undefined
+    for await (const objectKey of keys) {
+      const key = parseKey(objectKey)
+      if (key === null || key.reference === reference) continue
+      reference = key.reference
+      // Disabling tiering gave up all earlier uploads.
+      if (log.manifestKey === null && key.sequence <= log.sequence) continue
+      manifest ??= await readListedManifest(store, log)
+      live ??= new LiveSegments(store, manifest)
+      if (await live.has(key)) continue
+      const result = await this.#classify(
+        key,
+        { ...manifest, log },
+        leader,
+        previous?.get(reference),
+      )
+      if (result !== 'harmless') kept.set(reference, result)
+    }
+    return kept
+  }
+
+  async #classify(
+    { reference }: ParsedKey,
+    manifest: Manifest,
+    leader: AuditedLeader,
+    known: KeptSegment | null | undefined,
+  ): Promise<KeptSegment | null | 'harmless'> {
+    const { store } = this.#context
+    const { log } = manifest
+    const segment = await orLoss(describeSegment(store, reference, 0))
+    if (segment instanceof ObjectStoreError || segment.endOffset <= log.startOffset)
+      return 'harmless'
+    const { baseOffset, endOffset } = segment
+    const different = { baseOffset, endOffset, isDifferent: true }
+    // Only committed records are uploaded, so the leader has all that its own history uploaded.
+    if (known || endOffset > leader.log.logEndOffset) return different
+    const result = await compareSegment(store, manifest, segment, [log.startOffset, log.endOffset])
+    if (result === 'different') return different
+    return result === 'same' && endOffset <= log.endOffset ? 'harmless' : null
+  }
+}
