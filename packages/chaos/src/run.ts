@@ -8,6 +8,7 @@ import { Prng } from '@trimaran/common'
 import type { HistoryFile } from './history-file.ts'
 import { Load, type LoadOptions } from './load/load.ts'
 import type { Scenario, ScenarioContext } from './scenarios/scenario.ts'
+import { originalNemesis } from './scenarios/scene-adapter.ts'
 import { Nemesis } from './nemesis.ts'
 import { isFault, revertActionOf, type Action } from './faults.ts'
 import type { Progress } from './progress.ts'
@@ -184,7 +185,7 @@ export async function runRound(
     partitions,
     wait: (minMs, maxMs) => pause(random.between(minMs, maxMs)),
   }
-  await scenario.round(context)
+  await scenario.round(Object.assign(context, { [originalNemesis]: nemesis }))
   await nemesis.revertAll()
 }
 

@@ -4,10 +4,10 @@ import type { Nemesis } from '../nemesis.ts'
 import type { Fault } from '../faults.ts'
 
 /** The context passed to each round of a scenario. */
-export interface Scene {
+export interface ScenarioContext {
   /** Injects and reverts faults. */
   readonly nemesis: Nemesis
-  /** An alias of `nemesis`. */
+  /** @deprecated Use `nemesis`. */
   readonly torture: Nemesis
   /** The source of all random choices, so that one seed gives one order of events. */
   readonly random: Prng
@@ -18,10 +18,14 @@ export interface Scene {
 }
 
 /**
- * An alias of `Scene`.
- * @public
+ * A `ScenarioContext` in which `nemesis` is optional. The built-in rounds accept it.
+ * @deprecated Use `ScenarioContext`.
  */
-export type ScenarioContext = Scene
+export interface Scene extends Omit<ScenarioContext, 'nemesis'> {
+  /** Untyped, so that programs that omit it and programs that use it unchecked both compile. */
+  // oxlint-disable-next-line typescript/no-explicit-any
+  readonly nemesis?: any
+}
 
 type Settings = Readonly<Record<string, string>>
 
@@ -53,5 +57,10 @@ export interface Scenario {
   /**
    * Called repeatedly until the run ends. Faults that are still active after a round are reverted.
    */
-  round(scene: Scene): Promise<void>
+  round(context: ScenarioContext): Promise<void>
+}
+
+/** A built-in scenario. A custom scenario may call its round with a modified context. */
+export interface BuiltInScenario extends Scenario {
+  round(context: ScenarioContext | Scene): Promise<void>
 }
