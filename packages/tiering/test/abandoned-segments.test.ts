@@ -102,6 +102,7 @@ test('a new leader reports them before its first sweep', async () => {
   const { world, cluster } = await rollBack(1, { keepsEpoch: true })
   await cluster.startAudits().upload({ records: 30, value: 'new' })
   await world.run(3 * intervalMs)
+  for (const id of [1, 2, 3]) await cluster.metadata.beat(id)
   cluster.metadata.kill(cluster.metadata.partition('orders', 0).leader)
   await world.run(3 * intervalMs)
   const { audit, sweeper } = cluster.brokers[cluster.metadata.partition('orders', 0).leader - 1]
