@@ -344,6 +344,12 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'extended',
+    name: 'tier-recovery-seeds',
+    about: 'restores, drills, takeovers and lost objects in every seed',
+    command: sim('--seeds', '2000', '--focus', 'tierRecovery'),
+  },
+  {
+    tier: 'extended',
     name: 'registry-seeds',
     about: 'concurrent schema registries under faults and compaction',
     command: sim('--seeds', '500', '--focus', 'registry', '--seconds', '6'),

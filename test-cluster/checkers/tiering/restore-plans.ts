@@ -77,9 +77,11 @@ export class RestorePlans {
       const planned = this.#planned(log)
       if (planned === undefined) return `a restore would not create ${log.name}`
       const { cleanupPolicy } = effectiveTopicConfig(image, properties, topicName)
-      const coveredEnd = cleanupPolicy.includes('compact') ? log.end : log.tieredEnd
+      const isBackedUp = cleanupPolicy.includes('compact')
       const batch = log.batches
-        .slice(log.indexOf(planned.endOffset), log.indexOf(coveredEnd))
+        .slice(log.indexOf(planned.endOffset), log.indexOf(isBackedUp ? log.end : log.tieredEnd))
+        // A backup omits a transaction until it reaches the marker.
+        .flatMap(each => (isBackedUp && log.spans.of(each)?.data) || each)
         .find(each => log.spans.isVisible(each) && !log.mayLack(each.lastOffset))
       if (batch !== undefined) return `a restore would lack ${log.name}@${batch.lastOffset}`
     }

@@ -1,4 +1,4 @@
-import { at, type Edit, type Mutation } from './mutation.ts'
+import { at, type Edit, type Mutation, testIn } from './mutation.ts'
 
 const tiering = (file: string) => at(`tiering/src/${file}.ts`)
 const replication = (file: string) => at(`replication/src/tier/${file}.ts`)
@@ -16,10 +16,35 @@ const deletionMutations = {
     replication('local-retention')('Math.min(expiredEnd, startOffset)', 'expiredEnd'),
     tiering('deletion/rule')('!isRecent(copy, nowMs)) return false', 'false) return true'),
   ),
+  deletesObjectsUnconfirmed: {
+    ...inRecovery(
+      'a backup is pruned although its replacement is incomplete',
+      tiering('backup/pruner')('await check\n', 'await check.catch(() => {})\n'),
+    ),
+    test: testIn('tiering/test/backups.test.ts')(
+      'keeps a backup whose replacement has lost a chunk',
+    ),
+  },
+  confirmationNeverExpires: {
+    row: null,
+    rule: 'a copy that was confirmed long ago justifies a deletion',
+    edits: [tiering('deletion/rule')(' && nowMs - copy.atMs <= confirmationAgeMaxMs', '')],
+    test: testIn('tiering/test/deletion-rule.test.ts')('%s may be deleted: %s'),
+    isBeyondSeeds: true,
+  },
   auditsNoRemoteLogs: inRecovery(
     'lost objects of tiered topics are not uploaded again',
     replication('audits')('void this.#run(partition, schedule, isDue)', 'return'),
   ),
+  verifySkipsBucket: {
+    row: null,
+    rule: 'trimaran verify does not read the objects of tiered topics',
+    edits: [replication('audits')('if (partition.config.tiering === undefined) return', 'return')],
+    test: testIn('broker/test/tier/tier-lost-objects.test.ts')(
+      'objects that return after a rebuild are not swept, and verify lists them again',
+    ),
+    isBeyondSeeds: true,
+  },
   keepsLostBackups: inRecovery(
     'a lost backup is not written again',
     tiering('audit/backup-audit')('current.rewrite()', 'void 0'),
@@ -54,6 +79,10 @@ const restoreMutations = {
   revivesRevokedAccess: inRecovery(
     'a restore keeps the initial users and ACLs that the lost cluster had deleted',
     tiering('restore/apply-metadata')(', ...accessRemovals(access)', ''),
+  ),
+  acknowledgesRevocationEarly: inRecovery(
+    'a revocation is acknowledged before it is backed up',
+    at('broker/src/api/change-security.ts')('if (mayRevoke && ', 'if (false && '),
   ),
   offersNoPreviousUpload: inRecovery(
     'an incomplete newest upload costs its whole partition',
@@ -90,6 +119,10 @@ const ownershipMutations = {
   takesOverLiveOwner: inRecovery(
     'a takeover displaces a running cluster without --force',
     tiering('ownership/takeover')('if (!force)', 'if (false)'),
+  ),
+  takesOverIncompleteCopy: inRecovery(
+    'a moved cluster takes over a tier that was not copied to its bucket',
+    tiering('ownership/takeover')('if (context.stores) await', 'if (false) await'),
   ),
   takeoverHidesDeletions: inRecovery(
     'the dry run of a takeover does not list what will be deleted',

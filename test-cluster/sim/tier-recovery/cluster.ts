@@ -31,6 +31,11 @@ export interface ClusterSnapshot {
   readonly ledger: Ledger
 }
 
+interface LoggedProblem {
+  readonly phrase: string
+  readonly fields: Readonly<Record<string, unknown>>
+}
+
 const stepMaxMs = 30_000
 const requestTimeoutMs = 2_000
 const retryMs = 50
@@ -64,12 +69,15 @@ export class TierCluster extends AccessCluster {
   ledger = new Ledger()
   /** The ledger from when the brokers last reported that nothing was pending. */
   backedUp = new Ledger()
+  /** The warnings and errors that the nodes have logged. */
+  readonly problems: readonly LoggedProblem[]
   #lastImage: Image | undefined
 
   constructor(env: Environment, options: ClusterOptions) {
     const { name, nodeCount, bucket, source, protectedPrefix } = options
     const streams = createRandomStreams(env.random.uint32())
     const store = openStore(env, name, bucket, protectedPrefix)
+    const problems: LoggedProblem[] = []
     super({
       runner: env.runner,
       streams,
@@ -85,8 +93,12 @@ export class TierCluster extends AccessCluster {
         initialSecurity,
       },
       settings: { superUsers: new Set([admin.principal]), allowsIfNoAclFound: false },
-      log: (nodeId, level, phrase, fields) => env.log(nodeId, `${name}: ${level}`, phrase, fields),
+      log: (nodeId, level, phrase, fields) => {
+        if (level === 'warn' || level === 'error') problems.push({ phrase, fields })
+        env.log(nodeId, `${name}: ${level}`, phrase, fields)
+      },
     })
+    this.problems = problems
     this.env = env
     this.name = name
     this.bucket = bucket

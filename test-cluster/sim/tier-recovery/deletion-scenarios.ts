@@ -57,6 +57,7 @@ export async function losePartOfLog(env: Environment): Promise<void> {
   destroyObjects(cluster, env.random.pick([...segmentKinds, 'all data'] as const))
   await expireLocalSegments(cluster)
   checkServed('S11', cluster.name, cluster.ledger.records, await readAll(cluster, 'S11', starts))
+  await waitForRepair(cluster)
 }
 
 /** The oldest records are only in the bucket, and the later ones also on disk. */
@@ -85,7 +86,7 @@ async function expireLocalSegments(cluster: TierCluster): Promise<void> {
 }
 
 /** S12: the bucket alone has every record again. */
-async function checkRepair(cluster: TierCluster): Promise<void> {
+async function waitForRepair(cluster: TierCluster): Promise<void> {
   await cluster.pause(auditMaxMs(cluster.env.settings))
   await cluster.waitFor('S12: the repair of the bucket', () => {
     const stored = cluster.env.stored.inObjects(cluster.bucket.objects.values())
@@ -93,6 +94,11 @@ async function checkRepair(cluster: TierCluster): Promise<void> {
       if (transaction === undefined && !stored.has(serial)) return `it lacks ${partition}@${offset}`
     return null
   })
+}
+
+/** S12: the repaired bucket can be restored. */
+async function checkRepair(cluster: TierCluster): Promise<void> {
+  await waitForRepair(cluster)
   await cluster.waitForUploads('S12: the repair of the bucket')
   cluster.bucket.isDamaged = false
   cluster.destroy()

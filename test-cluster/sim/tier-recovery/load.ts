@@ -4,7 +4,7 @@ import { requestFaults } from '../tiering/object-store.ts'
 import type { TierCluster } from './cluster.ts'
 import { commitOffset, fetchGroupOffsets, OpenTransaction } from './coordinators.ts'
 import { Registry } from './registry.ts'
-import { changeAccess } from './security.ts'
+import { changeAccess, revokeAcl } from './security.ts'
 import { fetch, inputs, output, produce, table } from './topics.ts'
 
 /**
@@ -134,6 +134,7 @@ export async function destroyUnderLoad(cluster: TierCluster): Promise<void> {
   const load = new Load(cluster)
   await runWithFaults(cluster, cluster.random.between(700, 1_800))
   await cluster.waitFor('a restart', () => (cluster.image.tier === null ? 'no metadata' : null))
+  if (cluster.random.chance(1, 2)) await revokeAcl(cluster)
   load.abandon()
   cluster.destroy()
   await cluster.pause(300)

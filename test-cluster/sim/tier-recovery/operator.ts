@@ -2,6 +2,7 @@
 import { must } from '@trimaran/common'
 import type { RestoreReport } from '@trimaran/common/restore-report'
 import { errorCodes, privateApis, type RequestOf } from '@trimaran/protocol'
+import { encodeSerial } from '../../checkers/tiering/stored-records.ts'
 import { violated } from '../../checkers/violation.ts'
 import { type ClusterOptions, type ClusterSnapshot, TierCluster } from './cluster.ts'
 import type { Environment } from './environment.ts'
@@ -136,12 +137,16 @@ export async function takeOver(cluster: TierCluster, options = { force: false })
   await cluster.pause(sweepMaxMs(env.settings))
   const after = env.stored.inObjects(bucket.objects.values())
   const announced = targets.flatMap(({ deletions }) => deletions)
+  const remainingBytes = new Map<string, number>()
+  for (const { topic, recordBytes } of announced)
+    remainingBytes.set(topic, (remainingBytes.get(topic) ?? 0) + recordBytes)
   for (const { serial, partition } of env.records) {
     if (!before.has(serial) || after.has(serial) || partition === table) continue
     env.count('recordsDeletedByTakeover')
     const { topic } = locate(cluster, partition)
-    if (!announced.some(each => each.topic === topic && each.recordBytes > 0))
-      violated('S19', `the takeover deletes records of ${partition}, which its dry run omitted`)
+    const bytes = (remainingBytes.get(topic) ?? 0) - encodeSerial(serial).length
+    if (bytes < 0) violated('S19', `the takeover deletes more of ${topic} than its dry run listed`)
+    remainingBytes.set(topic, bytes)
   }
 }
 

@@ -1,7 +1,7 @@
 /** Several clusters, or several histories of one, use the same objects (S18 to S20). */
 import type { NodeId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import type { SentRecord } from '../../checkers/tiering/ledger.ts'
+import type { SentRecord, Served } from '../../checkers/tiering/ledger.ts'
 import { violated } from '../../checkers/violation.ts'
 import type { Bucket } from './bucket.ts'
 import type { TierCluster } from './cluster.ts'
@@ -19,6 +19,21 @@ import { sweepMaxMs, taskIntervalMs } from './settings.ts'
 import { deleteTopic, inputs, locate, produce, table } from './topics.ts'
 import { verify } from './verification.ts'
 
+/** S19: the takeover fails with this advice. Other errors are transient. */
+function requireRejectedTakeover(
+  cluster: TierCluster,
+  options: { force: boolean },
+  advice: string,
+): Promise<void> {
+  return cluster.waitFor('S19: the rejection of a takeover', async () => {
+    const response = await alterTier(cluster, 'takeOver', options)
+    if (response?.errorCode === errorCodes.NONE)
+      violated('S19', `${cluster.name} takes over a tier instead of advising "${advice}"`)
+    const message = response?.errorMessage ?? 'no response'
+    return message.includes(advice) ? null : message
+  })
+}
+
 /** A restored copy runs beside production, tries to take over its tier, and deletes a topic. */
 export async function drill(env: Environment): Promise<void> {
   const production = await startProduction(env)
@@ -28,8 +43,7 @@ export async function drill(env: Environment): Promise<void> {
   await runClients(copy)
   await load.finish()
   await verify(copy, 'S18')
-  if ((await alterTier(copy, 'takeOver'))?.errorCode === errorCodes.NONE)
-    violated('S19', 'the drill takes over the tier of a running cluster without being forced to')
+  await requireRejectedTakeover(copy, { force: false }, 'add --force')
   await deleteTopic(copy, 'input')
   await Promise.all([
     copy.pause(sweepMaxMs(env.settings)),
@@ -70,6 +84,7 @@ export async function moveBucket(env: Environment): Promise<void> {
   await moved.retry('a fork', () => alterTier(moved, 'fork'))
   await moved.waitUntilActive('S18: the fork')
   await runClients(moved)
+  await requireRejectedTakeover(moved, { force: true }, 'copy that prefix')
   copyObjects(source, bucket)
   await takeOver(moved)
   source.objects.clear()
@@ -165,6 +180,9 @@ export async function rollBackDisks(env: Environment): Promise<void> {
   await cluster.waitUntilActive('S8: a restart')
   void cluster.pause(outageMs).then(() => cluster.store.resume())
   const unaware = await writeDuringConflict(cluster)
+  await cluster.waitFor('S20: the report of the rollback', () =>
+    cluster.nodes.some(({ id }) => reportsConflict(cluster, id)) ? null : 'no node reports it',
+  )
   const acknowledged = new Map(cluster.ledger.records)
   cluster.ledger.forget(record => unaware.has(record))
   for (const [record, offset] of uploaded) cluster.ledger.records.set(record, offset)
@@ -172,8 +190,24 @@ export async function rollBackDisks(env: Environment): Promise<void> {
   await verify(cluster, 'S20')
   await runClients(cluster)
   await cluster.waitForUploads()
-  await verify(cluster, 'S20')
+  const { served } = await verify(cluster, 'S20')
   env.checkCopies(cluster, acknowledged)
+  requireLossReports(cluster, unaware, served)
+}
+
+/** S20: an acknowledged record that is no longer served was reported, with its quarantine. */
+function requireLossReports(cluster: TierCluster, records: Set<SentRecord>, served: Served): void {
+  for (const record of records) {
+    if (served.has(record)) continue
+    cluster.env.count('recordsQuarantinedAfterRollback')
+    const isReported = cluster.problems.some(
+      ({ phrase, fields: { topic, partition, keptIn } }) =>
+        phrase === 'committed records are lost' &&
+        `${String(topic)}-${String(partition)}` === record.partition &&
+        keptIn !== undefined,
+    )
+    if (!isReported) violated('S20', `records of ${record.partition} vanish without a report`)
+  }
 }
 
 /**

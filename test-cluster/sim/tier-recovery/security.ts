@@ -1,6 +1,6 @@
 /** Changes users and ACLs. Each password has a unique salt, which identifies it in the metadata. */
 import type { InitialSecurity } from '@trimaran/metadata'
-import { aclOperations, apis } from '@trimaran/protocol'
+import { aclOperations, apis, errorCodes } from '@trimaran/protocol'
 import { idleAcl, toAclCreation, toAclFilter } from '../access/admin-calls.ts'
 import type { TierCluster } from './cluster.ts'
 
@@ -59,4 +59,23 @@ export async function changeAccess(cluster: TierCluster): Promise<void> {
     ledger.revoked.add(grant)
     env.count('revocations')
   }
+}
+
+/**
+ * Deletes an ACL. Once that is acknowledged without a warning, no restore may revive the ACL, even
+ * if the cluster is lost in the same instant (S16).
+ */
+export async function revokeAcl(cluster: TierCluster): Promise<void> {
+  const { principal } = cluster.random.pick([...cluster.image.acls.values()])
+  const grant = `ACL of ${principal}`
+  const problemCount = cluster.problems.length
+  cluster.note(`revoke the ${grant}`)
+  cluster.ledger.granted.delete(grant)
+  const filters = [toAclFilter({ ...idleAcl(aclOperations.read), principal })]
+  const response = await cluster.request('any', apis.deleteAcls, { filters })
+  if (response?.filterResults[0]?.errorCode !== errorCodes.NONE) return
+  const warnings = cluster.problems.slice(problemCount)
+  if (warnings.some(({ phrase }) => phrase.startsWith('access change is not backed up'))) return
+  cluster.backedUp.revoked.add(grant)
+  cluster.env.count('revocationsBeforeLoss')
 }
