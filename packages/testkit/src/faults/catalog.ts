@@ -11,7 +11,7 @@ const descriptions = {
   'bootstrap-node-down': 'The first bootstrap server is down when the application connects.',
   eviction: 'The consumers are removed from their group as they receive their first records.',
   redelivery: 'A rebalance precedes the first offset commit, so its records are delivered again.',
-  'aborted-input': 'The input topic receives a copy of a record in an aborted transaction.',
+  'aborted-input': 'Each input topic receives a copy of a record in an aborted transaction.',
   'crash-before-commit': 'The application crashes just before its first commit is stored.',
   'crash-after-commit': 'The application crashes just after its first commit is stored.',
 } as const

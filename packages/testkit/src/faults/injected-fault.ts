@@ -8,6 +8,7 @@ import type { Middleware } from '../requests/interceptor.ts'
 import { matches, type Selector, topicNameOf } from '../requests/selector.ts'
 import type { TestCluster } from '../test-cluster.ts'
 import { evictMatching } from './actions.ts'
+import { memberApis, ObservedConsumers } from './observed-consumers.ts'
 import { type Script, scripts, type Trigger } from './scripts.ts'
 import type { Step } from './timeline.ts'
 import type { FaultScope, FaultStatus, NamedFault } from './types.ts'
@@ -27,7 +28,6 @@ const discoveryApis = new Set([
   'findCoordinator',
 ])
 const writeApis = new Set(['produce', 'offsetCommit'])
-const memberApis = new Set(['joinGroup', 'heartbeat', 'consumerGroupHeartbeat'])
 
 const fatalError = {
   selector: {},
@@ -35,11 +35,19 @@ const fatalError = {
   executesRequest: false,
 }
 
+function deliveredTopics(exchange: Exchange, response: readonly Uint8Array[]): string[] {
+  return (exchange.decode(response) as ResponseOf<typeof apis.fetch>).responses
+    .filter(({ partitions }) => partitions.some(({ records }) => (records?.length ?? 0) > 0))
+    .map(topic => topicNameOf(topic, exchange.metadata))
+    .filter(topic => !topic.startsWith('__'))
+}
+
 /** Watches the application's requests for the trigger of a named fault, and runs its script. */
 export class InjectedFault {
   readonly definition: NamedFault
   readonly cluster: TestCluster
   readonly parts: Internals
+  readonly consumers: ObservedConsumers
   readonly steps: Step[] = []
   state: FaultStatus['state'] = 'armed'
   problem: string | null = null
@@ -55,7 +63,7 @@ export class InjectedFault {
   #hasDelivered = false
   #killDeadlineMs = Infinity
   /** The topics whose delivery triggered the fault. */
-  #triggerTopics: readonly string[] = []
+  readonly #triggerTopics = new Set<string>()
   #expected: { readonly anyOf: readonly Selector[]; readonly deadlineMs: number } | null = null
   #acting: Promise<void> = Promise.resolve()
 
@@ -65,6 +73,7 @@ export class InjectedFault {
     this.#script = scripts[definition.name]
     this.cluster = cluster
     this.parts = parts
+    this.consumers = new ObservedConsumers(cluster, parts, scope)
   }
 
   get isInProgress(): boolean {
@@ -118,7 +127,26 @@ export class InjectedFault {
     return this.#acting
   }
 
-  readonly middleware: Middleware = async (exchange, next) => {
+  readonly middleware: Middleware = (exchange, next) => {
+    const { entry } = exchange
+    let delivered: readonly string[] = []
+    this.consumers.onRequest(entry, this.state === 'armed')
+    const execute = async (): Promise<Response> => {
+      const response = await next()
+      if (entry.api === 'fetch' && response !== null)
+        delivered = deliveredTopics(exchange, response)
+      this.consumers.onResponse(entry, delivered)
+      return response
+    }
+    return this.#intercept(exchange, execute, () => delivered.filter(each => this.#hasTopic(each)))
+  }
+
+  /** After `next`, `delivered` returns the topics in scope that have records in the response. */
+  async #intercept(
+    exchange: Exchange,
+    next: () => Promise<Response>,
+    delivered: () => readonly string[],
+  ): Promise<Response> {
     const { api, clientId, groups } = exchange.entry
     if (this.isCancelled || (this.#scope.clientId ?? clientId) !== clientId) return next()
     // A graceful stop waits for its handlers, whose retries would use up the test's time.
@@ -146,8 +174,9 @@ export class InjectedFault {
     }
     const response = await proceed()
     if (api === 'produce') this.produceCount++
-    if (this.state === 'armed' && response !== null) await this.#onResponse(exchange, response)
-    if (api === 'fetch' && response !== null) this.#checkFetch(exchange, response)
+    if (this.state === 'armed' && response !== null)
+      await this.#onResponse(exchange, response, delivered())
+    if (this.#script.checkDelivery !== undefined) await this.#checkFetch(exchange, delivered())
     // Code in the test's process outlives the crash, and must not continue past its commit. After a
     // closed connection, kafkajs retries the commit, and resolves it once the consumer is stopped.
     if (this.state === 'crashed' && api === 'offsetCommit')
@@ -194,8 +223,11 @@ export class InjectedFault {
     return triggers
   }
 
-  async #onResponse(exchange: Exchange, response: readonly Uint8Array[]): Promise<void> {
-    const topics = exchange.entry.api === 'fetch' ? this.#deliveredTopics(exchange, response) : []
+  async #onResponse(
+    exchange: Exchange,
+    response: readonly Uint8Array[],
+    topics: readonly string[],
+  ): Promise<void> {
     const triggers: Trigger[] = []
     if (topics.length > 0) {
       this.#hasDelivered = true
@@ -210,35 +242,34 @@ export class InjectedFault {
     if (this.#isTriggeredBy(triggers)) await this.#fire(exchange, topics)
   }
 
-  #checkFetch(exchange: Exchange, response: readonly Uint8Array[]): void {
-    const { checkDelivery } = this.#script
-    const [topic] = this.#triggerTopics
-    if (checkDelivery === undefined || topic === undefined) return
-    if (this.#deliveredTopics(exchange, response).includes(topic))
-      this.problem ??= checkDelivery(exchange, topic)
-  }
-
-  #deliveredTopics(exchange: Exchange, response: readonly Uint8Array[]): string[] {
-    return (exchange.decode(response) as ResponseOf<typeof apis.fetch>).responses
-      .filter(({ partitions }) => partitions.some(({ records }) => (records?.length ?? 0) > 0))
-      .map(topic => topicNameOf(topic, exchange.metadata))
-      .filter(topic => this.#hasTopic(topic) && !topic.startsWith('__'))
+  /** Repeats the fault for each further input topic. A test may read the output in any way. */
+  async #checkFetch(exchange: Exchange, delivered: readonly string[]): Promise<void> {
+    const inputs = delivered.filter(
+      topic => this.#scope.topics !== undefined || this.consumers.isInput(topic),
+    )
+    const added = inputs.filter(topic => !this.#triggerTopics.has(topic))
+    if (added.length > 0 && !this.isCancelled) await this.#fire(exchange, added)
+    for (const topic of inputs)
+      this.problem ??= this.#script.checkDelivery?.(exchange, topic) ?? null
   }
 
   #fire(exchange: Exchange, topics: readonly string[]): Promise<void> {
     const { name } = this.definition
     this.state = 'active'
-    this.#triggerTopics = topics
+    for (const topic of topics) this.#triggerTopics.add(topic)
     exchange.entry.fault = name
     this.note(`${name} fired`)
-    this.#acting = Promise.resolve(this.#script.act?.(this, exchange, topics))
-      .catch((error: unknown) => {
+    const acted = Promise.resolve(this.#script.act?.(this, exchange, topics)).catch(
+      (error: unknown) => {
         this.note(`${name} could not be injected: ${String(error).split('\n')[0]}`)
         this.problem = `The fault could not be injected: ${String(error)}`
-      })
-      .then(() => {
-        if (this.state === 'active') this.state = 'fired'
-      })
+      },
+    )
+    // The fault may still be acting on another topic.
+    const acting: Promise<void> = Promise.all([this.#acting, acted]).then(() => {
+      if (this.state === 'active' && this.#acting === acting) this.state = 'fired'
+    })
+    this.#acting = acting
     return this.#acting
   }
 }

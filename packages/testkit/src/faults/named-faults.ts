@@ -12,6 +12,7 @@ import type { TestCluster, WaitOptions } from '../test-cluster.ts'
 import { listFaults, requireFault } from './catalog.ts'
 import { assertionError, neverFiredMessage } from './fault-report.ts'
 import { InjectedFault } from './injected-fault.ts'
+import { stalledMs } from './observed-consumers.ts'
 import { formatTimeline } from './timeline.ts'
 import type { FaultName, Faults, FaultScope, FaultStatus, NamedFault } from './types.ts'
 import { scopeRules } from './scope.ts'
@@ -19,25 +20,6 @@ import { scopeRules } from './scope.ts'
 const pollIntervalMs = 10
 /** Output can follow the commit of its input, such as a send that was not awaited. */
 const quietMs = 100
-/** Longer than the 5 s for which most clients delay a commit, or a heartbeat and a rejoin. */
-const stalledMs = 10_000
-
-/**
- * A consumer that dies after it has processed a short input passes all assertions on its output.
- */
-async function checkStillConsuming(cluster: TestCluster): Promise<void> {
-  const joins = (['joinGroup', 'consumerGroupHeartbeat'] as const).flatMap(api =>
-    cluster.requests.all({ api }),
-  )
-  const groups = [...new Set(joins.flatMap(request => request.groups))]
-  const hasStopped = (): boolean =>
-    groups.length > 0 && groups.every(id => cluster.membersOf(id) === 0 && cluster.lagOf(id) > 0)
-  if (hasStopped()) await cluster.faults.settle()
-  if (!hasStopped()) return
-  throw assertionError(
-    `The application stopped consuming: group ${groups.join(', ')} has uncommitted input and no members.`,
-  )
-}
 
 /** Implements `cluster.faults`. */
 export class NamedFaults implements Faults {
@@ -147,7 +129,11 @@ export class NamedFaults implements Faults {
       )
     if (fault.isInProgress) await this.settle()
     if (fault.problem !== null) throw assertionError(fault.problem)
-    if (!options.allowStopped) await checkStillConsuming(this.#cluster)
+    const stopped = options.allowStopped ? [] : await fault.consumers.findStopped()
+    if (stopped.length > 0)
+      throw assertionError(
+        `The application stopped consuming: group ${stopped.join(', ')} has uncommitted input and no running members. If that is the test's own consumer, limit the fault to the application with the option group.`,
+      )
   }
 
   /** Resolves when the fault no longer changes the cluster. */

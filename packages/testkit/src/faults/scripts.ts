@@ -31,7 +31,10 @@ export interface Script {
     exchange: Exchange,
     topics: readonly string[],
   ) => Promise<void>
-  /** Checks each fetch that delivers the first of those topics, and returns any problem. */
+  /**
+   * Checks each fetch that delivers an input topic, and returns any problem. With it, `act` runs
+   * for every input topic.
+   */
   readonly checkDelivery?: (exchange: Exchange, topic: string) => string | null
 }
 
@@ -82,11 +85,7 @@ async function bootstrapNodeDown(fault: InjectedFault): Promise<void> {
   )
 }
 
-async function abortedInput(
-  fault: InjectedFault,
-  _exchange: Exchange,
-  [topic = '']: readonly string[],
-): Promise<void> {
+async function abortCopy(fault: InjectedFault, topic: string): Promise<void> {
   const { cluster } = fault
   // A copy is valid input, whatever format the application expects.
   const original = (await cluster.records(topic, { isolation: 'read_uncommitted' })).at(-1)
@@ -94,6 +93,14 @@ async function abortedInput(
   const headers = Object.fromEntries(bytes.headers.map(({ key, value }) => [key, value]))
   const [copy] = await cluster.produceAborted(topic, { ...bytes, headers, partition })
   fault.note(`a record was aborted at offset ${copy?.offset} of ${topic}-${partition}`)
+}
+
+async function abortedInput(
+  fault: InjectedFault,
+  _exchange: Exchange,
+  topics: readonly string[],
+): Promise<void> {
+  for (const topic of topics) await abortCopy(fault, topic)
 }
 
 /** In the output, the copy looks like a permitted duplicate, so the assertions cannot detect it. */

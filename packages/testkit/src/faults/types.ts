@@ -131,7 +131,7 @@ export interface Faults {
   settle(options?: WaitOptions): Promise<boolean>
   /**
    * Rejects if the fault has not fired or has a `problem`. Without `allowStopped`, it also rejects
-   * if all consumers have left their groups and input remains. Call it after the assertions.
+   * if a group of the application has stopped consuming its input. Call it after the assertions.
    */
   verify(options?: { readonly allowStopped?: boolean }): Promise<void>
 }
