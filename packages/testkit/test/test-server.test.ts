@@ -149,7 +149,8 @@ test('the OpenAPI document describes every method of the test kit, and each one 
     output: topic,
     expected: records,
   })
-  await call('produceTwice', { topic, records })
+  // The offset varies, because the abort marker is written asynchronously and may be repeated.
+  const { offset } = (await call('produceTwice', { topic, records })).at(-1)
   await call('until.stored', { topic, count: 3 })
   await each('records compact expire', { topic })
   await each('leaderOf moveLeader until.leader', { topic, partition: 0 })
@@ -173,27 +174,27 @@ test('the OpenAPI document describes every method of the test kit, and each one 
     await member.join()
     // The fault waits for a delivery before the commit.
     const leader = await client.broker(await call('leaderOf', { topic, partition: 0 }))
-    const partitions = [{ partition: 0, fetchOffset: 4, partitionMaxBytes: 1024 }]
-    const limits = { maxWaitMs: 1000, minBytes: 1, maxBytes: 1024, isolationLevel: 0 }
+    const partitions = [{ partition: 0, fetchOffset: offset, partitionMaxBytes: 1024 }]
+    const limits = { maxWaitMs: 0, minBytes: 1, maxBytes: 1024, isolationLevel: 0 }
     const fetched = await leader.requestVersion(apis.fetch, 11, {
       ...limits,
+      maxWaitMs: 15_000,
       topics: [{ topic, partitions }],
     })
     expect(fetched.responses[0].partitions[0].errorCode).toBe(0)
+    expect(fetched.responses[0].partitions[0].records.length).toBeGreaterThan(0)
     await call('until.members', { group, count: 1 })
     await each('membersOf lagOf coordinatorOf evict', { group })
     await member.leave()
     const topics = [
       {
         name: topic,
-        partitions: [{ partitionIndex: 0, committedOffset: 5, committedMetadata: '' }],
+        partitions: [{ partitionIndex: 0, committedOffset: offset + 1, committedMetadata: '' }],
       },
     ]
     const request = { groupId: group, generationIdOrMemberEpoch: -1, memberId: '', topics }
-    void Promise.allSettled([
-      (await client.coordinator(group)).requestVersion(apis.offsetCommit, 8, request),
-    ])
-    await expect.poll(() => call('faults.status')).toMatchObject({ state: 'crashed' })
+    await (await client.coordinator(group)).requestVersion(apis.offsetCommit, 8, request)
+    expect(await call('faults.status')).toMatchObject({ state: 'crashed' })
     await call('faults.recover')
     // `settle` waits for the first fetch of the restarted application.
     await (await client.anyBroker()).requestVersion(apis.fetch, 11, { ...limits, topics: [] })
