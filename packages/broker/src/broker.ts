@@ -13,6 +13,7 @@ import {
   type Threads,
   type ResponsePart,
 } from '@trimaran/common'
+import type { ConfiguredCredentials } from '@trimaran/common/configured-credentials'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import { type GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
 import type { LogDirectory, LogDirs } from '@trimaran/log'
@@ -80,6 +81,7 @@ export interface BrokerOptions {
     readonly sourceObjectStore?: ObjectStore | undefined
     readonly mayBeClone?: boolean | undefined
     readonly isCopied?: boolean | undefined
+    readonly configuredCredentials?: ConfiguredCredentials | undefined
     readonly logEvent: LogEvent
     readonly emit: EmitEvent
     readonly readEvents: ReadEvents
@@ -421,6 +423,7 @@ function createReplicaManager(
       sourceStore: ports.sourceObjectStore,
       mayBeClone: ports.mayBeClone,
       isCopied: ports.isCopied,
+      configuredCredentials: ports.configuredCredentials,
       properties: config.properties,
       hasAuthorizer: parseAuthorizerSettings(config.properties) !== null,
       fetchHighWatermarks: async partitions => {

@@ -43,11 +43,24 @@ const saltBytes = 24
  * messages.
  */
 export function parseCredentials(source: string, text: string): InitialCredential[] {
+  return parseList(source, text, parseCredential)
+}
+
+/** Like `parseCredentials`, but returns the parts as written, and derives no keys. */
+export function parseCredentialParts(source: string, text: string): ReadonlyMap<string, string>[] {
+  return parseList(source, text, parseSyntax).map(({ parts }) => parts)
+}
+
+function parseList<T>(
+  source: string,
+  text: string,
+  parse: (source: string, item: string) => T,
+): T[] {
   const items = text
     .trim()
     .split(/(?<=\])[\s;,]+(?=SCRAM-[\w-]+=\[|$)/)
     .filter(item => item !== '')
-  return items.map((item, index) => parseCredential(`${source}, credential ${index + 1}`, item))
+  return items.map((item, index) => parse(`${source}, credential ${index + 1}`, item))
 }
 
 /** Returns the values of `--add-scram` and `-S` among the arguments of `kafka-storage format`. */
@@ -58,8 +71,7 @@ export const extractAddScramValues = (formatArguments: string): string[] =>
     ),
   ].map(([, , value = '']) => value)
 
-/** Throws BAD_CONFIG. PBKDF2 blocks for a few milliseconds, so call this only at startup. */
-export function parseCredential(source: string, text: string): InitialCredential {
+function parseSyntax(source: string, text: string) {
   const reject: Reject = reason => {
     throw badConfig(`${source}: ${reason}`)
   }
@@ -67,8 +79,12 @@ export function parseCredential(source: string, text: string): InitialCredential
   if (name === undefined) reject(`write it as ${example}`)
   if (!Object.hasOwn(scramMechanisms, name))
     reject('the mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512')
-  const mechanism = name as ScramMechanism
-  const parts = parseParts(inner, reject)
+  return { mechanism: name as ScramMechanism, parts: parseParts(inner, reject), reject }
+}
+
+/** Throws BAD_CONFIG. PBKDF2 blocks for a few milliseconds, so call this only at startup. */
+export function parseCredential(source: string, text: string): InitialCredential {
+  const { mechanism, parts, reject } = parseSyntax(source, text)
   const iterations = Number(parts.get('iterations') ?? scramIterationsMin)
   if (
     !Number.isInteger(iterations) ||

@@ -10,6 +10,7 @@ import type {
   VolumeSize,
   EmitEvent,
 } from '@trimaran/common'
+import type { ConfiguredCredentials } from '@trimaran/common/configured-credentials'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type {
   FetchedRecords,
@@ -69,6 +70,7 @@ export interface TierOptions {
   readonly isCopied?: boolean | undefined
   readonly properties: ReadonlyMap<string, string>
   readonly hasAuthorizer: boolean
+  readonly configuredCredentials?: ConfiguredCredentials | undefined
   /** Asks the partitions' leaders. The result is −1 where the leader is unavailable. */
   readonly fetchHighWatermarks: (partitions: readonly PartitionName[]) => Promise<Offset[]>
 }

@@ -32,6 +32,7 @@ import {
 } from '@trimaran/listener/tls-config-providers'
 import type { SaslListeners } from '@trimaran/listener/sasl-listeners'
 import { startRateUpdates, registerProcessGauges, startListenerMetrics } from './metrics.ts'
+import { configuredCredentials } from './node/configured-credentials.ts'
 import { offerInitialSecurity } from './node/initial-security.ts'
 import { ClusterNode, type ClusterNodeOptions } from './node.ts'
 import { readControllerSettings } from '@trimaran/transport/controller-settings'
@@ -139,7 +140,7 @@ export class NodeHost {
       const store = await openConfiguredObjectStore(options)
       host.#objectStore = store && (options.wrapObjectStore?.(store) ?? store)
       const source = config.objectStore?.source
-      if (source) host.#sourceStore = await openStore(source)
+      if (source) host.#sourceStore = await openStore(source, config)
       if (config.registryListener === null) return host
       const { openRegistry } = await import('./registry/node-registry.ts')
       host.#registry = await openRegistry({ config, host, logEvent, metrics: host.#metrics })
@@ -348,6 +349,7 @@ export class NodeHost {
       objectStore: this.#objectStore,
       objectStoreProblem: config.objectStoreProblem,
       sourceObjectStore: this.#sourceStore,
+      configuredCredentials: configuredCredentials(config.properties, logEvent),
       mayBeClone: this.#copyGuard?.isCopied || this.#copyGuard?.isMoved,
       ...(this.#zeroCopy.isEnabled && { zeroCopy: this.#zeroCopy }),
       disk,
@@ -453,15 +455,20 @@ export class NodeHost {
 
 const responseGraceMs = 250
 
-const openStore = async (config: ObjectStoreConfig): Promise<ObjectStore> =>
-  (await import('@trimaran/object-store/open-store')).openObjectStore(config)
+async function openStore(
+  store: ObjectStoreConfig,
+  { memory }: NodeHostOptions['config'],
+): Promise<ObjectStore> {
+  const shareBytes = memory.limitBytes === Infinity ? Infinity : memory.workerBytes.objectStore
+  return (await import('@trimaran/object-store/open-store')).openObjectStore(store, shareBytes)
+}
 
 async function openConfiguredObjectStore(
   options: NodeHostOptions,
 ): Promise<ObjectStore | undefined> {
   const { config, logEvent } = options
   if (!config.objectStore) return undefined
-  const store = options.objectStore ?? (await openStore(config.objectStore))
+  const store = options.objectStore ?? (await openStore(config.objectStore, config))
   logEvent('info', 'tiered storage enabled', { location: store.location })
   return store
 }

@@ -404,6 +404,31 @@ describe('revoked access', () => {
     expect(report.blockers).toHaveLength(blockerCount)
   })
 
+  const jaas = (options: string) => ({
+    'listener.name.a.scram-sha-512.sasl.jaas.config': `ScramLoginModule required ${options};`,
+  })
+  test.each([
+    ['in a JAAS config', jaas("username = admin password = 'initial'"), 0],
+    ['only in a comment', jaas('/* username="admin" password="initial" */'), 1],
+    ['in an invalid JAAS config', jaas('username="admin" password="initial" ='), 1],
+    [
+      'for another user',
+      { 'initial.scram.credentials': 'SCRAM-SHA-512=[name=admin2,password=initial]' },
+      1,
+    ],
+  ])('is checked for a caller whose password is %s', async (_, properties, blockerCount) => {
+    const world = new World()
+    const startWithAdmin = async () => {
+      const cluster = await BackedUpCluster.start(world, { properties })
+      const upsertions = parseCredentials('test', 'SCRAM-SHA-512=[name=admin,password=initial]')
+      await cluster.base.metadata.ask('alterScramCredentials', { deletions: [], upsertions })
+      return cluster
+    }
+    await (await startWithAdmin()).base.createTopic('orders')
+    const { report } = await (await startWithAdmin()).plan({ caller: 'admin' })
+    expect(report.blockers).toHaveLength(blockerCount)
+  })
+
   test('includes expired tokens, and those of the new cluster', async () => {
     const { world, lost, backUp } = await start()
     const principal = 'User:shop'

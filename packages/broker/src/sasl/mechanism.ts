@@ -1,5 +1,5 @@
 /** The interface between `SaslSession` and the SASL mechanisms. */
-import type { Clock, HashAlgorithm, Hashing, Principal } from '@trimaran/common'
+import type { Clock, Hashing, Principal } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 
 export interface SaslServices {
@@ -57,12 +57,6 @@ export type TokenVerifier = (
   token: string,
 ) => Promise<{ readonly user: string; readonly expiresAtMs: number } | { readonly reason: string }>
 
-/** PBKDF2, which takes milliseconds and so runs off the event loop. */
-export type SaltPassword = (
-  algorithm: HashAlgorithm,
-  password: string,
-  salt: Uint8Array,
-  iterations: number,
-) => Promise<Uint8Array>
+export type { SaltPassword } from '@trimaran/common/configured-credentials'
 
 export const rejectedStep = (reason: string): Rejected => ({ kind: 'rejected', reason })

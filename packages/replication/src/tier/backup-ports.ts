@@ -12,9 +12,10 @@ import type { PartitionTable } from '../partition-table.ts'
 import type { Partition } from '../partition.ts'
 import type { TierOptions } from '../types.ts'
 
-const staticConfigOf = ({ properties, hasAuthorizer }: TierOptions): StaticConfig => ({
-  properties,
-  hasAuthorizer,
+const staticConfigOf = (options: TierOptions): StaticConfig => ({
+  properties: options.properties,
+  hasAuthorizer: options.hasAuthorizer,
+  credentials: options.configuredCredentials,
 })
 
 function* backupSources(table: PartitionTable): Generator<BackupSource> {

@@ -11,6 +11,7 @@ import type {
   Uuid,
 } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
+import type { ConfiguredCredentials } from '@trimaran/common/configured-credentials'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { ZeroCopyPort } from '@trimaran/log'
 import type { Endpoint, InitialSecurity } from '@trimaran/metadata'
@@ -94,6 +95,8 @@ export interface ClusterNodeOptions {
   readonly sourceObjectStore?: ObjectStore | undefined
   /** The node's files were copied or moved to another host since its previous start. */
   readonly mayBeClone?: boolean | undefined
+  /** If absent, a restore needs `--keep-user` for every password that it cannot compare. */
+  readonly configuredCredentials?: ConfiguredCredentials | undefined
   /**
    * Stores the partition logs, and the file in which every node records its position in the
    * metadata log. `FormerDisk` is the disk interface of earlier releases.
@@ -159,5 +162,13 @@ export interface ClusterNodeOptions {
 export function objectStorePorts(options: ClusterNodeOptions) {
   const { objectStore, objectStoreProblem, sourceObjectStore, mayBeClone } = options
   const isCopied = options.config.isMetadataCopied
-  return { objectStore, objectStoreProblem, sourceObjectStore, mayBeClone, isCopied }
+  const { configuredCredentials } = options
+  return {
+    objectStore,
+    objectStoreProblem,
+    sourceObjectStore,
+    mayBeClone,
+    isCopied,
+    configuredCredentials,
+  }
 }

@@ -4,6 +4,7 @@
  * See docs/internals/tiered-storage.md.
  */
 import type { BrokerId, LeaderEpoch, Offset, Random, TopicId } from '@trimaran/common'
+import type { ConfiguredCredentials } from '@trimaran/common/configured-credentials'
 import { isMissingOrCorrupt, type ObjectStore } from '@trimaran/common/object-store'
 import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
 import { listKeys, readJson } from '../format/document.ts'
@@ -66,6 +67,7 @@ export async function findNewestBackup(store: ObjectStore, prefix: string): Prom
 export interface StaticConfig {
   readonly properties: ReadonlyMap<string, string>
   readonly hasAuthorizer: boolean
+  readonly credentials?: ConfiguredCredentials | undefined
 }
 
 /** Returns the defaults of the topic configs that delete records. */

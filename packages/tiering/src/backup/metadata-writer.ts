@@ -34,9 +34,6 @@ const adminFields = ['configs', 'featureLevels', 'clientQuotas', ...accessFields
  */
 const routineFields = ['topicsById', 'remoteLogs', 'nextProducerId'] as const
 
-const initialSalts = ({ properties }: StaticConfig): string[] =>
-  properties.get('initial.scram.credentials')?.match(/(?<=[[,]salt="?)[\w+/=]+/g) ?? []
-
 function hasAdminChange(before: Image, after: Image): boolean {
   if (before.tier?.id !== after.tier?.id) return true
   if (adminFields.some(field => before[field] !== after[field])) return true
@@ -118,7 +115,7 @@ export class MetadataBackupWriter {
         snapshotKey: `${name}.snapshot`,
         topicCount: image.topicsById.size,
         hasAuthorizer: this.#staticConfig.hasAuthorizer,
-        initialSalts: initialSalts(this.#staticConfig),
+        initialSalts: this.#staticConfig.credentials?.initialSalts() ?? [],
         retentionDefaults: retentionDefaults(image, this.#staticConfig),
         inherited: await this.#inheritedTokens(tier, previousKey),
       }

@@ -19,7 +19,6 @@ import {
   retentionDefaults,
   type StaticConfig,
 } from '../backup/format.ts'
-import { runInSlices } from '../backup/steps.ts'
 import type { TierContext } from '../context.ts'
 import { readJson } from '../format/document.ts'
 import { accessWarnings } from './access.ts'
@@ -91,9 +90,13 @@ export async function createJob(
   if (!isOriginal) {
     const unconfirmed = keptUsers.filter(user => options.keptUsers?.includes(user) !== true)
     const { initialSalts = [] } = backup
-    const evidence = { initialSalts, properties: staticConfig.properties, hashing: options.hashing }
-    const steps = keptUserBlockers({ ...access, keptUsers: unconfirmed }, evidence)
-    blockers.push(...formatBlockers(target), ...(await runInSlices(context.clock, steps)))
+    const evidence = {
+      initialSalts,
+      credentials: staticConfig.credentials,
+      hashing: options.hashing,
+    }
+    const userBlockers = await keptUserBlockers({ ...access, keptUsers: unconfirmed }, evidence)
+    blockers.push(...formatBlockers(target), ...userBlockers)
   }
   return {
     location: context.store.locationOf?.(`${plan.tierId}/`) ?? context.store.location,

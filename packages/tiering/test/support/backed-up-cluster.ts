@@ -1,9 +1,11 @@
 /** Adds backups and restores to an `OwningCluster`. Its logs are real, on simulated disks. */
+import { pbkdf2Sync } from 'node:crypto'
 import { assert, partitionKey } from '@trimaran/common'
 import { decodeBatch, encodeBatch, forEachBatch } from '@trimaran/protocol'
 import { expect } from 'vitest'
 import { Bench } from '../../../log/test/support.ts'
 import { createHashing } from '../../../runtime/src/hashing.ts'
+import { configuredCredentials } from '../../../server/src/node/configured-credentials.ts'
 import { Backups } from '../../src/backup/backups.ts'
 import { Restores } from '../../src/restore/restores.ts'
 import { intervalMs, type OwningCluster, type World } from './owning-cluster.ts'
@@ -50,7 +52,12 @@ export class BackedUpCluster {
 
   /** Starts a cluster without topics. */
   static async start(world: World, { properties = {}, hasAuthorizer = false } = {}) {
-    const staticConfig = { properties: new Map(Object.entries(properties)), hasAuthorizer }
+    const map = new Map(Object.entries(properties))
+    // `finish` does not wait for the thread pool.
+    const saltPassword = async (algorithm, password, salt, iterations) =>
+      pbkdf2Sync(password, salt, iterations, algorithm === 'sha256' ? 32 : 64, algorithm)
+    const credentials = { ...configuredCredentials(map, () => {}), saltPassword }
+    const staticConfig = { properties: map, hasAuthorizer, credentials }
     const cluster = new BackedUpCluster((await world.createCluster()).start(), staticConfig)
     await world.run(intervalMs)
     return cluster
