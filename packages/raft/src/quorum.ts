@@ -3,6 +3,7 @@ import type { HostPort, NodeId, Offset, QuorumEpoch, Random, Uuid, Voter } from 
 import { type Effects, Outbox } from './effects.ts'
 import { type HistoryName, legacyHistoryId } from './history-id.ts'
 import { type Limits, lostElectionBackoffMs } from './limits.ts'
+import { extendLineage } from './lineage.ts'
 import { LogView } from './log-view.ts'
 import { majorityOf } from './majority.ts'
 import type { CommittedPosition, Entry, Message, MessageBody } from './messages.ts'
@@ -18,6 +19,7 @@ import {
   decodeVoters,
   encodeVoters,
   snapshotIncarnationId,
+  snapshotLineage,
   noVoters,
   VoterHistory,
   directoryIdAtStartup,
@@ -384,7 +386,9 @@ export class Quorum {
   /** Everything below `endOffset` must be committed and applied. */
   saveSnapshot(state: Uint8Array, endOffset: Offset): void {
     const id = { endOffset, epoch: this.log.epochBefore(endOffset) }
-    const voters = encodeVoters(this.voters.asOf(endOffset), this.log.incarnationOf(id.epoch))
+    const lineage = extendLineage(snapshotLineage(this.snapshot), this.log, endOffset)
+    const incarnationId = this.log.incarnationOf(id.epoch)
+    const voters = encodeVoters(this.voters.asOf(endOffset), incarnationId, lineage)
     this.snapshot = { id, voters, state }
     this.log.dropPrefix(this.snapshot.id)
     this.voters.dropPrefix(this.snapshot.id.endOffset)

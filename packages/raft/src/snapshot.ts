@@ -1,10 +1,13 @@
 import { assert, concatBytes, type NodeId, type Offset } from '@trimaran/common'
 import { recordLeaderContact } from './follower.ts'
+import { withdrawToKeepCommitted } from './history.ts'
 import { snapshotBytesMax, snapshotDeferralMaxMs } from './limits.ts'
+import { lacksCommitted } from './lineage.ts'
 import type { Message, SnapshotId } from './messages.ts'
 import type { Snapshot } from './ports.ts'
 import type { Quorum } from './quorum.ts'
 import { recordContact } from './replication.ts'
+import { snapshotLineage } from './voters.ts'
 
 /**
  * Followers fetch a snapshot from the leader in chunks, by position (KIP-630). The transferred
@@ -90,7 +93,10 @@ export function onFetchSnapshotResponse(
   if (download.position < sizeBytes) return
   role.download = null
   const snapshot = assemble(download.id, concatBytes(download.chunks))
-  if (snapshot !== null && download.id.endOffset > q.highWatermark) q.installSnapshot(snapshot)
+  if (snapshot === null || download.id.endOffset <= q.highWatermark) return
+  if (lacksCommitted(snapshotLineage(snapshot), q.committedPosition))
+    withdrawToKeepCommitted(q, from)
+  else q.installSnapshot(snapshot)
 }
 
 const sameId = (a: SnapshotId, b: SnapshotId): boolean =>

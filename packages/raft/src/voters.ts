@@ -1,6 +1,7 @@
 import { ClusterError, type NodeId, type Offset, type Uuid, type Voter } from '@trimaran/common'
 import type { DurableVote, RaftConfig } from './ports.ts'
 import type { HistoryName } from './history-id.ts'
+import type { Lineage } from './lineage.ts'
 import type { VoterSet } from './messages.ts'
 
 /**
@@ -78,11 +79,13 @@ export const noVoters: VoterSet = Object.freeze({ voters: [], lost: [] })
 export function encodeVoters(
   { voters, lost }: VoterSet,
   incarnationId: Uuid | null = null,
+  lineage: Lineage = [],
 ): Uint8Array {
   return encodeJson({
     voters: inOrder(voters),
     ...(lost.length > 0 && { lost: inOrder(lost) }),
     ...(incarnationId !== null && { incarnationId }),
+    ...(lineage.length > 0 && { lineage }),
   })
 }
 
@@ -96,6 +99,13 @@ export function snapshotIncarnationId(
   const decoded = snapshot === null ? null : decodeJson(snapshot.voters)
   const incarnationId = isObject(decoded) ? decoded['incarnationId'] : null
   return typeof incarnationId === 'string' ? incarnationId : null
+}
+
+/** Returns the lineage that is stored with a snapshot's voters. Earlier releases store none. */
+export function snapshotLineage(snapshot: { readonly voters: Uint8Array } | null): Lineage {
+  const decoded = snapshot === null ? null : decodeJson(snapshot.voters)
+  const lineage = isObject(decoded) ? decoded['lineage'] : null
+  return Array.isArray(lineage) ? lineage : []
 }
 
 const inOrder = (voters: readonly Voter[]): readonly Voter[] =>
@@ -140,12 +150,13 @@ const isVoter = (value: unknown): value is Voter =>
   Number.isSafeInteger(value['port'])
 
 function encodeJson(value: unknown): Uint8Array {
-  let ascii = ''
-  for (const unit of JSON.stringify(value).split('')) {
-    const code = unit.charCodeAt(0)
-    ascii += code < 0x80 ? unit : `\\u${code.toString(16).padStart(4, '0')}`
-  }
-  return Uint8Array.from(ascii, unit => unit.charCodeAt(0))
+  const ascii = JSON.stringify(value).replace(
+    /[\u0080-\uffff]/g,
+    unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  )
+  const bytes = new Uint8Array(ascii.length)
+  for (let at = 0; at < bytes.length; at++) bytes[at] = ascii.charCodeAt(at)
+  return bytes
 }
 
 function decodeJson(bytes: Uint8Array): unknown {

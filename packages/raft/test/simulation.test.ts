@@ -2,8 +2,23 @@ import { expect, test } from 'vitest'
 import { simulate } from './simulation/simulator.ts'
 
 const seeds = 250
+const seedsPerTest = 50
+const outcomes = new Map<number, ReturnType<typeof simulate>>()
 
-test(`${seeds} clusters keep every invariant and recover once their faults are gone`, () => {
+function outcomeOf(seed: number): ReturnType<typeof simulate> {
+  if (!outcomes.has(seed)) outcomes.set(seed, run(seed))
+  return outcomes.get(seed)
+}
+
+test.each(Array.from({ length: seeds / seedsPerTest }, (_, index) => 1 + index * seedsPerTest))(
+  `${seedsPerTest} clusters from seed %i keep every invariant and recover after their faults`,
+  first => {
+    for (let seed = first; seed < first + seedsPerTest; seed++)
+      expect(() => outcomeOf(seed)).not.toThrow()
+  },
+)
+
+test(`the ${seeds} clusters exercise every kind of activity`, () => {
   const total = {
     committed: 0,
     elections: 0,
@@ -14,7 +29,7 @@ test(`${seeds} clusters keep every invariant and recover once their faults are g
     simulatedMs: 0,
   }
   for (let seed = 1; seed <= seeds; seed++) {
-    const outcome = run(seed)
+    const outcome = outcomeOf(seed)
     total.committed += outcome.committed
     total.elections += outcome.elections
     total.crashes += outcome.crashes
