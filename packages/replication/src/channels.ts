@@ -57,6 +57,11 @@ export interface ReplicaFetchRequest {
   readonly diskState: DiskState
   /** The follower's log directories that are fuller than `diskState`, if it has several. */
   readonly fullLogDirs: readonly { readonly index: number; readonly state: DiskState }[]
+  /**
+   * The leader's process according to the follower's metadata. It is sent only to start a session,
+   * and never by earlier releases. Any other process responds with `sessionUnknown`.
+   */
+  readonly leaderIncarnationId: string | null
 }
 export interface ReplicaFetchPartition {
   readonly topicId: TopicId

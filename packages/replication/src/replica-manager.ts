@@ -119,7 +119,10 @@ export class ReplicaManager {
     })
     this.reads = new ConsumerReads(context)
     this.#leaderSide = new LeaderSide(context, this.reads.purgatory, flusher)
-    this.#followerSide = new FollowerSide(context, this.reads.purgatory, flusher, options.peers)
+    this.#followerSide = new FollowerSide(context, this.reads.purgatory, flusher, {
+      peers: options.peers,
+      isrRemovals: this.#leaderSide.isrRemovals,
+    })
     this.produces = new Produces(context, this.#leaderSide)
     this.markers = new Markers(context, this.produces)
     this.replicaFetches = new ReplicaFetches(context, this.#leaderSide)
@@ -183,7 +186,7 @@ export class ReplicaManager {
     this.#stepRunner.run(this.#applyDelta(delta))
   }
 
-  /** A snapshot from the quorum leader does not show whether it continues the local metadata. */
+  /** A snapshot without enough lineage does not show whether it continues the local metadata. */
   onRemoteSnapshot(): void {
     const marker = this.#options.unverifiedMarker
     if (!this.#isStarted && marker?.cause === null) marker.set('snapshot')

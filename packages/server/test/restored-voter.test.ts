@@ -1,4 +1,5 @@
 import { apis, encodeBatch } from '@trimaran/protocol'
+import { decodeVoters, encodeVoters } from '@trimaran/raft'
 import { DurableLog } from '@trimaran/raft/testing'
 import { expect, test } from 'vitest'
 import { loadConfig } from '../../config/src/server-config.ts'
@@ -99,26 +100,122 @@ test('the follower compares if the unverified replica is elected', async () => {
 })
 
 test('a log is replicated again if the leader has compacted the last common batch', async () => {
-  const nodes = await forkedCluster(1, 3, ids, { 'cleanup.policy': 'compact' })
-  const { broker, image } = nodes.node(nodes.partition('events').leader)
-  await nodes.settle(broker.replicas.compact(image.topicsByName.get('events').id, 0, 6))
+  const nodes = await forkedCluster(1, 3, ids, compacted)
+  await compact(nodes, nodes.partition('events').leader, 6)
   await rejoin(nodes, 3)
   expect(values(nodes, 3)).toEqual(['forked'])
-  expect(nodes.node(3).broker.replicas.strays()).toHaveLength(1)
+  // It may be the last copy of the original record, so it must not expire.
+  expect(strayReasons(nodes, 3)).toEqual(['unverified'])
 })
 
-test('a node compares its logs if a metadata snapshot hides the fork', async () => {
-  const nodes = await restoreMajority(2, 2)
-  await stop(nodes, [1, 2])
-  const properties = new Map(loadConfig({}).properties)
-  properties.set('metadata.log.max.record.bytes.between.snapshots', '1')
-  for (const id of [1, 2]) nodes.start(id, ids, { properties })
+test('a replica leaves the ELR before it replaces a log that it cannot compare', async () => {
+  const nodes = await startedCluster([1, 3], { ...compacted, 'min.insync.replicas': '2' })
+  await produce(nodes, ['common', 'common'])
+  await compact(nodes, 3, 2)
+  await stop(nodes, [3])
+  await nodes.until(() => nodes.partition('events').elr?.includes(3))
+  nodes.machine(3).store = new DurableLog()
+  nodes.start(3, ids)
+  await nodes.until(() => !nodes.partition('events').elr?.includes(3))
+  expect(values(nodes, 3)).toEqual(['common'])
+  await nodes.until(() => nodes.partition('events').isr.includes(3))
+  expect(values(nodes, 3)).toEqual(['common', 'common'])
+  expect(strayReasons(nodes, 3)).toEqual(['unverified'])
+})
+
+test('a replica that cannot read the batch to compare is rebuilt', async () => {
+  // The ISR needs this replica, which would defer the repair of an ordinary corruption.
+  const nodes = await forkedCluster(2, 2, [1, 3])
+  await setMinIsr(nodes, 2)
+  nodes.start(3, ids)
+  corruptLastBatch(nodes, 3)
+  await nodes.until(() => nodes.partition('events').isr.includes(3))
+  expect(values(nodes, 3)).toEqual([...common, 'forked', 'forked'])
+  expect(strayReasons(nodes, 3)).toEqual(['damaged'])
+})
+
+test('a replica stays out of the ISR while the leader cannot read the batch', async () => {
+  const nodes = await forkedCluster(2, 2, [1, 3])
+  // A restart empties the tail cache.
+  await stop(nodes, [1])
+  nodes.start(1, ids)
   await nodes.until(() => nodes.node(1).hasBeenAdmitted)
-  for (let at = 0; at < 20; at++) await nodes.create(`other${at}`, [1])
+  const repair = corruptLastBatch(nodes, 1)
+  nodes.start(3, ids)
+  await nodes.until(() => nodes.lines('cannot compare log with the leader').length > 0)
+  await nodes.run(5000)
+  expect(nodes.partition('events').isr).toEqual([1])
+  expect(values(nodes, 3)).toEqual([...common, 'original', 'original'])
+  expect(nodes.lines('cannot compare log with the leader')).toHaveLength(1)
+  repair()
+  await nodes.until(() => nodes.partition('events').isr.includes(3))
+  expect(values(nodes, 3)).toEqual([...common, 'forked', 'forked'])
+  expect(lostValues(nodes)).toEqual(['original', 'original'])
+})
+
+test.each(['stopped', 'disconnected'])(
+  'a metadata snapshot does not hide the fork from a node that was %s',
+  async absence => {
+    const nodes = await restoreMajority(1, 3, ids, compacted, absence)
+    await takeSnapshots(nodes)
+    await compact(nodes, nodes.partition('events').leader, 6)
+    bringBack(nodes, 3)
+    await nodes.until(() => nodes.node(3).raft.isWithdrawn)
+    await nodes.run(15_000)
+    expect(nodes.node(1).image.topicsByName.get('events').partitions[0].isr).not.toContain(3)
+
+    nodes.kill(3)
+    nodes.machine(3).store = new DurableLog()
+    await rejoin(nodes, 3)
+    expect(values(nodes, 3)).toEqual(['forked'])
+  },
+)
+
+test('a node that kept running appends nothing from a restored leader', async () => {
+  const nodes = await restoreMajority(1, 3, ids, {}, 'disconnected')
+  bringBack(nodes, 3)
+  await nodes.until(() => nodes.node(3).raft.isWithdrawn)
+  await nodes.run(15_000)
+  // The leader's later batches would hide the fork from a comparison.
+  expect(values(nodes, 3)).toEqual([...common, 'original'])
+
+  nodes.kill(3)
+  nodes.machine(3).store = new DurableLog()
+  await rejoin(nodes, 3)
+  expect(values(nodes, 3)).toEqual([...common, 'forked', 'forked', 'forked'])
+  expect(lostValues(nodes)).toEqual(['original'])
+})
+
+test('a starting node compares its logs if a snapshot has no lineage', async () => {
+  const nodes = await restoreMajority(2, 2)
+  await takeSnapshots(nodes)
+  await stop(nodes, [1, 2])
+  for (const { store } of [nodes.machine(1), nodes.machine(2)]) {
+    const voters = encodeVoters(decodeVoters(store.snapshot.voters))
+    store.snapshot = { ...store.snapshot, voters }
+  }
+  await start(nodes, [1, 2])
   await rejoin(nodes, 3)
   expect(nodes.lines('node withdrew from the quorum')).toEqual([])
   expect(lostValues(nodes)).toEqual(['original', 'original'])
 })
+
+test.each(['stopped', 'disconnected'])(
+  'a node that was %s keeps its compacted log after an ordinary metadata snapshot',
+  async absence => {
+    const nodes = await startedCluster(ids, compacted)
+    await produceEach(nodes, common)
+    await takeAway(nodes, 3, absence)
+    await nodes.until(() => !nodes.partition('events').isr.includes(3))
+    await produceEach(nodes, ['original', 'original'])
+    await takeSnapshots(nodes)
+    await compact(nodes, nodes.partition('events').leader, 5)
+    await rejoin(nodes, 3)
+    expect(nodes.machine(3).store.snapshot).not.toBeNull()
+    expect(values(nodes, 3)).toEqual([...common, 'original'])
+    expect(strayReasons(nodes, 3)).toEqual([])
+  },
+)
 
 test('a log that is only behind is kept', async () => {
   const nodes = await forkedCluster(0, 2)
@@ -128,6 +225,7 @@ test('a log that is only behind is kept', async () => {
 })
 
 const ids = [1, 2, 3]
+const compacted = { 'cleanup.policy': 'compact' }
 const common = ['common', 'common', 'common']
 
 /** Nodes 1 and 2 run from a backup. Node 3 has withdrawn, and is stopped without its metadata. */
@@ -141,55 +239,118 @@ async function forkedCluster(...history) {
   return nodes
 }
 
-async function restoreMajority(originals, forks, replicas = ids, configs = {}) {
-  const nodes = new BadDisks()
-  const start = async started => {
-    for (const id of started) nodes.start(id, ids)
-    await nodes.until(() => started.every(id => nodes.node(id).hasBeenAdmitted))
-  }
-  const produce = async (value, count) => {
-    for (let at = 0; at < count; at++) {
-      const record = {
-        key: Buffer.from('key'),
-        value: Buffer.from(value),
-        headers: [],
-        timestampMs: nodes.clock.wallMs(),
-      }
-      const partitionData = [{ index: 0, records: encodeBatch({ records: [record] }) }]
-      const request = {
-        transactionalId: null,
-        acks: -1,
-        timeoutMs: 30_000,
-        topicData: [{ name: 'events', partitionData }],
-      }
-      const client = nodes.client(nodes.partition('events').leader)
-      const { responses } = await nodes.settle(client.request(apis.produce, 9, request))
-      expect(responses[0].partitionResponses[0].errorCode).toBe(0)
-    }
-  }
+async function restoreMajority(
+  originals,
+  forks,
+  replicas = ids,
+  configs = {},
+  absence = 'stopped',
+) {
+  const nodes = await startedCluster(replicas, configs)
   // Both histories begin alike, so that they reach the same leader epoch.
   const startMajority = async () => {
-    await start([1, 2])
+    await start(nodes, [1, 2])
     await nodes.until(() => !nodes.partition('events').isr.includes(3))
     await nodes.run(500)
     return nodes.partition('events').leaderEpoch
   }
-  await start(ids)
-  await nodes.create('events', replicas, { 'min.insync.replicas': '1', ...configs })
-  await produce('common', common.length)
-  await stop(nodes, ids)
+  const stopAll = () => Promise.all([takeAway(nodes, 3, absence), stop(nodes, [1, 2])])
+  await produceEach(nodes, common)
+  await stopAll()
   const backups = [1, 2].map(id => ({
     store: nodes.backupOfStore(id),
     disk: copyOf(nodes.disk(id)),
   }))
   const epoch = await startMajority()
-  await produce('original', originals)
+  await produceEach(nodes, Array(originals).fill('original'))
   await rejoin(nodes, 3)
-  await stop(nodes, ids)
+  await stopAll()
   for (const id of [1, 2]) Object.assign(nodes.machine(id), backups[id - 1])
   expect(await startMajority()).toBe(epoch)
-  await produce('forked', forks)
+  await produceEach(nodes, Array(forks).fill('forked'))
   return nodes
+}
+
+async function startedCluster(replicas, configs) {
+  const nodes = new BadDisks()
+  await start(nodes, ids)
+  await nodes.create('events', replicas, { 'min.insync.replicas': '1', ...configs })
+  return nodes
+}
+
+async function start(nodes, started, options = {}) {
+  for (const id of started) nodes.start(id, ids, options)
+  await nodes.until(() => started.every(id => nodes.node(id).hasBeenAdmitted))
+}
+
+/** Produces one batch, whose records all have the same key. */
+async function produce(nodes, batchValues) {
+  const records = batchValues.map(value => ({
+    key: Buffer.from('key'),
+    value: Buffer.from(value),
+    headers: [],
+    timestampMs: nodes.clock.wallMs(),
+  }))
+  const partitionData = [{ index: 0, records: encodeBatch({ records }) }]
+  const topicData = [{ name: 'events', partitionData }]
+  const request = { transactionalId: null, acks: -1, timeoutMs: 30_000, topicData }
+  const client = nodes.client(nodes.partition('events').leader)
+  const { responses } = await nodes.settle(client.request(apis.produce, 9, request))
+  expect(responses[0].partitionResponses[0].errorCode).toBe(0)
+}
+
+async function produceEach(nodes, recordValues) {
+  for (const value of recordValues) await produce(nodes, [value])
+}
+
+function compact(nodes, id, endOffset) {
+  const { broker, image } = nodes.node(id)
+  return nodes.settle(broker.replicas.compact(image.topicsByName.get('events').id, 0, endOffset))
+}
+
+async function setMinIsr(nodes, count) {
+  const changes = [{ name: 'min.insync.replicas', operation: 'set', value: String(count) }]
+  const resources = [{ resourceType: 'topic', resourceName: 'events', changes }]
+  const response = await nodes.ask(1, 'alterConfigs', { validateOnly: false, resources })
+  expect(response.resources[0].errorCode).toBe(0)
+}
+
+/** Makes nodes 1 and 2 replace the metadata entries that node 3 needs with a snapshot. */
+async function takeSnapshots(nodes) {
+  await stop(nodes, [1, 2])
+  const properties = new Map(loadConfig({}).properties)
+  properties.set('metadata.log.max.record.bytes.between.snapshots', '1')
+  await start(nodes, [1, 2], { properties })
+  for (let at = 0; at < 20; at++) await nodes.create(`other${at}`, [1])
+}
+
+/** Returns a function that reverts the corruption. */
+function corruptLastBatch(nodes, id) {
+  const path = 'logs/events-0/00000000000000000000.log'
+  const flip = () => {
+    const bytes = nodes.disk(id).readFile(path)
+    const file = nodes.disk(id).open(path)
+    file.truncate(bytes.length - 1)
+    file.append([Uint8Array.of(bytes.at(-1) ^ 1)])
+    file.close()
+  }
+  flip()
+  return flip
+}
+
+/** A disconnected node keeps running, but is hidden so that no helper reads its metadata. */
+async function takeAway(nodes, id, absence) {
+  if (absence === 'stopped') return stop(nodes, [id])
+  nodes.disconnected = nodes.node(id)
+  nodes.running.delete(id)
+  nodes.onTheWay = (from, to, frame) => (from === id || to === id ? null : frame)
+}
+
+function bringBack(nodes, id) {
+  if (!nodes.disconnected) return void nodes.start(id, ids)
+  nodes.running.set(id, nodes.disconnected)
+  nodes.disconnected = null
+  nodes.onTheWay = (_from, _to, frame) => frame
 }
 
 async function stop(nodes, stopped) {
@@ -198,7 +359,7 @@ async function stop(nodes, stopped) {
 }
 
 async function rejoin(nodes, id) {
-  nodes.start(id, ids)
+  bringBack(nodes, id)
   await nodes.until(() => nodes.partition('events').isr.includes(id))
   await nodes.run(500)
 }
@@ -212,6 +373,12 @@ function values(nodes, id, directory = 'logs/events-0') {
   const bytes = Buffer.concat(segments.map(name => disk.readFile(`${directory}/${name}`)))
   return bytes.toString().match(/common|original|forked/g)
 }
+
+const strayReasons = (nodes, id) =>
+  nodes
+    .node(id)
+    .broker.replicas.strays()
+    .map(({ reason }) => reason)
 
 const lostValues = nodes =>
   nodes.lines('committed records are lost').flatMap(line => values(nodes, line.nodeId, line.keptIn))

@@ -95,6 +95,7 @@ const fetchFrom2 = () =>
     forgotten: [],
     diskState: 'hasRoom',
     fullLogDirs: [],
+    leaderIncarnationId: null,
   })
 
 let side: Side

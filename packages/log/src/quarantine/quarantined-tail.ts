@@ -25,9 +25,9 @@ export interface TruncationOptions {
    * and `uncleanElection` are stored as `tail` (uncommitted records) if none of the removed records
    * is below the high watermark.
    */
-  readonly reason: 'cut' | 'uncleanElection' | 'outdated'
+  readonly reason: 'cut' | 'uncleanElection' | 'outdated' | 'unverified'
   /**
-   * The leader has lost some of these records, so they are never classified as `tail`, which
+   * The leader may lack some of these records, so they are never classified as `tail`, which
    * expires.
    */
   readonly mayBeLastCopy?: boolean

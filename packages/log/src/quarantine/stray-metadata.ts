@@ -22,6 +22,8 @@ export const draftMetadataFileName = 'stray.json.copying'
  *   failover.
  * - `outdated`: the replica was rebuilt, because it had missed deletions by compaction or by
  *   disabling tiered storage.
+ * - `unverified`: the replica was rebuilt, because its metadata log had been replaced and its
+ *   records could not be compared with the leader's.
  * - `moved`: the partition was reassigned to other brokers.
  * - `damaged`: the log is corrupt.
  * - `unidentified`: the directory had no readable `partition.metadata`.
@@ -41,6 +43,7 @@ const reasons = [
   'unidentified',
   'replaced',
   'leftover',
+  'unverified',
   'unknown',
 ] as const
 

@@ -32,6 +32,7 @@ export type FetcherServices = Services<
   | 'logEvent'
   | 'missingPrefixes'
   | 'random'
+  | 'table'
   | 'throttles'
   | 'timers'
 >
@@ -288,7 +289,7 @@ export class ReplicaFetcher {
       this.#pendingWriteBytes > (this.#context.config.pendingWriteBytesMax ?? pendingWriteBytesMax)
     )
       return
-    const { brokerId, brokerEpoch, config, fullDisks } = this.#context
+    const { brokerId, brokerEpoch, config, fullDisks, table } = this.#context
     // The leader must be notified of a full disk before it accepts records that this replica cannot
     // store.
     const hasUpdates = this.#changed.size > 0 || (this.#isIdle && fullDisks.isAnyLocalFull)
@@ -318,6 +319,8 @@ export class ReplicaFetcher {
       forgotten: [...this.#forgotten.values()],
       diskState: fullDisks.localState,
       fullLogDirs: fullDisks.fullLogDirs,
+      leaderIncarnationId:
+        sessionEpoch === 0 ? (table.image.brokers.get(leader)?.incarnationId ?? null) : null,
     }
     this.#forgotten.clear()
     this.#inFlight++

@@ -5,6 +5,7 @@ import type { ReplicaFetchChannel, ReplicaFetchResult } from '../channels.ts'
 import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
 import type { Services } from '../services.ts'
 import { isCompactedOrInternal, shrinkMissingPrefix } from '../repair/deleted-prefixes.ts'
+import type { IsrRemovals } from '../repair/isr-removals.ts'
 import { truncationOffset } from '../epoch-ends.ts'
 import type { Flusher } from '../flusher.ts'
 import { isInIsrOrElr } from '../isr.ts'
@@ -46,6 +47,7 @@ type Context = Services<
 export class FollowerSide {
   readonly #context: Context
   readonly #peers: ReplicaFetchChannel
+  readonly #isrRemovals: IsrRemovals
   readonly #fetchPurgatory: FetchPurgatory
   readonly #flusher: Flusher
   readonly #truncator: LogTruncator
@@ -55,12 +57,13 @@ export class FollowerSide {
     context: Context,
     fetchPurgatory: FetchPurgatory,
     flusher: Flusher,
-    peers: ReplicaFetchChannel,
+    { peers, isrRemovals }: { peers: ReplicaFetchChannel; isrRemovals: IsrRemovals },
   ) {
     this.#context = context
     this.#fetchPurgatory = fetchPurgatory
     this.#flusher = flusher
     this.#peers = peers
+    this.#isrRemovals = isrRemovals
     this.#truncator = new LogTruncator(context, partition => this.refetch(partition))
     const notifyLeaders = new EndOfIterationTask(context.clock, () => this.send())
     context.fullDisks.onLocalChange(() => notifyLeaders.request())
@@ -78,27 +81,43 @@ export class FollowerSide {
       isCompactedOrInternal(partition) &&
       !partition.hasLostPrefixSinceStartup &&
       !isInIsrOrElr(partition.image, this.#context.brokerId)
-    const { unverifiedLogs, brokerId } = this.#context
+    const { unverifiedLogs } = this.#context
     if (unverifiedLogs?.has(partition))
-      this.#compare(
-        partition,
-        follower,
-        () => unverifiedLogs.allowsRebuild && !isInIsrOrElr(partition.image, brokerId),
-      )
+      this.#compare(partition, follower, unverifiedLogs.requiresProof)
     partition.following = follower
     this.#fetcher(leader).add(partition, follower)
   }
 
-  #compare(partition: Partition, follower: FollowerState, mayRebuild: () => boolean): void {
+  #compare(partition: Partition, follower: FollowerState, requiresProof: boolean): void {
     follower.comparison ??= new LogComparison(partition, {
-      mayRebuild,
+      requiresProof,
+      ensureIneligible: () => this.#ensureIneligible(partition, follower),
+      onLocalFault: error => this.#context.onTruncationError(partition, error, false),
       refetch: () => this.refetch(partition),
       onUnreadable: offset =>
         this.#log('warn', 'cannot compare log with the leader', partition, {
           offset,
-          hint: 'a batch is unreadable; run trimaran verify after its repair',
+          hint: requiresProof
+            ? 'a batch is unreadable; this replica stays out of sync until it is repaired'
+            : 'a batch is unreadable; run trimaran verify after its repair',
         }),
     })
+  }
+
+  /** Returns true if the replica is outside the ISR and the ELR, and otherwise asks to leave. */
+  #ensureIneligible(partition: Partition, follower: FollowerState): boolean {
+    const isEligible = (): boolean => isInIsrOrElr(partition.image, this.#context.brokerId)
+    if (!isEligible()) return true
+    this.#isrRemovals.request({
+      topicId: partition.topicId,
+      partition: partition.partition,
+      cause: 'unverified',
+      plan: () =>
+        partition.following === follower && isEligible()
+          ? { ...partition.image, successor: null }
+          : null,
+    })
+    return false
   }
 
   unfollow(partition: Partition): void {
@@ -161,7 +180,7 @@ export class FollowerSide {
     if (this.#context.tiering?.recoveredLogs.ensureCompared(partition) === false) return 'backOff'
     // Such a leader's log may be unverified. This fetch may have added the replica to the ISR.
     if (result.wasElectedUncleanly && !follower.isLeaderUnclean)
-      this.#compare(partition, follower, () => false)
+      this.#compare(partition, follower, false)
     if (result.wasElectedUncleanly) follower.isLeaderUnclean = true
     const compared =
       follower.comparison?.isDone === false && follower.comparison.onResponse(requested, result)
@@ -243,6 +262,7 @@ export class FollowerSide {
         return this.#truncate(partition, follower, {
           kind: action.kind,
           isForked: action.isForked,
+          isUnverified: action.isUnverified,
           offset: action.atOffset,
           leaderLogStartOffset: action.atOffset,
         })

@@ -27,7 +27,12 @@ export type FollowerAction =
    * The leader's log does not continue this one. The follower empties its log and restarts at the
    * leader's log start offset.
    */
-  | { readonly kind: 'restart' | 'rebuild'; readonly atOffset: Offset; readonly isForked?: boolean }
+  | {
+      readonly kind: 'restart' | 'rebuild'
+      readonly atOffset: Offset
+      readonly isForked?: boolean
+      readonly isUnverified?: boolean
+    }
   /**
    * The follower's next records are only in tiered storage, so it restarts its log after the last
    * uploaded offset.

@@ -7,8 +7,15 @@ import type { Partition } from '../partition.ts'
 import type { FetchPosition, FollowerAction } from './follower-state.ts'
 
 interface ComparisonOptions {
-  /** False if the replica could be elected while its log is empty. */
-  mayRebuild(): boolean
+  /**
+   * If true, the log is kept only as far as it is proven to match. Otherwise it is kept unless it
+   * is proven to differ.
+   */
+  readonly requiresProof: boolean
+  /** Returns true once the replica cannot be elected, so that its log may be emptied. */
+  ensureIneligible(): boolean
+  /** Has the replica rebuilt, because a fault of its own log prevents the comparison. */
+  onLocalFault(error: ClusterError): void
   refetch(): void
   onUnreadable(offset: Offset): void
 }
@@ -16,7 +23,7 @@ interface ComparisonOptions {
 type Step = FollowerAction | 'again' | 'idle' | 'backOff'
 type Verdict = 'same' | 'different' | 'unknown'
 
-/** Waiting longer for an unreadable batch could keep its only intact copy out of the ISR. */
+/** After this many failures, with backoff, a batch counts as unreadable. */
 const readFailuresMax = 8
 
 /**
@@ -33,8 +40,9 @@ export class LogComparison {
   readonly #options: ComparisonOptions
   readonly #logEndOffset: Offset
   #epoch: LeaderEpoch
-  /** The batch being compared. `local` is undefined during its read, and null if that failed. */
+  /** The batch being compared. `local` is undefined during its read, and null without a result. */
   #sample: { readonly offset: Offset; local?: BatchHeader | null } | null = null
+  #localError: ClusterError | null = null
   /** The range of offsets that is still undecided. */
   #low: Offset = 0
   #high: Offset = 0
@@ -77,6 +85,7 @@ export class LogComparison {
     if (result.diverging === null && !isOutOfRange(result)) return 'backOff'
     if (this.#outcome === null) return this.#onEpochEnd(result)
     if (this.#outcome === 'keep') return 'again'
+    if (this.#options.requiresProof && !this.#options.ensureIneligible()) return 'backOff'
     // Retention may have advanced since the search.
     if (this.#outcome.kind === 'truncate' && this.#low < this.#partition.log.logStartOffset)
       return { kind: 'restart', atOffset: this.#leaderLogStartOffset, isForked: true }
@@ -99,12 +108,14 @@ export class LogComparison {
   #startSample(offset: Offset): Step {
     const { log } = this.#partition
     this.#sample = { offset }
+    this.#localError = null
     const limits = { maxBytes: 1, endOffset: log.logEndOffset, minOneBatch: true }
     void log
       .fetchAsync(offset, { ...limits, reader: 'replica' })
       .then(({ records }) => (records.length > 0 ? readBatchHeader(records, 0) : null))
       .catch((error: unknown) => {
         if (!(error instanceof ClusterError)) throw error
+        this.#localError = error
         return null
       })
       .then(local => {
@@ -118,16 +129,27 @@ export class LogComparison {
     if (local === undefined) return 'idle'
     if (result.diverging !== null) return this.#narrow('different', offset, result)
     if (isOutOfRange(result)) return this.#narrow('unknown', offset, result)
-    if (local === null || result.errorCode !== errorCodes.NONE) {
-      if (++this.#readFailures < readFailuresMax) {
-        if (local === null) this.#startSample(offset)
-        return 'backOff'
-      }
-      this.#options.onUnreadable(offset)
-      return this.#hasMismatch ? this.#narrow('unknown', offset, result) : this.#finish('keep')
-    }
+    if (local === null || result.errorCode !== errorCodes.NONE)
+      return this.#onReadFailure(result, offset, local)
     if (result.records.length === 0) return 'idle'
     return this.#narrow(compare(offset, local, readBatchHeader(result.records, 0)), offset, result)
+  }
+
+  #onReadFailure(result: ReplicaFetchResult, offset: Offset, local: BatchHeader | null): Step {
+    if (++this.#readFailures === readFailuresMax) this.#options.onUnreadable(offset)
+    if (this.#readFailures >= readFailuresMax) {
+      if (this.#hasMismatch) return this.#narrow('unknown', offset, result)
+      // Waiting could keep the only intact copy of the batch out of the ISR.
+      if (!this.#options.requiresProof) return this.#finish('keep')
+      // While the leader cannot serve the batch, this log could not be replicated again either. It
+      // is kept, and the replica acknowledges nothing until the leader is repaired or replaced.
+      if (result.errorCode === errorCodes.NONE) {
+        if (this.#localError === null) return this.#narrow('unknown', offset, result)
+        this.#options.onLocalFault(this.#localError)
+      }
+    }
+    if (local === null) this.#startSample(offset)
+    return 'backOff'
   }
 
   #narrow(verdict: Verdict, offset: Offset, result: ReplicaFetchResult): Step {
@@ -149,13 +171,15 @@ export class LogComparison {
 
   /** The last common batch was compacted or tiered, so the log is replaced as a precaution. */
   #withoutEvidence({ errorCode, logStartOffset }: ReplicaFetchResult): FollowerAction | 'keep' {
-    const { log, highWatermark } = this.#partition
-    if (!this.#options.mayRebuild()) return 'keep'
+    if (!this.#options.requiresProof) return 'keep'
     if (errorCode === errorCodes.OFFSET_MOVED_TO_TIERED_STORAGE && this.#high === logStartOffset)
       return { kind: 'bootstrap', leaderLocalStartOffset: logStartOffset }
-    if (errorCode !== errorCodes.NONE || !log.config.cleanupCompact) return 'keep'
+    // The leader no longer has the common range, so ordinary replication removes it here too.
+    if (errorCode !== errorCodes.NONE) return 'keep'
     // Unlike a rebuild, a restart reports the loss of committed records.
-    return { kind: this.#high < highWatermark ? 'restart' : 'rebuild', atOffset: logStartOffset }
+    if (this.#high < this.#partition.highWatermark)
+      return { kind: 'restart', atOffset: logStartOffset }
+    return { kind: 'rebuild', atOffset: logStartOffset, isUnverified: true }
   }
 
   #finish(outcome: FollowerAction | 'keep'): Step {

@@ -22,6 +22,8 @@ export interface TruncationRequest {
   readonly producers?: ProducerStates
   /** Another quorum accepted the records, so any of them may have been committed. */
   readonly isForked?: boolean | undefined
+  /** Another quorum may have accepted the records, so the leader may lack some of them. */
+  readonly isUnverified?: boolean | undefined
 }
 
 /** The reason in the `log.truncated` event, for each kind of truncation. */
@@ -185,6 +187,11 @@ export class LogTruncator {
     const fields = { ...location, firstOffset, endOffset, highWatermark, keptIn: path }
     if (reason === 'tail' || reason === 'outdated')
       return logEvent('info', 'truncated records are kept temporarily', fields)
+    if (reason === 'unverified')
+      return logEvent('warn', 'unverified log quarantined', {
+        ...fields,
+        hint: 'unless voters were restored with their quorum folders, the leader has these records; remove the copy with trimaran strays delete',
+      })
     logEvent(reason === 'cut' ? 'error' : 'warn', 'committed records are lost', {
       ...fields,
       hint: 'the leader does not have them; recover them with trimaran strays restore',
@@ -208,6 +215,7 @@ function truncationOptions(
   // earlier (`isProbing`).
   const isOutdated =
     truncation.kind === 'rebuild' &&
+    !truncation.isUnverified &&
     (follower.isProbing || follower.leaderMissingFromOffset === null)
   // The user deleted the remote records that would connect this log to the leader's, along with the
   // remote copy of its own. That is no data loss.
@@ -217,11 +225,12 @@ function truncationOptions(
     follower.wasLeaderPrefixTiered &&
     highWatermark <= truncation.offset
   const lossReason = isUncleanElection ? 'uncleanElection' : 'cut'
+  const reason = isOutdated || wasDeletedByDisabling ? 'outdated' : lossReason
   return {
     toOffset: truncation.kind === 'truncate' ? truncation.offset : null,
     leaderLogStartOffset: truncation.leaderLogStartOffset,
     highWatermark: truncation.isForked ? logEndOffset : highWatermark,
-    reason: isOutdated || wasDeletedByDisabling ? 'outdated' : lossReason,
+    reason: truncation.isUnverified ? 'unverified' : reason,
     mayBeLastCopy: truncation.kind === 'rebuild' && !isOutdated,
   }
 }

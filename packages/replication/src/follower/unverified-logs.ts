@@ -10,14 +10,17 @@ import type { UnverifiedMarker } from '../types.ts'
  * since (log-comparison.ts). The marker is removed with the last of them.
  */
 export class UnverifiedLogs {
-  /** Any long outage ends with a snapshot, which is too common a reason to replace a log. */
-  readonly allowsRebuild: boolean
+  /**
+   * False after a mere snapshot. That ends any long outage, and the quorum has checked its lineage
+   * if it has one.
+   */
+  readonly requiresProof: boolean
   readonly #logs: LogDirectory | LogDirs
   readonly #pending: Set<PartitionLog>
   #marker: UnverifiedMarker | null
 
   constructor(logs: LogDirectory | LogDirs, marker: UnverifiedMarker) {
-    this.allowsRebuild = marker.cause !== 'snapshot'
+    this.requiresProof = marker.cause !== 'snapshot'
     this.#logs = logs
     this.#pending = new Set([...logs.logs()].filter(log => log.sizeBytes > 0))
     this.#marker = marker

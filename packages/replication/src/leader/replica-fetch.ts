@@ -20,6 +20,7 @@ import type {
 import type { LeaderSide } from './leader-side.ts'
 
 type Context = Services<
+  | 'brokerId'
   | 'clock'
   | 'fullDisks'
   | 'missingPrefixes'
@@ -47,7 +48,7 @@ export class ReplicaFetches {
 
   /** Errors are returned in the response, so the promise never rejects. */
   fetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse> {
-    const session = this.#sessions.open(request)
+    const session = this.#isForOtherProcess(request) ? null : this.#sessions.open(request)
     if (!session) return Promise.resolve({ sessionUnknown: true, partitions: [] })
     this.#context.fullDisks.onFetch(request)
     for (const requested of request.partitions) {
@@ -56,6 +57,17 @@ export class ReplicaFetches {
       if (partition) this.#recordProgress(partition, position)
     }
     return this.#sessions.delayFetch(session, request, this.#read)
+  }
+
+  /**
+   * Restored voters can give this broker a leader epoch that an earlier process of it had. A
+   * follower that still has the metadata of that time would append to a different log, and the new
+   * batches would hide the difference from a later comparison (follower/log-comparison.ts).
+   */
+  #isForOtherProcess({ leaderIncarnationId }: ReplicaFetchRequest): boolean {
+    if (leaderIncarnationId === null) return false
+    const { table, brokerId } = this.#context
+    return leaderIncarnationId !== table.image.brokers.get(brokerId)?.incarnationId
   }
 
   /**

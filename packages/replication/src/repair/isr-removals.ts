@@ -36,7 +36,7 @@ export const leaderRemovalPlan = (
 ): RemovalPlan => ({ leaderEpoch, partitionEpoch, isr: isrState.isr, successor })
 
 interface Removal extends PartitionName {
-  readonly cause: 'fault' | 'missingPrefix' | 'diskFull'
+  readonly cause: 'fault' | 'missingPrefix' | 'diskFull' | 'unverified'
   /** Called before each attempt. Returns null to withdraw the removal. */
   readonly plan: () => RemovalPlan | null
   readonly onResult?: (result: Result, plan: RemovalPlan) => void

@@ -63,6 +63,7 @@ const request: FieldsOf<ReplicaFetchRequest> = {
   forgotten: list(9, { topicId: text(1), partition: int(2) }),
   diskState: enumField(10, diskStates),
   fullLogDirs: list(11, { index: int(1), state: enumField(2, diskStates) }),
+  leaderIncarnationId: nullable(text(12)),
 }
 
 const response: FieldsOf<ReplicaFetchResponse> = {
