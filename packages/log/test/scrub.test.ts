@@ -1,6 +1,7 @@
 import { ClusterError, must, Prng } from '@trimaran/common'
 import { encodeBatch } from '@trimaran/protocol'
 import { describe, expect, it } from 'vitest'
+import { headerJournalName } from '../src/directory/file-names.ts'
 import { ReadError } from '../src/index.ts'
 import { checkLog, type CheckOptions } from '../src/scrub/check-log.ts'
 import { Bench, errorWith, headersIn, marker, tenBatches } from './support.ts'
@@ -215,6 +216,24 @@ describe('checking derived files', () => {
         expect(bench.disk.content(path), `${path}`).toEqual(original.disk.content(path))
         expect(await check(bench)).toMatchObject(clean)
       }
+  })
+
+  it.each([
+    ['corrupt', 11],
+    ['corrupt', 22],
+    ['unreadable', 11],
+  ])('rebuilds the %s header journal of segment %i', async (fault, baseOffset) => {
+    const bench = await transactionalLog()
+    const path = `${bench.logDirectory}/${headerJournalName(baseOffset)}`
+    const original = Uint8Array.from(bench.disk.content(path))
+    faults[fault](bench, path)
+    expect(await check(bench)).toMatchObject({ ...clean, badFiles: [{ path, isRepaired: true }] })
+    expect(Uint8Array.from(bench.disk.content(path))).toEqual(original)
+    bench.append({}, 3)
+    expect(await check(bench)).toMatchObject(clean)
+    bench.kill('process')
+    await bench.restart()
+    expect(await check(bench)).toMatchObject({ ...clean, endOffset: 34 })
   })
 
   it('reports a directory that cannot be listed, unless the process lacks a resource', async () => {

@@ -9,6 +9,7 @@ import * as names from '../directory/file-names.ts'
 import { failDirectoryOnError, type LogState } from '../log-state.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { snapshotOffsets } from '../producers/snapshots.ts'
+import { hasCorruptEntry, HeaderJournal } from '../segment/header-journal.ts'
 import { isAccessError } from '../segment/read-error.ts'
 import { type ReadTask, readWholeFile } from '../segment/reading.ts'
 import { contentCrc, type SegmentSummary } from '../segment/segment-indexes.ts'
@@ -53,6 +54,7 @@ export class DerivedFileCheck {
   async find({ includesLogFiles }: { readonly includesLogFiles: boolean }): Promise<void> {
     if (this.#segment.file.isPending) return
     await this.#read(() => this.#checkSegmentFiles())
+    await this.#read(() => this.#checkJournal())
     if (includesLogFiles) await this.#read(() => this.#checkLogFiles())
     this.wasInterrupted = this.isOutdated
   }
@@ -111,6 +113,24 @@ export class DerivedFileCheck {
         return Uint8Array.from(rebuilt.content)
       })
     }
+  }
+
+  /** A missing journal is not an error, because earlier releases wrote none. */
+  *#checkJournal(): ReadTask<void> {
+    const { segments, context } = this.#state
+    const segment = this.#segment
+    const path = `${segments.directory}/${names.headerJournalName(segment.baseOffset)}`
+    const bytes = yield* this.#readFile(path)
+    if (bytes === null ? !context.disk.exists(path) : !hasCorruptEntry(bytes)) return
+    this.#bad.set(path, function* () {
+      if (segment === segments.active) return segment.journal.content.slice()
+      const rebuilt = new HeaderJournal(segments, segment.baseOffset)
+      yield* segment.scan({ from: 0, readsHeadersOnly: true }, ({ header, position }) => {
+        rebuilt.add(header, position)
+        return true
+      })
+      return rebuilt.content.slice()
+    })
   }
 
   /** Returns the segment's summary, which is in the snapshot at its end. */

@@ -2,7 +2,9 @@
  * A batch's checksum covers neither its base offset nor its leader epoch. An open log confirms them
  * with its offset index and epoch cache, but recovery derives those from the batches. A segment's
  * header journal therefore records each batch whose offset or epoch does not follow from the
- * previous batch. An entry is written and synced before its batch.
+ * previous batch. An entry is written before its batch, and a flush syncs it first. The operating
+ * system may write back unflushed pages in any order, so a power loss can keep a batch without its
+ * entry (journal-check.ts).
  *
  *     position int32, batch CRC int32, base offset int64, leader epoch int32, entry CRC int32
  *
@@ -135,11 +137,7 @@ export class HeaderJournal {
   *read(): ReadTask<StoredJournal> {
     const bytes = yield* readWholeFile(this.#disk, this.#path)
     if (bytes === null) return { entries: emptyBytes, entryBytes, isComplete: false }
-    let end = 0
-    while (end + entryBytes <= bytes.length) {
-      if (int32At(bytes, end + entryCrcAt) !== entryCrc(bytes, end)) break
-      end += entryBytes
-    }
+    const end = intactBytes(bytes)
     const isComplete = end === bytes.length && end < gapEntriesMax * entryBytes
     return { entries: bytes.subarray(0, end), entryBytes, isComplete }
   }
@@ -180,6 +178,19 @@ export class HeaderJournal {
   remove(): void {
     if (this.#disk.exists(this.#path)) this.#disk.removeFile(this.#path)
   }
+}
+
+/** A partial last entry is not corruption, because it may be in the middle of its append. */
+export const hasCorruptEntry = (journal: Uint8Array): boolean =>
+  intactBytes(journal) + entryBytes <= journal.length
+
+function intactBytes(journal: Uint8Array): number {
+  let end = 0
+  while (end + entryBytes <= journal.length) {
+    if (int32At(journal, end + entryCrcAt) !== entryCrc(journal, end)) break
+    end += entryBytes
+  }
+  return end
 }
 
 const entryCrc = (bytes: Uint8Array, at: number): number =>
