@@ -3,6 +3,9 @@ import type { ObjectStoreConfig } from '@trimaran/config/object-store-config'
 import { DirectoryStore } from './directory/directory-store.ts'
 import { S3Store } from './s3/s3-store.ts'
 
-/** Does not contact the store, so that an outage cannot delay startup. */
-export const openObjectStore = (config: ObjectStoreConfig): ObjectStore =>
-  config.kind === 's3' ? new S3Store(config) : new DirectoryStore(config)
+/**
+ * Does not contact the store, so that an outage cannot delay startup. `memoryBytes` is the memory
+ * for the S3 client's thread and buffers.
+ */
+export const openObjectStore = (config: ObjectStoreConfig, memoryBytes = Infinity): ObjectStore =>
+  config.kind === 's3' ? new S3Store(config, memoryBytes) : new DirectoryStore(config)

@@ -61,3 +61,20 @@ test.each([100, mebibyte])('a body one byte short of %i bytes resolves with null
   await download(buffers, bodyOf(size))
   expect(await download(buffers, bodyOf(size - 1), size)).toBe(null)
 })
+
+test('downloads beyond the memory limit get no second buffer, and do not wait', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout'] })
+  const buffers = new DownloadBuffers(2 * mebibyte)
+  const body = bodyOf(1_500_000)
+  const allocate = vi.spyOn(Buffer, 'allocUnsafeSlow')
+  const extraBuffers = () => allocate.mock.calls.flat().filter(size => size !== body.length)
+  const received = await Promise.all([1, 2, 3].map(() => download(buffers, body)))
+  expect(received.every(each => body.equals(each))).toBe(true)
+  expect(extraBuffers()).toEqual([2 * mebibyte])
+  // A failed download and an idle period both return their memory.
+  await download(buffers, bodyOf(10), body.length)
+  await download(buffers, body)
+  vi.advanceTimersByTime(1000)
+  await download(buffers, body)
+  expect(extraBuffers()).toHaveLength(3)
+})

@@ -7,6 +7,7 @@ import { pipeline } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { Worker } from 'node:worker_threads'
+import { SupervisedWorker } from '@trimaran/runtime/threads/supervised-worker'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
 import { issueCertificate } from '../../security/src/test-certificates.ts'
@@ -345,3 +346,27 @@ test('at most 64 requests run at a time, and close rejects all calls', async () 
   await expect(store.get('a')).rejects.toThrow('closed')
   expect(mock.requests).toHaveLength(64)
 })
+
+test.each([
+  [3 * 2 ** 20, 2, 12],
+  [250_000, 16, 32],
+  // An object that exceeds the whole share is sent alone.
+  [30 * 2 ** 20, 1, 2],
+])(
+  'with little memory, uploads of %i bytes run at most %i at a time',
+  async (sizeBytes, runningMax, count) => {
+    opened.push(openObjectStore(configOf({}), 16 * 2 ** 20))
+    const limited = opened.at(-1)
+    const { call } = SupervisedWorker.prototype
+    let [running, peak] = [0, 0]
+    using _ = vi.spyOn(SupervisedWorker.prototype, 'call').mockImplementation(function (...args) {
+      peak = Math.max(peak, ++running)
+      return call.apply(this, args).finally(() => running--)
+    })
+    const keys = Array.from({ length: count }, (_each, at) => `large/${at}`)
+    const bytes = Buffer.alloc(sizeBytes, 'x')
+    await Promise.all(keys.map(key => limited.put(key, [bytes])))
+    expect(peak).toBeLessThanOrEqual(runningMax)
+    expect(bytes.equals((await limited.get(keys[0])).bytes)).toBe(true)
+  },
+)

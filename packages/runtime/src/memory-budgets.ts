@@ -62,7 +62,7 @@ function workerBudgets(settings: Settings, availableBytes: number) {
   return {
     registry: share(settings.text('schema.registry.listener'), 0.35, 1024),
     console: share(settings.text('http.listener') && settings.boolean('console.enable'), 0.15, 256),
-    objectStore: share(settings.boolean('remote.log.storage.system.enable'), 0.15, 64),
+    objectStore: share(settings.boolean('remote.log.storage.system.enable'), 0.15, 256),
   }
 }
 

@@ -13,36 +13,69 @@ const idleMs = 1000
  * Chunks are therefore received into reused buffers, and copied just before they leave the thread.
  */
 export class DownloadBuffers {
+  readonly #totalBytesMax: number
+  /** The size of all reusable buffers, whether free or in use. */
+  #totalBytes = 0
   /** At most one per concurrent download. */
   readonly #freeBuffers: Buffer<ArrayBuffer>[] = []
   readonly #release = setTimeout(() => {
-    for (const { buffer } of this.#freeBuffers.splice(0)) buffer.transfer(0)
+    for (const each of this.#freeBuffers.splice(0)) this.#discard(each)
   }, idleMs).unref()
+
+  constructor(totalBytesMax = Infinity) {
+    this.#totalBytesMax = totalBytesMax
+  }
 
   /** Resolves with null if the body is shorter than `sizeBytes`. */
   async receive(body: Readable, sizeBytes: number): Promise<Payload | null> {
-    const isReused = sizeBytes >= mebibyte && sizeBytes <= reusedBytesMax
-    const target = isReused ? this.#take(sizeBytes) : Buffer.allocUnsafeSlow(sizeBytes)
-    let receivedBytes = 0
-    body.on('data', (piece: Buffer<ArrayBuffer>) => {
-      receivedBytes += piece.copy(target, receivedBytes)
-      // The HTTP parser gives each piece its own buffer. Freeing it now saves garbage collections.
-      if (piece.length === piece.buffer.byteLength) piece.buffer.transfer(0)
-    })
-    await finished(body)
-    if (receivedBytes !== sizeBytes) return null
-    if (!isReused) return target
-    const bytes = Buffer.allocUnsafeSlow(sizeBytes)
-    target.copy(bytes)
-    this.#freeBuffers.push(target)
+    const reused =
+      sizeBytes >= mebibyte && sizeBytes <= reusedBytesMax ? this.#take(sizeBytes) : null
+    if (reused === null) return readInto(Buffer.allocUnsafeSlow(sizeBytes), body, sizeBytes)
+    let received = null
+    try {
+      received = await readInto(reused, body, sizeBytes)
+    } finally {
+      // The stream of a failed download may still write to its buffer.
+      if (received === null) this.#totalBytes -= reused.length
+    }
+    if (received === null) return null
+    this.#freeBuffers.push(reused)
     this.#release.refresh()
+    const bytes = Buffer.allocUnsafeSlow(sizeBytes)
+    reused.copy(bytes)
     return bytes
   }
 
-  #take(sizeBytes: number): Buffer<ArrayBuffer> {
+  /** Returns null if another buffer would exceed the limit. */
+  #take(sizeBytes: number): Buffer<ArrayBuffer> | null {
     const spare = this.#freeBuffers.pop()
     if (spare !== undefined && spare.length >= sizeBytes) return spare
+    if (spare !== undefined) this.#discard(spare)
     // Chunks differ slightly in size, so rounding up lets the next one fit.
-    return Buffer.allocUnsafeSlow(Math.ceil(sizeBytes / mebibyte) * mebibyte)
+    const roundedBytes = Math.ceil(sizeBytes / mebibyte) * mebibyte
+    if (this.#totalBytes + roundedBytes > this.#totalBytesMax) return null
+    const buffer = Buffer.allocUnsafeSlow(roundedBytes)
+    this.#totalBytes += roundedBytes
+    return buffer
   }
+
+  #discard({ buffer }: Buffer<ArrayBuffer>): void {
+    this.#totalBytes -= buffer.byteLength
+    buffer.transfer(0)
+  }
+}
+
+async function readInto(
+  target: Buffer<ArrayBuffer>,
+  body: Readable,
+  sizeBytes: number,
+): Promise<Payload | null> {
+  let receivedBytes = 0
+  body.on('data', (piece: Buffer<ArrayBuffer>) => {
+    receivedBytes += piece.copy(target, receivedBytes)
+    // The HTTP parser gives each piece its own buffer. Freeing it now saves garbage collections.
+    if (piece.length === piece.buffer.byteLength) piece.buffer.transfer(0)
+  })
+  await finished(body)
+  return receivedBytes === sizeBytes ? target : null
 }

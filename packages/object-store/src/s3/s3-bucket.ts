@@ -105,7 +105,7 @@ export class S3Bucket {
   isLoadingCredentials = false
   readonly #config: S3StoreConfig
   readonly #clientConfig: S3ClientConfig
-  readonly #buffers = new DownloadBuffers()
+  readonly #buffers: DownloadBuffers
   #client: S3Client
   #reloadAtMs = 0
   #isBucketConfirmed = false
@@ -113,7 +113,8 @@ export class S3Bucket {
   /** Null until the store has rejected a quoted If-Match that was current. */
   #needsUnquotedEtag: boolean | null = null
 
-  constructor(config: S3StoreConfig) {
+  constructor(config: S3StoreConfig, reusedDownloadBytes = Infinity) {
+    this.#buffers = new DownloadBuffers(reusedDownloadBytes)
     this.#config = config
     this.#clientConfig = clientConfig(config)
     this.#client = new S3Client({ ...this.#clientConfig })

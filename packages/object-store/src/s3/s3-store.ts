@@ -11,6 +11,7 @@ import type { S3StoreConfig } from '@trimaran/config/object-store-config'
 import { SupervisedWorker, type WorkerFailure } from '@trimaran/runtime/threads/supervised-worker'
 import { CallQueue, type Work } from '../call-queue.ts'
 import { checkKey, checkPrefix } from '../key-check.ts'
+import { bufferLimits } from './buffer-limits.ts'
 import { environmentFor } from './credential-sources.ts'
 import type { Outcome, Payload, Progress, S3Call, S3Request, S3Results } from './s3-messages.ts'
 import { UploadWindow } from './upload-window.ts'
@@ -20,8 +21,6 @@ const runningMax = 64
 /** Smaller uploads bypass the upload window, so that manifests do not wait behind a backlog. */
 const largeUploadBytesMin = 256 * 1024
 const mebibyte = 1024 * 1024
-/** Reusing a few chunk-sized buffers avoids page faults, which cost more than the copy itself. */
-const spareBytesMax = 20 * mebibyte
 /** A worker that crashes at startup must not be restarted in a loop. */
 const restartBackoffMs = 1000
 /** Frequent scavenges free the socket's buffers, which would otherwise trigger full collections. */
@@ -37,15 +36,17 @@ export class S3Store implements ObjectStore {
   readonly #spareBuffers: ArrayBuffer[] = []
   readonly #worker: SupervisedWorker<Progress, Outcome>
   readonly #config: S3StoreConfig
+  readonly #limits: ReturnType<typeof bufferLimits>
   readonly #uploads: UploadWindow
   readonly #progressListeners = new Map<number, () => void>()
   #lastProgressId = 0
 
-  constructor(config: S3StoreConfig) {
+  constructor(config: S3StoreConfig, memoryBytes: number) {
     this.location = `s3://${config.bucket}/${config.prefix}`
     this.#calls = new CallQueue(runningMax, config.timeoutMs)
     this.#config = config
-    this.#uploads = new UploadWindow(config)
+    this.#limits = bufferLimits(memoryBytes)
+    this.#uploads = new UploadWindow(config, this.#limits.largeUploadBytes)
     const source = config.credentialSource
     const environment = source && { env: environmentFor(source, process.env) }
     const url = new URL(siblingModuleUrl(import.meta, 's3-worker'))
@@ -55,7 +56,7 @@ export class S3Store implements ObjectStore {
         new Worker(url, {
           name: 's3',
           execArgv: [],
-          workerData: config,
+          workerData: { config, reusedDownloadBytes: this.#limits.reusedDownloadBytes },
           resourceLimits,
           ...environment,
         }),
@@ -71,7 +72,8 @@ export class S3Store implements ObjectStore {
     const spare = await this.#call('PUT', key, build, totalBytes(parts))
     if (spare === null || spare.bytes.length < mebibyte) return
     this.#spareBuffers.push(spare.bytes.buffer)
-    while (totalBytes(this.#spareBuffers) > spareBytesMax) this.#spareBuffers.shift()
+    while (totalBytes(this.#spareBuffers) > this.#limits.spareUploadBytes)
+      this.#spareBuffers.shift()
   }
 
   putIf(key: string, bytes: Uint8Array, version: string | null): Promise<boolean> {
@@ -116,9 +118,14 @@ export class S3Store implements ObjectStore {
     if (verb === 'LIST') checkPrefix(key)
     else checkKey(key)
     const request = `${verb} ${this.location}${key}`
+    // A small upload takes as many connection slots as its part of the memory for small uploads.
+    const weight = Math.max(
+      1,
+      Math.ceil((runningMax * uploadBytes) / this.#limits.smallUploadBytes),
+    )
     const outcome = await (uploadBytes >= largeUploadBytesMin
       ? this.#uploads.run(request, this.#sender(build, this.#uploads), uploadBytes)
-      : this.#calls.run(request, this.#sender(build, this.#config)))
+      : this.#calls.run(request, this.#sender(build, this.#config), weight))
     if ('result' in outcome) return outcome.result as S3Results[C['kind']]
     throw new ObjectStoreError(outcome.reason, `${request} failed: ${outcome.problem}`)
   }

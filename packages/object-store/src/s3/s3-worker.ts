@@ -12,8 +12,11 @@ const backoffMs = 100
 /** A fast transfer completes without sending a progress message. */
 const progressIntervalMs = 100
 
-const config = workerData as S3StoreConfig
-const bucket = new S3Bucket(config)
+const { config, reusedDownloadBytes } = workerData as {
+  readonly config: S3StoreConfig
+  readonly reusedDownloadBytes: number
+}
+const bucket = new S3Bucket(config, reusedDownloadBytes)
 const running = new Map<number, AbortController>()
 
 async function attempt(call: S3Request, cancelled: AbortSignal): Promise<S3Result> {

@@ -19,9 +19,11 @@ const timerMaxMs = 2 ** 31 - 1
 export class UploadWindow {
   attemptTimeoutMs: number
   readonly #configured: Timeouts
+  readonly #windowBytesMax: number
   readonly #calls: CallQueue
 
-  constructor(configured: Timeouts) {
+  constructor(configured: Timeouts, windowBytesMax = Infinity) {
+    this.#windowBytesMax = Math.max(windowBytesMax, windowBytesMin)
     this.attemptTimeoutMs = configured.attemptTimeoutMs
     this.#configured = configured
     this.#calls = new CallQueue(windowBytesMin, configured.timeoutMs)
@@ -43,7 +45,8 @@ export class UploadWindow {
     const usedFraction = elapsedMs / Math.min(timeoutMs, attemptTimeoutMs)
     if (usedFraction > 1 / 2) calls.capacity = Math.max(windowBytesMin, calls.capacity / 2)
     // The window doubles per round of uploads, but only while it is what limits them.
-    else if (usedFraction < 1 / 4 && calls.hasWaitingCalls) calls.capacity += storedBytes
+    else if (usedFraction < 1 / 4 && calls.hasWaitingCalls)
+      calls.capacity = Math.min(calls.capacity + storedBytes, this.#windowBytesMax)
     // Scale by the time that a default chunk would take, since a short chunk may precede a full
     // one.
     const chunkFraction = usedFraction * Math.max(1, windowBytesMin / (storedBytes || Infinity))
