@@ -48,6 +48,8 @@ interface RequestState {
   readonly path: string
   readonly request: HttpRequest
   readonly signal: AbortSignal
+  /** Aborts `signal`, with the `HttpError` to send. */
+  readonly cancellation: AbortController
   /** Set once the input has been parsed. */
   permissions: readonly Permission[]
 }
@@ -58,6 +60,8 @@ export class Router {
   readonly #sessions: Sessions
   readonly #scopes: Scopes
   readonly #running = new Map<ConcurrencyLimit, number>()
+  /** Oldest first. */
+  readonly #streamCalls = new Set<RequestState>()
 
   constructor(environment: ConsoleEnvironment) {
     this.#environment = environment
@@ -72,10 +76,14 @@ export class Router {
     request: HttpRequest,
     signal: AbortSignal,
   ): Promise<HttpResponse> => {
+    const cancellation = new AbortController()
+    if (signal.aborted) cancellation.abort()
+    else signal.addEventListener('abort', () => cancellation.abort())
     const call: RequestState = {
       path: request.url.split('?', 1)[0] ?? '',
       request,
-      signal,
+      signal: cancellation.signal,
+      cancellation,
       permissions: [],
     }
     try {
@@ -86,12 +94,28 @@ export class Router {
     }
   }
 
+  /** The oldest stream is never cancelled, so any request can complete on its own. */
+  get canShedLoad(): boolean {
+    return this.#streamCalls.size > 1
+  }
+
+  /** Cancels the newest stream to free its memory. */
+  shedLoad(): void {
+    const message =
+      'This console is short of memory. Try again when other searches and downloads have finished, or raise memory.limit.bytes.'
+    if (this.canShedLoad)
+      [...this.#streamCalls].at(-1)?.cancellation.abort(new HttpError(503, message))
+  }
+
   close(): Promise<void> {
     return this.#scopes.close()
   }
 
   #errorToFailure({ path, permissions, signal }: RequestState, error: unknown): ErrorBody {
-    const httpError = toHttpError(error, permissions)
+    const httpError = toHttpError(
+      signal.reason instanceof HttpError ? signal.reason : error,
+      permissions,
+    )
     if (httpError !== null) return toErrorBody(httpError)
     if (!signal.aborted) this.#environment.onInternalError(path, error)
     return { status: 500, error: 'Internal error in the console. See its log for details.' }
@@ -272,6 +296,8 @@ export class Router {
     lines: AsyncIterable<unknown>,
   ): Promise<HttpResponse> {
     const iterator = lines[Symbol.asyncIterator]()
+    this.#streamCalls.add(call)
+    call.signal.addEventListener('abort', () => this.#streamCalls.delete(call))
     // The route's `finally` must run even if the body is never read.
     call.signal.addEventListener('abort', () => void iterator.return?.().catch(() => {}))
     const first = await iterator.next()
@@ -279,9 +305,12 @@ export class Router {
     async function* body(): AsyncGenerator<string> {
       try {
         for (let line = first; line.done !== true; line = await iterator.next()) {
+          call.signal.throwIfAborted()
           if (identity.hasEnded()) throw sessionHasEnded()
           yield `${jsonText(line.value)}\n`
         }
+        // A cancelled stream must not look complete.
+        call.signal.throwIfAborted()
       } catch (error) {
         yield `${jsonText(failed(error))}\n`
       }

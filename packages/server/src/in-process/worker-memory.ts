@@ -16,17 +16,40 @@ export const workerResourceLimits = (budgetBytes: number, heapMbMax: number): Re
   maxYoungGenerationSizeMb: budgetBytes < ampleBytes ? 3 : 16,
 })
 
+function usedBytes(): number {
+  const { used_heap_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics()
+  return heapBytes + bufferBytes
+}
+
 /** Collects this thread's garbage whenever it may have reached an eighth of the budget. */
 export function limitWorkerGarbage(budgetBytes: number): void {
   if (budgetBytes >= ampleBytes) return
   const garbageBytesMax = Math.max(budgetBytes / 8, 6 * MiB)
   let liveBytes = Infinity
   setInterval(() => {
-    const { used_heap_size: heapBytes, external_memory: bufferBytes } = getHeapStatistics()
-    const bytes = heapBytes + bufferBytes
+    const bytes = usedBytes()
     liveBytes = Math.min(liveBytes, bytes)
     if (bytes < liveBytes + garbageBytesMax) return
     collector()()
     liveBytes = bytes
   }, checkIntervalMs).unref()
+}
+
+/** Enough for an idle console and two ordinary searches, even on the smallest node. */
+const liveBytesMin = 48 * MiB
+
+/** Cancels requests, one per check, while this thread's live memory exceeds the budget. */
+export function shedLoadAboveBudget(
+  budgetBytes: number,
+  load: { readonly canShedLoad: boolean; shedLoad(): void },
+): void {
+  if (budgetBytes === Infinity) return
+  const isAboveBudget = (): boolean => usedBytes() > Math.max(budgetBytes, liveBytesMin)
+  setInterval(() => {
+    if (!load.canShedLoad) return
+    // Garbage must not cost a request. V8 frees buffers in the background, and finishes that at
+    // the start of the next collection.
+    for (let count = 0; count < 2 && isAboveBudget(); count++) collector()()
+    if (isAboveBudget()) load.shedLoad()
+  }, 2 * checkIntervalMs).unref()
 }

@@ -13,7 +13,7 @@ import { type HostPort, must } from '@trimaran/common'
 import type { RegistryResponse } from '@trimaran/registry/exchange'
 import { RegistryClientError, type RegistryTransport } from '@trimaran/registry/rest-client'
 import { connect, lowerThreadPriority } from '../../in-process/dial.ts'
-import { limitWorkerGarbage } from '../../in-process/worker-memory.ts'
+import { limitWorkerGarbage, shedLoadAboveBudget } from '../../in-process/worker-memory.ts'
 import type { BodyChunk, FromWorker, ResponseHead, ToWorker, WorkerData } from './messages.ts'
 
 const { settings, policy, sessions, mechanisms, bootstrapServers, hasRegistry, budgetBytes } =
@@ -90,6 +90,7 @@ async function handleRequest(request: HttpRequest, port: MessagePort): Promise<v
 
 lowerThreadPriority()
 limitWorkerGarbage(budgetBytes)
+shedLoadAboveBudget(budgetBytes, router)
 parent.on('message', (message: ToWorker) => {
   if (message.kind === 'ping') send({ kind: 'pong' })
   else void handleRequest(message.request, message.port)
