@@ -320,6 +320,17 @@ export class NodeHost {
     return this.#links.ensureLink(nodeId)
   }
 
+  #tieringOptions() {
+    const { config, logEvent } = this.#options
+    return {
+      objectStore: this.#objectStore,
+      objectStoreProblem: config.objectStoreProblem,
+      sourceObjectStore: this.#sourceStore,
+      configuredCredentials: configuredCredentials(config.properties, logEvent),
+      mayBeClone: this.#copyGuard?.isCopied || this.#copyGuard?.isMoved,
+    }
+  }
+
   start(voters: readonly VoterAddress[]): ClusterNode {
     const { config, clusterId, clock, random, logEvent, onFatal, faults } = this.#options
     const { identity, disk, ballast, durable, store, logDirectory, journal } = this.#storage
@@ -346,11 +357,7 @@ export class NodeHost {
       clock: faults?.clock ?? clock,
       random,
       threads: this.#threads,
-      objectStore: this.#objectStore,
-      objectStoreProblem: config.objectStoreProblem,
-      sourceObjectStore: this.#sourceStore,
-      configuredCredentials: configuredCredentials(config.properties, logEvent),
-      mayBeClone: this.#copyGuard?.isCopied || this.#copyGuard?.isMoved,
+      ...this.#tieringOptions(),
       ...(this.#zeroCopy.isEnabled && { zeroCopy: this.#zeroCopy }),
       disk,
       ...(ballast && { ballast }),
