@@ -41,7 +41,7 @@ const deletionMutations = {
     rule: 'trimaran verify does not read the objects of tiered topics',
     edits: [replication('audits')('if (partition.config.tiering === undefined) return', 'return')],
     test: testIn('broker/test/tier/tier-lost-objects.test.ts')(
-      'objects that return after a rebuild are not swept, and verify lists them again',
+      'a loss is reported across a failover, until the records are deleted',
     ),
     isBeyondSeeds: true,
   },
@@ -53,7 +53,7 @@ const deletionMutations = {
     'after tiering is disabled, a new replica makes the others delete their older records',
     replication('disabling')('if (replicas.length > 1)', 'if (false)'),
   ),
-}
+} satisfies Record<string, Mutation>
 
 const restoreMutations = {
   restoresHalfTransaction: inRecovery(
