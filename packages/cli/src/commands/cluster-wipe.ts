@@ -54,14 +54,17 @@ const statusTimeoutMs = 3_000
  */
 async function requireStopped(directory: string, state: LocalClusterState): Promise<void> {
   for (const node of state.nodes) {
-    const ports = [node.nodePort, node.httpPort]
-    const bindErrors = await Promise.all(ports.map(port => probePort(port)))
-    if (!bindErrors.includes('EADDRINUSE')) continue
+    const probeBoundPorts = (): Promise<boolean[]> =>
+      Promise.all(
+        [node.nodePort, node.httpPort].map(async port => (await probePort(port)) === 'EADDRINUSE'),
+      )
+    if (!(await probeBoundPorts()).includes(true)) continue
     const status = await fetchStatus(node, statusTimeoutMs)
-    // A paused node holds both ports without responding. Another cluster may use the same ports.
+    // Another cluster may use the same ports. Without a response, probe again: a paused node still
+    // holds both ports, but one that was exiting has released them.
     const mayBeRunning =
       status === null
-        ? bindErrors.every(code => code === 'EADDRINUSE')
+        ? !(await probeBoundPorts()).includes(false)
         : status.clusterId === state.clusterId
     if (mayBeRunning)
       throw new CliError(
