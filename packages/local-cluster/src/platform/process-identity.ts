@@ -129,7 +129,7 @@ function readFromCim(pid: number): ProcessInfo | null {
 /** Allows for PowerShell's first start on a busy machine. */
 const queryTimeoutMs = 30_000
 
-/** Throws if the query fails, because assuming either answer could kill or delete the wrong thing. */
+/** Throws if the query fails, because a guess could kill a program or delete a node's data. */
 function runQuery(pid: number, program: string, args: string[], variables = {}): string {
   const { spawnSync } = process.getBuiltinModule('node:child_process')
   const { error, status, signal, stdout, stderr } = spawnSync(program, args, {

@@ -9,7 +9,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
 
-/** Holds the random part of the pipe's name, which keeps other users from creating the pipe first. */
+/** Holds the random part of the pipe's name, so that no other user can create the pipe first. */
 const pipeIdFile = (nodePath: string): string => join(nodePath, '.stop-pipe')
 const pipePath = (pid: number, id: string): string => `\\\\.\\pipe\\trimaran-${pid}-${id}`
 
