@@ -19,7 +19,9 @@ test('a checkout with core.autocrlf=true, the default on Windows, changes no fil
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-crlf-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   // A hook's variables would point git at the real repository.
-  const env = Object.fromEntries(Object.entries(process.env).filter(([key]) => !/^GIT_/.test(key)))
+  const env = Object.fromEntries(
+    Object.entries(process.env).filter(([key]) => !key.startsWith('GIT_')),
+  )
   const git = (...args: string[]) =>
     execFileSync('git', ['-c', 'core.autocrlf=true', ...args], {
       cwd: directory,
