@@ -117,14 +117,15 @@ export class SchemaStore {
     // nothing, and must not wait behind writes that cannot replicate.
     await this.catchUp()
     await this.#rewriteLostRecords()
+    const { catalog } = this
     const { records, newId, result } = await this.#writeBatches(decide)
-    if (newId !== undefined) await this.#checkpointNewId(newId.id)
+    if (newId !== undefined) await this.#checkpointNewId(newId.id, catalog)
     else if (records.length === 0) await this.#tryCheckpoint()
     return result
   }
 
   /** A client may use the ID once it has the response, so its loss must be detectable by then. */
-  async #checkpointNewId(id: number): Promise<void> {
+  async #checkpointNewId(id: number, beforeWrite: SchemaCatalog): Promise<void> {
     const deadlineMs = this.#ports.clock.monotonicMs() + requestTimeoutMs
     const read = (): Promise<void> => this.#readToEnd(deadlineMs)
     const { nextOffset } = this.#reader.view
@@ -133,7 +134,8 @@ export class SchemaStore {
         throw error instanceof TransientError ? this.#unknownOutcome(error.message) : error
       },
     )
-    if (!this.catalog.state.knowsId(id)) throw this.#unknownOutcome('the topic has lost records')
+    if (this.catalog !== beforeWrite && !this.catalog.state.knowsId(id))
+      throw this.#unknownOutcome('the topic has lost records')
   }
 
   /**
