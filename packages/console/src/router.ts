@@ -102,7 +102,8 @@ export class Router {
   /** Cancels the newest stream to free its memory. */
   shedLoad(): void {
     const message =
-      'This console is short of memory. Try again when other searches and downloads have finished, or raise memory.limit.bytes.'
+      'This console is short of memory. Try again when other searches and downloads have ' +
+      'finished, or raise memory.limit.bytes.'
     if (this.canShedLoad)
       [...this.#streamCalls].at(-1)?.cancellation.abort(new HttpError(503, message))
   }

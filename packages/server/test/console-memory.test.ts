@@ -11,7 +11,8 @@ test('the console cancels its newest streams when they exceed its memory share',
   await using cluster = await startCluster({ nodes: 1, console: true, config })
   await cluster.createTopic({ name: 'large', configs: { 'max.message.bytes': '16000000' } })
   await cluster.produce('large', { value: Buffer.alloc(valueBytes) })
-  const url = `${cluster.consoleUrl}/api/v1/record/bytes?topic=large&partition=0&offset=0&part=value`
+  const query = 'topic=large&partition=0&offset=0&part=value'
+  const url = `${cluster.consoleUrl}/api/v1/record/bytes?${query}`
   const open = () =>
     new Promise<IncomingMessage>((resolve, reject) => void get(url, resolve).on('error', reject))
   /** Returns the number of bytes, or the error that ended the download. */
