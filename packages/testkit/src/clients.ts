@@ -216,10 +216,10 @@ export class Clients {
       factories[kind] = (options?: object) => {
         const defaults = kind === 'consumer' && isFast ? consumerDefaults(options ?? {}) : {}
         const merged = deepMerge(defaults, options ?? {})
-        const [client, close]: [unknown, CloseFunction] =
+        const { client, close } =
           kind === 'consumer' && isKafkajs
             ? createClosableConsumer(create, deepMerge({ retry: common['retry'] }, merged))
-            : [create(merged), () => call(client, 'disconnect')]
+            : withDisconnect(create(merged))
         this.#closers.push(close)
         if (kind === 'consumer') this.errors.watch(client, extractGroupId(options), isKafkajs)
         return client
@@ -241,6 +241,8 @@ const hasAll = (methods: Fields | undefined, names: readonly string[]): boolean 
 
 const call = async (client: unknown, method: string, ...args: unknown[]): Promise<unknown> =>
   ((client as Fields)[method] as (...args: unknown[]) => unknown)(...args)
+
+const withDisconnect = (client: unknown) => ({ client, close: () => call(client, 'disconnect') })
 
 /** The prototype is not compared with Object.prototype, since Jest gives each test file its own. */
 function isPlain(value: unknown): value is Fields {

@@ -18,7 +18,7 @@ interface Consumer {
 export function createClosableConsumer(
   create: (options: object) => unknown,
   options: Options,
-): [consumer: unknown, close: () => Promise<unknown>] {
+): { readonly client: unknown; readonly close: () => Promise<unknown> } {
   let isClosed = false
   let explicitConnects = 0
   let joining: PromiseWithResolvers<void> | null = null
@@ -31,7 +31,7 @@ export function createClosableConsumer(
     return Promise.all([consumer.disconnect(), joining?.promise])
   }
   // A test double may have no events.
-  if (consumer?.events === undefined) return [consumer, close]
+  if (consumer?.events === undefined) return { client: consumer, close }
 
   const [connect, run] = [consumer.connect.bind(consumer), consumer.run.bind(consumer)]
   consumer.connect = () => {
@@ -60,5 +60,5 @@ export function createClosableConsumer(
   consumer.on(events.FETCH_START, crashIfClosed)
   consumer.on(events.GROUP_JOIN, endJoin)
   consumer.on(events.CRASH, endJoin)
-  return [consumer, close]
+  return { client: consumer, close }
 }
