@@ -3,7 +3,8 @@
  *
  * To compare with Kafka, set TRIMARAN_ORDER_BOOTSTRAP to an empty cluster of two brokers, each with
  * two log directories and the `config` below. Kafka's brokers apply metadata changes
- * asynchronously, so those reads are repeated there.
+ * asynchronously, so those reads are repeated there. Delegation tokens are covered in
+ * token-request-order.test.ts.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
