@@ -1,7 +1,7 @@
 /**
  * A snapshot's lineage lists the epochs of the entries that it replaces. Voters that were restored
- * from a backup reuse epochs and offsets, so without it a follower could not tell whether a snapshot
- * continues its committed entries.
+ * from a backup reuse epochs and offsets, so without it a follower could not tell whether a
+ * snapshot continues its committed entries.
  */
 import type { Offset, QuorumEpoch, Uuid } from '@trimaran/common'
 import type { LogView } from './log-view.ts'
