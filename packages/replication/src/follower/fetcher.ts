@@ -455,6 +455,8 @@ export class ReplicaFetcher {
       this.#context.throttles.follower.recordUsage(followed, result.records.length)
     if (result.records.length > 0 && this.#waitsForDirectory(followed)) return
     const applied = this.#options.apply(partition, follower, requested, result)
+    // A repair has replaced the log, so this entry must not be fetched again.
+    if (this.#find(partition) !== followed) return
     switch (applied) {
       case 'again':
         followed.failures = 0
