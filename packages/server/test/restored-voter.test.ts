@@ -134,6 +134,44 @@ test('a replica that cannot read the batch to compare is rebuilt', async () => {
   expect(strayReasons(nodes, 3)).toEqual(['damaged'])
 })
 
+test('a rebuilt replica never fetches from a position of its quarantined log', async () => {
+  const nodes = await forkedCluster(2, 2, [1, 3])
+  const { replicaFetches } = nodes.node(1).broker.replicas
+  const fetch = replicaFetches.fetch.bind(replicaFetches)
+  const offsets = []
+  replicaFetches.fetch = request => {
+    offsets.push(...request.partitions.map(({ fetchOffset }) => fetchOffset))
+    return fetch(request)
+  }
+  nodes.start(3, ids)
+  corruptLastBatch(nodes, 3)
+  await nodes.until(() => nodes.partition('events').isr.includes(3))
+  await nodes.run(5000)
+  expect(new Set(offsets.slice(offsets.indexOf(0)))).toEqual(new Set([0, 5]))
+})
+
+test('a restarted broker does not serve a session that names its previous process', async () => {
+  const nodes = await startedCluster(ids, {})
+  const { incarnationId } = nodes.node(1).image.brokers.get(1)
+  nodes.kill(1)
+  nodes.start(1, ids)
+  const request = { replicaId: 3, sessionId: 1, sessionEpoch: 0, maxWaitMs: 0 }
+  const responses = []
+  // Until it has registered, the broker's own metadata name that process too.
+  nodes.onTheWay = (_from, _to, frame) => {
+    const { broker, image } = nodes.node(1)
+    if (broker && image.brokers.get(1)?.incarnationId === incarnationId) {
+      const empty = { partitions: [], forgotten: [], diskState: 'ok', fullLogDirs: [] }
+      const fetch = { ...request, ...empty, leaderIncarnationId: incarnationId }
+      responses.push(broker.replicas.replicaFetches.fetch(fetch))
+    }
+    return frame
+  }
+  await nodes.until(() => nodes.node(1).hasBeenAdmitted)
+  const outcomes = (await nodes.settle(Promise.all(responses))).map(each => each.sessionUnknown)
+  expect(new Set(outcomes)).toEqual(new Set([true]))
+})
+
 test('a replica stays out of the ISR while the leader cannot read the batch', async () => {
   const nodes = await forkedCluster(2, 2, [1, 3])
   // A restart empties the tail cache.

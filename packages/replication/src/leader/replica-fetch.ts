@@ -20,6 +20,7 @@ import type {
 import type { LeaderSide } from './leader-side.ts'
 
 type Context = Services<
+  | 'brokerEpoch'
   | 'brokerId'
   | 'clock'
   | 'fullDisks'
@@ -66,8 +67,10 @@ export class ReplicaFetches {
    */
   #isForOtherProcess({ leaderIncarnationId }: ReplicaFetchRequest): boolean {
     if (leaderIncarnationId === null) return false
-    const { table, brokerId } = this.#context
-    return leaderIncarnationId !== table.image.brokers.get(brokerId)?.incarnationId
+    const { table, brokerId, brokerEpoch } = this.#context
+    const broker = table.image.brokers.get(brokerId)
+    // Until this process has registered, its own metadata name an earlier one.
+    return broker?.incarnationId !== leaderIncarnationId || broker.epoch !== brokerEpoch()
   }
 
   /**
