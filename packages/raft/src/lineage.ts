@@ -29,7 +29,8 @@ export function extendLineage(previous: Lineage, log: LogView, endOffset: Offset
 export function lacksCommitted(lineage: Lineage, committed: CommittedPosition): boolean {
   const [first, last] = [lineage[0], lineage.at(-1)]
   if (!first || !last || committed.endOffset === 0) return false
-  if (committed.epoch < first[0] || committed.epoch > last[0]) return false
+  if (committed.epoch < first[0]) return false
+  if (committed.epoch > last[0]) return committed.endOffset <= last[1]
   const match = lineage.find(([epoch]) => epoch === committed.epoch)
   if (match === undefined) return true
   const [, endOffset, incarnationId] = match

@@ -49,6 +49,8 @@ test.each([
   ['a prefix without an incarnation id', 4, 3, null, false],
   ['entries older than the lineage', 1, 1, 'process-1', false],
   ['entries after the snapshot', 5, 7, 'process-5', false],
+  ['a later epoch after the snapshot', 7, 8, 'process-7', false],
+  ['a later epoch within the snapshot', 7, 6, 'process-7', true],
   ['an epoch of another leader', 4, 3, 'other', true],
   ['the last epoch with another leader', 5, 5, 'other', true],
   ['an epoch that the snapshot skips', 3, 3, 'process-3', true],
