@@ -173,6 +173,16 @@ test('in a compacted topic no old value overwrites a newer one', async () => {
   expect(await contentOf('table')).toBe('a=0 b=0 gone=0 b=new c=2 gone= a=2 d=')
 })
 
+test.each(['outdated', 'unverified'])('an %s log is restored only by its path', async reason => {
+  const name = await topicWith(reason, 'a=1', { 'cleanup.policy': 'compact' })
+  const data = dataDirectory()
+  const folder = setAside(data, name, [batch('deleted=1')], { reason, firstOffset: 1 })
+  await restore(data, '--all')
+  expect(await contentOf(reason)).toBe('a=1')
+  await restore(folder)
+  expect(await contentOf(reason)).toBe('a=1 deleted=1')
+})
+
 test('an unknown topic is created, and internal topics are skipped', async () => {
   const data = dataDirectory()
   setAside(data, `lost-1.${otherId}`, [batch('a=1 b=2')], { reason: 'unknownTopic' })

@@ -141,9 +141,10 @@ function isSelected(
   { all }: RestoreOptions,
 ): boolean {
   if (isExplicitPath) return true
-  // An `outdated` directory is a replica that fell behind compaction and was rebuilt. The only
-  // records that it has and the partition lacks are those of keys that have since been deleted.
-  if (metadata.restoredAtMs !== null || metadata.reason === 'outdated') return false
+  // These replicas were rebuilt after compaction. Their records that the partition lacks include
+  // those of keys that have since been overwritten or deleted.
+  const isBehindCompaction = metadata.reason === 'outdated' || metadata.reason === 'unverified'
+  if (metadata.restoredAtMs !== null || isBehindCompaction) return false
   return all === true || containsLostRecords(metadata) || metadata.reason === 'unidentified'
 }
 
