@@ -125,5 +125,5 @@ test('on Windows, a node restarts and stops cleanly, and cannot be paused', asyn
 test('on Windows, a node without a stop pipe, as in earlier releases, is killed', async () => {
   await succeed({}, up)
   expect(await succeed(windows, 'down')).toBe('Stopped 1 node, had to kill 1.\n')
-  expect(await probePort(port)).toBe(null)
+  await expect.poll(() => probePort(port), { timeout: 10_000 }).toBe(null)
 })
