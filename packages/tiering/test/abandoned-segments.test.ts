@@ -1,3 +1,4 @@
+import { ObjectStoreError } from '@trimaran/common/object-store'
 import { expect, test } from 'vitest'
 import { rebuildSegments } from '../src/audit/rebuild.ts'
 import { forkTier, takeOverTiers } from '../src/ownership/takeover.ts'
@@ -133,4 +134,25 @@ test("a clone does not report its original's uploads", async () => {
   await world.run(3 * intervalMs)
   await clone.start().startAudits().world.run(twoRoundsMs)
   expect(clone.healthWarnings).toEqual([])
+})
+
+test('the warning ends with the topic', async () => {
+  const { world, cluster, warnings } = await rollBack(1)
+  await world.run(3 * twoRoundsMs)
+  expect(warnings()).toEqual(twoSegments)
+  await cluster.deleteTopic('orders')
+  expect(warnings()).toEqual([])
+})
+
+test('a search that is denied waits as long as a sweep before its retry', async () => {
+  const { world, cluster } = await rollBack(1)
+  const listedAtMs = []
+  cluster.interceptStore(async (call, method, key) => {
+    if (method !== 'list' || !key.endsWith('/segments/')) return call()
+    listedAtMs.push(world.clock.nowMs)
+    throw new ObjectStoreError('denied', 'Access denied.')
+  })
+  cluster.deleteDelayMs = 100 * intervalMs
+  await cluster.startAudits().world.run(10 * intervalMs)
+  expect(listedAtMs).toHaveLength(1)
 })

@@ -45,7 +45,7 @@ describe('a takeover', () => {
     await planTakeover(drill.context)
     await world.run(2 * intervalMs)
     const impatient = { ...drill.context, config: () => ({ taskIntervalMs: 1 }) }
-    await expect(takeOverTiers(impatient, drill.tier.id)).rejects.toThrow('has not expired')
+    await expect(takeOverTiers(impatient, drill.tier.id)).rejects.toThrow('its lease expires in')
     await world.run(3 * intervalMs)
     expect(await takeOver(drill)).toHaveLength(1)
   })
@@ -56,7 +56,7 @@ describe('a takeover', () => {
     await world.run(3 * intervalMs)
     clone.start()
     for (let attempt = 0; attempt < 2; attempt++) {
-      await expect(takeOver(clone)).rejects.toThrow('has not expired')
+      await expect(takeOver(clone)).rejects.toThrow('its lease expires in')
       await world.run(5 * intervalMs)
     }
     production.isStopped = true

@@ -42,6 +42,7 @@ export interface AuditedLeader {
 }
 
 interface Result {
+  readonly topicId: TopicId
   readonly leaderEpoch: LeaderEpoch
   readonly sequence: number
   readonly atMs: number
@@ -55,6 +56,8 @@ export class AbandonedUploads {
   readonly #leaders: () => AuditedLeader[]
   /** Keyed by `partitionKey`. */
   readonly #results = new Map<string, Result>()
+  /** By `partitionKey`: when the search last failed, so that it cannot hold up the others. */
+  readonly #failedAtMs = new Map<string, number>()
   #copies: { readonly ids: readonly string[]; readonly atMs: number } | null = null
   #tierId: string | null = null
   #failureLoggedMs = -Infinity
@@ -106,21 +109,26 @@ export class AbandonedUploads {
       this.#leaders().map(each => [partitionKey(each.topicId, each.partition), each]),
     )
     for (const key of this.#results.keys()) if (!leaders.has(key)) this.#results.delete(key)
+    for (const [key, atMs] of this.#failedAtMs) if (this.#isDue(atMs)) this.#failedAtMs.delete(key)
     if (!(await this.#attempt(this.#auditCopies(tier)))) return
-    for (const [key, leader] of leaders)
-      if (!(await this.#attempt(this.#auditPartition(tier, key, leader)))) return
+    for (const [key, leader] of leaders) {
+      if (this.#failedAtMs.has(key)) continue
+      const onFailure = () => this.#failedAtMs.set(key, this.#context.clock.monotonicMs())
+      if (!(await this.#attempt(this.#auditPartition(tier, key, leader), onFailure))) return
+    }
   }
 
   /**
    * Returns false if the pass should end. Failures are only logged, because the ownership check
    * reports outages, and the other audits report lost objects.
    */
-  async #attempt(work: Promise<void>): Promise<boolean> {
+  async #attempt(work: Promise<void>, onFailure?: () => void): Promise<boolean> {
     const { isStopped, logEvent, clock } = this.#context
     try {
       await work
     } catch (err) {
       if (!isOperationalError(err)) throw err
+      onFailure?.()
       if (!isStopped() && this.#isDue(this.#failureLoggedMs)) {
         this.#failureLoggedMs = clock.monotonicMs()
         logEvent('warn', 'the search for unreferenced uploads failed and will be retried', { err })
@@ -167,7 +175,13 @@ export class AbandonedUploads {
     // To a clone that is about to lose the lease, its original's uploads look abandoned.
     if (abandoned.length > 0) await this.#ownership.verify()
     logAbandonedSegments(this.#context, log, abandoned, last?.kept)
-    this.#results.set(key, { leaderEpoch, sequence: log.sequence, atMs: clock.monotonicMs(), kept })
+    this.#results.set(key, {
+      topicId,
+      leaderEpoch,
+      sequence: log.sequence,
+      atMs: clock.monotonicMs(),
+      kept,
+    })
   }
 
   async #findUnlisted(

@@ -2,6 +2,7 @@
  * After an undetected rollback or an unclean election, an unreferenced segment may be the last copy
  * of acknowledged records. Each sweep of a partition passes such segments on to the next one.
  */
+import type { TopicId } from '@trimaran/common'
 import type { Image, RemoteLog } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import type { OffsetRange } from '../deletion/rule.ts'
@@ -13,6 +14,11 @@ export interface KeptSegment extends OffsetRange {
 
 /** Keyed by segment key. The value is null for a segment that could not be compared yet. */
 export type KeptSegments = Map<string, KeptSegment | null>
+
+export interface KeptInPartition {
+  readonly topicId: TopicId
+  readonly kept: KeptSegments
+}
 
 /** Omits the segments that retention or uploads may have made obsolete since the sweep. */
 export const abandonedSegments = (
@@ -49,12 +55,12 @@ export function logAbandonedSegments(
 /** Each source is keyed by `partitionKey`. Warnings bypass topic ACLs, so they name no topic. */
 export function abandonedSegmentWarnings(
   image: Image,
-  sources: readonly ReadonlyMap<string, { readonly kept: KeptSegments }>[],
+  sources: readonly ReadonlyMap<string, KeptInPartition>[],
 ): string[] {
   const keys = new Set<string>()
   for (const partitions of sources) {
-    for (const [key, { kept }] of partitions) {
-      if (kept.size === 0) continue
+    for (const [key, { topicId, kept }] of partitions) {
+      if (kept.size === 0 || !image.topicsById.has(topicId)) continue
       const log = image.remoteLogs.get(key) ?? { startOffset: 0, endOffset: 0 }
       for (const segment of abandonedSegments(kept, log)) keys.add(segment.key)
     }

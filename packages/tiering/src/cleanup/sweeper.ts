@@ -15,7 +15,7 @@ import { isTransientError } from '../operational-error.ts'
 import type { DeletionPermit } from '../ownership/deletion-permit.ts'
 import type { Ownership } from '../ownership/ownership.ts'
 import { requireAccepted, brokerIdentity } from '../ownership/tier-updates.ts'
-import { abandonedSegments, type KeptSegments, logAbandonedSegments } from './kept-segments.ts'
+import { abandonedSegments, type KeptInPartition, logAbandonedSegments } from './kept-segments.ts'
 import { sweepPartition, type SweepPorts, sweepTopic } from './sweep.ts'
 
 /** Deletes up to 800 MiB of default chunks per second, at 6 % of S3's request limit per prefix. */
@@ -38,7 +38,7 @@ const concurrentTasksMax = 8
 const transientFailuresMax = 8
 const unknownKeysLoggedMax = 100
 
-interface Progress {
+interface Progress extends KeptInPartition {
   /** The sequence number and leader epoch at the last sweep. */
   readonly sequence: number
   readonly leaderEpoch: number
@@ -50,7 +50,6 @@ interface Progress {
   /** The sequence number in the previous round, and for how many rounds it has kept changing. */
   readonly seenSequence: number
   readonly busyRounds: number
-  readonly kept: KeptSegments
 }
 
 type Task = () => Promise<void>
@@ -82,7 +81,7 @@ export class Sweeper {
   }
 
   /** The segments that the last sweeps kept, keyed by `partitionKey`. */
-  get results(): ReadonlyMap<string, { readonly kept: KeptSegments }> {
+  get results(): ReadonlyMap<string, KeptInPartition> {
     return this.#progress
   }
 
@@ -192,6 +191,7 @@ export class Sweeper {
     const fullSweepRound = isFull ? round + fullSweepRounds : last.fullSweepRound
     const nextSweepRound = Math.min(round + 2 ** idleSweeps, fullSweepRound)
     this.#progress.set(key, {
+      topicId,
       sequence,
       leaderEpoch,
       idleSweeps,

@@ -1,6 +1,6 @@
 /**
- * Decides whether another cluster may still use a tier (its key prefix in the bucket). The clocks of
- * two clusters may differ by minutes, so a lease expires only after this broker has observed the
+ * Decides whether another cluster may still use a tier (its key prefix in the bucket). The clocks
+ * of two clusters may differ by minutes, so a lease expires only after this broker has observed the
  * same token for the whole duration of the lease.
  */
 import type { Tier } from '@trimaran/metadata'

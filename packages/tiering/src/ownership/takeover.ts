@@ -113,10 +113,13 @@ async function describeTarget(
 function requireStoppedOwner({ store }: TierContext, target: TakeoverTarget): void {
   const { tierId, forceReason, leaseRemainingMs } = target
   if (forceReason === null && leaseRemainingMs === 0) return
+  const retryAdvice =
+    `its lease expires in ${Math.ceil(leaseRemainingMs / 1000)} s. ` +
+    'Then repeat the command on the same broker'
   throw new TierError(
     'notOwner',
     `Another cluster may still use ${store.location}${tierId}/: ` +
-      `${forceReason ?? 'its lease has not expired'}. Nothing was changed. A drill needs no ` +
+      `${forceReason ?? retryAdvice}. Nothing was changed. A drill needs no ` +
       "takeover. To stop that cluster's uploads and delete its records anyway, add --force.",
   )
 }
