@@ -94,9 +94,17 @@ export class Router {
     }
   }
 
-  /** The oldest stream is never cancelled, so any request can complete on its own. */
   get canShedLoad(): boolean {
-    return this.#streamCalls.size > 1
+    return this.#streamToShed() !== undefined
+  }
+
+  /**
+   * The oldest stream of each route is never cancelled, so any request can complete on its own,
+   * even beside an idle live tail.
+   */
+  #streamToShed(): RequestState | undefined {
+    const calls = [...this.#streamCalls]
+    return calls.findLast(call => calls.find(({ path }) => path === call.path) !== call)
   }
 
   /** Cancels the newest stream to free its memory. */
@@ -104,8 +112,7 @@ export class Router {
     const message =
       'This console is short of memory. Try again when other searches and downloads have ' +
       'finished, or raise memory.limit.bytes.'
-    if (this.canShedLoad)
-      [...this.#streamCalls].at(-1)?.cancellation.abort(new HttpError(503, message))
+    this.#streamToShed()?.cancellation.abort(new HttpError(503, message))
   }
 
   close(): Promise<void> {

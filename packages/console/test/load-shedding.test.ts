@@ -17,7 +17,7 @@ test('lasting memory pressure cancels the newest streams, and lets the oldest fi
     pollerIdentity: null,
     clientOptionsFor: () => ({ bootstrapServers: 'unused.invalid:9092' }),
     onInternalError: (_path, error) => expect.unreachable(String(error)),
-    extraRoutes: { numbers },
+    extraRoutes: { numbers, tail: numbers },
   })
   const ended = new AbortController()
   onTestFinished(() => ended.abort())
@@ -25,9 +25,10 @@ test('lasting memory pressure cancels the newest streams, and lets the oldest fi
   const open = () => router.handleRequest(request, ended.signal)
   const read = async ({ body }) => (await Array.fromAsync(body)).map(line => JSON.parse(line))
 
+  const tail = await router.handleRequest({ ...request, url: '/api/v1/tail' }, ended.signal)
   const [oldest, ...others] = [await open(), await open(), await open()]
   for (let check = 0; check < 5; check++) router.shedLoad()
-  expect(await read(oldest)).toEqual([1, 2])
+  for (const each of [tail, oldest]) expect(await read(each)).toEqual([1, 2])
   for (const each of others)
     expect(await read(each)).toEqual([{ status: 503, error: expect.stringMatching(/of memory/) }])
 })
