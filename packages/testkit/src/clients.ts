@@ -218,7 +218,7 @@ export class Clients {
         const merged = deepMerge(defaults, options ?? {})
         const { client, close } =
           kind === 'consumer' && isKafkajs
-            ? createClosableConsumer(create, deepMerge({ retry: common['retry'] }, merged))
+            ? createClosableConsumer(create, merged, common['retry'])
             : withDisconnect(create(merged))
         this.#closers.push(close)
         if (kind === 'consumer') this.errors.watch(client, extractGroupId(options), isKafkajs)

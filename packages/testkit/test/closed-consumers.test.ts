@@ -37,6 +37,7 @@ test('a kafkajs consumer that is joining its group does not outlive a reset', as
   hold.release()
   await Promise.all([resetting, running])
   expect(await outcome).toBe('stopped')
+  expect(cluster.groupIds()).toEqual([])
 })
 
 test('a kafkajs consumer that is about to restart does not outlive a reset', async () => {

@@ -42,7 +42,7 @@ async function stopWithLag(consumer, topic: string): Promise<void> {
 /** Shortens the time that `verify` waits for a stopped consumer to return. */
 function verify(): Promise<void> {
   cluster.waitMs = 100
-  return cluster.faults.verify()
+  return cluster.faults.verify().finally(() => (cluster.waitMs = waitMs))
 }
 
 describe('verify', () => {
@@ -91,6 +91,18 @@ describe('verify', () => {
     },
   )
 
+  test('accepts an application that restarts with a new group ID', async () => {
+    cluster.faults.inject('crash-before-commit')
+    const crashed = cluster.connect(Kafka).consumer({ groupId: 'billing-1' })
+    await crashed.subscribe({ topic: 'orders', fromBeginning: true })
+    await crashed.run({ eachMessage: async () => {} })
+    await expect.poll(() => cluster.faults.status().state, { timeout: waitMs }).toBe('crashed')
+    await cluster.disconnect()
+    await cluster.faults.recover()
+    await consume('billing-2', 'orders')
+    await expect(verify()).resolves.toBeUndefined()
+  })
+
   test('detects a stopped group whose requests have left the request log', async () => {
     cluster.faults.inject('eviction')
     await stopWithLag(await consume('billing', 'orders'), 'orders')
@@ -122,6 +134,14 @@ describe('aborted-input', () => {
     await expect(verify()).rejects.toThrow('aborted records of topic refunds')
     for (const topic of ['orders', 'refunds'])
       expect(await cluster.records(topic, { isolation: 'read_uncommitted' })).toHaveLength(2)
+  })
+
+  test('checks a later stage of a pipeline that the scope names', async () => {
+    cluster.faults.inject('aborted-input', { clientId: 'mailing' })
+    await consume('billing', 'orders')
+    await send('invoices')
+    await consume('mailing', 'invoices', { readUncommitted: true })
+    await expect(verify()).rejects.toThrow('aborted records of topic invoices')
   })
 
   test.for([

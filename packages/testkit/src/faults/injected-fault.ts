@@ -107,6 +107,7 @@ export class InjectedFault {
     // This saves waiting for the sessions of the crashed members to expire.
     await this.evictMembers()
     this.note('the application restarts')
+    this.consumers.onRestart()
     this.#expect([{ api: 'fetch' }], restartMsMax)
     this.state = 'fired'
   }
@@ -245,7 +246,10 @@ export class InjectedFault {
   /** Repeats the fault for each further input topic. A test may read the output in any way. */
   async #checkFetch(exchange: Exchange, delivered: readonly string[]): Promise<void> {
     const inputs = delivered.filter(
-      topic => this.#scope.topics !== undefined || this.consumers.isInput(topic),
+      topic =>
+        this.#scope.topics !== undefined ||
+        this.#triggerTopics.has(topic) ||
+        this.consumers.isInput(topic),
     )
     const added = inputs.filter(topic => !this.#triggerTopics.has(topic))
     if (added.length > 0 && !this.isCancelled) await this.#fire(exchange, added)

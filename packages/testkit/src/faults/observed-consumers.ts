@@ -17,6 +17,8 @@ interface ObservedGroup {
   /** The coordinator forgets the topics of an empty group that has committed nothing. */
   readonly topics: Set<string>
   readonly hasJoinedBeforeFault: boolean
+  /** True from a restart until the group is used again, because its ID may be random. */
+  mayBeReplaced: boolean
   responseCount: number
   /** By the cluster's clock, which also expires sessions. */
   lastResponseMs: number
@@ -45,6 +47,10 @@ export class ObservedConsumers {
     return this.#isOutput.get(topic) !== true
   }
 
+  onRestart(): void {
+    for (const group of this.#groups.values()) group.mayBeReplaced = true
+  }
+
   onRequest({ api, groups, topics, clientId }: LoggedRequest, isArmed: boolean): void {
     if (api === 'produce') for (const { topic } of topics) this.#classify(topic, this.#hasDelivered)
     if (!memberApis.has(api)) return
@@ -54,10 +60,12 @@ export class ObservedConsumers {
         clientIds: new Set(),
         topics: new Set(),
         hasJoinedBeforeFault: isArmed,
+        mayBeReplaced: false,
         responseCount: 0,
         lastResponseMs: this.#cluster.clock.nowMs(),
       }
       group.clientIds.add(clientId)
+      if (api !== 'heartbeat') group.mayBeReplaced = false
       this.#groups.set(id, group)
     }
   }
@@ -130,7 +138,9 @@ export class ObservedConsumers {
     // A test's consumer reads the output, or inspects the application's input after the fault.
     return stopped.filter(group =>
       this.#lagging(group).some(
-        topic => this.isInput(topic) && (group.hasJoinedBeforeFault || !isConsumedByOthers(topic)),
+        topic =>
+          this.isInput(topic) &&
+          ((group.hasJoinedBeforeFault && !group.mayBeReplaced) || !isConsumedByOthers(topic)),
       ),
     )
   }
