@@ -32,7 +32,7 @@ test('a topic that only the lost voters knew is quarantined, and can be restored
   await operator.follow('Recover from quorum loss')
   await operator.run('trimaran cluster restart 2; trimaran cluster restart 3')
   await operator.untilStatus(
-    /^RECORDS QUARANTINED: 2 partitions[^]*the topic was not in the metadata/,
+    /^RECORDS QUARANTINED: 2 partitions[^]*the topic was not in the metadata \(if you deleted/,
   )
   expect(await operator.follow('Restore quarantined records')).toContain('Restored 100 records.')
   expect((await operator.values('later')).toSorted((a, b) => a - b)).toEqual(seq(1, 100))

@@ -32,6 +32,9 @@ export interface NodeStrays {
 /** The summary lists at most this many quarantined logs. */
 const listedMax = 5
 
+/** A node that was restored from a backup cannot tell a deleted topic from a lost one. */
+const deletedTopicHint = ' (if you deleted it, use trimaran strays delete)'
+
 export const offsetsText = (stray: Pick<StrayStatus, 'firstOffset' | 'endOffset'>): string | null =>
   stray.firstOffset === null || stray.endOffset === null
     ? null
@@ -50,7 +53,8 @@ export function lostRecordLines(nodes: readonly NodeStrays[]): string[] {
   const lines = losses.slice(0, listedMax).map(loss => {
     const offsets = offsetsText(loss)
     const partitionText = `${loss.topic}-${loss.partition}${offsets === null ? '' : `, offsets ${offsets},`}`
-    return `  ${partitionText} on node ${loss.id}: ${strayReasonTexts[loss.reason]}`
+    const hint = loss.reason === 'unknownTopic' ? deletedTopicHint : ''
+    return `  ${partitionText} on node ${loss.id}: ${strayReasonTexts[loss.reason]}${hint}`
   })
   return [
     `RECORDS QUARANTINED: ${formatCount(partitions.size, 'partition')} lost committed records, which can be restored`,

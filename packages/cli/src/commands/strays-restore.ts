@@ -32,7 +32,7 @@ import {
 import { resolveClientSecurity } from '../find-cluster.ts'
 import type { PropertyOptions } from '../program/command-line-properties.ts'
 import { planJson, planLines } from '../strays/plan-text.ts'
-import { skippedTailsWarning } from '../strays/skipped-tails.ts'
+import { skippedTailsWarning, skippedUnverifiedWarning } from '../strays/skipped-tails.ts'
 import { fetchTargetTopic, TargetReader } from '../strays/target-topic.ts'
 import { TargetWriter } from '../strays/target-writer.ts'
 import { type ConfirmOptions, noStraysMessage } from './strays.ts'
@@ -110,8 +110,9 @@ export async function restore(
   ))
     process.stderr.write(`${internalAdvice(topic)}\n`)
   const selected = new Set(selectedLogs.flatMap(({ directories }) => directories))
-  const warning = skippedTailsWarning(found.directories.filter(each => !selected.has(each)))
-  if (warning !== null) printWarning(warning)
+  const skipped = found.directories.filter(each => !selected.has(each))
+  for (const warning of [skippedTailsWarning(skipped), skippedUnverifiedWarning(skipped)])
+    if (warning !== null) printWarning(warning)
   const unrestoredCount = selected.size - done.length
   if (unrestoredCount === 0 || options.dryRun === true) return
   const unrestoredText = formatCount(

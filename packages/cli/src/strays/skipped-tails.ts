@@ -1,7 +1,7 @@
 /**
- * Warns about the log tails that `strays restore` skips by default. When a replica truncates its
- * log after a failover, it keeps the removed records in a `*-stray` directory with the reason
- * `tail`.
+ * Warns about the directories that `strays restore` skips although they may hold acknowledged
+ * records. When a replica truncates its log after a failover, it keeps the removed records in a
+ * `*-stray` directory with the reason `tail`.
  */
 import { formatCount } from '@trimaran/common/tool'
 import { QuarantinedLog } from './quarantined-log.ts'
@@ -35,6 +35,20 @@ export function skippedTailsWarning(skipped: readonly StrayDirectory[]): string 
     'These records are not known to be committed, but they may have been acknowledged to producers.',
     'A directory can expire after only one day if its node is low on disk space or has many stray directories.',
     'To restore the records, run this command again with --all (add --dry-run to preview).',
+  ].join('\n')
+}
+
+/** Without this warning, `--all --dry-run` would suggest that such a log is safe to delete. */
+export function skippedUnverifiedWarning(skipped: readonly StrayDirectory[]): string | null {
+  const paths = skipped
+    .filter(({ metadata }) => metadata.reason === 'unverified' && metadata.restoredAtMs === null)
+    .map(({ path }) => `  ${path}`)
+  if (paths.length === 0) return null
+  return [
+    `Skipped ${formatCount(paths.length, 'log')} that could not be compared with the leader after a restore:`,
+    ...paths,
+    'They can have lost records only if voters were restored with their quorum folders. Otherwise, delete them.',
+    'To compare or restore one, specify its path. A restore also revives the keys that were deleted since.',
   ].join('\n')
 }
 
