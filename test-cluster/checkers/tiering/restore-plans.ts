@@ -17,7 +17,8 @@ export class RestorePlans {
   readonly #bucket: MemoryObjectStore
   readonly #logs: ReplicatedLogs
   readonly #verifier: RemoteLogVerifier
-  readonly #verifiedBackups = new Set<string>()
+  /** The offsets in each verified backup, by its key. */
+  readonly #backups = new Map<string, Set<Offset>>()
 
   constructor(bucket: MemoryObjectStore, logs: ReplicatedLogs) {
     this.#bucket = bucket
@@ -53,11 +54,11 @@ export class RestorePlans {
   }
 
   async #checkBackup(log: CommittedLog, key: string): Promise<void> {
-    if (this.#verifiedBackups.has(key)) return
-    this.#verifiedBackups.add(key)
+    if (this.#backups.has(key)) return
+    const offsets = new Set<Offset>()
+    this.#backups.set(key, offsets)
     const backup = await readPartitionBackup(this.#bucket, key)
     const chunks = chunksOf(backup)
-    const offsets = new Set<Offset>()
     for (const entry of chunks) {
       const { records } = await readChunk(this.#bucket, entry.key, entry)
       forEachBatch(records, ({ baseOffset, partitionLeaderEpoch }, at) => {
@@ -77,11 +78,13 @@ export class RestorePlans {
       const planned = this.#planned(log)
       if (planned === undefined) return `a restore would not create ${log.name}`
       const { cleanupPolicy } = effectiveTopicConfig(image, properties, topicName)
-      const isBackedUp = cleanupPolicy.includes('compact')
+      const coveredEnd = cleanupPolicy.includes('compact') ? log.end : log.tieredEnd
+      const backedUp = this.#backups.get(planned.backupKey ?? '')
       const batch = log.batches
-        .slice(log.indexOf(planned.endOffset), log.indexOf(isBackedUp ? log.end : log.tieredEnd))
+        .slice(log.indexOf(planned.endOffset), log.indexOf(coveredEnd))
         // A backup omits a transaction until it reaches the marker.
-        .flatMap(each => (isBackedUp && log.spans.of(each)?.data) || each)
+        .flatMap(each => (backedUp && log.spans.of(each)?.data) ?? each)
+        .filter(each => backedUp?.has(each.lastOffset) !== true)
         .find(each => log.spans.isVisible(each) && !log.mayLack(each.lastOffset))
       if (batch !== undefined) return `a restore would lack ${log.name}@${batch.lastOffset}`
     }
