@@ -92,6 +92,7 @@ export class LargeCluster {
       losses: null,
       logDirState: null,
       replicasOnReplacedDisks: [],
+      schemasTopic: '',
     })
     this.#brokers.set(brokerId, { directoryId, epoch: brokerEpoch, state: 'running' })
     if (former === undefined) this.#hosted.set(brokerId, [])

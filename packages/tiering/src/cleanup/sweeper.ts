@@ -15,7 +15,12 @@ import { isTransientError } from '../operational-error.ts'
 import type { DeletionPermit } from '../ownership/deletion-permit.ts'
 import type { Ownership } from '../ownership/ownership.ts'
 import { requireAccepted, brokerIdentity } from '../ownership/tier-updates.ts'
-import { abandonedSegments, type KeptInPartition, logAbandonedSegments } from './kept-segments.ts'
+import {
+  abandonedSegments,
+  type KeptInPartition,
+  type KeptSegments,
+  logAbandonedSegments,
+} from './kept-segments.ts'
 import { sweepPartition, type SweepPorts, sweepTopic } from './sweep.ts'
 
 /** Deletes up to 800 MiB of default chunks per second, at 6 % of S3's request limit per prefix. */
