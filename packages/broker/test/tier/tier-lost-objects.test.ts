@@ -206,6 +206,22 @@ test('disabling keeps the records of the longest replica, and reports no loss', 
   expect(tiered.cluster.told.map(({ kind }) => kind)).not.toContain('replica.salvaged')
 })
 
+// A comparison would keep them if the topic was once compacted, because replicas then differ.
+test('uploads that disabling gave up are swept unread, even after new ones', async () => {
+  const properties = { 'remote.log.delete.delay.ms': '10000' }
+  await using tiered = await start({ isPacked: true, configs: keepLocal, properties })
+  const discarded = keysOf(tiered, /segments/)
+  const read = []
+  tiered.intercept = (method, key) => void (method === 'get' && read.push(key))
+  tiered.cluster.controller.commit([{ kind: 'resetRemoteLogs', topicId: tiered.topic.id }])
+  await tiered.configure({})
+  await tiered.fill(1)
+  expect(keysOf(tiered, /segments/)).toEqual(expect.arrayContaining(discarded))
+  await tiered.run(40_000)
+  expect((await tiered.uploaded()).offsets).toEqual(upTo(20))
+  expect(discarded.filter(key => tiered.bucket.objects.has(key) || read.includes(key))).toEqual([])
+})
+
 test('after disabling, a replica that ends where the leader starts keeps its records', async () => {
   await using tiered = await withNewLeader()
   tiered.cluster.unreachable.add(1)

@@ -20,7 +20,7 @@ import {
   type KeptSegments,
   logAbandonedSegments,
 } from '../cleanup/kept-segments.ts'
-import { LiveSegments, readListedManifest } from '../cleanup/live-segments.ts'
+import { isDiscarded, LiveSegments, readListedManifest } from '../cleanup/live-segments.ts'
 import type { Sweeper } from '../cleanup/sweeper.ts'
 import type { TierContext } from '../context.ts'
 import { listKeys } from '../format/document.ts'
@@ -199,9 +199,8 @@ export class AbandonedUploads {
       const key = parseKey(objectKey)
       if (key === null || key.reference === reference) continue
       reference = key.reference
-      // Disabling tiering gave up all earlier uploads.
-      if (log.manifestKey === null && key.sequence <= log.sequence) continue
       manifest ??= await readListedManifest(store, log)
+      if (isDiscarded(manifest, key.sequence)) continue
       live ??= new LiveSegments(store, manifest)
       if (await live.has(key)) continue
       const result = await this.#classify(

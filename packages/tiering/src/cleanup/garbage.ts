@@ -13,7 +13,7 @@ import {
 } from '../format/manifest.ts'
 import { compareSegment } from '../ownership/compare-records.ts'
 import type { KeptSegments } from './kept-segments.ts'
-import { LiveSegments, readListedManifest } from './live-segments.ts'
+import { isDiscarded, LiveSegments, readListedManifest } from './live-segments.ts'
 
 interface Ports {
   readonly store: ObjectStore
@@ -92,8 +92,7 @@ class UnreferencedObjects implements Garbage {
     const { store, clock } = this.#ports
     const log = this.#log
     const { ownTierId, previous } = this.#state
-    // Disabling tiering gave up all earlier uploads.
-    if (log.manifestKey === null && sequence <= log.sequence) return { kind: 'requested' }
+    if (isDiscarded(this.#manifest, sequence)) return { kind: 'requested' }
     const successors = await this.#segments.successors()
     const isRepaired = successors.some(each => each.isRepair)
     const isOldest = (successors[0]?.baseOffset ?? log.endOffset) <= log.startOffset

@@ -7,9 +7,20 @@ import { type Manifest, readManifest, readPage, type SegmentEntry } from '../for
 /** Returns an empty manifest for a log without one. */
 export async function readListedManifest(store: ObjectStore, log: RemoteLog): Promise<Manifest> {
   if (log.manifestKey === null)
-    return { topicName: '', writtenWallMs: 0, log, pages: [], segments: [] }
+    return {
+      topicName: '',
+      writtenWallMs: 0,
+      log,
+      pages: [],
+      segments: [],
+      discardedSequence: log.sequence,
+    }
   return readManifest(store, log.manifestKey)
 }
+
+/** True if the user gave up the upload with this sequence number by disabling tiering. */
+export const isDiscarded = ({ discardedSequence = -1 }: Manifest, sequence: number): boolean =>
+  sequence <= discardedSequence
 
 /**
  * Tests whether a manifest references a segment, with one page in memory. Segments are only ever

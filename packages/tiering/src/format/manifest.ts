@@ -89,6 +89,11 @@ export interface Manifest {
   readonly pages: readonly PageEntry[]
   /** The segments after the last page. It is empty only if there are no pages either. */
   readonly segments: readonly SegmentEntry[]
+  /**
+   * Disabling tiering gave up all uploads up to this sequence number. If it is absent, as after a
+   * repair, they are compared with the listed records before their deletion.
+   */
+  readonly discardedSequence?: number | undefined
 }
 
 /** Returns −1 if no segment is lost. */

@@ -117,12 +117,13 @@ export class ManifestUpdate {
     const canTrim = image().formatVersion >= packedTierFormatVersion
     const writer = { store, canTrim, newPageKey: () => this.#newKey(pagesPrefix) }
     let list: SegmentList = { pages: [], segments: [] }
-    if (base.manifestKey !== null && startOffset < base.endOffset)
-      list = await dropSegmentsBelow(
-        writer,
-        await readManifest(store, base.manifestKey),
-        startOffset,
-      )
+    let discardedSequence =
+      base.manifestKey === null && base.sequence > 0 ? base.sequence : undefined
+    if (base.manifestKey !== null && startOffset < base.endOffset) {
+      const previous = await readManifest(store, base.manifestKey)
+      discardedSequence = previous.discardedSequence
+      list = await dropSegmentsBelow(writer, previous, startOffset)
+    }
     list = await copyInheritedPages(writer, list, this.#tierId)
     if (uploaded !== null && uploaded.entry.endOffset > startOffset)
       list = await appendSegment(writer, list, uploaded.entry, config().segmentsPerPage)
@@ -141,6 +142,7 @@ export class ManifestUpdate {
       writtenWallMs: clock.wallMs(),
       log,
       ...list,
+      discardedSequence,
     }
   }
 
