@@ -22,6 +22,7 @@ jobs:
           - coverage-points group-seeds acls scale application-bugs
           - more-chaos operator disks tiering bounds containers groups
           - tiering-seeds
+          - tier-recovery-seeds
           - disk-seeds registry-seeds registry
           - old-clients test-server apache-tools streams on-top migration import
           - manual tutorials images zookeeper more-console bench-tests
