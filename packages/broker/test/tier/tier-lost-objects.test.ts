@@ -211,13 +211,19 @@ test('uploads that disabling gave up are swept unread, even after new ones', asy
   const properties = { 'remote.log.delete.delay.ms': '10000' }
   await using tiered = await start({ isPacked: true, configs: keepLocal, properties })
   const discarded = keysOf(tiered, /segments/)
+  expect(discarded).toHaveLength(3)
   const read = []
   tiered.intercept = (method, key) => void (method === 'get' && read.push(key))
   tiered.cluster.controller.commit([{ kind: 'resetRemoteLogs', topicId: tiered.topic.id }])
   await tiered.configure({})
   await tiered.fill(1)
   expect(keysOf(tiered, /segments/)).toEqual(expect.arrayContaining(discarded))
+  // The reset has sequence number 4, so this upload came after it, and must be compared.
+  const later = discarded[0].replace(/(segments\/0+)1-/, (_, prefix) => `${prefix}5-`)
+  await tiered.bucket.put(later, [tiered.bucket.objects.get(discarded[0])])
+  await tiered.change({ leader: 2 })
   await tiered.run(40_000)
+  expect(read).toContain(later)
   expect((await tiered.uploaded()).offsets).toEqual(upTo(20))
   expect(discarded.filter(key => tiered.bucket.objects.has(key) || read.includes(key))).toEqual([])
 })

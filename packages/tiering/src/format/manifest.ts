@@ -90,8 +90,8 @@ export interface Manifest {
   /** The segments after the last page. It is empty only if there are no pages either. */
   readonly segments: readonly SegmentEntry[]
   /**
-   * Disabling tiering gave up all uploads up to this sequence number. If it is absent, as after a
-   * repair, they are compared with the listed records before their deletion.
+   * Disabling tiering gave up all uploads up to this sequence number. A repair drops it, as does
+   * the expiry of all listed records. They are then compared with the listed ones before deletion.
    */
   readonly discardedSequence?: number | undefined
 }
