@@ -91,16 +91,32 @@ describe('verify', () => {
     },
   )
 
-  test('accepts an application that restarts with a new group ID', async () => {
-    cluster.faults.inject('crash-before-commit')
-    const crashed = cluster.connect(Kafka).consumer({ groupId: 'billing-1' })
+  async function crashGroup(groupId: string): Promise<void> {
+    const crashed = cluster.connect(Kafka).consumer({ groupId })
     await crashed.subscribe({ topic: 'orders', fromBeginning: true })
     await crashed.run({ eachMessage: async () => {} })
     await expect.poll(() => cluster.faults.status().state, { timeout: waitMs }).toBe('crashed')
     await cluster.disconnect()
     await cluster.faults.recover()
+  }
+
+  test('accepts an application that restarts with a new group ID', async () => {
+    cluster.faults.inject('crash-before-commit')
+    await crashGroup('billing-1')
     await consume('billing-2', 'orders')
     await expect(verify()).resolves.toBeUndefined()
+  })
+
+  test('detects that only one of two groups returns after a restart', async () => {
+    const mailing = await consume('mailing', 'orders')
+    cluster.faults.inject('crash-before-commit')
+    const heartbeats = () => cluster.requests.all({ api: 'heartbeat', group: 'mailing' }).length
+    const count = heartbeats()
+    await expect.poll(heartbeats, { timeout: waitMs }).toBeGreaterThan(count)
+    await mailing.disconnect()
+    await crashGroup('billing')
+    await consume('mailing', 'orders')
+    await expect(verify()).rejects.toThrow('stopped consuming: group billing has')
   })
 
   test('detects a stopped group whose requests have left the request log', async () => {

@@ -17,8 +17,8 @@ interface ObservedGroup {
   /** The coordinator forgets the topics of an empty group that has committed nothing. */
   readonly topics: Set<string>
   readonly hasJoinedBeforeFault: boolean
-  /** True from a restart until the group is used again, because its ID may be random. */
-  mayBeReplaced: boolean
+  /** A group that is new since a restart may replace an earlier one, whose ID was random. */
+  readonly hasJoinedAfterRestart: boolean
   responseCount: number
   /** By the cluster's clock, which also expires sessions. */
   lastResponseMs: number
@@ -36,6 +36,8 @@ export class ObservedConsumers {
   /** True for a topic whose first use was a write that followed the delivery of some input. */
   readonly #isOutput = new Map<string, boolean>()
   #hasDelivered = false
+  #hasRestarted = false
+  #unusedSinceRestart = new Set<string>()
 
   constructor(cluster: TestCluster, parts: Internals, scope: FaultScope) {
     this.#cluster = cluster
@@ -48,7 +50,8 @@ export class ObservedConsumers {
   }
 
   onRestart(): void {
-    for (const group of this.#groups.values()) group.mayBeReplaced = true
+    this.#hasRestarted = true
+    this.#unusedSinceRestart = new Set(this.#groups.keys())
   }
 
   onRequest({ api, groups, topics, clientId }: LoggedRequest, isArmed: boolean): void {
@@ -60,12 +63,12 @@ export class ObservedConsumers {
         clientIds: new Set(),
         topics: new Set(),
         hasJoinedBeforeFault: isArmed,
-        mayBeReplaced: false,
+        hasJoinedAfterRestart: this.#hasRestarted,
         responseCount: 0,
         lastResponseMs: this.#cluster.clock.nowMs(),
       }
       group.clientIds.add(clientId)
-      if (api !== 'heartbeat') group.mayBeReplaced = false
+      if (api !== 'heartbeat') this.#unusedSinceRestart.delete(id)
       this.#groups.set(id, group)
     }
   }
@@ -133,14 +136,16 @@ export class ObservedConsumers {
     const down = groups.filter(isDown)
     const stopped = down.filter(each => each.topics.size === 0 || this.#lagging(each).length > 0)
     if (stopped.length === groups.length) return stopped
-    const isConsumedByOthers = (topic: string): boolean =>
-      groups.some(other => other.topics.has(topic) && !down.includes(other))
     // A test's consumer reads the output, or inspects the application's input after the fault.
+    const isCoveredBy = (group: ObservedGroup, other: ObservedGroup): boolean =>
+      !group.hasJoinedBeforeFault ||
+      (this.#unusedSinceRestart.has(group.id) && other.hasJoinedAfterRestart)
+    const running = groups.filter(each => !down.includes(each))
     return stopped.filter(group =>
       this.#lagging(group).some(
         topic =>
           this.isInput(topic) &&
-          ((group.hasJoinedBeforeFault && !group.mayBeReplaced) || !isConsumedByOthers(topic)),
+          !running.some(other => other.topics.has(topic) && isCoveredBy(group, other)),
       ),
     )
   }
