@@ -92,11 +92,13 @@ describe('verify', () => {
   )
 
   async function crashGroup(groupId: string): Promise<void> {
-    const crashed = cluster.connect(Kafka).consumer({ groupId })
+    // Without retries, the consumer has sent its last request when it reports its crash.
+    const retry = { retries: 0, restartOnFailure: async () => false }
+    const crashed = cluster.connect(Kafka, { retry }).consumer({ groupId, retry })
+    const ended = new Promise(resolve => crashed.on(crashed.events.CRASH, resolve))
     await crashed.subscribe({ topic: 'orders', fromBeginning: true })
     await crashed.run({ eachMessage: async () => {} })
-    await expect.poll(() => cluster.faults.status().state, { timeout: waitMs }).toBe('crashed')
-    await cluster.disconnect()
+    await ended
     await cluster.faults.recover()
   }
 
@@ -117,6 +119,14 @@ describe('verify', () => {
     await crashGroup('billing')
     await consume('mailing', 'orders')
     await expect(verify()).rejects.toThrow('stopped consuming: group billing has')
+  })
+
+  test("ignores a late heartbeat of an earlier test's consumer", async () => {
+    cluster.faults.inject('retriable-produce-error')
+    const heartbeat = { groupId: 'earlier', generationId: 1, memberId: 'member' }
+    await clientOf(cluster, 1).request(apis.heartbeat, 0, heartbeat)
+    await fireProduceError()
+    await expect(verify()).resolves.toBeUndefined()
   })
 
   test('detects a stopped group whose requests have left the request log', async () => {

@@ -58,6 +58,8 @@ export class ObservedConsumers {
     if (api === 'produce') for (const { topic } of topics) this.#classify(topic, this.#hasDelivered)
     if (!memberApis.has(api)) return
     for (const id of groups) {
+      // A consumer that a reset has closed may still retry its last heartbeat.
+      if (api === 'heartbeat' && !this.#parts.groups.coordinator(id)?.summaryOf(id)?.size) continue
       const group = this.#groups.get(id) ?? {
         id,
         clientIds: new Set(),
