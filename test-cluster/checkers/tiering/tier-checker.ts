@@ -10,6 +10,12 @@ import {
   partitionOf,
   type RemoteLog,
 } from '@trimaran/metadata'
+import {
+  type BatchHeader,
+  batchSizeBytes,
+  readBatchHeader,
+  verifyBatchCrc,
+} from '@trimaran/protocol'
 import { parseKey, topicsPrefix } from '@trimaran/tiering/format/keys'
 import type { NodeView } from '../cluster-view.ts'
 import type { CommittedLog } from '../committed-log.ts'
@@ -19,6 +25,7 @@ import { RemoteLogVerifier } from './remote-logs.ts'
 
 /** Longer than a run, including its clock jumps. */
 const runMaxMs = 600_000
+const batchHeaderBytes = 61
 
 interface Write {
   readonly nodeId: NodeId
@@ -273,11 +280,40 @@ export class TierChecker {
         deletedAtMs === undefined
           ? (parseKey(key)?.sequence ?? 0) <= remoteLogOf(this.image, log).sequence
           : atMs < deletedAtMs + delayMs
-      if (isOrphan) return `the unreferenced ${key} of ${log.name} still exists`
+      if (isOrphan && !(log.isCompacted && this.#hasUnlistedBatch(log, key)))
+        return `the unreferenced ${key} of ${log.name} still exists`
     }
     return null
+  }
+
+  /** True if the key's segment has an unexpired batch of which no referenced chunk has a copy. */
+  #hasUnlistedBatch(log: CommittedLog, key: string): boolean {
+    const { objects } = this.#options
+    const { startOffset, manifestKey } = remoteLogOf(this.image, log)
+    const batchesOf = (keys: Iterable<string>): string[] =>
+      [...keys]
+        .flatMap(each => (each.endsWith('.chunk') ? chunkHeaders(objects.get(each)) : []))
+        .filter(({ recordCount, lastOffset }) => recordCount > 0 && lastOffset >= startOffset)
+        .map(({ baseOffset, crc }) => `${baseOffset} ${crc}`)
+    const { reference } = parseKey(key) ?? {}
+    const keys = [...objects.keys()].filter(each => each.startsWith(`${reference}.`))
+    const listed = new Set(batchesOf(this.#referenced.get(log) ?? []))
+    return manifestKey !== null && batchesOf(keys).some(batch => !listed.has(batch))
   }
 }
 
 const remoteLogOf = (image: Image, { topicId, partition }: CommittedLog): RemoteLog =>
   image.remoteLogs.get(partitionKey(topicId, partition)) ?? emptyRemoteLog(topicId, partition)
+
+/** Reads up to the first bytes that are not a batch, because a chunk object has a trailer. */
+function chunkHeaders(bytes: Uint8Array = new Uint8Array()): BatchHeader[] {
+  const headers: BatchHeader[] = []
+  for (let position = 0; position + batchHeaderBytes <= bytes.length;) {
+    const sizeBytes = batchSizeBytes(bytes, position)
+    if (sizeBytes < batchHeaderBytes || position + sizeBytes > bytes.length) break
+    if (!verifyBatchCrc(bytes, position, sizeBytes)) break
+    headers.push(readBatchHeader(bytes, position))
+    position += sizeBytes
+  }
+  return headers
+}

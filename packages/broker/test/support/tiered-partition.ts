@@ -5,6 +5,7 @@ import { encodeBatch, encodeMarkerBatch, readBatchHeader } from '@trimaran/proto
 import { readChunk } from '@trimaran/tiering/format/chunk'
 import { chunkKey } from '@trimaran/tiering/format/keys'
 import { readIndex, readManifest, segmentsOf } from '@trimaran/tiering/format/manifest'
+import { vi } from 'vitest'
 import { TestCluster } from './test-cluster.ts'
 
 export const unavailable = () => Promise.reject(new ObjectStoreError('unavailable', 'no route'))
@@ -105,6 +106,18 @@ class TieredPartition {
   append({ timestampMs = this.cluster.clock.wallMs(), ...options } = {}, name = this.name) {
     const records = [{ key: null, value: new Uint8Array(100), headers: [], timestampMs }]
     return this.#append(encodeBatch({ records, ...options }), name)
+  }
+
+  /** Appends the batch that compaction leaves at `offset`, without any before it. */
+  async appendCompacted(offset) {
+    const { log } = this.leader
+    const header = { baseOffset: offset, lastOffsetDelta: 0, maxTimestampMs: offset }
+    const partitionLeaderEpoch = this.image.leaderEpoch
+    vi.spyOn(log, 'appendAsLeader').mockImplementationOnce(() => {
+      log.appendAsFollower(encodeBatch({ records: [], partitionLeaderEpoch, ...header }))
+      return { errorCode: 0, baseOffset: offset, lastOffset: offset }
+    })
+    await this.append()
   }
 
   beginTransaction(producerId) {

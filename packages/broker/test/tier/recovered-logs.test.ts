@@ -15,10 +15,13 @@ async function recover(
   sharedCount: number,
   localCount: number,
   isLost = (_key: string) => false,
-  hasElection = false,
+  { hasElection = false, compacted = [] } = {},
 ) {
   await using other = await tieredPartition(options)
-  for (let offset = 0; offset < uploadedCount; offset++) await other.append({ timestampMs: offset })
+  for (let offset = 0; offset < uploadedCount; offset++) {
+    if (compacted.includes(offset)) await other.appendCompacted(offset)
+    else await other.append({ timestampMs: offset })
+  }
   await other.roll()
   const tiered = await tieredPartition(options)
   for (let offset = 0; offset < localCount; offset++) {
@@ -86,7 +89,7 @@ test('a log that continues the uploads keeps its tail, and then needs no store t
 })
 
 test("a new leader's records are quarantined if the deposed leader's upload is adopted", async () => {
-  await using tiered = await recover(4, 8, () => false, true)
+  await using tiered = await recover(4, 8, () => false, { hasElection: true })
   expect(quarantined(tiered)).toEqual([1, 2].map(() => [4, 8]))
   expect(await tiered.append()).toMatchObject({ errorCode: 0, baseOffset: uploadedCount })
 })
@@ -100,3 +103,27 @@ test('records that could not be compared are kept, and stay reported', async () 
   expect(tiered.manager.warnings()).toEqual([expect.stringContaining('could not be compared')])
   expect(hasFailedComparison(tiered.leader.log)).toBe(true)
 })
+
+test.each([
+  [[0, 3, 8], []],
+  [[7, 8, 9], [expect.stringContaining('could not be compared')]],
+])(
+  'a log keeps its tail if the uploads lack the compacted offsets %j',
+  async (compacted, warnings) => {
+    await using tiered = await recover(14, 14, () => false, { compacted })
+    expect([quarantined(tiered), tiered.manager.warnings()]).toEqual([[], warnings])
+    expect(await tiered.append()).toMatchObject({ errorCode: 0, baseOffset: 14 })
+  },
+)
+
+test.each([
+  [4, 14, [4, 5, 6], 4],
+  [4, 14, [6, 7, 8, 9], 4],
+  [4, 6, [4, 5], 0],
+])(
+  'compaction does not hide that offsets %i to %i differ (%j)',
+  async (shared, local, compacted, from) => {
+    await using tiered = await recover(shared, local, () => false, { compacted })
+    expect(quarantined(tiered)).toEqual([1, 2].map(() => [from, local]))
+  },
+)

@@ -464,3 +464,17 @@ test('a new replica does not give up a briefly missing producer snapshot', async
   await tiered.run()
   expect(tiered.replica(2).log.producer(9)).toBeDefined()
 })
+
+test.each([[[17, 18]], [[15, 18]]])(
+  'a small upload with the compacted offsets %j survives its manifest',
+  async offsets => {
+    await using tiered = await start({ isPacked: true, properties: scrubbing })
+    for (const offset of offsets) await tiered.appendCompacted(offset)
+    await tiered.roll()
+    await tiered.run()
+    expect(tiered.localStarts).toEqual([19, 19, 19])
+    lose(tiered, /manifests|pages/)
+    await tiered.run(30_000)
+    expect((await tiered.uploaded()).offsets).toEqual([...upTo(15), ...offsets])
+  },
+)

@@ -59,10 +59,10 @@ export class RecoveredLogs {
     if (this.#uncompared.size === 0) return []
     return [
       `${this.#uncompared.size} replica(s) could not be compared with tiered storage after a ` +
-        'quorum recovery, because data was missing or corrupt. If the disks were rolled back, ' +
-        'their partitions may mix records from before and after the rollback. Their directories ' +
-        `contain ${failedComparisonMarkerName}. Check the records, delete that file, and restart ` +
-        'the node.',
+        'quorum recovery, because data was missing, corrupt or compacted. If the disks were ' +
+        'rolled back, their partitions may mix records from before and after the rollback. ' +
+        `Their directories contain ${failedComparisonMarkerName}. Check the records, delete that ` +
+        'file, and restart the node.',
     ]
   }
 
@@ -131,6 +131,7 @@ export class RecoveredLogs {
         if (!this.#isUsable(partition)) return null
         return findFirstDifference(store, manifest, log, [from, to])
       })
+      if (offset === 'unconfirmed') return ifUnconfirmed ?? this.#markUncompared(partition)
       // The histories may have diverged earlier, at offsets that the other one has deleted.
       return offset !== null && offset <= from ? log.logStartOffset : offset
     } catch (err) {
@@ -145,12 +146,16 @@ export class RecoveredLogs {
       const fields = { topic: log.topicName, partition: log.partition, err }
       logEvent('warn', 'cannot compare the local log with the adopted uploads', fields)
       if (!isCorruptLog && ifUnconfirmed !== null) return ifUnconfirmed
-      if (!this.#isUsable(partition)) return null
       // The audit's report of the loss ends once it has uploaded the local records instead.
-      this.#uncompared.add(partition)
-      writeComparedEpoch(log, 'failed')
-      return null
+      return this.#markUncompared(partition)
     }
+  }
+
+  #markUncompared(partition: Partition): null {
+    if (!this.#isUsable(partition)) return null
+    this.#uncompared.add(partition)
+    writeComparedEpoch(partition.log, 'failed')
+    return null
   }
 
   async #quarantine(partition: Partition, offset: Offset): Promise<void> {

@@ -18,7 +18,7 @@ import {
   abandonedSegmentWarnings,
   type KeptSegment,
   type KeptSegments,
-  logAbandonedSegments,
+  logKeptSegments,
 } from '../cleanup/kept-segments.ts'
 import { isDiscarded, LiveSegments, readListedManifest } from '../cleanup/live-segments.ts'
 import type { Sweeper } from '../cleanup/sweeper.ts'
@@ -174,7 +174,7 @@ export class AbandonedUploads {
     const abandoned = abandonedSegments(kept, log)
     // To a clone that is about to lose the lease, its original's uploads look abandoned.
     if (abandoned.length > 0) await this.#ownership.verify()
-    logAbandonedSegments(this.#context, log, abandoned, last?.kept)
+    logKeptSegments(this.#context, log, kept, last?.kept)
     this.#results.set(key, {
       topicId,
       leaderEpoch,
@@ -226,11 +226,11 @@ export class AbandonedUploads {
     if (segment instanceof ObjectStoreError || segment.endOffset <= log.startOffset)
       return 'harmless'
     const { baseOffset, endOffset } = segment
-    const different = { baseOffset, endOffset, isDifferent: true }
+    const different = { baseOffset, endOffset, reason: 'different' } as const
     // Only committed records are uploaded, so the leader has all that its own history uploaded.
     if (known || endOffset > leader.log.logEndOffset) return different
     const result = await compareSegment(store, manifest, segment, [log.startOffset, log.endOffset])
     if (result === 'different') return different
-    return result === 'same' && endOffset <= log.endOffset ? 'harmless' : null
+    return result !== 'unknown' && endOffset <= log.endOffset ? 'harmless' : null
   }
 }

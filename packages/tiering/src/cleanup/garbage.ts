@@ -103,7 +103,12 @@ class UnreferencedObjects implements Garbage {
     const mayBeAbandoned = isOwn && (previous?.has(key) ?? true)
     if (isOldest && !isRepaired && !mayBeAbandoned) return { kind: 'requested' }
     const known = previous?.get(key)
-    if (known?.isDifferent && known.endOffset > log.startOffset) {
+    // Once part of a segment has expired, the rest may be a duplicate.
+    const isUnchanged =
+      known?.reason === 'different'
+        ? known.endOffset > log.startOffset
+        : known?.reason === 'unconfirmed' && known.baseOffset >= log.startOffset
+    if (known && isUnchanged) {
       this.#state.kept.set(key, known)
       return null
     }
@@ -137,8 +142,9 @@ class UnreferencedObjects implements Garbage {
     const range = [log.startOffset, log.endOffset] as const
     const result = await compareSegment(this.#ports.store, this.#manifest, segment, range)
     if (result === 'same' && endOffset <= log.endOffset) return false
-    const kept = { baseOffset, endOffset, isDifferent: result === 'different' }
-    this.#state.kept.set(key, result === 'unknown' ? null : kept)
+    const otherReason = endOffset > log.endOffset ? 'longer' : 'unconfirmed'
+    const reason = result === 'different' ? result : otherReason
+    this.#state.kept.set(key, result === 'unknown' ? null : { baseOffset, endOffset, reason })
     return true
   }
 }

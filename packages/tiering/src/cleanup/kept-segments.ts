@@ -8,8 +8,11 @@ import type { TierContext } from '../context.ts'
 import type { OffsetRange } from '../deletion/rule.ts'
 
 export interface KeptSegment extends OffsetRange {
-  /** False if it only extends beyond the listed end, so that a later upload may replace it. */
-  readonly isDifferent: boolean
+  /**
+   * A later upload may replace a `longer` segment, which only extends beyond the listed end. An
+   * `unconfirmed` one contradicts no listed batch, so it is no sign of another history.
+   */
+  readonly reason: 'different' | 'longer' | 'unconfirmed'
 }
 
 /** Keyed by segment key. The value is null for a segment that could not be compared yet. */
@@ -28,21 +31,29 @@ export const abandonedSegments = (
   [...kept].flatMap(([key, segment]) =>
     segment !== null &&
     segment.endOffset > log.startOffset &&
-    (segment.isDifferent || segment.endOffset > log.endOffset)
+    (segment.reason === 'different' || segment.endOffset > log.endOffset)
       ? { ...segment, key }
       : [],
   )
 
 /** Logs the segments that `previous` did not have in the same state. */
-export function logAbandonedSegments(
+export function logKeptSegments(
   { image, logEvent, store }: TierContext,
-  { topicId, partition }: RemoteLog,
-  abandoned: ReturnType<typeof abandonedSegments>,
+  log: RemoteLog,
+  kept: KeptSegments,
   previous: KeptSegments | undefined,
 ): void {
-  for (const { key, baseOffset, endOffset, isDifferent } of abandoned) {
-    if (previous?.get(key)?.isDifferent === isDifferent) continue
-    logEvent('warn', 'an unreferenced segment is kept, because it may be the last copy', {
+  const { topicId, partition } = log
+  const abandoned = new Set(abandonedSegments(kept, log).map(({ key }) => key))
+  for (const [key, segment] of kept) {
+    if (segment === null || previous?.get(key)?.reason === segment.reason) continue
+    const { baseOffset, endOffset, reason } = segment
+    if (reason !== 'unconfirmed' && !abandoned.has(key)) continue
+    const message =
+      reason === 'unconfirmed'
+        ? 'an interrupted upload is kept, because compaction or a repair changed one of the replicas'
+        : 'an unreferenced segment is kept, because it may be the last copy'
+    logEvent('warn', message, {
       topic: image().topicsById.get(topicId)?.name,
       partition,
       baseOffset,

@@ -19,7 +19,7 @@ import {
   abandonedSegments,
   type KeptInPartition,
   type KeptSegments,
-  logAbandonedSegments,
+  logKeptSegments,
 } from './kept-segments.ts'
 import { sweepPartition, type SweepPorts, sweepTopic } from './sweep.ts'
 
@@ -189,8 +189,9 @@ export class Sweeper {
       if ((await ports.store.get(log.manifestKey)) !== null) throw error
       return
     }
-    const abandoned = abandonedSegments(kept, this.#context.image().remoteLogs.get(key) ?? log)
-    logAbandonedSegments(this.#context, log, abandoned, last?.kept)
+    const current = this.#context.image().remoteLogs.get(key) ?? log
+    const abandoned = abandonedSegments(kept, current)
+    logKeptSegments(this.#context, current, kept, last?.kept)
     // Without backoff, the warning ends soon after an operator has deleted the objects.
     const idleSweeps = isIdle && abandoned.length === 0 ? last.idleSweeps + 1 : 0
     const fullSweepRound = isFull ? round + fullSweepRounds : last.fullSweepRound

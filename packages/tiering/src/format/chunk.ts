@@ -4,7 +4,13 @@
  */
 import type { Offset } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
-import { batchSizeBytes, crc32c, extendCrc32c, readBatchHeader } from '@trimaran/protocol'
+import {
+  batchSizeBytes,
+  crc32c,
+  extendCrc32c,
+  forEachBatch,
+  readBatchHeader,
+} from '@trimaran/protocol'
 import { corruptObject, encodeDocument, objectLocation, readObject } from './document.ts'
 import type { AbortedRange, ChunkEntry } from './manifest.ts'
 
@@ -43,6 +49,17 @@ export function encodeChunk(
     entry: { baseOffset, endOffset, sizeBytes: records.length, maxTimestampMs, ...checksums },
     parts: aborted.length === 0 ? [records] : [records, trailer],
   }
+}
+
+/** True if the batches skip an offset from `baseOffset` on. Such a chunk is never packed. */
+export function hasOffsetGap(records: Uint8Array, baseOffset: Offset): boolean {
+  let nextOffset = baseOffset
+  let hasGap = false
+  forEachBatch(records, header => {
+    hasGap ||= header.baseOffset > nextOffset
+    nextOffset = header.lastOffset + 1
+  })
+  return hasGap
 }
 
 /**

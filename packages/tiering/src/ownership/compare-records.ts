@@ -5,9 +5,8 @@
  */
 import { ClusterError, type Offset } from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
-import type { PartitionLog } from '@trimaran/log'
+import { offsetAfter, type PartitionLog } from '@trimaran/log'
 import { readForUpload } from '@trimaran/log/tiering'
-import { type BatchHeader, batchSizeBytes, readBatchHeader } from '@trimaran/protocol'
 import { orLoss } from '../audit/check.ts'
 import { readChunk } from '../format/chunk.ts'
 import { corruptObject } from '../format/document.ts'
@@ -19,48 +18,49 @@ import {
   readPage,
   type SegmentEntry,
 } from '../format/manifest.ts'
+import { type BatchMatch, matchBatches } from './match-batches.ts'
 
 type SegmentList = Pick<Manifest, 'log' | 'pages' | 'segments'>
 
 const readBytesMax = 1024 * 1024
 
-function* headersOf(batches: Uint8Array): Generator<BatchHeader> {
-  for (let position = 0; position < batches.length; position += batchSizeBytes(batches, position))
-    yield readBatchHeader(batches, position)
-}
-
 /**
- * Returns the first offset in [from, to) at which the records differ, or null. Histories do not
- * converge again, so equal logs cost one chunk, and others a binary search. It rejects if lost
- * objects leave the result open.
+ * Returns the first offset in [from, to) at which the records may differ, or null. Histories do not
+ * converge again, so equal logs cost one chunk, and others a binary search. The result is
+ * unconfirmed if nothing differs, but compaction hides the last batches. It rejects if lost objects
+ * leave the result open.
  */
 export async function findFirstDifference(
   store: ObjectStore,
   manifest: Manifest,
   log: PartitionLog,
   [from, to]: readonly [Offset, Offset],
-): Promise<Offset | null> {
-  let difference: Offset | null = null
+): Promise<Offset | 'unconfirmed' | null> {
+  let unmatchedOffset: Offset | null = null
+  let isDifferent = false
   let loss: ObjectStoreError | null = null
   let [low, high] = [from, to]
   while (low < high) {
-    const offset: Offset = difference === null ? high - 1 : Math.floor((low + high) / 2)
+    const offset: Offset = isDifferent ? Math.floor((low + high) / 2) : high - 1
     const { entry, records } = await readChunkAt(store, manifest, offset)
     const [start, end] = [Math.max(low, entry.baseOffset), Math.min(high, entry.endOffset)]
     if (records instanceof ObjectStoreError) {
       loss = records
       // The difference may begin in the lost records.
-      if (difference !== null) difference = start
+      if (isDifferent) unmatchedOffset = start
     } else if (records.length > 0) {
       // An empty chunk stands for records that were lost before their upload, and proves nothing.
       const found = await compareChunk(log, records, start, end)
-      if (found === null) low = end
-      else difference = found
+      isDifferent ||= found.isDifferent
+      if (found.hasMatch && found.unmatchedOffset === null) low = end
+      else unmatchedOffset = found.unmatchedOffset ?? (isDifferent ? end : unmatchedOffset)
+      if (found.hasMatch && !isDifferent) break
     }
     if (low < end) high = start
   }
-  if (difference === null && loss !== null) throw loss
-  return difference
+  if (isDifferent) return unmatchedOffset
+  if (loss !== null) throw loss
+  return unmatchedOffset === null ? null : 'unconfirmed'
 }
 
 /**
@@ -72,7 +72,8 @@ export async function compareSegment(
   manifest: SegmentList,
   segment: SegmentEntry,
   [from, to]: readonly [Offset, Offset],
-): Promise<'same' | 'different' | 'unknown'> {
+): Promise<BatchMatch | 'unknown'> {
+  let result: BatchMatch = 'same'
   for (const [index, entry] of (await readIndex(store, segment)).entries()) {
     const [start, end] = [Math.max(from, entry.baseOffset), Math.min(to, entry.endOffset)]
     if (start >= end) continue
@@ -82,23 +83,30 @@ export async function compareSegment(
       const listed = await readChunkAt(store, manifest, offset)
       if (listed.records instanceof ObjectStoreError) return 'unknown'
       const next = Math.min(end, listed.entry.endOffset)
-      if (!containsBatches(listed.records, chunk.records, offset, next)) return 'different'
+      const match = compareBatches(chunk.records, listed.records, offset, next)
+      if (match === 'different') return match
+      if (match === 'unconfirmed') result = match
       offset = next
     }
   }
-  return 'same'
+  return result
 }
 
-function containsBatches(copy: Uint8Array, batches: Uint8Array, from: Offset, to: Offset): boolean {
-  if (Buffer.compare(copy, batches) === 0) return true
-  const checksums = checksumsOf(copy)
-  for (const { baseOffset, lastOffset, crc } of headersOf(batches))
-    if (lastOffset >= from && baseOffset < to && checksums.get(baseOffset) !== crc) return false
-  return true
+function compareBatches(
+  batches: Uint8Array,
+  copy: Uint8Array,
+  from: Offset,
+  to: Offset,
+): BatchMatch {
+  if (Buffer.compare(copy, batches) === 0) return 'same'
+  let result: BatchMatch = 'same'
+  for (const { match } of matchBatches(batches, copy, from, to)) {
+    // An empty chunk stands for lost records, because compaction leaves at least an empty batch.
+    if (match === 'different' || copy.length === 0) return 'different'
+    if (match === 'unconfirmed') result = match
+  }
+  return result
 }
-
-const checksumsOf = (batches: Uint8Array): Map<Offset, number> =>
-  new Map(Array.from(headersOf(batches), each => [each.baseOffset, each.crc]))
 
 async function readChunkAt(store: ObjectStore, manifest: SegmentList, offset: Offset) {
   const covers = (each: Extent): boolean => each.baseOffset <= offset && offset < each.endOffset
@@ -115,24 +123,33 @@ async function readChunkAt(store: ObjectStore, manifest: SegmentList, offset: Of
   return { entry, records: await orLoss(chunk.then(({ records }) => records)) }
 }
 
+interface ChunkComparison {
+  hasMatch: boolean
+  isDifferent: boolean
+  /** The first local batch after the last matching one. A match confirms all earlier batches. */
+  unmatchedOffset: Offset | null
+}
+
+/** Stops at the first difference. */
 async function compareChunk(
   log: PartitionLog,
   uploaded: Uint8Array,
   from: Offset,
   to: Offset,
-): Promise<Offset | null> {
-  const checksums = checksumsOf(uploaded)
+): Promise<ChunkComparison> {
+  const result: ChunkComparison = { hasMatch: false, isDifferent: false, unmatchedOffset: null }
   for (let offset = from; offset < to;) {
     // A differing batch may extend beyond `to`.
     const batches = await readForUpload(log, offset, log.logEndOffset, readBytesMax)
     if (batches === null)
       throw new ClusterError('DISK_FAILED', `${log.directory} changed during a read.`)
     if (batches.length === 0) break
-    for (const { baseOffset, lastOffset, crc } of headersOf(batches)) {
-      if (baseOffset >= to) return null
-      if (checksums.get(baseOffset) !== crc) return baseOffset
-      offset = lastOffset + 1
+    for (const { baseOffset, match } of matchBatches(batches, uploaded, offset, to)) {
+      result.hasMatch ||= match === 'same'
+      result.unmatchedOffset = match === 'same' ? null : (result.unmatchedOffset ?? baseOffset)
+      if (match === 'different') return { ...result, isDifferent: true }
     }
+    offset = offsetAfter(batches, offset)
   }
-  return null
+  return result
 }

@@ -3,7 +3,7 @@ import { offsetAfter, type PartitionLog } from '@trimaran/log'
 import { producerSnapshotAt, readAbortedTransactions, readForUpload } from '@trimaran/log/tiering'
 import { packedTierFormatVersion } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
-import { encodeChunk, encodePackedSnapshot } from '../format/chunk.ts'
+import { encodeChunk, encodePackedSnapshot, hasOffsetGap } from '../format/chunk.ts'
 import { encodeDocument, encodeJson } from '../format/document.ts'
 import { chunkKey, indexKey, snapshotKey } from '../format/keys.ts'
 import type { ChunkEntry, SegmentEntry } from '../format/manifest.ts'
@@ -145,6 +145,8 @@ export class SegmentUpload {
     const producersPosition = parts.reduce((sum, part) => sum + part.length, 0)
     const isSmall = producersPosition + producers.length <= packedBytesMax
     if (!this.#canPack || !isOnlyChunk || !isSmall) return chunk
+    // If the manifest is lost, only an index can show that a gap is not a loss.
+    if (hasOffsetGap(parts[0] as Uint8Array, baseOffset)) return chunk
     return {
       entry: { ...entry, producersPosition },
       parts: [...parts, encodePackedSnapshot(entry, producers)],

@@ -282,6 +282,7 @@ export class OwningCluster {
     startOffset = 0,
     commits = true,
     value = null as string | null,
+    batches = null as Uint8Array | null,
     producers = new ProducerStates(),
   } = {}): Promise<RemoteLog> {
     const { bucket: store, random } = this.world
@@ -293,7 +294,8 @@ export class OwningCluster {
     const newKey = (kind: string) =>
       `${prefix}${kind}/${newObjectName(sequence, leaderEpoch, random)}`
     const endOffset = base.endOffset + records
-    const chunk = value === null ? new Uint8Array(1) : batchesOf(value, base.endOffset, records)
+    const chunk =
+      batches ?? (value === null ? new Uint8Array(1) : batchesOf(value, base.endOffset, records))
     const extent = {
       baseOffset: base.endOffset,
       endOffset,
