@@ -117,6 +117,9 @@ catalogs:
     testcontainers:
       specifier: 12.2.0
       version: 12.2.0
+    typescript-5:
+      specifier: npm:typescript@5.9.3
+      version: 5.9.3
     vitest:
       specifier: 5.1.1
       version: 5.1.1
@@ -1273,6 +1276,9 @@ importers:
       '@trimaran/storage':
         specifier: workspace:*
         version: link:../packages/storage
+      '@trimaran/test-support':
+        specifier: workspace:*
+        version: link:../test-support
       '@trimaran/testkit':
         specifier: workspace:*
         version: link:../packages/testkit
@@ -1297,6 +1303,60 @@ importers:
       trimaran:
         specifier: workspace:@trimaran/trimaran@*
         version: link:../packages/trimaran
+      typescript-5:
+        specifier: 'catalog:'
+        version: typescript@5.9.3
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@types/node@24.10.1)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.10.1)(jiti@2.7.0)(yaml@2.9.1))
+
+  test-support:
+    dependencies:
+      '@bufbuild/protobuf':
+        specifier: 'catalog:'
+        version: 2.17.0
+      '@node-rs/crc32':
+        specifier: 'catalog:'
+        version: 1.10.7
+      '@trimaran/broker':
+        specifier: workspace:*
+        version: link:../packages/broker
+      '@trimaran/client':
+        specifier: workspace:*
+        version: link:../packages/client
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../packages/common
+      '@trimaran/controller':
+        specifier: workspace:*
+        version: link:../packages/controller
+      '@trimaran/dump':
+        specifier: workspace:*
+        version: link:../packages/dump
+      '@trimaran/journal':
+        specifier: workspace:*
+        version: link:../packages/journal
+      '@trimaran/log':
+        specifier: workspace:*
+        version: link:../packages/log
+      '@trimaran/metadata':
+        specifier: workspace:*
+        version: link:../packages/metadata
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../packages/protocol
+      '@trimaran/security':
+        specifier: workspace:*
+        version: link:../packages/security
+      '@trimaran/testkit':
+        specifier: workspace:*
+        version: link:../packages/testkit
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      lz4-napi:
+        specifier: 'catalog:'
+        version: 2.10.0
       vitest:
         specifier: 'catalog:'
         version: 5.1.1(@types/node@24.10.1)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.10.1)(jiti@2.7.0)(yaml@2.9.1))
@@ -3852,6 +3912,11 @@ packages:
   tweetnacl@0.14.5:
     resolution: {integrity: sha512-KXXFFdAbFXY4geFIwoyNK+f5Z1b7swfXABfL7HXCmoIWMKU3dmS26672A4EeQtDzLKy7SXmfBu51JolvEKwtGA==}
 
+  typescript@5.9.3:
+    resolution: {integrity: sha512-jl1vZzPDinLr9eUt3J/t7V6FgNEw9QjvBPdysz9KfQDD41fQrC2Y4vKQdiaUpFT4bXlb1RHhLpp8wtm6M5TgSw==}
+    engines: {node: '>=14.17'}
+    hasBin: true
+
   typescript@7.0.2:
     resolution: {integrity: sha512-8FYau96o3NKOhbjKi/qNvG/W5jhzxkbdm5sj9AbZ/5T5sWqn3hJgLfGx27sRKZWTvyzCP8dLRBTf5tBTSRVUNA==}
     engines: {node: '>=16.20.0'}
@@ -6207,6 +6272,8 @@ snapshots:
   tslib@2.9.1: {}
 
   tweetnacl@0.14.5: {}
+
+  typescript@5.9.3: {}
 
   typescript@7.0.2:
     optionalDependencies:

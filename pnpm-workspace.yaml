@@ -3,6 +3,7 @@ packages:
   - packages/*
   - scripts
   - test-cluster
+  - test-support
 
 # One version of every dependency. The root manifest repeats those needed to build the package,
 # because npm does not support catalogs.
@@ -47,11 +48,22 @@ catalog:
   snappy: 7.4.3
   testcontainers: 12.2.0
   typescript: 7.0.2
+  typescript-5: npm:typescript@5.9.3
   vitest: 5.1.1
 
-# These are in node_modules/.bin of a clone, but not in the root manifest, which users install.
+# These are in node_modules of a clone, but not in the root manifest, which users install.
+# test-support depends on the packages whose tests use it, so declaring it there would form cycles.
 publicHoistPattern:
-  ['@trimaran/cli', '@vitest/coverage-v8', knip, node, oxfmt, oxlint, oxlint-tsgolint]
+  [
+    '@trimaran/cli',
+    '@trimaran/test-support',
+    '@vitest/coverage-v8',
+    knip,
+    node,
+    oxfmt,
+    oxlint,
+    oxlint-tsgolint,
+  ]
 
 # The script of `node` links the pinned Node binary, itself an npm package.
 allowBuilds:

@@ -1,16 +1,29 @@
+import { readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { defineConfig } from 'vitest/config'
+import { defaultExclude, defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import {
+  type Patterns,
+  projectPatterns,
+  type TestRun,
+  testRunVariable,
+} from './scripts/tiers/projects.ts'
+
+const tier = process.env['TRIMARAN_TIER'] ?? ''
+const runFile = process.env[testRunVariable]
+const run = runFile ? (JSON.parse(readFileSync(runFile, 'utf8')) as TestRun) : null
+const projects: Record<string, Patterns> =
+  run === null ? projectPatterns(tier === 'ci') : { [run.project]: { include: run.files } }
 
 /**
  * The tiers with a time budget let Node load the sources, which saves a quarter of the CPU time.
  * Watch mode, coverage and the web package's JSX need Vite.
  */
-const hasTimeBudget = ['test', 'ci'].includes(process.env['TRIMARAN_TIER'] ?? '')
+const hasTimeBudget = ['test', 'ci'].includes(tier)
 const nativeSources = hasTimeBudget ? [/\/packages\/(?!web\/)[^/]+\/src\//] : []
 
 /** These take minutes. Started late, they would leave the other workers idle. */
-const longFiles = /\/(install\/package|upgrade\/rolling-upgrade)\.test\.ts$/
+const longFiles = /\/(install\/package|upgrade\/rolling-upgrade)\./
 
 class LongFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -22,12 +35,11 @@ class LongFilesFirst extends BaseSequencer {
 export default defineConfig({
   test: {
     root: import.meta.dirname,
-    include: [
-      'packages/*/test/**/*.test.ts',
-      'examples/**/*.test.ts',
-      'scripts/test/**/*.test.ts',
-      'test-cluster/**/*.test.ts',
-    ],
+    projects: Object.entries(projects).map(([name, { include, exclude = [] }]) => ({
+      extends: true,
+      test: { name, include, exclude: [...defaultExclude, ...exclude] },
+    })),
+    isolate: run?.isolate ?? true,
     env: {
       // The developer's own CLI context must not point the tests at a real cluster.
       TRIMARAN_CONTEXTS_FILE: `${import.meta.dirname}/scripts/no-contexts.json`,
@@ -43,7 +55,7 @@ export default defineConfig({
     // Most integration tests are slow, and listing them would push the results off the screen.
     slowTestThreshold: 600_000,
     // Two workers fill two cores, and the cluster tests also start their own processes.
-    maxWorkers: 2,
+    maxWorkers: run?.workers ?? 2,
     coverage: {
       provider: 'v8',
       include: ['packages/*/src/**/*.{ts,tsx}'],

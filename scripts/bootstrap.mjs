@@ -26,7 +26,7 @@ const commands = {
     ...vitest,
     '--no-file-parallelism',
     '--exclude',
-    '**/operator-at-length.test.ts',
+    '**/operator-at-length.extended.test.ts',
     'test-cluster/chaos',
   ],
   compat: [...vitest, '--no-file-parallelism', 'test-cluster/compat'],

@@ -1,7 +1,7 @@
 /** Checks repository rules that the linter does not cover. */
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, readdirSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { basename, dirname, join, posix } from 'node:path'
 import { mayImport } from './layers.ts'
 import { checkLinks } from './tidy-links.ts'
 import { checkComments, checkReferences, checkWidth, type TidyFile } from './tidy-prose.ts'
@@ -11,7 +11,7 @@ const fileLinesMax = 600
 /** A blob larger than this is data that belongs elsewhere. */
 const fileBytesMax = 512 * 1024
 const topLevel = new Set(
-  'package.json pnpm-workspace.yaml pnpm-lock.yaml vitest.config.ts packages deploy docker-compose.yml docs examples scripts test-cluster README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md LICENSE'.split(
+  'package.json pnpm-workspace.yaml pnpm-lock.yaml vitest.config.ts packages deploy docker-compose.yml docs examples scripts test-cluster test-support README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md LICENSE'.split(
     ' ',
   ),
 )
@@ -49,7 +49,7 @@ const isIgnored = (path: string): boolean =>
 
 function filesBelow(root: string, directory = ''): string[] {
   return readdirSync(join(root, directory), { withFileTypes: true }).flatMap(entry => {
-    const path = join(directory, entry.name)
+    const path = posix.join(directory, entry.name)
     if (isIgnored(path)) return []
     if (entry.isDirectory()) return filesBelow(root, path)
     return entry.isFile() ? [path] : []
@@ -71,7 +71,7 @@ export function checkFile({ path, text }: TidyFile): string[] {
   const lines = text.split('\n').length
   if (lines > fileLinesMax) problems.push(`${path}: ${lines} lines, ${fileLinesMax} at most`)
   if (spellsOutRules(path)) return problems
-  problems.push(...checkComments({ path, text }))
+  problems.push(...checkComments({ path, text }), ...checkTestImports({ path, text }))
   if (/\b(FIXME|TODO|XXX|HACK)\b/.test(text))
     problems.push(`${path}: unfinished work (TODO, FIXME, …)`)
   if (/@ts-(ignore|nocheck)\b/.test(text)) problems.push(`${path}: suppresses compiler errors`)
@@ -85,6 +85,17 @@ export function checkFile({ path, text }: TidyFile): string[] {
   )
     problems.push(`${path}: writes markup; users' text must become text nodes`)
   return problems
+}
+
+const workspaceOf = (path: string): string | undefined => /^(packages\/)?[^/]+/.exec(path)?.[0]
+
+/** Test code is private to its package. Shared helpers are imported from test-support by name. */
+function checkTestImports({ path, text }: TidyFile): string[] {
+  return [...text.matchAll(/\b(?:from|import)\s*\(?\s*'(\.\.\/[^']+)'/g)]
+    .map(([, specifier = '']) => posix.join(posix.dirname(path), specifier))
+    .filter(target => /^((packages\/[^/]+|scripts)\/test|test-cluster|test-support)\//.test(target))
+    .filter(target => workspaceOf(target) !== workspaceOf(path))
+    .map(target => `${path}: imports ${target}; share helpers through @trimaran/test-support`)
 }
 
 function checkPackages(root: string): string[] {

@@ -20,7 +20,7 @@ jobs:
         stages:
           - mutations
           - coverage-points group-seeds acls scale application-bugs
-          - more-chaos operator disks tiering bounds containers groups
+          - chaos disks tiering bounds groups
           - tiering-seeds
           - tier-recovery-seeds
           - disk-seeds registry-seeds registry

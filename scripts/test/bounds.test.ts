@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { listStageFiles, root } from '../tiers/stages.ts'
+import { listTestFiles, root } from '../tiers/projects.ts'
 
 const tables = [
   ['docs/reference/limits.md', '## Node limits'],
@@ -18,7 +18,7 @@ const documented = tables.flatMap(([path, heading]) => {
 })
 
 const tested = new Set(
-  listStageFiles({ files: ['packages/*/test/**/*', 'test-cluster/**/*'] }).flatMap(path =>
+  listTestFiles({ include: ['packages/*/test/**/*', 'test-cluster/**/*'] }).flatMap(path =>
     [...textOf(path).matchAll(/\(bound: ([^)]+)\)['`]/g)].map(([, name]) => name),
   ),
 )

@@ -3,13 +3,13 @@ import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
-import { allocatePorts } from '../../test-cluster/support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 
 const rangesOf = first => [0, 1000, 2000, 3300].map(offset => first + offset)
 
 test('allocations do not overlap, within a process or across processes', async () => {
   const own = await Promise.all(Array.from({ length: 4 }, allocatePorts))
-  const helper = new URL('../../test-cluster/support/ports.ts', import.meta.url)
+  const helper = new URL('../../test-support/src/ports.ts', import.meta.url)
   const script = `const { allocatePorts } = await import('${helper}')
     console.log(JSON.stringify(await Promise.all(Array.from({ length: 8 }, allocatePorts))))`
   const { stdout } = await promisify(execFile)(process.execPath, ['-e', script])

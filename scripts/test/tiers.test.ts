@@ -3,35 +3,58 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { mayImport } from '../layers.ts'
 import { extraReportVariable } from '../tiers/extra-report.ts'
-import { runStage } from '../tiers/run-stage.ts'
-import { listStageFiles, purePackages, root, stages } from '../tiers/stages.ts'
+import { listProjectFiles, listTestFiles, root } from '../tiers/projects.ts'
+import { runStage, toNodeArguments } from '../tiers/run-stage.ts'
+import { aliases, select, stagesOf } from '../tiers/selection.ts'
+import { purePackages } from '../tiers/stages.ts'
 import { emptyTally, summaryText } from '../tiers/tally.ts'
 
-const testStages = stages.filter(stage => 'files' in stage)
+const allFiles = listTestFiles({ include: ['**/*.test.ts'] })
+const filesOf = stages => stages.flatMap(stage => stage.files ?? [])
+const inCi = filesOf(['test', 'ci'].flatMap(stagesOf))
 const tiers = (...args) =>
   spawnSync(process.execPath, [join(root, 'scripts/tiers/main.ts'), ...args], { encoding: 'utf8' })
 
-test('every test file is in a stage', () => {
-  const staged = new Set(testStages.flatMap(listStageFiles))
-  expect(listStageFiles({ files: ['**/*'] }).filter(file => !staged.has(file))).toEqual([])
+test('every test file runs once, and scaled files once more at their full size', () => {
+  const scaled = allFiles.filter(file => file.includes('.scaled.'))
+  expect([...inCi, ...filesOf(stagesOf('extended'))].toSorted()).toEqual(
+    [...allFiles, ...scaled].toSorted(),
+  )
+  expect(new Set(inCi).size).toBe(inCi.length)
 })
 
-test('every stage has files, because vitest runs all tests when given none', () => {
-  expect(testStages.filter(stage => listStageFiles(stage).length === 0)).toEqual([])
+test('no test file has an unknown suffix, or more than one', () => {
+  const valid = /\/[\w-]+(\.\d+)*(\.(smoke|ci|heavy|serial|scaled|extended))?\.test\.ts$/
+  expect(allFiles.filter(file => !valid.test(file))).toEqual([])
 })
 
-test('CI runs no file twice', () => {
-  const files = testStages.filter(({ tier }) => tier !== 'extended').flatMap(listStageFiles)
-  expect(files.filter((file, at) => files.indexOf(file) !== at)).toEqual([])
+test('every package has tests in the first tier', () => {
+  const tested = new Set(listProjectFiles('fast').map(file => file.split('/', 2).join('/')))
+  expect(Object.keys(mayImport).filter(name => !tested.has(`packages/${name}`))).toEqual([])
 })
 
-test('the nightly workflow runs every extended stage that a hosted runner can run', () => {
+test('the nightly workflow runs every extended test that a hosted runner can run', () => {
   const workflow = readFileSync(join(root, '.github/workflows/nightly.yml'), 'utf8')
-  const listed = [...workflow.matchAll(/^ {10}- ([a-z -]+)$/gm)].flatMap(row => row[1].split(' '))
-  const extended = stages.filter(({ tier }) => tier === 'extended').map(({ name }) => name)
+  const listed = [...workflow.matchAll(/^ {10}- ([a-z /-]+)$/gm)].flatMap(row => row[1].split(' '))
   const excluded = ['kubernetes', 'wire', 'bench', 'more-bench']
-  expect([...listed, ...excluded].toSorted()).toEqual(extended.toSorted())
+  expect(listed.filter(name => select('extended', [name]).length === 0)).toEqual([])
+  expect(select('extended', [...listed, ...excluded])).toEqual(stagesOf('extended'))
+})
+
+test.each(['leader-kill', 'test-cluster/chaos/', '.\\test-cluster\\chaos', 'test-cluster/ch*/*'])(
+  '%s selects only files of the tier, in their usual stage',
+  name => {
+    expect(select('test', [name])).toMatchObject([
+      { name: 'smoke', files: ['test-cluster/chaos/leader-kill.smoke.test.ts'] },
+    ])
+  },
+)
+
+test('every alias selects something', () => {
+  for (const [tier, names] of Object.entries(aliases))
+    expect(Object.keys(names).filter(name => select(tier, [name]).length === 0)).toEqual([])
 })
 
 test('a stage whose external tool is missing is skipped', async () => {
@@ -48,20 +71,20 @@ describe('retries', () => {
   const retryOption = /\bretry: [1-9]/g
 
   test('every retried test gives its reason', () => {
-    const unexplained = listStageFiles({ files: ['**/*'] }).filter(
+    const unexplained = allFiles.filter(
       file => countIn(file, retryOption) !== countIn(file, /^ *\/\/ Retried because /gm),
     )
     expect(unexplained).toEqual([])
   })
 
   test('deterministic, safety and security tests are never retried', () => {
-    const files = listStageFiles({
-      files: [
-        purePackages,
+    const files = listTestFiles({
+      include: [
         'test-cluster/{sim,checkers,chaos,hostile,upgrade,recipes,full-disk,groups,tiering}/**/*',
         'test-cluster/{security,compat/security}/**/*',
       ],
     })
+    files.push(...allFiles.filter(file => purePackages.test(file)))
     expect(files.filter(file => countIn(file, retryOption) !== undefined)).toEqual([])
   })
 })
@@ -95,7 +118,7 @@ test('the extra report lists hook failures and tests that are close to their tim
   const reporter = `--reporter=${join(root, 'scripts/tiers/extra-report.ts')}`
   const env = { ...process.env, [extraReportVariable]: report }
   const args = ['run', '--globals', reporter]
-  spawnSync(join(root, 'node_modules/.bin/vitest'), args, { cwd: directory, env })
+  spawnSync(process.execPath, toNodeArguments('vitest', args), { cwd: directory, env })
   expect(JSON.parse(readFileSync(report, 'utf8'))).toEqual({
     errors: [expect.stringContaining('on purpose')],
     nearTimeout: [expect.stringMatching(/^sample.test.js: slow > test \(\d+ of 2 s\)$/)],
@@ -125,20 +148,19 @@ test('a skipped test is listed, and fails the run with --fail-on-skip', () => {
 })
 
 test.each([
-  'test-cluster/{upgrade,security,hostile,incidents,full-disk}/*',
-  'test-cluster/recipes/{backup,only-copy,quorum,take-back}',
+  'test-cluster/{upgrade,security,hostile,incidents,full-disk,broker}/*',
+  'test-cluster/recipes/{backup,only-copy,quorum,take-back}.*',
   'packages/*/test/**/*',
 ])('CI runs the safety and security tests %s', pattern => {
-  const inCi = new Set(testStages.filter(({ tier }) => tier !== 'extended').flatMap(listStageFiles))
-  const files = listStageFiles({ files: [pattern] })
+  const files = listTestFiles({ include: [pattern] })
   expect(files).not.toEqual([])
-  expect(files.filter(file => !inCi.has(file))).toEqual([])
+  expect(files.filter(file => !inCi.includes(file))).toEqual([])
 })
 
 test('an unknown stage is rejected with a list of the valid ones', () => {
   const { status, stderr } = tiers('extended', 'mutatoins')
   expect(status).toBe(2)
-  expect(stderr).toMatch(/no stage "mutatoins"[^]*\n {2}mutations /)
+  expect(stderr).toMatch(/no stage, folder or test file "mutatoins"[^]*\n {2}mutations /)
 })
 
 test('earlier stage names remain as aliases', () => {

@@ -2,19 +2,20 @@
  * Runs all stages of a tier, or the named ones, and prints a summary that ends with
  * `N passed, N failed, N skipped`.
  *
- *   node scripts/tiers/main.ts check|test|ci|extended [STAGE…] [--list] [--tally FILE]
- *     [--fail-on-skip]
+ *   node scripts/tiers/main.ts check|test|ci|extended [STAGE|FOLDER|FILE…] [--list]
+ *     [--tally FILE] [--fail-on-skip]
  *
  * With --tally, the summary includes earlier runs that used the same file.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { runStage } from './run-stage.ts'
-import { type Stage, stages } from './stages.ts'
+import { runStage, usesBuiltPackage } from './run-stage.ts'
+import { select, type SelectedStage, stagesOf } from './selection.ts'
+import { type CommandStage, tiers } from './stages.ts'
 import { emptyTally, summaryText, type Tally } from './tally.ts'
 
-const listText = (listed: readonly Stage[]): string =>
-  listed.map(({ name, about }) => `  ${name.padEnd(16)}${about}\n`).join('')
+const listText = (listed: readonly SelectedStage[]): string =>
+  listed.map(({ name, about }) => `  ${name.padEnd(20)}${about}\n`).join('')
 
 function usageError(message: string): never {
   process.stderr.write(`error: ${message}\n`)
@@ -34,7 +35,7 @@ function parse() {
   }
 }
 
-const build: Stage = {
+const build: CommandStage = {
   tier: 'ci',
   name: 'build',
   about: 'the package under test',
@@ -42,15 +43,15 @@ const build: Stage = {
 }
 
 const { values, positionals } = parse()
-const [tier, ...names] = positionals
-const ofTier = stages.filter(
-  each => each.tier === tier || (tier === 'test' && each.tier === 'check'),
-)
-if (ofTier.length === 0) usageError('specify a tier: check, test, ci or extended')
-const stageNamed = (name: string): Stage =>
-  ofTier.find(each => each.name === name || each.alias === name) ??
-  usageError(`this tier has no stage "${name}". Its stages are:\n${listText(ofTier).trimEnd()}`)
-const chosen = names.length === 0 ? ofTier : names.map(stageNamed)
+const [tierName, ...names] = positionals
+const tier =
+  tiers.find(each => each === tierName) ?? usageError('specify a tier: check, test, ci or extended')
+const unknown = names.find(name => select(tier, [name]).length === 0)
+if (unknown !== undefined) {
+  const list = listText(stagesOf(tier)).trimEnd()
+  usageError(`this tier has no stage, folder or test file "${unknown}". Its stages are:\n${list}`)
+}
+const chosen = select(tier, names)
 
 if (values.list) {
   process.stdout.write(listText(chosen))
@@ -60,7 +61,8 @@ if (values.list) {
     file !== undefined && existsSync(file)
       ? (JSON.parse(readFileSync(file, 'utf8')) as Tally)
       : emptyTally()
-  if (chosen.some(stage => 'files' in stage && stage.usesBuiltPackage)) await runStage(build, tally)
+  if (chosen.some(stage => 'files' in stage && usesBuiltPackage(stage)))
+    await runStage(build, tally)
   for (const stage of chosen) await runStage(stage, tally)
   if (values['fail-on-skip'] && tally.skipped.length > 0)
     tally.failures.push('Tests were skipped. Install the tools listed in CONTRIBUTING.md.')

@@ -1,11 +1,13 @@
 /** Runs one stage and adds its results to the tally. */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { type ExtraReport, extraReportVariable } from './extra-report.ts'
-import { type CommandStage, listStageFiles, root, type Stage, type TestStage } from './stages.ts'
+import { root, type TestRun, testRunVariable } from './projects.ts'
+import type { SelectedStage, SelectedTests } from './selection.ts'
+import { type CommandStage, projectOf } from './stages.ts'
 import type { Tally } from './tally.ts'
 
 /** The number of lines that the summary shows for each failure. */
@@ -22,7 +24,25 @@ const firstLines = (message: string): string =>
       .slice(0, messageLines),
   )
 
-export async function runStage(stage: Stage, tally: Tally): Promise<void> {
+/**
+ * The later tiers start commands and nodes from the built package. It is what users run, and it
+ * starts twice as fast as the sources.
+ */
+export const usesBuiltPackage = ({ tier }: SelectedTests): boolean => tier !== 'test'
+
+/** Bypasses the shims in node_modules/.bin, which Windows can run only through a shell. */
+export function toNodeArguments(program: string, args: readonly string[]): string[] {
+  if (program === 'node') return [...args]
+  const directory = join(root, 'node_modules', program === 'tsc' ? 'typescript' : program)
+  const { bin } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as {
+    bin: Record<string, string>
+  }
+  const script = bin[program]
+  if (script === undefined) throw new Error(`${directory} has no executable named ${program}`)
+  return [join(directory, script), ...args]
+}
+
+export async function runStage(stage: SelectedStage, tally: Tally): Promise<void> {
   process.stdout.write(`\n— ${stage.name}: ${stage.about}\n`)
   const startedMs = performance.now()
   const failuresBefore = tally.failures.length
@@ -41,7 +61,8 @@ async function runCommand(
     tally.skipped.push(`${name}: ${program} is not installed`)
     return
   }
-  const child = spawn(isExternal ? program : join(root, 'node_modules/.bin', program), args, {
+  const argv = isExternal ? args : toNodeArguments(program, args)
+  const child = spawn(isExternal ? program : process.execPath, argv, {
     cwd: root,
     stdio: ['ignore', 'pipe', 'pipe'],
   })
@@ -72,28 +93,30 @@ interface VitestReport {
   }[]
 }
 
-function runTests(stage: TestStage, tally: Tally): void {
+function runTests(stage: SelectedTests, tally: Tally): void {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-test-'))
   const report = join(directory, 'report.json')
   const extraReport = join(directory, 'extra-report.json')
+  const runFile = join(directory, 'run.json')
+  const { tier, files, workers, sharesModules } = stage
+  const run: TestRun = { project: projectOf[tier], files, workers, isolate: !sharesModules }
+  writeFileSync(runFile, JSON.stringify(run))
   const args = [
     'run',
     '--reporter=default',
     '--reporter=json',
     '--reporter=./scripts/tiers/extra-report.ts',
     `--outputFile.json=${report}`,
-    ...(stage.sharesModules ? ['--no-isolate'] : []),
-    ...(stage.workers === undefined ? [] : [`--maxWorkers=${stage.workers}`]),
-    ...listStageFiles(stage),
   ]
-  const { status } = spawnSync(join(root, 'node_modules/.bin/vitest'), args, {
+  const { status } = spawnSync(process.execPath, toNodeArguments('vitest', args), {
     cwd: root,
     stdio: 'inherit',
     env: {
       ...process.env,
       TRIMARAN_TIER: stage.tier,
+      [testRunVariable]: runFile,
       [extraReportVariable]: extraReport,
-      ...(stage.usesBuiltPackage && { TRIMARAN_TEST_CLI: join(root, 'generated/main.js') }),
+      ...(usesBuiltPackage(stage) && { TRIMARAN_TEST_CLI: join(root, 'generated/main.js') }),
     },
   })
   const failuresBefore = tally.failures.length

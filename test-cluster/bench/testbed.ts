@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { clientSecurityOf } from '@trimaran/client'
 import { must } from '@trimaran/common'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { runOk } from '../support/run.ts'
 import {
   buildPackage,

@@ -6,10 +6,10 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { apiOf } from '../../packages/console/test/support/console-api.ts'
+import { apiOf } from '@trimaran/test-support/console/console-api'
 import { expectQuickStartConsole } from '../console/support/quick-start.ts'
 import { buildTimeoutMs, ComposeCluster, docker, hasDocker } from '../support/docker.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 
 const composePort = await allocatePorts()
 const timeout = 120_000

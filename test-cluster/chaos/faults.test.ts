@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { measured, seconds } from '../support/run.ts'
 import { kept, verdict } from './numbers.ts'
 import { startWorkload } from './workload.ts'

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { chaosRunIn, faultsOfKeptRun } from './chaos-run.ts'
 
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-operator-'))

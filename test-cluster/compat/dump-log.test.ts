@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apache, hasApacheKafka } from '../support/apache.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { cliMain, isolatedEnvironment, runOk } from '../support/run.ts'
 
 const dumpModule = join(import.meta.dirname, '../../packages/dump/src/index.ts')

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { kcatConsume, hasKcat, kcatJson, kcatProduce, parseLines } from '../support/kcat.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { measured, run, runOk, Running, seconds, until } from '../support/run.ts'
 
 const linesOf = (count: number, prefix = 'line'): string[] =>

@@ -14,7 +14,7 @@ import {
   platformaticProducer,
 } from '../support/platformatic.ts'
 import type { StringConsumer } from '../support/platformatic.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { measured, seconds, until } from '../support/run.ts'
 
 let cluster: CliCluster

@@ -3,8 +3,8 @@ import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { alterShareOffsets } from '@trimaran/admin/share-offsets'
 import { apis } from '@trimaran/protocol'
 import { beforeEach, describe, expect, test } from 'vitest'
-import { handOver, joinShareGroup } from '../../packages/cli/test/support/modern-groups.ts'
-import { begin, hang, hangingProducerId } from '../../packages/testkit/test/support/transactions.ts'
+import { handOver, joinShareGroup } from '@trimaran/test-support/cli/modern-groups'
+import { begin, hang, hangingProducerId } from '@trimaran/test-support/testkit/transactions'
 import { adminCluster, commit, fill, join, withAuthorizer } from './support/admin-cluster.ts'
 
 const { cluster, client, api, stranger } = await adminCluster({

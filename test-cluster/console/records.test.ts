@@ -8,7 +8,7 @@ import { serveConsole } from '@trimaran/console/serve'
 import { apis, encodeBatch, updateCrc } from '@trimaran/protocol'
 import { startCluster } from 'trimaran'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
-import { apiOf, testConsole } from '../../packages/console/test/support/console-api.ts'
+import { apiOf, testConsole } from '@trimaran/test-support/console/console-api'
 
 const cluster = await startCluster({
   nodes: 3,

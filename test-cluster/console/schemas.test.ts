@@ -5,7 +5,7 @@ import { httpTransport, RegistryClient } from '@trimaran/registry/rest-client'
 import { writeFrame } from '@trimaran/schema/wire-format'
 import { startCluster } from 'trimaran'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
-import { apiOf, testConsole } from '../../packages/console/test/support/console-api.ts'
+import { apiOf, testConsole } from '@trimaran/test-support/console/console-api'
 
 const schemasTopic = 'shop-schemas'
 const reads = (topic: string) => ({ allow: ['read'], topic })

@@ -3,7 +3,7 @@ import { connect } from 'node:net'
 import { ConnectionError } from '@trimaran/client'
 import { type LocalCluster, startCluster } from 'trimaran'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { testConsole } from '../../packages/console/test/support/console-api.ts'
+import { testConsole } from '@trimaran/test-support/console/console-api'
 
 let cluster: LocalCluster
 beforeAll(async () => {

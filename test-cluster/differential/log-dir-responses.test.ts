@@ -1,7 +1,7 @@
 import { startCluster } from 'trimaran'
 import { withClient } from 'trimaran/client'
 import { expect, test } from 'vitest'
-import { scratchDirectory } from '../../packages/runtime/test/support/scratch.ts'
+import { scratchDirectory } from '@trimaran/test-support/scratch'
 import { LogDirProbe } from './log-dir-probe.ts'
 
 const directory = scratchDirectory()

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
 import { afterAll, expect, test } from 'vitest'
 import { ChildCluster } from '../support/child-cluster.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { measured } from '../support/run.ts'
 import { cannotMount, mountSmallDisk } from '../support/small-disk.ts'
 

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { cliMain, isolatedEnvironment, runOk, until } from '../support/run.ts'
 
 const hasty = { 'broker.session.timeout.ms': '2000', 'broker.heartbeat.interval.ms': '300' }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { NodeProcess } from '../support/child-cluster.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { cliMain, run, until, within } from '../support/run.ts'
 import { Scene } from './support/scene.ts'
 

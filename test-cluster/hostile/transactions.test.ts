@@ -1,7 +1,7 @@
 import { must } from '@trimaran/common'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type { NodeProcess } from '../support/child-cluster.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { RawProducer } from '../support/raw-producer.ts'
 import { until } from '../support/run.ts'
 import { freshName, TransactionProbe } from '../support/transaction-probe.ts'

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { ClusterClient } from 'trimaran/client'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { RawClient, requestBytes } from './support/raw-client.ts'
 import { Scene } from './support/scene.ts'
 

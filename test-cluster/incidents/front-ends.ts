@@ -2,7 +2,7 @@
 import { serveConsole } from '@trimaran/console/serve'
 import type { HealthVerdict } from '@trimaran/diagnostics/verdict'
 import { expect } from 'vitest'
-import { command } from '../../packages/cli/test/support/in-process-cli.ts'
+import { command } from '@trimaran/test-support/cli/in-process-cli'
 
 export const pollOptions = { timeout: 40_000, interval: 250 }
 

@@ -1,9 +1,9 @@
 /** Incidents that in-process nodes can reproduce. Their journals are stored on a real disk. */
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test, vi } from 'vitest'
-import { until } from '../../packages/testkit/test/support/clusters.ts'
-import { joinGroup } from '../../packages/testkit/test/support/group-member.ts'
-import { allowsHanging, hang } from '../../packages/testkit/test/support/transactions.ts'
+import { until } from '@trimaran/test-support/testkit/clusters'
+import { joinGroup } from '@trimaran/test-support/testkit/group-member'
+import { allowsHanging, hang } from '@trimaran/test-support/testkit/transactions'
 import { pollOptions, verdictAt } from './front-ends.ts'
 import { up } from './in-process-cluster.ts'
 import { expectReported, write } from './reports.ts'

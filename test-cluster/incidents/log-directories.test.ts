@@ -2,8 +2,8 @@ import { mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { command } from '../../packages/cli/test/support/in-process-cli.ts'
-import { anyPorts, NodeProcess, portOf } from '../../packages/server/test/support/node-process.ts'
+import { command } from '@trimaran/test-support/cli/in-process-cli'
+import { anyPorts, NodeProcess, portOf } from '@trimaran/test-support/server/node-process'
 import { expectSameVerdict, pollOptions } from './front-ends.ts'
 
 test('every front end blames an unmounted log directory, and the probes pass', async () => {

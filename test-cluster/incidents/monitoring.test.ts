@@ -4,8 +4,8 @@ import { healthEvents } from '@trimaran/server/health/health-events'
 import { healthMetricsText } from '@trimaran/server/health/health-metrics'
 import { serveHttp } from '@trimaran/server/http/http-server'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { command } from '../../packages/cli/test/support/in-process-cli.ts'
-import { start } from '../../packages/testkit/test/support/clusters.ts'
+import { command } from '@trimaran/test-support/cli/in-process-cli'
+import { start } from '@trimaran/test-support/testkit/clusters'
 
 vi.setConfig({ testTimeout: 60_000 })
 

@@ -6,9 +6,9 @@ import { fetchText } from '@trimaran/local-cluster/processes/node-status'
 import { waitUntilExited } from '@trimaran/local-cluster/processes/processes'
 import { requireNode, writeState } from '@trimaran/local-cluster/processes/state'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { command } from '../../packages/cli/test/support/in-process-cli.ts'
+import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { CliCluster } from '../support/cli-cluster.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { expectReported, write } from './reports.ts'
 
 vi.setConfig({ testTimeout: 90_000 })

@@ -8,7 +8,7 @@ import { serveConsole } from '@trimaran/console/serve'
 import type { HealthVerdict } from '@trimaran/diagnostics/verdict'
 import { apis, encodeBatch } from '@trimaran/protocol'
 import { expect } from 'vitest'
-import { command } from '../../packages/cli/test/support/in-process-cli.ts'
+import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { expectSameVerdict, type FrontEnds, pollOptions, verdictAt } from './front-ends.ts'
 
 export interface Scene extends FrontEnds {

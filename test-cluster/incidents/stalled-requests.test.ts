@@ -2,7 +2,7 @@
 import { emptyBytes } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test, vi } from 'vitest'
-import { TestClient } from '../../packages/broker/test/support/client.ts'
+import { TestClient } from '@trimaran/test-support/broker/client'
 import { expectSameVerdict, healthy } from './front-ends.ts'
 import { up } from './in-process-cluster.ts'
 import { write } from './reports.ts'

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import * as kafka from '../../packages/kafka-import/test/support/kafka-node.ts'
+import * as kafka from '@trimaran/test-support/kafka-import/kafka-node'
 import { ChildCluster } from '../support/child-cluster.ts'
 import { hasKcat } from '../support/kcat.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { cliMain, run, runOk } from '../support/run.ts'
 
 const ids = [1, 2, 3]

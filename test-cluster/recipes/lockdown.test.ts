@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { Operator, recipe, seq } from './operator.ts'
 
 test('a recovery without metadata revives no user, and opens nothing until it is reviewed', async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { Operator, seq } from './operator.ts'
 
 test('the removal of a dead node names commands that work, and keeps its only replica', async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { allClear, Operator, seq } from './operator.ts'
 
 const port = await allocatePorts()

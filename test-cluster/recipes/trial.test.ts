@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { hasRelease, unpackRelease } from '../upgrade/release.ts'
 import { allClear, Operator, seq } from './operator.ts'
 

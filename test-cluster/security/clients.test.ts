@@ -14,7 +14,7 @@ import { createCertificateAuthority, issueCertificate } from '@trimaran/security
 import { apache, hasApacheKafka } from '../support/apache.ts'
 import { logEntries } from '../support/cli-cluster.ts'
 import { kcatConsume, hasKcat, kcatProduce } from '../support/kcat.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { cliMain, installed, isolatedEnvironment, Running, runOk, until } from '../support/run.ts'
 
 const firstPort = await allocatePorts()

@@ -9,7 +9,7 @@ import { startCluster } from 'trimaran'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { apache, hasApacheKafka } from '../support/apache.ts'
 import { hasKcat } from '../support/kcat.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { cliMain, type Outcome, run, runOk } from '../support/run.ts'
 
 const port = await allocatePorts()

@@ -13,7 +13,7 @@ import {
   hasDocker,
   repositoryRoot,
 } from '../support/docker.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { runOk } from '../support/run.ts'
 
 const composePort = await allocatePorts()

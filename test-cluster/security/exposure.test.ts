@@ -4,15 +4,11 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { issueCertificate } from '@trimaran/security/test-certificates'
 import { afterEach, expect, test, vi } from 'vitest'
-import { command } from '../../packages/cli/test/support/in-process-cli.ts'
-import { killNodes, NodeProcess } from '../../packages/server/test/support/node-process.ts'
-import { scratchDirectory } from '../../packages/runtime/test/support/scratch.ts'
-import {
-  authority,
-  authorizer,
-  stores,
-} from '../../packages/transport/test/support/secured-peers.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { command } from '@trimaran/test-support/cli/in-process-cli'
+import { killNodes, NodeProcess } from '@trimaran/test-support/server/node-process'
+import { scratchDirectory } from '@trimaran/test-support/scratch'
+import { authority, authorizer, stores } from '@trimaran/test-support/transport/secured-peers'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { listeningAddresses } from '../support/proc.ts'
 import { clusterId, probeHttp, probeInterNode, probeKafka } from './socket-probes.ts'
 

@@ -7,8 +7,8 @@ import { parseCredentials } from '@trimaran/config/initial-users'
 import { calls, decodeEnvelope, encodeEnvelope } from '@trimaran/transport/rpc/envelope'
 import { delimitedTag, encodePieces } from '@trimaran/transport/rpc/wire'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
-import { closePeers, frame } from '../../packages/transport/test/support/peers.ts'
-import { scratchDirectory } from '../../packages/runtime/test/support/scratch.ts'
+import { closePeers, frame } from '@trimaran/test-support/transport/peers'
+import { scratchDirectory } from '@trimaran/test-support/scratch'
 import {
   authorizer,
   configOf,
@@ -18,7 +18,7 @@ import {
   node,
   protocols,
   stores,
-} from '../../packages/transport/test/support/secured-peers.ts'
+} from '@trimaran/test-support/transport/secured-peers'
 
 afterEach(closePeers)
 vi.setConfig({ testTimeout: 60_000 })

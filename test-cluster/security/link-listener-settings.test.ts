@@ -2,7 +2,7 @@
 import { createCertificateAuthority } from '@trimaran/security/test-certificates'
 import { checkExposure } from '@trimaran/server/exposure/check'
 import { afterEach, expect, test, vi } from 'vitest'
-import { closePeers } from '../../packages/transport/test/support/peers.ts'
+import { closePeers } from '@trimaran/test-support/transport/peers'
 import {
   authority,
   configOf,
@@ -12,7 +12,7 @@ import {
   node,
   protocols,
   stores,
-} from '../../packages/transport/test/support/secured-peers.ts'
+} from '@trimaran/test-support/transport/secured-peers'
 
 afterEach(closePeers)
 vi.setConfig({ testTimeout: 60_000 })

@@ -2,9 +2,9 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { afterEach, expect, test } from 'vitest'
-import { killNodes, NodeProcess } from '../../packages/server/test/support/node-process.ts'
-import { scratchDirectory } from '../../packages/runtime/test/support/scratch.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { killNodes, NodeProcess } from '@trimaran/test-support/server/node-process'
+import { scratchDirectory } from '@trimaran/test-support/scratch'
+import { allocatePorts } from '@trimaran/test-support/ports'
 
 const scratch = scratchDirectory()
 const host = '127.0.0.1'

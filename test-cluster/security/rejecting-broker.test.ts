@@ -5,7 +5,7 @@ import { ClusterClient } from '@trimaran/client'
 import { errorCodes } from '@trimaran/protocol'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { standInBroker } from '../../packages/client/test/support/stand-in-broker.ts'
+import { standInBroker } from '@trimaran/test-support/client/stand-in-broker'
 
 vi.setConfig({ testTimeout: 30_000 })
 const timeoutMs = 20_000

@@ -8,7 +8,7 @@ import type { HostPort } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { GrpcTransport } from '@trimaran/transport/grpc-transport'
 import { encodeEnvelope } from '@trimaran/transport/rpc/envelope'
-import { KafkaClient } from '../../packages/server/test/support/kafka-client.ts'
+import { KafkaClient } from '@trimaran/test-support/server/kafka-client'
 
 export const clusterId = '4L6g3nShT-eMCtK--X86sw'
 

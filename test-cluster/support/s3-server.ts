@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { assert, must } from '@trimaran/common'
 import type { Settings } from './cli-cluster.ts'
-import { allocatePorts } from './ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { runOk } from './run.ts'
 
 /**

@@ -3,7 +3,7 @@ import { stripTypeScriptTypes } from 'node:module'
 import { runInThisContext } from 'node:vm'
 import { noLeader } from '@trimaran/common'
 import { expect, test } from 'vitest'
-import { check, modelBounds } from '../../packages/controller/test/election-model/oracle.ts'
+import { check, modelBounds } from '@trimaran/test-support/controller/election-model/oracle'
 import { hasRelease } from './release.ts'
 
 const release = '565b1ec'

@@ -12,7 +12,7 @@ import { openLinkAuthenticator } from '@trimaran/transport/link-security/open-au
 import { encodeEnvelope } from '@trimaran/transport/rpc/envelope'
 import { ClusterClient } from 'trimaran/client'
 import { expect, onTestFinished, test } from 'vitest'
-import { scratchDirectory } from '../../packages/runtime/test/support/scratch.ts'
+import { scratchDirectory } from '@trimaran/test-support/scratch'
 import { logEntries } from '../support/cli-cluster.ts'
 import { cliMain, until } from '../support/run.ts'
 import { hasRelease, unpackRelease } from './release.ts'

@@ -8,7 +8,7 @@ import { untilRecovered } from '@trimaran/local-cluster/processes/wait-until'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import type { NodeStatus } from '@trimaran/server'
 import { type Settings, statusTimeoutMs } from '../support/cli-cluster.ts'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { children, isolatedEnvironment } from '../support/run.ts'
 
 export const host = '127.0.0.1'

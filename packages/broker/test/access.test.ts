@@ -11,8 +11,8 @@ import {
 } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { CloseConnection, standardAuthorizer } from '../src/index.ts'
-import type { TestClient } from './support/client.ts'
-import { batchOf, TestCluster } from './support/test-cluster.ts'
+import type { TestClient } from '@trimaran/test-support/broker/client'
+import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 const { NONE, TOPIC_AUTHORIZATION_FAILED } = errorCodes
 

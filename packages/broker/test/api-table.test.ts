@@ -1,8 +1,8 @@
 import { apiByKey, apis, errorCodes, versionRange, type Api } from '@trimaran/protocol'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { readResponse, requestFrame } from './support/client.ts'
-import { minimalRequest } from './support/minimal-request.ts'
-import { flushMicrotasks, TestCluster } from './support/test-cluster.ts'
+import { readResponse, requestFrame } from '@trimaran/test-support/broker/client'
+import { minimalRequest } from '@trimaran/test-support/broker/minimal-request'
+import { flushMicrotasks, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 let cluster: TestCluster
 

@@ -1,6 +1,6 @@
 import { apis } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { TestCluster } from './support/test-cluster.ts'
+import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 /** The events that name a client. All others are about partitions and leaders. */
 const told = (cluster: TestCluster): unknown[] =>

@@ -2,7 +2,7 @@ import { AssertionError, ClusterError } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { brokerConfig, CloseConnection } from '../src/index.ts'
-import { TestCluster, batchOf } from './support/test-cluster.ts'
+import { TestCluster, batchOf } from '@trimaran/test-support/broker/test-cluster'
 
 const identity = {
   endpoints: [],

@@ -3,8 +3,8 @@ import { type QuotaEntity, quotaEntityKey, effectiveQuota } from '@trimaran/meta
 import { apis, encodeRequest } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
 import { itemMetricsText } from '../src/index.ts'
-import type { TestClient } from './support/client.ts'
-import { batchOf, TestCluster } from './support/test-cluster.ts'
+import type { TestClient } from '@trimaran/test-support/broker/client'
+import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 const rate = 100_000
 

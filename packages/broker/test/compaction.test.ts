@@ -1,6 +1,6 @@
 import { apis, decodeBatch, errorCodes, forEachBatch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { TestCluster, batchOf } from './support/test-cluster.ts'
+import { TestCluster, batchOf } from '@trimaran/test-support/broker/test-cluster'
 
 const text = (bytes: Uint8Array | null): string => new TextDecoder().decode(bytes ?? undefined)
 

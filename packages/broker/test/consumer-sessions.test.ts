@@ -2,8 +2,8 @@ import { Prng } from '@trimaran/common'
 import { apis, errorCodes, type OutgoingRequestOf } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { ConsumerSessions } from '../src/consumer-sessions.ts'
-import type { TestClient } from './support/client.ts'
-import { batchOf, TestCluster } from './support/test-cluster.ts'
+import type { TestClient } from '@trimaran/test-support/broker/client'
+import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 let cluster: TestCluster
 let client: TestClient

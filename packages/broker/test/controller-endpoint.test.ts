@@ -8,10 +8,10 @@ import {
   SaslSession,
   scramExchange,
 } from '../src/index.ts'
-import { readResponse, requestFrame, TestClient } from './support/client.ts'
-import { minimalRequest } from './support/minimal-request.ts'
+import { readResponse, requestFrame, TestClient } from '@trimaran/test-support/broker/client'
+import { minimalRequest } from '@trimaran/test-support/broker/minimal-request'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
-import { TestCluster } from './support/test-cluster.ts'
+import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 import { createHashing } from '../../runtime/src/hashing.ts'
 
 const cluster = await TestCluster.start()

@@ -2,8 +2,8 @@ import { concatBytes } from '@trimaran/common'
 import { Reader, apis, errorCodes, responseReader, decodeResponse } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { CloseConnection } from '../src/index.ts'
-import { readResponse, requestFrame, type TestClient } from './support/client.ts'
-import { TestCluster } from './support/test-cluster.ts'
+import { readResponse, requestFrame, type TestClient } from '@trimaran/test-support/broker/client'
+import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 let cluster: TestCluster
 let client: TestClient

@@ -1,6 +1,6 @@
 import { apis } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { batchOf, TestCluster } from './support/test-cluster.ts'
+import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 const set = (cluster, resourceName, key, value) =>
   cluster.controller.commit([{ kind: 'config', resourceType: 'broker', resourceName, key, value }])

@@ -1,6 +1,6 @@
 import { errorCodes } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
-import { batchOf, TestCluster } from './support/test-cluster.ts'
+import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 const { NONE, NOT_ENOUGH_REPLICAS, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
 

@@ -1,7 +1,7 @@
 import { apis } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { watch } from '../../replication/test/support/replica-cluster.ts'
-import { batchOf, TestCluster } from './support/test-cluster.ts'
+import { watch } from '@trimaran/test-support/replication/replica-cluster'
+import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 const batchBytes = batchOf(['a']).length
 

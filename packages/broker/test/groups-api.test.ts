@@ -2,7 +2,7 @@ import { consumerOffsetsTopic } from '@trimaran/metadata'
 import { apis, decodeBatch, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { GroupClient, settles, topicOffsets } from './support/group-client.ts'
-import { TestCluster } from './support/test-cluster.ts'
+import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 const properties = {
   'offsets.topic.num.partitions': '4',

@@ -4,7 +4,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import type { ControllerChannel } from '../../replication/src/channels.ts'
 import { BrokerLifecycle, type LifecycleState } from '../src/lifecycle.ts'
-import { StandInController } from '../../replication/test/support/stand-in-controller.ts'
+import { StandInController } from '@trimaran/test-support/replication/stand-in-controller'
 
 const registration = {
   brokerId: 1,

@@ -2,7 +2,7 @@ import { zeroUuid } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { operationsNotRequested } from '../src/access/caller.ts'
-import { TestCluster } from './support/test-cluster.ts'
+import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 let cluster: TestCluster
 

@@ -1,8 +1,8 @@
 import type { TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import type { TestClient } from './support/client.ts'
-import { batchOf, TestCluster } from './support/test-cluster.ts'
+import type { TestClient } from '@trimaran/test-support/broker/client'
+import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 let cluster: TestCluster
 let client: TestClient

@@ -7,7 +7,7 @@ import {
   type OutgoingRequestOf,
 } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { TestCluster, batchOf } from './support/test-cluster.ts'
+import { TestCluster, batchOf } from '@trimaran/test-support/broker/test-cluster'
 
 /** Builds a produce with one batch for each partition of `orders`, from 0 on. */
 const produceOf = (...batches: Uint8Array[]): OutgoingRequestOf<typeof apis.produce> => ({

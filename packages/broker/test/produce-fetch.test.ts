@@ -10,11 +10,11 @@ import {
   readBatchHeader,
 } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { collectGarbage } from '../../common/test/collect-garbage.ts'
+import { collectGarbage } from '@trimaran/test-support/collect-garbage'
 import { CloseConnection } from '../src/index.ts'
-import { requestFrame, type TestClient, TestConnection } from './support/client.ts'
-import { deletionRecords } from '../../replication/test/support/stand-in-controller.ts'
-import { batchOf, flushMicrotasks, TestCluster } from './support/test-cluster.ts'
+import { requestFrame, type TestClient, TestConnection } from '@trimaran/test-support/broker/client'
+import { deletionRecords } from '@trimaran/test-support/replication/stand-in-controller'
+import { batchOf, flushMicrotasks, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 let cluster: TestCluster
 let client: TestClient

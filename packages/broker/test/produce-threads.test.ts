@@ -3,7 +3,7 @@ import { ManualThreads } from '@trimaran/common/testing/manual-threads'
 import { apis, decodeBatch, errorCodes, readBatchHeader, verifyBatchCrc } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
 import { CloseConnection } from '../src/index.ts'
-import { batchOf, TestCluster } from './support/test-cluster.ts'
+import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 const { NONE, NOT_ENOUGH_REPLICAS, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
 const packed = (value: string, options = {}) =>

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { batchOf, TestCluster } from './support/test-cluster.ts'
+import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 test('an idle producer expires within one producer.id.expiration.check.interval.ms of its deadline', async () => {
   const properties = {

@@ -2,7 +2,7 @@ import { ClusterError } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { ProducerIds } from '../src/producer-ids.ts'
-import { StandInController } from '../../replication/test/support/stand-in-controller.ts'
+import { StandInController } from '@trimaran/test-support/replication/stand-in-controller'
 
 function given(): { controller: StandInController; ids: ProducerIds } {
   const controller = new StandInController()

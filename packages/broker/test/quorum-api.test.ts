@@ -1,7 +1,7 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import type { TestClient } from './support/client.ts'
-import { TestCluster } from './support/test-cluster.ts'
+import type { TestClient } from '@trimaran/test-support/broker/client'
+import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 let cluster: TestCluster
 let client: TestClient

@@ -1,6 +1,6 @@
 import { apis } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { TestCluster } from './support/test-cluster.ts'
+import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 let cluster: TestCluster
 

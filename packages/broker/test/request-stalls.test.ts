@@ -3,7 +3,7 @@ import { ManualThreads } from '@trimaran/common/testing/manual-threads'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { partitionsOf, shareCluster } from './support/share-cluster.ts'
-import { batchOf, TestCluster } from './support/test-cluster.ts'
+import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 import { tieredPartition, unavailable } from './support/tiered-partition.ts'
 
 const never = () => new Promise(() => {})

@@ -11,10 +11,14 @@ import {
   SaslSession,
   scramExchange,
 } from '../src/index.ts'
-import { requestFrame } from './support/client.ts'
-import { minimalRequest } from './support/minimal-request.ts'
-import { scramClient, scramCredential, type ScramVariant } from './support/scram-client.ts'
-import { TestCluster } from './support/test-cluster.ts'
+import { requestFrame } from '@trimaran/test-support/broker/client'
+import { minimalRequest } from '@trimaran/test-support/broker/minimal-request'
+import {
+  scramClient,
+  scramCredential,
+  type ScramVariant,
+} from '@trimaran/test-support/broker/scram-client'
+import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 const cluster = await TestCluster.start({ brokerCount: 2 })
 afterAll(() => cluster.stop())

@@ -11,7 +11,7 @@ import {
 import { expect, test } from 'vitest'
 import { standardAuthorizer } from '../src/index.ts'
 import { GroupClient, settles } from './support/group-client.ts'
-import { batchOf, TestCluster } from './support/test-cluster.ts'
+import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 const { NONE } = errorCodes
 const small = {

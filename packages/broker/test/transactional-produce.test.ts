@@ -10,8 +10,8 @@ import {
 } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
 import { firstSequenceCountMax, FirstSequences } from '../src/transactions/first-sequences.ts'
-import { requestFrame } from './support/client.ts'
-import { batchOf, flushMicrotasks, TestCluster } from './support/test-cluster.ts'
+import { requestFrame } from '@trimaran/test-support/broker/client'
+import { batchOf, flushMicrotasks, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 import { responseOf, producerOn } from './support/transaction-cluster.ts'
 
 const { NONE, NOT_ENOUGH_REPLICAS, OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH } =

@@ -11,7 +11,7 @@ import { inconsistentOffsets } from '../src/history/inconsistent-offsets.ts'
 import { lostWrites } from '../src/history/lost-write.ts'
 import { pollsOutOfOrder } from '../src/history/nonmonotonic-poll.ts'
 import { realtimeInversions } from '../src/history/realtime-inversion.ts'
-import { partition } from './history-lines.ts'
+import { partition } from '@trimaran/test-support/chaos/history-lines'
 import { story } from './story.ts'
 
 const found = (finder: Finder, history: History): string[] =>

@@ -3,7 +3,7 @@ import { findAnomalies } from '../src/history/checks.ts'
 import { History, type Poll, type Send } from '../src/history/history.ts'
 import { HistoryFormatError } from '../src/history/json-lines.ts'
 import { judge } from '../src/history/verdict.ts'
-import { historyOf } from './history-lines.ts'
+import { historyOf } from '@trimaran/test-support/chaos/history-lines'
 
 const partition = 'prices/0'
 

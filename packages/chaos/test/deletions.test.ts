@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { findAnomalies } from '../src/history/checks.ts'
-import { historyOf, ok, partition, poll, send } from './history-lines.ts'
+import { historyOf, ok, partition, poll, send } from '@trimaran/test-support/chaos/history-lines'
 
 const anomalies = (lines: readonly object[]): string[] =>
   [...findAnomalies(historyOf(lines))].map(({ name, offsets }) => `${name} ${offsets.join(' ')}`)

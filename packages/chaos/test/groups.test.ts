@@ -1,6 +1,13 @@
 import { expect, test } from 'vitest'
 import { findAnomalies, judge } from '../src/history/index.ts'
-import { historyOf, ok, partition, poll, readToEnd, send } from './history-lines.ts'
+import {
+  historyOf,
+  ok,
+  partition,
+  poll,
+  readToEnd,
+  send,
+} from '@trimaran/test-support/chaos/history-lines'
 
 /** The values 7 and 8 are at the offsets 0 and 1. */
 const log = [send(1, [7, 8], 0), ok(1, 0, 1), poll(2, [0, 7], [1, 8]), readToEnd]

@@ -8,7 +8,7 @@ import { sendsOutOfOrder } from '../src/history/send-order.ts'
 import { worstRealtimeLag } from '../src/history/staleness.ts'
 import { brokenTransactions } from '../src/history/transactions.ts'
 import type { Finder } from '../src/history/anomaly.ts'
-import { historyOf, partition } from './history-lines.ts'
+import { historyOf, partition } from '@trimaran/test-support/chaos/history-lines'
 import { story, type Story } from './story.ts'
 
 /** This file tests each anomaly with a history that has it and one that just misses it. */

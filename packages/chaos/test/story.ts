@@ -1,5 +1,5 @@
 import { History, type Poll, type Send, type Transaction } from '../src/history/history.ts'
-import { partition } from './history-lines.ts'
+import { partition } from '@trimaran/test-support/chaos/history-lines'
 
 function recordOf(text: string): Poll['records'][number] {
   const [value, offset] = text.split('@')

@@ -1,7 +1,14 @@
 import { expect, test } from 'vitest'
 import { judge } from '@trimaran/chaos/history'
 import { verdictLines } from '../src/commands/chaos-verdict.ts'
-import { historyOf, lossy, ok, poll, readToEnd, send } from '../../chaos/test/history-lines.ts'
+import {
+  historyOf,
+  lossy,
+  ok,
+  poll,
+  readToEnd,
+  send,
+} from '@trimaran/test-support/chaos/history-lines'
 
 const all = { countLeaderAcks: false }
 

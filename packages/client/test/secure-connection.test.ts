@@ -4,7 +4,7 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { KafkaConnection, withClient, type ClientSecurity } from '../src/index.ts'
-import { says, standInBroker, textOf } from './support/stand-in-broker.ts'
+import { says, standInBroker, textOf } from '@trimaran/test-support/client/stand-in-broker'
 
 const authority = createCertificateAuthority()
 const stranger = createCertificateAuthority()

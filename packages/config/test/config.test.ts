@@ -6,7 +6,7 @@ import { type ConfigSources, loadConfig } from '../src/server-config.ts'
 import { formatOrVerifyDirectory } from '../src/data-directory.ts'
 import { readEnvironment } from '../src/environment.ts'
 import { parseProperties } from '../src/properties-file.ts'
-import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
+import { scratchDirectory } from '@trimaran/test-support/scratch'
 
 const load = (settings: Record<string, string>): ReturnType<typeof loadConfig> =>
   loadConfig({ overrides: settings })

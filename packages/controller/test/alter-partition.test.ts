@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { nameOf, TestCluster, uuid } from './harness.ts'
+import { nameOf, TestCluster, uuid } from '@trimaran/test-support/controller/harness'
 
 const orders = async (minInsync = 1): Promise<TestCluster> => {
   const cluster = await TestCluster.of([1, 2, 3, 4])

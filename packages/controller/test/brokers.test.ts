@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { nameOf, TestCluster } from './harness.ts'
+import { nameOf, TestCluster } from '@trimaran/test-support/controller/harness'
 
 test('a broker registers fenced, its epoch being the offset of its registration', async () => {
   const cluster = await TestCluster.of([])

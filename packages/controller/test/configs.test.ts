@@ -1,7 +1,7 @@
 import { zeroUuid } from '@trimaran/common'
 import { type ControllerRequests, encodeRecords } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { nameOf, TestCluster } from './harness.ts'
+import { nameOf, TestCluster } from '@trimaran/test-support/controller/harness'
 
 type Resource = ControllerRequests['alterConfigs']['request']['resources'][number]
 type Change = Resource['changes'][number]

@@ -3,7 +3,7 @@ import { errorCodes } from '@trimaran/common/error-codes'
 import { type ControllerRequests, encodeSnapshot } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { partitionsPerStepMax, recordsPerEntryMax } from '../src/cluster.ts'
-import { TestCluster } from './harness.ts'
+import { TestCluster } from '@trimaran/test-support/controller/harness'
 
 const createOrders = {
   validateOnly: false,

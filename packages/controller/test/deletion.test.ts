@@ -1,6 +1,6 @@
 import { zeroUuid } from '@trimaran/common'
 import { expect, test } from 'vitest'
-import { nameOf, TestCluster } from './harness.ts'
+import { nameOf, TestCluster } from '@trimaran/test-support/controller/harness'
 
 const deletions = (cluster: TestCluster): string[] =>
   [...cluster.image.deletions.values()]

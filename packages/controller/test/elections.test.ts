@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { nameOf, TestCluster } from './harness.ts'
+import { nameOf, TestCluster } from '@trimaran/test-support/controller/harness'
 
 type Asked = readonly { readonly topic: string; readonly partition: number }[] | null
 

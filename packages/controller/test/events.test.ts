@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { EventDeriver } from '@trimaran/journal/derive'
 import { MetadataLoader } from '@trimaran/metadata'
-import { TestCluster } from './harness.ts'
+import { TestCluster } from '@trimaran/test-support/controller/harness'
 
 const asker = { principal: 'User:ops', clientId: 'deploy', host: '10.0.0.7', isImplicit: false }
 const client = { id: 'deploy', host: '10.0.0.7' }

@@ -2,7 +2,7 @@ import { errorCodes } from '@trimaran/common/error-codes'
 import { featureLevelOf, groupIdsWithConfigs } from '@trimaran/metadata'
 import { describe, expect, test } from 'vitest'
 import { groupSettingsBytesMax } from '../src/group-configs.ts'
-import { TestCluster } from './harness.ts'
+import { TestCluster } from '@trimaran/test-support/controller/harness'
 
 const {
   NONE,

@@ -14,7 +14,7 @@ import {
 } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { ClusterIndex } from '../src/cluster-index.ts'
-import { TestCluster } from './harness.ts'
+import { TestCluster } from '@trimaran/test-support/controller/harness'
 
 /**
  * Returns the rules that an image violates. `isSettled` means that no further entry follows:

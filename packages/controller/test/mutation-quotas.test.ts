@@ -1,6 +1,6 @@
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { TestCluster } from './harness.ts'
+import { TestCluster } from '@trimaran/test-support/controller/harness'
 
 const { NONE, THROTTLING_QUOTA_EXCEEDED, TOPIC_ALREADY_EXISTS } = errorCodes
 const client = { user: 'alice', clientId: 'app', isStrict: true }

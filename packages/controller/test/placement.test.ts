@@ -2,7 +2,7 @@ import { Prng } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { placePartitions } from '../src/placement.ts'
-import { imageOf } from './broker-image.ts'
+import { imageOf } from '@trimaran/test-support/controller/broker-image'
 
 const spread = (counts: readonly number[]): number => Math.max(...counts) - Math.min(...counts)
 

@@ -1,6 +1,6 @@
 import { must } from '@trimaran/common'
 import { expect, test } from 'vitest'
-import { nameOf, TestCluster } from './harness.ts'
+import { nameOf, TestCluster } from '@trimaran/test-support/controller/harness'
 
 const orders = async (
   configs: Readonly<Record<string, string>> = {},

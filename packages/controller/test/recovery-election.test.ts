@@ -2,7 +2,7 @@
 import type { ReplicaReport } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { TestCluster } from './harness.ts'
+import { TestCluster } from '@trimaran/test-support/controller/harness'
 
 const partitions = [{ topic: 'orders', partition: 0 }]
 const electUncleanly = async (cluster: TestCluster) =>

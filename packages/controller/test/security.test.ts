@@ -1,7 +1,7 @@
 import { errorCodes } from '@trimaran/common/error-codes'
 import { PersistentMap } from '@trimaran/metadata'
 import { describe, expect, test } from 'vitest'
-import { TestCluster } from './harness.ts'
+import { TestCluster } from '@trimaran/test-support/controller/harness'
 
 const { NONE, INVALID_REQUEST, POLICY_VIOLATION } = errorCodes
 const hourMs = 3_600_000

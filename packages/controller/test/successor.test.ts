@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { TestCluster } from './harness.ts'
+import { TestCluster } from '@trimaran/test-support/controller/harness'
 
 test('a leader transfers leadership to its chosen successor, and the rebalance does not undo that', async () => {
   const config = { autoLeaderRebalanceEnable: true, leaderImbalanceCheckIntervalMs: 4_000 }

@@ -11,7 +11,7 @@ import {
   remoteEpochsMax,
 } from '@trimaran/metadata'
 import { describe, expect, test } from 'vitest'
-import { nameOf, TestCluster, uuid } from './harness.ts'
+import { nameOf, TestCluster, uuid } from '@trimaran/test-support/controller/harness'
 
 const enabled = { 'remote.log.storage.system.enable': 'true' }
 const disable = 'alter orders remote.storage.enable=false remote.log.delete.on.disable=true'

@@ -1,7 +1,7 @@
 import { uuidPattern } from '@trimaran/common'
 import type { ControllerRequests } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { nameOf, TestCluster } from './harness.ts'
+import { nameOf, TestCluster } from '@trimaran/test-support/controller/harness'
 
 type NewTopic = ControllerRequests['createTopics']['request']['topics'][number]
 

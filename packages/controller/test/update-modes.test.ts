@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { brokerConfigDef, brokerConfigs } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { TestCluster } from './harness.ts'
+import { TestCluster } from '@trimaran/test-support/controller/harness'
 
 /**
  * The output of Kafka's `DynamicBrokerConfig.dynamicConfigUpdateModes()`. Other keys are read-only.

@@ -8,7 +8,7 @@ import { ProtocolError } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { readKafkaLog } from '../src/kafka-log.ts'
 import { convertLog } from '../src/quorum-log.ts'
-import * as kafka from './support/kafka-node.ts'
+import * as kafka from '@trimaran/test-support/kafka-import/kafka-node'
 
 const { record, idOf } = kafka
 const settings = loadConfig({})

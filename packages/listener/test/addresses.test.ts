@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { syncBuiltinESMExports } from 'node:module'
 import { connect } from 'node:net'
 import { expect, test, vi } from 'vitest'
-import { echo, listening } from './support/listening.ts'
+import { echo, listening } from '@trimaran/test-support/listener/listening'
 
 /** macOS, Fedora and Debian have both of these addresses in /etc/hosts. */
 const bothFamilies = [

@@ -5,7 +5,7 @@ import { MetricsRegistry } from '@trimaran/common/metrics'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { CloseConnection } from '@trimaran/broker'
 import { processMetricsText, startListenerMetrics } from '../../server/src/metrics.ts'
-import { echo, framed, limitedBy, listening, text } from './support/listening.ts'
+import { echo, framed, limitedBy, listening, text } from '@trimaran/test-support/listener/listening'
 
 /** A frame that starts with the API key of Produce. */
 const produce = (name: string) => text(`\0\0${name}`)

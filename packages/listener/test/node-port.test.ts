@@ -2,7 +2,7 @@ import { type ClientHttp2Session, connect, createServer } from 'node:http2'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { afterEach, expect, test } from 'vitest'
 import { InterNodePort } from '../src/inter-node-port.ts'
-import { Client, echo, limitedBy, listening, text } from './support/listening.ts'
+import { Client, echo, limitedBy, listening, text } from '@trimaran/test-support/listener/listening'
 
 const open = new Set<() => void>()
 afterEach(() => {

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { framed, listening, type Handle } from './support/listening.ts'
+import { framed, listening, type Handle } from '@trimaran/test-support/listener/listening'
 
 /** A frame with the api key of Produce and nothing else. */
 const produce = framed(Buffer.from([0, 0]))

@@ -10,16 +10,16 @@ import {
   FrameReader,
   responseReader,
 } from '@trimaran/protocol'
-import { minimalRequest } from '../../broker/test/support/minimal-request.ts'
-import { scramClient } from '../../broker/test/support/scram-client.ts'
+import { minimalRequest } from '@trimaran/test-support/broker/minimal-request'
+import { scramClient } from '@trimaran/test-support/broker/scram-client'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { SaslListeners } from '../src/sasl-listeners.ts'
 import { NodeHost } from '../../server/src/node-host.ts'
 import { MemoryStorage } from '../../server/src/node-storage.ts'
 import { systemClock } from '../../runtime/src/clock.ts'
 import { systemRandom } from '../../runtime/src/random.ts'
-import { KafkaClient } from '../../server/test/support/kafka-client.ts'
-import { Client, echo, framed, listening, text } from './support/listening.ts'
+import { KafkaClient } from '@trimaran/test-support/server/kafka-client'
+import { Client, echo, framed, listening, text } from '@trimaran/test-support/listener/listening'
 
 const users =
   'org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="x" user_a="x" user_b="y";'

@@ -7,7 +7,12 @@ import { Worker } from 'node:worker_threads'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { freeBuffer } from '@trimaran/common'
 import { FrameReader } from '@trimaran/protocol'
-import { type Client, framed, type Handle, listening } from './support/listening.ts'
+import {
+  type Client,
+  framed,
+  type Handle,
+  listening,
+} from '@trimaran/test-support/listener/listening'
 import { tlsListening } from './support/tls-listening.ts'
 
 const echoAndFree: Handle = (_connection, frame) => {

@@ -4,7 +4,7 @@ import { connect } from 'node:tls'
 import { markOwned } from '@trimaran/common'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { echo, framed, listening, text } from './support/listening.ts'
+import { echo, framed, listening, text } from '@trimaran/test-support/listener/listening'
 import { authority, showing, tlsListening } from './support/tls-listening.ts'
 
 const required = { 'ssl.client.auth': 'required' }

@@ -13,7 +13,7 @@ import { loadConfig } from '../../config/src/server-config.ts'
 import { NodeHost } from '../../server/src/node-host.ts'
 import { openDiskStorage } from '../../server/src/node-storage.ts'
 import { systemClock } from '../../runtime/src/clock.ts'
-import { KafkaClient } from '../../server/test/support/kafka-client.ts'
+import { KafkaClient } from '@trimaran/test-support/server/kafka-client'
 import { authority, showing, tlsListening } from './support/tls-listening.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'trimaran-reload-'))

@@ -9,7 +9,7 @@ import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { openTokenVerifier } from '../src/token-verifier.ts'
-import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
+import { scratchDirectory } from '@trimaran/test-support/scratch'
 
 const directory = scratchDirectory()
 const authority = createCertificateAuthority()

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { encodeProducerSnapshot } from '../src/producers/producer-snapshot.ts'
 import { ProducerStates } from '../src/producers/producer-state.ts'
-import { type Bench, tenBatches, topicId, topicName } from './support.ts'
+import { type Bench, tenBatches, topicId, topicName } from '@trimaran/test-support/log/fixtures'
 
 /**
  * Release 0.1.0 compacted without closing batches, so a segment may end before the next one begins.

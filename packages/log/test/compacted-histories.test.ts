@@ -4,7 +4,7 @@ import { decodeBatch, type DecodedRecord, encodeBatch, forEachBatch } from '@tri
 import { expect, test } from 'vitest'
 import type { PartitionLog } from '../src/index.ts'
 import { crashModes } from '../src/testing/index.ts'
-import { Bench, firstFailure } from './support.ts'
+import { Bench, firstFailure } from '@trimaran/test-support/log/fixtures'
 
 const startMs = 1_700_000_000_000
 const centuryMs = 3e12

@@ -1,6 +1,13 @@
 import { encodeBatch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { batch, Bench, forgetProducers, headersIn, marker, rejected } from './support.ts'
+import {
+  batch,
+  Bench,
+  forgetProducers,
+  headersIn,
+  marker,
+  rejected,
+} from '@trimaran/test-support/log/fixtures'
 
 const startMs = 1_700_000_000_000
 const config = {

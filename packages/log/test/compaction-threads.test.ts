@@ -4,7 +4,7 @@ import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { BATCH_OVERHEAD, encodeBatch, updateCrc } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { digestKeys, keyWords } from '../src/compaction/batch-jobs.ts'
-import { Bench, errorWith, headersIn } from './support.ts'
+import { Bench, errorWith, headersIn } from '@trimaran/test-support/log/fixtures'
 
 const timestampMs = 1_700_000_000_000
 const config = { cleanupCompact: true, cleanupDelete: false, minCleanableDirtyRatio: 0 }

@@ -18,7 +18,7 @@ import {
   headersIn,
   marker,
   topicId,
-} from './support.ts'
+} from '@trimaran/test-support/log/fixtures'
 
 const startMs = 1_700_000_000_000
 const config = {

@@ -5,7 +5,7 @@
 import { ClusterError, type Offset } from '@trimaran/common'
 import { batchSizeBytes, readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { Bench } from './support.ts'
+import { Bench } from '@trimaran/test-support/log/fixtures'
 
 const batches = 9
 const recordsPerBatch = 4

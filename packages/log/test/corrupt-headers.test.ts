@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { headerJournalName, inventoryFileName, parentOf } from '../src/directory/file-names.ts'
 import { formatBlock } from '../src/directory/inventory-file.ts'
 import { checkLog } from '../src/scrub/check-log.ts'
-import { batch, Bench, errorWith, headersIn, topicId } from './support.ts'
+import { batch, Bench, errorWith, headersIn, topicId } from '@trimaran/test-support/log/fixtures'
 
 const layouts = {
   contiguous: [0, 2, 4, 6, 8, 10, 12, 14, 16],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type Bench, crashAt, tenBatches } from './support.ts'
+import { type Bench, crashAt, tenBatches } from '@trimaran/test-support/log/fixtures'
 
 const offsetRange = ({ log }: Bench) => [log.logStartOffset, log.logEndOffset]
 

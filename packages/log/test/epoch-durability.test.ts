@@ -1,6 +1,6 @@
 import { ClusterError } from '@trimaran/common'
 import { expect, test } from 'vitest'
-import { batch, tenBatches } from './support.ts'
+import { batch, tenBatches } from '@trimaran/test-support/log/fixtures'
 
 // A successful flush would let the leader acknowledge the records.
 test('a flush fails if its directory fails while the leader epoch file is written', async () => {

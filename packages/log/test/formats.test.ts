@@ -6,7 +6,7 @@ import {
   parseOffsets,
 } from '../src/directory/checkpoints.ts'
 import { LeaderEpochs } from '../src/leader-epochs.ts'
-import { Bench, marker } from './support.ts'
+import { Bench, marker } from '@trimaran/test-support/log/fixtures'
 import * as names from '../src/directory/file-names.ts'
 
 const hex = (bench: Bench, name: string): string =>

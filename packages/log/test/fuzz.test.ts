@@ -3,7 +3,7 @@ import { equalBytes, type Offset, Prng } from '@trimaran/common'
 import { type BatchHeader, readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { type CrashMode, crashModes } from '../src/testing/index.ts'
-import { batch, Bench, firstFailure, marker, rejected } from './support.ts'
+import { batch, Bench, firstFailure, marker, rejected } from '@trimaran/test-support/log/fixtures'
 
 /** The log as an array of batches: what it must always look like from outside. */
 interface ModelBatch extends BatchHeader {

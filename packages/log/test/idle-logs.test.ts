@@ -3,7 +3,7 @@ import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import { newLogsPerIteration } from '../src/segment/pending-files.ts'
 import { defaultLogConfig, type DiskOperation, SimDisk } from '../src/testing/index.ts'
-import { batch, Bench, topicId, topicName } from './support.ts'
+import { batch, Bench, topicId, topicName } from '@trimaran/test-support/log/fixtures'
 
 const logCount = 1_000
 

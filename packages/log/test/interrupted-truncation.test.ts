@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { truncatingFileName } from '../src/directory/file-names.ts'
-import { type Bench, crashAt, headersIn, tenBatches } from './support.ts'
+import { type Bench, crashAt, headersIn, tenBatches } from '@trimaran/test-support/log/fixtures'
 
 /**
  * Visits a durable log of ten batches after each place at which its process can be killed during a

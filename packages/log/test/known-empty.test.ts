@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { formatBlock } from '../src/directory/inventory-file.ts'
 import { inventoryFileName, incarnationFileName } from '../src/directory/file-names.ts'
 import { crashModes } from '../src/testing/index.ts'
-import { Bench, topicId } from './support.ts'
+import { Bench, topicId } from '@trimaran/test-support/log/fixtures'
 
 function tracking(seed = 1): Bench {
   const bench = new Bench({ seed })

@@ -4,7 +4,7 @@ import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { describe, expect, test } from 'vitest'
 import { parsePartitionDirectoryName } from '../src/formats.ts'
 import { SimDisk } from '../src/testing/index.ts'
-import { batch, Bench } from './support.ts'
+import { batch, Bench } from '@trimaran/test-support/log/fixtures'
 
 const ids = ['AAAAAAAAAAAAAAAAAAAAAQ', 'BAAAAAAAAAAAAAAAAAAAAQ', 'CAAAAAAAAAAAAAAAAAAAAQ'] as const
 

@@ -2,7 +2,7 @@ import type { Uuid } from '@trimaran/common'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { beforeEach, expect, test } from 'vitest'
 import { defaultLogConfig } from '../src/testing/index.ts'
-import { batch, Bench, errorWith, topicId, topicName } from './support.ts'
+import { batch, Bench, errorWith, topicId, topicName } from '@trimaran/test-support/log/fixtures'
 
 const otherId: Uuid = 'AAAAAAAAAAAAAAAAAAAAAg'
 const create = (bench: Bench, name: string, partition: number, id: Uuid = otherId) =>

@@ -1,5 +1,5 @@
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
-import { Bench } from './support.ts'
+import { Bench } from '@trimaran/test-support/log/fixtures'
 
 export const brokerEpoch = 7
 

@@ -14,7 +14,7 @@ import {
   shorten,
   stops,
 } from './lost-files-support.ts'
-import { Bench, crashAt, errorWith, topicId, topicName } from './support.ts'
+import { Bench, crashAt, errorWith, topicId, topicName } from '@trimaran/test-support/log/fixtures'
 
 const whole = { previousBrokerEpoch: brokerEpoch, losses: [], gaps: [] }
 const short = (loss: string) => ({ previousBrokerEpoch: -1, losses: [loss], gaps: [] })

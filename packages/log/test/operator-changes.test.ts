@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { formatBlock } from '../src/directory/inventory-file.ts'
 import { containsLostRecords } from '../src/index.ts'
 import { brokerEpoch, findings, fourSegments, remove, stops } from './lost-files-support.ts'
-import { batch, Bench, topicId, topicName } from './support.ts'
+import { batch, Bench, topicId, topicName } from '@trimaran/test-support/log/fixtures'
 
 const intact = { losses: [], gaps: [] }
 const trusted = { ...intact, previousBrokerEpoch: brokerEpoch }

@@ -2,8 +2,8 @@ import { freeBuffer } from '@trimaran/common'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { BATCH_OVERHEAD, encodeBatch, readBatchHeader, updateCrc } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { collectGarbage } from '../../common/test/collect-garbage.ts'
-import { batch, Bench, headersIn, rejected } from './support.ts'
+import { collectGarbage } from '@trimaran/test-support/collect-garbage'
+import { batch, Bench, headersIn, rejected } from '@trimaran/test-support/log/fixtures'
 
 const offsetsIn = (bytes: Uint8Array) => headersIn(bytes).map(header => header.baseOffset)
 

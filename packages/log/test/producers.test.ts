@@ -3,7 +3,14 @@ import { expect, test } from 'vitest'
 import { decodeProducerSnapshot } from '../src/index.ts'
 import { encodeProducerSnapshot } from '../src/producers/producer-snapshot.ts'
 import { producerCountMax, ProducerStates } from '../src/producers/producer-state.ts'
-import { batch, type BatchOptions, Bench, errorWith, marker, rejected } from './support.ts'
+import {
+  batch,
+  type BatchOptions,
+  Bench,
+  errorWith,
+  marker,
+  rejected,
+} from '@trimaran/test-support/log/fixtures'
 
 const produce = (bench: Bench, options: BatchOptions) =>
   bench.log.appendAsLeader(

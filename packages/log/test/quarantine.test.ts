@@ -3,7 +3,7 @@ import { must } from '@trimaran/common'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import type { TruncationOptions } from '../src/index.ts'
-import { Bench, crashAt, headersIn, tenBatches, topicId } from './support.ts'
+import { Bench, crashAt, headersIn, tenBatches, topicId } from '@trimaran/test-support/log/fixtures'
 
 const dayMs = 24 * 3_600_000
 

@@ -1,7 +1,7 @@
 import { Prng } from '@trimaran/common'
 import { expect, test } from 'vitest'
 import { SimDisk } from '../src/testing/index.ts'
-import { Bench, headersIn } from './support.ts'
+import { Bench, headersIn } from '@trimaran/test-support/log/fixtures'
 
 class CountingDisk extends SimDisk {
   readBytes = 0

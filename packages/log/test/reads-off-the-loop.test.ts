@@ -3,7 +3,15 @@ import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import { batchesWithin, type FetchLimits, type PartitionLog } from '../src/index.ts'
 import { SimDisk } from '../src/testing/index.ts'
-import { batch, Bench, errorWith, headersIn, marker, topicId, topicName } from './support.ts'
+import {
+  batch,
+  Bench,
+  errorWith,
+  headersIn,
+  marker,
+  topicId,
+  topicName,
+} from '@trimaran/test-support/log/fixtures'
 
 const limits: FetchLimits = {
   maxBytes: 10_000,

@@ -11,7 +11,7 @@ import {
   tenBatches,
   topicId,
   topicName,
-} from './support.ts'
+} from '@trimaran/test-support/log/fixtures'
 
 const tails: [string, (content: Uint8Array) => Uint8Array][] = [
   ['cut', content => content.subarray(0, 450)],

@@ -2,7 +2,7 @@ import type { Disk } from '@trimaran/common'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import type { LogConfig } from '../src/index.ts'
-import { Bench } from './support.ts'
+import { Bench } from '@trimaran/test-support/log/fixtures'
 
 const startMs = 1_700_000_000_000
 /** Five segments of two batches, a minute apart, 94 bytes a batch. */

@@ -4,7 +4,7 @@ import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { forEachBatch } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
 import { findings, fourSegments, remove, shorten, stops, zero } from './lost-files-support.ts'
-import { Bench, crashAt, errorWith, marker, topicId } from './support.ts'
+import { Bench, crashAt, errorWith, marker, topicId } from '@trimaran/test-support/log/fixtures'
 
 const leaderEpoch = 9
 const range = (from: number, to: number): number[] =>

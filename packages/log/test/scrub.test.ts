@@ -4,7 +4,13 @@ import { describe, expect, it } from 'vitest'
 import { headerJournalName } from '../src/directory/file-names.ts'
 import { ReadError } from '../src/index.ts'
 import { checkLog, type CheckOptions } from '../src/scrub/check-log.ts'
-import { Bench, errorWith, headersIn, marker, tenBatches } from './support.ts'
+import {
+  Bench,
+  errorWith,
+  headersIn,
+  marker,
+  tenBatches,
+} from '@trimaran/test-support/log/fixtures'
 
 const check = async (bench: Bench, options: CheckOptions = {}) =>
   must(await checkLog(bench.log, { repairsDerivedFiles: true, ...options }), 'the log is open')

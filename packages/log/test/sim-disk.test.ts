@@ -1,7 +1,7 @@
 import { Prng } from '@trimaran/common'
 import { expect, test } from 'vitest'
 import { type CrashMode, diskSuite, SimDisk } from '../src/testing/index.ts'
-import { errorWith } from './support.ts'
+import { errorWith } from '@trimaran/test-support/log/fixtures'
 
 const make = (seed = 1): SimDisk => new SimDisk({ random: new Prng(seed) })
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values)

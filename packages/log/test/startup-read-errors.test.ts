@@ -1,6 +1,12 @@
 import { ClusterError } from '@trimaran/common'
 import { expect, test } from 'vitest'
-import { batch, type Bench, errorWith, tenBatches, topicId } from './support.ts'
+import {
+  batch,
+  type Bench,
+  errorWith,
+  tenBatches,
+  topicId,
+} from '@trimaran/test-support/log/fixtures'
 
 const otherId = 'otherAAAAAAAAAAAAAAAAA'
 

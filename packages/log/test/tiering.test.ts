@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { currentProducerSnapshot, deleteSegmentsBelow, restoreProducers } from '../src/tiering.ts'
-import { Bench, crashAt, tenBatches } from './support.ts'
+import { Bench, crashAt, tenBatches } from '@trimaran/test-support/log/fixtures'
 
 const producer = { producerId: 9, producerEpoch: 0, baseSequence: 0 }
 const modes = ['process', 'lose-all']

@@ -3,7 +3,7 @@ import { must, type Offset, Prng } from '@trimaran/common'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { decodeMarkerBatch, encodeBatch, forEachBatch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { Bench, firstFailure, forgetProducers, marker } from './support.ts'
+import { Bench, firstFailure, forgetProducers, marker } from '@trimaran/test-support/log/fixtures'
 
 const config = {
   cleanupCompact: true,

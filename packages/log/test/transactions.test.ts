@@ -9,7 +9,13 @@ import {
   producerCountMax,
   ProducerStates,
 } from '../src/producers/producer-state.ts'
-import { batch, Bench, forgetProducers, marker, rejected } from './support.ts'
+import {
+  batch,
+  Bench,
+  forgetProducers,
+  marker,
+  rejected,
+} from '@trimaran/test-support/log/fixtures'
 
 function append(bench: Bench, bytes: Uint8Array): number {
   const result = bench.log.appendAsLeader(bytes, 0)

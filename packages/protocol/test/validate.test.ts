@@ -14,7 +14,7 @@ import {
 } from '../src/index.ts'
 import { updateCrc } from '../src/records/batch.ts'
 import { lz4BlocksError, lz4HeaderError } from '../src/records/lz4-header.ts'
-import { frameCorpus } from './frame-corpus.ts'
+import { frameCorpus } from '@trimaran/test-support/protocol/frame-corpus'
 
 const nowMs = 1_700_000_000_000
 const text = (value: string): Uint8Array => Uint8Array.from(Buffer.from(value))

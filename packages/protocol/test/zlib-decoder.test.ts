@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { OutputTooLargeError, ProtocolError } from '../src/errors.ts'
 import { compress, decompress, decompressWithPublicApi } from '../src/records/compression.ts'
 import { canUseZlibHandle } from '../src/records/zlib-decoder.ts'
-import { frameCorpus } from './frame-corpus.ts'
+import { frameCorpus } from '@trimaran/test-support/protocol/frame-corpus'
 
 const MiB = 1024 * 1024
 const contentOf = (sizeBytes: number, seed = 0) => Buffer.alloc(sizeBytes, `order ${seed} of tea, `)

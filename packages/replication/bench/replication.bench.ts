@@ -17,7 +17,7 @@ import { LogDirectory } from '@trimaran/log'
 import { defaultLogConfig, discardingDisk } from '@trimaran/log/testing'
 import { crc32c, encodeBatch, errorCodes, readBatchHeader } from '@trimaran/protocol'
 import { ReplicaManager, type AppendPartition, type ReplicaConfig } from '../../broker/src/index.ts'
-import { IsrController } from '../test/support/isr-controller.ts'
+import { IsrController } from '@trimaran/test-support/replication/isr-controller'
 
 const topicId: TopicId = 'ordersAAAAAAAAAAAAAAAA'
 const brokerIds = [1, 2, 3]

@@ -1,7 +1,7 @@
 import { defaultLogConfig } from '@trimaran/log/testing'
 import { expect, test } from 'vitest'
 import { Housekeeping } from '../src/maintenance/housekeeping.ts'
-import { batchOf, Cluster, topicId } from './support/replica-cluster.ts'
+import { batchOf, Cluster, topicId } from '@trimaran/test-support/replication/replica-cluster'
 
 test('the high watermarks of logs that wait for their directories cost no write each, and are not lost', async () => {
   const cluster = new Cluster()

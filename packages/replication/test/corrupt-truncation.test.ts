@@ -1,7 +1,11 @@
 /** A follower must truncate its log, but the bytes that it must read to do so are corrupt. */
 import { ClusterError } from '@trimaran/common'
 import { expect, test } from 'vitest'
-import { type Cluster, startedCluster, topicId } from './support/replica-cluster.ts'
+import {
+  type Cluster,
+  startedCluster,
+  topicId,
+} from '@trimaran/test-support/replication/replica-cluster'
 
 /**
  * Broker 1 has led, and has three committed records and one of its own, all zeroed. Broker 2 has

@@ -2,7 +2,11 @@
 import { type BrokerId, ClusterError } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { type Cluster, startedCluster, topicId } from './support/replica-cluster.ts'
+import {
+  type Cluster,
+  startedCluster,
+  topicId,
+} from '@trimaran/test-support/replication/replica-cluster'
 
 const rot = new ClusterError('CORRUPT', 'simulated: checksum mismatch')
 

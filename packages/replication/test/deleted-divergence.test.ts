@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type Cluster, startedCluster } from './support/replica-cluster.ts'
+import { type Cluster, startedCluster } from '@trimaran/test-support/replication/replica-cluster'
 import { transactionalPart } from './support/transactional-partition.ts'
 
 /**

@@ -1,7 +1,12 @@
 import { ClusterError } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { type Cluster, replicaConfig, startedCluster, topicId } from './support/replica-cluster.ts'
+import {
+  type Cluster,
+  replicaConfig,
+  startedCluster,
+  topicId,
+} from '@trimaran/test-support/replication/replica-cluster'
 
 const startsOf = (cluster: Cluster) => cluster.nodes.map(({ id }) => cluster.log(id).logStartOffset)
 const straysOf = (cluster: Cluster) =>

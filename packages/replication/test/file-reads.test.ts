@@ -3,7 +3,12 @@ import type { PartitionLog } from '@trimaran/log'
 import { errorCodes, forEachBatch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import type { FetchResult } from '../src/types.ts'
-import { type Cluster, startedCluster, topicId, watch } from './support/replica-cluster.ts'
+import {
+  type Cluster,
+  startedCluster,
+  topicId,
+  watch,
+} from '@trimaran/test-support/replication/replica-cluster'
 
 /**
  * Evicts the records below an offset from memory. The test controls when each file read completes.

@@ -1,7 +1,7 @@
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { pendingWriteBytesMax } from '../src/follower/fetcher.ts'
-import { Cluster, startedCluster, watch } from './support/replica-cluster.ts'
+import { Cluster, startedCluster, watch } from '@trimaran/test-support/replication/replica-cluster'
 
 test('first records that are not on the disk yet are not acknowledged, neither for acks 1 nor for all', async () => {
   const cluster = await startedCluster()

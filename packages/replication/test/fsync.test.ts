@@ -1,7 +1,12 @@
 import { type ConfigRecord, emptyImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { batchOf, replicaConfig, startedCluster, watch } from './support/replica-cluster.ts'
+import {
+  batchOf,
+  replicaConfig,
+  startedCluster,
+  watch,
+} from '@trimaran/test-support/replication/replica-cluster'
 
 test('with flush.messages=1 nothing is acknowledged before it is on the device of the leader and of the ISR', async () => {
   const cluster = await startedCluster(replicaConfig({ flushMessages: 1 }))

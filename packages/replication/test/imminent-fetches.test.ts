@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Cluster, replicaConfig } from './support/replica-cluster.ts'
+import { Cluster, replicaConfig } from '@trimaran/test-support/replication/replica-cluster'
 
 /**
  * Brokers 1 and 2 follow each other. Broker 1 is writing records of broker 2 when it gets one of

@@ -2,7 +2,13 @@
 import { ClusterError } from '@trimaran/common'
 import { errorCodes, readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { batchOf, Cluster, startedCluster, topicId, watch } from './support/replica-cluster.ts'
+import {
+  batchOf,
+  Cluster,
+  startedCluster,
+  topicId,
+  watch,
+} from '@trimaran/test-support/replication/replica-cluster'
 
 test('a produce to two partitions is answered only when both are committed', async () => {
   const cluster = new Cluster()

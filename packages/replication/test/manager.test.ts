@@ -10,8 +10,8 @@ import {
   startedCluster,
   topicId,
   watch,
-} from './support/replica-cluster.ts'
-import { deletionRecords } from './support/stand-in-controller.ts'
+} from '@trimaran/test-support/replication/replica-cluster'
+import { deletionRecords } from '@trimaran/test-support/replication/stand-in-controller'
 
 const removalOfTopic = ({ controller }: Cluster): MetadataRecord[] => [
   { kind: 'removeTopic', topicId },

@@ -1,6 +1,6 @@
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { startedCluster } from './support/replica-cluster.ts'
+import { startedCluster } from '@trimaran/test-support/replication/replica-cluster'
 import { mark, transactionalPart } from './support/transactional-partition.ts'
 
 test('a marker is appended immediately, and answered when it is committed, however long that takes', async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { oldOpenTransactions } from '../src/follower/missed-deletions.ts'
 import { compactAndLead } from './support/compacted-leader.ts'
-import { replicaConfig, startedCluster } from './support/replica-cluster.ts'
+import { replicaConfig, startedCluster } from '@trimaran/test-support/replication/replica-cluster'
 import { mark, transactionalPart } from './support/transactional-partition.ts'
 
 /** Broker 3 has the records of a transaction but not its marker, as after a power loss. */

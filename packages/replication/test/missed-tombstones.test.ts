@@ -2,7 +2,7 @@ import { defaultLogConfig } from '@trimaran/log/testing'
 import { encodeBatch, readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { compactAndLead } from './support/compacted-leader.ts'
-import { Cluster, replicaConfig, topicId } from './support/replica-cluster.ts'
+import { Cluster, replicaConfig, topicId } from '@trimaran/test-support/replication/replica-cluster'
 
 const dayMs = 86_400_000
 const rebuildMessage = 'follower is rebuilding its log'

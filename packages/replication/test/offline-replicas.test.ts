@@ -2,7 +2,7 @@ import { ClusterError } from '@trimaran/common'
 import type { LogDirectory } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { Cluster, topicId } from './support/replica-cluster.ts'
+import { Cluster, topicId } from '@trimaran/test-support/replication/replica-cluster'
 
 /**
  * Makes the directory report a log that it could not open. The returned list is empty once that log

@@ -5,7 +5,11 @@
 import type { BrokerId } from '@trimaran/common'
 import { deltaBetween, emptyImage } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { type Cluster, startedCluster, topicId } from './support/replica-cluster.ts'
+import {
+  type Cluster,
+  startedCluster,
+  topicId,
+} from '@trimaran/test-support/replication/replica-cluster'
 
 const straysOf = (cluster: Cluster, id: BrokerId) => [...cluster.node(id).logs.strayDirectories()]
 

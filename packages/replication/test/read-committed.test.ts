@@ -1,6 +1,11 @@
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { replicaConfig, startedCluster, topicId, watch } from './support/replica-cluster.ts'
+import {
+  replicaConfig,
+  startedCluster,
+  topicId,
+  watch,
+} from '@trimaran/test-support/replication/replica-cluster'
 import { mark, transactionalPart } from './support/transactional-partition.ts'
 
 const committed = { isolation: 'readCommitted', allowFollower: true } as const

@@ -10,7 +10,7 @@ import {
   startedCluster,
   topicId,
   watch,
-} from './support/replica-cluster.ts'
+} from '@trimaran/test-support/replication/replica-cluster'
 
 const asked = {
   topicId,

@@ -6,7 +6,7 @@ import {
   startedCluster,
   topicId,
   watch,
-} from './support/replica-cluster.ts'
+} from '@trimaran/test-support/replication/replica-cluster'
 
 const change = { kind: 'partitionChange' as const, topicId, partition: 0 }
 

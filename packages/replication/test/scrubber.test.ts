@@ -3,7 +3,7 @@ import { MetricsRegistry } from '@trimaran/common/metrics'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { errorCodes } from '@trimaran/protocol'
 import { describe, expect, it } from 'vitest'
-import { Bench, topicId } from '../../log/test/support.ts'
+import { Bench, topicId } from '@trimaran/test-support/log/fixtures'
 import { type ScrubConfig, Scrubber } from '../src/index.ts'
 
 const checkpointPath = 'data/.trimaran_scrub'

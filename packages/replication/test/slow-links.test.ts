@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { startedCluster, topicId } from './support/replica-cluster.ts'
+import { startedCluster, topicId } from '@trimaran/test-support/replication/replica-cluster'
 
 test('a follower that leaves the ISR while records are in transit does not fetch them again', async () => {
   const cluster = await startedCluster()

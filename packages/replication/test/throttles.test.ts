@@ -1,6 +1,11 @@
 import { errorCodes } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
-import { batchOf, Cluster, replicaConfig, topicId } from './support/replica-cluster.ts'
+import {
+  batchOf,
+  Cluster,
+  replicaConfig,
+  topicId,
+} from '@trimaran/test-support/replication/replica-cluster'
 
 const batchBytes = batchOf(20).length
 const rate = 50 * batchBytes

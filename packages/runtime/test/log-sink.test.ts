@@ -3,7 +3,7 @@ import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { LogSink } from '../src/log-sink.ts'
-import { scratchDirectory } from './support/scratch.ts'
+import { scratchDirectory } from '@trimaran/test-support/scratch'
 
 const scratch = scratchDirectory()
 const droppedLine = (count, reason) => `dropped ${count}: ${reason}\n`

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { openFileLimit, openSegmentFileLimit } from '../src/open-file-limit.ts'
-import { scratchDirectory } from './support/scratch.ts'
+import { scratchDirectory } from '@trimaran/test-support/scratch'
 
 const directory = scratchDirectory()
 

@@ -16,7 +16,7 @@ const duke = derOf([
   ['O', 'a/b'],
 ])
 
-// test-cluster/compat/apache-tls.test.ts compares names and rules like these with Java.
+// test-cluster/compat/apache-tls.extended.test.ts compares names and rules like these with Java.
 test.each([
   [
     [

@@ -15,8 +15,8 @@ import { GuardedDisk } from '../src/guarded-disk.ts'
 import { WriteBehindDisk } from '../src/write-behind/write-behind-disk.ts'
 import { MemoryDisk } from '../src/memory-disk.ts'
 import { NodeDisk } from '../src/node-disk.ts'
-import { errorWith } from './support/errors.ts'
-import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
+import { errorWith } from '@trimaran/test-support/storage/errors'
+import { scratchDirectory } from '@trimaran/test-support/scratch'
 
 const scratch = scratchDirectory()
 const newRoot = (): string => fs.mkdtempSync(join(scratch, 'disk-'))

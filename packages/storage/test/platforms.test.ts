@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { syncDirectoryAsyncAt, syncDirectoryAt } from '../src/sync-directory.ts'
 import { loadLevel } from '../src/quorum-store/load-level.ts'
-import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
+import { scratchDirectory } from '@trimaran/test-support/scratch'
 
 const scratch = scratchDirectory()
 

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import type { QuorumWrite } from '@trimaran/raft'
 import { LevelQuorumStore } from '../src/quorum-store/level-quorum-store.ts'
 import { type QuorumItem, readQuorum } from '../src/quorum-store/quorum-reader.ts'
-import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
+import { scratchDirectory } from '@trimaran/test-support/scratch'
 
 const scratch = scratchDirectory()
 

@@ -6,7 +6,7 @@ import type { Entry, QuorumStore, QuorumWrite } from '@trimaran/raft'
 import { quorumStoreSuite } from '@trimaran/raft/testing'
 import { LevelQuorumStore } from '../src/quorum-store/level-quorum-store.ts'
 import { MemoryQuorumStore } from '../src/quorum-store/memory-quorum-store.ts'
-import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
+import { scratchDirectory } from '@trimaran/test-support/scratch'
 
 const scratch = scratchDirectory()
 let directories = 0

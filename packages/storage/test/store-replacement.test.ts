@@ -2,7 +2,7 @@ import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
-import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
+import { scratchDirectory } from '@trimaran/test-support/scratch'
 import { LevelQuorumStore } from '../src/quorum-store/level-quorum-store.ts'
 import { readStore, replaceStore } from '../src/quorum-store/recovery-files.ts'
 

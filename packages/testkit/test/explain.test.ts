@@ -1,7 +1,12 @@
 import { expect, test, vi } from 'vitest'
 import type { NodeId } from '@trimaran/common'
 import type { PartitionReport } from '../src/index.ts'
-import { leaderClient, produceSomewhere, start, until } from './support/clusters.ts'
+import {
+  leaderClient,
+  produceSomewhere,
+  start,
+  until,
+} from '@trimaran/test-support/testkit/clusters'
 
 test('explain shows leaders, ISRs and high watermarks', async () => {
   const cluster = await start()

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { marker } from '../../log/test/support.ts'
+import { marker } from '@trimaran/test-support/log/fixtures'
 import { takeOverTiers } from '../src/ownership/takeover.ts'
 import { planRestore } from '../src/restore/plan.ts'
 import {

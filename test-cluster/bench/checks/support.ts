@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import type { Settings } from '../../support/cli-cluster.ts'
-import { allocatePorts } from '../../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { buildPackage, root } from '../builds.ts'
 import { untilHealthy } from '../client.ts'
 import { TrimaranCluster } from '../cluster.ts'

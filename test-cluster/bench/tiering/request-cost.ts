@@ -2,6 +2,7 @@
  * Counts the object store requests of trickling partitions in virtual time, on three brokers with
  * default tiering settings. `node request-cost.ts DIR` measures another installed checkout.
  */
+import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setImmediate as nextIteration } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
@@ -45,7 +46,11 @@ async function startCluster(
       return Reflect.apply(bucket[method], bucket, args)
     },
   ])
-  const harness = join(checkout, 'packages/broker/test/support/test-cluster.ts')
+  // The checkout can be an earlier release, which has no test-support package.
+  const folder = existsSync(join(checkout, 'test-support'))
+    ? 'test-support/src/broker'
+    : 'packages/broker/test/support'
+  const harness = join(checkout, folder, 'test-cluster.ts')
   const { TestCluster } = await import(pathToFileURL(harness).href)
   // The scrubber's budget is per broker, so each partition gets the share that it would have if
   // three brokers led 1,000.

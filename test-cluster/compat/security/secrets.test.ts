@@ -17,7 +17,7 @@ import { openTlsListeners } from '@trimaran/listener/open-tls-listeners'
 import { createHashing } from '@trimaran/runtime/hashing'
 import { systemRandom } from '@trimaran/runtime/random'
 import { CliCluster } from '../../support/cli-cluster.ts'
-import { allocatePorts } from '../../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { cliMain, runOk } from '../../support/run.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'trimaran-secrets-'))

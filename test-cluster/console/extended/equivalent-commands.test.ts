@@ -21,7 +21,7 @@ import { groupRoutes } from '@trimaran/console/groups/routes'
 import { reassignmentRoutes } from '@trimaran/console/reassignments/routes'
 import { aclOperations, aclPermissions, patternTypes, resourceTypes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { begin, hang } from '../../../packages/testkit/test/support/transactions.ts'
+import { begin, hang } from '@trimaran/test-support/testkit/transactions'
 import { adminCluster, commit, fill, withAuthorizer } from '../support/admin-cluster.ts'
 
 const { cluster, client, api } = await adminCluster(withAuthorizer)

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { allocatePorts } from '../../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { startLab } from '../support/lab.ts'
 import { launch, Viewer } from '../viewer.ts'
 

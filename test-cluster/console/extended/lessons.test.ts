@@ -1,6 +1,6 @@
 import { until } from '@trimaran/local-cluster/processes/wait-until'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { allocatePorts } from '../../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { startLab } from '../support/lab.ts'
 
 let lab

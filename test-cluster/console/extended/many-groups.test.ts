@@ -3,7 +3,7 @@ import { ClusterClient } from '@trimaran/client'
 import { startCluster } from '@trimaran/testkit'
 import { apis } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
-import { apiOf } from '../../../packages/console/test/support/console-api.ts'
+import { apiOf } from '@trimaran/test-support/console/console-api'
 import { fill } from '../support/admin-cluster.ts'
 
 const topicCount = 1000

@@ -2,8 +2,8 @@ import { ClusterClient, commitOffsets, GroupMember, Producer } from '@trimaran/c
 import { startCluster, type ConfigValues } from '@trimaran/testkit'
 import { serveConsole } from '@trimaran/console/serve'
 import { afterAll, onTestFinished } from 'vitest'
-import { allowsHanging } from '../../../packages/testkit/test/support/transactions.ts'
-import { apiOf } from '../../../packages/console/test/support/console-api.ts'
+import { allowsHanging } from '@trimaran/test-support/testkit/transactions'
+import { apiOf } from '@trimaran/test-support/console/console-api'
 
 /** Every client is a super user, so that ACLs can be changed without a login. */
 export const withAuthorizer = {

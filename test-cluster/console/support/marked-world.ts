@@ -32,7 +32,7 @@ import {
   resourceTypes,
 } from '@trimaran/protocol'
 import { httpTransport, RegistryClient } from '@trimaran/registry/rest-client'
-import { allowsHanging, hang } from '../../../packages/testkit/test/support/transactions.ts'
+import { allowsHanging, hang } from '@trimaran/test-support/testkit/transactions'
 import { commit, fill } from './admin-cluster.ts'
 
 const buildShopNames = (fruit: string, digit: number) => ({

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { get } from 'node:http'
 import { expect } from 'vitest'
-import { apiOf } from '../../../packages/console/test/support/console-api.ts'
+import { apiOf } from '@trimaran/test-support/console/console-api'
 
 /** Checks the console of the quick start as a user without a login. Leaves no topic behind. */
 export async function expectQuickStartConsole(url: string): Promise<void> {

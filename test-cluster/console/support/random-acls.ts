@@ -15,7 +15,7 @@ import {
   resourceTypes,
 } from '@trimaran/protocol'
 import { afterAll, expect, test } from 'vitest'
-import { apiOf } from '../../../packages/console/test/support/console-api.ts'
+import { apiOf } from '@trimaran/test-support/console/console-api'
 import {
   allMarks,
   common,

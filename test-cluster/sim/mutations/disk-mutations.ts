@@ -5,7 +5,7 @@ const damaged = at('replication/src/repair/copy-survey.ts')
 const headers = at('log/src/segment/header-validator.ts')
 const situations = at('replication/src/repair/situations.ts')
 const hungDisks = at('controller/src/hung-disks.ts')
-const readErrorTest = testIn('server/test/read-errors.test.ts')
+const readErrorTest = testIn('server/test/read-errors.ci.test.ts')
 
 export const diskMutations = {
   hungDiskLeads: {
@@ -25,7 +25,7 @@ export const diskMutations = {
     row: null,
     rule: 'a damaged replica quarantines its log although it has the last good copy of some records',
     edits: [damaged('this.#badOnAll(fresh).length === 0', 'true')],
-    test: testIn('server/test/replica-health.test.ts')(
+    test: testIn('server/test/replica-health.ci.test.ts')(
       'two replicas that are %s in different ranges keep their logs',
     ),
     isBeyondSeeds: true,

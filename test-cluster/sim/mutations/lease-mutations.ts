@@ -1,7 +1,7 @@
 import { at, type Mutation, testIn } from './mutation.ts'
 
 const acks = at('replication/src/leader/leader-acks.ts')
-const leaseTest = testIn('server/test/leader-lease.test.ts')
+const leaseTest = testIn('server/test/leader-lease.ci.test.ts')
 
 export const leaseMutations = {
   acksOneOnLocalWrite: {

@@ -27,7 +27,7 @@ export const logDirMutations = {
       'before a move is committed, a record counts as synced although only its copy is',
       relocate('state.flusher.sourceRecoveryPoint = recoveryPoint', ''),
     ),
-    test: testIn('server/test/jbod/uncommitted-moves.test.ts')(
+    test: testIn('server/test/jbod/uncommitted-moves.ci.test.ts')(
       'a record that only the target has synced is not acknowledged before the commit (S1)',
     ),
   },

@@ -6,7 +6,7 @@ const inRegistry = (rule: string, edit: Edit): Mutation => ({
   edits: [edit],
   focus: 'registry',
 })
-const storeTest = testIn('registry/test/store.test.ts')
+const storeTest = testIn('registry/test/store.ci.test.ts')
 
 export const registryMutations = {
   schemaAppendUnconditional: inRegistry(

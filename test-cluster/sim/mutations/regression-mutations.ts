@@ -31,7 +31,7 @@ export const regressionMutations = {
     edits: [at('log/src/jbod/reconcile.ts')('wasTarget || ', '')],
     focus: 'logDirs',
     isBeyondSeeds: true,
-    test: testIn('server/test/jbod/uncommitted-moves.test.ts')(
+    test: testIn('server/test/jbod/uncommitted-moves.ci.test.ts')(
       'the target of an uncommitted move reports no loss if the source loses its tail',
     ),
   },

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { Operator } from '../../recipes/operator.ts'
-import { allocatePorts } from '../../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 
 test("the manual's example uploads records, which can be deleted up to an offset", async () => {
   const operator = new Operator(await allocatePorts(), 1)

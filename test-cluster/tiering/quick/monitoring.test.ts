@@ -7,11 +7,11 @@ import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { healthMetricsText } from '@trimaran/server/health/health-metrics'
 import { startCluster } from '@trimaran/testkit'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { scratchDirectory } from '../../../packages/cli/test/support/fixtures.ts'
-import { command } from '../../../packages/cli/test/support/in-process-cli.ts'
-import { testConsole } from '../../../packages/console/test/support/console-api.ts'
-import { start } from '../../../packages/testkit/test/support/clusters.ts'
-import { allowsHanging, hang } from '../../../packages/testkit/test/support/transactions.ts'
+import { scratchDirectory } from '@trimaran/test-support/cli/fixtures'
+import { command } from '@trimaran/test-support/cli/in-process-cli'
+import { testConsole } from '@trimaran/test-support/console/console-api'
+import { start } from '@trimaran/test-support/testkit/clusters'
+import { allowsHanging, hang } from '@trimaran/test-support/testkit/transactions'
 
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 })
 

@@ -6,7 +6,7 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
 import { expect, onTestFinished, test } from 'vitest'
 import { CliCluster } from '../../support/cli-cluster.ts'
-import { allocatePorts } from '../../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { fastTieringSettings, readOffsets, tieredTopicConfigs } from '../../support/tiering.ts'
 
 const patiently = { timeout: 30_000, interval: 100 }

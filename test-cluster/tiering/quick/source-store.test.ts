@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startCluster } from '@trimaran/testkit'
 import { expect, onTestFinished, test } from 'vitest'
-import { command } from '../../../packages/cli/test/support/in-process-cli.ts'
+import { command } from '@trimaran/test-support/cli/in-process-cli'
 
 const patiently = { timeout: 40_000, interval: 200 }
 

@@ -2,7 +2,7 @@ import { withClient } from '@trimaran/client'
 import { errorCodes, privateApis } from '@trimaran/protocol'
 import { startCluster } from '@trimaran/testkit'
 import { expect, onTestFinished, test } from 'vitest'
-import { command } from '../../../packages/cli/test/support/in-process-cli.ts'
+import { command } from '@trimaran/test-support/cli/in-process-cli'
 
 test('tier fork and tier take-over need ALTER on the cluster, and have a dry run', async () => {
   const security = { protocol: 'SASL_PLAINTEXT' }

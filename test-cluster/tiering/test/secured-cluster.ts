@@ -3,10 +3,10 @@ import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
 import { expect, onTestFinished } from 'vitest'
-import { command } from '../../../packages/cli/test/support/in-process-cli.ts'
+import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { CliCluster } from '../../support/cli-cluster.ts'
 import { kcatConsume } from '../../support/kcat.ts'
-import { allocatePorts } from '../../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 
 export const password = 'password-of-shop'
 

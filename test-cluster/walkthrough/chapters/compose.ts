@@ -7,7 +7,7 @@ import type { Chapter } from '../row.ts'
 
 const main = join(import.meta.dirname, '../../../packages/cli/src/main.ts')
 const bootstrap = '--bootstrap-server localhost:9092'
-const withZookeeper = 'test-cluster/compat/zookeeper/compose.test.ts'
+const withZookeeper = 'test-cluster/compat/zookeeper/compose.extended.test.ts'
 /** The time that `docker-compose down` leaves a container before it kills it. */
 const graceMs = 10_000
 const largeBytes = 9_000_000
@@ -110,7 +110,10 @@ export const compose: Chapter = {
     {
       id: 'compose-3',
       what: '`restart: always`',
-      proof: ['packages/testkit/test/cluster.test.ts', 'a killed on-disk node recovers its data'],
+      proof: [
+        'packages/testkit/test/cluster.ci.test.ts',
+        'a killed on-disk node recovers its data',
+      ],
     },
     {
       id: 'compose-6',

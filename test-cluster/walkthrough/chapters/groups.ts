@@ -5,7 +5,7 @@ import type { KafkaFolder } from '../kafka-folder.ts'
 import type { Chapter, Row } from '../row.ts'
 
 const bootstrap = '--bootstrap-server localhost:9092'
-const kafkaJsTests = 'test-cluster/compat/kafkajs.test.ts'
+const kafkaJsTests = 'test-cluster/compat/kafkajs.smoke.test.ts'
 const join = 'packages/coordinator/test/join.test.ts'
 
 /** Returns how many partitions each member of a group gets, as kafka-consumer-groups shows it. */
@@ -62,7 +62,7 @@ export const groups: Chapter = {
       id: 'groups-6',
       what: 'where a consumer is, and what it has committed, are two offsets',
       proof: [
-        'packages/kafka-scripts/test/groups.test.ts',
+        'packages/kafka-scripts/test/groups.ci.test.ts',
         'members are shown with what they read',
       ],
     },
@@ -139,7 +139,10 @@ export const groups: Chapter = {
     {
       id: 'groups-17',
       what: 'log collection: the lines of a file go to a topic',
-      proof: ['test-cluster/on-top/apache-programs.test.ts', 'a standalone worker follows a file'],
+      proof: [
+        'test-cluster/on-top/apache-programs.extended.test.ts',
+        'a standalone worker follows a file',
+      ],
     },
     {
       id: 'groups-18',
@@ -150,7 +153,7 @@ export const groups: Chapter = {
       id: 'groups-19',
       what: 'stream processing, here with Kafka Streams; [Flink](/docs/reference/compatibility.md#ecosystem-tools) runs, too',
       proof: [
-        'test-cluster/compat/transactions/streams.test.ts',
+        'test-cluster/compat/transactions/streams.extended.test.ts',
         'counts the words of 100,000 lines',
       ],
     },

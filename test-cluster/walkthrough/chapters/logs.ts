@@ -126,7 +126,7 @@ export const logs: Chapter = {
     {
       id: 'logs-14',
       what: 'zero copy with `sendfile`',
-      proof: ['packages/zero-copy/test/sending.test.ts', 'regions and bytes arrive in order'],
+      proof: ['packages/zero-copy/test/sending.ci.test.ts', 'regions and bytes arrive in order'],
     },
     {
       id: 'logs-15',
@@ -159,10 +159,7 @@ export const logs: Chapter = {
     {
       id: 'logs-20',
       what: 'a broker is added, another one is lost, and no record is',
-      proof: [
-        'packages/testkit/test/voters.test.ts',
-        'a lost node is replaced by another one while',
-      ],
+      proof: ['test-cluster/broker/voters.test.ts', 'a lost node is replaced by another one while'],
     },
   ],
 }

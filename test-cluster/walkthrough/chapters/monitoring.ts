@@ -67,7 +67,7 @@ export const monitoring: Chapter = {
       differs:
         'with our image in its place, the service is [the console](/docs/operate/console.md#run-a-standalone-console)',
       proof: [
-        'packages/cli/test/console.test.ts',
+        'packages/cli/test/console.ci.test.ts',
         "with CMAK's variables the console has its login, its health check and its paths",
       ],
     },

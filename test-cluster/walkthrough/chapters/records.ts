@@ -3,7 +3,10 @@ import type { Chapter, Proof } from '../row.ts'
 
 const bootstrap = '--bootstrap-server localhost:9092'
 const consume = `kafka-console-consumer.sh ${bootstrap} --topic test`
-const canal: Proof = ['test-cluster/on-top/canal.test.ts', 'the changes of a table arrive as JSON']
+const canal: Proof = [
+  'test-cluster/on-top/canal.extended.test.ts',
+  'the changes of a table arrive as JSON',
+]
 
 export const records: Chapter = {
   title: 'Records',
@@ -60,7 +63,7 @@ export const records: Chapter = {
     {
       id: 'records-3',
       what: 'records are there after a restart of all brokers',
-      proof: ['packages/testkit/test/cluster.test.ts', 'an on-disk cluster keeps its records'],
+      proof: ['packages/testkit/test/cluster.ci.test.ts', 'an on-disk cluster keeps its records'],
     },
     {
       id: 'records-7',

@@ -3,7 +3,7 @@ import type { Chapter } from '../row.ts'
 const leader = 'packages/replication/test/leader.test.ts'
 const brokers = 'packages/controller/test/brokers.test.ts'
 const states = 'packages/metadata/test/states.test.ts'
-const cluster = 'packages/testkit/test/cluster.test.ts'
+const cluster = 'packages/testkit/test/cluster.ci.test.ts'
 
 export const replication: Chapter = {
   title: 'Replication and the controller',

@@ -5,7 +5,7 @@ import type { KafkaFolder } from '../kafka-folder.ts'
 import type { Chapter } from '../row.ts'
 
 const bootstrap = '--bootstrap-server localhost:9092'
-const apachePrograms = 'test-cluster/on-top/apache-programs.test.ts'
+const apachePrograms = 'test-cluster/on-top/apache-programs.extended.test.ts'
 const needsJars =
   "the script starts Apache's own program, and the first time prints [the command that fetches it](/docs/operate/kafka-scripts.md#run-kafka-connect-mirrormaker-2-and-trogdor)"
 
@@ -94,7 +94,7 @@ export const tools: Chapter = {
         'kafka-consumer-groups.sh --bootstrap-server localhost:9092 --describe --group readers',
       says: /GROUP +TOPIC +PARTITION +CURRENT-OFFSET +LOG-END-OFFSET +LAG +CONSUMER-ID +HOST +CLIENT-ID/,
       proof: [
-        'packages/kafka-scripts/test/groups.test.ts',
+        'packages/kafka-scripts/test/groups.ci.test.ts',
         'a shift starts at the committed offset',
       ],
     },
@@ -129,7 +129,7 @@ export const tools: Chapter = {
       id: 'programs-13',
       what: '`kafka-mirror-maker.sh --consumer.config config/consumer.properties --producer.config config/producer.properties --whitelist tools`',
       proof: [
-        'packages/kafka-scripts/test/data.test.ts',
+        'packages/kafka-scripts/test/data.ci.test.ts',
         'what is copied to another cluster keeps key',
       ],
     },

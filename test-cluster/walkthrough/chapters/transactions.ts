@@ -124,14 +124,14 @@ export const transactions: Chapter = {
       id: 'transactions-12',
       what: 'at least once: nothing is lost while brokers restart',
       proof: [
-        'test-cluster/compat/kafkajs.test.ts',
+        'test-cluster/compat/kafkajs.smoke.test.ts',
         'a broker restarts in the middle, and neither',
       ],
     },
     {
       id: 'transactions-13',
       what: 'a consumer goes on behind its last commit',
-      proof: ['packages/cli/test/commands.test.ts', 'a group resumes from its offsets'],
+      proof: ['packages/cli/test/commands.ci.test.ts', 'a group resumes from its offsets'],
     },
     {
       id: 'transactions-14',
@@ -147,7 +147,7 @@ export const transactions: Chapter = {
       id: 'transactions-15',
       what: 'a producer sends again until it is acknowledged',
       proof: [
-        'test-cluster/compat/kafkajs.test.ts',
+        'test-cluster/compat/kafkajs.smoke.test.ts',
         'a broker restarts in the middle, and neither',
       ],
     },

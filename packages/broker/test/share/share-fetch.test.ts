@@ -2,7 +2,7 @@ import { apis, errorCodes, readBatchHeader } from '@trimaran/protocol'
 import { describe, expect, test, vi } from 'vitest'
 import { acknowledgeTypes } from '../../src/share/acknowledgements.ts'
 import { groupId, partitionsOf, rangesOf, shareCluster } from '../support/share-cluster.ts'
-import { batchOf } from '../support/test-cluster.ts'
+import { batchOf } from '@trimaran/test-support/broker/test-cluster'
 
 const { accept, release, reject, renew } = acknowledgeTypes
 const { NONE, INVALID_RECORD_STATE, NOT_LEADER_OR_FOLLOWER, COORDINATOR_NOT_AVAILABLE } = errorCodes

@@ -11,7 +11,7 @@ import { type RecordMemory, standardAuthorizer } from '../../src/index.ts'
 import { acknowledgeTypes } from '../../src/share/acknowledgements.ts'
 import { sessionPartitionsMax } from '../../src/share/share-leader.ts'
 import { groupId, partitionsOf, rangesOf, shareCluster } from '../support/share-cluster.ts'
-import { deletionRecords } from '../../../replication/test/support/stand-in-controller.ts'
+import { deletionRecords } from '@trimaran/test-support/replication/stand-in-controller'
 
 const { accept } = acknowledgeTypes
 const { NONE, INVALID_REQUEST } = errorCodes

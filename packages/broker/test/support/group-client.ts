@@ -1,8 +1,8 @@
 import { must } from '@trimaran/common'
 import { apis, encodeConsumerSubscription, errorCodes } from '@trimaran/protocol'
 import type { Api, IncomingResponseOf, OutgoingRequestOf } from '@trimaran/protocol'
-import type { TestClient } from './client.ts'
-import type { TestCluster } from './test-cluster.ts'
+import type { TestClient } from '@trimaran/test-support/broker/client'
+import type { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 const patienceMs = 120_000
 

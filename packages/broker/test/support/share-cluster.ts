@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { shareGroupStateTopic } from '@trimaran/metadata'
 import { apis, forEachBatch } from '@trimaran/protocol'
 import { expect, onTestFinished } from 'vitest'
-import { batchOf, TestCluster } from './test-cluster.ts'
+import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 export const groupId = 'workers'
 

@@ -6,7 +6,7 @@ import { readChunk } from '@trimaran/tiering/format/chunk'
 import { chunkKey } from '@trimaran/tiering/format/keys'
 import { readIndex, readManifest, segmentsOf } from '@trimaran/tiering/format/manifest'
 import { vi } from 'vitest'
-import { TestCluster } from './test-cluster.ts'
+import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 export const unavailable = () => Promise.reject(new ObjectStoreError('unavailable', 'no route'))
 

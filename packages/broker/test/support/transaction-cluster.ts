@@ -2,7 +2,7 @@ import { must } from '@trimaran/common'
 import { transactionStateTopic } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, onTestFinished } from 'vitest'
-import { batchOf, TestCluster } from './test-cluster.ts'
+import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 /**
  * Starts three brokers. Broker 1 coordinates every id, and broker 2 leads both partitions of

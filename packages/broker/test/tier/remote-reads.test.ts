@@ -3,7 +3,7 @@ import { shareGroupStateTopic } from '@trimaran/metadata'
 import { apis, errorCodes, forEachBatch } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
 import { groupId, partitionsOf, rangesOf, ShareCluster } from '../support/share-cluster.ts'
-import { batchOf } from '../support/test-cluster.ts'
+import { batchOf } from '@trimaran/test-support/broker/test-cluster'
 import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
 
 const range = (from: number, to: number) => Array.from({ length: to - from }, (_, at) => from + at)

@@ -3,7 +3,7 @@ import { errorCodes, type MarkerResult } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
 import type { MarkerWrite } from '../../src/index.ts'
 import { RetryingMarkerSender } from '../../src/transactions/marker-sender.ts'
-import { TestCluster } from '../support/test-cluster.ts'
+import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 const marker = {
   producerId: 7,

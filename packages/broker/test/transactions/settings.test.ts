@@ -1,7 +1,7 @@
 import { transactionStateTopic } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { TestCluster } from '../support/test-cluster.ts'
+import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 import { responseOf, producerOn, transactionCluster } from '../support/transaction-cluster.ts'
 
 async function find(cluster: TestCluster, ...coordinatorKeys: string[]) {

@@ -1,7 +1,7 @@
 import { transactionStateTopic } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import type { TestCluster } from '../support/test-cluster.ts'
+import type { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 import { responseOf, producerOn, transactionCluster } from '../support/transaction-cluster.ts'
 
 const usual = {

@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { startTrimaran, type Outcome } from './local-cli.ts'
+import { startTrimaran, type Outcome } from '@trimaran/test-support/cli/local-cli'
 
 export interface FakeContainer {
   readonly name: string

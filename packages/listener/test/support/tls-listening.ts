@@ -6,7 +6,14 @@ import {
   issueCertificate,
 } from '@trimaran/security/test-certificates'
 import { TlsListeners, type TlsListenersOptions } from '../../src/tls-listeners.ts'
-import { Client, framed, type Handle, limitedBy, listening, text } from './listening.ts'
+import {
+  Client,
+  framed,
+  type Handle,
+  limitedBy,
+  listening,
+  text,
+} from '@trimaran/test-support/listener/listening'
 
 export const authority = createCertificateAuthority()
 const ofNode = issueCertificate(authority, { subject: 'node', hosts: ['127.0.0.1'] })

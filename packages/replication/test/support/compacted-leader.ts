@@ -1,4 +1,4 @@
-import type { Cluster } from './replica-cluster.ts'
+import type { Cluster } from '@trimaran/test-support/replication/replica-cluster'
 
 /**
  * Broker 2 compacts after each of `writes` while broker 3 is partitioned away, and then becomes its

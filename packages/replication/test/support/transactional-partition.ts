@@ -2,8 +2,8 @@ import type { BrokerId } from '@trimaran/common'
 import { readBatchHeader, type TransactionMarker } from '@trimaran/protocol'
 import type { AppendedMarker } from '../../src/leader/markers.ts'
 import type { AppendPartition } from '../../src/types.ts'
-import { type Cluster, topicId, watch } from './replica-cluster.ts'
-import { batchOf } from '../../../broker/test/support/test-cluster.ts'
+import { type Cluster, topicId, watch } from '@trimaran/test-support/replication/replica-cluster'
+import { batchOf } from '@trimaran/test-support/broker/test-cluster'
 
 /** Returns a transactional batch of one record for partition 0 of a `Cluster`. */
 export function transactionalPart({

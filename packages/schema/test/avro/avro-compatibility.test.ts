@@ -7,7 +7,7 @@ import {
   record,
   referencing,
   single,
-} from './support/avro-builders.ts'
+} from '@trimaran/test-support/schema/avro/avro-builders'
 
 const compare = (old: unknown, next: unknown, direction = 'backward') =>
   parse(next).incompatibilities(parse(old), { direction })

@@ -3,7 +3,14 @@ import avsc from 'avsc'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { SchemaError } from '../../src/format.ts'
-import { enumOf, field, fixed, parse, record, single } from './support/avro-builders.ts'
+import {
+  enumOf,
+  field,
+  fixed,
+  parse,
+  record,
+  single,
+} from '@trimaran/test-support/schema/avro/avro-builders'
 
 const seeded = { seed: 38, numRuns: 120 }
 const avro = (schema: unknown, bytes: Uint8Array) =>

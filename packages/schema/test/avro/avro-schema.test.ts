@@ -9,8 +9,8 @@ import {
   record,
   referencing,
   single,
-} from './support/avro-builders.ts'
-import { generateSchema } from './support/avro-generator.ts'
+} from '@trimaran/test-support/schema/avro/avro-builders'
+import { generateSchema } from '@trimaran/test-support/schema/avro/avro-generator'
 
 test('accepts a BOM, CRLF and comments', () => {
   const text = '\uFEFF/* License */\r\n{ // key\r\n"type": "string" }\r\n'

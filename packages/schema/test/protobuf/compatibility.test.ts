@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { parse, proto2, proto3 } from './support/schemas.ts'
+import { parse, proto2, proto3 } from '@trimaran/test-support/schema/protobuf/schemas'
 
 const types = 'message A {} message B {} enum E { Z = 0; }'
 const v3 = (body: string, rest = types) => proto3(`${rest} message M { ${body} }`)

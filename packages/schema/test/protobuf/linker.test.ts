@@ -1,6 +1,6 @@
 /** Descriptors as Confluent's registry serializes them: relative names, and no kinds or labels. */
 import { expect, test } from 'vitest'
-import { parse, serialize } from './support/schemas.ts'
+import { parse, serialize } from '@trimaran/test-support/schema/protobuf/schemas'
 
 const int = (name: string, number = 1) => ({ name, number, type: 5 })
 const item = (field: string) => ({ name: 'Item', field: [int(field)] })

@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { SchemaError } from '../../src/format.ts'
 import { rawFields } from '../../src/protobuf/decoder.ts'
-import { generatedSchema, mutationOf } from './support/generator.ts'
-import { library, parse, validSchemas } from './support/schemas.ts'
+import { generatedSchema, mutationOf } from '@trimaran/test-support/schema/protobuf/generator'
+import { library, parse, validSchemas } from '@trimaran/test-support/schema/protobuf/schemas'
 
 const seeded = { seed: 56, numRuns: 100 }
 

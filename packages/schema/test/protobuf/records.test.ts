@@ -3,7 +3,13 @@ import { BinaryWriter } from '@bufbuild/protobuf/wire'
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
 import { expect, test } from 'vitest'
 import { parseDescriptorSet, protobufToJson, rawFields } from '../../src/protobuf/decoder.ts'
-import { descriptorOf, library, parse, proto2, proto3 } from './support/schemas.ts'
+import {
+  descriptorOf,
+  library,
+  parse,
+  proto2,
+  proto3,
+} from '@trimaran/test-support/schema/protobuf/schemas'
 
 const schema = parse(
   proto2(`package shop; import "google/protobuf/any.proto"; import "google/protobuf/struct.proto";

@@ -8,7 +8,7 @@ import {
   proto3,
   serialize,
   validSchemas,
-} from './support/schemas.ts'
+} from '@trimaran/test-support/schema/protobuf/schemas'
 
 const times = (count: number, item) => Array.from({ length: count }, (_, at) => item(at)).join('')
 

@@ -4,7 +4,7 @@ import { concatBytes } from '@trimaran/common'
 import { SimDisk } from '@trimaran/log/testing'
 import { decodeResponse, encodeRequest, responseReader } from '@trimaran/protocol'
 import { loadConfig } from '../../../config/src/server-config.ts'
-import { KafkaClient } from './kafka-client.ts'
+import { KafkaClient } from '@trimaran/test-support/server/kafka-client'
 import { Nodes } from './nodes.ts'
 
 export const timeoutMs = 6_000

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { apis } from '@trimaran/protocol'
 import { startCluster } from '../../src/index.ts'
-import { KafkaClient } from '../../../server/test/support/kafka-client.ts'
+import { KafkaClient } from '@trimaran/test-support/server/kafka-client'
 
 export interface Usage {
   /** Sockets, servers, timers and whatever else keeps an event loop alive, by kind. */

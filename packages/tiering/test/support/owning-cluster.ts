@@ -14,7 +14,7 @@ import {
   type RemoteLog,
 } from '@trimaran/metadata'
 import { crc32c, encodeBatch } from '@trimaran/protocol'
-import { TestCluster } from '../../../controller/test/harness.ts'
+import { TestCluster } from '@trimaran/test-support/controller/harness'
 import { encodeProducerSnapshot } from '../../../log/src/producers/producer-snapshot.ts'
 import { ProducerStates } from '../../../log/src/producers/producer-state.ts'
 import { AbandonedUploads } from '../../src/audit/abandoned-uploads.ts'

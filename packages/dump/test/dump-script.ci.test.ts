@@ -1,0 +1,67 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { dumpLogScript, type DumpLogScriptOptions } from '@trimaran/dump'
+import { readAnswers, testdata } from './support/apache-dumps.ts'
+import { Kept } from './support/dump-streams.ts'
+
+/** Converts `--max-bytes 600 --deep-iteration` to the options that the script passes on. */
+function optionsOf(command: string): DumpLogScriptOptions {
+  const options: Record<string, unknown> = {}
+  for (const [, name, value] of command.matchAll(/--(\S+)(?: (?!--)(\S+))?/g)) {
+    const property = name!.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase())
+    options[property] = value === undefined ? true : /^\d+$/.test(value) ? Number(value) : value
+  }
+  return { ...options, files: String(options['files']).split(',') }
+}
+
+async function dump(options: DumpLogScriptOptions) {
+  const [stdout, stderr] = [new Kept(), new Kept()]
+  const exitCode = await dumpLogScript(options, { stdout, stderr })
+  return { stdout: stdout.text, stderr: stderr.text, exitCode }
+}
+
+const home = process.cwd()
+beforeAll(() => process.chdir(testdata))
+afterAll(() => process.chdir(home))
+
+test.each(readAnswers())(
+  'the output equals that of Kafka: $command',
+  async ({ command, ...response }) => {
+    // Apache's tool prints the SCRAM salt and keys.
+    const stdout = response.stdout.replaceAll(
+      /"(salt|storedKey|serverKey)":"[^"]+"/g,
+      '"$1":"[hidden]"',
+    )
+    expect(await dump(optionsOf(command))).toEqual({ ...response, stdout })
+  },
+)
+
+const first = '00000000000000000000'
+
+test('a file that cannot be dumped fails the script with a one-line error', async () => {
+  const wrong: [string, RegExp][] = [
+    [`dump/none-0/${first}.log`, /^dump\/none-0\/0+\.log cannot be read: no such file\.\n$/],
+    [`dump/torn-0/${first}.index`, /offset 40 to byte 1851 of .*no complete batch/],
+  ]
+  for (const [path, message] of wrong) {
+    const { stderr, exitCode } = await dump({ files: [path] })
+    expect(stderr).toMatch(message)
+    expect(exitCode).toBe(1)
+  }
+})
+
+test('an unknown decoder class is rejected before anything is printed', async () => {
+  const valueDecoderClass = 'org.example.Decoder'
+  const files = [`dump/orders-0/${first}.log`]
+  const { stdout, stderr, exitCode } = await dump({ files, valueDecoderClass })
+  expect([stdout, exitCode]).toEqual(['', 2])
+  expect(stderr).toMatch(/^Unknown decoder org\.example\.Decoder/)
+})
+
+test('a dump changes no file', async () => {
+  const path = join(testdata, 'dump/orders-0', `${first}.index`)
+  const before = readFileSync(path)
+  await dump({ files: [path], indexSanityCheck: true })
+  expect(readFileSync(path).equals(before)).toBe(true)
+})

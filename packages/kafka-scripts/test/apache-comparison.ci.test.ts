@@ -1,0 +1,3 @@
+import { compareWithApache } from '@trimaran/test-support/kafka-scripts/apache-answers/comparison'
+
+await compareWithApache({ isSlow: false })

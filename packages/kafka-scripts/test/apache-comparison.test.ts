@@ -1,3 +1,0 @@
-import { compareWithApache } from './apache-answers/comparison.ts'
-
-await compareWithApache({ isSlow: false })

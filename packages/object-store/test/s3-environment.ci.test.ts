@@ -1,0 +1,212 @@
+/** Proxies and credential sources. Every endpoint is a mock on a loopback port. */
+import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
+import http from 'node:http'
+import { connect } from 'node:net'
+import { join } from 'node:path'
+import { pipeline } from 'node:stream'
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { scratchDirectory } from '@trimaran/test-support/scratch'
+import { issueCertificate } from '../../security/src/test-certificates.ts'
+import { openObjectStore } from '../src/open-store.ts'
+import { findProxy } from '../src/s3/proxy-rules.ts'
+import { S3Bucket } from '../src/s3/s3-bucket.ts'
+import { classifyFailure } from '../src/s3/s3-failures.ts'
+import { credentials, MockS3 } from '@trimaran/test-support/object-store/mock-s3'
+
+const scratch = scratchDirectory()
+const { key, certificate } = issueCertificate(undefined, { subject: 's3', hosts: ['127.0.0.1'] })
+const get = { kind: 'get', key: 'a' }
+
+beforeEach(() => {
+  for (const name of Object.keys(process.env))
+    if (/^AWS_|_proxy$/i.test(name)) vi.stubEnv(name, undefined)
+  vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'true')
+  vi.stubEnv('AWS_CONFIG_FILE', join(scratch, 'none'))
+  vi.stubEnv('AWS_SHARED_CREDENTIALS_FILE', join(scratch, 'none'))
+})
+afterEach(() => vi.unstubAllEnvs())
+
+async function listen(server) {
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => server.close().closeAllConnections())
+  return `127.0.0.1:${server.address().port}`
+}
+
+async function startS3(scheme, overrides) {
+  const mock = await new MockS3().listen(scheme === 'https' && { key, cert: certificate })
+  onTestFinished(() => mock.close())
+  const config = {
+    kind: 's3',
+    bucket: 'tiered',
+    prefix: '',
+    region: 'us-east-1',
+    endpoint: mock.endpoint,
+    isPathStyle: true,
+    credentials,
+    verifiesCertificate: false,
+    storageClass: null,
+    timeoutMs: 25_000,
+    attemptTimeoutMs: 20_000,
+    ...overrides,
+  }
+  const bucket = new S3Bucket(config)
+  const execute = call =>
+    bucket
+      .execute(call, new AbortController().signal)
+      .catch(error => classifyFailure(error, config))
+  return { mock, config, execute }
+}
+
+async function startProxy(scheme, password = 'SECRET%40') {
+  const isAllowed = ({ headers }) =>
+    headers['proxy-authorization'] === `Basic ${btoa('me:SECRET@')}`
+  const methods = []
+  const server = http.createServer((request, response) => {
+    const { url, method, headers } = request
+    methods.push(method)
+    if (!isAllowed(request)) return response.writeHead(407).end('<html>Log in<br></html>')
+    const relay = upstream =>
+      upstream.pipe(response.writeHead(upstream.statusCode, upstream.headers))
+    return request.pipe(http.request(url, { method, headers, agent: false }, relay))
+  })
+  server.on('connect', (request, socket) => {
+    methods.push('CONNECT')
+    if (!isAllowed(request)) return socket.end('HTTP/1.1 407 Denied\r\n\r\n')
+    socket.write('HTTP/1.1 200 OK\r\n\r\n')
+    return pipeline(socket, connect(request.url.split(':')[1], '127.0.0.1'), socket, () => {})
+  })
+  vi.stubEnv(`${scheme.toUpperCase()}_PROXY`, `http://me:${password}@${await listen(server)}`)
+  return { server, methods }
+}
+
+describe.each(['http', 'https'])('an %s endpoint', scheme => {
+  test('is reached through the proxy', async () => {
+    const { methods } = await startProxy(scheme)
+    const { execute, mock } = await startS3(scheme)
+    await execute({ kind: 'put', key: 'a', bytes: Buffer.from('value') })
+    expect(String((await execute(get)).bytes)).toBe('value')
+    expect(methods).toEqual(scheme === 'http' ? ['GET', 'PUT', 'GET'] : ['CONNECT'])
+    expect(mock.requests).toHaveLength(3)
+  })
+
+  test('is reached directly if NO_PROXY lists it, and gets no proxy password', async () => {
+    const { methods } = await startProxy(scheme)
+    vi.stubEnv('NO_PROXY', '127.0.0.1')
+    const { execute, mock } = await startS3(scheme)
+    expect([await execute(get), methods]).toEqual([null, []])
+    expect(mock.requests[0].headers).not.toHaveProperty('proxy-authorization')
+  })
+
+  test('is not blamed for errors of the proxy', async () => {
+    const { server } = await startProxy(scheme, 'SECRET-wrong')
+    const failure = async () => (await (await startS3(scheme)).execute(get)).message
+    const messages = [await failure()]
+    server.close()
+    messages.push(await failure())
+    vi.stubEnv(`${scheme}_proxy`, 'socks5://me:SECRET@127.0.0.1')
+    messages.push(await failure())
+    expect(messages).toEqual(
+      [/407.*password/, /proxy 127.*ECONNREFUSED/, /_PROXY must be/].map(each =>
+        expect.stringMatching(each),
+      ),
+    )
+    expect(messages.join()).not.toContain('SECRET')
+  })
+})
+
+test('the certificate is verified inside a tunnel', async () => {
+  await startProxy('https')
+  const { execute } = await startS3('https', { verifiesCertificate: true })
+  expect((await execute(get)).message).toContain('NODE_EXTRA_CA_CERTS')
+})
+
+test('a proxy that does not respond to CONNECT times out', async () => {
+  vi.stubEnv('HTTPS_PROXY', await listen(http.createServer().on('connect', () => {})))
+  const { execute } = await startS3('https', { attemptTimeoutMs: 100 })
+  expect((await execute(get)).message).toMatch(/proxy 127.*timeout/)
+})
+
+test.each([
+  ['*', 's3.test', true],
+  ['other.test, S3.test', 'bucket.s3.test', true],
+  ['.s3.test', 's3.test', true],
+  ['*.s3.test', 'bucket.s3.test', true],
+  ['3.test,', 's3.test', false],
+  ['s3.test:443', 's3.test', true],
+  ['s3.test:9000', 's3.test', false],
+  ['192.0.2.0/24', '192.0.2.7', true],
+  ['192.0.2.0/30,2.7,192.0.2.0/99', '192.0.2.7', false],
+  ['2001:db8::1', '2001:db8::1', true],
+  ['[2001:db8::1]:443', '2001:db8::1', true],
+])('NO_PROXY=%s excludes %s: %s', (NO_PROXY, host, isDirect) => {
+  const proxy = findProxy(
+    { HTTPS_PROXY: 'proxy.test:3128', NO_PROXY },
+    { scheme: 'https', host, port: 443 },
+  )
+  expect(proxy?.href).toBe(isDirect ? undefined : 'http://proxy.test:3128/')
+})
+
+test.each(['localhost', '127.0.0.2', '::1'])('%s is not sent to a remote proxy', host => {
+  for (const HTTP_PROXY of ['proxy.test:3128', 'socks5://proxy.test'])
+    expect(findProxy({ HTTP_PROXY }, { scheme: 'http', host, port: 9000 })).toBeNull()
+})
+
+test.each(['/', '?', '#'])('an unescaped %s does not turn a password into an address', char => {
+  const env = { HTTP_PROXY: `http://me:123${char}4@proxy.test` }
+  expect(() => findProxy(env, { scheme: 'http', host: 's3.test', port: 80 })).toThrow('encoded')
+})
+
+async function startSts(status, body) {
+  const address = await listen(
+    http.createServer((_, response) => response.writeHead(status).end(body)),
+  )
+  writeFileSync(join(scratch, 'token'), 'SECRET-token')
+  vi.stubEnv('AWS_ENDPOINT_URL_STS', `http://${address}`)
+  vi.stubEnv('AWS_ROLE_ARN', 'arn:aws:iam::123456789012:role/broker')
+  vi.stubEnv('AWS_WEB_IDENTITY_TOKEN_FILE', join(scratch, 'token'))
+}
+
+test.each([
+  [403, 'AccessDenied', 'denied', 'trust policy'],
+  [400, 'InvalidIdentityToken', 'denied', 'OIDC provider'],
+  [400, 'ExpiredTokenException', 'denied', 'renew the web identity token'],
+  [500, 'InternalFailure', 'unavailable', 'network path to STS'],
+])('%i %s from STS is reported as %s', async (status, code, reason, hint) => {
+  const error = `<Error><Code>${code}</Code><Message>SECRET</Message></Error>`
+  await startSts(status, `<ErrorResponse>${error}</ErrorResponse>`)
+  const failure = await (await startS3('http', { credentials: null })).execute(get)
+  expect(failure.message).toMatch(new RegExp(`${code}.*STS.*${hint}`))
+  expect(failure.reason).toBe(reason)
+  expect(failure.message).not.toContain('SECRET')
+})
+
+test('a missing web identity token file is named', async () => {
+  await startSts(500, '')
+  vi.stubEnv('AWS_WEB_IDENTITY_TOKEN_FILE', join(scratch, 'none'))
+  const failure = await (await startS3('http', { credentials: null })).execute(get)
+  expect(failure.message).toMatch(/ENOENT.*AWS_WEB_IDENTITY_TOKEN_FILE/)
+})
+
+test('the provider class excludes other credentials, and STS is reached through the proxy', async () => {
+  const action = 'AssumeRoleWithWebIdentity'
+  const issued = '<AccessKeyId>role</AccessKeyId><SecretAccessKey>x</SecretAccessKey>'
+  await startSts(
+    200,
+    `<${action}Response><${action}Result><Credentials>${issued}</Credentials></${action}Result></${action}Response>`,
+  )
+  const { methods } = await startProxy('http')
+  writeFileSync(join(scratch, 'file'), '[default]\naws_access_key_id=file\naws_secret_access_key=x')
+  vi.stubEnv('AWS_SHARED_CREDENTIALS_FILE', join(scratch, 'file'))
+  vi.stubEnv('AWS_ACCESS_KEY_ID', 'environment')
+  vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'x')
+  const { config, mock } = await startS3('http', { credentials: null })
+  const getWith = credentialSource => {
+    const store = openObjectStore({ ...config, credentialSource })
+    return store.get('a').finally(() => store.close())
+  }
+  await getWith('WebIdentityTokenFile')
+  expect(mock.requests[0].headers.authorization).toContain('Credential=role/')
+  expect(methods[0]).toBe('POST')
+  await expect(getWith('Container')).rejects.toThrow('loaded by ContainerCredentialsProvider')
+})

@@ -1,0 +1,38 @@
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { SimClock } from '@trimaran/common/testing/sim-clock'
+import { expect, test } from 'vitest'
+import { loadConfig } from '../../config/src/server-config.ts'
+import { scratchDirectory } from '@trimaran/test-support/scratch'
+import { openCopyGuard } from '../src/copy-detection/open-copy-guard.ts'
+import { Nodes } from './support/nodes.ts'
+
+const scratch = scratchDirectory()
+
+/** Runs a node's guard, which sees each lease token for a second, and returns `isCopied`. */
+async function run(metadataDirectory, tokens, entries = [{}]) {
+  const options = { config: loadConfig({}), random: new Nodes().random, logEvent() {} }
+  const durable = { snapshot: null, entries }
+  const handle = await openCopyGuard(options, { metadataDirectory, durable })
+  const clock = new SimClock()
+  let token
+  handle.start(clock, () => token)
+  for (token of tokens) clock.advance(1000)
+  await handle.close()
+  return handle.isCopied
+}
+
+test.each([
+  ['the lease is renewed', ['a', 'b']],
+  ['the metadata shows no lease', [null]],
+])('copied files are remembered across restarts until %s', async (name, tokens) => {
+  const [original, copy] = ['original', 'copy'].map(each => join(scratch, name, each))
+  mkdirSync(join(original, 'level'), { recursive: true })
+  writeFileSync(join(original, 'level', 'LOCK'), '')
+  expect([await run(original, [], []), await run(original, [])]).toEqual([false, false])
+  cpSync(original, copy, { recursive: true })
+  expect(await run(copy, [undefined])).toBe(true)
+  expect(await run(copy, ['a', 'a'])).toBe(true)
+  expect(await run(copy, tokens)).toBe(true)
+  expect(await run(copy, [])).toBe(false)
+})

@@ -1,0 +1,281 @@
+import { apis, errorCodes } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import { TestClient } from '@trimaran/test-support/broker/client'
+import { batchOf } from '@trimaran/test-support/broker/test-cluster'
+import { loadConfig } from '../../config/src/server-config.ts'
+import { concatBytes } from '@trimaran/common'
+import { decodeEnvelope, encodeEnvelope } from '../../transport/src/rpc/envelope.ts'
+import { Nodes } from './support/nodes.ts'
+
+/** `leader` leads orders-0 and the groups. `next` succeeds it; one of them is the controller. */
+async function start({ leadsQuorum = false, replicas = 3, size = 3, overrides = {} } = {}) {
+  const nodes = new Nodes()
+  const ids = Array.from({ length: size }, (_, at) => at + 1)
+  const { properties } = loadConfig({ overrides })
+  for (const id of ids) nodes.start(id, ids, { properties })
+  await nodes.run(1000)
+  const controller = nodes.running.get(1).raft.status.leaderId
+  const order = ids.filter(id => id !== controller).toSpliced(leadsQuorum ? 0 : 1, 0, controller)
+  const [leader, next, third] = order
+  const assignments = [{ partition: 0, brokerIds: order.slice(0, replicas) }]
+  const shape = { partitionCount: -1, replicationFactor: -1, assignments }
+  const configs = [{ name: 'min.insync.replicas', value: '2' }]
+  const topics = ['orders', '__consumer_offsets'].map(name => ({ name, ...shape, configs }))
+  await nodes.ask(1, 'createTopics', { validateOnly: false, topics })
+  const client = id => new TestClient(nodes.running.get(id))
+  const replica = id =>
+    [...nodes.running.get(id).broker.partitions()].find(each => each.topicName === 'orders')
+  const [sends, truncations] = [[], []]
+  nodes.running.get(leader).journal.subscribe(({ kind, facts }) => {
+    if (kind === 'log.truncated') truncations.push(facts)
+  })
+  const send = (to = leader) => {
+    const sent = { atMs: nodes.clock.nowMs, latencyMs: Infinity, errorCode: null, baseOffset: -1 }
+    sends.push(sent)
+    void client(to)
+      .produce('orders', batchOf(['a']))
+      .then(({ responses }) => {
+        const latencyMs = nodes.clock.nowMs - sent.atMs
+        Object.assign(sent, responses[0].partitionResponses[0], { latencyMs })
+      })
+    return sent
+  }
+  return {
+    nodes,
+    leader,
+    next,
+    third,
+    client,
+    replica,
+    send,
+    truncations,
+    drop: isDropped => {
+      nodes.onTheWay = (from, to, frame) =>
+        isDropped(from, to, decodeEnvelope(frame)) ? null : frame
+    },
+    /** Sends a record every 50 ms, and returns the latencies; Infinity if not acknowledged. */
+    async load(forMs) {
+      const first = sends.length
+      for (let atMs = 0; atMs < forMs; atMs += 50) {
+        send()
+        await nodes.run(50)
+      }
+      return sends.slice(first).map(each => (each.errorCode === 0 ? each.latencyMs : Infinity))
+    },
+    lost: () =>
+      sends.filter(each => each.errorCode === 0 && each.baseOffset >= replica(third).logEndOffset),
+    async settled(response, afterMs) {
+      await nodes.run(afterMs)
+      return response
+    },
+  }
+}
+
+const isolating =
+  (...side) =>
+  (from, to) =>
+    side.includes(from) !== side.includes(to)
+const nothing = () => false
+const faults = {
+  'is isolated': ({ leader }) => isolating(leader),
+  'cannot send':
+    ({ leader }) =>
+    from =>
+      from === leader,
+  'cannot receive':
+    ({ leader }) =>
+    (_from, to) =>
+      to === leader,
+  'loses one link':
+    ({ third }) =>
+    (from, to) =>
+      from !== third && to !== third,
+}
+
+test.each(
+  Object.keys(faults).flatMap(fault => [
+    [fault, false],
+    [fault, true],
+  ]),
+)(
+  'a leader that %s for 8.9 s loses no acks=1 record (active controller: %s)',
+  async (fault, leadsQuorum) => {
+    const cluster = await start({ leadsQuorum })
+    expect(Math.max(...(await cluster.load(500)))).toBeLessThan(50)
+    cluster.drop(faults[fault](cluster))
+    await cluster.load(8900)
+    cluster.drop(nothing)
+    await cluster.load(3000)
+    expect(cluster.lost()).toEqual([])
+    expect(cluster.truncations.filter(facts => facts.acknowledgedRecords > 0)).toEqual([])
+  },
+)
+
+test('a controller in the minority cannot confirm a leader', async () => {
+  const { leader, next, drop, load } = await start({ size: 5 })
+  drop(isolating(leader, next))
+  expect(Math.min(...(await load(5000)))).toBe(Infinity)
+})
+
+test('a confirmation that was delayed in a socket is no lease', async () => {
+  const { nodes, leader, next, drop, load } = await start()
+  const delayed = []
+  nodes.onTheWay = (from, to, frame) => {
+    if (to !== leader) return frame
+    if (from === next && decodeEnvelope(frame).call === 'describeQuorum') delayed.push(frame)
+    return null
+  }
+  await load(600)
+  drop(isolating(leader))
+  await nodes.run(2000)
+  expect(delayed).not.toEqual([])
+  for (const frame of delayed) nodes.receiver(leader).frame(next, frame)
+  expect(Math.min(...(await load(500)))).toBe(Infinity)
+})
+
+test.each([false, true])(
+  'a stalled follower delays acks=1 once, until it catches up (active controller: %s)',
+  async leadsQuorum => {
+    const { leader, third, drop, load, replica } = await start({ leadsQuorum })
+    drop((_from, to, { call }) => to === third && call === 'replicaFetch')
+    expect(Math.max(...(await load(500)))).toBeLessThan(450)
+    expect(Math.max(...(await load(4000)))).toBeLessThan(20)
+    expect(replica(leader).isr).toContain(third)
+    drop(nothing)
+    await load(4000)
+    drop((_from, to, { call }) => to === third && call === 'replicaFetch')
+    expect(await load(100)).toEqual([Infinity, Infinity])
+  },
+)
+
+test.each([false, true])(
+  'voters of earlier releases confirm a leader (active controller: %s)',
+  async leadsQuorum => {
+    const { nodes, third, load } = await start({ leadsQuorum })
+    nodes.onTheWay = (from, to, frame) => {
+      if (isolating(third)(from, to)) return null
+      const envelope = decodeEnvelope(frame)
+      return envelope.body?.isLocal ? concatBytes(encodeEnvelope({ ...envelope, body: {} })) : frame
+    }
+    expect(Math.max(...(await load(3000)))).toBeLessThan(450)
+  },
+)
+
+test('an unresponsive controller in the ISR delays acks=1 until its failover, without errors', async () => {
+  const { next, drop, load } = await start()
+  drop(isolating(next))
+  expect(Math.max(...(await load(3000)))).toBeLessThan(1900)
+})
+
+test('a healthy cluster sends no lease requests, and an idle partition acknowledges at once', async () => {
+  const { nodes, drop, load } = await start()
+  let requests = 0
+  drop((_from, _to, { call }) => void (requests += call === 'describeQuorum' ? 1 : 0))
+  await nodes.run(20_000)
+  expect(Math.max(...(await load(2000)))).toBeLessThan(50)
+  expect(requests).toBe(0)
+})
+
+test.each([
+  [true, 450],
+  [false, 10_500],
+])(
+  'acks=1 continues after quorum loss (connections refused: %s) within %i ms',
+  async (isRefused, withinMs) => {
+    const { nodes, leader, next, third, load } = await start()
+    nodes.kill(next, third)
+    for (const id of [next, third]) nodes.receiver(leader).gone(id, isRefused)
+    expect(Math.max(...(await load(withinMs)))).toBeLessThan(withinMs)
+    expect(Math.max(...(await load(2000)))).toBeLessThan(20)
+  },
+)
+
+test.each([
+  { replicas: 1 },
+  { size: 1 },
+  { overrides: { 'silence.detection.enable': 'false' } },
+  { overrides: { 'broker.session.timeout.ms': '9000' } },
+])('with %j, acks=1 needs only the local write', async options => {
+  const { leader, drop, load } = await start(options)
+  drop(isolating(leader))
+  expect(Math.max(...(await load(3000)))).toBeLessThan(20)
+})
+
+test('acks=1 ignores min.insync.replicas, but needs the lease while the ELR has a candidate', async () => {
+  const { nodes, leader, next, drop, load } = await start({ leadsQuorum: true, replicas: 2 })
+  nodes.kill(next)
+  expect(Math.max(...(await load(2000)))).toBeLessThan(50)
+  drop(isolating(leader))
+  await nodes.run(1300)
+  expect(await load(50)).toEqual([Infinity])
+})
+
+test('acks=1 times out on a leader that knows of a controller that it cannot reach', async () => {
+  const cluster = await start()
+  cluster.drop(faults['loses one link'](cluster))
+  const sent = await cluster.settled(cluster.send(), 15_100)
+  expect(sent.errorCode).toBe(errorCodes.REQUEST_TIMED_OUT)
+})
+
+test('acks=1 records that a longer partition loses are reported', async () => {
+  const { nodes, leader, drop, load, lost, truncations } = await start()
+  drop(isolating(leader))
+  await load(11_000)
+  drop(nothing)
+  await nodes.run(5000)
+  expect(lost()).toHaveLength(220)
+  expect(truncations).toMatchObject([{ acknowledgedRecords: 220 }])
+})
+
+test('a leader logs once that it serves without a lease, and once that it needs one again', async () => {
+  const { nodes, leader, drop, load } = await start()
+  const logged = () =>
+    nodes.logged
+      .filter(({ nodeId, phrase }) => nodeId === leader && phrase.includes('leader lease'))
+      .map(({ phrase }) => phrase)
+  drop(isolating(leader))
+  await load(11_000)
+  expect(logged()).toEqual(['serving without a leader lease'])
+  drop(nothing)
+  await load(5000)
+  expect(logged()).toEqual(['serving without a leader lease', 'leader lease is required again'])
+})
+
+test('a replaced leader neither resets consumers nor serves group offsets', async () => {
+  const { nodes, leader, next, client, drop, send, settled } = await start()
+  const partitions = [{ partition: 0, fetchOffset: 1, partitionMaxBytes: 1000 }]
+  const fetch = {
+    replicaId: -1,
+    maxWaitMs: 0,
+    minBytes: 0,
+    maxBytes: 1000,
+    topics: [{ topic: 'orders', partitions }],
+  }
+  const errors = async () => {
+    const [fetched, offsets] = await Promise.all([
+      client(leader).call(apis.fetch, 4, fetch),
+      client(leader).call(apis.offsetFetch, 5, { groupId: 'group', topics: null }),
+    ])
+    return [fetched.responses[0].partitions[0].errorCode, offsets.errorCode]
+  }
+  expect(await settled(errors(), 50)).toEqual([errorCodes.OFFSET_OUT_OF_RANGE, errorCodes.NONE])
+  drop(isolating(leader))
+  await nodes.run(2000)
+  expect(await settled(send(next), 100)).toMatchObject({ errorCode: errorCodes.NONE })
+  const redirects = [errorCodes.NOT_LEADER_OR_FOLLOWER, errorCodes.NOT_COORDINATOR]
+  expect(await settled(errors(), 2600)).toEqual(redirects)
+  drop(nothing)
+  expect(await settled(errors(), 2600)).toEqual(redirects)
+})
+
+test('DeleteRecords completes when an unresponsive replica is fenced', async () => {
+  const { leader, third, client, drop, load, settled } = await start()
+  await load(200)
+  drop(isolating(third))
+  const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, offset: 2 }] }]
+  const response = await settled(
+    client(leader).call(apis.deleteRecords, 1, { topics, timeoutMs: 3000 }),
+    3100,
+  )
+  expect(response.topics[0].partitions).toMatchObject([{ errorCode: 0, lowWatermark: 2 }])
+})

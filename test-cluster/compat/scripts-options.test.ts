@@ -1,3 +1,0 @@
-import { compareWithApache } from '../../packages/kafka-scripts/test/apache-answers/comparison.ts'
-
-await compareWithApache({ isSlow: true })

@@ -1,0 +1,51 @@
+import type { EventEmitter } from 'node:events'
+import { Readable } from 'node:stream'
+import { vi } from 'vitest'
+import { run } from '../../../packages/cli/src/program.ts'
+import type { Outcome } from './local-cli.ts'
+
+/**
+ * Runs a command in this process, which is faster than spawning one. Only one may run at a time.
+ */
+export async function command(
+  line: string | readonly string[],
+  input: string | Uint8Array = '',
+): Promise<Outcome & { readonly bytes: Buffer }> {
+  const chunks = { stdout: [] as Buffer[], stderr: [] as Buffer[] }
+  const spies = (['stdout', 'stderr'] as const).map(stream =>
+    vi.spyOn(process[stream], 'write').mockImplementation((chunk, done) => {
+      chunks[stream].push(Buffer.from(chunk))
+      if (typeof done === 'function') (done as () => void)()
+      return true
+    }),
+  )
+  const stdin = Readable.from([Buffer.from(input)]) as never
+  const stdinSpy = vi.spyOn(process, 'stdin', 'get').mockReturnValue(stdin)
+  const forget = [
+    newListeners(process, 'SIGINT'),
+    newListeners(process, 'SIGTERM'),
+    newListeners(process.stdout, 'error'),
+  ]
+  try {
+    const code = await run([
+      'node',
+      'trimaran',
+      ...(typeof line === 'string' ? line.split(' ') : line),
+    ])
+    const bytes = Buffer.concat(chunks.stdout)
+    return { code, bytes, stdout: String(bytes), stderr: String(Buffer.concat(chunks.stderr)) }
+  } finally {
+    for (const spy of [...spies, stdinSpy]) spy.mockRestore()
+    for (const each of forget) each()
+    process.exitCode = undefined
+  }
+}
+
+/** Returns a function that removes the listeners which have been added since. */
+function newListeners(emitter: EventEmitter, event: string): () => void {
+  const before = emitter.listeners(event)
+  return () => {
+    for (const each of emitter.listeners(event))
+      if (!before.includes(each)) emitter.off(event, each as () => void)
+  }
+}
