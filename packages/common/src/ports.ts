@@ -12,6 +12,8 @@ export interface Clock {
   monotonicMs(): number
   /** Unix time in integer milliseconds. Used only for timestamps and retention. */
   wallMs(): number
+  /** The total time for which the event loop has not been idle, if that is known. */
+  busyMs?(): number | undefined
   /**
    * Calls `wake` once, at or after the monotonic `deadlineMs`. Returns a function that cancels it.
    */

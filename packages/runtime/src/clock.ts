@@ -1,3 +1,4 @@
+import { performance as realPerformance } from 'node:perf_hooks'
 import { type Clock, nextRunMs } from '@trimaran/common'
 import type { Timers } from './real-timers.ts'
 
@@ -12,6 +13,7 @@ const longestTimerMs = 2 ** 31 - 1
 export const createSystemClock = (timers: Timers): Clock => ({
   monotonicMs: () => timers.performance.now(),
   wallMs: () => Date.now(),
+  busyMs: () => realPerformance.eventLoopUtilization().active,
   wakeAt(deadlineMs, wake) {
     if (deadlineMs <= timers.performance.now()) {
       const immediate = timers.setImmediate(wake)

@@ -3,6 +3,7 @@ import type { PartitionLog } from '@trimaran/log'
 import { FileFetch } from '../file-fetch.ts'
 import type { StalledDirs } from '../stalled-dirs.ts'
 import type { FetchPartition, FetchRequest, Requester } from '../types.ts'
+import { CatchUpTracker } from './catch-up-tracker.ts'
 import { ColdReadThrottle } from './cold-read-throttle.ts'
 import type { FittedRequest } from './fetch-memory.ts'
 
@@ -53,6 +54,9 @@ export class FileFetches {
   readonly #findDiskReads: (request: FetchRequest) => DiskRead[]
   readonly #context: FileFetchContext
   readonly #coldSlots = new Semaphore(coldFetchesMax)
+  /** Separate slots, because throttled fetches wait in theirs. */
+  readonly #catchUpSlots = new Semaphore(coldFetchesMax)
+  readonly #catchUp = new CatchUpTracker()
   readonly #coldReadThrottle: ColdReadThrottle
   readonly #loads = new Map<
     PendingFetch,
@@ -79,15 +83,16 @@ export class FileFetches {
     reserveMemory: () => FittedRequest,
     respond: (fitted: FittedRequest, loaded: LoadedReads) => T,
   ): Promise<T> {
-    let coldBytes = 0
-    for (const { part, log, offset } of diskReads)
-      if (log.isCold(offset)) coldBytes += Math.max(part.maxBytes, 1)
-    if (coldBytes === 0) return this.#load(pending, reserveMemory(), respond)
+    const coldReads = diskReads.filter(({ log, offset }) => log.isCold(offset))
+    if (coldReads.length === 0) return this.#load(pending, reserveMemory(), respond)
     const { clock } = this.#context
-    this.#loads.set(pending, { sinceMs: clock.monotonicMs(), isQueued: true })
-    return this.#coldSlots.run(async () => {
+    const nowMs = clock.monotonicMs()
+    const isExempt = this.#catchUp.isTooSlow(pending.requester, coldReads, nowMs)
+    this.#loads.set(pending, { sinceMs: nowMs, isQueued: true })
+    return (isExempt ? this.#catchUpSlots : this.#coldSlots).run(async () => {
       const fitted = reserveMemory()
-      if (fitted.hasCapacity) {
+      if (fitted.hasCapacity && !isExempt) {
+        const coldBytes = coldReads.reduce((sum, { part }) => sum + Math.max(part.maxBytes, 1), 0)
         await this.#coldReadThrottle.acquire(Math.min(coldBytes, fitted.request.maxBytes))
       }
       this.#dequeuedMs = clock.monotonicMs()

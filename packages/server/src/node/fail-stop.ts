@@ -26,6 +26,7 @@ export class FailStop {
   readonly clock: Clock = {
     monotonicMs: () => this.#ports.clock.monotonicMs(),
     wallMs: () => this.#ports.clock.wallMs(),
+    busyMs: () => this.#ports.clock.busyMs?.(),
     wakeAt: (deadlineMs, wake) => {
       if (this.#isHalted) return () => {}
       const cancelWake = this.#ports.clock.wakeAt(deadlineMs, () => {

@@ -37,6 +37,10 @@ export class ClusterClock implements Clock {
     return realClock.wallMs() + Math.round(this.aheadMs)
   }
 
+  busyMs(): number | undefined {
+    return realClock.busyMs?.()
+  }
+
   wakeAt(deadlineMs: number, wake: () => void): () => void {
     const entry: ScheduledTimer = { deadlineMs, wake, cancel: () => {} }
     this.#timers.add(entry)

@@ -61,6 +61,7 @@ export class PauseGate {
     return {
       monotonicMs: () => clock.monotonicMs(),
       wallMs: () => clock.wallMs(),
+      busyMs: () => clock.busyMs?.(),
       wakeAt: (deadlineMs, wake) => {
         let isCancelled = false
         const cancel = clock.wakeAt(deadlineMs, () =>

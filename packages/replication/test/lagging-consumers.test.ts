@@ -1,0 +1,88 @@
+import { sleepFor, TimerQueue } from '@trimaran/common'
+import { SimClock } from '@trimaran/common/testing/sim-clock'
+import { expect, test } from 'vitest'
+import { FileFetches } from '../src/consumer/file-fetches.ts'
+
+/** One offset stands for a megabyte, so rates are in MB/s. A fetch of 4 MB takes 2 ms. */
+function broker({ produceRate, utilization }) {
+  const clock = new SimClock()
+  const startMs = clock.monotonicMs()
+  const produced = () => Math.floor(((clock.monotonicMs() - startMs) * produceRate) / 1000)
+  const load = { utilization, busyMs: 0, atMs: startMs }
+  clock.busyMs = () => {
+    load.busyMs += (clock.monotonicMs() - load.atMs) * load.utilization
+    load.atMs = clock.monotonicMs()
+    return load.busyMs
+  }
+  const batchBytes = {
+    get sum() {
+      return produced() * 1e6
+    },
+  }
+  const context = {
+    clock,
+    timers: new TimerQueue(clock),
+    metrics: { batchBytes },
+    stalledDirs: null,
+  }
+  const fetches = new FileFetches(context, () => [])
+  const request = { maxBytes: 4e6 }
+
+  function consume(endOffset) {
+    const consumer = { offset: 0, isCaughtUp: false }
+    const pending = { request, requester: { closed: false } }
+    const log = { isCold: () => true }
+    void (async () => {
+      for (; consumer.offset < endOffset(); consumer.offset += 4) {
+        const reads = [{ part: request, log, offset: consumer.offset, endOffset: endOffset() }]
+        await fetches.load(
+          pending,
+          reads,
+          () => ({ request, hasCapacity: true }),
+          () => {},
+        )
+        await sleepFor(clock, 2)
+      }
+      consumer.isCaughtUp = true
+    })()
+    return consumer
+  }
+
+  async function rateOf(consumer) {
+    await clock.run(1_000)
+    const before = consumer.offset
+    await clock.run(2_000)
+    return (consumer.offset - before) / 2
+  }
+  return { clock, load, produced, consume, rateOf }
+}
+
+test.each([
+  { groups: 1, produceRate: 200 },
+  { groups: 10, produceRate: 30 },
+])(
+  '$groups groups catch up with $produceRate MB/s on a saturated broker',
+  async ({ groups, produceRate }) => {
+    const { clock, produced, consume } = broker({ produceRate, utilization: 1 })
+    const consumers = Array.from({ length: groups }, () =>
+      consume(() => 10 * produceRate + produced()),
+    )
+    await clock.run(12_000)
+    expect(consumers.map(each => each.isCaughtUp)).toEqual(Array(groups).fill(true))
+  },
+)
+
+test('a consumer is limited to about twice its producers, not freed by them', async () => {
+  const { produced, consume, rateOf } = broker({ produceRate: 100, utilization: 1 })
+  expect(await rateOf(consume(() => 1e6 + produced()))).toBeLessThan(200 + 64 + 10)
+})
+
+test('the limit for a reader of an idle topic follows the event loop utilization', async () => {
+  const { load, consume, rateOf } = broker({ produceRate: 100, utilization: 0.95 })
+  const consumer = consume(() => 1e6)
+  expect(await rateOf(consumer)).toBeCloseTo(64, -1)
+  load.utilization = 0.3
+  expect(await rateOf(consumer)).toBeGreaterThan(1_900)
+  load.utilization = 0.95
+  expect(await rateOf(consumer)).toBeCloseTo(64, -1)
+})
