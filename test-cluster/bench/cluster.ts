@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs'
 import type { ClientSecurity } from '@trimaran/client'
+import { fetchText } from '@trimaran/local-cluster/processes/node-status'
 import { CliCluster, type CliClusterOptions, type Settings } from '../support/cli-cluster.ts'
 import { findListener } from '../support/proc.ts'
 import {
@@ -46,6 +47,17 @@ export class TrimaranCluster extends CliCluster implements Cluster {
 
   get pids(): readonly number[] {
     return this.nodeIds.map(nodeId => this.pid(nodeId))
+  }
+
+  async zeroCopyBytes(): Promise<number> {
+    let total = 0
+    for (const node of this.state.nodes) {
+      const metrics = await fetchText(node, '/metrics', 10_000)
+      const [, value] = /^trimaran_log_zerocopy_bytesout_total\S* (\S+)$/m.exec(metrics ?? '') ?? []
+      if (value === undefined) throw new Error(`port ${node.httpPort} reports no zero-copy metric`)
+      total += Number(value)
+    }
+    return total
   }
 
   restart(nodeId: number): Promise<void> {

@@ -7,7 +7,7 @@ import { must } from '@trimaran/common'
 import { type ProduceOptions, runEndToEnd, runProduce } from 'trimaran/perf'
 import { Running, runOk } from '../support/run.ts'
 import { formatBootstrap } from './client.ts'
-import { createLoadTopic, deleteLoadTopic } from './cluster.ts'
+import { createLoadTopic, deleteLoadTopic, TrimaranCluster } from './cluster.ts'
 import { cpuTimeMs, jitTimeMs, mainThreadTimeMs, sum } from './processes.ts'
 import type { Sample, Side } from './results.ts'
 import type { WorkloadRun } from './runner.ts'
@@ -124,6 +124,20 @@ export const syncProduce: Load = async round => {
   return { value: records / seconds, ...meter.costs(records / 1000, clientMs) }
 }
 
+/** A node that cannot use zero-copy falls back to copying, which is another benchmark. */
+async function measureConsumers(round: Round, clients: number, records: number): Promise<Sample> {
+  const measure = () => measureByteRate(round, { mode: 'consume', clients, records })
+  const cluster = round.run.testbed.cluster(round.side)
+  if (round.side !== 'current' || !(cluster instanceof TrimaranCluster)) return measure()
+  const beforeBytes = await cluster.zeroCopyBytes()
+  const sample = await measure()
+  const sentBytes = (await cluster.zeroCopyBytes()) - beforeBytes
+  // The tail caches serve some records, and can hold all those of a smoke round.
+  if (!round.run.isSmoke && sentBytes < (records * recordBytes) / 4)
+    throw new Error(`zero-copy fetch sent only ${sentBytes} bytes. Is its binding installed?`)
+  return sample
+}
+
 /** Every round writes its own data, so that its age does not depend on the other sides. */
 export const consume =
   (groups: number): Load =>
@@ -131,7 +145,7 @@ export const consume =
     const size = addresses(round).length === 1 ? 'single' : 'replicated'
     const records = toRecords(consumedBytes[round.run.isSmoke ? 'smoke' : size])
     await runFranzGo(round, { mode: 'fill', records })
-    return measureByteRate(round, { mode: 'consume', clients: groups, records })
+    return measureConsumers(round, groups, records)
   }
 
 function perfOptions(round: Round) {
@@ -257,7 +271,7 @@ export async function consumeBacklog(run: WorkloadRun): Promise<void> {
     ])
   }
   await run.interleave((side, round) =>
-    measureByteRate(must(pending[side][round - 1], 'a topic'), { mode: 'consume', records }),
+    measureConsumers(must(pending[side][round - 1], 'a topic'), 1, records),
   )
   await testbed.stopAll()
 }

@@ -2,6 +2,7 @@
 import { existsSync, mkdtempSync, realpathSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { backgroundCoresMax, measureBackgroundCores } from './background-load.ts'
 import { root } from './builds.ts'
 import { type Options, parseOptions, usage, UsageError } from './options.ts'
 import { runDisks } from './disks.ts'
@@ -39,6 +40,8 @@ function openResults({ samples, isRepeat }: Options, empty: Results): Results {
 async function measure(options: Options): Promise<Results> {
   const { release, samples, isSmoke } = options
   const conditions = readConditions()
+  if (options.isPublishing && (await measureBackgroundCores([])) > backgroundCoresMax)
+    throw new Error('the machine is busy, so the results could not be published. Stop other work')
   const testbed = new Testbed(realpathSync(mkdtempSync(join(tmpdir(), 'trimaran-bench-'))))
   const interrupted = Promise.withResolvers<never>()
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])

@@ -4,7 +4,7 @@ import { processFields } from '@trimaran/local-cluster/platform/process-identity
 import { memoryBytes, procText, residentBytes } from '../support/proc.ts'
 
 /** USER_HZ, the unit of /proc/PID/stat, is 100 on every platform that Node supports. */
-const tickMs = 10
+export const tickMs = 10
 const megabyte = 1_000_000
 
 /** Returns the user and system CPU time of all threads. */

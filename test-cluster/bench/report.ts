@@ -1,6 +1,8 @@
 /** Formats results for the terminal and for the documentation. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { backgroundCoresMax } from './background-load.ts'
+import { sum } from './processes.ts'
 import type { Conditions, Results, Sample, Side, WorkloadResult } from './results.ts'
 import { roundsMin, type Workload } from './runner.ts'
 import { selectTargets } from './targets.ts'
@@ -41,25 +43,44 @@ function metricUnit({ unit }: Workload, metric: Metric): string {
 const sorted = (result: Result, side: Side, metric: Metric): number[] =>
   (result?.samples[side] ?? []).flatMap(sample => sample[metric] ?? []).toSorted((a, b) => a - b)
 
-/** NaN if there are no samples. */
-function median(result: Result, side: Side, metric: Metric): number {
-  const values = sorted(result, side, metric)
-  return ((values[(values.length - 1) >> 1] ?? NaN) + (values[values.length >> 1] ?? NaN)) / 2
-}
+/** NaN if there are no values. */
+const medianOf = (ascending: readonly number[]): number =>
+  ((ascending[(ascending.length - 1) >> 1] ?? NaN) + (ascending[ascending.length >> 1] ?? NaN)) / 2
 
-const ratio = (result: Result, side: Side, metric: Metric): number =>
-  median(result, 'current', metric) / median(result, side, metric)
+const median = (result: Result, side: Side, metric: Metric): number =>
+  medianOf(sorted(result, side, metric))
+
+/** Divides the samples of the same round, which cancels slow changes in the machine's speed. */
+const pairedRatios = (result: Result, side: Side, metric: Metric): number[] =>
+  (result?.samples[side] ?? [])
+    .map(
+      (other, round) => (result?.samples.current[round]?.[metric] ?? NaN) / (other[metric] ?? NaN),
+    )
+    .filter(each => !Number.isNaN(each))
+    .toSorted((a, b) => a - b)
+
+/** Results that were saved without this measurement count as busy. */
+const wasBusy = ({ backgroundCores = [] }: WorkloadResult): boolean =>
+  backgroundCores.length === 0 || sum(backgroundCores) / backgroundCores.length > backgroundCoresMax
+
+const busyWorkloads = ({ workloads: measured }: Results): string[] =>
+  Object.entries(measured).flatMap(([name, result]) =>
+    result.error === undefined && wasBusy(result) ? name : [],
+  )
 
 const format = (value: number, unit = ''): string =>
   Number.isNaN(value)
     ? absent
     : `${value.toLocaleString('en-US', { maximumSignificantDigits: 3 })} ${unit}`.trim()
 
-function formatWithRange(result: Result, side: Side, metric: Metric, unit = ''): string {
-  const values = sorted(result, side, metric).map(value => format(value))
+function formatSpread(ascending: readonly number[], unit = ''): string {
+  const values = ascending.map(value => format(value))
   const range = values.length > 1 ? ` (${values[0]}–${values.at(-1)})` : ''
-  return format(median(result, side, metric), unit) + range
+  return format(medianOf(ascending), unit) + range
 }
+
+const formatWithRange = (result: Result, side: Side, metric: Metric, unit = ''): string =>
+  formatSpread(sorted(result, side, metric), unit)
 
 export const formatConditions = (conditions: Conditions): string =>
   `Measured on ${conditions.date} with Trimaran ${conditions.version} at commit ` +
@@ -71,7 +92,7 @@ export function checkTargets(results: Results) {
   if (results.isSmoke) return []
   return selectTargets(results.release).flatMap(
     ([name, metric, side, comparison, required, goal]) => {
-      const actual = ratio(results.workloads[name], side, metric)
+      const actual = medianOf(pairedRatios(results.workloads[name], side, metric))
       const isMet = comparison === '≤' ? actual <= required : actual >= required
       return Number.isNaN(actual)
         ? []
@@ -103,13 +124,13 @@ export function textReport(results: Results): string {
         formatWithRange(result, side, metric),
       )
       if (cells.every(cell => cell === absent)) continue
-      const ratios = [ratio(result, 'release', metric), ratio(result, 'kafka', metric)]
+      const ratios = (['release', 'kafka'] as const).map(side => pairedRatios(result, side, metric))
       const label = metric === 'value' ? workload.name : `  ${labels[metric]}`
       rows.push([
         label,
         metricUnit(workload, metric),
         ...cells,
-        ...ratios.map(each => format(each)),
+        ...ratios.map(each => formatSpread(each)),
       ])
     }
   }
@@ -120,6 +141,9 @@ export function textReport(results: Results): string {
     `goal ${target.goal ?? absent}`,
     target.isMet ? 'met' : 'MISSED',
   ])
+  const busy = results.isSmoke ? [] : busyWorkloads(results)
+  if (busy.length > 0)
+    failures.push(`Unreliable, because the machine was busy: ${busy.join(', ')}.`)
   const versions = `Release: ${results.release ?? 'none'}. Kafka: ${results.kafka ?? 'none'}.`
   const conditions = `${formatConditions(results.conditions)}\n${versions}`
   return [textTable(rows), textTable(targets), ...failures, conditions].filter(Boolean).join('\n\n')
@@ -139,11 +163,15 @@ function publishable(results: Results, { name }: Workload): Result {
 
 function formatComparison(workload: Workload, result: Result, metric: Metric): string {
   if (result === undefined) return 'not measured'
-  const advantage = ratio(result, 'kafka', metric) ** (isRate(workload) ? 1 : -1)
-  const factor = Math.max(advantage, 1 / advantage)
-  if (Number.isNaN(factor)) return absent
-  if (factor < 1.1) return 'about equal'
-  return `${factor.toFixed(factor < 10 ? 1 : 0)} × ${advantage > 1 ? 'better' : 'worse'}`
+  const ratios = pairedRatios(result, 'kafka', metric)
+  if (ratios.length === 0) return absent
+  const isHigher = medianOf(ratios) > 1
+  const factors = isHigher ? ratios : ratios.map(each => 1 / each).toReversed()
+  const [min, factor, max] = [Math.min(...factors), medianOf(factors), Math.max(...factors)]
+  if (min <= 1 || factor < 1.1) return 'about equal'
+  const text = (value: number): string => value.toFixed(value < 10 ? 1 : 0)
+  const direction = isHigher === isRate(workload) ? 'better' : 'worse'
+  return `${text(factor)} × ${direction} (${text(min)}–${text(max)})`
 }
 
 function resultsMarkdown(results: Results): string {
@@ -219,6 +247,9 @@ export function writeBlock(path: string, marker: string, block: string): void {
 export function publish(root: string, results: Results): string[] {
   if (results.isSmoke || results.kafka === null)
     throw new Error('only a run with --kafka and without --smoke can be published')
+  const busy = busyWorkloads(results).join()
+  if (busy !== '')
+    throw new Error(`the machine was busy. Stop other work, and repeat with --again ${busy}`)
   writeBlock(join(root, 'docs/reference/benchmarks.md'), 'bench', resultsMarkdown(results))
   writeBlock(join(root, 'README.md'), 'bench', readmeMarkdown(results))
   return published.filter(each => publishable(results, each) === undefined).map(({ name }) => name)

@@ -23,6 +23,8 @@ export interface WorkloadResult {
   readonly samples: Record<Side, Sample[]>
   readonly warmUpSeconds: Partial<Record<Side, number>>
   seconds: number
+  /** The cores that other processes used before each round, and after the last one. */
+  readonly backgroundCores?: number[]
   error?: string
 }
 

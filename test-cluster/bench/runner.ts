@@ -32,6 +32,7 @@ export class WorkloadRun {
     samples: { kafka: [], current: [], release: [] },
     warmUpSeconds: {},
     seconds: 0,
+    backgroundCores: [],
   }
   readonly #unit: string
   readonly #deadlineMs: number
@@ -50,6 +51,10 @@ export class WorkloadRun {
     this.log(`  round ${round}, ${side}: ${sample.value.toFixed(1)} ${this.#unit}`)
   }
 
+  async sampleBackground(): Promise<void> {
+    if (!this.isSmoke) this.result.backgroundCores?.push(await this.testbed.backgroundCores())
+  }
+
   /** Measures the sides in turns. The order rotates, so that no side always runs first. */
   async interleave(
     measure: (side: Side, round: number) => Promise<Sample>,
@@ -57,6 +62,7 @@ export class WorkloadRun {
   ): Promise<void> {
     for (let round = 1; round <= this.rounds; round++) {
       if (round > roundsMin && performance.now() > this.#deadlineMs) return
+      await this.sampleBackground()
       const sides = this.testbed.sides.filter(side => side !== 'kafka' || round <= kafkaRoundsMax)
       const first = (round - 1) % sides.length
       for (const side of [...sides.slice(first), ...sides.slice(0, first)]) {
@@ -78,6 +84,7 @@ export async function runWorkload(
   options.log(`${workload.name}: ${workload.title}`)
   try {
     await workload.measure(run)
+    await run.sampleBackground()
   } catch (error) {
     run.result.error = String(error)
     options.log(`  failed: ${run.result.error}`)

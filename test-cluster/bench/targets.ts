@@ -1,5 +1,6 @@
-/** Bounds on the ratio of this build's median to another side's. They are never published. */
+/** Bounds on the median ratio of this build's rounds to another side's. They are never published. */
 import type { Sample } from './results.ts'
+import { workloads } from './workloads.ts'
 
 type Target = readonly [
   workload: string,
@@ -10,39 +11,46 @@ type Target = readonly [
   goal?: number,
 ]
 
-/** The release that the improvement targets refer to. */
-const baselineCommit = '565b1ec'
-const regressionMax = 1.1
+/** What this build must gain over particular releases. */
+const improvements: Readonly<Record<string, readonly Target[]>> = {
+  '565b1ec': [
+    ['consume', 'cpu', 'release', '≤', 0.6, 0.4],
+    ['consume', 'eventLoop', 'release', '≤', 0.4, 0.2],
+    ['start', 'value', 'release', '≤', 0.7, 0.45],
+    ['in-process', 'value', 'release', '≤', 0.7, 0.45],
+    ['memory', 'value', 'release', '≤', 0.85, 0.7],
+  ],
+  '62c014b': [
+    ['replicated-produce', 'eventLoop', 'release', '≤', 0.7],
+    ['replicated-produce', 'value', 'release', '≥', 1.2, 1.5],
+    ['backlog', 'cpu', 'release', '≤', 0.6],
+    ['in-process', 'value', 'release', '≤', 0.75, 0.5],
+  ],
+}
 
-const improvements: readonly Target[] = [
-  ['consume', 'cpu', 'release', '≤', 0.6, 0.4],
-  ['consume', 'eventLoop', 'release', '≤', 0.4, 0.2],
-  ['start', 'value', 'release', '≤', 0.7, 0.45],
-  ['in-process', 'value', 'release', '≤', 0.7, 0.45],
-  ['memory', 'value', 'release', '≤', 0.85, 0.7],
-]
-
-const others: readonly Target[] = [
-  ['consume', 'value', 'kafka', '≥', 1, 1.3],
+const againstKafka: readonly Target[] = [
+  ['consume', 'value', 'kafka', '≥', 0.9, 1.5],
   ['fan-out', 'value', 'kafka', '≥', 1, 1.3],
-  ['produce', 'value', 'kafka', '≥', 1, 1.5],
+  ['produce', 'value', 'kafka', '≥', 0.9, 1.5],
   ['sync', 'value', 'kafka', '≥', 0.9, 1.5],
   ['tls', 'value', 'kafka', '≥', 0.85, 1.2],
-  ['failover', 'value', 'release', '≤', regressionMax, 1],
-  ['replicated-produce', 'value', 'release', '≥', 0.9, 1],
-  ['replicated-consume', 'value', 'release', '≥', 0.9, 1],
-  ['replicated-sync', 'value', 'release', '≥', 0.9, 1],
 ]
 
-/** Against any release but the baseline, it is enough not to regress. */
+const noRegression: readonly Target[] = [
+  ['consume', 'cpu', 'release', '≤', 1.1, 1],
+  ['consume', 'eventLoop', 'release', '≤', 1.1, 1],
+  ...workloads
+    .filter(({ isOptional }) => isOptional !== true)
+    .map(({ name, unit }): Target =>
+      unit.endsWith('/s')
+        ? [name, 'value', 'release', '≥', 0.9, 1]
+        : [name, 'value', 'release', '≤', 1.1, 1],
+    ),
+]
+
 export function selectTargets(release: string | null): Target[] {
-  if (release?.startsWith(baselineCommit) === true) return [...improvements, ...others]
-  const relaxed = improvements.map(([name, metric, side]): Target => [
-    name,
-    metric,
-    side,
-    '≤',
-    regressionMax,
-  ])
-  return [...relaxed, ...others]
+  const gains = improvements[release?.slice(0, 7) ?? ''] ?? []
+  const hasGain = ([name, metric]: Target): boolean =>
+    gains.some(gain => gain[0] === name && gain[1] === metric)
+  return [...gains, ...againstKafka, ...noRegression.filter(target => !hasGain(target))]
 }

@@ -7,6 +7,7 @@ import { must } from '@trimaran/common'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { runOk } from '../support/run.ts'
+import { measureBackgroundCores } from './background-load.ts'
 import {
   buildPackage,
   buildRelease,
@@ -121,9 +122,17 @@ export class Testbed {
     }
   }
 
+  get #pids(): number[] {
+    return [...this.#clusters.values()].flatMap(cluster => cluster.pids)
+  }
+
+  backgroundCores(): Promise<number> {
+    return measureBackgroundCores(this.#pids)
+  }
+
   /** Keeps one side's garbage collection and compilation out of the next side's round. */
   async untilIdle(): Promise<void> {
-    const pids = [...this.#clusters.values()].flatMap(cluster => cluster.pids)
+    const pids = this.#pids
     for (let waitedMs = 0; waitedMs < idle.timeoutMs; waitedMs += idle.intervalMs) {
       const beforeMs = sum(pids.map(cpuTimeMs))
       await sleep(idle.intervalMs)

@@ -10,6 +10,7 @@ import {
   underLoad,
   zstdProduce,
 } from './loads.ts'
+import { relayFloor } from './relay/measure.ts'
 import type { Workload } from './runner.ts'
 
 /**
@@ -93,6 +94,13 @@ export const workloads: readonly Workload[] = [
     unit: 'MB/s',
     rounds: 5,
     measure: underLoad('replicated', bulkProduce, 20),
+  },
+  {
+    name: 'relay',
+    title: 'three processes, a minimal gRPC relay',
+    unit: 'MB/s',
+    rounds: 5,
+    measure: relayFloor,
   },
   {
     name: 'replicated-consume',

@@ -1,3 +1,4 @@
+import { spawn } from 'node:child_process'
 import { pbkdf2 } from 'node:crypto'
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -5,6 +6,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
 import { installed, runOk } from '../../support/run.ts'
+import { backgroundCoresMax, measureBackgroundCores } from '../background-load.ts'
 import { root } from '../builds.ts'
 import { parseOptions, UsageError } from '../options.ts'
 import { cpuTimeMs, mainThreadTimeMs } from '../processes.ts'
@@ -18,9 +20,14 @@ import { workloads } from '../workloads.ts'
 const isLinux = process.platform === 'linux'
 const samples = (...values: number[]) => values.map(value => ({ value, cpu: 500, eventLoop: 200 }))
 const result = {
-  samples: { current: samples(90, 300, 100), kafka: samples(200, 200, 200), release: samples(777) },
+  samples: {
+    current: samples(90, 150, 100),
+    kafka: samples(200, 200, 200),
+    release: samples(777, 777, 777),
+  },
   warmUpSeconds: {},
   seconds: 1,
+  backgroundCores: [0.1, 0],
 }
 const results: Results = {
   conditions: readConditions(),
@@ -61,15 +68,52 @@ test('a default run covers every target, with at least three rounds', () => {
 test('targets compare medians, and the terminal shows misses and failures', () => {
   expect(checkTargets(results)).toMatchObject([
     { name: 'start', actual: 100 / 777, required: 0.7, isMet: true },
-    { name: 'produce', actual: 0.5, isMet: false },
+    { name: 'produce', side: 'kafka', actual: 0.5, isMet: false },
+    { name: 'produce', side: 'release', required: 0.9, isMet: false },
+    { name: 'backlog', side: 'release', isMet: false },
   ])
   expect(textReport(results)).toMatch(/777.*MISSED.*backlog FAILED: disk full/s)
 })
 
-test('the pages show wins and losses, but no release, target or failed workload', () => {
+const pages = ['README.md', 'docs/reference/benchmarks.md']
+
+function copyPages(): string {
   const directory = temporaryDirectory()
-  const pages = ['README.md', 'docs/reference/benchmarks.md']
   for (const page of pages) cpSync(join(root, page), join(directory, page))
+  return directory
+}
+
+test.each([
+  [[100, 200, 400], [50, 100, 100], '2.0 × better (2.0–4.0)'],
+  [[100, 100, 300], [200, 200, 200], 'about equal'],
+])('rounds of %j and %j are %s', (current, kafka, comparison) => {
+  const directory = copyPages()
+  const produce = { ...result, samples: { current: samples(...current), kafka: samples(...kafka) } }
+  publish(directory, { ...results, workloads: { produce } })
+  const row = /one node, bulk produce.*/.exec(readFileSync(join(directory, 'README.md'), 'utf8'))
+  expect(row[0]).toContain(comparison)
+})
+
+test.each([[[0, 1]], [undefined]])(
+  'a background load of %j cores prevents publishing',
+  backgroundCores => {
+    const busy = {
+      ...results,
+      workloads: { start: result, produce: { ...result, backgroundCores } },
+    }
+    expect(() => publish(copyPages(), busy)).toThrow(/--again produce$/)
+    expect(textReport(busy)).toContain('the machine was busy: produce.')
+  },
+)
+
+test.runIf(isLinux)('another process counts as background load', async () => {
+  const child = spawn(process.execPath, ['--eval', 'for (;;);'])
+  onTestFinished(() => void child.kill())
+  expect(await measureBackgroundCores([])).toBeGreaterThan(backgroundCoresMax)
+})
+
+test('the pages show wins and losses, but no release, target or failed workload', () => {
+  const directory = copyPages()
   expect(publish(directory, results)).toContain('backlog')
   for (const page of pages) {
     const text = readFileSync(join(directory, page), 'utf8')
@@ -87,7 +131,7 @@ test('results of different commits are not merged', () => {
   expect(() => assertSameSetup(results, other)).toThrow('the saved results are from')
 })
 
-test('sides take turns, and a failure keeps the earlier samples', async () => {
+test.runIf(isLinux)('sides take turns, and a failure keeps the earlier samples', async () => {
   const testbed = new Testbed(temporaryDirectory())
   testbed.packages.set('current', '').set('release', '')
   let value = 0
