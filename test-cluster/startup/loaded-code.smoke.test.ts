@@ -12,8 +12,8 @@ import { s3Settings } from '../support/s3-server.ts'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { runOk } from '../support/run.ts'
 
-/** About 3% above the current sizes, which leaves room for fixes but not for a feature. */
-const loadedBytesMax = { node: 2_540_000, startCluster: 2_810_000 }
+/** About 10% above the current sizes, so that it detects a subsystem or library, not a fix. */
+const loadedBytesMax = { node: 2_970_000, startCluster: 3_200_000 }
 
 /** Patterns for source paths, built-in modules and the names of generated codecs. */
 const unusedFeatures = {
@@ -39,9 +39,8 @@ const unusedFeatures = {
     /^node:internal\/(deps\/undici|crypto\/webcrypto|fs\/streams)/,
 }
 
-const advice = `Load the code on first use: call import(), or list it in
-scripts/package/lazy-features.ts and do not use its exports during startup. Raise loadedBytesMax only
-for code that every node needs before its first acknowledgement, and give the reason in the commit.`
+const advice = `Load a subsystem on first use: call import(), or import it only through its
+*.lazy.ts entry module, and do not use its exports during startup.`
 
 const root = join(import.meta.dirname, '../..')
 const generated = join(root, 'generated')

@@ -50,7 +50,7 @@ const hasFailed = ({ errorCode }: AppendResult): boolean => errorCode !== errorC
 export class RequestStalls {
   readonly #options: RequestStallsOptions
   readonly #pendingProduces = new Set<PendingProduce>()
-  /** Created on first use, so that a broker whose writes succeed does not load its code. */
+  /** Created on first use, so that a broker whose writes succeed tracks nothing. */
   #produceStalls: ProduceStalls | null = null
   #wasStalled = false
 

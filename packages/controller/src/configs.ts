@@ -40,7 +40,7 @@ import {
   resolvePartitions,
   defaultChangeOptions,
 } from './partition-changes.ts'
-import { checkEnablingOnLiveTopic, checkTieredTopic, tierDefaultsProblem } from './tier-configs.ts'
+import { checkEnablingOnLiveTopic, checkTieredTopic, tierDefaultsProblem } from './tiering.lazy.ts'
 import { topicNameError } from './topic-names.ts'
 
 type AlterConfigs = ControllerRequests['alterConfigs']

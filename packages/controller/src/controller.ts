@@ -46,7 +46,7 @@ import { MutationQuotas } from './mutation-quotas.ts'
 import { ClusterIndex } from './cluster-index.ts'
 import { alterConfigs, initialConfigRecords, requiresTier } from './configs.ts'
 import { DeclinedLeaderships } from './declined-leaderships.ts'
-import { sweepDelegationTokens } from './delegation-tokens.ts'
+import { sweepDelegationTokens } from './delegation-tokens.lazy.ts'
 import { replicasDeleted } from './deletion.ts'
 import { electLeaders, rebalanceLeaders, reportReplicas } from './elections.ts'
 import { updateFeatures } from './features.ts'
@@ -69,7 +69,7 @@ import {
   PeerObservations,
 } from './events/audit-header-builder.ts'
 import type { RequestKind, DelayedResponse, RequestOf, ResponseOf, Term } from './term.ts'
-import { decideTier, newTierRecords } from './tier.ts'
+import { decideTier, newTierRecords } from './tiering.lazy.ts'
 import { createPartitions, createTopics, deleteTopics } from './topics.ts'
 import { UnfinishedChanges } from './unfinished-changes.ts'
 

@@ -3,7 +3,8 @@ import type { ElectionBlocker } from '@trimaran/metadata'
 import { divergenceOffset, shareAnEpoch } from './log-divergence.ts'
 import type { ElectablePartition, ElectionRules } from './partition-state-machine.ts'
 import type { ReplicaLog } from './replica-reports.ts'
-import { type ComparedLog, withRemoteRecords } from './tier-elections.ts'
+import type { ComparedLog } from './tier-elections.ts'
+import { withRemoteRecords } from './tiering.lazy.ts'
 
 /**
  * Elections that compare the replicas' reported logs, for a partition where no replica is known to

@@ -7,7 +7,7 @@ import {
   createDelegationToken,
   expireDelegationToken,
   renewDelegationToken,
-} from './delegation-tokens.ts'
+} from './delegation-tokens.lazy.ts'
 import { recordInitialSecurity } from './initial-security.ts'
 import { alterScramCredentials } from './scram-credentials.ts'
 
@@ -17,11 +17,11 @@ type Decide<K extends SecurityCall> = (
 ) => Decision<ControllerRequests[K]['response']>
 
 const decisions: { readonly [K in SecurityCall]: Decide<K> } = {
-  // These are wrapped so that the package loads their modules on first use, not at startup.
-  createAcls: (cluster, request) => createAcls(cluster, request),
-  deleteAcls: (cluster, request) => deleteAcls(cluster, request),
-  alterClientQuotas: (cluster, request) => alterClientQuotas(cluster, request),
-  alterScramCredentials: (cluster, request) => alterScramCredentials(cluster, request),
+  createAcls,
+  deleteAcls,
+  alterClientQuotas,
+  alterScramCredentials,
+  // A direct reference would load the lazy module at startup.
   createDelegationToken: (cluster, request) => createDelegationToken(cluster, request),
   renewDelegationToken: (cluster, request) => renewDelegationToken(cluster, request),
   expireDelegationToken: (cluster, request) => expireDelegationToken(cluster, request),

@@ -1,15 +1,19 @@
 import type { Clock, LeaderEpoch, LogEvent, Random, EmitEvent } from '@trimaran/common'
 import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
 import { type GroupConfig, storedStringLengthMax } from './config.ts'
-import { describeGroup, groupError, toListedGroup, listFilter } from './group/describe.ts'
-import type { GroupSummary, GroupTypeName } from './group/summary.ts'
-import { type MemberAssignment, assignmentsOf } from './member-assignments.ts'
-import type { ClassicGroup } from './group/group.ts'
-import { GroupShard } from './group/group-shard.ts'
-import { join, joinRequestError, removePendingMember } from './group/join.ts'
-import type { Reply } from './group/member.ts'
-import { heartbeat, leave, sync } from './group/membership.ts'
 import {
+  describeGroup,
+  groupError,
+  toListedGroup,
+  listFilter,
+  assignmentsOf,
+  GroupShard,
+  join,
+  joinRequestError,
+  removePendingMember,
+  heartbeat,
+  leave,
+  sync,
   validateOffsetCommit,
   validateOffsetFetch,
   validateTransactionalOffsetCommit,
@@ -19,8 +23,15 @@ import {
   failedCommit,
   fetchOffsets,
   groupTombstones,
-} from './group/offsets.ts'
-import { generationRecord, joinError, syncError } from './group/rebalance.ts'
+  generationRecord,
+  joinError,
+  syncError,
+  groupTypeByName,
+} from './groups.lazy.ts'
+import type { GroupSummary, GroupTypeName } from './group/summary.ts'
+import type { MemberAssignment } from './member-assignments.ts'
+import type { ClassicGroup } from './group/group.ts'
+import type { Reply } from './group/member.ts'
 import type { StoredGroup } from './group/stored-groups.ts'
 import type {
   ClassicMembers,
@@ -29,7 +40,6 @@ import type {
   ModernGroup,
   ModernGroupContext,
 } from './modern/group-type.ts'
-import { groupTypeByName } from './modern/group-types.ts'
 import type {
   CommitOffsetsRequest,
   CommitOffsetsResponse,

@@ -6,7 +6,7 @@ import { readAssignment } from './consumer/classic-format.ts'
 import { describe } from './consumer/describe.ts'
 import { describeGroup } from './group/describe.ts'
 import type { GroupShard } from './group/group-shard.ts'
-import { describeShareGroup } from './share/describe.ts'
+import { describeShareGroup } from './share-groups.lazy.ts'
 
 type Topics = readonly { readonly topicName: string; readonly partitions: readonly number[] }[]
 

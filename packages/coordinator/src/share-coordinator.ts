@@ -10,7 +10,7 @@ import {
   type ShareStateResult,
 } from './share-state/operations.ts'
 import type { ShareCoordinatorOptions } from './share-state/ports.ts'
-import { ShareStateShard } from './share-state/share-state-shard.ts'
+import { ShareStateShard } from './share-groups.lazy.ts'
 
 /**
  * Stores the delivery state of the share partitions whose `__share_group_state` partition this

@@ -2,22 +2,21 @@ import { type Clock, waitAtMost } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { GroupCoordinator } from './group-coordinator.ts'
 import type { ModernGroupContext } from './modern/group-type.ts'
-import { describeGroupError, describeShareGroup } from './share/describe.ts'
 import {
+  describeGroupError,
+  describeShareGroup,
   heartbeat,
   heartbeatError,
   isStateMissing,
   resumeHeartbeat,
   validateRequest,
-} from './share/heartbeat.ts'
-import { initialize } from './share/initialization.ts'
-import {
+  initialize,
   alterOffsets,
   offsetChangeError,
   deleteOffsets,
   describeError,
   describeOffsets,
-} from './share/offsets.ts'
+} from './share-groups.lazy.ts'
 import type {
   AlterShareOffsetsRequest,
   AlterShareOffsetsResponse,

@@ -9,9 +9,13 @@ import {
   decideInit,
   hasAllPartitions,
   producerIdErrorResponse,
-} from './transaction/decisions.ts'
-import { listTransactionsError, listTransactions } from './transaction/listing.ts'
-import { noPartitions, withPartitions } from './transaction/partition-set.ts'
+  listTransactionsError,
+  listTransactions,
+  noPartitions,
+  withPartitions,
+  TransactionShard,
+  isIdleState,
+} from './transactions.lazy.ts'
 import type { TransactionCoordinatorOptions } from './transaction/ports.ts'
 import type {
   AddPartitionsRequest,
@@ -24,8 +28,6 @@ import type {
   ListTransactionsResponse,
   TransactionCounts,
 } from './transaction/requests.ts'
-import { TransactionShard } from './transaction/transaction-shard.ts'
-import { isIdleState } from './transaction/transaction.ts'
 
 /**
  * Coordinates the transactional IDs whose `__transaction_state` partition this broker leads. It

@@ -9,9 +9,10 @@ import type { UnverifiedLogs } from './follower/unverified-logs.ts'
 import { FullDisks } from './full-disks.ts'
 import { directoriesOf, jbodOf } from './log-dirs.ts'
 import { PartitionEventLogger } from './partition-event-logger.ts'
-import { StalledDirs } from './stalled-dirs.ts'
+import { StalledDirs } from './jbod.lazy.ts'
 import { StorageErrors } from './storage-errors.ts'
-import { type TierHooks, Tiering } from './tier/tiering.ts'
+import type { TierHooks } from './tier/tiering.ts'
+import { Tiering } from './tiering.lazy.ts'
 import type { ReplicaManagerOptions } from './types.ts'
 
 export interface ManagerServices extends AllServices {

@@ -20,7 +20,7 @@ import { FollowerSide } from './follower/follower-side.ts'
 import { UnverifiedLogs } from './follower/unverified-logs.ts'
 import { ImminentFetches } from './imminent-fetches.ts'
 import { createServices, type ManagerServices, startTieringIfUsed } from './create-services.ts'
-import { connectLogDirs } from './jbod.ts'
+import { connectLogDirs } from './jbod.lazy.ts'
 import { RecordDeletions } from './leader/delete-records.ts'
 import { LeaderSide } from './leader/leader-side.ts'
 import { Markers } from './leader/markers.ts'
@@ -74,7 +74,7 @@ export class ReplicaManager {
   readonly reads: ConsumerReads
   readonly replicaFetches: ReplicaFetches
   readonly recordDeletions: RecordDeletions
-  /** Serves DescribeLogDirs and AlterReplicaLogDirs. A function, so that it is loaded lazily. */
+  /** Serves DescribeLogDirs and AlterReplicaLogDirs. */
   readonly logDirs: () => LogDirRequests
   readonly #options: ReplicaManagerOptions
   readonly #context: ManagerServices

@@ -11,7 +11,7 @@ import {
   storeSecondaryIds,
 } from '@trimaran/config/data-directory'
 import { placementFileName } from '@trimaran/log'
-import { findOutdatedDirectories } from '@trimaran/log/generation-file'
+import { findOutdatedDirectories } from './jbod.lazy.ts'
 import {
   formatPlacementFile,
   parsePlacementFile,

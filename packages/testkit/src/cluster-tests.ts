@@ -2,7 +2,8 @@ import type { StartClusterOptions } from './index.ts'
 import { warn } from './warnings.ts'
 import { type ClusterProvider, type Lease, waitTimeoutFor } from './cluster-provider.ts'
 import type { TestCluster } from './test-cluster.ts'
-import { faultTests, type UnderFaults, type WithFaults } from './faults/under-faults.ts'
+import type { UnderFaults, WithFaults } from './faults/under-faults.ts'
+import { faultTests } from './faults.lazy.ts'
 
 /** Captured at load time, because tests may install a fake clock. */
 const { performance } = globalThis

@@ -18,9 +18,7 @@ import { encodeRecord, type Seed, type StoredRecord, toStored } from './record.t
 import type { Events, RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
 import { TopicClient } from './topic-client.ts'
 import { checkIsOptionsObject, ClusterWaits } from './until.ts'
-import { evict, moveLeader } from './faults/actions.ts'
-import { createAssertions } from './faults/assertions.ts'
-import { NamedFaults } from './faults/named-faults.ts'
+import { evict, moveLeader, createAssertions, NamedFaults } from './faults.lazy.ts'
 import type {
   Assertions,
   CutOffOptions,

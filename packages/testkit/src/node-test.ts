@@ -15,7 +15,8 @@ import type { StartClusterOptions } from './index.ts'
 import { warn } from './warnings.ts'
 import { type Lease, openProvider, waitTimeoutFor } from './cluster-provider.ts'
 import type { Fixtures } from './cluster-tests.ts'
-import { faultTests, type UnderFaults, type WithFaults } from './faults/under-faults.ts'
+import type { UnderFaults, WithFaults } from './faults/under-faults.ts'
+import { faultTests } from './faults.lazy.ts'
 
 export type { TestCluster } from './test-cluster.ts'
 

@@ -3,7 +3,7 @@ import type { LocalCluster } from './local-cluster.ts'
 import { type RawRecord, type StoredRecord, toRaw } from './record.ts'
 import type { Hold } from './faults/types.ts'
 import { badConfig } from './in-process/arguments.ts'
-import { parseFailNextRule } from './requests/fail-next-rule.ts'
+import { parseFailNextRule } from './faults.lazy.ts'
 
 /** Cluster members whose arguments and results cross the process boundary unchanged. */
 export const passThroughMethods = [

@@ -13,7 +13,8 @@ import {
   waitTimeoutFor,
 } from './cluster-provider.ts'
 import { endLease, type Fixtures, loadTimeoutMs } from './cluster-tests.ts'
-import { faultTests, type UnderFaults, type WithFaults } from './faults/under-faults.ts'
+import type { UnderFaults, WithFaults } from './faults/under-faults.ts'
+import { faultTests } from './faults.lazy.ts'
 
 export { expect }
 export type { Fixtures } from './cluster-tests.ts'

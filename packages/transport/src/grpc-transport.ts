@@ -14,7 +14,7 @@ import {
   watchStreams,
   windowBytes,
 } from './grpc/http2-streams.ts'
-import { grpc } from './grpc/library.ts'
+import { grpc } from './grpc.lazy.ts'
 import { type AuthenticateSocket, securedCredentials } from './link-security/credentials.ts'
 import { grantKey, type LinkGrant, plaintextGrant } from './link-security/grant.ts'
 import type { DialOptions, LinkAuthenticator } from './link-security/link-authenticator.ts'

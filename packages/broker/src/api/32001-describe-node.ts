@@ -12,7 +12,7 @@ import { errorCodes, privateApis, type RequestOf, type ResponseOf } from '@trima
 import type { HostedPartition } from '@trimaran/replication'
 import { checkedByHandler } from '../access/rules.ts'
 import { isStallVisible } from '../access/visible-events.ts'
-import { visibleTierStatus } from '../tier/status-access.ts'
+import { visibleTierStatus } from '../tiering.lazy.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 type Request = RequestOf<typeof privateApis.describeNode>

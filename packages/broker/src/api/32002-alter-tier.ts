@@ -5,7 +5,7 @@
  */
 import { privateApis } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { handleAlterTier } from '../tier/alter-tier.ts'
+import { handleAlterTier } from '../tiering.lazy.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
 const empty = { errorMessage: null, location: '', tierId: '', targets: [] }

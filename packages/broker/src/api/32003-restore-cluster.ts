@@ -6,7 +6,7 @@
 import { emptyBytes } from '@trimaran/common'
 import { privateApis } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { handleRestore } from '../tier/restore-requests.ts'
+import { handleRestore } from '../tiering.lazy.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
 export const restoreCluster = handler({

@@ -6,7 +6,7 @@
  */
 import { apis } from '@trimaran/protocol'
 import { allowAll } from '../access/rules.ts'
-import { illegalSaslState } from '../sasl/session.ts'
+import { illegalSaslState } from '../sasl.lazy.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 export const saslAuthenticate = handler({

@@ -15,15 +15,16 @@
 import { TopicPartitionMap } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import type { PartitionName } from '@trimaran/replication'
+import type { Delivery, ShareFetchLimits } from '../share/share-fetch.ts'
 import {
-  type Delivery,
   deliveryWithoutRecords,
-  type ShareFetchLimits,
-} from '../share/share-fetch.ts'
+  uninitializedResult,
+  errorResult,
+  success,
+} from '../share-groups.lazy.ts'
 import { closingEpoch, openingEpoch } from '../share/share-leader.ts'
-import { uninitializedResult, errorResult } from '../share/share-partition.ts'
 import type { SessionPartition, ShareSession } from '../share/share-session.ts'
-import { type ShareResult, success } from '../share/window.ts'
+import type { ShareResult } from '../share/window.ts'
 import { topicConfig } from '../topic-configs.ts'
 import { LeaderHints } from '../topics.ts'
 import { countFetched, responseMaxBytes, waitMaxMs } from './01-fetch.ts'

@@ -2,11 +2,16 @@
 import { TopicPartitionMap, type TopicId } from '@trimaran/common'
 import { type apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import type { CurrentLeader, PartitionName } from '@trimaran/replication'
-import { type AcknowledgementBatch, parseAcknowledgements } from '../share/acknowledgements.ts'
+import type { AcknowledgementBatch } from '../share/acknowledgements.ts'
+import {
+  parseAcknowledgements,
+  notLoadedResult,
+  errorResult,
+  success,
+} from '../share-groups.lazy.ts'
 import type { SessionRequest } from '../share/share-leader.ts'
-import { notLoadedResult, errorResult } from '../share/share-partition.ts'
 import type { ShareSession } from '../share/share-session.ts'
-import { type ShareResult, success } from '../share/window.ts'
+import type { ShareResult } from '../share/window.ts'
 import { type LeaderHints, partitionOf } from '../topics.ts'
 import type { AdminContext, HandlerContext } from './handler.ts'
 

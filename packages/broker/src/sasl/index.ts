@@ -1,6 +1,11 @@
 export type { Exchange, SaltPassword, SaslMechanism, TokenVerifier } from './mechanism.ts'
-export { oauthBearerExchange } from './oauth-bearer.ts'
-export { plainExchange } from './plain.ts'
-export { DelegationTokens, userAccount as scramUserAccount } from './scram-accounts.ts'
-export { isProofValid as isScramProofValid, scramExchange } from './scram.ts'
-export { type SaslEvent, type SaslListener, SaslSession } from './session.ts'
+export {
+  oauthBearerExchange,
+  plainExchange,
+  DelegationTokens,
+  userAccount as scramUserAccount,
+  isProofValid as isScramProofValid,
+  scramExchange,
+  SaslSession,
+} from '../sasl.lazy.ts'
+export type { SaslEvent, SaslListener } from './session.ts'

@@ -19,7 +19,7 @@ import type {
   ShareStateResponse,
 } from '../channels.ts'
 import { ReplicatedLog, type ReplicatedLogOptions } from '../coordinator-log.ts'
-import { createLogCheckpoint, truncationSince } from '../share/log-checkpoint.ts'
+import { createLogCheckpoint, truncationSince } from '../share-groups.lazy.ts'
 import { partitionOf } from '../topics.ts'
 import { PeerCalls } from '../transactions/peer-calls.ts'
 import { Persister } from './persister.ts'

@@ -1,7 +1,8 @@
 import { type Clock, type Offset, type EmitEvent, Timer, type TimerQueue } from '@trimaran/common'
 import type { Counter } from '@trimaran/common/metrics'
 import type { SharePartitionKey } from '@trimaran/coordinator'
-import { lengthOf, type Run } from './runs.ts'
+import type { Run } from './runs.ts'
+import { lengthOf } from '../share-groups.lazy.ts'
 
 /**
  * A consumer that fails on every record archives thousands per second, so each share partition

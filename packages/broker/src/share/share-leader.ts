@@ -15,8 +15,7 @@ import type { BrokerConfig } from '../config.ts'
 import type { ShareContext } from './context.ts'
 import { PoisonEvents } from './poison-events.ts'
 import { ShareMetrics, type ShareStatus } from './share-metrics.ts'
-import { SharePartition } from './share-partition.ts'
-import { ShareSession } from './share-session.ts'
+import { SharePartition, ShareSession } from '../share-groups.lazy.ts'
 
 /**
  * Maximum partitions across all sessions: 100 MB at up to 2 kB each, including the share partition.

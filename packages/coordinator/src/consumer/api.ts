@@ -4,16 +4,18 @@
  */
 import { errorCodes } from '@trimaran/protocol'
 import type { GroupCoordinator } from '../group-coordinator.ts'
-import { describe } from './describe.ts'
-import { heartbeat } from './heartbeat.ts'
 import {
+  describeConsumerGroup as describe,
+  consumerHeartbeat as heartbeat,
   consumerGroupError,
   consumerHeartbeatError,
-  type ConsumerHeartbeatRequest,
-  type ConsumerHeartbeatResponse,
-  type DescribeConsumerGroupResponse,
+  requestProblem,
+} from '../groups.lazy.ts'
+import type {
+  ConsumerHeartbeatRequest,
+  ConsumerHeartbeatResponse,
+  DescribeConsumerGroupResponse,
 } from './requests.ts'
-import { requestProblem } from './validation.ts'
 
 export function consumerHeartbeat(
   coordinator: GroupCoordinator,

@@ -1,7 +1,7 @@
 import { must } from '@trimaran/common'
 import { consumerType } from '../consumer/consumer-type.ts'
 import type { GroupRecord } from '../group/records.ts'
-import { shareType } from '../share/share-type.ts'
+import { shareType } from '../share-groups.lazy.ts'
 import type { GroupType, ModernRecord, ModernTypeName } from './group-type.ts'
 
 /** Key types 0 and 1 are offset commits, and 2 is a classic group. */

@@ -101,7 +101,7 @@ export class ConsumerReads {
     this.purgatory = new FetchPurgatory(context.clock, context.timers, fetch => this.#retry(fetch))
   }
 
-  /** Created on first use, so that a broker whose fetches succeed does not load its code. */
+  /** Created on first use, so that a broker whose fetches succeed tracks nothing. */
   get stalls(): FetchStalls {
     return (this.#stalls ??= new FetchStalls(this.#context))
   }

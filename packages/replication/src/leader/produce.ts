@@ -6,7 +6,7 @@ import type { Partition } from '../partition.ts'
 import type { Acks, AppendPartition, AppendRequest, AppendResult, PartitionName } from '../types.ts'
 import type { LeaderSide } from './leader-side.ts'
 import { RejectedWrites, type RejectedWritesServices } from './rejected-writes.ts'
-import { DirectoryRequestQuotas } from './directory-request-quotas.ts'
+import { DirectoryRequestQuotas } from '../jbod.lazy.ts'
 
 type Context = Services<
   | 'clock'

@@ -13,7 +13,7 @@ import {
 } from '@trimaran/transport/link-security/open-authenticator'
 import { assessKafka } from './kafka.ts'
 import { type Assessment, type SecurityFinding, finding, type Protection } from './protection.ts'
-import { assessRegistry } from './registry.ts'
+import { assessRegistry } from '../registry.lazy.ts'
 import { type NodeSocket, type Service, collectSockets } from './sockets.ts'
 
 export interface ExposedSocket extends Omit<NodeSocket, 'services'> {

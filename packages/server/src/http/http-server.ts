@@ -2,7 +2,12 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { type AddressInfo, Server as TcpServer } from 'node:net'
 import { itemMetricsText } from '@trimaran/broker'
 import { isLoopback } from '@trimaran/security/origin-checks'
-import { clusterMetricsText } from './cluster-series.ts'
+import {
+  clusterMetricsText,
+  serveJolokia,
+  healthMetricsText,
+  serveProfile,
+} from '../monitoring.lazy.ts'
 import { ConnectionTable } from './connection-table.ts'
 import {
   authorizeRequest,
@@ -12,18 +17,15 @@ import {
   unsecuredAccess,
   type AccessDecision,
 } from './authorize.ts'
-import { serveJolokia } from './jolokia/serve.ts'
 import type { BindAddress } from '@trimaran/runtime/addresses'
 import type { LazyConsole } from '../console/lazy-console.ts'
 import { healthEvents } from '../health/health-events.ts'
-import { healthMetricsText } from '../health/health-metrics.ts'
 import type { ClusterNode } from '../node.ts'
 import { processMetricsText } from '../metrics.ts'
 import { resolveBindHosts } from '@trimaran/runtime/addresses'
 import { unmetConditionText } from '../readiness/unmet-conditions.ts'
 import { unreachableText } from '../warning-lines.ts'
 import { listen } from './listen.ts'
-import { serveProfile } from './profile.ts'
 
 /**
  * `node:http` is not imported, because an `import` evaluates every export and so loads WebSocket

@@ -1,11 +1,10 @@
 import type { TopicId } from '@trimaran/common'
 import { bean } from '@trimaran/common/metrics'
 import type { DiskReport, Settings } from '@trimaran/metadata'
-import { DirectoryGenerations } from './directory-generations.ts'
+import { DirectoryGenerations, SecondaryDisk, withLogDirectory } from '../jbod.lazy.ts'
 import { type DiskPorts, type DiskStack, createDiskStack } from './disk-stack.ts'
 import type { LogDirMonitor } from './log-dir-monitor.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
-import { SecondaryDisk, withLogDirectory } from './secondary-disk.ts'
 
 /** The disks of all of a node's log directories. */
 export class NodeDisks {

@@ -6,7 +6,7 @@ import { dedupeBufferBytes } from '@trimaran/config/dedupe-buffer'
 import type { MemoryBudgets } from '@trimaran/runtime/memory-budgets'
 import { perLogDir } from './disk-stack.ts'
 import type { NodeDisks } from './node-disks.ts'
-import { openLogDirs } from './open-log-dirs.ts'
+import { openLogDirs } from '../jbod.lazy.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
 
 interface LogParts extends Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent'> {

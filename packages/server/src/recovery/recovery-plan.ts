@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { consumerOffsetsTopic, shareGroupStateTopic, transactionStateTopic } from '@trimaran/broker'
 import { ClusterError, type Offset, type Voter } from '@trimaran/common'
-import { readGenerationFile } from '@trimaran/log/generation-file'
+import { readGenerationFile } from '../jbod.lazy.ts'
 import { Settings } from '@trimaran/metadata'
 import {
   compareLogs,

@@ -1,7 +1,7 @@
 import type { ClusterEvent, EventId, EventKind, NodeId, Offset } from '@trimaran/common'
 import { metadataOffsetOf } from '@trimaran/journal/file-format'
 import { isAboutPartition } from '@trimaran/journal/partition-ranges'
-import { isEmittedKind } from '@trimaran/diagnostics/describe-event'
+import { isEmittedKind } from '../diagnostics.lazy.ts'
 import { checkOptions, mustBe, isObject, optional, nonEmptyString, integer } from './arguments.ts'
 
 /**

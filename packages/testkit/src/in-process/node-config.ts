@@ -5,7 +5,7 @@ import { loadConfig, type ServerConfig } from '@trimaran/config/server-config'
 import { memoryLogDirectory } from '@trimaran/server/node-storage'
 import { stringifyConfigs, type StartClusterOptions } from './options.ts'
 import type { ClusterSecurity } from './security.ts'
-import { tieredStorageSettings } from './tiered-storage.ts'
+import { tieredStorageSettings } from '../tiering.lazy.ts'
 
 export const loopbackHost = '127.0.0.1'
 

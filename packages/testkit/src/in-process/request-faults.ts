@@ -4,7 +4,7 @@ import type { Image } from '@trimaran/metadata'
 import { apis } from '@trimaran/protocol'
 import type { PendingResponse, HandlesRequests } from '@trimaran/server/node-host'
 import type { Offsets } from '../requests/failed-commits.ts'
-import { Interceptor } from '../requests/interceptor.ts'
+import { Interceptor } from '../faults.lazy.ts'
 import type { PauseGate } from './pause-gate.ts'
 
 /** The handle returned by `failNext` and `cutOff`. */

@@ -1,7 +1,7 @@
 /** Plugs the inter-node authentication handshake (handshake.ts) into a grpc-js client. */
 import type { Socket } from 'node:net'
 import type * as Grpc from '@grpc/grpc-js'
-import { grpc } from '../grpc/library.ts'
+import { grpc } from '../grpc.lazy.ts'
 import { rejectionPrefix, unauthenticatedPrefix } from '../rpc/rejections.ts'
 import type { EstablishedConnection } from './link-authenticator.ts'
 

@@ -1,0 +1,3 @@
+/** Metrics, Jolokia and profiles. The built package loads this on first use. */
+export { partitionBeans, registryBeans } from './beans.ts'
+export { itemMetricsText } from './item-metrics.ts'

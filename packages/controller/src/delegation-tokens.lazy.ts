@@ -1,0 +1,7 @@
+/** Delegation tokens. The built package loads this on first use. */
+export {
+  createDelegationToken,
+  expireDelegationToken,
+  renewDelegationToken,
+  sweepDelegationTokens,
+} from './delegation-tokens.ts'
