@@ -78,6 +78,8 @@ export interface ReplicaFetchPartition {
   readonly logStartOffset: Offset
   /** How many offsets below `logStartOffset` the follower serves from tiered storage. */
   readonly remoteOffsetCount: number
+  /** Compaction may have removed tombstones from the follower's log below this offset. */
+  readonly compactedEndOffset: Offset
   /**
    * True if the follower's oldest segment files were deleted manually, rather than by retention.
    */

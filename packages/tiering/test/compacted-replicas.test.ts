@@ -69,6 +69,10 @@ test.each([
   ['another value after a gap', [batch(2, { value: 'other' })]],
   ['other batch boundaries', [batch(1, { deltas: [0], lastOffsetDelta: 0 }), last]],
   ['a compacted batch of another producer', [batch(0, { deltas: [1], producerId: 7 }), last]],
+  [
+    'skipped lost offsets in a later epoch',
+    [batch(3, { deltas: [], lastOffsetDelta: 0, partitionLeaderEpoch: 7 })],
+  ],
   ['no records, because they were lost', []],
 ])('an upload is reported if the listed one has %s', async (_name, listed) => {
   const { cluster, world, keys } = await interruptUpload([first, last], listed)
@@ -78,7 +82,7 @@ test.each([
 })
 
 test.each(compacted)(
-  'a manifest rebuild loses nothing if one of two uploads %s',
+  'a manifest rebuild lists an upload if one of two uploads %s',
   async (_name, batches) => {
     for (const uploads of [
       [batches, [first, last]],
@@ -88,6 +92,7 @@ test.each(compacted)(
       for (const key of world.keys('/manifests/')) await world.bucket.delete(key)
       const { segments } = await rebuildSegments(cluster.context, log)
       expect(segments.map(each => [each.endOffset, each.isLost])).toEqual([[4, undefined]])
+      expect(uploads.map(each => Buffer.concat(each).length)).toContain(segments[0].sizeBytes)
     }
   },
 )

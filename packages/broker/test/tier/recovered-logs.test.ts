@@ -15,7 +15,7 @@ async function recover(
   sharedCount: number,
   localCount: number,
   isLost = (_key: string) => false,
-  { hasElection = false, compacted = [] } = {},
+  { hasElection = false, compacted = [], compactedLocally = [] } = {},
 ) {
   await using other = await tieredPartition(options)
   for (let offset = 0; offset < uploadedCount; offset++) {
@@ -26,7 +26,8 @@ async function recover(
   const tiered = await tieredPartition(options)
   for (let offset = 0; offset < localCount; offset++) {
     if (hasElection && offset === sharedCount) await tiered.change({ leader: 2 })
-    await tiered.append({ timestampMs: offset < sharedCount ? offset : 99 })
+    if (compactedLocally.includes(offset)) await tiered.appendCompacted(offset)
+    else await tiered.append({ timestampMs: offset < sharedCount ? offset : 99 })
   }
   for (const [key, object] of other.bucket.objects) tiered.bucket.objects.set(key, object)
   const inherited = [{ id: other.cluster.controller.image.tier.id, isTakenOver: false }]
@@ -120,10 +121,20 @@ test.each([
   [4, 14, [4, 5, 6], 4],
   [4, 14, [6, 7, 8, 9], 4],
   [4, 6, [4, 5], 0],
+  [5, 5, [2, 3], 0],
 ])(
-  'compaction does not hide that offsets %i to %i differ (%j)',
+  'a log that shares %i of %i records is quarantined if the uploads lack %j',
   async (shared, local, compacted, from) => {
     await using tiered = await recover(shared, local, () => false, { compacted })
     expect(quarantined(tiered)).toEqual([1, 2].map(() => [from, local]))
   },
 )
+
+test.each([
+  ['hides a difference', 4, [], [expect.stringContaining('could not be compared')]],
+  ['left the same batches as in the uploads', 14, [4, 5, 6, 7, 8, 9], []],
+])('a log keeps its tail if its own compaction %s', async (_name, shared, compacted, warnings) => {
+  const compactedLocally = [4, 5, 6, 7, 8, 9]
+  await using tiered = await recover(shared, 14, () => false, { compacted, compactedLocally })
+  expect([quarantined(tiered), tiered.manager.warnings()]).toEqual([[], warnings])
+})

@@ -1,4 +1,5 @@
 import { errorCodes } from '@trimaran/protocol'
+import { encodeManifest, readManifest } from '@trimaran/tiering/format/manifest'
 import { describe, expect, test } from 'vitest'
 import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
 
@@ -478,3 +479,15 @@ test.each([[[17, 18]], [[15, 18]]])(
     expect((await tiered.uploaded()).offsets).toEqual([...upTo(15), ...offsets])
   },
 )
+
+test('a leader with fewer records than a lost segment does not keep uploading them', async () => {
+  await using tiered = await start({ configs: keepLocal, properties: scrubbing })
+  const { manifestKey } = tiered.remote
+  const manifest = await readManifest(tiered.bucket, manifestKey)
+  manifest.segments.at(-1).sizeBytes++
+  await tiered.bucket.put(manifestKey, [encodeManifest(manifest)])
+  lose(tiered, /segments\/0+3-.*index/)
+  await tiered.run(30_000)
+  expect(keysOf(tiered, /segments\/0+4-.*index/)).toHaveLength(1)
+  expect(JSON.stringify(failures(tiered))).toContain('Elect another leader')
+})

@@ -104,6 +104,18 @@ describe('uploads', () => {
     expect((await tiered.uploaded()).ranges).toEqual(['0-10', '10-15'])
   })
 
+  // One replica's value followed by another's removed tombstone would bring a deleted key back.
+  test.each([1, 2])('what broker %i has compacted is uploaded and deleted as a whole', async id => {
+    const configs = { 'remote.storage.enable': 'false', 'local.retention.bytes': '2500' }
+    await using tiered = await tieredPartition({ configs })
+    await tiered.fill(4)
+    tiered.replica(id).log.fileState.firstDirtyOffset = 12
+    await tiered.configure({ 'cleanup.policy': 'delete' })
+    await tiered.configure({ 'remote.storage.enable': 'true' })
+    expect((await tiered.uploaded()).ranges).toEqual(['0-15', '15-20'])
+    expect(tiered.localStarts).toEqual([5, 5, 5].with(id - 1, 15))
+  })
+
   test('an open transaction is not uploaded, and its abort is stored with it (Redpanda 5381)', async () => {
     await using tiered = await tieredPartition()
     await tiered.beginTransaction(7)

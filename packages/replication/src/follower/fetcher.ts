@@ -375,6 +375,10 @@ export class ReplicaFetcher {
         partitionEpoch: partition.image.partitionEpoch,
         logStartOffset: partition.log.logStartOffset,
         remoteOffsetCount: partition.log.logStartOffset - partition.logStartOffset,
+        // While the topic is compacted, a pass may end before the partition is listed again.
+        compactedEndOffset: partition.log.config.cleanupCompact
+          ? requested.fetchOffset
+          : partition.log.firstDirtyOffset,
         isDamaged: partition.health.kind !== 'healthy',
         // A missing prefix means that the log's oldest segment files were deleted manually.
         hasMissingPrefix: this.#context.missingPrefixes.get(partition.log) !== null,

@@ -88,6 +88,7 @@ export class FollowerPosition {
   remoteOffsetCount: number
   /** True if the follower's oldest segment files were deleted manually. */
   hasMissingPrefix: boolean
+  compactedEndOffset: Offset
   isDamaged: boolean
   logDirIndex: number
   maxBytes: number
@@ -119,6 +120,7 @@ export class FollowerPosition {
     this.logStartOffset = requested.logStartOffset
     this.remoteOffsetCount = requested.remoteOffsetCount
     this.hasMissingPrefix = requested.hasMissingPrefix
+    this.compactedEndOffset = requested.compactedEndOffset
     this.isDamaged = requested.isDamaged
     this.logDirIndex = requested.logDirIndex
     this.maxBytes = requested.maxBytes
@@ -137,6 +139,7 @@ export class FollowerPosition {
     this.logStartOffset = requested.logStartOffset
     this.remoteOffsetCount = requested.remoteOffsetCount
     this.hasMissingPrefix = requested.hasMissingPrefix
+    this.compactedEndOffset = requested.compactedEndOffset
     this.isDamaged = requested.isDamaged
     this.logDirIndex = requested.logDirIndex
     this.maxBytes = requested.maxBytes

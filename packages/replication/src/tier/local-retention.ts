@@ -1,4 +1,5 @@
 import { backoffMs, type Offset } from '@trimaran/common'
+import type { PartitionLog } from '@trimaran/log'
 import { deleteSegmentsBelow, expiredEndOffset, nextSealedEndOffset } from '@trimaran/log/tiering'
 import { deletableOffset } from '@trimaran/metadata'
 import { lossError } from '@trimaran/tiering/audit/losses'
@@ -83,7 +84,10 @@ export class LocalRetention {
   async #deleteSlice(partition: Partition, attempt: Attempt): Promise<boolean> {
     const { log, config } = partition
     const { version, logStartOffset: baseOffset } = log
-    const firstEnd = nextSealedEndOffset(log, baseOffset) ?? Infinity
+    const firstEnd = Math.max(
+      nextSealedEndOffset(log, baseOffset) ?? Infinity,
+      compactedEndOffset(log),
+    )
     const endOffset = await findExpiredEnd(partition)
     if (endOffset <= baseOffset) return false
     if (attempt.lostOffset !== null && attempt.lostOffset >= baseOffset) {
@@ -140,5 +144,17 @@ async function findExpiredEnd(partition: Partition): Promise<Offset> {
     retentionBytes: log.diskCapacity.isLow ? 0 : localRetentionBytes,
     ignoresFutureTimestamps: true,
   })
-  return expiredEnd ?? log.logStartOffset
+  if (expiredEnd === null) return log.logStartOffset
+  const compactedEnd = compactedEndOffset(log)
+  if (expiredEnd <= remote.startOffset || expiredEnd >= compactedEnd) return expiredEnd
+  return compactedEnd <= endOffset ? compactedEnd : Math.max(log.logStartOffset, remote.startOffset)
+}
+
+/**
+ * The end of the segments that were compacted before the topic was tiered. They are deleted
+ * together, because another replica's upload may have values whose tombstones they no longer have.
+ */
+function compactedEndOffset(log: PartitionLog): Offset {
+  if (log.firstDirtyOffset <= log.logStartOffset) return 0
+  return nextSealedEndOffset(log, log.firstDirtyOffset - 1) ?? 0
 }

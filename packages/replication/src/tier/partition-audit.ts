@@ -17,7 +17,7 @@ import {
   readLossMarker,
   writeLossMarker,
 } from '@trimaran/tiering/audit/losses'
-import { ManifestRepair } from '@trimaran/tiering/audit/manifest-repair'
+import { IncompleteLogError, ManifestRepair } from '@trimaran/tiering/audit/manifest-repair'
 import { LocalRewriter } from '@trimaran/tiering/audit/rewriter'
 import type { TierContext } from '@trimaran/tiering/context'
 import { deleteObject, type OffsetRange } from '@trimaran/tiering/deletion/rule'
@@ -50,6 +50,7 @@ export class PartitionAudit {
   readonly #ports: AuditPorts
   readonly #partition: Partition
   #losses: readonly Loss[] = []
+  #unrepairable: { readonly offset: Offset; readonly error: IncompleteLogError } | null = null
   #runCount = 0
   #repairCount = 0
   /** Where the scrub pass continues, or null between passes. */
@@ -184,7 +185,14 @@ export class PartitionAudit {
     await this.#recheck(lossesWithin(this.losses, from(log.logStartOffset)))
     const [local] = lossesWithin(this.losses, from(log.logStartOffset))
     if (local === undefined) return
-    await this.#commit(repair => repair.uploadFrom(local.baseOffset))
+    if (this.#unrepairable?.offset === local.baseOffset) throw this.#unrepairable.error
+    try {
+      await this.#commit(repair => repair.uploadFrom(local.baseOffset))
+    } catch (error) {
+      if (error instanceof IncompleteLogError)
+        this.#unrepairable = { offset: local.baseOffset, error }
+      throw error
+    }
     await this.check(from(local.baseOffset))
   }
 

@@ -126,14 +126,17 @@ export class RecoveredLogs {
     const to = Math.min(log.logEndOffset, endOffset)
     if (manifestKey === null || from >= to) return null
     try {
-      const offset = await this.#slots.run(async () => {
+      const result = await this.#slots.run(async () => {
         const manifest = await readManifest(store, manifestKey)
         if (!this.#isUsable(partition)) return null
         return findFirstDifference(store, manifest, log, [from, to])
       })
-      if (offset === 'unconfirmed') return ifUnconfirmed ?? this.#markUncompared(partition)
+      if (result === null) return null
       // The histories may have diverged earlier, at offsets that the other one has deleted.
-      return offset !== null && offset <= from ? log.logStartOffset : offset
+      if (result.kind === 'different')
+        return result.offset <= from ? log.logStartOffset : result.offset
+      if (ifUnconfirmed !== null) return result.hasUniqueRecords ? ifUnconfirmed : null
+      return result.kind === 'unconfirmed' ? this.#markUncompared(partition) : null
     } catch (err) {
       const isCorruptLog = err instanceof ClusterError && err.code === 'CORRUPT'
       if (!isCorruptLog && !isMissingOrCorrupt(err)) throw err

@@ -146,7 +146,11 @@ export class TieredLeader {
     const baseOffset = this.backlog.startOffset
     if (baseOffset < log.logStartOffset) return this.#uploadForLostOffsets(baseOffset)
     if (config.tiering?.isCopyDisabled !== false || baseOffset >= log.logEndOffset) return null
-    const endOffsetMin = Math.max(baseOffset + 1, this.#highestFollowerStart())
+    const endOffsetMin = Math.max(
+      baseOffset + 1,
+      this.#highestFollowerStart(),
+      this.#compactedEnd(),
+    )
     const sealedEnd = nextSealedEndOffset(log, endOffsetMin - 1)
     if (sealedEnd !== null && sealedEnd <= lastStableOffset)
       return { baseOffset, endOffset: sealedEnd, producers: null }
@@ -183,6 +187,18 @@ export class TieredLeader {
     return (
       ageMs >= fullDiskDelayMs && partition.replicas.some(id => fullDisks.isFull(id, partition))
     )
+  }
+
+  /**
+   * Returns the offset below which any replica was compacted. One upload must cover all of that,
+   * because a failover could otherwise join a deleted value with a log that lacks its tombstone.
+   */
+  #compactedEnd(): Offset {
+    const { log, followerPositions } = this.#partition
+    let highest = log.firstDirtyOffset
+    for (const { compactedEndOffset: offset } of followerPositions)
+      if (offset > highest && offset <= log.logEndOffset) highest = offset
+    return highest
   }
 
   /**

@@ -27,6 +27,9 @@ const retriesMax = 10
 const retryFirstMs = 100
 const retryMaxMs = 5_000
 
+/** The leader's log lacks uploaded records, so another attempt would only leave more objects. */
+export class IncompleteLogError extends ClusterError {}
+
 /**
  * Commits one manifest that replaces lost objects, without changing the log's offsets. No other
  * upload of the partition may run meanwhile.
@@ -90,7 +93,7 @@ export class ManifestRepair {
     )
     const sizeBytes = replaced.reduce((sum, it) => sum + (it.isClipped ? 0 : it.sizeBytes), 0)
     if (segment === null || segment.sizeBytes >= sizeBytes) return segment
-    throw new ClusterError(
+    throw new IncompleteLogError(
       'CORRUPT',
       `${log.directory} has fewer records at offsets ${baseOffset} to ${endOffset - 1} than were ` +
         'uploaded, so it cannot replace them. Elect another leader, or restore the lost objects.',

@@ -24,19 +24,28 @@ type SegmentList = Pick<Manifest, 'log' | 'pages' | 'segments'>
 
 const readBytesMax = 1024 * 1024
 
+export type LogComparison =
+  | { readonly kind: 'different'; readonly offset: Offset }
+  | {
+      /** Unconfirmed if nothing differs, but compaction on either side hides the last batches. */
+      readonly kind: 'same' | 'unconfirmed'
+      /** True if the chunks that were read lack a local batch. */
+      readonly hasUniqueRecords: boolean
+    }
+
 /**
- * Returns the first offset in [from, to) at which the records may differ, or null. Histories do not
- * converge again, so equal logs cost one chunk, and others a binary search. The result is
- * unconfirmed if nothing differs, but compaction hides the last batches. It rejects if lost objects
- * leave the result open.
+ * Finds the first offset in [from, to) at which the records may differ. Histories do not converge
+ * again, so equal logs cost one chunk, and others a binary search. It rejects if lost objects leave
+ * the result open.
  */
 export async function findFirstDifference(
   store: ObjectStore,
   manifest: Manifest,
   log: PartitionLog,
   [from, to]: readonly [Offset, Offset],
-): Promise<Offset | 'unconfirmed' | null> {
-  let unmatchedOffset: Offset | null = null
+): Promise<LogComparison> {
+  let matchedEnd: Offset | null = null
+  let hasUniqueRecords = false
   let isDifferent = false
   let loss: ObjectStoreError | null = null
   let [low, high] = [from, to]
@@ -47,20 +56,21 @@ export async function findFirstDifference(
     if (records instanceof ObjectStoreError) {
       loss = records
       // The difference may begin in the lost records.
-      if (isDifferent) unmatchedOffset = start
+      if (isDifferent) matchedEnd = start
     } else if (records.length > 0) {
       // An empty chunk stands for records that were lost before their upload, and proves nothing.
       const found = await compareChunk(log, records, start, end)
       isDifferent ||= found.isDifferent
-      if (found.hasMatch && found.unmatchedOffset === null) low = end
-      else unmatchedOffset = found.unmatchedOffset ?? (isDifferent ? end : unmatchedOffset)
-      if (found.hasMatch && !isDifferent) break
+      hasUniqueRecords ||= found.hasUniqueRecords
+      if (found.matchedEnd >= end) low = end
+      else matchedEnd = found.matchedEnd
+      if (found.matchedEnd > start && !isDifferent) break
     }
     if (low < end) high = start
   }
-  if (isDifferent) return unmatchedOffset
+  if (isDifferent) return { kind: 'different', offset: matchedEnd ?? from }
   if (loss !== null) throw loss
-  return unmatchedOffset === null ? null : 'unconfirmed'
+  return { kind: matchedEnd === null ? 'same' : 'unconfirmed', hasUniqueRecords }
 }
 
 /**
@@ -124,10 +134,10 @@ async function readChunkAt(store: ObjectStore, manifest: SegmentList, offset: Of
 }
 
 interface ChunkComparison {
-  hasMatch: boolean
   isDifferent: boolean
-  /** The first local batch after the last matching one. A match confirms all earlier batches. */
-  unmatchedOffset: Offset | null
+  hasUniqueRecords: boolean
+  /** The end of the last matching batch, which confirms the history of all earlier ones. */
+  matchedEnd: Offset
 }
 
 /** Stops at the first difference. */
@@ -137,17 +147,22 @@ async function compareChunk(
   from: Offset,
   to: Offset,
 ): Promise<ChunkComparison> {
-  const result: ChunkComparison = { hasMatch: false, isDifferent: false, unmatchedOffset: null }
+  const result: ChunkComparison = { isDifferent: false, hasUniqueRecords: false, matchedEnd: from }
   for (let offset = from; offset < to;) {
     // A differing batch may extend beyond `to`.
     const batches = await readForUpload(log, offset, log.logEndOffset, readBytesMax)
     if (batches === null)
       throw new ClusterError('DISK_FAILED', `${log.directory} changed during a read.`)
     if (batches.length === 0) break
-    for (const { baseOffset, match } of matchBatches(batches, uploaded, offset, to)) {
-      result.hasMatch ||= match === 'same'
-      result.unmatchedOffset = match === 'same' ? null : (result.unmatchedOffset ?? baseOffset)
-      if (match === 'different') return { ...result, isDifferent: true }
+    for (const { header, match } of matchBatches(batches, uploaded, offset, to)) {
+      if (match === 'same') result.matchedEnd = header.lastOffset + 1
+      else if (match === 'unconfirmed') result.hasUniqueRecords = true
+      else
+        return {
+          ...result,
+          isDifferent: true,
+          matchedEnd: Math.min(result.matchedEnd, header.baseOffset),
+        }
     }
     offset = offsetAfter(batches, offset)
   }

@@ -8,29 +8,27 @@ import { type BatchHeader, batchSizeBytes, readBatchHeader } from '@trimaran/pro
 
 export type BatchMatch = 'same' | 'different' | 'unconfirmed'
 
-/** Compares each batch that has records and overlaps [from, to) with the copy. */
+/** Compares the batches that overlap [from, to) with the copy. Empty ones count only if equal. */
 export function* matchBatches(
   batches: Uint8Array,
   copy: Uint8Array,
   from: Offset,
   to: Offset,
-): Generator<{ readonly baseOffset: Offset; readonly match: BatchMatch }> {
-  const copies = headersWithRecords(copy)
+): Generator<{ readonly header: BatchHeader; readonly match: BatchMatch }> {
+  const copies = headersOf(copy)
   let other = copies.next().value
-  for (const header of headersWithRecords(batches)) {
-    const { baseOffset, lastOffset } = header
-    if (baseOffset >= to) return
-    if (lastOffset < from) continue
-    while (other !== undefined && other.lastOffset < baseOffset) other = copies.next().value
-    yield { baseOffset, match: matchHeader(header, other) }
+  for (const header of headersOf(batches)) {
+    if (header.baseOffset >= to) return
+    if (header.lastOffset < from) continue
+    while (other !== undefined && other.lastOffset < header.baseOffset) other = copies.next().value
+    const match = other === undefined ? 'unconfirmed' : matchHeader(header, other)
+    if (header.recordCount > 0 || match === 'same') yield { header, match }
   }
 }
 
-function* headersWithRecords(batches: Uint8Array): Generator<BatchHeader, undefined> {
-  for (let position = 0; position < batches.length; position += batchSizeBytes(batches, position)) {
-    const header = readBatchHeader(batches, position)
-    if (header.recordCount > 0) yield header
-  }
+function* headersOf(batches: Uint8Array): Generator<BatchHeader, undefined> {
+  for (let position = 0; position < batches.length; position += batchSizeBytes(batches, position))
+    yield readBatchHeader(batches, position)
 }
 
 const preservedByCompaction = [
@@ -46,9 +44,13 @@ const preservedByCompaction = [
 const isRewritten = ({ recordCount, lastOffsetDelta, hasDeleteHorizon }: BatchHeader): boolean =>
   recordCount <= lastOffsetDelta || hasDeleteHorizon
 
-function matchHeader(header: BatchHeader, other: BatchHeader | undefined): BatchMatch {
-  if (other === undefined || other.baseOffset > header.lastOffset) return 'unconfirmed'
+/** `other` is the copy's first batch that does not end before this one. */
+function matchHeader(header: BatchHeader, other: BatchHeader): BatchMatch {
   if (other.baseOffset === header.baseOffset && other.crc === header.crc) return 'same'
+  // Compaction pads the end of each leader epoch, so padding from another one skips lost offsets.
+  if (other.recordCount === 0)
+    return other.partitionLeaderEpoch === header.partitionLeaderEpoch ? 'unconfirmed' : 'different'
+  if (other.baseOffset > header.lastOffset) return 'unconfirmed'
   const mayBeSame =
     (isRewritten(header) || isRewritten(other)) &&
     preservedByCompaction.every(field => header[field] === other[field])

@@ -35,6 +35,7 @@ const fetchPartition: FieldsOf<ReplicaFetchPartition> = {
   logDirIndex: int(10),
   remoteOffsetCount: int(11),
   isDamaged: bool(12),
+  compactedEndOffset: int(13),
 }
 
 const fetchResult: FieldsOf<ReplicaFetchResult> = {
