@@ -19,7 +19,7 @@ import type { FollowerPosition } from './leader/follower-position.ts'
 import type { LeaderState } from './leader/leader-state.ts'
 import { PartitionWaiters } from './partition-waiters.ts'
 import { healthy, type OpenHealth } from './repair/replica-health.ts'
-import { remoteEpochAt, withRemoteEpochs } from './tiering.lazy.ts'
+import { remoteEpochAt, withRemoteEpochs } from './tier/remote-epochs.ts'
 import type { CurrentLeader, HostedPartition, TopicReplicaConfig } from './types.ts'
 
 const noPositions: readonly FollowerPosition[] = []
