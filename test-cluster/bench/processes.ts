@@ -1,6 +1,6 @@
 /** Reads the CPU time and memory of processes. Linux only. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { processFields } from '@trimaran/local-cluster/platform/process-identity'
+import { processFields } from '@trimaran/runtime/platform/process-info'
 import { memoryBytes, procText, residentBytes } from '../support/proc.ts'
 
 /** USER_HZ, the unit of /proc/PID/stat, is 100 on every platform that Node supports. */

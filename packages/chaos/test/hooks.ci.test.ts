@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startCluster, type Cluster } from '@trimaran/testkit'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { processFields } from '@trimaran/local-cluster/platform/process-identity'
+import { processFields } from '@trimaran/runtime/platform/process-info'
 import {
   loadHookCommands,
   hookInjector,

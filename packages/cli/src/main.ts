@@ -4,12 +4,14 @@ import module from 'node:module'
 // does not have this function.
 module.enableCompileCache?.()
 
+const { raiseSigterm } = await import('@trimaran/runtime/platform/interrupts')
+
 // The reader of stdout may close it early, as `| head -1` does. Treat that like SIGTERM and exit
 // cleanly, without a stack trace.
 process.stdout.once('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') throw error
   process.stdout.on('error', () => {})
-  process.kill(process.pid, 'SIGTERM')
+  raiseSigterm()
 })
 const { run } = await import('./program.ts')
 process.exitCode = await run(process.argv)

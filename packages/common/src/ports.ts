@@ -224,9 +224,14 @@ export interface AsyncDisk extends Disk {
   open(path: string, options?: OpenOptions): AsyncFile
   openAsync(path: string, options?: OpenOptions): Promise<AsyncFile>
   makeDirectoryAsync(directory: string): Promise<void>
-  renameAsync(from: string, to: string): Promise<void>
+  rename(from: string, to: string, closeFiles?: () => void): void
+  /**
+   * NTFS cannot replace an open file or rename a directory that contains one. The disk then calls
+   * `closeFiles`, possibly several times, and retries.
+   */
+  renameAsync(from: string, to: string, closeFiles?: () => void): Promise<void>
   removeFileAsync(path: string): Promise<void>
-  writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void>
+  writeFileAtomicAsync(path: string, content: Uint8Array, closeFiles?: () => void): Promise<void>
 }
 
 export interface AsyncFile extends DiskFile {

@@ -1,6 +1,7 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-name'
+import { removePathSync } from '@trimaran/runtime/platform/busy-files'
 import { splitList } from './listeners.ts'
 import { badConfig } from './notices.ts'
 
@@ -31,6 +32,6 @@ export const hasJoinedQuorum = (settings: ReadonlyMap<string, string>): boolean 
 
 export function saveFormatArguments(directory: string, text: string): void {
   // `rm -r DIRECTORY/*` leaves this hidden file behind. It is invalid with the new directory id.
-  rmSync(join(directory, quorumCheckpointFileName), { force: true })
+  removePathSync(join(directory, quorumCheckpointFileName), { force: true })
   writeFileSync(join(directory, fileName), `${text}\n`)
 }

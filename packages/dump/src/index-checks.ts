@@ -1,5 +1,5 @@
 /** Reads `.index` and `.timeindex` files, and compares their entries with the segment's batches. */
-import { dirname, join, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { ProtocolError, readBatchHeader, recordCursor } from '@trimaran/protocol'
 import { CliError } from '@trimaran/common/tool'
 import { ReadOnlyFile } from './read-only-file.ts'
@@ -32,7 +32,7 @@ export interface CheckedTimeEntry {
 
 /** Returns the file of the same segment with another suffix. */
 export const siblingPath = (path: string, suffix: string): string =>
-  join(dirname(resolve(path)), `${path.slice(path.lastIndexOf('/') + 1).split('.')[0]}${suffix}`)
+  join(dirname(resolve(path)), `${basename(path).split('.')[0]}${suffix}`)
 
 /**
  * The entries of an `.index` file, with absolute offsets. Kafka pads the active segment's index

@@ -85,7 +85,7 @@ const partitionDirectoryNames = ({ placements }: ImportPlan, root: string): stri
  * markers may not list them.
  */
 async function removeDurably(paths: readonly string[]): Promise<void> {
-  for (const path of paths) await rm(path, { recursive: true })
+  for (const path of paths) await rm(path, { recursive: true, maxRetries: 10 })
   for (const parent of new Set(paths.map(path => dirname(path)))) syncDirectoryAt(parent)
 }
 

@@ -72,9 +72,7 @@ export async function resolveScriptCluster(
   const directory = context.environment['TRIMARAN_CLUSTER_DIR']
   const discoveredServers =
     context.environment['TRIMARAN_BOOTSTRAP_SERVER'] ??
-    runningNodes()
-      .map(({ bootstrapServer }) => bootstrapServer)
-      .join(',')
+    (await runningNodes()).map(({ bootstrapServer }) => bootstrapServer).join(',')
   const local = discoveredServers === '' ? findRunningBootstrapServers(directory) : null
   const bootstrapServers = local ?? (discoveredServers || defaultKafkaAddress)
   if (options.has('zookeeper')) {

@@ -12,7 +12,7 @@ const kafkaRelease = '4.3.1'
 
 /** Runs one of Kafka's scripts and returns its exit code. */
 export async function runScript(scriptName: string, args: readonly string[]): Promise<number> {
-  const name = scriptName.replace(/\.sh$/, '')
+  const name = scriptName.replace(/\.(?:sh|bat)$/, '')
   const load = Object.hasOwn(scripts, name) ? scripts[name] : undefined
   if (load === undefined) {
     process.stderr.write(`${scriptName} is not one of Kafka's scripts. Available scripts:\n`)

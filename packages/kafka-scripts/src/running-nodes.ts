@@ -1,22 +1,33 @@
 /**
  * A registry of the nodes running on this machine, with one file per process in the temporary
- * directory. The Kafka-compatible scripts use it to find nodes without ZooKeeper or `ps`.
+ * directory. The Kafka-compatible scripts use it to find nodes without ZooKeeper.
  */
 import { createHash } from 'node:crypto'
 import {
   chmodSync,
+  closeSync,
+  existsSync,
   linkSync,
   mkdirSync,
   readdirSync,
   readFileSync,
-  renameSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { processFields } from '@trimaran/local-cluster/platform/process-identity'
+import { hasProc, isPidInUse } from '@trimaran/runtime/platform/process-info'
+import { CliError } from '@trimaran/common/tool'
+import { renamePath } from '@trimaran/runtime/platform/busy-files'
+import { acceptStopRequests } from '@trimaran/runtime/platform/process-control'
+import {
+  isSameProcess,
+  ownIdentity,
+  type ProcessIdentity,
+} from '@trimaran/runtime/platform/process-identity'
+import { openLock } from '@trimaran/runtime/platform/process-lock'
+import { errorCodeOf } from '@trimaran/runtime/platform/system'
 
 /** A node that kafka-server-start or a container entrypoint started on this machine. */
 export interface RunningNode {
@@ -40,29 +51,50 @@ export interface RunningNode {
   readonly hasMet?: boolean
 }
 
-/** Identifies a process. The pid alone is not enough, since pids are reused. */
-interface ProcessIdentity {
-  readonly pid: number
-  readonly startedAt: string
-}
-
 interface Entry extends RunningNode, ProcessIdentity {}
 
 const directory = (): string => join(tmpdir(), 'trimaran-nodes')
 const nodeFilePath = (pid: number): string => join(directory(), `${pid}.json`)
+const lockFilePath = (pid: number): string => join(directory(), `${pid}.lock`)
+export const stopPipeFilePath = (pid: number): string => join(directory(), `${pid}.pipe`)
+
+let identity: Promise<ProcessIdentity> | undefined
+
+/** Makes this process identifiable and stoppable by other scripts, until it exits. */
+async function createIdentity(): Promise<ProcessIdentity> {
+  const { pid } = process
+  createDirectory()
+  // The lock would vouch for the entry of an earlier process with this PID.
+  tryDelete(nodeFilePath(pid))
+  const lock = openLock(lockFilePath(pid))
+  process.once('exit', () => {
+    if (lock !== null) closeSync(lock)
+    deleteFilesOf(pid)
+  })
+  await acceptStopRequests(stopPipeFilePath(pid))
+  return ownIdentity()
+}
 
 /** Registers this process's node until it exits, so that scripts on this machine can find it. */
-export function writeRunningNodeFile(node: RunningNode): void {
+export async function writeRunningNodeFile(node: RunningNode): Promise<void> {
   try {
-    createDirectory()
-    const entry: Entry = { ...node, startedAt: processStartTime(node.pid) }
-    renameSync(writeTemporary(entry), nodeFilePath(node.pid))
-  } catch {
+    const entry: Entry = { ...node, ...(await (identity ??= createIdentity())) }
+    await renamePath(writeTemporary(entry), nodeFilePath(node.pid))
+  } catch (error) {
     // On a read-only file system the node still runs, but scripts need --bootstrap-server.
-    return
+    if (errorCodeOf(error) === 'EROFS') return
+    process.stderr.write(
+      `warning: kafka-server-stop will not find this node: ${(error as Error).message}\n`,
+    )
   }
-  process.once('exit', () => rmSync(nodeFilePath(node.pid), { force: true }))
 }
+
+/**
+ * True while the PID is in use and has an entry. It is cheap enough to poll, but does not identify
+ * the process.
+ */
+export const isRegistered = (pid: number): boolean =>
+  existsSync(nodeFilePath(pid)) && isPidInUse(pid)
 
 /** Writes a temporary file, so that the caller can publish it atomically. */
 function writeTemporary(content: ProcessIdentity): string {
@@ -81,41 +113,38 @@ function createDirectory(): void {
  * Returns true if this process should bootstrap the named cluster, and false if another one is
  * doing so. A lock file ensures that exactly one of several concurrently starting nodes does.
  */
-export function tryBootstrapLock(cluster: string): boolean {
+export async function tryBootstrapLock(cluster: string): Promise<boolean> {
   const name = createHash('sha256').update(cluster).digest('hex').slice(0, 16)
   const file = join(directory(), `${name}.first`)
-  const currentProcess: ProcessIdentity = {
-    pid: process.pid,
-    startedAt: processStartTime(process.pid),
-  }
   try {
-    createDirectory()
-    const written = writeTemporary(currentProcess)
+    const written = writeTemporary(await (identity ??= createIdentity()))
     try {
       linkSync(written, file)
     } finally {
-      rmSync(written)
+      tryDelete(written)
     }
-    process.once('exit', () => rmSync(file, { force: true }))
+    process.once('exit', () => tryDelete(file))
     return true
   } catch (error) {
+    if (error instanceof CliError) throw error
     // If the directory is not writable, no other node can hold the lock either.
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') return true
   }
   const holder = readEntry(file)
-  if (holder !== null && isAlive(holder)) return holder.pid === process.pid
+  if (holder !== null && (await isAlive(holder))) return holder.pid === process.pid
   tryDelete(file)
   return false
 }
 
 /** Returns the running nodes, and deletes the files of dead ones. */
-export function runningNodes(): RunningNode[] {
+export async function runningNodes(): Promise<RunningNode[]> {
   const found: RunningNode[] = []
   for (const name of filesIn(directory())) {
     const file = join(directory(), name)
     const node = readEntry(file)
-    if (node !== null && isAlive(node) && isTrusted(file, node.pid)) found.push(node)
-    else if (node === null || !isAlive(node)) tryDelete(file)
+    if (node === null) tryDelete(file)
+    else if (!(await isAlive(node))) deleteFilesOf(Number.parseInt(name, 10))
+    else if (isTrusted(file, node.pid)) found.push(node)
   }
   return found.toSorted((a, b) => a.nodeId - b.nodeId)
 }
@@ -128,15 +157,8 @@ function readEntry(file: string): Entry | null {
   }
 }
 
-/** Also compares the start time, because pids are reused. */
-function isAlive({ pid, startedAt }: ProcessIdentity): boolean {
-  try {
-    process.kill(pid, 0)
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false
-  }
-  return processStartTime(pid) === startedAt
-}
+const isAlive = (recorded: ProcessIdentity): Promise<boolean> =>
+  isSameProcess(recorded, lockFilePath(recorded.pid), /\sscript kafka-server-start\b/)
 
 /**
  * Trusts a file only if it belongs to the process's owner, so that a forged file cannot get another
@@ -146,11 +168,15 @@ function isTrusted(file: string, pid: number): boolean {
   try {
     const { uid } = statSync(file)
     const processUid = process.getuid?.() ?? uid
-    const ownerOfProcess = statSync(`/proc/${pid}`, { throwIfNoEntry: false })?.uid ?? processUid
+    const ownerOfProcess = hasProc() ? statSync(`/proc/${pid}`).uid : processUid
     return uid === ownerOfProcess && (uid === processUid || uid === 0 || processUid === 0)
   } catch {
     return false
   }
+}
+
+function deleteFilesOf(pid: number): void {
+  for (const pathOf of [nodeFilePath, stopPipeFilePath, lockFilePath]) tryDelete(pathOf(pid))
 }
 
 function tryDelete(file: string): void {
@@ -168,9 +194,3 @@ function filesIn(path: string): string[] {
     return []
   }
 }
-
-/**
- * Returns the start time of a process in clock ticks (`starttime` in /proc/PID/stat), or an empty
- * string without /proc.
- */
-const processStartTime = (pid: number): string => processFields(pid)[19] ?? ''

@@ -3,6 +3,8 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { shellQuote } from '@trimaran/common'
 import { formatCount, CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
+import { isWindows } from '@trimaran/runtime/platform/system'
+import { writeBatchFiles } from './batch-files.ts'
 import { nohupProbe } from './nohup.ts'
 import { sampleFiles } from './samples.ts'
 import { scripts } from './script-registry.ts'
@@ -23,12 +25,20 @@ export function writeScripts(directory: string): void {
         chmodSync(path, executable)
       }
     }
+    if (isWindows()) writeBatchFiles(directory, Object.keys(scripts), programPath())
   } catch (error) {
     throw new CliError(`The scripts cannot be written to ${directory}: ${(error as Error).message}`)
   }
   printLine(`${formatCount(Object.keys(scripts).length, 'script')} in ${resolve(directory)}.`)
   if (basename(resolve(directory)) === 'bin')
     writeSamples(join(dirname(resolve(directory)), 'config'))
+}
+
+function programPath(): string {
+  const program = resolve(process.argv[1] ?? '')
+  const exists = statSync(program, { throwIfNoEntry: false })?.isFile() === true
+  if (!exists) throw new Error(`${program} does not exist`)
+  return program
 }
 
 function writeSamples(directory: string): void {
@@ -54,9 +64,7 @@ function writeSamples(directory: string): void {
  * published as `trimaran`.
  */
 function wrapper(name: string): string {
-  const program = resolve(process.argv[1] ?? '')
-  const exists = statSync(program, { throwIfNoEntry: false })?.isFile() === true
-  if (!exists) throw new Error(`${program} does not exist`)
+  const program = programPath()
   return `#!/bin/sh
 # Kafka's ${name}, implemented by Trimaran.
 TRIMARAN_SCRIPT_DIRECTORY=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd)

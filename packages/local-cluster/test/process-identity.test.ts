@@ -5,7 +5,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { nodeProcessState } from '../src/platform/process-identity.ts'
+import { nodeProcessState } from '@trimaran/runtime/platform/process-identity'
 
 let scratch: string
 let nodePath: string

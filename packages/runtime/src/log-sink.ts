@@ -1,4 +1,5 @@
 import * as fs from 'node:fs'
+import { retryWhileBusy } from './platform/busy-files.ts'
 
 /** Queue limit for a slow reader: about 4,000 lines. Further lines are dropped. */
 const queuedBytesMax = 1024 * 1024
@@ -124,8 +125,20 @@ export class LogSink {
   async #rotate(): Promise<void> {
     const { path = '', descriptor } = this.#options
     // If the copy fails on a full disk, truncate anyway: free space matters more than old lines.
-    await fs.promises.copyFile(path, `${path}.1`).catch(() => {})
-    await new Promise(resolve => fs.ftruncate(descriptor, 0, resolve))
+    await retryWhileBusy(() => fs.promises.copyFile(path, `${path}.1`)).catch(() => {})
+    try {
+      const error = await new Promise<Error | null>(resolve => fs.ftruncate(descriptor, 0, resolve))
+      if (error !== null) {
+        // Windows cannot truncate through a descriptor in append mode. Use the path instead, unless
+        // it now names another file.
+        if (rotatedFileSize(this.#options) === null) throw error
+        await retryWhileBusy(() => fs.promises.truncate(path))
+      }
+    } catch (error) {
+      process.emitWarning(
+        `${path} cannot be rotated and keeps growing: ${(error as Error).message}`,
+      )
+    }
     this.#sizeBytes = 0
   }
 }

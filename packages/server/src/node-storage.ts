@@ -23,6 +23,7 @@ import { MemoryDisk } from '@trimaran/storage/memory-disk'
 import { MemoryQuorumStore } from '@trimaran/storage/quorum-store/memory-quorum-store'
 import { NodeDisk } from '@trimaran/storage/node-disk'
 import { SmallWrites } from '@trimaran/storage/small-writes/small-writes'
+import { currentBoot } from '@trimaran/runtime/platform/boot-id'
 
 export interface StorageOnDisk extends NodeStorage {
   readonly disk: AsyncDisk
@@ -117,11 +118,15 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
   }
 }
 
-const createDisk = (
+function createDisk(
   path: string,
   { hasMemoryForThread, logEvent = () => {} }: DiskStorageOptions,
   calls?: BlockingFs,
-) => new NodeDisk(path, hasMemoryForThread ? new SmallWrites(logEvent) : undefined, calls)
+): NodeDisk {
+  // The first call can block, so it must not wait until the node is running.
+  currentBoot()
+  return new NodeDisk(path, hasMemoryForThread ? new SmallWrites(logEvent) : undefined, calls)
+}
 
 async function openSecondaries(
   options: DiskStorageOptions,

@@ -1,5 +1,5 @@
 /** Identifies, locks and opens the log directories after the first. */
-import { existsSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError, type LogEvent, type Random, type Uuid } from '@trimaran/common'
 import {
@@ -23,6 +23,7 @@ import { diskError, isOutOfSpace } from '@trimaran/storage/disk-errors'
 import { hasFreeSpace } from '@trimaran/storage/free-space-probe'
 import type { NodeDisk } from '@trimaran/storage/node-disk'
 import { TimedFs } from '@trimaran/storage/timed-fs'
+import { removePathSync } from '@trimaran/runtime/platform/busy-files'
 import type { SecondaryLogDir } from './node/node-options.ts'
 
 interface Options {
@@ -55,7 +56,7 @@ export async function openSecondaryLogDirs(options: Options): Promise<SecondaryL
   usedIds.delete(primary.directoryId)
   if (paths.length === 0 && usedIds.size === 0) {
     storeSecondaryIds(primaryPath, primary, [])
-    rmSync(join(primaryPath, placementFileName), { force: true })
+    removePathSync(join(primaryPath, placementFileName), { force: true })
     return null
   }
   const missing = new Set(

@@ -1,4 +1,4 @@
-import { readdir, rm } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { LogEvent } from '@trimaran/common'
@@ -6,6 +6,7 @@ import type { Ballast } from '@trimaran/storage/ballast'
 import { BallastFile } from '@trimaran/storage/ballast-file'
 import { diskError, isOutOfSpace } from '@trimaran/storage/disk-errors'
 import { hasFreeSpace } from '@trimaran/storage/free-space-probe'
+import { removePath } from '@trimaran/runtime/platform/busy-files'
 
 const retryEveryMs = 1000
 const reportEveryMs = 60_000
@@ -85,7 +86,7 @@ export class StartupDiskSpace {
     const { dataDirectory } = this.#directories
     const deleted = (await readdir(dataDirectory).catch(() => [])).filter(isMarkedForDeletion)
     for (const name of deleted)
-      await rm(join(dataDirectory, name), { recursive: true, force: true })
+      await removePath(join(dataDirectory, name), { recursive: true, force: true })
     return deleted.length > 0
   }
 }

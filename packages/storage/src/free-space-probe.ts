@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
-import { rm, statfs, writeFile } from 'node:fs/promises'
+import { statfs, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { removePath } from '@trimaran/runtime/platform/busy-files'
 import { isOutOfSpace } from './disk-errors.ts'
 
 /** Enough for the small files that LevelDB and the logs write when they open. */
@@ -15,7 +16,7 @@ export async function hasFreeSpace(directory: string): Promise<boolean> {
   try {
     const { bsize, bavail } = await statfs(directory)
     if (bsize * bavail >= probeBytes) return true
-    await writeFile(path, randomBytes(probeBytes)).finally(() => rm(path, { force: true }))
+    await writeFile(path, randomBytes(probeBytes)).finally(() => removePath(path, { force: true }))
     return true
   } catch (error) {
     // Any other problem with the directory is reported when it is opened.

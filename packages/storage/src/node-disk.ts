@@ -4,6 +4,8 @@ import { basename, dirname, isAbsolute, join } from 'node:path'
 import { promisify } from 'node:util'
 import { assert, markOwned, totalLength } from '@trimaran/common'
 import type { AsyncDisk, AsyncFile, OpenOptions, VolumeSize, UseDescriptor } from '@trimaran/common'
+import { currentBoot } from '@trimaran/runtime/platform/boot-id'
+import { retryWhileBusy, retryWhileBusySync } from '@trimaran/runtime/platform/busy-files'
 import type { SmallWrites } from './small-writes/small-writes.ts'
 import { type Write, writeInPool } from './small-writes/write-thread.ts'
 import type { BlockingFs } from './blocking-fs.ts'
@@ -30,15 +32,6 @@ const fsAsync = {
   ftruncate: promisify(fs.ftruncate),
 }
 
-/** Returns Linux's boot ID, which a container shares with its host; null on other systems. */
-function currentBootId(): string | null {
-  try {
-    return fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()
-  } catch {
-    return null
-  }
-}
-
 /**
  * Identifies the current mount of an ext4 or XFS volume. An unmounted volume loses its page cache,
  * and can return as a snapshot with the same inodes. Its sysfs entry is then created anew. A mount
@@ -61,6 +54,8 @@ const revertibleTypes = [0x2fc12fc1, 0x9123683e, 0xca451a4e, 0x6969, 0xff534d42,
 interface Io {
   readonly fs: BlockingFs
   readonly write: (write: Write) => void
+  /** One promise for each closed file whose descriptor is still open, for example for an fsync. */
+  readonly closing: Set<Promise<void>>
 }
 
 /** The real file system, accessed through `node:fs`. Relative paths are below `root`. */
@@ -73,6 +68,7 @@ export class NodeDisk implements AsyncDisk {
     this.#root = root
     this.#io = {
       fs: blockingFs,
+      closing: new Set(),
       write: smallWrites === undefined ? writeInPool : write => smallWrites.write(write),
     }
   }
@@ -80,7 +76,9 @@ export class NodeDisk implements AsyncDisk {
   open(path: string, options?: OpenOptions): AsyncFile {
     const absolutePath = this.#resolve(path)
     return withDiskErrors('open', absolutePath, () => {
-      const fd = this.#io.fs.openSync(absolutePath, openFlags(options), fileMode)
+      const fd = retryWhileBusySync(() =>
+        this.#io.fs.openSync(absolutePath, openFlags(options), fileMode),
+      )
       return new NodeDiskFile(path, absolutePath, fd, this.#io.fs.fstatSync(fd).size, this.#io)
     })
   }
@@ -88,7 +86,9 @@ export class NodeDisk implements AsyncDisk {
   openAsync(path: string, options?: OpenOptions): Promise<AsyncFile> {
     const absolutePath = this.#resolve(path)
     return withDiskErrorsAsync('open', absolutePath, async () => {
-      const fd = await fsAsync.open(absolutePath, openFlags(options), fileMode)
+      const fd = await retryWhileBusy(() =>
+        fsAsync.open(absolutePath, openFlags(options), fileMode),
+      )
       return new NodeDiskFile(path, absolutePath, fd, (await fsAsync.fstat(fd)).size, this.#io)
     })
   }
@@ -100,30 +100,32 @@ export class NodeDisk implements AsyncDisk {
     })
   }
 
-  renameAsync(from: string, to: string): Promise<void> {
+  renameAsync(from: string, to: string, closeFiles?: () => void): Promise<void> {
     const absolutePath = this.#resolve(from)
     return withDiskErrorsAsync('rename', absolutePath, () =>
-      fs.promises.rename(absolutePath, this.#resolve(to)),
+      this.#whenClosed(() => fs.promises.rename(absolutePath, this.#resolve(to)), closeFiles),
     )
   }
 
   removeFileAsync(path: string): Promise<void> {
     const absolutePath = this.#resolve(path)
-    return withDiskErrorsAsync('remove', absolutePath, () => fs.promises.unlink(absolutePath))
+    return withDiskErrorsAsync('remove', absolutePath, () =>
+      this.#whenClosed(() => fs.promises.unlink(absolutePath)),
+    )
   }
 
-  writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
+  writeFileAtomicAsync(path: string, content: Uint8Array, closeFiles?: () => void): Promise<void> {
     const absolutePath = this.#resolve(path)
     return withDiskErrorsAsync('write', absolutePath, async () => {
       const temporary = `${absolutePath}.tmp`
-      const handle = await fs.promises.open(temporary, 'w', fileMode)
+      const handle = await retryWhileBusy(() => fs.promises.open(temporary, 'w', fileMode))
       try {
         await handle.writeFile(content)
         await syncHandle(handle)
       } finally {
         await handle.close()
       }
-      await fs.promises.rename(temporary, absolutePath)
+      await this.#whenClosed(() => fs.promises.rename(temporary, absolutePath), closeFiles)
       await syncDirectoryAsyncAt(dirname(absolutePath))
     })
   }
@@ -151,22 +153,24 @@ export class NodeDisk implements AsyncDisk {
     )
   }
 
-  rename(from: string, to: string): void {
+  rename(from: string, to: string, closeFiles?: () => void): void {
     const absolutePath = this.#resolve(from)
     withDiskErrors('rename', absolutePath, () =>
-      this.#io.fs.renameSync(absolutePath, this.#resolve(to)),
+      retryWhileBusySync(() => this.#io.fs.renameSync(absolutePath, this.#resolve(to)), closeFiles),
     )
   }
 
   removeFile(path: string): void {
     const absolutePath = this.#resolve(path)
-    withDiskErrors('remove', absolutePath, () => this.#io.fs.unlinkSync(absolutePath))
+    withDiskErrors('remove', absolutePath, () =>
+      retryWhileBusySync(() => this.#io.fs.unlinkSync(absolutePath)),
+    )
   }
 
   async removeDirectory(directory: string): Promise<void> {
     const absolutePath = this.#resolve(directory)
     try {
-      await fs.promises.rm(absolutePath, { recursive: true, force: true })
+      await this.#whenClosed(() => fs.promises.rm(absolutePath, { recursive: true, force: true }))
     } catch (error) {
       throw diskError('remove directory', absolutePath, error)
     }
@@ -174,12 +178,16 @@ export class NodeDisk implements AsyncDisk {
 
   readFile(path: string): Uint8Array {
     const absolutePath = this.#resolve(path)
-    return withDiskErrors('read', absolutePath, () => this.#io.fs.readFileSync(absolutePath))
+    return withDiskErrors('read', absolutePath, () =>
+      retryWhileBusySync(() => this.#io.fs.readFileSync(absolutePath)),
+    )
   }
 
   readFileAsync(path: string): Promise<Uint8Array> {
     const absolutePath = this.#resolve(path)
-    return withDiskErrorsAsync('read', absolutePath, () => fs.promises.readFile(absolutePath))
+    return withDiskErrorsAsync('read', absolutePath, () =>
+      retryWhileBusy(() => fs.promises.readFile(absolutePath)),
+    )
   }
 
   writeFileAtomic(path: string, content: Uint8Array): void {
@@ -193,7 +201,7 @@ export class NodeDisk implements AsyncDisk {
       } finally {
         this.#io.fs.closeSync(fd)
       }
-      this.#io.fs.renameSync(temporary, absolutePath)
+      retryWhileBusySync(() => this.#io.fs.renameSync(temporary, absolutePath))
       syncDirectoryAt(dirname(absolutePath), this.#io.fs)
     })
   }
@@ -215,13 +223,14 @@ export class NodeDisk implements AsyncDisk {
    * birth time.
    */
   pageCacheId(path: string): string | null {
-    const bootId = currentBootId()
-    if (bootId === null) return null
+    const boot = currentBoot()
+    if (boot === null) return null
     const absolutePath = this.#resolve(path)
     return withDiskErrors('stat', absolutePath, () => {
       if (revertibleTypes.includes(this.#io.fs.statfsSync(absolutePath).type >>> 0)) return null
       const { dev, ino, birthtimeMs } = this.#io.fs.statSync(absolutePath)
-      return `${bootId} ${dev} ${ino} ${birthtimeMs}${mountSuffix(dev)}`
+      if (boot.device !== undefined && boot.device !== dev) return null
+      return `${boot.id} ${dev} ${ino} ${birthtimeMs}${mountSuffix(dev)}`
     })
   }
 
@@ -245,6 +254,14 @@ export class NodeDisk implements AsyncDisk {
       .mtimeMs
   }
 
+  /** Retries a call that open files can obstruct. Waits for this disk's own without a timeout. */
+  #whenClosed(call: () => Promise<void>, closeFiles?: () => void): Promise<void> {
+    return retryWhileBusy(call, () => {
+      closeFiles?.()
+      return Promise.all(this.#io.closing)
+    })
+  }
+
   #resolve(path: string): string {
     return isAbsolute(path) ? path : join(this.#root, path)
   }
@@ -262,6 +279,7 @@ class NodeDiskFile implements AsyncFile {
    */
   #operationsInFlight = 0
   #closed = false
+  #onReleased: (() => void) | null = null
 
   constructor(path: string, absolutePath: string, fd: number, sizeBytes: number, io: Io) {
     this.#io = io
@@ -390,7 +408,7 @@ class NodeDiskFile implements AsyncFile {
 
   truncateAsync(sizeBytes: number): Promise<void> {
     return this.#trackOperation('truncate', async () => {
-      await fsAsync.ftruncate(this.#fd, sizeBytes)
+      await retryWhileBusy(() => fsAsync.ftruncate(this.#fd, sizeBytes))
       this.#sizeBytes = sizeBytes
     })
   }
@@ -408,7 +426,7 @@ class NodeDiskFile implements AsyncFile {
   truncate(sizeBytes: number): void {
     this.#assertOpen()
     withDiskErrors('truncate', this.#absolutePath, () =>
-      this.#io.fs.ftruncateSync(this.#fd, sizeBytes),
+      retryWhileBusySync(() => this.#io.fs.ftruncateSync(this.#fd, sizeBytes)),
     )
     this.#sizeBytes = sizeBytes
   }
@@ -433,6 +451,12 @@ class NodeDiskFile implements AsyncFile {
   close(): void {
     if (this.#closed) return
     this.#closed = true
+    const { promise, resolve } = Promise.withResolvers<void>()
+    this.#io.closing.add(promise)
+    this.#onReleased = () => {
+      this.#io.closing.delete(promise)
+      resolve()
+    }
     if (this.#operationsInFlight === 0) this.#release()
   }
 
@@ -446,7 +470,7 @@ class NodeDiskFile implements AsyncFile {
    * because fsync reports failed writes.
    */
   #release(): void {
-    fs.close(this.#fd, () => {})
+    fs.close(this.#fd, () => this.#onReleased?.())
   }
 
   #assertOpen(): void {

@@ -4,10 +4,11 @@
  */
 import { Buffer } from 'node:buffer'
 import { randomBytes, timingSafeEqual } from 'node:crypto'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { removePathSync } from '@trimaran/runtime/platform/busy-files'
 import type { StartClusterOptions } from './index.ts'
 import { encodeFrame, FrameReader } from './frames.ts'
 import { ClusterGuard } from './cluster-guard.ts'
@@ -49,7 +50,7 @@ export async function openHost(pool: ClusterPool): Promise<ClusterHostServer> {
     address: `${secret}@${path}`,
     close: () => {
       server.close()
-      rmSync(directory, { recursive: true, force: true })
+      removePathSync(directory, { recursive: true, force: true })
     },
   }
 }

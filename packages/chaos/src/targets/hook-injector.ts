@@ -1,9 +1,12 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { shellQuote } from '@trimaran/common'
-import { sendSignal } from '@trimaran/local-cluster/platform/process-control'
 import { CliError, UsageError } from '@trimaran/common/tool'
+import {
+  killProcessGroup,
+  ownProcessGroup,
+  scriptCommand,
+} from '@trimaran/runtime/platform/subprocesses'
 import { faults, isDestructive, isFault, revertActionOf, type Action } from '../faults.ts'
 import type { Injector } from './remote-target.ts'
 
@@ -47,7 +50,7 @@ export function hookInjector({ bootstrapServers, commands }: Hooks): Injector {
  */
 export async function loadHookCommands(file: string): Promise<Hooks['commands']> {
   if (!existsSync(file)) throw new UsageError(`There is no file ${file}.`)
-  const command = shellQuote(resolve(file))
+  const command = scriptCommand(resolve(file))
   const words = (await runShell(`${command} can`)).split(/\s+/).filter(word => word !== '')
   const invalid = words.filter(word => !isFault(word) || isDestructive(word))
   if (invalid.length > 0 || words.length === 0) {
@@ -66,9 +69,10 @@ export async function loadHookCommands(file: string): Promise<Hooks['commands']>
  */
 export function runShell(text: string, timeoutMs = commandTimeoutMs): Promise<string> {
   return new Promise((resolveOutput, reject) => {
-    const child = spawn('/bin/sh', ['-c', text], {
+    const child = spawn(text, {
+      shell: true,
       stdio: ['ignore', 'pipe', 'pipe'],
-      detached: true,
+      ...ownProcessGroup(),
     })
     let stdout = ''
     let stderr = ''
@@ -80,7 +84,7 @@ export function runShell(text: string, timeoutMs = commandTimeoutMs): Promise<st
     const timer = setTimeout(() => {
       hasTimedOut = true
       // Kill the process group. Killing only the shell would leave its child running.
-      if (child.pid !== undefined) sendSignal(-child.pid, 'SIGKILL')
+      killProcessGroup(child)
     }, timeoutMs)
     child.once('error', error => {
       clearTimeout(timer)

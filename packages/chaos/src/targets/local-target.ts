@@ -2,10 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { postToNode } from '@trimaran/local-cluster/processes/node-control'
 import { decodeTextFile } from '@trimaran/common/text-file'
-import {
-  pauseUnsupportedReason,
-  sendSignal,
-} from '@trimaran/local-cluster/platform/process-control'
+import { pauseUnsupportedReason, sendSignal } from '@trimaran/runtime/platform/process-control'
 import { spawnNode, stopNodes, waitUntilExited } from '@trimaran/local-cluster/processes/processes'
 import { waitUntilReady } from '@trimaran/local-cluster/processes/startup'
 import { nodeDirectory, readPid, requireNode } from '@trimaran/local-cluster/processes/state'

@@ -1,8 +1,9 @@
-import { appendFile, cp, open, readdir, rm, stat, truncate } from 'node:fs/promises'
+import { appendFile, cp, open, readdir, stat, truncate } from 'node:fs/promises'
 import { basename, join, relative } from 'node:path'
 import { logDirsOf, nodeDirectory, readPid } from '@trimaran/local-cluster/processes/state'
 import { equalBytes, type Prng } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
+import { removePath } from '@trimaran/runtime/platform/busy-files'
 import type { FileFault } from '../faults.ts'
 
 const quorumDirectoryName = 'quorum'
@@ -43,7 +44,7 @@ export class NodeFiles {
   /** Backs up the node's log directories and quorum directory, replacing the previous backup. */
   async backUp(node: number): Promise<void> {
     this.#requireStopped(node, 'back-up')
-    await rm(this.#backupDirectory(node), { recursive: true, force: true })
+    await removePath(this.#backupDirectory(node), { recursive: true, force: true })
     for (const path of this.#logDirs(node))
       await copy(path, join(this.#backupDirectory(node), basename(path)))
     await this.#logFault(node, 'back-up', this.#logDirs(node))
@@ -188,7 +189,7 @@ async function mapSequentially<T>(
 }
 
 async function remove(path: string): Promise<string> {
-  await rm(path, { recursive: true })
+  await removePath(path, { recursive: true })
   return path
 }
 

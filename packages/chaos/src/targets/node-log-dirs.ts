@@ -1,4 +1,4 @@
-import { appendFile, readFile, rm } from 'node:fs/promises'
+import { appendFile, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { formatKafkaError, withClient, type KafkaConnection } from '@trimaran/client'
 import { must, type Prng } from '@trimaran/common'
@@ -14,6 +14,7 @@ import {
 } from '@trimaran/local-cluster/processes/state'
 import { until, type PendingCondition } from '@trimaran/local-cluster/processes/wait-until'
 import { apis, errorCodes } from '@trimaran/protocol'
+import { removePath } from '@trimaran/runtime/platform/busy-files'
 import { faultRoutes } from '../faults.ts'
 
 const stepTimeoutMs = 60_000
@@ -74,7 +75,7 @@ export class NodeLogDirs {
       const identity = await readFile(join(path, 'meta.properties'), 'utf8')
       const id = must(/^directory\.id=(.+)$/m.exec(identity)?.[1], `${path} has no id`)
       const ids = [(await settingsInFile(directory, node)).get(key) ?? [], id].flat()
-      await rm(path, { recursive: true })
+      await removePath(path, { recursive: true })
       const config = join(nodeDirectory(directory, node), 'server.properties')
       await appendFile(config, `${key}=${ids.join()}\n`)
     }

@@ -22,7 +22,7 @@ import { withTiering } from '@trimaran/chaos/load/tiered-topics'
 import { Progress } from '@trimaran/chaos/progress'
 import { runChaos } from '@trimaran/chaos/run'
 import { scenarios } from '@trimaran/chaos/scenarios'
-import { pauseUnsupportedReason } from '@trimaran/local-cluster/platform/process-control'
+import { pauseUnsupportedReason } from '@trimaran/runtime/platform/process-control'
 import { leaderKill } from '@trimaran/chaos/scenarios/leader-kill'
 import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
 import { outcomeText } from '@trimaran/client'
@@ -40,6 +40,7 @@ import { bold, dim, printJson, printLine } from '@trimaran/terminal/output'
 import type { Compression } from '@trimaran/protocol'
 import { withClient } from '@trimaran/terminal/with-client'
 import { createTopics } from '@trimaran/admin/topics'
+import { onInterrupt } from '@trimaran/runtime/platform/interrupts'
 
 export interface ChaosRunOptions extends ChaosClusterOptions {
   readonly duration?: number
@@ -362,26 +363,14 @@ const isScenario = (value: unknown): value is Scenario =>
   typeof (value as Partial<Scenario>).round === 'function' &&
   Array.isArray((value as Partial<Scenario>).needs)
 
-/** Under `npx` or `npm run`, one Ctrl-C is delivered twice: by the terminal and again by npm. */
-const duplicateSignalMs = 500
-
 /**
  * The first signal stops the run early and still prints a verdict. The second exits immediately.
  */
 function onSignals(interrupt: AbortController, print: (line: string) => void): () => void {
-  let first: { readonly name: string; readonly atMs: number } | null = null
-  const stop = (name: string): void => {
-    if (first?.name === name && performance.now() - first.atMs < duplicateSignalMs) return
-    if (first !== null) process.exit(130)
-    first = { name, atMs: performance.now() }
+  return onInterrupt(() => {
     interrupt.abort()
     print('Interrupted. Restoring the nodes and checking the history recorded so far.')
-  }
-  const names = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
-  for (const name of names) process.on(name, stop)
-  return () => {
-    for (const name of names) process.removeListener(name, stop)
-  }
+  })
 }
 
 async function createLoadTopics(

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { arch, cpus, platform, release, tmpdir, totalmem } from 'node:os'
-import { join, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { settingsInFile } from '@trimaran/local-cluster/processes/node-config'
 import { readLogTail } from '@trimaran/local-cluster/processes/node-log'
 import { fetchText } from '@trimaran/local-cluster/processes/node-status'
@@ -12,6 +12,7 @@ import { placementFileName } from '@trimaran/log'
 import { journalDirectoryName } from '@trimaran/server/journal/read-files'
 import { requireLocalNodes } from '../find-cluster.ts'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
+import { removePathSync } from '@trimaran/runtime/platform/busy-files'
 import type { ClusterCommandOptions } from '../program/options.ts'
 
 const responseTimeoutMs = 3_000
@@ -50,14 +51,16 @@ export async function bundle(
       memoryBytes: totalmem(),
     })
     for (const node of nodes) await collectNodeFiles(dir, directory, node)
-    const tar = spawnSync('tar', ['-czf', resolve(file), '-C', directory, '.'], {
+    // GNU tar, as in Git Bash, would take a drive letter in the archive's name for a remote host.
+    const tar = spawnSync('tar', ['-czf', `./${basename(file)}`, '-C', directory, '.'], {
+      cwd: dirname(resolve(file)),
       encoding: 'utf8',
     })
     if (tar.status !== 0) {
       throw new CliError(`${file} cannot be written: ${tar.error?.message ?? tar.stderr}`)
     }
   } finally {
-    rmSync(directory, { recursive: true, force: true })
+    removePathSync(directory, { recursive: true, force: true })
   }
   if (options.json === true) printJson({ file: resolve(file) })
   else

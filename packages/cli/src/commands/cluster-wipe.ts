@@ -2,7 +2,6 @@
  * `trimaran cluster down --wipe`. Quarantined records are those that a node moved to a `*-stray`
  * directory instead of deleting them.
  */
-import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fetchStatus } from '@trimaran/local-cluster/processes/node-status'
 import { probePort } from '@trimaran/local-cluster/processes/processes'
@@ -12,6 +11,7 @@ import { emptyImage } from '@trimaran/metadata'
 import { readStore } from '@trimaran/storage/quorum-store/recovery-files'
 import { readSurvivingMetadata } from '@trimaran/server/recovery/recover-quorum'
 import { printWarning } from '@trimaran/terminal/output'
+import { removePath } from '@trimaran/runtime/platform/busy-files'
 import { removedNodeDirectories } from '../strays/stray-directories.ts'
 import { listUnrestoredStrays } from '../strays/removed-nodes.ts'
 import { formatCountAndNames } from './name-lists.ts'
@@ -27,10 +27,10 @@ export async function wipe(directory: string, state: LocalClusterState) {
     return null
   })
   // Windows may close the files of a process shortly after it has exited.
-  for (const path of all) await rm(path, { recursive: true, force: true, maxRetries: 5 })
+  for (const path of all) await removePath(path, { recursive: true, force: true, maxRetries: 5 })
   if (state.isSecured === true)
     (await import('@trimaran/local-cluster/processes/secured')).removeSecrets(directory)
-  await rm(join(directory, 'cluster.json'), { force: true })
+  await removePath(join(directory, 'cluster.json'), { force: true })
   if (deleted === null) return { deleted, text: 'Deleted all data.' }
   const { topics, users, aclCount, quarantinedPartitions: quarantined } = deleted
   const items = [

@@ -55,6 +55,7 @@ import {
   printWarning,
 } from '@trimaran/terminal/output'
 import type { Command } from 'commander'
+import { onInterrupt } from '@trimaran/runtime/platform/interrupts'
 import type { ClusterCommandOptions, LocalCommandOptions } from '../program/options.ts'
 import { type ConsoleLink, localConsoleLink } from './console-link.ts'
 
@@ -105,10 +106,12 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
   if (edits.length > 0) {
     printNotice(`Keeping manual edits to the nodes' server.properties: ${edits.join('; ')}`)
   }
+  const interrupt = options.detach === true ? null : interruptSignal()
   const startedMs = performance.now()
   await startNodes(options.dir, before, toStart, ({ id }) =>
     mergeNodeSettings(state, requireNode(state, id)),
   ).catch(async (error: unknown) => {
+    if (interrupt?.aborted === true) await stopCluster(options.dir, state)
     throw (await containerPortConflict(toStart)) ?? error
   })
   const tookMs = performance.now() - startedMs
@@ -123,7 +126,7 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
     topicCount: existing === null ? null : await fetchTopicCount(state),
     consoleLink: await localConsoleLink(options.dir, state),
   })
-  if (options.detach !== true) await stopOnSignal(options.dir)
+  if (interrupt !== null) await stopOnSignal(options.dir, interrupt)
 }
 
 async function createLocalCluster(options: UpOptions): Promise<LocalClusterState> {
@@ -304,6 +307,13 @@ function printCredentials(directory: string, server: string): void {
   )
 }
 
+/** The nodes are detached, so a Ctrl-C during startup must be remembered until they can stop. */
+function interruptSignal(): AbortSignal {
+  const interrupt = new AbortController()
+  onInterrupt(() => interrupt.abort())
+  return interrupt.signal
+}
+
 const pollIntervalMs = 1_000
 
 /**
@@ -311,7 +321,7 @@ const pollIntervalMs = 1_000
  * another terminal stops or restarts the cluster, that terminal owns the nodes and this one exits
  * without touching them.
  */
-function stopOnSignal(directory: string): Promise<void> {
+function stopOnSignal(directory: string, interrupt: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     let stopping = false
     const exitWithoutStopping = (): void => {
@@ -326,7 +336,6 @@ function stopOnSignal(directory: string): Promise<void> {
       if (!stopping && !ownsForeground(directory)) exitWithoutStopping()
     }, pollIntervalMs)
     const stop = (): void => {
-      if (stopping) process.exit(130)
       stopping = true
       if (!ownsForeground(directory)) {
         exitWithoutStopping()
@@ -342,9 +351,8 @@ function stopOnSignal(directory: string): Promise<void> {
         resolve()
       }, reject)
     }
-    process.on('SIGINT', stop)
-    process.on('SIGTERM', stop)
-    process.on('SIGHUP', stop)
+    if (interrupt.aborted) stop()
+    else interrupt.addEventListener('abort', stop)
   })
 }
 

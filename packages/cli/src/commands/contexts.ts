@@ -1,11 +1,12 @@
 /** `trimaran contexts`. As in kubectl, a context is a saved, named cluster connection. */
-import { existsSync, mkdirSync, realpathSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { parseBootstrap } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { loadClientSecurity } from '@trimaran/terminal/client-properties'
 import { printJson, printLine, printWarning, table } from '@trimaran/terminal/output'
+import { renamePathSync } from '@trimaran/runtime/platform/busy-files'
 import {
   contextFilePath,
   readContexts,
@@ -159,7 +160,7 @@ function write(file: ContextFile): void {
     const temporaryPath = `${path}.${process.pid}.tmp`
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
     writeFileSync(temporaryPath, `${JSON.stringify(file, null, 2)}\n`, { mode: 0o600, flush: true })
-    renameSync(temporaryPath, path)
+    renamePathSync(temporaryPath, path)
   } catch (error) {
     throw new CliError(`${configuredPath} cannot be written: ${(error as Error).message}`)
   }

@@ -7,7 +7,7 @@ import { assets } from '@trimaran/console/assets'
 import { labRoutes, recordsPerSecondMax } from '@trimaran/console/lab'
 import { serveConsole } from '@trimaran/console/serve'
 import { bold, dim, printLine } from '@trimaran/terminal/output'
-import { stopSignal } from '@trimaran/terminal/stop-signal'
+import { onInterrupt } from '@trimaran/runtime/platform/interrupts'
 
 interface LabOptions {
   readonly port: number
@@ -24,7 +24,7 @@ export async function runLab({ port, consolePort, rate }: LabOptions): Promise<v
     throw new UsageError(
       `--rate must be at most ${recordsPerSecondMax}. For higher load, use trimaran perf.`,
     )
-  const stop = stopSignal()
+  const interrupted = new Promise<void>(resolve => onInterrupt(resolve))
   // Exit explicitly when the terminal closes, so that the exit handler kills the nodes.
   process.once('SIGHUP', () => process.exit(129))
   const cluster = await TemporaryCluster.prepare({
@@ -64,7 +64,7 @@ export async function runLab({ port, consolePort, rate }: LabOptions): Promise<v
       printLine(webConsole.link()),
     )
     closers.push(() => lines.close())
-    await stop.race(new Promise(() => {}))
+    await interrupted
     const { acknowledged, lost, duplicated } = lab.state.tally
     printLine(
       `${formatCount(acknowledged, 'record')} acknowledged, ${lost} lost, ${duplicated} duplicated.`,

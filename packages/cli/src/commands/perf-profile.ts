@@ -1,5 +1,5 @@
 /** `trimaran perf --profile`: collects CPU profiles from the nodes of a local cluster. */
-import { createWriteStream, mkdirSync, rmSync } from 'node:fs'
+import { createWriteStream, mkdirSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
 import { join, resolve } from 'node:path'
 import { pipeline } from 'node:stream/promises'
@@ -7,6 +7,7 @@ import { parseBootstrap } from '@trimaran/client'
 import { httpEndpointOf } from '@trimaran/local-cluster/processes/node-status'
 import { readState, type LocalNode } from '@trimaran/local-cluster/processes/state'
 import { CliError, UsageError } from '@trimaran/common/tool'
+import { removePathSync } from '@trimaran/runtime/platform/busy-files'
 
 /**
  * `fetch` and an `import` of node:http load extra modules, which would dominate the command's
@@ -109,7 +110,7 @@ async function profileNode(
     await pipeline(response, createWriteStream(file))
     return file
   } catch (error) {
-    rmSync(file, { force: true })
+    removePathSync(file, { force: true })
     throw new CliError(`Node ${node.id} could not be profiled: ${(error as Error).message}`)
   }
 }

@@ -2,7 +2,6 @@
  * `trimaran strays list` and `strays delete`. A stray directory (`*-stray`) holds quarantined
  * records: log segments that a node moved aside instead of deleting them.
  */
-import { rmSync } from 'node:fs'
 import { CliError, formatCount, UsageError } from '@trimaran/common/tool'
 import type { Cell } from '@trimaran/common/text-table'
 import { isExpirable, containsLostRecords, type StrayMetadata } from '@trimaran/log/formats'
@@ -17,6 +16,7 @@ import {
   red,
   table,
 } from '@trimaran/terminal/output'
+import { removePathSync } from '@trimaran/runtime/platform/busy-files'
 import {
   type FindOptions,
   findStrays,
@@ -67,7 +67,7 @@ export async function remove(
   if (options.dryRun === true || directories.length === 0) return
   const question = `This permanently deletes ${formatCount(directories.length, 'directory', 'directories')}.`
   if (options.yes !== true && !(await confirm(question))) throw new CliError('Nothing was deleted.')
-  for (const { path } of directories) rmSync(path, { recursive: true, force: true })
+  for (const { path } of directories) removePathSync(path, { recursive: true, force: true })
   await waitForStrayStatusUpdate(found, directories)
   if (options.json !== true)
     printLine(`Deleted ${formatCount(directories.length, 'directory', 'directories')}.`)

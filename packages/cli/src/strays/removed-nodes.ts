@@ -18,6 +18,7 @@ import {
   suffixedDirectoryName,
   strayMetadataFileName,
 } from '@trimaran/log/formats'
+import { removePathSync, renamePathSync } from '@trimaran/runtime/platform/busy-files'
 import { type StrayDirectory, straysOfNode, removedNodePrefix } from './stray-directories.ts'
 
 export const listUnrestoredStrays = (nodePath: string): StrayDirectory[] =>
@@ -43,11 +44,11 @@ export function deleteOrKeepNodeDirectory(
   const nodePath = nodeDirectory(clusterDirectory, id)
   const replicas = wasDown ? listLogDirsOfNode(nodePath).flatMap(replicasIn) : []
   if (replicas.length === 0 && listUnrestoredStrays(nodePath).length === 0) {
-    fs.rmSync(nodePath, { recursive: true, force: true })
+    removePathSync(nodePath, { recursive: true, force: true })
     return null
   }
   const keptPath = join(clusterDirectory, `${removedNodePrefix}${id}-${Date.now()}`)
-  fs.renameSync(nodePath, keptPath)
+  renamePathSync(nodePath, keptPath)
   for (const logDir of wasDown ? listLogDirsOfNode(keptPath) : [])
     for (const name of replicasIn(logDir)) quarantine(logDir, name)
   return keptPath
@@ -88,5 +89,5 @@ function quarantine(logDir: string, name: string): void {
     formatStrayMetadata({ ...strayMetadata, reason: 'moved', setAsideAtMs }),
   )
   const unique = `${topicId ?? 'unknown'}.${setAsideAtMs}`
-  fs.renameSync(path, join(logDir, suffixedDirectoryName({ ...parsed, unique, suffix: 'stray' })))
+  renamePathSync(path, join(logDir, suffixedDirectoryName({ ...parsed, unique, suffix: 'stray' })))
 }

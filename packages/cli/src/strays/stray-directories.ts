@@ -2,7 +2,7 @@
  * Finds stray directories (`*-stray`), which hold quarantined records: log segments that a node
  * moved aside instead of deleting them. The nodes may be running.
  */
-import { existsSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
@@ -22,6 +22,7 @@ import { withReadErrors } from '@trimaran/dump/read-only-file'
 import { rejectHungDirectory } from '@trimaran/config/log-dirs'
 import { recordedSecondaryPaths } from '@trimaran/server/stored-log-dirs'
 import { printWarning } from '@trimaran/terminal/output'
+import { renamePathSync } from '@trimaran/runtime/platform/busy-files'
 import { requireLocalNodes } from '../find-cluster.ts'
 import type { ClusterCommandOptions } from '../program/options.ts'
 
@@ -167,7 +168,7 @@ export function readClusterId({ path }: StrayDirectory): string | null {
 export function markRestored({ path, metadata }: StrayDirectory): void {
   const file = join(path, strayMetadataFileName)
   writeFileSync(`${file}.new`, formatStrayMetadata({ ...metadata, restoredAtMs: Date.now() }))
-  renameSync(`${file}.new`, file)
+  renamePathSync(`${file}.new`, file)
 }
 
 /** Nodes check their stray directories every second. */

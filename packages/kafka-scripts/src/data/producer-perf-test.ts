@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { ClusterClient } from '@trimaran/client'
@@ -12,6 +12,7 @@ import type { Script, ScriptContext } from '../script.ts'
 import { reportAtInterval, printMetrics, runUntilStopSignal } from './perf-test-helpers.ts'
 import { collectProperties, warnUnsupported, integerSetting } from './settings.ts'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
+import { removePathSync } from '@trimaran/runtime/platform/busy-files'
 
 /**
  * --payload-monotonic wraps around here, to stay within the load generator's payload file limit.
@@ -183,7 +184,7 @@ function parsePayloadOptions(options: ScriptOptions): Payload {
   const payloadFile = join(directory, 'numbers')
   const count = Math.min(Number(options.require('num-records')), monotonicMax)
   writeFileSync(payloadFile, Array.from({ length: count }, (_, index) => index).join('\n'))
-  return { options: { payloadFile }, remove: () => rmSync(directory, { recursive: true }) }
+  return { options: { payloadFile }, remove: () => removePathSync(directory, { recursive: true }) }
 }
 
 function printReport(report: ProduceReport, isSteady: boolean): void {

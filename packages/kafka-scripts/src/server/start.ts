@@ -12,7 +12,12 @@ import { mallocSettings, threadPoolSettings } from '@trimaran/local-cluster/proc
 import { UsageError, parseOverrides } from '@trimaran/common/tool'
 import { readText } from '../cluster.ts'
 import { flag, repeatable, single } from '../options.ts'
-import { writeRunningNodeFile, runningNodes, type RunningNode } from '../running-nodes.ts'
+import {
+  isRegistered,
+  writeRunningNodeFile,
+  runningNodes,
+  type RunningNode,
+} from '../running-nodes.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { logDirectory } from './directories.ts'
 import { readFormatArguments } from '@trimaran/config/format-arguments'
@@ -83,7 +88,8 @@ async function startDaemon(context: ScriptContext, logs: string): Promise<number
   child.unref()
   const deadlineMs = performance.now() + startupTimeoutMs
   while (child.exitCode === null && child.signalCode === null) {
-    const node = runningNodes().find(({ pid }) => pid === child.pid)
+    const nodes = child.pid !== undefined && isRegistered(child.pid) ? await runningNodes() : []
+    const node = nodes.find(({ pid }) => pid === child.pid)
     if (node !== undefined) {
       await warnIfAwaitingQuorum(node)
       return 0
@@ -189,6 +195,6 @@ export function registerRunningNode(
     // `hasMet` is the stored name for "discovered its peers through ZooKeeper".
     hasMet: config.discovery?.ensemble != null,
   }
-  writeRunningNodeFile(node)
+  void writeRunningNodeFile(node)
   return node
 }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { sendSignal } from '@trimaran/local-cluster/platform/process-control'
+import { requestStop, sendSignal } from '@trimaran/runtime/platform/process-control'
 import { single } from '../options.ts'
-import { runningNodes } from '../running-nodes.ts'
+import { isRegistered, runningNodes, stopPipeFilePath } from '../running-nodes.ts'
 import type { Script } from '../script.ts'
 
 /** A node allows itself 30 seconds for a graceful shutdown. */
@@ -20,7 +20,7 @@ export const serverStop: Script = {
   run: async options => {
     const roles = options.value('process-role')?.split(',') ?? []
     const id = options.wholeNumber('node-id')
-    const selected = runningNodes().filter(
+    const selected = (await runningNodes()).filter(
       node =>
         (id === undefined || node.nodeId === id) &&
         roles.every(
@@ -32,11 +32,15 @@ export const serverStop: Script = {
       process.stdout.write('No kafka server to stop\n')
       return 1
     }
-    for (const { pid } of selected) sendSignal(pid, 'SIGTERM')
+    for (const { pid, nodeId } of selected) {
+      if (await requestStop(pid, stopPipeFilePath(pid))) continue
+      process.stderr.write(
+        `warning: killing node ${nodeId}, because it has no pipe for a controlled shutdown on Windows.\n`,
+      )
+      sendSignal(pid, 'SIGKILL')
+    }
     const deadlineMs = performance.now() + shutdownTimeoutMs
-    const isRunning = ({ pid }: { readonly pid: number }): boolean =>
-      runningNodes().some(node => node.pid === pid)
-    while (selected.some(isRunning)) {
+    while (selected.some(({ pid }) => isRegistered(pid))) {
       if (performance.now() > deadlineMs) {
         process.stderr.write('The node has not stopped yet; check its log for the reason.\n')
         return 1

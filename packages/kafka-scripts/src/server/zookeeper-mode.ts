@@ -35,7 +35,7 @@ export async function usesZookeeperDiscovery(
   const { readEnsembleAddress, storedDiscoveryState } = await import('@trimaran/config/zookeeper')
   const { isNew, role } = storedDiscoveryState(resolveDirectories(properties))
   if (!isNew) return role !== null
-  const [peer] = findEnsembleNodes(zookeeper)
+  const [peer] = await findEnsembleNodes(zookeeper)
   // `hasMet` is true if that node discovered its peers through ZooKeeper.
   if (peer !== undefined) return peer.hasMet === true
   const address = readEnsembleAddress(properties)
@@ -44,8 +44,8 @@ export async function usesZookeeperDiscovery(
   return new Ensemble(address).isReachable()
 }
 
-const findEnsembleNodes = (zookeeper: string): readonly RunningNode[] =>
-  runningNodes().filter(
+const findEnsembleNodes = async (zookeeper: string): Promise<readonly RunningNode[]> =>
+  (await runningNodes()).filter(
     node => node.zookeeper !== null && isSameEnsemble(node.zookeeper, zookeeper),
   )
 
@@ -103,10 +103,10 @@ export function unusedRemoteZookeeperWarning(
 async function findPeers(zookeeper: string, localNodeId: string): Promise<readonly RunningNode[]> {
   const deadlineMs = performance.now() + firstNodeTimeoutMs
   for (;;) {
-    const peers = findEnsembleNodes(zookeeper).filter(
+    const peers = (await findEnsembleNodes(zookeeper)).filter(
       ({ nodeId }) => String(nodeId) !== localNodeId,
     )
-    if (peers.length > 0 || tryBootstrapLock(zookeeper)) return peers
+    if (peers.length > 0 || (await tryBootstrapLock(zookeeper))) return peers
     if (performance.now() > deadlineMs)
       throw new CliError(
         `Another node with zookeeper.connect=${zookeeper} is still starting. Start this node once that one is ready.`,

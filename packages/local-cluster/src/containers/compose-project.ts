@@ -91,7 +91,7 @@ export async function findNodeContainers(
     ['ps', '--all', '--quiet', '--filter', `label=${nodeLabel}`],
     timeoutMs,
   )
-  const ids = listed.split('\n').filter(id => id !== '')
+  const ids = listed.split(/\s+/).filter(id => id !== '')
   if (ids.length === 0) return []
   const projectDirectories = ['.', 'deploy', 'deploy/secure'].map(subdirectory =>
     realPath(join(directory, subdirectory)),
@@ -227,10 +227,13 @@ function publishedRegistryUrl({ Config, NetworkSettings }: Inspection): string |
   return port > 0 && scheme !== undefined ? `${scheme}://localhost:${port}` : null
 }
 
-/** Compose records the directory as the shell reports it, which may include symbolic links. */
+/**
+ * Compose records the directory as the shell reports it, which may include symbolic links, and on
+ * macOS and Windows may differ in case. Only the native function normalizes the case.
+ */
 function realPath(path: string): string {
   try {
-    return realpathSync(path)
+    return realpathSync.native(path)
   } catch {
     return path
   }

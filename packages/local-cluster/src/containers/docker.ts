@@ -1,12 +1,17 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { CliError } from '@trimaran/common/tool'
+import { ownProcessGroup } from '@trimaran/runtime/platform/subprocesses'
 
 /** Covers the 20 s stop timeout, plus delays in a busy Docker daemon. */
 const commandTimeoutMs = 60_000
 /** The timeout for commands run from an exit handler. */
 const exitHandlerTimeoutMs = 10_000
-/** The client has no distinct exit code for an unreachable daemon, so match its message. */
-const daemonUnreachablePattern = /Cannot connect to the Docker daemon|if the daemon is running/
+/**
+ * The client has no distinct exit code for an unreachable daemon, so match its message. On Windows,
+ * it reports that it cannot open the daemon's named pipe.
+ */
+const daemonUnreachablePattern =
+  /Cannot connect to the Docker daemon|if the daemon is running|docker daemon is not running|open \/\/\.\/pipe\/\w+: (?!Access is denied)/
 
 /** The reason is `absent` if the Docker client is not installed or cannot connect to a daemon. */
 export class DockerError extends CliError {
@@ -32,7 +37,7 @@ export function dockerOutput(
 ): Promise<{ readonly stdout: string; readonly stderr: string }> {
   const command = `docker ${args[0]}`
   return new Promise((resolve, reject) => {
-    const child = spawn('docker', args, { stdio: ['ignore', 'pipe', 'pipe'], detached: true })
+    const child = spawn('docker', args, { stdio: ['ignore', 'pipe', 'pipe'], ...ownProcessGroup() })
     let stdout = ''
     let stderr = ''
     child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text))

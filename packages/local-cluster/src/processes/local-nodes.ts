@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CliError } from '@trimaran/common/tool'
-import { sendSignal } from '../platform/process-control.ts'
+import { sendSignal } from '@trimaran/runtime/platform/process-control'
 import type {
   ManagedCluster,
   NodeAction,
@@ -15,9 +15,8 @@ import { killNode, spawnNode, stopNodes } from './processes.ts'
 import { printIgnoredVariables } from './shell-environment.ts'
 import { waitUntilReady } from './startup.ts'
 import {
-  findProcess,
+  findProcessAsync,
   formatBootstrapServers,
-  processState,
   readPid,
   requireNode,
   type LocalClusterState,
@@ -52,8 +51,8 @@ export class LocalNodes implements ManagedCluster {
     return formatBootstrapServers(this.nodes)
   }
 
-  async stateOf(id: number): Promise<NodeProcessState> {
-    return findProcess(this.directory, id)
+  stateOf(id: number): Promise<NodeProcessState> {
+    return findProcessAsync(this.directory, id)
   }
 
   observe(path?: StatusPath): Promise<readonly NodeObservation[]> {
@@ -61,7 +60,7 @@ export class LocalNodes implements ManagedCluster {
       this.nodes.map(async node => {
         const { id, port } = node
         // A paused or stopped node would not respond.
-        const isRunning = processState(this.directory, id) === 'running'
+        const isRunning = (await this.stateOf(id)).state === 'running'
         const status = isRunning ? await fetchStatus(node, statusTimeoutMs, path) : null
         const { state, pid } = await this.stateOf(id)
         const fatalError = state === 'down' ? readFatalError(this.directory, id) : null
@@ -85,7 +84,7 @@ export class LocalNodes implements ManagedCluster {
    */
   async #untilPaused(id: number): Promise<void> {
     const deadlineMs = performance.now() + pauseTimeoutMs
-    while (processState(this.directory, id) === 'running' && performance.now() < deadlineMs)
+    while ((await this.stateOf(id)).state === 'running' && performance.now() < deadlineMs)
       await sleep(5)
   }
 

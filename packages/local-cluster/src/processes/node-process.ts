@@ -28,11 +28,11 @@ if (import.meta.filename.endsWith('.ts')) {
     },
   })
 }
-const { acceptStopRequests } = await import('../platform/process-control.ts')
+const { acceptStopRequests } = await import('@trimaran/runtime/platform/process-control')
 const { runNode } = await import('@trimaran/server/run-node')
 const nodePath = dirname(process.argv[2] ?? '')
 try {
-  await acceptStopRequests(nodePath)
+  await acceptStopRequests(join(nodePath, '.stop-pipe'))
   await runNode({
     configFile: process.argv[2] ?? null,
     overrides: JSON.parse(process.argv[3] ?? '{}') as Record<string, string>,

@@ -1,7 +1,7 @@
-import { rmSync } from 'node:fs'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server'
 import { CliError } from '@trimaran/common/tool'
-import { pauseUnsupportedReason, sendSignal } from '../platform/process-control.ts'
+import { pauseUnsupportedReason, sendSignal } from '@trimaran/runtime/platform/process-control'
+import { removePathSync } from '@trimaran/runtime/platform/busy-files'
 import { fetchStatus } from './node-status.ts'
 import { formatBootstrapServers, readPid, type LocalClusterState } from './state.ts'
 import type { PendingCondition } from './wait-until.ts'
@@ -65,7 +65,7 @@ export class ProcessCluster {
   destroy({ keepsFiles = false } = {}): void {
     this.#killAll()
     process.off('exit', this.#killAll)
-    if (!keepsFiles) rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 })
+    if (!keepsFiles) removePathSync(this.directory, { recursive: true, force: true, maxRetries: 5 })
   }
 
   /** Returns the status of every node that responds, newest metadata first. */

@@ -3,7 +3,7 @@
  * `trimaran cluster up`.
  */
 import { spawn } from 'node:child_process'
-import { closeSync, existsSync, openSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { closeSync, existsSync, openSync, realpathSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -11,8 +11,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { siblingModuleUrl } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
-import { requestStop, sendSignal } from '../platform/process-control.ts'
-import { openLock } from '../platform/process-identity.ts'
+import { requestStop, sendSignal } from '@trimaran/runtime/platform/process-control'
+import { nodeLockFile } from '@trimaran/runtime/platform/process-identity'
+import { openLock } from '@trimaran/runtime/platform/process-lock'
+import { sleepSync } from '@trimaran/runtime/platform/system'
+import { removePathSync } from '@trimaran/runtime/platform/busy-files'
 import { shellEnvironment } from './shell-environment.ts'
 import {
   clearPid,
@@ -20,6 +23,7 @@ import {
   nodeDirectory,
   processState,
   readPid,
+  watchNodeExit,
   writePid,
   type LocalClusterState,
 } from './state.ts'
@@ -78,11 +82,11 @@ function joinArguments(directory: string, { nodes }: LocalClusterState, id: numb
 export function spawnNode(directory: string, state: LocalClusterState, id: number): number {
   // The path identifies the process, so it must not depend on a link that may be removed.
   const directoryOfNode = realpathSync(nodeDirectory(directory, id))
-  rmSync(stoppingFile(directory, id), { force: true })
+  removePathSync(stoppingFile(directory, id), { force: true })
   const log = openSync(logFile(directory, id), 'a')
   let lock: number | null = null
   try {
-    lock = openLock(directoryOfNode)
+    lock = openLock(nodeLockFile(directoryOfNode))
     // The lock vouches for the PID file, which still names the previous process.
     if (lock !== null) clearPid(directory, id)
     const child = spawn(
@@ -119,8 +123,7 @@ export function respawnSync(directory: string, state: LocalClusterState, id: num
   const pid = readPid(directory, id)
   if (pid !== null) sendSignal(pid, 'SIGKILL')
   const deadlineMs = performance.now() + exitSyncTimeoutMs
-  while (processState(directory, id) !== 'down' && performance.now() < deadlineMs)
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10)
+  while (processState(directory, id) !== 'down' && performance.now() < deadlineMs) sleepSync(50)
   spawnNode(directory, state, id)
 }
 
@@ -130,7 +133,8 @@ export async function waitUntilExited(
   timeoutMs: number,
 ): Promise<boolean> {
   const deadlineMs = performance.now() + timeoutMs
-  while (readPid(directory, id) !== null) {
+  const hasExited = watchNodeExit(directory, id)
+  while (!(await hasExited())) {
     if (performance.now() > deadlineMs) return false
     await sleep(20)
   }
@@ -149,7 +153,7 @@ export async function stopNodes(
     ids.map(async id => {
       const pid = readPid(directory, id)
       if (pid === null) return false
-      const isStopping = await requestStop(pid, nodeDirectory(directory, id))
+      const isStopping = await requestStop(pid, stopPipeFile(directory, id))
       if (isStopping && (await waitUntilExited(directory, id, stopTimeoutMs))) return false
       await killNode(directory, id)
       return true
@@ -172,6 +176,9 @@ export async function killNode(directory: string, id: number): Promise<void> {
   )
 }
 
+/** Written by node-process.ts. */
+const stopPipeFile = (directory: string, id: number): string =>
+  join(nodeDirectory(directory, id), '.stop-pipe')
 /** Read by node-process.ts. */
 const stoppingFile = (directory: string, id: number): string =>
   join(nodeDirectory(directory, id), '.cluster-stopping')

@@ -1,14 +1,17 @@
 /** Manages the files that `cluster up --secure` adds to a cluster directory. */
-import { existsSync, lstatSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { existsSync, lstatSync, readFileSync, writeFileSync } from 'node:fs'
+import { basename, join, resolve } from 'node:path'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { aclCodeName, aclOperations, resourceTypes } from '@trimaran/protocol'
 import { parseProperties } from '@trimaran/config/properties-file'
+import { trySymlink } from '@trimaran/runtime/platform/links'
+import { removePathSync } from '@trimaran/runtime/platform/busy-files'
 import { secretFiles, securedSettings, defaultAuthentication } from '../secure/node-settings.ts'
 import { hasSecrets, createSecrets } from '../secure/secrets-directory.ts'
 import { buildAcls, adminUserName, defaultUserNames, defaultUsers } from '../secure/users.ts'
 import {
   clientPropertiesFile,
+  ignoreInGit,
   type LocalClusterState,
   nodeDirectory,
   secretsDirectoryOf,
@@ -30,7 +33,7 @@ export function requireNoSecrets(directory: string): void {
 }
 
 export function removeSecrets(directory: string): void {
-  for (const path of secretPaths(directory)) rmSync(path, { recursive: true, force: true })
+  for (const path of secretPaths(directory)) removePathSync(path, { recursive: true, force: true })
 }
 
 /**
@@ -52,12 +55,7 @@ export function prepareSecurity(
     }
     createSecrets(secrets, defaultUserNames)
   }
-  // Use a symlink so that all secrets stay in one directory, which is private and ignored by git.
-  if (!exists(clientPropertiesFile(directory)))
-    symlinkSync(
-      join(secretsDirectoryOf('.'), `${adminUserName}.properties`),
-      clientPropertiesFile(directory),
-    )
+  if (!exists(clientPropertiesFile(directory))) createClientProperties(directory)
   return new Map([
     ...Object.entries(securedSettings(defaultAuthentication.protocol)),
     ['sasl.enabled.mechanisms', defaultAuthentication.mechanism],
@@ -66,6 +64,15 @@ export function prepareSecurity(
     ['initial.acls', initialAcls()],
     ...parseProperties(readFileSync(join(secrets, secretFiles.users), 'utf8')),
   ])
+}
+
+/** Prefers a symlink, which keeps all secrets in one directory that is private and ignored by git. */
+function createClientProperties(directory: string): void {
+  const target = join(secretsDirectoryOf('.'), `${adminUserName}.properties`)
+  const file = clientPropertiesFile(directory)
+  if (trySymlink(target, file)) return
+  ignoreInGit(directory, basename(file))
+  writeFileSync(file, readFileSync(join(directory, target)), { mode: 0o600, flag: 'wx' })
 }
 
 /** The default users have only ALLOW ACLs with literal patterns. */

@@ -13,7 +13,7 @@ import {
   httpPortOffset,
   logFile,
   nodePortOffset,
-  readPid,
+  watchNodeExit,
   writeState,
   type LocalClusterState,
   type LocalNode,
@@ -118,11 +118,13 @@ async function requireFreePorts(node: LocalNode): Promise<void> {
 /** Waits until every node is unfenced and knows the controller. */
 export async function waitUntilReady(directory: string, state: LocalClusterState): Promise<void> {
   const deadlineMs = performance.now() + readyTimeoutMs
+  const exits = state.nodes.map(({ id }) => ({ id, hasExited: watchNodeExit(directory, id) }))
   // Poll the nodes sequentially and with pauses, because status requests take CPU time from
   // starting nodes.
   for (const node of state.nodes) {
     while (!isReady(await fetchStatus(node))) {
-      await failIfDead(directory, state)
+      for (const { id, hasExited } of exits)
+        if (await hasExited()) await abortStartup(directory, state, id)
       if (performance.now() > deadlineMs) {
         throw new CliError(
           `The cluster did not become ready in ${readyTimeoutMs / 1000} s; see ${logFile(directory, node.id)}.`,
@@ -136,15 +138,17 @@ export async function waitUntilReady(directory: string, state: LocalClusterState
 const isReady = (status: NodeStatus | null): boolean =>
   status !== null && status.controllerId >= 0 && status.broker?.state === 'RUNNING'
 
-async function failIfDead(directory: string, state: LocalClusterState): Promise<void> {
-  const dead = state.nodes.find(node => readPid(directory, node.id) === null)
-  if (dead === undefined) return
-  const logTail = lastLogLines(directory, dead.id, 8)
+async function abortStartup(
+  directory: string,
+  state: LocalClusterState,
+  deadId: number,
+): Promise<never> {
+  const logTail = lastLogLines(directory, deadId, 8)
   await stopNodes(
     directory,
     state.nodes.map(node => node.id),
   )
   throw new CliError(
-    `Node ${dead.id} did not start. Last lines of ${logFile(directory, dead.id)}:\n${logTail}`,
+    `Node ${deadId} did not start. Last lines of ${logFile(directory, deadId)}:\n${logTail}`,
   )
 }

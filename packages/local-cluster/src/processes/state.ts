@@ -3,17 +3,23 @@
  * started by `trimaran cluster up`.
  */
 import {
+  appendFileSync,
   existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
-  renameSync,
   writeFileSync,
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { UsageError } from '@trimaran/common/tool'
 import { decodeTextFile } from '@trimaran/common/text-file'
-import { nodeProcessState, type ProcessState } from '../platform/process-identity.ts'
+import {
+  nodeProcessState,
+  nodeProcessStateAsync,
+  watchExit,
+  type ProcessState,
+} from '@trimaran/runtime/platform/process-identity'
+import { renamePathSync } from '@trimaran/runtime/platform/busy-files'
 
 export type { ProcessState }
 
@@ -111,6 +117,19 @@ function createClusterDirectory(directory: string): void {
   if ((isNew || isDefault) && !existsSync(file)) writeFileSync(file, '*\n')
 }
 
+/** Keeps a file of the cluster directory out of git, even if the user created the directory. */
+export function ignoreInGit(directory: string, name: string): void {
+  const patternsIn = (path: string): string[] => {
+    const file = join(path, '.gitignore')
+    return existsSync(file) ? readFileSync(file, 'utf8').trim().split(/\r?\n/) : []
+  }
+  const ignoresAll = [directory, join(directory, '..')].some(
+    path => patternsIn(path).join() === '*',
+  )
+  if (!ignoresAll && !patternsIn(directory).includes(`/${name}`))
+    appendFileSync(join(directory, '.gitignore'), `\n/${name}\n`)
+}
+
 export function writeState(directory: string, state: LocalClusterState): void {
   createClusterDirectory(directory)
   const temporary = `${stateFile(directory)}.tmp`
@@ -118,7 +137,7 @@ export function writeState(directory: string, state: LocalClusterState): void {
     // The settings may hold passwords.
     mode: state.isSecured === true ? 0o600 : 0o666,
   })
-  renameSync(temporary, stateFile(directory))
+  renamePathSync(temporary, stateFile(directory))
 }
 
 export function requireNode<Node extends { readonly id: number }>(
@@ -159,6 +178,23 @@ export function findProcess(
   const pid = readPidFile(pidFile(directory, id))
   const state = pid === null ? 'down' : nodeProcessState(pid, nodeDirectory(directory, id))
   return { state, pid: state === 'down' ? null : pid }
+}
+
+/** Like `findProcess`, but does not block the event loop. */
+export async function findProcessAsync(
+  directory: string,
+  id: number,
+): Promise<ReturnType<typeof findProcess>> {
+  const pid = readPidFile(pidFile(directory, id))
+  const state =
+    pid === null ? 'down' : await nodeProcessStateAsync(pid, nodeDirectory(directory, id))
+  return { state, pid: state === 'down' ? null : pid }
+}
+
+/** Returns a function that tells whether the node has exited, and is cheap enough to poll. */
+export function watchNodeExit(directory: string, id: number): () => Promise<boolean> {
+  const pid = readPidFile(pidFile(directory, id))
+  return pid === null ? async () => true : watchExit(pid, nodeDirectory(directory, id))
 }
 
 function readPidFile(file: string): number | null {

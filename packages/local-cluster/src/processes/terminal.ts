@@ -1,5 +1,6 @@
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { removePathSync } from '@trimaran/runtime/platform/busy-files'
 
 /**
  * The file with the PID of the foreground `cluster up` process, where Ctrl-C stops the nodes. Once
@@ -12,7 +13,7 @@ export const claimForeground = (directory: string): void =>
   writeFileSync(foregroundPidFile(directory), `${process.pid}\n`)
 
 export const releaseForeground = (directory: string): void =>
-  rmSync(foregroundPidFile(directory), { force: true })
+  removePathSync(foregroundPidFile(directory), { force: true })
 
 export function ownsForeground(directory: string): boolean {
   try {

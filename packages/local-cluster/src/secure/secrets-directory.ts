@@ -2,10 +2,11 @@
  * Generates the secrets of a development cluster of processes or containers: certificates, users
  * and client configs.
  */
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, rmdirSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { formatCredentialForPassword } from '@trimaran/config/initial-users'
+import { removePathSync, renamePathSync } from '@trimaran/runtime/platform/busy-files'
 import { forJava, forLibrdkafka, formatJavaProperties } from './credentials.ts'
 import { loopbackHosts, nodeSubject, secretFiles, defaultAuthentication } from './node-settings.ts'
 import { randomPassword } from './users.ts'
@@ -32,9 +33,11 @@ export function createSecrets(
   try {
     for (const [name, text] of files)
       writeFileSync(join(temporary, name), text, { mode: 0o600, flush: true })
-    renameSync(temporary, path)
+    // Windows cannot rename over an empty directory. This fails if the directory has entries.
+    if (existsSync(path)) rmdirSync(path)
+    renamePathSync(temporary, path)
   } finally {
-    rmSync(temporary, { recursive: true, force: true })
+    removePathSync(temporary, { recursive: true, force: true })
   }
 }
 

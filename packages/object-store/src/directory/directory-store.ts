@@ -11,6 +11,7 @@ import type {
 } from '@trimaran/common/object-store'
 import type { DirectoryStoreConfig } from '@trimaran/config/object-store-config'
 import { syncDirectoryAsyncAt, syncHandle } from '@trimaran/storage/sync-directory'
+import { removePath, renamePath, retryWhileBusy } from '@trimaran/runtime/platform/busy-files'
 import { CallQueue } from '../call-queue.ts'
 import { checkKey, checkPrefix } from '../key-check.ts'
 import { fromFileError, hasCode, unlessMissing } from './file-errors.ts'
@@ -80,7 +81,7 @@ export class DirectoryStore implements ObjectStore {
           await this.#publish(join(lock, name), key)
           return true
         } finally {
-          await unlessMissing(fs.unlink(join(lock, name)))
+          await unlessMissing(retryWhileBusy(() => fs.unlink(join(lock, name))))
           await removeIfEmpty(lock)
         }
       }),
@@ -111,7 +112,7 @@ export class DirectoryStore implements ObjectStore {
 
   delete(key: string): Promise<void> {
     return this.#call('DELETE', key, async () => {
-      await unlessMissing(fs.unlink(this.#pathOf(key)))
+      await unlessMissing(retryWhileBusy(() => fs.unlink(this.#pathOf(key))))
       for (const parent of this.#parentsOf(key)) if (!(await removeIfEmpty(parent))) return
     })
   }
@@ -161,7 +162,7 @@ export class DirectoryStore implements ObjectStore {
   }
 
   async #read(key: string): Promise<StoredObject | null> {
-    const bytes = await unlessMissing(fs.readFile(this.#pathOf(key)))
+    const bytes = await unlessMissing(retryWhileBusy(() => fs.readFile(this.#pathOf(key))))
     if (bytes === null) return null
     return {
       bytes,
@@ -178,7 +179,7 @@ export class DirectoryStore implements ObjectStore {
     for (let attempt = 1; ; attempt++) {
       try {
         if (attempt > 1) for (const parent of parents.toReversed()) await makeDirectory(parent)
-        await fs.rename(staged, this.#pathOf(key))
+        await renamePath(staged, this.#pathOf(key))
         break
       } catch (error) {
         if (!hasCode(error, 'ENOENT') || attempt === publishAttemptsMax) throw error
@@ -195,7 +196,7 @@ export class DirectoryStore implements ObjectStore {
     try {
       return await work(path)
     } catch (error) {
-      await fs.rm(path, { recursive: true, force: true })
+      await removePath(path, { recursive: true, force: true })
       throw error
     }
   }
@@ -206,7 +207,7 @@ export class DirectoryStore implements ObjectStore {
       const path = join(this.#staging, name)
       const stats = await unlessMissing(fs.stat(path))
       if (stats !== null && stats.mtimeMs < Date.now() - stagedAgeMaxMs)
-        await fs.rm(path, { recursive: true, force: true })
+        await removePath(path, { recursive: true, force: true })
     }
   }
 }
@@ -236,7 +237,8 @@ async function removeIfEmpty(directory: string): Promise<boolean> {
     await unlessMissing(fs.rmdir(directory))
     return true
   } catch (error) {
-    if (hasCode(error, 'ENOTEMPTY', 'EEXIST')) return false
+    // Windows cannot remove a directory that is being listed or removed. An empty one is harmless.
+    if (hasCode(error, 'ENOTEMPTY', 'EEXIST', 'EBUSY', 'EPERM')) return false
     throw error
   }
 }
@@ -255,7 +257,7 @@ async function acquireLock(staged: string, lock: string, signal: AbortSignal): P
     if (name === undefined) await removeIfEmpty(lock)
     else if (name !== holder.name) holder = { name, sinceMs: performance.now() }
     else if (performance.now() - holder.sinceMs > lockWaitMs)
-      await unlessMissing(fs.unlink(join(lock, name)))
+      await unlessMissing(retryWhileBusy(() => fs.unlink(join(lock, name))))
     await sleep(lockRetryMs, undefined, { signal })
   }
 }

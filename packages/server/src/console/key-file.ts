@@ -2,9 +2,10 @@
  * The web console's access key. It is stored in the data directory and signs login links, so
  * whoever can read that directory can log in.
  */
-import { readFile, rm, writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { generateSecret } from '@trimaran/security/login-codes'
+import { removePath } from '@trimaran/runtime/platform/busy-files'
 
 export const consoleKeyPath = (dataDirectory: string): string => join(dataDirectory, 'console.key')
 
@@ -27,7 +28,7 @@ export async function ensureConsoleKey(dataDirectory: string): Promise<string> {
   if (storedKey !== null) return storedKey
   const key = generateSecret()
   // `mode` applies only to a newly created file.
-  await rm(consoleKeyPath(dataDirectory), { force: true })
+  await removePath(consoleKeyPath(dataDirectory), { force: true })
   await writeFile(consoleKeyPath(dataDirectory), `${key}\n`, { mode: 0o600, flag: 'wx' })
   return key
 }

@@ -13,6 +13,7 @@ import {
   journalStreamOf,
   journalStreams,
 } from '@trimaran/journal/file-format'
+import { removePath } from '@trimaran/runtime/platform/busy-files'
 import {
   type JournalStore,
   queryPageBytesMax,
@@ -354,7 +355,7 @@ export class JournalFiles implements JournalStore {
     const file = this.#files[stream]
     const numbers = await fileNumbers(this.#directory, stream)
     for (const number of numbers.slice(0, 1 - filesPerStream))
-      await fs.rm(join(this.#directory, fileNameOf(stream, number)), { force: true })
+      await removePath(join(this.#directory, fileNameOf(stream, number)), { force: true })
     Object.assign(file, { number: file.number + 1, sizeBytes: 0, mayBeTorn: false })
   }
 

@@ -5,6 +5,7 @@
 import * as fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { parseFileName } from '@trimaran/journal/file-format'
+import { removePath, renamePath } from '@trimaran/runtime/platform/busy-files'
 import type { StartRecord } from './journal.ts'
 import { isMissing, reserveFileName } from './read-files.ts'
 
@@ -40,9 +41,9 @@ export async function claimJournalDirectory(
   await fs.mkdir(previous, { recursive: true })
   if (names.length > 0)
     for (const name of (await fs.readdir(previous)).filter(isJournalFile))
-      await fs.rm(join(previous, name))
+      await removePath(join(previous, name))
   for (const name of [...names, ownerFileName])
-    await fs.rename(join(journalDirectory, name), join(previous, name))
+    await renamePath(join(journalDirectory, name), join(previous, name))
   return null
 }
 
@@ -61,5 +62,5 @@ async function readOwner(journalDirectory: string): Promise<Partial<JournalOwner
 export async function writeOwner(journalDirectory: string, owner: JournalOwner): Promise<void> {
   const path = join(journalDirectory, ownerFileName)
   await fs.writeFile(`${path}.tmp`, `${JSON.stringify(owner)}\n`, { mode: 0o640 })
-  await fs.rename(`${path}.tmp`, path)
+  await renamePath(`${path}.tmp`, path)
 }

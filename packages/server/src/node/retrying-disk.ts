@@ -43,12 +43,12 @@ export class RetryingDisk implements AsyncDisk {
     return retryAsync(this.#space, () => this.#disk.makeDirectoryAsync(directory))
   }
 
-  rename(from: string, to: string): void {
-    retrySync(this.#space, () => this.#disk.rename(from, to))
+  rename(from: string, to: string, closeFiles?: () => void): void {
+    retrySync(this.#space, () => this.#disk.rename(from, to, closeFiles))
   }
 
-  renameAsync(from: string, to: string): Promise<void> {
-    return retryAsync(this.#space, () => this.#disk.renameAsync(from, to))
+  renameAsync(from: string, to: string, closeFiles?: () => void): Promise<void> {
+    return retryAsync(this.#space, () => this.#disk.renameAsync(from, to, closeFiles))
   }
 
   removeFile(path: string): void {
@@ -64,8 +64,8 @@ export class RetryingDisk implements AsyncDisk {
   }
 
   /** Each attempt rewrites and syncs the entire file. */
-  writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
-    return retryAsync(this.#space, () => this.#disk.writeFileAtomicAsync(path, content))
+  writeFileAtomicAsync(path: string, content: Uint8Array, closeFiles?: () => void): Promise<void> {
+    return retryAsync(this.#space, () => this.#disk.writeFileAtomicAsync(path, content, closeFiles))
   }
 
   removeDirectory(directory: string): Promise<void> {

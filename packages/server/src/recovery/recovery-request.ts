@@ -4,13 +4,14 @@
  * the metadata directory. The command therefore needs the same permissions as for a stopped node,
  * and no network port accepts such a request.
  */
-import { readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { LogEvent } from '@trimaran/common'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import type { ClusterNode } from '../node.ts'
 import { repeat } from '@trimaran/runtime/clock'
+import { removePath, renamePath } from '@trimaran/runtime/platform/busy-files'
 
 interface Request {
   /** Another node's directory, whose metadata log is used instead of this node's (`--from`). */
@@ -35,21 +36,21 @@ const resultPollMs = 50
 
 async function writeAtomically(path: string, value: Request | RecoveryResult): Promise<void> {
   // The command may run as root, so it must not write through a link left by the node's user.
-  await rm(`${path}.tmp`, { force: true })
+  await removePath(`${path}.tmp`, { force: true })
   await writeFile(`${path}.tmp`, JSON.stringify(value), { flag: 'wx' })
-  await rename(`${path}.tmp`, path)
+  await renamePath(`${path}.tmp`, path)
 }
 
 /** Reads and removes the file. If two processes race, one gets null. */
 async function consumeFile<T>(path: string): Promise<T | null> {
   const taken = `${path}.${crypto.randomUUID()}`
   try {
-    await rename(path, taken)
+    await renamePath(path, taken)
     return JSON.parse(await readFile(taken, 'utf8')) as T
   } catch {
     return null
   } finally {
-    await rm(taken, { force: true }).catch(() => {})
+    await removePath(taken, { force: true }).catch(() => {})
   }
 }
 
@@ -62,7 +63,7 @@ export async function requestRecovery(
   from?: string,
 ): Promise<RecoveryResult | null> {
   const [request, response] = [join(directory, requestFile), join(directory, outcomeFile)]
-  await rm(response, { force: true })
+  await removePath(response, { force: true })
   const untilMs = Date.now() + acceptTimeoutMs
   await writeAtomically(request, { from, untilMs })
   while (Date.now() < untilMs + completionTimeoutMs) {

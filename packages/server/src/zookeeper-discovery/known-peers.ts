@@ -1,5 +1,6 @@
-import { readFile, rename, writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { renamePath } from '@trimaran/runtime/platform/busy-files'
 import { decodeRoster, emptyRoster, encodeRoster, type Member } from './roster.ts'
 
 /**
@@ -35,7 +36,7 @@ export class KnownPeers {
     if (members.length < 2 || text === this.#stored) return
     try {
       await writeFile(`${this.#path}.tmp`, text)
-      await rename(`${this.#path}.tmp`, this.#path)
+      await renamePath(`${this.#path}.tmp`, this.#path)
       this.#stored = text
     } catch {
       // The next call retries.

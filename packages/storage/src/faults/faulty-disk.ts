@@ -133,10 +133,10 @@ export class FaultyDisk implements AsyncDisk {
     })
   }
 
-  async renameAsync(from: string, to: string): Promise<void> {
+  async renameAsync(from: string, to: string, closeFiles?: () => void): Promise<void> {
     await this.#faults.delay()
     const replaces = await this.#existsAsync(to)
-    await this.#trackEntryChange(this.#disk.renameAsync(from, to), () =>
+    await this.#trackEntryChange(this.#disk.renameAsync(from, to, closeFiles), () =>
       this.unsynced.renamed(this.#absolutePath(from), this.#absolutePath(to), replaces),
     )
   }
@@ -167,11 +167,15 @@ export class FaultyDisk implements AsyncDisk {
       void Promise.allSettled(changes).then(() => FaultyDisk.whenNoEntryChangeInFlight(disks, use))
   }
 
-  async writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
+  async writeFileAtomicAsync(
+    path: string,
+    content: Uint8Array,
+    closeFiles?: () => void,
+  ): Promise<void> {
     this.#faults.requireSpace('write', path)
     const entryChanges = this.unsynced.unsyncedChangesIn(dirname(this.#absolutePath(path)))
     await this.#faults.delay()
-    await this.#disk.writeFileAtomicAsync(path, content)
+    await this.#disk.writeFileAtomicAsync(path, content, closeFiles)
     this.unsynced.directorySynced(entryChanges)
   }
 
@@ -197,9 +201,9 @@ export class FaultyDisk implements AsyncDisk {
     for (const path of created.toReversed()) this.unsynced.directoryCreated(path)
   }
 
-  rename(from: string, to: string): void {
+  rename(from: string, to: string, closeFiles?: () => void): void {
     const replaces = this.#disk.exists(to)
-    this.#disk.rename(from, to)
+    this.#disk.rename(from, to, closeFiles)
     this.unsynced.renamed(this.#absolutePath(from), this.#absolutePath(to), replaces)
   }
 

@@ -1,6 +1,7 @@
 import * as fs from 'node:fs'
 import { dirname } from 'node:path'
 import type { Random } from '@trimaran/common'
+import { isBusy } from '@trimaran/runtime/platform/busy-files'
 import { isBelow, PathMap } from '../write-behind/path-map.ts'
 
 /** Tracks how much of a file is durable, across renames. */
@@ -125,8 +126,9 @@ export class UnsyncedWrites {
     }
     const survivingCount = random.between(0, this.#entryChanges.length)
     const undone = this.#entryChanges.slice(survivingCount).toReversed()
-    for (const change of undone) undo(change)
-    return { bytes, files, names: undone.length }
+    // Changes become durable in order, so those before one that cannot be undone survive too.
+    const blockedAt = undone.findIndex(change => !tryUndo(change))
+    return { bytes, files, names: blockedAt === -1 ? undone.length : blockedAt }
   }
 }
 
@@ -147,7 +149,14 @@ function discardUnsyncedTail(path: string, durableBytes: number, random: Random)
   return sizeBytes - keptBytes
 }
 
-function undo({ kind, path, from }: EntryChange): void {
-  if (kind === 'created') fs.rmSync(path, { recursive: true, force: true })
-  else if (fs.existsSync(path) && !fs.existsSync(from)) fs.renameSync(path, from)
+/** Returns false if open files prevent it, as they do on NTFS. */
+function tryUndo({ kind, path, from }: EntryChange): boolean {
+  try {
+    if (kind === 'created') fs.rmSync(path, { recursive: true, force: true })
+    else if (fs.existsSync(path) && !fs.existsSync(from)) fs.renameSync(path, from)
+    return true
+  } catch (error) {
+    if (isBusy(error)) return false
+    throw error
+  }
 }

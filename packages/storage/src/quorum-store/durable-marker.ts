@@ -1,5 +1,6 @@
 import * as fs from 'node:fs'
 import { dirname } from 'node:path'
+import { renamePathSync } from '@trimaran/runtime/platform/busy-files'
 import { verifyCrc, corruptionError, withCrc } from './quorum-log-codec.ts'
 import { diskError } from '../disk-errors.ts'
 import { syncDirectoryAt } from '../sync-directory.ts'
@@ -60,7 +61,7 @@ export class DurableMarker {
       this.#fd = fs.openSync(temporary, 'w+')
       fs.writeSync(this.#fd, both, 0, both.length, 0)
       fs.fsyncSync(this.#fd)
-      fs.renameSync(temporary, path)
+      renamePathSync(temporary, path)
       syncDirectoryAt(dirname(path))
     } catch (error) {
       throw diskError('write', path, error)

@@ -14,8 +14,16 @@ export async function loadLevel(
     const [reason] = String(cause instanceof Error ? cause.message : cause).split('\n')
     throw new ClusterError(
       'BAD_CONFIG',
-      `LevelDB, which stores the metadata, cannot be loaded on ${process.platform}-${process.arch} (${reason}). On Arm it has binaries only for macOS and for Linux with glibc: use node:24-slim instead of node:24-alpine`,
+      `LevelDB, which stores the metadata, cannot be loaded on ${process.platform}-${process.arch} (${reason}). ${advice()}`,
       { cause },
     )
   }
+}
+
+function advice(): string {
+  if (process.platform === 'win32' && process.arch === 'arm64')
+    return 'It has no binary for Windows on Arm: install the x64 build of Node.js, which Windows 11 emulates, and reinstall the package, or use WSL or Docker'
+  if (process.platform === 'linux')
+    return 'On Arm, its Linux binaries need glibc: use node:24-slim instead of node:24-alpine'
+  return 'It has binaries for Linux, macOS and x64 Windows: on those, reinstall the package; elsewhere, use Docker'
 }

@@ -1,16 +1,9 @@
-import {
-  copyFileSync,
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-} from 'node:fs'
+import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ClusterError, type Offset } from '@trimaran/common'
 import type { Entry, SnapshotId } from '@trimaran/raft'
+import { removePathSync } from '@trimaran/runtime/platform/busy-files'
 import { type Database, openDatabase, snapshotContent, stateKey } from './level-quorum-store.ts'
 import { loadLevel } from './load-level.ts'
 import { decodeEntry, decodeState, type StoredState } from './quorum-log-codec.ts'
@@ -43,7 +36,7 @@ export async function* readQuorum(directory: string): AsyncGenerator<QuorumItem>
     throw new ClusterError('WRONG_DIRECTORY', `${directory} contains no metadata log`)
   }
   const copy = mkdtempSync(join(tmpdir(), 'trimaran-quorum-'))
-  const removeCopy = (): void => rmSync(copy, { recursive: true, force: true })
+  const removeCopy = (): void => removePathSync(copy, { recursive: true, force: true })
   // Also remove the copy if a signal terminates the process.
   const stop = (signal: NodeJS.Signals): void => {
     removeCopy()
@@ -76,7 +69,7 @@ function copyDatabase(source: string, target: string): void {
   for (let attempt = 1; ; attempt++) {
     const before = manifestVersion(source)
     try {
-      for (const name of readdirSync(target)) rmSync(join(target, name))
+      for (const name of readdirSync(target)) removePathSync(join(target, name))
       for (const name of readdirSync(source)) {
         if (name !== 'LOCK' && !name.startsWith('LOG')) {
           copyFileSync(join(source, name), join(target, name))

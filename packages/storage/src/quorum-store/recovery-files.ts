@@ -9,6 +9,7 @@ import {
 } from '@trimaran/log/formats'
 import type { DurableState, Entry, QuorumWrite, Snapshot } from '@trimaran/raft'
 import type { LeaderEpoch, TopicId } from '@trimaran/common'
+import { removePathSync, renamePathSync } from '@trimaran/runtime/platform/busy-files'
 import { chownContents } from '../chown-contents.ts'
 import { syncDirectoryAt } from '../sync-directory.ts'
 import { replacementDirectoryName } from './replacement-name.ts'
@@ -93,7 +94,7 @@ export async function replaceStore(
 ): Promise<string | null> {
   await requireUnused(directory)
   const stagingDirectory = join(directory, 'recovering')
-  fs.rmSync(stagingDirectory, { recursive: true, force: true })
+  removePathSync(stagingDirectory, { recursive: true, force: true })
   const written = Promise.withResolvers<void>()
   const store = await LevelQuorumStore.open({
     directory: join(stagingDirectory, 'new'),
@@ -104,7 +105,7 @@ export async function replaceStore(
   syncDirectoryAt(join(stagingDirectory, 'new'))
   syncDirectoryAt(stagingDirectory)
   // This rename commits the replacement.
-  fs.renameSync(stagingDirectory, join(directory, replacementDirectoryName))
+  renamePathSync(stagingDirectory, join(directory, replacementDirectoryName))
   syncDirectoryAt(directory)
   return finishReplacement(directory, suffix)
 }

@@ -5,6 +5,7 @@
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError } from '@trimaran/common'
+import { renamePathSync } from '@trimaran/runtime/platform/busy-files'
 import { syncDirectoryAt } from '../sync-directory.ts'
 import { replacementDirectoryName } from './replacement-name.ts'
 
@@ -22,15 +23,16 @@ export function finishReplacement(directory: string, suffix: string): string | n
   }
   for (const name of quorumStoreFileNames) {
     if (!fs.existsSync(join(staged, name))) continue
-    if (fs.existsSync(join(directory, name))) fs.renameSync(join(directory, name), join(work, name))
+    if (fs.existsSync(join(directory, name)))
+      renamePathSync(join(directory, name), join(work, name))
     syncDirectoryAt(work)
-    fs.renameSync(join(staged, name), join(directory, name))
+    renamePathSync(join(staged, name), join(directory, name))
     syncDirectoryAt(directory)
   }
   if (fs.existsSync(staged)) fs.rmdirSync(staged)
   const backup = fs.readdirSync(work).length > 0 ? join(directory, `before-${suffix}`) : null
   if (backup === null) fs.rmdirSync(work)
-  else fs.renameSync(work, backup)
+  else renamePathSync(work, backup)
   syncDirectoryAt(directory)
   return backup
 }

@@ -1,4 +1,5 @@
 import { type AsyncFile, Semaphore } from '@trimaran/common'
+import { isBelow } from './path-map.ts'
 import type { WriteBehindFile } from './write-behind-file.ts'
 
 /**
@@ -37,7 +38,7 @@ export class Descriptors {
   readonly #canReopen: (file: WriteBehindFile) => boolean
   /** Open files without a call in flight, least recently used first. */
   readonly #idle = new Set<WriteBehindFile>()
-  #openCount = 0
+  readonly #open = new Set<WriteBehindFile>()
 
   constructor(countMax: number, canReopen: (file: WriteBehindFile) => boolean, sharesPool = false) {
     const limits = sharesPool ? multiDiskLimits : singleDiskLimits
@@ -56,9 +57,9 @@ export class Descriptors {
   /** Attaches an open descriptor to a file and returns it. */
   attach(file: WriteBehindFile, handle: AsyncFile): AsyncFile {
     file.underlying = handle
-    this.#openCount++
+    this.#open.add(file)
     for (const oldest of this.#idle) {
-      if (this.#openCount <= this.#openCountMax) break
+      if (this.#open.size <= this.#openCountMax) break
       if (this.#canReopen(oldest)) this.close(oldest)
       else this.#idle.delete(oldest)
     }
@@ -85,11 +86,21 @@ export class Descriptors {
     if (--file.callsInFlight === 0 && file.underlying !== null) this.#idle.add(file)
   }
 
+  /**
+   * Closes the files that obstruct a rename on NTFS: the `moved` ones, and those at or below
+   * `paths`. Calls in flight finish first, and the next call reopens the file, as after an eviction.
+   */
+  closeForRename(paths: readonly string[], moved: readonly [string, WriteBehindFile][] = []): void {
+    for (const [, file] of moved) this.close(file)
+    for (const file of this.#open)
+      if (paths.some(path => file.path === path || isBelow(file.path, path))) this.close(file)
+  }
+
   close(file: WriteBehindFile): void {
     if (file.underlying === null) return
     file.underlying.close()
     file.underlying = null
-    this.#openCount--
+    this.#open.delete(file)
     this.#idle.delete(file)
   }
 }

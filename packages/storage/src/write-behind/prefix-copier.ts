@@ -21,7 +21,12 @@ export class PrefixCopier {
    * Durably replaces the file, or leaves it unchanged and rejects like any failed write. Resolves
    * with false if the file has no bytes to remove, because it was shortened externally.
    */
-  async replace(path: string, source: AsyncFile, sizeBytes: number): Promise<boolean> {
+  async replace(
+    path: string,
+    source: AsyncFile,
+    sizeBytes: number,
+    closeSource?: () => void,
+  ): Promise<boolean> {
     const disk = this.#disk
     if ((await source.readAsync(sizeBytes, 1)).length === 0) return false
     // After a crash, log recovery removes files with this suffix.
@@ -30,7 +35,7 @@ export class PrefixCopier {
     try {
       copy = await disk.openAsync(copyPath, { create: true })
       await copyPrefix(source, copy, sizeBytes)
-      await disk.renameAsync(copyPath, path)
+      await disk.renameAsync(copyPath, path, closeSource)
     } catch (err) {
       if (copy !== null) await disk.removeFileAsync(copyPath)
       throw err

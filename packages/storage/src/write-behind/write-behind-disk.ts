@@ -20,6 +20,7 @@ import { DirectoryEntryCache } from './directory-entry-cache.ts'
 import { isBelow, parentOf, PathMap } from './path-map.ts'
 import { PendingEntryChanges } from './pending-entry-changes.ts'
 import type { PrefixCopier } from './prefix-copier.ts'
+import { computeReadRange, concat } from './read-range.ts'
 
 /**
  * A disk that never blocks the event loop. A change is immediately visible to every caller, and is
@@ -166,12 +167,14 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   rename(from: string, to: string): void {
+    let files: [string, WriteBehindFile][] = []
+    const closeFiles = (): void => this.#descriptors.closeForRename([from, to], files)
     if (this.#isWriteBehind) {
       if (!this.exists(from)) throw notFoundError('rename', from)
       this.#knownNames.moved(from, to)
       const moved = this.#pendingEntryChanges.moved(from, to)
       void this.#run('rename', [from, to], async () => {
-        const renamed = this.#disk.renameAsync(from, to)
+        const renamed = this.#disk.renameAsync(from, to, closeFiles)
         try {
           await (to.endsWith(deletedSuffix) ? renamed.catch(this.#tolerateMissing) : renamed)
         } catch (error) {
@@ -184,11 +187,12 @@ export class WriteBehindDisk implements ServingDisk {
         moved()
       })
     } else {
-      this.#disk.rename(from, to)
+      this.#disk.rename(from, to, closeFiles)
       this.#knownNames.moved(from, to)
     }
     this.#files.delete(to)
-    for (const [path, file] of this.#files.take(from)) {
+    files = this.#files.take(from)
+    for (const [path, file] of files) {
       file.path = to + path.slice(from.length)
       this.#files.set(file.path, file)
     }
@@ -286,7 +290,8 @@ export class WriteBehindDisk implements ServingDisk {
     file.append([content], write)
     this.#files.set(path, file)
     void this.#change('replace', file, async () => {
-      await this.#disk.writeFileAtomicAsync(path, content)
+      const closeFiles = (): void => this.#descriptors.closeForRename([path])
+      await this.#disk.writeFileAtomicAsync(path, content, closeFiles)
       file.markWritten(write)
       created()
     })
@@ -368,7 +373,8 @@ export class WriteBehindDisk implements ServingDisk {
     file.truncate(sizeBytes)
     const replace = async (path: string): Promise<void> => {
       const source = await this.#openAsync(file, path)
-      if (await this.#copier?.replace(path, source, sizeBytes)) this.#descriptors.close(file)
+      const closeSource = (): void => this.#descriptors.close(file)
+      if (await this.#copier?.replace(path, source, sizeBytes, closeSource)) closeSource()
       else await source.truncateAsync(sizeBytes)
     }
     void this.#change('truncate', file, replace, this.#descriptors.copies)
@@ -572,23 +578,3 @@ export class WriteBehindDisk implements ServingDisk {
 
 const notFoundError = (action: string, path: string): ClusterError =>
   new ClusterError('DISK_FAILED', `${action} ${path}: no such file or directory`)
-
-/**
- * Returns the range to read. The bytes before `writtenEnd` are in the file, and the rest are in
- * memory.
- */
-function computeReadRange(
-  file: WriteBehindFile,
-  position: number,
-  lengthBytes: number,
-): { readonly end: number; readonly writtenEnd: number } {
-  const end = Math.max(position, Math.min(position + lengthBytes, file.sizeBytes))
-  return { end, writtenEnd: Math.min(end, file.writtenBytes) }
-}
-
-function concat(first: Uint8Array, second: Uint8Array): Uint8Array {
-  const both = new Uint8Array(first.length + second.length)
-  both.set(first)
-  both.set(second, first.length)
-  return both
-}

@@ -2,11 +2,11 @@
  * Injects log directory failures into the nodes of a test cluster. It is imported only if the nodes
  * have several log directories.
  */
-import { rmSync } from 'node:fs'
 import { must, type NodeId, type Random, randomUuid, type Uuid } from '@trimaran/common'
 import { injectedIoError, withIoErrors } from '@trimaran/server/failing-disk'
 import type { NodeStorage } from '@trimaran/server/node-host'
 import type { MemoryStorage } from '@trimaran/server/node-storage'
+import { removePath } from '@trimaran/runtime/platform/busy-files'
 import { formatValue } from '../warnings.ts'
 import type { Admin } from './admin.ts'
 import { badConfig } from './arguments.ts'
@@ -75,7 +75,7 @@ export class LogDirFaults {
   async open(openStorage: () => Promise<NodeStorage>): Promise<NodeStorage> {
     for (const path of this.#pathsToReplace) {
       this.replacedIds.push(must(this.#idsByPath.get(path), 'the directory was never opened'))
-      if (this.#memory === null) rmSync(path, { recursive: true, force: true })
+      if (this.#memory === null) await removePath(path, { recursive: true, force: true })
       else this.#memory.formatLogDir(path, randomUuid(this.#random))
     }
     this.#pathsToReplace.clear()

@@ -1,6 +1,6 @@
-/** Stops, kills and pauses a process that `nodeProcessState` has identified as a node. */
+/** Stops, kills and pauses a process that has been identified as a node (process-identity.ts). */
 import { CliError } from '@trimaran/common/tool'
-import { errorCodeOf, isWindows } from './process-identity.ts'
+import { errorCodeOf, isWindows } from './system.ts'
 
 /** Returns the reason why this platform cannot pause a process, or null if it can. */
 export const pauseUnsupportedReason = (): string | null =>
@@ -20,10 +20,10 @@ export function sendSignal(pid: number, name: NodeJS.Signals): void {
 }
 
 /** Starts a controlled shutdown. Resolves with false if the node can only be killed. */
-export async function requestStop(pid: number, nodePath: string): Promise<boolean> {
+export async function requestStop(pid: number, pipeIdFile: string): Promise<boolean> {
   if (isWindows()) {
     const { sendStop } = await import('./stop-pipe.ts')
-    return sendStop(pid, nodePath).catch((error: unknown) => {
+    return sendStop(pid, pipeIdFile).catch((error: unknown) => {
       throw explainDenial(error, pid)
     })
   }
@@ -33,9 +33,9 @@ export async function requestStop(pid: number, nodePath: string): Promise<boolea
   return true
 }
 
-/** Called in a node's process, so that `requestStop` can reach it. */
-export async function acceptStopRequests(nodePath: string): Promise<void> {
-  if (isWindows()) await (await import('./stop-pipe.ts')).listenForStop(nodePath)
+/** Called in a node's process, so that `requestStop` can reach it through the same file. */
+export async function acceptStopRequests(pipeIdFile: string): Promise<void> {
+  if (isWindows()) await (await import('./stop-pipe.ts')).listenForStop(pipeIdFile)
 }
 
 const explainDenial = (error: unknown, pid: number): unknown =>

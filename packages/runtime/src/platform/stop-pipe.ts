@@ -7,14 +7,13 @@
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
-import { join } from 'node:path'
+import { raiseSigterm } from './interrupts.ts'
 
-/** Holds the random part of the pipe's name, so that no other user can create the pipe first. */
-const pipeIdFile = (nodePath: string): string => join(nodePath, '.stop-pipe')
+/** The ID is random, so that no other user can create the pipe first. */
 const pipePath = (pid: number, id: string): string => `\\\\.\\pipe\\trimaran-${pid}-${id}`
 
 /** Makes this process handle a stop request like SIGTERM. */
-export async function listenForStop(nodePath: string): Promise<void> {
+export async function listenForStop(pipeIdFile: string): Promise<void> {
   const id = crypto.randomUUID()
   const server = createServer(socket => {
     // A failed connection is not a request, and must not stop the node.
@@ -22,17 +21,17 @@ export async function listenForStop(nodePath: string): Promise<void> {
     socket.unref().once('data', () => {
       socket.destroy()
       // The node has opened nothing before it installs its handler.
-      if (!process.emit('SIGTERM', 'SIGTERM')) process.exit(143)
+      raiseSigterm()
     })
   })
   await once(server.listen(pipePath(process.pid, id)).unref(), 'listening')
-  writeFileSync(pipeIdFile(nodePath), id, { mode: 0o600 })
+  writeFileSync(pipeIdFile, id, { mode: 0o600 })
 }
 
 /** Resolves with false if the node has no pipe, because it has just started or is too old. */
-export async function sendStop(pid: number, nodePath: string): Promise<boolean> {
+export async function sendStop(pid: number, pipeIdFile: string): Promise<boolean> {
   try {
-    const id = readFileSync(pipeIdFile(nodePath), 'utf8')
+    const id = readFileSync(pipeIdFile, 'utf8')
     if (!/^[\da-f-]{36}$/.test(id)) return false
     const socket = connect(pipePath(pid, id))
     await once(socket, 'connect')
