@@ -110,8 +110,11 @@ test('cluster up names the container that holds its port', async () => {
 })
 
 test('without a Docker client or engine, no containers are found and no error is printed', async () => {
-  const noEngine = `console.error('Cannot connect to the Docker daemon'); process.exit(1)`
-  for (const docker of [new FakeDocker(scratch), new FakeDocker(scratch).does(noEngine)]) {
+  const withoutEngine = [
+    'Cannot connect to the Docker daemon',
+    'error during connect: open //./pipe/dockerDesktopLinuxEngine: The system cannot find the file',
+  ].map(message => new FakeDocker(scratch).does(`console.error('${message}'); process.exit(1)`))
+  for (const docker of [new FakeDocker(scratch), ...withoutEngine]) {
     const { code, stderr } = await docker.trimaran('cluster status')
     expect([code, stderr]).toEqual([
       2,

@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process'
 import * as fs from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { LogSink } from '../src/log-sink.ts'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 
@@ -25,6 +26,30 @@ test('a file is rotated at its size limit, counting what an earlier process wrot
   const numbersIn = file => fs.readFileSync(file, 'utf8').trimEnd().split('\n').map(Number)
   expect(numbersIn(`${path}.1`)).toEqual([11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21])
   expect(numbersIn(path)).toEqual([22, 23, 24, 25])
+})
+
+test('a file is rotated even if its descriptor cannot truncate it, as on Windows', async () => {
+  const ftruncate = vi.spyOn(process.getBuiltinModule('node:fs'), 'ftruncate')
+  ftruncate.mockImplementation((_fd, _size, done) => done(new Error('EPERM')))
+  syncBuiltinESMExports()
+  onTestFinished(() => {
+    ftruncate.mockRestore()
+    syncBuiltinESMExports()
+  })
+  const path = join(scratch, 'append-only.log')
+  const sink = new LogSink({
+    descriptor: fs.openSync(path, 'a'),
+    path,
+    droppedLine,
+    fileBytesMax: 150,
+  })
+  for (const number of [1, 2, 3]) {
+    sink.write(line(number))
+    await sink.drained()
+  }
+  expect(ftruncate).toHaveBeenCalledOnce()
+  expect(fs.readFileSync(`${path}.1`, 'utf8')).toBe(line(1) + line(2))
+  expect(fs.readFileSync(path, 'utf8')).toBe(line(3))
 })
 
 test('a different file at the same path is not rotated', async () => {

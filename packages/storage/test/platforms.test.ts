@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { syncDirectoryAsyncAt, syncDirectoryAt } from '../src/sync-directory.ts'
 import { loadLevel } from '../src/quorum-store/load-level.ts'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
@@ -17,7 +17,13 @@ test('on Windows a directory is not opened for a sync', async () => {
   await syncDirectoryAsyncAt(missing)
 })
 
-test('a platform without a LevelDB binary gets an error with a suggested fix', async () => {
+test.for([
+  ['linux', 'node:24-slim'],
+  ['win32', 'x64 build of Node.js'],
+])('on %s-arm64, a missing LevelDB binary gets a suggested fix', async ([platform, advice]) => {
+  onTestFinished(() => void vi.restoreAllMocks())
+  vi.spyOn(process, 'platform', 'get').mockReturnValue(platform)
+  vi.spyOn(process, 'arch', 'get').mockReturnValue('arm64')
   const load = () => Promise.reject(new Error('Error relocating classic-level.armv8.node\nmore'))
-  await expect(loadLevel(load)).rejects.toThrow(/^LevelDB.*Error relocating.*node:24-slim/)
+  await expect(loadLevel(load)).rejects.toThrow(new RegExp(`^LevelDB.*Error relocating.*${advice}`))
 })

@@ -5,7 +5,11 @@ import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { nodeProcessState } from '@trimaran/runtime/platform/process-identity'
+import {
+  nodeProcessState,
+  nodeProcessStateAsync,
+  watchExit,
+} from '../src/platform/process-identity.ts'
 
 let scratch: string
 let nodePath: string
@@ -50,11 +54,12 @@ describe.each(['/proc', 'ps'])('with %s', source => {
   test('a node is identified by its arguments alone, as earlier releases require', async () => {
     const pid = await start([...nodeArguments(nodePath), '{"controller.quorum.voters":""}'])
     expect(nodeProcessState(pid, nodePath)).toBe('running')
+    expect(await nodeProcessStateAsync(pid, nodePath)).toBe('running')
   })
 
   test('a symbolic link on either side leads to the same node', async () => {
     const link = join(scratch, 'link')
-    fs.symlinkSync(nodePath, link)
+    fs.symlinkSync(nodePath, link, 'junction')
     expect(nodeProcessState(await start(nodeArguments(link)), nodePath)).toBe('running')
     expect(nodeProcessState(await start(nodeArguments(nodePath)), link)).toBe('running')
   })
@@ -83,6 +88,7 @@ test('a process that cannot be inspected is an error, not a stopped node', async
   hideProc()
   vi.stubEnv('PATH', scratch)
   expect(() => nodeProcessState(pid, nodePath)).toThrow(/Cannot tell whether process \d+ is a node/)
+  await expect(nodeProcessStateAsync(pid, nodePath)).rejects.toThrow('Cannot tell whether')
 })
 
 test('on Windows without a held lock, the quoted command line identifies the node', async () => {
@@ -98,4 +104,15 @@ test('on Windows without a held lock, the quoted command line identifies the nod
   expect(stateWith(`${quoted}\r\n`)).toBe('running')
   expect(stateWith('notepad.exe\r\n')).toBe('down')
   expect(stateWith('')).toBe('down')
+})
+
+test('without /proc, polling for an exit rarely runs a program, and never blocks on one', async () => {
+  const pid = await start([])
+  hideProc()
+  const children = process.getBuiltinModule('node:child_process')
+  const [blocking, queries] = [vi.spyOn(children, 'spawnSync'), vi.spyOn(children, 'execFile')]
+  // The PID stays in use, so only an inspection can show that it is not the node's.
+  await expect.poll(watchExit(pid, nodePath), { interval: 5, timeout: 20_000 }).toBe(true)
+  expect(blocking).not.toHaveBeenCalled()
+  expect(queries).toHaveBeenCalledOnce()
 })
