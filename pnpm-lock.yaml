@@ -291,6 +291,9 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@trimaran/runtime':
+        specifier: workspace:*
+        version: link:../runtime
       '@trimaran/server':
         specifier: workspace:*
         version: link:../server
@@ -691,6 +694,9 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@trimaran/runtime':
+        specifier: workspace:*
+        version: link:../runtime
       '@trimaran/security':
         specifier: workspace:*
         version: link:../security

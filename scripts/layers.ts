@@ -105,10 +105,11 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'diagnostics',
     'metadata',
     'protocol',
+    'runtime',
     'security',
     'server',
   ],
-  chaos: ['admin', 'client', 'common', 'console', 'local-cluster', 'protocol', 'server'],
+  chaos: ['admin', 'client', 'common', 'console', 'local-cluster', 'protocol', 'runtime', 'server'],
   'kafka-scripts': [
     'admin',
     'client',

@@ -1,6 +1,6 @@
 import * as fs from 'node:fs'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { allocatePorts } from '../support/ports.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { installed, until } from '../support/run.ts'
 import { cli, projectUnderWine, projectWithoutProc } from './user-project.ts'
 import { wine } from './wine.ts'
@@ -46,7 +46,12 @@ function commonTests(scriptPath) {
 
   test('Ctrl-C stops a secured cluster that is still starting, even if npm repeats it', async () => {
     const up = project.start(cli, ...`cluster up --secure --nodes 1 --dir s -p ${port}`.split(' '))
-    await until('the node is spawned', () => fs.existsSync(project.path('s/node-1/node.pid')))
+    // Wine hangs if a Unix signal interrupts the creation of a process.
+    const pidFile = 's/node-1/node.pid'
+    await until(
+      'the node is spawned',
+      () => fs.existsSync(project.path(pidFile)) && read(pidFile) !== '',
+    )
     process.kill(up.pid, 'SIGINT')
     setTimeout(() => process.kill(up.pid, 'SIGINT'), 20)
     expect(await up.exitCode, up.output()).toBe(0)
