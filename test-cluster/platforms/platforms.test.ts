@@ -54,8 +54,10 @@ function commonTests(scriptPath) {
     )
     process.kill(up.pid, 'SIGINT')
     setTimeout(() => process.kill(up.pid, 'SIGINT'), 20)
-    expect(await up.exitCode, up.output()).toBe(0)
-    expect(up.output()).toContain('Stopped cleanly.')
+    expect([await up.exitCode, up.output()]).toEqual([
+      0,
+      expect.stringContaining('Stopped cleanly.'),
+    ])
     expect(read('s/client.properties')).toBe(read('s/secrets/admin.properties'))
   })
 
@@ -106,8 +108,7 @@ describe.runIf(hasWine)('under Wine', { timeout: 120_000 }, () => {
     const directories = () => fs.globSync('tmp/trimaran-lab-*', { cwd: project.directory })
     expect(directories()).toHaveLength(1)
     process.kill(lab.pid, 'SIGINT')
-    expect(await lab.exitCode, lab.output()).toBe(0)
-    expect(lab.output()).toContain(' 0 lost')
+    expect([await lab.exitCode, lab.output()]).toEqual([0, expect.stringContaining(' 0 lost')])
     expect(directories()).toEqual([])
   })
 

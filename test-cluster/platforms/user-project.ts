@@ -122,7 +122,7 @@ export function projectUnderWine(): UserProject {
 /** The user and group `nobody`. */
 const unprivilegedId = 65_534
 
-/** Never runs as root. Everything is copied, because that user may be unable to read the checkout. */
+/** Never runs as root. Everything is copied, because that user may lack access to the checkout. */
 export function projectWithoutProc(): UserProject {
   const directory = fs.mkdtempSync(join(tmpdir(), namePrefix))
   const bin = join(directory, 'bin')

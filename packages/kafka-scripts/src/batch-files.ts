@@ -19,8 +19,8 @@ export function writeBatchFiles(
 }
 
 /**
- * cmd.exe reads a batch file in the console's code page, so the file must be ASCII. Trimaran's path,
- * which often contains the user's name, is therefore in the launcher.
+ * cmd.exe reads a batch file in the console's code page, so the file must be ASCII. Trimaran's
+ * path, which often contains the user's name, is therefore in the launcher.
  */
 function batchFile(name: string, launcherPath: string): string {
   const node = /^[ -~]+$/.test(process.execPath) ? process.execPath.replaceAll('%', '%%') : 'node'

@@ -3,11 +3,10 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { retryWhileBusy, retryWhileBusySync } from '../src/platform/busy-files.ts'
 
-const failing = (code, count) =>
-  vi.fn(() => {
-    if (count-- > 0) throw Object.assign(new Error(code), { code })
-    return 'done'
-  })
+const failing = (code, count) => () => {
+  if (count-- > 0) throw Object.assign(new Error(code), { code })
+  return 'done'
+}
 
 test.for(['EPERM', 'EBUSY'])('%s is retried', async code => {
   expect(await retryWhileBusy(failing(code, 2))).toBe('done')

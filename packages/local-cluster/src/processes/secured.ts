@@ -66,7 +66,7 @@ export function prepareSecurity(
   ])
 }
 
-/** Prefers a symlink, which keeps all secrets in one directory that is private and ignored by git. */
+/** Prefers a symlink, which keeps all secrets in one private directory that git ignores. */
 function createClientProperties(directory: string): void {
   const target = join(secretsDirectoryOf('.'), `${adminUserName}.properties`)
   const file = clientPropertiesFile(directory)

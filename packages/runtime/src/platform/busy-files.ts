@@ -1,7 +1,7 @@
 /**
  * Renames and deletes files that may be open. NTFS can neither replace an open file nor rename a
  * directory that contains one, and virus scanners and indexers open new files for a moment. The
- * retries apply on every platform, because WSL, Docker Desktop and SMB mounts expose the same rules.
+ * retries apply on every platform, because WSL, Docker Desktop and SMB mounts have the same rules.
  */
 import * as fs from 'node:fs'
 import { realTimers } from '../real-timers.ts'

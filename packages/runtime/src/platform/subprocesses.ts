@@ -9,7 +9,7 @@ import { isWindows, windowsDirectory } from './system.ts'
 
 /**
  * Returns the options that keep Ctrl-C from reaching a child whose output is piped. On Windows the
- * child gets a hidden console. A detached one has none, so each of its children would open a window.
+ * child gets a hidden console. A detached one has none, so its children would open windows.
  */
 export const ownProcessGroup = (): Pick<SpawnOptions, 'detached' | 'windowsHide'> =>
   isWindows() ? { windowsHide: true } : { detached: true }

@@ -88,7 +88,7 @@ export class Descriptors {
 
   /**
    * Closes the files that obstruct a rename on NTFS: the `moved` ones, and those at or below
-   * `paths`. Calls in flight finish first, and the next call reopens the file, as after an eviction.
+   * `paths`. Calls in flight finish first, and the next call reopens the file, as after eviction.
    */
   closeForRename(paths: readonly string[], moved: readonly [string, WriteBehindFile][] = []): void {
     for (const [, file] of moved) this.close(file)
