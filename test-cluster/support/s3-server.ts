@@ -1,27 +1,17 @@
-import { spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { type ChildProcess, spawn } from 'node:child_process'
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { assert, must } from '@trimaran/common'
-import type { Settings } from './cli-cluster.ts'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { allocatePorts } from '@trimaran/test-support/ports'
-import { runOk } from './run.ts'
+import type { Settings } from './cli-cluster.ts'
+import { isOnPath, s3Account, s3Programs } from './s3-programs.ts'
 
-/**
- * The path of a script with these commands, each of which also takes `--dir DIRECTORY`:
- *
- * - `up --port PORT --server minio|seaweedfs` starts a server with one bucket on 127.0.0.1.
- * - `env` prints `export NAME=VALUE` for the variables that `S3Server.start` reads.
- * - `pause` and `resume` suspend and continue the server's process.
- * - `down` stops it.
- */
-const script = process.env['TRIMARAN_S3'] ?? ''
-export const hasS3Server = script !== ''
+export const hasS3Server = Object.values(s3Programs).every(isOnPath)
 
 export const s3ServerKinds = ['minio', 'seaweedfs'] as const
 
-/** The script may have to install the server first. */
-const startTimeoutMs = 300_000
+const startTimeoutMs = 120_000
 
 export interface S3Access {
   readonly endpoint: string
@@ -46,46 +36,79 @@ export const s3Settings = (access: S3Access, keyPrefix = 'test/'): Settings => (
 /** A real S3 server in a temporary directory. It stops when this process exits, at the latest. */
 export class S3Server {
   readonly access: S3Access
-  /** Stops the server and deletes its objects. */
-  readonly stop: () => void
-  readonly #directory: string
+  readonly #directory = mkdtempSync(join(tmpdir(), 'trimaran-s3-'))
+  readonly #logFile = join(this.#directory, 'server.log')
+  readonly #child: ChildProcess
 
-  private constructor(directory: string, access: S3Access, stop: () => void) {
-    this.#directory = directory
-    this.access = access
-    this.stop = stop
+  private constructor(kind: keyof typeof s3Programs, port: number) {
+    const { command, args, env } = s3Programs[kind]
+    const cwd = this.#directory
+    const log = openSync(this.#logFile, 'a')
+    this.access = { ...s3Account, endpoint: `http://127.0.0.1:${port}` }
+    this.#child = spawn(command, args(port), {
+      cwd,
+      // The developer's own cloud credentials must not reach the server.
+      env: { ...env, PATH: process.env['PATH'], HOME: cwd, AWS_EC2_METADATA_DISABLED: 'true' },
+      stdio: ['ignore', log, log],
+    })
+    closeSync(log)
+    this.#child.unref()
+    process.on('exit', this.stop)
   }
 
-  static async start(kind: (typeof s3ServerKinds)[number]): Promise<S3Server> {
-    const directory = mkdtempSync(join(tmpdir(), 'trimaran-s3-'))
-    const stop = (): void => {
-      process.off('exit', stop)
-      spawnSync(script, ['down', '--dir', directory], { stdio: 'inherit' })
-      rmSync(directory, { recursive: true, force: true })
+  static async start(kind: keyof typeof s3Programs): Promise<S3Server> {
+    const server = new S3Server(kind, await allocatePorts())
+    const deadlineMs = performance.now() + startTimeoutMs
+    for (;;) {
+      try {
+        await prepareBucket(server.access)
+        return server
+      } catch (cause) {
+        if (server.#child.exitCode !== null || performance.now() > deadlineMs) {
+          const log = readFileSync(server.#logFile, 'utf8').slice(-2000)
+          server.stop()
+          throw new Error(`${kind} did not start:\n${log}`, { cause })
+        }
+        await sleep(250)
+      }
     }
-    process.on('exit', stop)
-    const options = ['--dir', directory, '--port', String(await allocatePorts()), '--server', kind]
-    await runOk(script, ['up', ...options], { timeoutMs: startTimeoutMs })
-    const { stdout } = await runOk(script, ['env', '--dir', directory])
-    const read = (name: string): string =>
-      must(new RegExp(`^export ${name}=(.+)$`, 'm').exec(stdout)?.[1], `${name} is exported`)
-    const access = {
-      endpoint: read('AWS_ENDPOINT_URL'),
-      region: read('AWS_REGION'),
-      bucket: read('S3_BUCKET'),
-      accessKeyId: read('AWS_ACCESS_KEY_ID'),
-      secretAccessKey: read('AWS_SECRET_ACCESS_KEY'),
-    }
-    assert(new URL(access.endpoint).hostname === '127.0.0.1', 'the S3 server must use loopback')
-    return new S3Server(directory, access, stop)
+  }
+
+  /** Stops the server and deletes its objects. */
+  readonly stop = (): void => {
+    process.off('exit', this.stop)
+    this.#child.kill('SIGKILL')
+    rmSync(this.#directory, { recursive: true, force: true, maxRetries: 5 })
   }
 
   /** Connections are still accepted, and their requests may take effect after `resume`. */
   async pause(): Promise<void> {
-    await runOk(script, ['pause', '--dir', this.#directory])
+    this.#child.kill('SIGSTOP')
   }
 
   async resume(): Promise<void> {
-    await runOk(script, ['resume', '--dir', this.#directory])
+    this.#child.kill('SIGCONT')
+  }
+}
+
+/** SeaweedFS creates buckets before it can store objects, so readiness requires a write. */
+async function prepareBucket({ endpoint, region, bucket, ...credentials }: S3Access) {
+  const { S3 } = await import('@aws-sdk/client-s3')
+  const client = new S3({
+    endpoint,
+    region,
+    credentials,
+    forcePathStyle: true,
+    defaultsMode: 'standard',
+  })
+  const options = { abortSignal: AbortSignal.timeout(10_000) }
+  const probe = { Bucket: bucket, Key: 'probe' }
+  try {
+    const { Buckets = [] } = await client.listBuckets({}, options)
+    if (Buckets.length === 0) await client.createBucket({ Bucket: bucket }, options)
+    await client.putObject({ ...probe, Body: 'probe' }, options)
+    await client.deleteObject(probe, options)
+  } finally {
+    client.destroy()
   }
 }

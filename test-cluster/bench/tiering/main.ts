@@ -15,7 +15,7 @@ import { type Comparison, log, TieringRun } from './tiering-run.ts'
 const lastCommitWithoutTiering = '7a8632dd'
 const allNames = [...measurements.keys()].join()
 
-const usage = `Benchmarks tiered storage. Requires Linux, Go, TRIMARAN_S3 and 25 GB of disk space.
+const usage = `Benchmarks tiered storage. Requires Linux, Go, minio, weed and 25 GB of disk space.
 
   npm run bench -- --tiering [options]
 
@@ -53,7 +53,7 @@ function resolveFlags(flags: ReturnType<typeof parseFlags>) {
   const release = names.includes('off') ? findRelease(flags.release) : null
   if (names.includes('off') && release === null)
     throw new UsageError(`--release ${flags.release} is neither a commit nor a checkout.`)
-  if (!hasS3Server) throw new UsageError('--tiering requires TRIMARAN_S3; see CONTRIBUTING.md.')
+  if (!hasS3Server) throw new UsageError('--tiering requires minio and weed; see CONTRIBUTING.md.')
   return { names, kind, release }
 }
 
