@@ -8,6 +8,7 @@ import {
   type TestRun,
   testRunVariable,
 } from './scripts/tiers/projects.ts'
+import { requirementTags } from './scripts/tiers/requirements.ts'
 
 const tier = process.env['TRIMARAN_TIER'] ?? ''
 const runFile = process.env[testRunVariable]
@@ -22,13 +23,31 @@ const projects: Record<string, Patterns> =
 const hasTimeBudget = ['test', 'ci'].includes(tier)
 const nativeSources = hasTimeBudget ? [/\/packages\/(?!web\/)[^/]+\/src\//] : []
 
-/** These take minutes. Started late, they would leave the other workers idle. */
-const longFiles = /\/(install\/package|upgrade\/rolling-upgrade)\./
+/**
+ * These take minutes. Started late, they would leave the other workers idle. The Compose test must
+ * also finish early, because a command that names no cluster can discover its containers.
+ */
+const longFiles = [
+  '/install/package.',
+  '/chaos/compose.',
+  '/install/',
+  '/rolling-upgrade.',
+  '/upgrade/',
+]
+
+/**
+ * The other cluster tests run folder by folder, so that each has the same kind of load beside it in
+ * every run. Within a folder, and among package tests, vitest's order puts long files first.
+ */
+function sortKey({ moduleId }: TestSpecification): string {
+  const rank = longFiles.findIndex(part => moduleId.includes(part))
+  if (rank !== -1) return `0${rank}`
+  return `1${/\/test-cluster\/([^/]+)/.exec(moduleId)?.[1] ?? ''}`
+}
 
 class LongFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification): number => (longFiles.test(moduleId) ? 0 : 1)
-    return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b))
+    return (await super.sort(files)).toSorted((a, b) => sortKey(a).localeCompare(sortKey(b)))
   }
 }
 
@@ -39,6 +58,7 @@ export default defineConfig({
       extends: true,
       test: { name, include, exclude: [...defaultExclude, ...exclude] },
     })),
+    tags: requirementTags(),
     isolate: run?.isolate ?? true,
     env: {
       // The developer's own CLI context must not point the tests at a real cluster.

@@ -1,5 +1,5 @@
 /** Checks the width and opening words of comments, and that referenced files exist. */
-import { dirname, join } from 'node:path'
+import { dirname, join } from 'node:path/posix'
 
 export interface TidyFile {
   readonly path: string

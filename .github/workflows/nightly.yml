@@ -16,7 +16,7 @@ jobs:
       fail-fast: false
       matrix:
         # Not run here: kubernetes and wire need external tools (see CONTRIBUTING.md), and bench and
-        # more-bench need a dedicated machine. The tiering stage skips its tests of real S3 servers.
+        # more-bench need a dedicated machine.
         stages:
           - mutations
           - coverage-points group-seeds acls scale application-bugs
@@ -36,6 +36,12 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/setup
+      # .ci/run uses it to install MinIO, SeaweedFS and librdkafka.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Install protoc
+        run: sudo apt-get install -y -qq protobuf-compiler libprotobuf-dev
       - name: Install MariaDB for the Canal test
         if: contains(matrix.stages, 'on-top')
         run: sudo apt-get install -y -qq mariadb-server-core mariadb-client-core

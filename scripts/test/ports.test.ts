@@ -10,7 +10,7 @@ const rangesOf = first => [0, 1000, 2000, 3300].map(offset => first + offset)
 test('allocations do not overlap, within a process or across processes', async () => {
   const own = await Promise.all(Array.from({ length: 4 }, allocatePorts))
   const helper = new URL('../../test-support/src/ports.ts', import.meta.url)
-  const script = `const { allocatePorts } = await import('${helper}')
+  const script = `const { allocatePorts } = await import(${JSON.stringify(helper)})
     console.log(JSON.stringify(await Promise.all(Array.from({ length: 8 }, allocatePorts))))`
   const { stdout } = await promisify(execFile)(process.execPath, ['-e', script])
   const ranges = [...own, ...JSON.parse(stdout)].flatMap(rangesOf)

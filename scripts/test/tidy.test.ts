@@ -8,6 +8,7 @@ import { importedPackages, importViolations, layerViolations } from '../check-la
 import { layers, mayImport } from '../layers.ts'
 import { manifestIn, manifestProblems } from '../package/manifest.ts'
 import { checkFile, listRepositoryFiles, tidyProblems } from '../tidy.ts'
+import { toNodeArguments } from '../tiers/run-stage.ts'
 import { checkReferences } from '../tidy-prose.ts'
 import { checkIsSource } from '../tidy-sources.ts'
 
@@ -163,8 +164,8 @@ test.each([
   const write = (name: string, text: string) => writeFileSync(join(directory, name), text)
   write('a.ts', "import { B } from './b.ts'\nexport class A extends B {}")
   write('b.ts', `${keyword} { A } from './a.ts'\nexport class B { a?: A }`)
-  const linter = join(root, 'node_modules/.bin/oxlint')
-  const { status, stdout } = spawnSync(linter, ['--quiet', '-c', join(root, '.oxlintrc.json')], {
+  const args = toNodeArguments('oxlint', ['--quiet', '-c', join(root, '.oxlintrc.json')])
+  const { status, stdout } = spawnSync(process.execPath, args, {
     cwd: directory,
   })
   rmSync(directory, { recursive: true })

@@ -121,30 +121,30 @@ test('the extra report lists hook failures and tests that are close to their tim
   spawnSync(process.execPath, toNodeArguments('vitest', args), { cwd: directory, env })
   expect(JSON.parse(readFileSync(report, 'utf8'))).toEqual({
     errors: [expect.stringContaining('on purpose')],
+    files: [{ name: 'sample.test.js', ms: expect.toSatisfy(ms => ms > 1000) }],
     nearTimeout: [expect.stringMatching(/^sample.test.js: slow > test \(\d+ of 2 s\)$/)],
   })
 })
 
-test('a failure in an earlier tier fails a run that shares its tally', () => {
+test.each([
+  ['failures', [], 1, '7 passed, 1 failed, 0 skipped'],
+  ['skipped', [], 0, '7 passed, 0 failed, 1 skipped'],
+  ['skipped', ['--fail-on-skip'], 1, '7 passed, 1 failed, 1 skipped'],
+  ['needRoot', ['--fail-on-skip'], 0, '7 passed, 0 failed, 1 skipped'],
+])('with %s in a shared tally and the flags %j, a run exits with %i', (list, flags, code, line) => {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-tally-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const file = join(directory, 'tally.json')
-  writeFileSync(file, JSON.stringify({ ...emptyTally(), passed: 7, failures: ['earlier'] }))
-  const { status, stdout } = tiers('check', 'lint', '--tally', file)
-  expect([status, stdout.trimEnd().split('\n').at(-1)]).toEqual([
-    1,
-    '8 passed, 1 failed, 0 skipped',
-  ])
+  writeFileSync(file, JSON.stringify({ ...emptyTally(), passed: 7, [list]: ['an earlier test'] }))
+  const { status, stdout } = tiers('check', '--only', 'tests', '--tally', file, ...flags)
+  expect(stdout).toContain('an earlier test')
+  expect([status, stdout.trimEnd().split('\n').at(-1)]).toEqual([code, line])
 })
 
-test('a skipped test is listed, and fails the run with --fail-on-skip', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'trimaran-tally-'))
-  onTestFinished(() => rmSync(directory, { recursive: true }))
-  const file = join(directory, 'tally.json')
-  writeFileSync(file, JSON.stringify({ ...emptyTally(), skipped: ['chart.test.ts: renders'] }))
-  const { status, stdout } = tiers('check', 'format', '--tally', file, '--fail-on-skip')
-  expect(status).toBe(1)
-  expect(stdout).toMatch(/- chart.test.ts: renders\n[^]*Tests were skipped[^]*1 failed, 1 skipped/)
+test('no test of the first tier needs root, because CI would never run it', () => {
+  const needsRoot = file => /'needs[-]root'/.test(readFileSync(join(root, file), 'utf8'))
+  expect(allFiles.filter(needsRoot)).not.toEqual([])
+  expect(listProjectFiles('fast').filter(needsRoot)).toEqual([])
 })
 
 test.each([

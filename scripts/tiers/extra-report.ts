@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import type { SerializedError } from 'vitest'
 import type { Reporter, TestModule } from 'vitest/node'
+import type { Tally } from './tally.ts'
 
 export const extraReportVariable = 'TRIMARAN_TEST_REPORT'
 
@@ -10,6 +11,8 @@ export interface ExtraReport {
   readonly errors: readonly string[]
   /** Passed tests that took more than half of their timeout, including their own hooks. */
   readonly nearTimeout: readonly string[]
+  /** The duration of each file, including its imports and hooks. */
+  readonly files: Tally['files']
 }
 
 export default class ExtraReporter implements Reporter {
@@ -22,6 +25,10 @@ export default class ExtraReporter implements Reporter {
         ...modules.flatMap(errorsOutsideTests),
       ],
       nearTimeout: modules.flatMap(testsNearTimeout),
+      files: modules.map(module => {
+        const { collectDuration, duration } = module.diagnostic()
+        return { name: module.relativeModuleId, ms: collectDuration + duration }
+      }),
     }
     writeFileSync(path, JSON.stringify(report))
   }

@@ -3,9 +3,10 @@
  * `N passed, N failed, N skipped`.
  *
  *   node scripts/tiers/main.ts check|test|ci|extended [STAGE|FOLDER|FILE…] [--list]
- *     [--tally FILE] [--fail-on-skip]
+ *     [--tally FILE] [--fail-on-skip] [--only commands|tests]
  *
- * With --tally, the summary includes earlier runs that used the same file.
+ * With --tally, the summary includes earlier runs that used the same file. --fail-on-skip
+ * accepts only the skips of tests that need root.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
@@ -26,6 +27,7 @@ function parse() {
   try {
     const options = {
       list: { type: 'boolean' },
+      only: { type: 'string' },
       tally: { type: 'string' },
       'fail-on-skip': { type: 'boolean' },
     } as const
@@ -51,7 +53,12 @@ if (unknown !== undefined) {
   const list = listText(stagesOf(tier)).trimEnd()
   usageError(`this tier has no stage, folder or test file "${unknown}". Its stages are:\n${list}`)
 }
-const chosen = select(tier, names)
+const { only } = values
+if (only !== undefined && only !== 'commands' && only !== 'tests')
+  usageError('--only must be "commands" or "tests"')
+const chosen = select(tier, names).filter(
+  stage => only === undefined || only === ('command' in stage ? 'commands' : 'tests'),
+)
 
 if (values.list) {
   process.stdout.write(listText(chosen))

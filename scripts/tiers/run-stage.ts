@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { type ExtraReport, extraReportVariable } from './extra-report.ts'
 import { root, type TestRun, testRunVariable } from './projects.ts'
+import { needsRoot } from './requirements.ts'
 import type { SelectedStage, SelectedTests } from './selection.ts'
 import { type CommandStage, projectOf } from './stages.ts'
 import type { Tally } from './tally.ts'
@@ -87,6 +88,7 @@ interface VitestReport {
     readonly message: string
     readonly assertionResults: readonly {
       readonly status: string
+      readonly tags: readonly string[]
       readonly fullName: string
       readonly failureMessages: readonly string[] | null
     }[]
@@ -122,9 +124,10 @@ function runTests(stage: SelectedTests, tally: Tally): void {
   const failuresBefore = tally.failures.length
   try {
     count(JSON.parse(readFileSync(report, 'utf8')) as VitestReport, tally)
-    const { errors, nearTimeout } = JSON.parse(readFileSync(extraReport, 'utf8')) as ExtraReport
-    tally.nearTimeout.push(...nearTimeout)
-    for (const error of errors) tally.failures.push(`${stage.name}:${firstLines(error)}`)
+    const extra = JSON.parse(readFileSync(extraReport, 'utf8')) as ExtraReport
+    tally.files.push(...extra.files)
+    tally.nearTimeout.push(...extra.nearTimeout)
+    for (const error of extra.errors) tally.failures.push(`${stage.name}:${firstLines(error)}`)
     if (status !== 0 && tally.failures.length === failuresBefore)
       tally.failures.push(`${stage.name}: no test failed, but vitest exited with ${String(status)}`)
   } catch {
@@ -141,8 +144,9 @@ function count(report: VitestReport, tally: Tally): void {
     for (const test of file.assertionResults) {
       const message = (test.failureMessages ?? []).join('\n')
       const text = `${path}: ${test.fullName}${firstLines(message)}`
+      const skipped = test.tags.includes(needsRoot) ? tally.needRoot : tally.skipped
       if (test.status === 'failed') tally.failures.push(text)
-      else if (test.status !== 'passed') tally.skipped.push(`${path}: ${test.fullName}`)
+      else if (test.status !== 'passed') skipped.push(`${path}: ${test.fullName}`)
       else if (message !== '') tally.flaky.push(text)
     }
     if (

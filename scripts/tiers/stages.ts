@@ -150,21 +150,14 @@ export const stages: readonly (CommandStage | TestStage)[] = [
   {
     tier: 'ci',
     name: 'clusters',
-    about: 'real clients, faults, recovery, installation and upgrades',
+    about: 'real clients, faults, recovery, security, installation and upgrades',
     pattern: /^test-cluster\/|\.heavy\./,
     workers: 2,
   },
   {
     tier: 'ci',
-    name: 'security',
-    about: 'secured clusters of processes and containers',
-    pattern: /^test-cluster\/security\//,
-    workers: 1,
-  },
-  {
-    tier: 'ci',
     name: 'serial',
-    about: 'memory usage and event loop lag, measured without other load',
+    about: 'tests that need the machine to themselves, such as those of event loop lag',
     pattern: /\.serial\./,
     workers: 1,
   },

@@ -2,6 +2,9 @@
 export interface Tally {
   passed: number
   readonly skipped: string[]
+  /** Skipped tests that declare that they need root. They are not in `skipped`. */
+  readonly needRoot: string[]
+  readonly files: { readonly name: string; readonly ms: number }[]
   /** Repeated in the summary, because an early failure is hard to find in the output. */
   readonly failures: string[]
   /** Tests that passed only on retry. Each indicates a problem in the test or the product. */
@@ -13,11 +16,15 @@ export interface Tally {
 export const emptyTally = (): Tally => ({
   passed: 0,
   skipped: [],
+  needRoot: [],
+  files: [],
   failures: [],
   flaky: [],
   nearTimeout: [],
   stages: [],
 })
+
+const slowestFilesMax = 15
 
 function durationText(ms: number): string {
   const seconds = Math.round(ms / 1000)
@@ -26,20 +33,26 @@ function durationText(ms: number): string {
 }
 
 export function summaryText(tally: Tally): string {
-  const { passed, skipped, failures, flaky, nearTimeout, stages } = tally
+  const { passed, skipped, needRoot, files, failures, flaky, nearTimeout, stages } = tally
   const row = (mark: string, name: string, ms: number): string =>
-    `${mark} ${name.padEnd(16)}${durationText(ms).padStart(12)}`
+    `${mark} ${name.padEnd(20)}${durationText(ms).padStart(12)}`
   const totalMs = stages.reduce((sum, { ms }) => sum + ms, 0)
   const list = (title: string, mark: string, items: readonly string[]): string[] =>
     items.length === 0 ? [] : [title, ...items.map(item => `${mark} ${item}`), '']
+  const slowest = files
+    .toSorted((a, b) => b.ms - a.ms)
+    .slice(0, slowestFilesMax)
+    .map(({ name, ms }) => `${durationText(ms).padStart(11)}  ${name}`)
   return [
+    ...list('Slowest files:', ' ', slowest),
     ...list('Used more than half of the timeout:', '!', nearTimeout),
     ...list('Passed on retry:', '!', flaky),
+    ...list('Skipped because they need root:', '-', needRoot),
     ...list('Skipped:', '-', skipped),
     ...list('Failed:', '✗', failures),
     ...stages.map(({ name, ms, ok }) => row(ok ? '✓' : '✗', name, ms)),
     row(' ', 'total', totalMs),
     '',
-    `${passed} passed, ${failures.length} failed, ${skipped.length} skipped`,
+    `${passed} passed, ${failures.length} failed, ${skipped.length + needRoot.length} skipped`,
   ].join('\n')
 }

@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { KafkaClient } from '@trimaran/test-support/server/kafka-client'
@@ -44,6 +45,7 @@ const advice = `Load a subsystem on first use: call import(), or import it only 
 
 const root = join(import.meta.dirname, '../..')
 const generated = join(root, 'generated')
+const indexUrl = pathToFileURL(join(generated, 'index.js'))
 const internalTopics = ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic']
 const eventually = { timeout: 25_000 }
 let directory: string
@@ -64,8 +66,10 @@ afterEach(async () => {
 
 /** Runs Node with the probe, and resolves when it has printed `readyText`. */
 async function launch(args: readonly string[], readyText: string): Promise<void> {
-  const node = [process.execPath, '--import', join(import.meta.dirname, 'probe.mjs'), ...args]
-  child = spawn('sh', ['-c', 'ulimit -n 512 && exec "$@"', 'sh', ...node], {
+  const node = [process.execPath, '--import', new URL('probe.mjs', import.meta.url).href, ...args]
+  const limited = ['sh', '-c', 'ulimit -n 512 && exec "$@"', 'sh', ...node]
+  const [command, ...rest] = process.platform === 'win32' ? node : limited
+  child = spawn(command, rest, {
     stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
   })
   let output = ''
@@ -149,7 +153,7 @@ test('a node process loads only what its first acknowledgement needs', async () 
 
 test('startCluster loads only what its first acknowledgement needs', async () => {
   const script = `
-    const { startCluster } = await import(${JSON.stringify(join(generated, 'index.js'))})
+    const { startCluster } = await import(${JSON.stringify(indexUrl)})
     const cluster = await startCluster()
     await cluster.createTopic({ name: 'a', records: [{ value: 'first' }] })
     console.log('acknowledged')`
@@ -163,7 +167,7 @@ test('startCluster loads only what its first acknowledgement needs', async () =>
 
 test('an enabled registry loads only its listener, and works on first use', async () => {
   const script = `
-    const { startCluster } = await import(${JSON.stringify(join(generated, 'index.js'))})
+    const { startCluster } = await import(${JSON.stringify(indexUrl)})
     const config = { 'schema.registry.listener': process.argv[1] }
     await startCluster({ nodes: 1, config })
     console.log('started')`
@@ -199,7 +203,7 @@ test('a node process writes to S3 with the bundled SDK', async () => {
 })
 
 test('each lazy feature can be the first to load', () => {
-  const features = globSync(join(generated, 'lazy-*.js'))
+  const features = globSync('lazy-*.js', { cwd: generated }).map(name => join(generated, name))
   expect(features).not.toEqual([])
   for (const file of features)
     execFileSync(process.execPath, ['--eval', `require(${JSON.stringify(file)})`])
@@ -259,31 +263,35 @@ test('every coordinator works when it is loaded on first use', { timeout: 90_000
     .toMatchObject({ errorCode: errorCodes.NONE })
 })
 
-test('a node loads features after its package is deleted, and without free descriptors', async () => {
-  const copy = join(directory, 'generated')
-  cpSync(generated, copy, { recursive: true, filter: file => !file.endsWith('.map') })
-  cpSync(join(root, 'package.json'), join(directory, 'package.json'))
-  symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'))
-  // A checkpoint that cannot open its file halts the node, so none may be due below.
-  const { client, http } = await startNode(
-    copy,
-    'replica.high.watermark.checkpoint.interval.ms=3600000',
-  )
-  rmSync(copy, { recursive: true })
+test(
+  'a node loads features after its package is deleted, and without free descriptors',
+  { tags: 'needs-posix' },
+  async () => {
+    const copy = join(directory, 'generated')
+    cpSync(generated, copy, { recursive: true, filter: file => !file.endsWith('.map') })
+    cpSync(join(root, 'package.json'), join(directory, 'package.json'))
+    symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'))
+    // A checkpoint that cannot open its file halts the node, so none may be due below.
+    const { client, http } = await startNode(
+      copy,
+      'replica.high.watermark.checkpoint.interval.ms=3600000',
+    )
+    rmSync(copy, { recursive: true })
 
-  const metrics = await (await fetch(`${http}/metrics`)).text()
-  expect(metrics).toContain('trimaran_health_status')
-  expect(metrics).not.toContain('The health rules failed')
+    const metrics = await (await fetch(`${http}/metrics`)).text()
+    expect(metrics).toContain('trimaran_health_status')
+    expect(metrics).not.toContain('The health rules failed')
 
-  const { metadataOffset } = await (await fetch(`${http}/status`)).json()
-  const checkpoint = () =>
-    JSON.parse(readFileSync(join(directory, 'data/.trimaran_quorum'), 'utf8'))
-  await expect
-    .poll(() => checkpoint().committedOffset, eventually)
-    .toBeGreaterThanOrEqual(metadataOffset)
-  expect(await probe('exhaustDescriptors')).toBe('EMFILE')
-  const request = { groupIds: [''], includeAuthorizedOperations: false }
-  expect(await client.request(apis.shareGroupDescribe, 1, request)).toMatchObject({
-    groups: [{ errorCode: errorCodes.INVALID_GROUP_ID }],
-  })
-})
+    const { metadataOffset } = await (await fetch(`${http}/status`)).json()
+    const checkpoint = () =>
+      JSON.parse(readFileSync(join(directory, 'data/.trimaran_quorum'), 'utf8'))
+    await expect
+      .poll(() => checkpoint().committedOffset, eventually)
+      .toBeGreaterThanOrEqual(metadataOffset)
+    expect(await probe('exhaustDescriptors')).toBe('EMFILE')
+    const request = { groupIds: [''], includeAuthorizedOperations: false }
+    expect(await client.request(apis.shareGroupDescribe, 1, request)).toMatchObject({
+      groups: [{ errorCode: errorCodes.INVALID_GROUP_ID }],
+    })
+  },
+)

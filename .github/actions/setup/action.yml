@@ -27,7 +27,8 @@ runs:
       shell: bash
       run: |
         sudo apt-get update -qq
-        sudo apt-get install -y -qq kcat nftables fonts-inter fonts-jetbrains-mono
+        sudo apt-get install -y -qq --no-install-recommends \
+          kcat nftables fonts-inter fonts-jetbrains-mono wine wine64 binutils procps
         go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
     # The full-disk tests mount a tmpfs, and the fault comparison creates private networks.
     - name: Allow unprivileged user namespaces

@@ -21,8 +21,6 @@ writeFileSync(join(allowed, 'all'), `admin=${secret}\n`)
 writeFileSync(join(allowed, 'admin'), `${secret}\n`)
 writeFileSync(join(allowed, 'large'), 'a'.repeat(1024 * 1024 + 1))
 writeFileSync(`${allowed}-other`, `admin=${secret}\n`)
-symlinkSync(`${allowed}-other`, join(allowed, 'escape'))
-symlinkSync('admin', join(allowed, 'link'))
 
 const classOf = name => `org.apache.kafka.common.config.provider.${name}ConfigProvider`
 const providers = {
@@ -54,14 +52,15 @@ const withPassword = text => ({
   'listener.name.sasl_plaintext.plain.sasl.jaas.config': `org.apache.kafka.common.security.plain.PlainLoginModule required user_admin="${text}";`,
 })
 const passwordOf = ({ sasl }) => sasl.get('SASL_PLAINTEXT').mechanisms[0].passwords.get('admin')
-const inRoot = text => text.replace('DIR', allowed)
+// A reference cannot contain a drive letter's colon, so on Windows it uses the current drive.
+if (process.platform === 'win32') process.chdir(tmpdir())
+const inRoot = text => text.replace('DIR', allowed.replace(/^\w:/, '').replaceAll('\\', '/'))
 
 test.each([
   '${env:APP_SECRET}',
   '${strimzi:OTHER_APP_SECRET}',
   '${file:DIR/all:admin}',
   '${dir:DIR:admin}',
-  '${dir:DIR:link}',
 ])('%s is resolved, and is neither logged nor described', text => {
   const reference = inRoot(text)
   const config = load({ ...withPassword(reference), 'delegation.token.secret.key': reference })
@@ -87,10 +86,16 @@ test.each([
   ['${file:DIR-missing:admin}', 'missing or outside'],
   ['${file:DIR-other:admin}', 'missing or outside'],
   ['${file:DIR/../secrets-other:admin}', 'missing or outside'],
-  ['${dir:DIR:escape}', 'missing or outside'],
   ['${dir:DIR:../secrets-other}', 'name of a file'],
 ])('%s prevents startup', (text, why) => {
   expect(() => load(withPassword(inRoot(text)))).toThrow(why)
+})
+
+test('a symlink is followed only within the allowed paths', { tags: 'needs-symlinks' }, () => {
+  symlinkSync('admin', join(allowed, 'link'))
+  symlinkSync(`${allowed}-other`, join(allowed, 'escape'))
+  expect(passwordOf(load(withPassword(inRoot('${dir:DIR:link}'))))).toBe(secret)
+  expect(() => load(withPassword(inRoot('${dir:DIR:escape}')))).toThrow('missing or outside')
 })
 
 test('without config.providers, no secret or access rule accepts a reference', () => {

@@ -29,7 +29,6 @@ import { sampleFiles } from '@trimaran/kafka-scripts/samples'
 
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-image-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
-const isRoot = process.getuid?.() === 0
 
 function file(path: string, text: string): string {
   const full = join(scratch, path)
@@ -160,7 +159,7 @@ test('a program is found in PATH or by its path', () => {
   expect(findProgram('no-such-program', '/bin')).toBe(null)
 })
 
-describe.runIf(isRoot)('when started as root, the container', () => {
+describe('when started as root, the container', { tags: 'needs-root' }, () => {
   test('chowns root-owned directories to the image user, and keeps other owners', () => {
     const fresh = join(scratch, 'fresh/data')
     expect(takeOwnership([fresh])).toEqual(containerUser)
@@ -263,15 +262,21 @@ describe('TLS keystores', () => {
     ).toEqual(located)
   })
 
-  test.runIf(isRoot)('that only root can read remain usable after privileges are dropped', () => {
-    const path = file('own/store.pem', 'bytes')
-    const program = `
+  test(
+    'that only root can read remain usable after privileges are dropped',
+    { tags: 'needs-root' },
+    () => {
+      const path = file('own/store.pem', 'bytes')
+      const program = `
       import { withCachedStores } from '${new URL('../src/image/certificates.ts', import.meta.url)}'
       import { readStoreFile } from '${new URL('../../security/src/store-files.ts', import.meta.url)}'
       const [notice] = await withCachedStores(new Map([['ssl.keystore.location', '${path}']]), () => process.setuid(1001))
       console.log(notice.fields.files.length, String(await readStoreFile({ key: '', value: '${path}' })))`
-    expect(
-      execFileSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8' }),
-    ).toMatch(/1.* bytes/)
-  })
+      expect(
+        execFileSync(process.execPath, ['--input-type=module', '-e', program], {
+          encoding: 'utf8',
+        }),
+      ).toMatch(/1.* bytes/)
+    },
+  )
 })

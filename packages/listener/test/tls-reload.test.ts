@@ -23,11 +23,12 @@ const patiently = { timeout: 10_000, interval: 20 }
 const inDays = days => new Date(Date.now() + days * 86_400_000)
 const expired = { notBefore: inDays(-9), notAfter: inDays(-1) }
 
-/** Swaps a symlink, as Kubernetes does. */
+/** Swaps a symlink, as Kubernetes does. On Windows, which restricts symlinks, swaps the file. */
 function place(name, text) {
   const [path, target] = [join(directory, name), mkdtempSync(join(directory, 'data-'))]
   writeFileSync(join(target, 'store'), text)
-  symlinkSync(join(target, 'store'), join(target, 'link'))
+  const link = process.platform === 'win32' ? renameSync : symlinkSync
+  link(join(target, 'store'), join(target, 'link'))
   renameSync(join(target, 'link'), path)
   return path
 }

@@ -166,13 +166,17 @@ describe('the compiled source', () => {
 
 describe('types', () => {
   test('servers must give what every version has, and see every field of a request', () => {
-    const compiler = join(import.meta.dirname, '../../../node_modules/.bin/tsc')
+    const compiler = join(import.meta.dirname, '../../../node_modules/typescript/bin/tsc')
     const flags =
       '--ignoreConfig --noEmit --strict --skipLibCheck --allowImportingTsExtensions --target es2024 --lib es2024,esnext.disposable --module nodenext --types node'
     const sample = join(import.meta.dirname, '../testdata/message-types.ts')
-    const { status, stdout } = spawnSync(compiler, [...flags.split(' '), sample], {
-      encoding: 'utf8',
-    })
+    const { status, stdout } = spawnSync(
+      process.execPath,
+      [compiler, ...flags.split(' '), sample],
+      {
+        encoding: 'utf8',
+      },
+    )
     expect([status, stdout]).toEqual([0, ''])
   })
 })

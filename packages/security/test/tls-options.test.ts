@@ -58,23 +58,27 @@ function trustedInJks(certificate) {
 const jks = trustedInJks(root.certificate)
 const trusting = content => ({ ...pairOf(own), 'ssl.truststore.location': file(content) })
 
-test('a TLS secret of Kubernetes is a key store, and its renewal is noticed', async () => {
-  const mount = join(directory, 'secret')
-  const project = (version, { key, certificate }) => {
-    mkdirSync(join(mount, version), { recursive: true })
-    writeFileSync(join(mount, version, 'tls.key'), key.trim())
-    writeFileSync(join(mount, version, 'tls.crt'), certificate)
-    rmSync(join(mount, '..data'), { force: true })
-    symlinkSync(version, join(mount, '..data'))
-  }
-  project('..1', own)
-  for (const name of ['tls.key', 'tls.crt']) symlinkSync(`..data/${name}`, join(mount, name))
-  const material = await load({ 'ssl.keystore.location': mount })
-  expect(material.options).toMatchObject({ key: own.key, cert: own.certificate })
-  expect(await haveFilesChanged(material)).toBe(false)
-  project('..2', issue())
-  expect(await haveFilesChanged(material)).toBe(true)
-})
+test(
+  'a TLS secret of Kubernetes is a key store, and its renewal is noticed',
+  { tags: 'needs-symlinks' },
+  async () => {
+    const mount = join(directory, 'secret')
+    const project = (version, { key, certificate }) => {
+      mkdirSync(join(mount, version), { recursive: true })
+      writeFileSync(join(mount, version, 'tls.key'), key.trim())
+      writeFileSync(join(mount, version, 'tls.crt'), certificate)
+      rmSync(join(mount, '..data'), { force: true })
+      symlinkSync(version, join(mount, '..data'))
+    }
+    project('..1', own)
+    for (const name of ['tls.key', 'tls.crt']) symlinkSync(`..data/${name}`, join(mount, name))
+    const material = await load({ 'ssl.keystore.location': mount })
+    expect(material.options).toMatchObject({ key: own.key, cert: own.certificate })
+    expect(await haveFilesChanged(material)).toBe(false)
+    project('..2', issue())
+    expect(await haveFilesChanged(material)).toBe(true)
+  },
+)
 
 test('a PEM file gives its key and the chain in order, whatever else it holds', async () => {
   const { options, warnings } = await load({

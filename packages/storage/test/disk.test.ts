@@ -168,29 +168,37 @@ test('the disk reports when a file was last modified', () => {
   expect(Math.abs((disk.modifiedAtMs('a') ?? 0) - Date.now())).toBeLessThan(60_000)
 })
 
-test('a failed write is reported as a failure of the disk, a missing file is not', () => {
-  const failures: string[] = []
-  const disk = new GuardedDisk(writeThrough(new NodeDisk(newRoot())), error =>
-    failures.push(error.code),
-  )
-  expect(() => disk.readFile('not-there')).toThrow(ClusterError)
-  expect(() => disk.open('not-there')).toThrow(ClusterError)
-  expect(failures).toEqual([])
-  const full = disk.open('/dev/full')
-  expect(() => full.append([Buffer.from('x')])).toThrow(ClusterError)
-  expect(failures).toEqual(['DISK_FULL'])
-  full.close()
-})
+test(
+  'a failed write is reported as a failure of the disk, a missing file is not',
+  { tags: 'needs-linux' },
+  () => {
+    const failures: string[] = []
+    const disk = new GuardedDisk(writeThrough(new NodeDisk(newRoot())), error =>
+      failures.push(error.code),
+    )
+    expect(() => disk.readFile('not-there')).toThrow(ClusterError)
+    expect(() => disk.open('not-there')).toThrow(ClusterError)
+    expect(failures).toEqual([])
+    const full = disk.open('/dev/full')
+    expect(() => full.append([Buffer.from('x')])).toThrow(ClusterError)
+    expect(failures).toEqual(['DISK_FULL'])
+    full.close()
+  },
+)
 
-test('a full file system fails with DISK_FULL, and any other failure with DISK_FAILED (F15)', () => {
-  const disk = new NodeDisk(newRoot())
-  // On Linux this device is always full.
-  const full = disk.open('/dev/full')
-  expect(() => full.append([Buffer.from('x')])).toThrow(errorWith('DISK_FULL'))
-  full.close()
-  expect(() => disk.open('not-there')).toThrow(errorWith('DISK_FAILED'))
-  expect(() => disk.readFile('not-there')).toThrow(errorWith('DISK_FAILED'))
-})
+test(
+  'a full file system fails with DISK_FULL, and any other failure with DISK_FAILED (F15)',
+  { tags: 'needs-linux' },
+  () => {
+    const disk = new NodeDisk(newRoot())
+    // On Linux this device is always full.
+    const full = disk.open('/dev/full')
+    expect(() => full.append([Buffer.from('x')])).toThrow(errorWith('DISK_FULL'))
+    full.close()
+    expect(() => disk.open('not-there')).toThrow(errorWith('DISK_FAILED'))
+    expect(() => disk.readFile('not-there')).toThrow(errorWith('DISK_FAILED'))
+  },
+)
 
 test('closing during an fsync waits for it: its descriptor is not given to another file', async () => {
   const disk = new NodeDisk(newRoot())

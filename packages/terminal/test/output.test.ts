@@ -48,6 +48,7 @@ test('JSON output escapes control characters and parses to the same value', () =
 
 test.each([name, 'two words', 'plain'])(
   'a shell reads the suggested word for %j as it was',
+  { tags: 'needs-posix' },
   text => {
     const word = printableShellQuote(text)
     expect(printable(word)).toBe(word)

@@ -389,25 +389,30 @@ test.each(['peer', 'bootstrap server'])(
   },
 )
 
-test('a peer is dialed at its last address while DNS is unresponsive, and later at its new one', async () => {
-  const { asked, lookUp } = nameServer()
-  const [a, b] = [await peer(1, { lookUp }), await peer(2)]
-  a.links.learn({ nodeId: 2, host: 'two.test', port: b.port })
-  a.links.send(2, frame(0))
-  asked[0].resolve(['127.0.0.1'])
-  await a.next('reachable 2')
-  b.links.close()
-  await a.next('gone 2')
-  await expect.poll(() => asked.length).toBe(2)
-  const back = a.next('reachable 2')
-  const again = await peer(2, { port: b.port })
-  await back
-  again.links.close()
-  await peer(2, { port: b.port, host: '127.0.0.2' })
-  expect(asked).toHaveLength(2)
-  asked[1].resolve(['127.0.0.2'])
-  await a.next('reachable 2')
-})
+// Only Linux routes all of 127.0.0.0/8 to loopback.
+test(
+  'a peer is dialed at its last address while DNS is unresponsive, and later at its new one',
+  { tags: 'needs-linux' },
+  async () => {
+    const { asked, lookUp } = nameServer()
+    const [a, b] = [await peer(1, { lookUp }), await peer(2)]
+    a.links.learn({ nodeId: 2, host: 'two.test', port: b.port })
+    a.links.send(2, frame(0))
+    asked[0].resolve(['127.0.0.1'])
+    await a.next('reachable 2')
+    b.links.close()
+    await a.next('gone 2')
+    await expect.poll(() => asked.length).toBe(2)
+    const back = a.next('reachable 2')
+    const again = await peer(2, { port: b.port })
+    await back
+    again.links.close()
+    await peer(2, { port: b.port, host: '127.0.0.2' })
+    expect(asked).toHaveLength(2)
+    asked[1].resolve(['127.0.0.2'])
+    await a.next('reachable 2')
+  },
+)
 
 test('an unreachable member is logged once with the reason, and a non-member is forgotten', async () => {
   const lookUp = () => Promise.reject(Object.assign(new Error('no'), { code: 'ENOTFOUND' }))

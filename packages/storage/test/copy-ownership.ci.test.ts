@@ -6,7 +6,7 @@ import { copyOwnership, requireOwnedLinkTarget } from '../src/quorum-store/recov
 
 const nodeUid = 1234
 
-test.runIf(process.getuid?.() === 0)('ownership does not spread through symbolic links', () => {
+test('ownership does not spread through symbolic links', { tags: 'needs-root' }, () => {
   const root = fs.mkdtempSync(join(tmpdir(), 'trimaran-ownership-'))
   onTestFinished(() => fs.rmSync(root, { recursive: true }))
   const at = path => join(root, path)
@@ -23,7 +23,7 @@ test.runIf(process.getuid?.() === 0)('ownership does not spread through symbolic
   expect(owners(['outside', 'outside/a', 'b'])).toEqual([0, 0, 0])
 })
 
-test.runIf(process.getuid?.() === 0)("a linked directory must belong to the node's user", () => {
+test("a linked directory must belong to the node's user", { tags: 'needs-root' }, () => {
   const root = fs.mkdtempSync(join(tmpdir(), 'trimaran-ownership-'))
   onTestFinished(() => fs.rmSync(root, { recursive: true }))
   const [data, target, link] = ['data', 'target', 'data/quorum'].map(path => join(root, path))
