@@ -8,6 +8,7 @@ import {
   trimaranConfigs,
 } from '@trimaran/metadata'
 import { afterAll, expect, test } from 'vitest'
+import { useProviderPath } from '@trimaran/test-support/provider-path'
 import { resolveDynamicTlsSecrets } from '../src/provider-references.ts'
 import { readSecrets } from '../src/secrets.ts'
 import { loadConfig } from '../src/server-config.ts'
@@ -52,9 +53,7 @@ const withPassword = text => ({
   'listener.name.sasl_plaintext.plain.sasl.jaas.config': `org.apache.kafka.common.security.plain.PlainLoginModule required user_admin="${text}";`,
 })
 const passwordOf = ({ sasl }) => sasl.get('SASL_PLAINTEXT').mechanisms[0].passwords.get('admin')
-// A reference cannot contain a drive letter's colon, so on Windows it uses the current drive.
-if (process.platform === 'win32') process.chdir(tmpdir())
-const inRoot = text => text.replace('DIR', allowed.replace(/^\w:/, '').replaceAll('\\', '/'))
+const inRoot = text => text.replace('DIR', useProviderPath(allowed))
 
 test.each([
   '${env:APP_SECRET}',

@@ -370,7 +370,7 @@ test.each<[Record<string, string>, RegExp]>([
   [{ 'node.listener': 'localhost:9092' }, /give node\.listener another port/],
   [{ 'advertised.port': 'kafka' }, /advertised\.port: 'kafka' is not a port/],
   [{ 'log.dirs': '' }, /log\.dirs is empty/],
-  [{ 'log.dirs': '/a,/a/b' }, /a\/b is inside/],
+  [{ 'log.dirs': '/a,/a/b' }, /a[/\\]b is inside/],
   [{ 'authorizer.class.name': 'org.example.Authorizer' }, /Java class/],
   [{ 'log.level': 'loud' }, /not one of/],
   [{ 'log.format': 'xml' }, /not one of json, text/],

@@ -9,6 +9,7 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
+import { useProviderPath } from '@trimaran/test-support/provider-path'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { NodeHost } from '../../server/src/node-host.ts'
 import { openDiskStorage } from '../../server/src/node-storage.ts'
@@ -24,12 +25,13 @@ const inDays = days => new Date(Date.now() + days * 86_400_000)
 const expired = { notBefore: inDays(-9), notAfter: inDays(-1) }
 
 /** Swaps a symlink, as Kubernetes does. On Windows, which restricts symlinks, swaps the file. */
-function place(name, text) {
+async function place(name, text) {
   const [path, target] = [join(directory, name), mkdtempSync(join(directory, 'data-'))]
   writeFileSync(join(target, 'store'), text)
   const link = process.platform === 'win32' ? renameSync : symlinkSync
   link(join(target, 'store'), join(target, 'link'))
-  renameSync(join(target, 'link'), path)
+  // Windows cannot replace the file while the listener reads it.
+  await vi.waitFor(() => renameSync(join(target, 'link'), path), patiently)
   return path
 }
 
@@ -52,7 +54,7 @@ async function shownAt(port) {
 
 test('new connections use a changed file, existing ones stay open, and a bad file keeps the old certificate', async () => {
   const [first, second] = [storeOf(), storeOf({ hosts: ['127.0.0.1', 'more'] })]
-  const settings = { 'listener.name.out.ssl.keystore.location': place('watched', first.text) }
+  const settings = { 'listener.name.out.ssl.keystore.location': await place('watched', first.text) }
   const { port, lines, dialTls, ask } = await tlsListening(settings, { pollIntervalMs: 10 })
   const old = dialTls()
   await ask(old)
@@ -63,11 +65,11 @@ test('new connections use a changed file, existing ones stay open, and a bad fil
     [storeOf({ hosts: ['other'] }).text, /^ssl.allow.san.changes: .* lacks IP Address:127.0.0.1/],
   ]
   for (const [text, problem] of bad) {
-    place('watched', text)
+    await place('watched', text)
     await expect.poll(() => lines.at(-1)?.problem, patiently).toMatch(problem)
     expect(await shownAt(port)).toBe(first.certificate)
   }
-  place('watched', second.text)
+  await place('watched', second.text)
   await expect.poll(() => shownAt(port), patiently).toBe(second.certificate)
   expect(await ask(old)).toBe('User:ANONYMOUS')
   expect(lines.filter(({ problem }) => problem)).toHaveLength(bad.length)
@@ -75,7 +77,7 @@ test('new connections use a changed file, existing ones stay open, and a bad fil
 
 test('certificates of a CA removed from the trust store are rejected, even on a resumed session', async () => {
   const former = createCertificateAuthority()
-  const location = place('trusted', authority.certificate + former.certificate)
+  const location = await place('trusted', authority.certificate + former.certificate)
   const settings = {
     'listener.name.out.ssl.truststore.location': location,
     'ssl.client.auth': 'required',
@@ -84,7 +86,7 @@ test('certificates of a CA removed from the trust store are rejected, even on a 
   const own = showing(issueCertificate(former, { subject: 'old' }))
   const [session] = await once(dialTls(own).socket, 'session')
   expect(await whoIs({ ...own, session })).toBe('User:CN=old')
-  place('trusted', authority.certificate)
+  await place('trusted', authority.certificate)
   await expect.poll(() => lines.at(-1)?.phrase, patiently).toBe('TLS stores reloaded')
   expect(await whoIs({ ...own, session })).toBe('refused')
 })
@@ -92,8 +94,8 @@ test('certificates of a CA removed from the trust store are rejected, even on a 
 test('a listener with an expired certificate still authenticates clients and reloads stores', async () => {
   const former = createCertificateAuthority()
   const settings = {
-    'listener.name.out.ssl.keystore.location': place('expired', storeOf(expired).text),
-    'listener.name.out.ssl.truststore.location': place('revoked', former.certificate),
+    'listener.name.out.ssl.keystore.location': await place('expired', storeOf(expired).text),
+    'listener.name.out.ssl.truststore.location': await place('revoked', former.certificate),
     'ssl.client.auth': 'required',
   }
   const { tls, whoIs } = await tlsListening(settings, { pollIntervalMs: 10 })
@@ -102,15 +104,15 @@ test('a listener with an expired certificate still authenticates clients and rel
   expect(await whoIs(own)).toBe('refused')
   expect(await whoIs({ rejectUnauthorized: false })).toBe('refused')
   expect(await whoIs(unverifying)).toBe('User:CN=old')
-  place('revoked', authority.certificate)
+  await place('revoked', authority.certificate)
   await expect.poll(() => whoIs(unverifying), patiently).toBe('refused')
   expect(tls.warnings()).toHaveLength(1)
-  place('expired', storeOf().text)
+  await place('expired', storeOf().text)
   await expect.poll(() => tls.warnings(), patiently).toEqual([])
 })
 
 test('a certificate that expires while the listener runs is reported', async () => {
-  const location = place('expiring', storeOf({ notAfter: inDays(1) }).text)
+  const location = await place('expiring', storeOf({ notAfter: inDays(1) }).text)
   const { tls } = await tlsListening({ 'listener.name.out.ssl.keystore.location': location })
   expect(tls.warnings()).toEqual([])
   vi.setSystemTime(inDays(2))
@@ -123,7 +125,7 @@ test('the JVM trust store applies to client certificates unless the listener has
   const jvm = path => ({
     jvmTrustStore: readJvmTrustStore(new Map([['javax.net.ssl.trustStore', path]])),
   })
-  const options = jvm(place('jvm', company.certificate))
+  const options = jvm(await place('jvm', company.certificate))
   const [required, unset] = [
     { 'ssl.client.auth': 'required' },
     { 'ssl.truststore.certificates': '' },
@@ -166,7 +168,7 @@ test('an expired certificate and an unusable mechanism affect only their listene
       .map(name => `${name}://127.0.0.1:0`)
       .join(),
     'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT',
-    'ssl.keystore.location': place('outdated', storeOf(expired).text),
+    'ssl.keystore.location': await place('outdated', storeOf(expired).text),
     'sasl.enabled.mechanisms': 'OAUTHBEARER',
   })
   const [plaintext, ssl, sasl] = clients
@@ -192,7 +194,7 @@ test("a client updates one broker's stores, which the broker validates first wit
   } = await startNode({
     listeners: 'SSL://127.0.0.1:0',
     'node.listener': '127.0.0.1:0',
-    'ssl.keystore.location': place('static', first.text),
+    'ssl.keystore.location': await place('static', first.text),
   })
   expect(node.image.brokers.get(1).endpoints).toMatchObject([{ securityProtocol: 'SSL' }])
   const client = clientAt(port)
@@ -209,17 +211,17 @@ test("a client updates one broker's stores, which the broker validates first wit
     })
     return responses[0].errorCode === errorCodes.NONE ? 'done' : responses[0].errorMessage
   }
-  const location = place('dynamic', second.text)
+  const location = await place('dynamic', second.text)
   expect(await alter({ 'keystore.location': '/none' })).toMatch(
     /ssl.keystore.location: \/none does not exist/,
   )
   expect(
-    await alter({ 'keystore.location': place('other', storeOf({ subject: 'x' }).text) }),
+    await alter({ 'keystore.location': await place('other', storeOf({ subject: 'x' }).text) }),
   ).toMatch(/ssl.allow.dn.changes/)
   expect(await alter({ 'keystore.location': location }, '2')).toMatch(/Unexpected broker id/)
   expect(await alter({ 'keystore.location': location, 'key.password': 'marked' })).toBe('done')
   await expect.poll(() => shownAt(port), patiently).toBe(second.certificate)
-  place('dynamic', third.text)
+  await place('dynamic', third.text)
   expect(await alter({ 'keystore.location': location })).toBe('done')
   expect(await shownAt(port)).toBe(third.certificate)
   const described = await client.request(apis.describeConfigs, 4, {
@@ -237,7 +239,7 @@ test('a dynamic TLS restriction, which the listener would not enforce, is reject
   const { clients, node, clientAt } = await startNode({
     listeners: 'SSL://127.0.0.1:0',
     'node.listener': '127.0.0.1:0',
-    'ssl.keystore.location': place('unrestricted', storeOf().text),
+    'ssl.keystore.location': await place('unrestricted', storeOf().text),
   })
   const client = clientAt(clients[0])
   for (const [name, value] of Object.entries({
@@ -259,7 +261,7 @@ test('a dynamic TLS restriction, which the listener would not enforce, is reject
 
 test("the inter-node port serves clients with the controller listener's protocol, and none without that listener", async () => {
   const keys = {
-    'ssl.keystore.location': place('of-controller', storeOf().text),
+    'ssl.keystore.location': await place('of-controller', storeOf().text),
     'ssl.truststore.certificates': authority.certificate,
   }
   const ask = client =>
@@ -298,7 +300,7 @@ test('a dynamic key store comes from a config provider, within its allowed paths
   } = await startNode({
     listeners: 'SSL://127.0.0.1:0',
     'node.listener': '127.0.0.1:0',
-    'ssl.keystore.location': place('provided', first.text),
+    'ssl.keystore.location': await place('provided', first.text),
     'config.providers': 'dir',
     'config.providers.dir.class': 'org.apache.kafka.common.config.provider.DirectoryConfigProvider',
     'config.providers.dir.param.allowed.paths': allowed,
@@ -307,7 +309,7 @@ test('a dynamic key store comes from a config provider, within its allowed paths
   const alter = async path => {
     const changes = {
       location: '',
-      key: `\${dir:${path}:key}`,
+      key: `\${dir:${useProviderPath(path)}:key}`,
       'certificate.chain': second.certificate,
     }
     const configs = Object.entries(changes).map(([key, value]) => ({
