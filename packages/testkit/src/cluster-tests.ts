@@ -3,7 +3,7 @@ import { warn } from './warnings.ts'
 import { type ClusterProvider, type Lease, waitTimeoutFor } from './cluster-provider.ts'
 import type { TestCluster } from './test-cluster.ts'
 import type { UnderFaults, WithFaults } from './faults/under-faults.ts'
-import { faultTests } from './faults.lazy.ts'
+import { faultTests } from './assertions.lazy.ts'
 
 /** Captured at load time, because tests may install a fake clock. */
 const { performance } = globalThis

@@ -18,7 +18,8 @@ import { encodeRecord, type Seed, type StoredRecord, toStored } from './record.t
 import type { Events, RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
 import { TopicClient } from './topic-client.ts'
 import { checkIsOptionsObject, ClusterWaits } from './until.ts'
-import { evict, moveLeader, createAssertions, NamedFaults } from './faults.lazy.ts'
+import { createAssertions } from './assertions.lazy.ts'
+import { evict, moveLeader, NamedFaults } from './faults.lazy.ts'
 import type {
   Assertions,
   CutOffOptions,

@@ -16,7 +16,7 @@ import { warn } from './warnings.ts'
 import { type Lease, openProvider, waitTimeoutFor } from './cluster-provider.ts'
 import type { Fixtures } from './cluster-tests.ts'
 import type { UnderFaults, WithFaults } from './faults/under-faults.ts'
-import { faultTests } from './faults.lazy.ts'
+import { faultTests } from './assertions.lazy.ts'
 
 export type { TestCluster } from './test-cluster.ts'
 

@@ -11,7 +11,7 @@ import { testEndedError } from './host-protocol.ts'
 import { encodeRecord, type RawRecord, type Seed, type StoredRecord, toStored } from './record.ts'
 import type { RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
 import type { passThroughMethods } from './remote-methods.ts'
-import { createAssertions } from './faults.lazy.ts'
+import { createAssertions } from './assertions.lazy.ts'
 import type { Assertions, CutOffOptions, Hold, HoldOptions } from './faults/types.ts'
 
 type PlainMethod = (typeof passThroughMethods)[number]

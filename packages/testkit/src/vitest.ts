@@ -14,7 +14,7 @@ import {
 } from './cluster-provider.ts'
 import { endLease, type Fixtures, loadTimeoutMs } from './cluster-tests.ts'
 import type { UnderFaults, WithFaults } from './faults/under-faults.ts'
-import { faultTests } from './faults.lazy.ts'
+import { faultTests } from './assertions.lazy.ts'
 
 export { expect }
 export type { Fixtures } from './cluster-tests.ts'
