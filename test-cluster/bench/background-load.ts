@@ -1,7 +1,7 @@
 /** Detects other work on the machine. A load average would include the benchmark's own. */
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { cpuTimeMs, sum, tickMs } from './processes.ts'
+import { sum, tickMs, userTimeMs } from './processes.ts'
 
 /** A tenth of the smallest machine that can run the benchmark. */
 export const backgroundCoresMax = 0.2
@@ -16,7 +16,7 @@ function machineTimeMs(): number {
 
 /** Returns the cores that other processes use, or that a hypervisor withholds. */
 export async function measureBackgroundCores(ownPids: readonly number[]): Promise<number> {
-  const otherMs = (): number => machineTimeMs() - sum([process.pid, ...ownPids].map(cpuTimeMs))
+  const otherMs = (): number => machineTimeMs() - sum([process.pid, ...ownPids].map(userTimeMs))
   const [beforeMs, startMs] = [otherMs(), performance.now()]
   await sleep(sampleMs)
   return Math.max(0, otherMs() - beforeMs) / (performance.now() - startMs)

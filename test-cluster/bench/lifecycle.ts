@@ -61,6 +61,7 @@ export async function idleMemory(run: WorkloadRun): Promise<void> {
   const { testbed } = run
   await testbed.fillCompileCaches()
   for (let round = 1; round <= run.rounds; round++) {
+    await run.sampleBackground()
     const readings: Promise<void>[] = []
     for (const side of testbed.sides.toReversed()) {
       const cluster = await testbed.create(side, 'replicated')

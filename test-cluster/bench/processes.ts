@@ -14,6 +14,9 @@ export function cpuTimeMs(pid: number): number {
   return (Number(stat[11]) + Number(stat[12])) * tickMs
 }
 
+/** Returns 0 for a process that has exited. */
+export const userTimeMs = (pid: number): number => Number(processFields(pid)[11] ?? 0) * tickMs
+
 const parseSchedstatMs = (text: string): number => Number(text.split(' ')[0]) / 1e6
 
 /** Node.js runs its event loop on the main thread, whose ID is the process ID. */
