@@ -137,3 +137,16 @@ test('C1: an empty batch below the start of the log has the leader epoch of the 
     { recordCount: 0, partitionLeaderEpoch: 0 },
   ])
 })
+
+test.each([true, false])(
+  'a running pass continues only while compaction is enabled (%s)',
+  cleanupCompact => {
+    const bench = new Bench({ config })
+    for (const key of ['a', 'a']) put(bench, key)
+    bench.log.roll()
+    const pass = bench.log.startCompaction(bench.log.logEndOffset, startMs)
+    bench.log.config = { ...bench.log.config, cleanupCompact }
+    while (pass.step());
+    expect(bench.log.firstDirtyOffset).toBe(cleanupCompact ? 2 : 0)
+  },
+)

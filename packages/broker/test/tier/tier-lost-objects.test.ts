@@ -491,3 +491,12 @@ test('a leader with fewer records than a lost segment does not keep uploading th
   expect(keysOf(tiered, /segments\/0+4-.*index/)).toHaveLength(1)
   expect(JSON.stringify(failures(tiered))).toContain('Elect another leader')
 })
+
+test('a lost object does not make local retention delete part of the compacted segments', async () => {
+  await using tiered = await start({ configs: keepLocal })
+  tiered.replica(2).log.fileState.firstDirtyOffset = 12
+  lose(tiered, secondSegment)
+  tiered.intercept = rejectUploads
+  await tiered.configure(dropLocal)
+  expect(tiered.localStarts).toEqual([5, 0, 5])
+})

@@ -105,16 +105,36 @@ describe('uploads', () => {
   })
 
   // One replica's value followed by another's removed tombstone would bring a deleted key back.
-  test.each([1, 2])('what broker %i has compacted is uploaded and deleted as a whole', async id => {
-    const configs = { 'remote.storage.enable': 'false', 'local.retention.bytes': '2500' }
-    await using tiered = await tieredPartition({ configs })
-    await tiered.fill(4)
-    tiered.replica(id).log.fileState.firstDirtyOffset = 12
-    await tiered.configure({ 'cleanup.policy': 'delete' })
-    await tiered.configure({ 'remote.storage.enable': 'true' })
-    expect((await tiered.uploaded()).ranges).toEqual(['0-15', '15-20'])
-    expect(tiered.localStarts).toEqual([5, 5, 5].with(id - 1, 15))
-  })
+  test.each([
+    [
+      [12, 3, 3],
+      ['0-15', '15-20'],
+      [15, 5, 5],
+    ],
+    [
+      [3, 12, 7],
+      ['0-15', '15-20'],
+      [5, 15, 10],
+    ],
+    [[0, 7, 0], ['0-20'], [20, 10, 20]],
+    [
+      [0, 0, 0],
+      ['0-5', '5-10', '10-15', '15-20'],
+      [5, 5, 5],
+    ],
+  ])(
+    'offsets compacted up to %j are uploaded and deleted as a whole',
+    async (checkpoints, ranges, starts) => {
+      const configs = { 'remote.storage.enable': 'false', 'local.retention.bytes': '2500' }
+      await using tiered = await tieredPartition({ configs })
+      await tiered.fill(4)
+      for (const [index, offset] of checkpoints.entries())
+        tiered.replica(index + 1).log.fileState.firstDirtyOffset = offset
+      await tiered.configure({ 'cleanup.policy': 'delete' })
+      await tiered.configure({ 'remote.storage.enable': 'true' })
+      expect([(await tiered.uploaded()).ranges, tiered.localStarts]).toEqual([ranges, starts])
+    },
+  )
 
   test('an open transaction is not uploaded, and its abort is stored with it (Redpanda 5381)', async () => {
     await using tiered = await tieredPartition()

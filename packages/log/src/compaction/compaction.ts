@@ -193,9 +193,10 @@ export class Compaction implements CompactionPass {
   /** Resumes the pass. Returns the next read or, at the end of a step, whether work remains. */
   #resume(outcome: ReadOutcome): DiskRead | boolean {
     const { compactionPass, log, context } = this.#state
+    const isDisabled = this.#limits.config.cleanupCompact && !log.config.cleanupCompact
     // Truncation or retention since the pass started invalidates what it has read.
     const isCurrent =
-      compactionPass === this.#passNumber && !log.isClosed && context.failed === null
+      compactionPass === this.#passNumber && !log.isClosed && context.failed === null && !isDisabled
     return failDirectoryOnError(this.#state, () => {
       const next = isCurrent ? resume(this.#steps, outcome) : this.#steps.return()
       return next.done === true ? false : (next.value ?? true)

@@ -22,6 +22,8 @@ export interface ReplicaProgress {
   logStartOffset: Offset
   /** How many offsets below `logStartOffset` the replica serves from tiered storage. */
   remoteOffsetCount: number
+  /** Compaction may have removed tombstones from the replica below this offset. */
+  compactedEndOffset: Offset
   /** True if the replica's oldest segment files were deleted manually. */
   hasMissingPrefix: boolean
   /**
@@ -270,6 +272,7 @@ export class LeaderState {
       readonly fetchOffset: Offset
       readonly logStartOffset: Offset
       readonly remoteOffsetCount?: number
+      readonly compactedEndOffset?: Offset
       readonly hasMissingPrefix?: boolean
       readonly isThrottled?: boolean
     },
@@ -295,6 +298,7 @@ export class LeaderState {
     replica.logEndOffset = fetch.fetchOffset
     replica.logStartOffset = fetch.logStartOffset
     replica.remoteOffsetCount = fetch.remoteOffsetCount ?? 0
+    replica.compactedEndOffset = fetch.compactedEndOffset ?? 0
     replica.hasMissingPrefix = fetch.hasMissingPrefix === true
     replica.isThrottled = fetch.isThrottled === true
     if (hasLostLog && this.#state.kind === 'committed') this.#removeReplicasWithLostLog()
@@ -558,6 +562,7 @@ const newProgress = (
   logEndOffset: -1,
   logStartOffset: -1,
   remoteOffsetCount: 0,
+  compactedEndOffset: 0,
   hasMissingPrefix: false,
   brokerEpoch: -1,
   partitionEpoch: -1,

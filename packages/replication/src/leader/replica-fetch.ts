@@ -95,6 +95,7 @@ export class ReplicaFetches {
       fetchOffset,
       logStartOffset,
       remoteOffsetCount: position.remoteOffsetCount,
+      compactedEndOffset: position.compactedEndOffset,
       hasMissingPrefix: position.hasMissingPrefix,
       isThrottled,
     }

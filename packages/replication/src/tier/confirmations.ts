@@ -19,6 +19,7 @@ import type { Partition } from '../partition.ts'
 export interface RemoteCopy extends Confirmation, OffsetRange {
   /** Why the copy ends before the requested range does. */
   readonly loss: Loss | undefined
+  readonly compactedEnd: Offset | undefined
 }
 
 export const lossMarkerOf = (context: TierContext, { topicId, partition }: Partition): string =>
@@ -59,7 +60,11 @@ export class Confirmations {
       for (;;) {
         const remote = partition.remoteOrEmpty
         const result = await checkRemoteLog(store, remote, range, options)
-        const copy = { ...intactRange(result), atMs: clock.monotonicMs(), loss: result.losses[0] }
+        const {
+          losses: [loss],
+          compactedEnd,
+        } = result
+        const copy = { ...intactRange(result), atMs: clock.monotonicMs(), loss, compactedEnd }
         if (copy.loss === undefined) return copy
         // The sweeper may have deleted a manifest or page that was replaced during the check.
         if (copy.loss.kind === 'list' && partition.remote?.sequence !== remote.sequence) continue

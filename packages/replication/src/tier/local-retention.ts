@@ -15,6 +15,9 @@ import { findDivergence } from './remote-epochs.ts'
 const confirmationSliceMs = 5_000
 const retryFirstMs = 100
 
+/** Learned from the manifest, because a log that was copied has no cleaner checkpoint. */
+const uploadedCompactedEnds = new WeakMap<PartitionLog, Offset>()
+
 interface Attempt {
   failures: number
   /** Infinity while a confirmation is in progress. */
@@ -80,7 +83,7 @@ export class LocalRetention {
     }
   }
 
-  /** Returns true if it deleted a segment. */
+  /** Returns true if it made progress. */
   async #deleteSlice(partition: Partition, attempt: Attempt): Promise<boolean> {
     const { log, config } = partition
     const { version, logStartOffset: baseOffset } = log
@@ -102,7 +105,13 @@ export class LocalRetention {
     )
     // Local retention may have been raised, or tiering disabled and enabled again.
     if (partition.config !== config) return false
-    await this.#deleteBelow(partition, version, Math.min(endOffset, copy.endOffset), copy)
+    if ((copy.compactedEnd ?? 0) > (uploadedCompactedEnds.get(log) ?? 0)) {
+      uploadedCompactedEnds.set(log, copy.compactedEnd ?? 0)
+      return true
+    }
+    const confirmedEnd = Math.min(endOffset, copy.endOffset)
+    if (confirmedEnd >= compactedEndOffset(log))
+      await this.#deleteBelow(partition, version, confirmedEnd, copy)
     attempt.lostOffset = copy.loss === undefined ? null : copy.endOffset
     if (copy.loss !== undefined) throw lossError([copy.loss])
     return log.logStartOffset > baseOffset
@@ -155,6 +164,7 @@ async function findExpiredEnd(partition: Partition): Promise<Offset> {
  * together, because another replica's upload may have values whose tombstones they no longer have.
  */
 function compactedEndOffset(log: PartitionLog): Offset {
-  if (log.firstDirtyOffset <= log.logStartOffset) return 0
-  return nextSealedEndOffset(log, log.firstDirtyOffset - 1) ?? 0
+  const offset = log.firstDirtyOffset || (uploadedCompactedEnds.get(log) ?? 0)
+  if (offset <= log.logStartOffset) return 0
+  return nextSealedEndOffset(log, offset - 1) ?? log.logEndOffset
 }

@@ -47,6 +47,8 @@ export class TieredLeader {
   readonly #replication: TieredLeaderServices
   readonly #context: TierContext
   readonly #partition: Partition
+  /** A tiered topic is not compacted, so no replica was beyond this offset. */
+  readonly #initialEndOffset: Offset
   #update: ManifestUpdate | null = null
   /**
    * True once the controller has accepted `#update`. The next one waits until this broker's
@@ -70,6 +72,7 @@ export class TieredLeader {
     this.#replication = replication
     this.#context = context
     this.#partition = partition
+    this.#initialEndOffset = partition.log.logEndOffset
     this.leadership = leadership
     this.backlog = backlog
     this.retention = new TotalRetention(context, partition, leadership, retentionCommits)
@@ -146,16 +149,14 @@ export class TieredLeader {
     const baseOffset = this.backlog.startOffset
     if (baseOffset < log.logStartOffset) return this.#uploadForLostOffsets(baseOffset)
     if (config.tiering?.isCopyDisabled !== false || baseOffset >= log.logEndOffset) return null
-    const endOffsetMin = Math.max(
-      baseOffset + 1,
-      this.#highestFollowerStart(),
-      this.#compactedEnd(),
-    )
+    const compactedEnd = this.#compactedEnd()
+    const isCompacted = baseOffset < compactedEnd
+    const endOffsetMin = Math.max(baseOffset + 1, this.#highestFollowerStart(), compactedEnd)
     const sealedEnd = nextSealedEndOffset(log, endOffsetMin - 1)
     if (sealedEnd !== null && sealedEnd <= lastStableOffset)
-      return { baseOffset, endOffset: sealedEnd, producers: null }
-    if (this.#activeSegmentUpload !== null && this.#activeSegmentUpload.endOffset <= baseOffset)
-      this.#activeSegmentUpload = null
+      return { baseOffset, endOffset: sealedEnd, producers: null, isCompacted }
+    const plannedEnd = this.#activeSegmentUpload?.endOffset ?? Infinity
+    if (plannedEnd <= baseOffset || plannedEnd < compactedEnd) this.#activeSegmentUpload = null
     if (this.#shouldUploadActiveSegment)
       this.#activeSegmentUpload ??= {
         endOffset: log.logEndOffset,
@@ -163,7 +164,7 @@ export class TieredLeader {
       }
     const plannedUpload = this.#activeSegmentUpload
     if (plannedUpload === null || plannedUpload.endOffset > lastStableOffset) return null
-    return endOffsetMin === Infinity ? null : { baseOffset, ...plannedUpload }
+    return endOffsetMin === Infinity ? null : { baseOffset, ...plannedUpload, isCompacted }
   }
 
   /**
@@ -194,11 +195,16 @@ export class TieredLeader {
    * because a failover could otherwise join a deleted value with a log that lacks its tombstone.
    */
   #compactedEnd(): Offset {
-    const { log, followerPositions } = this.#partition
-    let highest = log.firstDirtyOffset
-    for (const { compactedEndOffset: offset } of followerPositions)
-      if (offset > highest && offset <= log.logEndOffset) highest = offset
-    return highest
+    const { log, leading, remoteOrEmpty } = this.#partition
+    let [lowest, highest] = [log.firstDirtyOffset, log.firstDirtyOffset]
+    for (const { compactedEndOffset } of leading?.followerProgress ?? []) {
+      lowest = Math.min(lowest, compactedEndOffset)
+      highest = Math.max(highest, compactedEndOffset)
+    }
+    // A replica that reports nothing may be offline, or a copy of one that was compacted further.
+    const isUnknown =
+      lowest === 0 && highest > log.logStartOffset && !hasRemoteRecords(remoteOrEmpty)
+    return isUnknown ? Math.max(highest, this.#initialEndOffset) : highest
   }
 
   /**

@@ -46,6 +46,8 @@ export interface CheckResult extends OffsetRange {
   endOffset: Offset
   losses: readonly Loss[]
   readonly rewrittenKeys: string[]
+  /** The end of the last checked segment with `isCompacted`. */
+  compactedEnd?: Offset
   objectCount: number
   sizeBytes: number
 }
@@ -165,6 +167,7 @@ class RemoteLogCheck {
     if (isEmpty(this.#range)) return this.#result
     this.#result.objectCount++
     for await (const entry of walkSegments(this.#store, this.#log, this.#range)) {
+      if ('key' in entry && entry.isCompacted) this.#result.compactedEnd = entry.endOffset
       if ('key' in entry) await this.#checkSegment(entry)
       else this.#addLoss(entry)
       if (this.#shouldStop) break

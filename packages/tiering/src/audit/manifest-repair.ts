@@ -87,7 +87,8 @@ export class ManifestRepair {
     const replaced = unsized < 0 ? overlapping : overlapping.slice(0, unsized)
     const last = replaced.at(-1) ?? (overlapping[0] as SegmentEntry)
     const endOffset = last.isLost ? Math.min(last.endOffset, sealedEnd) : last.endOffset
-    const range = { baseOffset, endOffset, producers: null }
+    const isCompacted = overlapping.some(each => each.isCompacted)
+    const range = { baseOffset, endOffset, producers: null, isCompacted }
     const segment = await this.#upload(
       new SegmentUpload(this.#context, log, this.#newKey(segmentsPrefix), range),
     )

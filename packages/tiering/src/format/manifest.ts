@@ -55,6 +55,8 @@ export interface SegmentEntry extends Extent {
   readonly chunkCount?: number
   /** Set if a repair listed it. Unreferenced segments may then have the same records. */
   readonly isRepair?: true
+  /** Set if a replica was compacted at these offsets, so that its records may differ. */
+  readonly isCompacted?: true
   /** Set if a repair found no objects for these offsets. Reading them fails. */
   readonly isLost?: true
   /**

@@ -15,6 +15,7 @@ export interface UploadRange {
   readonly endOffset: Offset
   /** The producer state at `endOffset`, or null to read it from the log. */
   readonly producers: Uint8Array | null
+  readonly isCompacted?: boolean
 }
 
 export interface UploadedSegment {
@@ -87,6 +88,7 @@ export class SegmentUpload {
         key: this.#key,
         ...extent,
         retentionTimestampMs,
+        ...(this.range.isCompacted && { isCompacted: true }),
         ...(packed ? { packed } : { chunkCount: this.#chunks.length }),
       },
       abortedProducerIds: lastAborted
