@@ -38,6 +38,7 @@ const commands = {
   audit: ['scripts/audit.ts'],
   docs: ['scripts/docs/main.ts'],
   package: ['scripts/package/main.ts', '--docs'],
+  release: ['scripts/release/main.ts'],
   prepare: ['scripts/package/main.ts'],
 }
 
@@ -54,21 +55,18 @@ const isInstalledByNpm = () => existsSync(join(modules, '.package-lock.json'))
 /** Installs the workspace with pnpm, which then runs `prepare`. */
 function install() {
   const wanted = wantedInstall()
-  if (isInstalledByNpm()) rmSync(modules, { recursive: true })
+  if (isInstalledByNpm()) rmSync(modules, { recursive: true, maxRetries: 5 })
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted && existsSync(pinnedNode)) return
   const { config } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
-  process.stderr.write('Installing dependencies (about 30 seconds)…\n')
-  const pnpm = ['exec', '--yes', `--package=pnpm@${config.pnpm}`, '--', 'pnpm']
-  const result = spawnSync(
-    'npm',
-    [...pnpm, 'install', '--frozen-lockfile', '--reporter=append-only'],
-    {
-      cwd: root,
-      shell: process.platform === 'win32',
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'pipe'],
-    },
-  )
+  process.stderr.write('Installing the development tools and building (about a minute)…\n')
+  // On Windows npm is a batch file, which only a shell can start.
+  const pnpm = `npm exec --yes --package=pnpm@${config.pnpm} -- pnpm`
+  const result = spawnSync(`${pnpm} install --frozen-lockfile --reporter=append-only`, {
+    cwd: root,
+    shell: true,
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'pipe'],
+  })
   if (result.status !== 0 || !existsSync(pinnedNode)) {
     process.stderr.write(`${result.stdout ?? ''}${result.stderr ?? ''}`)
     process.stderr.write(
@@ -80,15 +78,14 @@ function install() {
 }
 
 function run(node, args) {
-  const child = spawn(node, args, {
-    cwd: root,
-    stdio: 'inherit',
-    env: { ...process.env, PATH: `${join(modules, '.bin')}${delimiter}${process.env.PATH ?? ''}` },
-  })
-  // The terminal sends SIGINT to the whole process group, so it needs no forwarding.
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+  // Windows calls the variable Path, and only process.env ignores case; a copy would have both.
+  process.env.PATH = `${join(modules, '.bin')}${delimiter}${process.env.PATH ?? ''}`
+  const child = spawn(node, args, { cwd: root, stdio: 'inherit' })
+  // A terminal sends SIGINT to the child too. A Windows console does so with every signal, and
+  // forwarding one there would kill the child before it has stopped its nodes.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK']) {
     process.on(signal, () => {
-      if (signal !== 'SIGINT') child.kill(signal)
+      if (signal !== 'SIGINT' && process.platform !== 'win32') child.kill(signal)
     })
   }
   child.on('exit', (code, signal) => process.exit(code ?? (signal === 'SIGINT' ? 130 : 1)))

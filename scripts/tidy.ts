@@ -11,7 +11,7 @@ const fileLinesMax = 600
 /** A blob larger than this is data that belongs elsewhere. */
 const fileBytesMax = 512 * 1024
 const topLevel = new Set(
-  'package.json pnpm-workspace.yaml pnpm-lock.yaml vitest.config.ts packages deploy docker-compose.yml docs examples scripts test-cluster test-support README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md LICENSE'.split(
+  'package.json package-lock.json pnpm-workspace.yaml pnpm-lock.yaml vitest.config.ts packages deploy docker-compose.yml docs examples scripts test-cluster test-support README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md LICENSE'.split(
     ' ',
   ),
 )
@@ -43,7 +43,7 @@ function gitLists(root: string): string[] | null {
  * sources.
  */
 const isIgnored = (path: string): boolean =>
-  /^(generated|package-lock\.json)$|(^|\/)(node_modules|\.types|data|\.trimaran|coverage|\.git)$|\.(log|map|tgz|jsonl)$/.test(
+  /^(generated|release)$|(^|\/)(node_modules|\.types|data|\.trimaran|coverage|\.git)$|\.(log|map|tgz|jsonl)$/.test(
     path,
   ) && !/^packages\/[^/]+\/src\/(.*\/)?data$/.test(path)
 

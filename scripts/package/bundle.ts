@@ -1,5 +1,6 @@
 /** Bundles the code so that a program loads only the modules that it uses. */
 import { existsSync } from 'node:fs'
+import { isAbsolute } from 'node:path'
 import { type OutputChunk, type OutputOptions, type Plugin, rolldown } from 'rolldown'
 import { minifySync } from 'rolldown/utils'
 import { startupChunkNames, writeChunkArchive } from './chunks.ts'
@@ -101,7 +102,8 @@ const moduleSideEffects = (id: string): boolean | undefined =>
     ? undefined
     : false
 
-export const isWorkspaceModule = (id: string): boolean => /^[./]|^@trimaran\/|^[A-Z]:\\/.test(id)
+export const isWorkspaceModule = (id: string): boolean =>
+  isAbsolute(id) || /^\.|^@trimaran\//.test(id)
 
 /** Writes the chunks and their source maps, and returns the chunks. */
 export async function bundleCode(directory: string): Promise<readonly OutputChunk[]> {

@@ -35,7 +35,9 @@ function findProcesses(): ReadonlyMap<string, string> {
     // static/jest.cjs loads this one.
     ['jest-tests', join(root, 'packages/testkit/src/jest-tests.ts')],
   ])
-  for (const file of globSync(join(root, 'packages/*/src/**/*.ts'))) {
+  // The root stays out of the pattern, because its path may contain brackets or braces.
+  for (const path of globSync('packages/*/src/**/*.ts', { cwd: root })) {
+    const file = join(root, path)
     const text = readFileSync(file, 'utf8')
     for (const [, name = ''] of text.matchAll(
       /siblingModuleUrl\(\s*import\.meta,\s*'([a-z\d-]+)'/g,

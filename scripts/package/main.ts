@@ -1,16 +1,19 @@
 /**
  * Builds the package into generated/, unless it is up to date.
  *
- *   --docs   also writes the exports page and the API report
- *   --check  also fails if those pages or the root manifest are out of date, or if the console's
- *            page exceeds its size budget
+ *   --docs      also updates the exports page, the API report and npm's lockfile
+ *   --check     also fails if those or the root manifest are out of date, or if the console's page
+ *               exceeds its size budget
+ *   --no-types  omits the type declarations, which the image does not need
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { writeCommit } from './commit.ts'
 import { toEntryFileName, generated, publicEntries, root } from './entries.ts'
 import { exportsPage } from './exports-page.ts'
 import { manifestIn, manifestProblems } from './manifest.ts'
+import { npmLockfileDifferences, writeNpmLockfile } from './npm-lockfile.ts'
 import { budgetProblems, pageSizes } from './page-budget.ts'
 import { unlessBuilt } from './stamp.ts'
 
@@ -24,13 +27,24 @@ async function buildApiReport(): Promise<string> {
 }
 
 async function main(): Promise<void> {
-  const { docs, check } = parseArgs({
-    options: { docs: { type: 'boolean' }, check: { type: 'boolean' } },
+  const { docs, check, types } = parseArgs({
+    options: {
+      docs: { type: 'boolean' },
+      check: { type: 'boolean' },
+      types: { type: 'boolean', default: true },
+    },
+    allowNegative: true,
   }).values
-  await unlessBuilt(async () => (await import('./build.ts')).buildPackage())
+  await unlessBuilt({ types }, async () => (await import('./build.ts')).buildPackage(types))
+  writeCommit(root)
   if (!docs && !check) return
   const { page, missing } = exportsPage(generated)
   const problems = manifestProblems(manifestIn(root))
+  if (docs && problems.length === 0 && npmLockfileDifferences(root).length > 0)
+    writeNpmLockfile(root)
+  const outdated = npmLockfileDifferences(root).join(', ')
+  if (outdated !== '')
+    problems.push(`package-lock.json is out of date (${outdated}); run npm run package`)
   problems.push(...budgetProblems(pageSizes(join(generated, 'web'))))
   if (missing.length > 0) problems.push(`these exports have no doc comment: ${missing.join(', ')}`)
   const pages = {

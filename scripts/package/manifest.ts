@@ -24,8 +24,8 @@ const buildTools = ['@types/node', 'rolldown', 'rolldown-plugin-dts', 'typescrip
 
 /** Returns the libraries that the product's packages import. */
 const productLibraries = (kind: 'dependencies' | 'optionalDependencies'): string[] =>
-  globSync(join(root, 'packages/*/package.json'))
-    .flatMap(file => Object.entries(manifestIn(join(file, '..'))[kind] ?? {}))
+  globSync('packages/*/package.json', { cwd: root })
+    .flatMap(file => Object.entries(manifestIn(join(root, file, '..'))[kind] ?? {}))
     .filter(([, version]) => !version.startsWith('workspace:'))
     .map(([name]) => name)
 

@@ -4,8 +4,16 @@
  * running cluster has not loaded yet.
  */
 import { createHash } from 'node:crypto'
-import { existsSync, globSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { dirname, join } from 'node:path'
 import { generated, root } from './entries.ts'
 
 const stamp = join(root, '.types/package.stamp')
@@ -24,11 +32,12 @@ function fingerprint(): string {
   return hash.digest('hex')
 }
 
-export async function unlessBuilt(build: () => Promise<void>): Promise<void> {
-  const wanted = fingerprint()
+export async function unlessBuilt(options: object, build: () => Promise<void>): Promise<void> {
+  const wanted = `${fingerprint()} ${JSON.stringify(options)}`
   const isBuilt = existsSync(stamp) && existsSync(join(generated, 'main.js'))
   if (isBuilt && readFileSync(stamp, 'utf8') === wanted) return
   rmSync(stamp, { force: true })
   await build()
+  mkdirSync(dirname(stamp), { recursive: true })
   writeFileSync(stamp, wanted)
 }

@@ -1,6 +1,7 @@
 import { Command, CommanderError } from 'commander'
-import { CliError, exitCodes, productVersion } from '@trimaran/common/tool'
+import { CliError, exitCodes } from '@trimaran/common/tool'
 import { brokers, configs, elect, quorum } from './program/admin.ts'
+import { buildVersion } from './program/build-version.ts'
 import { chaos } from './program/chaos.ts'
 import { cluster, start } from './program/cluster.ts'
 import { consoleCommand } from './program/console.ts'
@@ -74,7 +75,7 @@ const commands: readonly CommandDefinition[] = [
  */
 export function buildProgram(commandName = ''): Command {
   const program = new Command('trimaran')
-    .version(productVersion)
+    .version(buildVersion())
     .showHelpAfterError('(add --help for usage)')
     .exitOverride()
   program.helpInformation = () => topLevelHelp(program)
