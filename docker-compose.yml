@@ -12,8 +12,8 @@ services:
     extends:
       file: deploy/docker-compose.yml
       service: trimaran-1
-    # The image is built locally and is not published.
-    pull_policy: never
+    # The image is not published. Compose 2 rebuilds it on every `up`, for all three services.
+    pull_policy: build
     # Use the human-readable log format for the terminal.
     environment: &environment
       KAFKA_LOG_FORMAT: text

@@ -34,7 +34,13 @@ FROM libraries AS build
 RUN pnpm install --frozen-lockfile --ignore-scripts --filter .
 COPY scripts/package scripts/package
 COPY packages packages
-RUN node scripts/package/main.ts && rm generated/*.map generated/*.d.*ts
+RUN node scripts/package/main.ts --no-types && rm generated/*.map
+
+FROM manifest AS commit
+COPY scripts/package/commit.ts scripts/package/archive-commit.txt scripts/package/
+# The pattern makes .git optional, but COPY needs one source that exists.
+COPY LICENSE .gi[t] .git/
+RUN node --eval "require('./scripts/package/commit.ts').writeCommit('.')"
 
 FROM scratch
 COPY --from=system / /
@@ -47,7 +53,7 @@ ENV PATH=/opt/kafka/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:
 
 COPY --from=libraries /opt/trimaran /opt/trimaran
 COPY --from=build /opt/trimaran/generated /opt/trimaran/generated
-COPY deploy/run.sh deploy/health.sh deploy/cub.sh deploy/rpk.sh deploy/zookeeper.sh /opt/trimaran/
+COPY LICENSE deploy/run.sh deploy/health.sh deploy/cub.sh deploy/rpk.sh deploy/zookeeper.sh /opt/trimaran/
 
 # Install Kafka's scripts at the paths that other images use. kafka-server-start runs this image's
 # entry point.
@@ -81,6 +87,9 @@ RUN install --directory --owner trimaran "$NODE_COMPILE_CACHE" \
     && until /opt/trimaran/health.sh /healthz 2>/dev/null; do kill -0 $! && sleep 0.1 || exit 1; done \
     && kill $! && wait $! \
     && chown -R root:root "$NODE_COMPILE_CACHE" && rm -r /tmp/once /tmp/trimaran-nodes /run/trimaran/health
+
+# Copied last, so that a commit that changes no source reuses all other layers.
+COPY --from=commit /opt/trimaran/generated/commit.txt /opt/trimaran/generated/
 
 VOLUME /var/lib/trimaran
 EXPOSE 9092 9093 8080

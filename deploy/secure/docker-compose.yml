@@ -17,8 +17,8 @@
 # The first start generates certificates and passwords. Client files are written to secrets/, next
 # to this file.
 
-x-image: &image
-  image: trimaran:latest
+x-image: &image # docker-compose 1 builds only missing images, so each release has its own tag.
+  image: trimaran:0.5.0
   # The image is built locally and is not published.
   pull_policy: never
   restart: 'no'
@@ -82,6 +82,8 @@ x-environment: &environment
 services:
   secrets:
     <<: *image
+    # Compose 2 rebuilds the image on every `up`.
+    pull_policy: build
     build:
       context: ../..
       dockerfile: deploy/Dockerfile

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { CliError } from '@trimaran/common/tool'
 import type { NodeProcessState } from '../processes/managed-cluster.ts'
 import { docker, DockerError } from './docker.ts'
+import { outdatedImageWarning } from './outdated-image.ts'
 
 /** The compose file gives each node this label, with the node's id as its value. */
 const nodeLabel = 'trimaran.node.id'
@@ -81,7 +82,7 @@ export interface NodeContainer extends NodeProcessState {
 
 /**
  * Returns the running and stopped nodes of the compose project in `directory`, `deploy/` or
- * `deploy/secure/`, ordered by ID. `timeoutMs` applies to each of the two Docker commands.
+ * `deploy/secure/`, ordered by ID. `timeoutMs` applies to each Docker command.
  */
 export async function findNodeContainers(
   directory: string,
@@ -111,7 +112,23 @@ export async function findNodeContainers(
       `Several compose projects are running in ${directory} (${names}). Stop all but one with: docker-compose -p NAME down`,
     )
   }
+  await warnOfOutdatedImage(directory, alive[0] ?? [], timeoutMs)
   return (alive[0] ?? projects[0] ?? []).toSorted((a, b) => a.id - b.id)
+}
+
+/** Some commands discover the containers more than once. */
+let hasCheckedImage = false
+
+async function warnOfOutdatedImage(
+  directory: string,
+  nodes: readonly NodeContainer[],
+  timeoutMs: number,
+): Promise<void> {
+  const running = nodes.find(({ state }) => state === 'running')
+  if (running === undefined || hasCheckedImage) return
+  hasCheckedImage = true
+  const warning = await outdatedImageWarning(directory, running.containerId, timeoutMs)
+  if (warning !== null) process.stderr.write(`${warning}\n`)
 }
 
 /**
