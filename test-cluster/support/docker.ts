@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
+import { productVersion } from '@trimaran/common/tool'
 import {
   cliMain,
   isolatedEnvironment,
@@ -104,8 +105,10 @@ export class ComposeCluster {
     return run(process.execPath, [cliMain, ...args], { cwd: import.meta.dirname, ...options })
   }
 
+  /** Also tags the image as `latest`, for tests that start containers of their own. */
   async build(): Promise<void> {
     await this.compose('build')
+    await docker('tag', `trimaran:${productVersion}`, 'trimaran:latest')
   }
 
   /** Starts the nodes and waits until each is healthy by its own check. */
