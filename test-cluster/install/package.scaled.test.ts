@@ -12,17 +12,17 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { delimiter, dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { allocatePorts } from '@trimaran/test-support/ports'
-import { measured, isolatedEnvironment, runOk, seconds } from '../support/run.ts'
+import { measured, seconds } from '../support/run.ts'
 import { isCiTier } from '../support/tier.ts'
+import { shellIn, timeout } from './user-shell.ts'
 
 const root = join(import.meta.dirname, '../..')
 const url = `git+file://${root}`
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-install-'))
 const clone = join(scratch, 'clone')
-const timeout = 300_000
 const { config, engines, version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const tarball = join(clone, `trimaran-${version}.tgz`)
 
@@ -33,31 +33,10 @@ const tarball = join(clone, `trimaran-${version}.tgz`)
 const released = process.env['TRIMARAN_RELEASED'] ?? ''
 
 /**
- * Excludes this repository's node_modules, which could mask a program missing from an installation.
- */
-const path = [
-  dirname(process.execPath),
-  ...process.env['PATH'].split(delimiter).filter(folder => !folder.includes('node_modules/.bin')),
-].join(delimiter)
-
-/**
  * The oldest supported Node, such as `22.15.0`, and a shell line that puts it first in the PATH.
  */
 const oldest = `${engines.node.slice('>='.length)}.0`
 const onOldest = `export PATH='${join(scratch, 'oldest/node_modules/node/bin')}':"$PATH" &&`
-
-/**
- * Returns a function that runs a line of the shell in a folder, and resolves with what it has
- * printed.
- */
-const shellIn = (cwd: string) => async (line: string) => {
-  const own = Object.entries(isolatedEnvironment()).filter(
-    ([name]) => !/^npm_(package|lifecycle|config_local)/.test(name),
-  )
-  const env = { ...Object.fromEntries(own), PATH: path, CI: 'true', NO_COLOR: '1' }
-  const { stdout, stderr } = await runOk('sh', ['-c', line], { cwd, env, timeoutMs: timeout })
-  return stdout + stderr
-}
 
 /** Resolves with how many of 1,000 records are there after their leader has died. */
 async function recordsAfterKill(shell: (line: string) => Promise<string>, port: number) {
@@ -114,7 +93,7 @@ test('npm builds a clone again only after a change', { timeout }, async () => {
 const pnpm = `npm exec --yes --package=pnpm@${config.pnpm} -- pnpm add -D`
 
 describe.each([
-  { way: 'npm, from a git URL', add: 'npm install -D', source: url },
+  { way: 'npm, from a git URL', add: 'npm install -D --allow-git=root', source: url },
   { way: 'pnpm, from a tarball', add: pnpm, source: tarball },
   ...(isCiTier
     ? []
@@ -139,7 +118,7 @@ describe.each([
     const sizeMb = Number.parseInt(await shell('du -sk node_modules'), 10) / 1000
     measured(`${way}: ${seconds(performance.now() - startedMs)}, ${sizeMb.toFixed(0)} MB`)
     expect(sizeMb).toBeLessThan(25)
-    expect(await shell('node_modules/.bin/trimaran --version')).toContain(version)
+    expect(await shell('node_modules/.bin/trimaran --version')).toContain(`${version}+`)
   })
 
   test('the command line starts a cluster that survives a leader', async () => {

@@ -15,7 +15,7 @@ const repository = join(scratch, 'trimaran.git')
 const clone = join(scratch, 'a clone [1]')
 const release = join(clone, 'release')
 const tarball = join(scratch, `trimaran-${version}.tgz`)
-let commit = ''
+let expectedLines: unknown
 
 /** The registry package of each package manager in the installation table. */
 const managers = {
@@ -46,7 +46,8 @@ function newProject(...files: string[]): string {
   return directory
 }
 
-async function expectInstallation(manager: string, source: 'FILE' | 'URL'): Promise<void> {
+/** Resolves with the output of `--version` and of a program that uses the installed package. */
+async function installAndRun(manager: string, source: 'FILE' | 'URL'): Promise<string[]> {
   const tools = newProject()
   await shellIn(tools)(`npm install ${managers[manager]}`)
   const registry = (await shellIn(tools)('npm config get registry')).trim()
@@ -61,14 +62,14 @@ async function expectInstallation(manager: string, source: 'FILE' | 'URL'): Prom
   measured(`${manager}, ${source}: ${seconds(performance.now() - startedMs)}`)
   const program = manager.split(' ')[0].toLowerCase()
   const exec = { npm: 'npx --no --', pnpm: 'pnpm exec', yarn: 'yarn' }[program]
-  expect(await shell(`${exec} trimaran --version`)).toContain(`${version}+${commit.slice(0, 8)}\n`)
   const node = program === 'yarn' ? 'yarn node' : 'node'
-  expect(await shell(`${node} round-trip.mjs`)).toContain('2 records')
+  return (await shell(`${exec} trimaran --version && ${node} round-trip.mjs`)).split('\n')
 }
 
 beforeAll(() => {
   execFileSync('git', ['clone', '--quiet', '--bare', root, repository])
-  commit = execFileSync('git', ['-C', repository, 'rev-parse', 'HEAD'], { encoding: 'utf8' })
+  const commit = execFileSync('git', ['-C', repository, 'rev-parse', 'HEAD'], { encoding: 'utf8' })
+  expectedLines = expect.arrayContaining([`${version}+${commit.slice(0, 8)}`, '2 records'])
 }, timeout)
 afterAll(() => rmSync(scratch, { recursive: true, force: true }), timeout)
 
@@ -128,11 +129,11 @@ describe('npm run release', { timeout }, () => {
     expect(output).toMatch(/Tests +10 passed \(10\)/)
   })
 
-  test.each(Object.keys(managers))('%s installs the tarball', manager =>
-    expectInstallation(manager, 'FILE'),
-  )
+  test.each(Object.keys(managers))('%s installs the tarball', async manager => {
+    expect(await installAndRun(manager, 'FILE')).toEqual(expectedLines)
+  })
 })
 
-test.each(Object.keys(managers))('%s installs a git URL', { timeout }, manager =>
-  expectInstallation(manager, 'URL'),
-)
+test.each(Object.keys(managers))('%s installs a git URL', { timeout }, async manager => {
+  expect(await installAndRun(manager, 'URL')).toEqual(expectedLines)
+})
