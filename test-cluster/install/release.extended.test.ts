@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { measured, seconds } from '../support/run.ts'
 import { shellIn, timeout } from './user-shell.ts'
 
@@ -15,6 +15,8 @@ const repository = join(scratch, 'trimaran.git')
 const clone = join(scratch, 'a clone [1]')
 const release = join(clone, 'release')
 const tarball = join(scratch, `trimaran-${version}.tgz`)
+/** Yarn 4 rejects file URLs, so git is configured to read this one from `repository`. */
+const url = 'https://localhost/trimaran.git'
 let expectedLines: unknown
 
 /** The registry package of each package manager in the installation table. */
@@ -35,7 +37,7 @@ function documentedCommand(manager: string, source: 'FILE' | 'URL'): string {
     .map(([, command]) => command)
     .filter(command => command.includes(source))
     .join(' && ')
-    .replaceAll(source, source === 'FILE' ? tarball : `git+file://${repository}`)
+    .replaceAll(source, source === 'FILE' ? tarball : url)
 }
 
 function newProject(...files: string[]): string {
@@ -67,6 +69,9 @@ async function installAndRun(manager: string, source: 'FILE' | 'URL'): Promise<s
 }
 
 beforeAll(() => {
+  vi.stubEnv('GIT_CONFIG_COUNT', '1')
+  vi.stubEnv('GIT_CONFIG_KEY_0', `url.file://${repository}.insteadOf`)
+  vi.stubEnv('GIT_CONFIG_VALUE_0', url)
   execFileSync('git', ['clone', '--quiet', '--bare', root, repository])
   const commit = execFileSync('git', ['-C', repository, 'rev-parse', 'HEAD'], { encoding: 'utf8' })
   expectedLines = expect.arrayContaining([`${version}+${commit.slice(0, 8)}`, '2 records'])
