@@ -134,7 +134,7 @@ describe('npm run release', { timeout }, () => {
     expect(output).toMatch(/Tests +10 passed \(10\)/)
   })
 
-  test.each(Object.keys(managers))('%s installs the tarball', async manager => {
+  test.each(Object.keys(managers))('the tarball installs with %s', async manager => {
     expect(await installAndRun(manager, 'FILE')).toEqual(expectedLines)
   })
 })
