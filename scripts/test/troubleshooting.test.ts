@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { root } from '../tiers/stages.ts'
+import { root } from '../tiers/projects.ts'
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8')
 

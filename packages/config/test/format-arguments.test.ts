@@ -14,7 +14,7 @@ function voterIds(overrides, steps = [format]) {
   onTestFinished(() => rmSync(directory, { recursive: true }))
   for (const step of steps) step(directory)
   const file = `node.id=1
-log.dirs=${directory}
+log.dirs=${directory.replaceAll('\\', '/')}
 controller.quorum.bootstrap.servers=node1:9093,node2:9093`
   return loadConfig({ file, overrides }).voters.map(({ nodeId }) => nodeId)
 }

@@ -43,7 +43,7 @@ test('the dump of a partition has the batches of all its segments', async () => 
   const { lines, error } = await dump(orders)
   expect(error).toBeNull()
   expect(lines).toHaveLength(2 * 2 + 12 + 40)
-  expect(lines[0]).toMatch(/orders-0\/0+\.log {2}1,929 bytes$/)
+  expect(lines[0]).toMatch(/orders-0[/\\]0+\.log {2}1,929 bytes$/)
   expect(lines[3]).toMatch(
     /^ +193 {2}3 to 6 +4 +163 {2}2026-01-01T00:00:01\.003Z {2}epoch 3, gzip$/,
   )

@@ -75,7 +75,7 @@ test('an edit of log.dirs is discarded with a warning if the data is still in pl
         mkdirSync(join(directory, name))
         writeFileSync(join(directory, name, 'meta.properties'), '')
       }
-      return `${text}log.dirs=${join(directory, 'other')}`
+      return `${text}log.dirs=${join(directory, 'other').replaceAll('\\', '/')}`
     })
   const { original, regenerated, warnings } = await withDataIn('node-1/data')
   expect([regenerated, warnings]).toEqual([original, [expect.stringMatching(/dirs is discarded/)]])

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
+import { useProviderPath } from '@trimaran/test-support/provider-path'
 import {
   isConnectionProperty,
   readClientProperties,
@@ -23,7 +24,7 @@ function read(...lines: string[]) {
 }
 const provider =
   'config.providers=file\nconfig.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider'
-const reference = (key: string) => `\${file:${secrets}:${key}}`
+const reference = (key: string) => `\${file:${useProviderPath(secrets)}:${key}}`
 const jaas = (password: string) =>
   `sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="${password}";`
 
