@@ -82,9 +82,10 @@ describe('npm run release', { timeout }, () => {
   const inRelease = shellIn(release)
   beforeAll(async () => {
     execFileSync('git', ['clone', '--quiet', repository, clone])
-    await shellIn(clone)('npm run release')
+    // This installs the workspace, which builds the package, and then builds it from scratch.
+    await shellIn(clone)('npm run release', 2 * timeout)
     cpSync(join(release, `trimaran-${version}.tgz`), tarball)
-  }, timeout)
+  }, 2 * timeout)
 
   test('writes a checksum of every file, and leaves the clone unchanged', async () => {
     expect((await inRelease('shasum -a 256 --check SHA256SUMS')).trim().split('\n')).toEqual([

@@ -16,11 +16,11 @@ const path = [
 /** Returns a function that runs a shell command in a folder, and resolves with its output. */
 export const shellIn =
   (cwd: string) =>
-  async (line: string): Promise<string> => {
+  async (line: string, timeoutMs = timeout): Promise<string> => {
     const own = Object.entries(isolatedEnvironment()).filter(
       ([name]) => !/^npm_(package|lifecycle|config_local)/.test(name),
     )
     const env = { ...Object.fromEntries(own), PATH: path, CI: 'true', NO_COLOR: '1' }
-    const { stdout, stderr } = await runOk('sh', ['-c', line], { cwd, env, timeoutMs: timeout })
+    const { stdout, stderr } = await runOk('sh', ['-c', line], { cwd, env, timeoutMs })
     return stdout + stderr
   }
