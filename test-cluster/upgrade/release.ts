@@ -1,5 +1,16 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { runOk } from '../support/run.ts'
 
@@ -36,8 +47,30 @@ export async function unpackRelease(commit: string, directory: string): Promise<
   const main = join(cwd, 'generated/main.js')
   if (existsSync(main)) return main
   if (!existsSync(join(cwd, 'scripts/package/main.ts'))) return linkSources(cwd)
-  await runOk(process.execPath, ['scripts/package/main.ts'], { cwd, timeoutMs: 300_000 })
+  await buildRelease(commit, cwd)
   return main
+}
+
+/** Several tests need each release, so its build is cached until the libraries change. */
+async function buildRelease(commit: string, cwd: string): Promise<void> {
+  const libraries = createHash('sha256').update(readFileSync(join(root, 'pnpm-lock.yaml')))
+  const cache = join(root, 'node_modules/.cache/releases')
+  const cached = join(cache, `${commit}-${libraries.digest('hex').slice(0, 12)}`)
+  const generated = join(cwd, 'generated')
+  const options = { recursive: true, verbatimSymlinks: true }
+  if (existsSync(cached)) return cpSync(cached, generated, options)
+  await runOk(process.execPath, ['scripts/package/main.ts'], { cwd, timeoutMs: 300_000 })
+  mkdirSync(cache, { recursive: true })
+  // The rename keeps a concurrent test from seeing a partial copy.
+  const copy = mkdtempSync(`${cached}.`)
+  cpSync(generated, copy, options)
+  try {
+    renameSync(copy, cached)
+  } catch (error) {
+    rmSync(copy, { recursive: true })
+    // Another test may have stored the same build first.
+    if (!existsSync(cached)) throw error
+  }
 }
 
 /** The first release has no build step, and runs from its sources. */
