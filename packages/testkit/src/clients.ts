@@ -26,6 +26,15 @@ interface AuthenticateAs {
   readonly as?: string | { readonly username: string; readonly password: string }
 }
 
+/**
+ * A string literal in the constraint stops the compiler from widening an option such as
+ * `groupProtocol: 'consumer'` to `string`. A `const` type parameter would also make arrays
+ * read-only, which the clients reject.
+ */
+interface LiteralHint {
+  readonly [option: string]: '' | LiteralHint
+}
+
 /** Creates a client of a supported library from its class and optional extra options. */
 export interface Connect {
   /** Overload for `ShareConsumer` from `trimaran/client`. */
@@ -37,7 +46,7 @@ export interface Connect {
     overrides: Omit<Options, 'bootstrapServers'> & AuthenticateAs,
   ): Client
   /** Overload for `Producer`, `Consumer` and `Admin` from `@platformatic/kafka`. */
-  <Client, Options extends object>(
+  <Client, Options extends object | LiteralHint>(
     Class: new (options: Options & CommonOptions) => Client,
     overrides?: Options & AuthenticateAs,
   ): Client
