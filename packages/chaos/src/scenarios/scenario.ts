@@ -18,7 +18,7 @@ export interface ScenarioContext {
 }
 
 /**
- * A `ScenarioContext` in which `nemesis` is optional. The built-in rounds accept it.
+ * A `ScenarioContext` in which `nemesis` is optional. The built-in rounds then use `torture`.
  * @deprecated Use `ScenarioContext`.
  */
 export interface Scene extends Omit<ScenarioContext, 'nemesis'> {
@@ -26,6 +26,13 @@ export interface Scene extends Omit<ScenarioContext, 'nemesis'> {
   // oxlint-disable-next-line typescript/no-explicit-any
   readonly nemesis?: any
 }
+
+/**
+ * A caller of `round` may pass a `Scene`, while its implementation sees a `ScenarioContext`: a call
+ * uses the default of the type parameter, and an implementation its constraint. A plain union would
+ * leave `nemesis` untyped in every scenario.
+ */
+type RoundContexts = { readonly caller: Scene } & Readonly<Record<string, ScenarioContext>>
 
 type Settings = Readonly<Record<string, string>>
 
@@ -57,7 +64,7 @@ export interface Scenario {
   /**
    * Called repeatedly until the run ends. Faults that are still active after a round are reverted.
    */
-  round(context: ScenarioContext): Promise<void>
+  round<Side extends string = 'caller'>(context: RoundContexts[Side]): Promise<void>
 }
 
 /** A built-in scenario. A custom scenario may call its round with a modified context. */
