@@ -66,6 +66,11 @@ const introduction = `# Exports
 Every name that the \`trimaran\` package exports. Releases add exports but never remove them. See the
 [API report](api-report.md) for signatures and [Test clusters](/docs/testing/test-clusters.md)
 for examples.
+
+Programs that compiled with an earlier release keep compiling, with two exceptions. Enumerations in
+results, such as error codes and event kinds, can gain values. A node's \`raft\`, \`controller\`,
+\`broker\` and \`statusSources()\` are internal, and only their status fields are stable. Their other
+released members stay declared while they exist, and new ones are not declared.
 `
 
 /** Returns the page and the names that lack a doc comment. */

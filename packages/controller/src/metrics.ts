@@ -17,6 +17,8 @@ export interface ControllerMetrics {
   readonly replicasToDeleteCount: number
   readonly replicasIneligibleToDeleteCount: number
   readonly pendingResponseCount: number
+  /** @deprecated Use `pendingResponseCount`. */
+  readonly pendingAnswerCount: number
 }
 
 export const metricsWhenInactive: ControllerMetrics = Object.freeze({
@@ -31,6 +33,7 @@ export const metricsWhenInactive: ControllerMetrics = Object.freeze({
   replicasToDeleteCount: 0,
   replicasIneligibleToDeleteCount: 0,
   pendingResponseCount: 0,
+  pendingAnswerCount: 0,
 })
 
 /**
@@ -62,5 +65,6 @@ export function computeControllerMetrics(
     replicasToDeleteCount,
     replicasIneligibleToDeleteCount,
     pendingResponseCount,
+    pendingAnswerCount: pendingResponseCount,
   }
 }

@@ -32,6 +32,7 @@ import type { GroupSummary, GroupTypeName } from './group/summary.ts'
 import type { MemberAssignment } from './member-assignments.ts'
 import type { ClassicGroup } from './group/group.ts'
 import type { Reply } from './group/member.ts'
+import type { GroupState } from './group/states.ts'
 import type { StoredGroup } from './group/stored-groups.ts'
 import type {
   ClassicMembers,
@@ -457,6 +458,8 @@ export class GroupCoordinator {
   status(): {
     /** Group counts by type and state. States without groups are omitted. */
     readonly groups: Readonly<Record<GroupTypeName, Readonly<Record<string, number>>>>
+    /** @deprecated Use `groups.classic`. */
+    readonly groupsByState: Readonly<Record<GroupState, number>>
     readonly loadingPartitions: number
     readonly partitions: number
   } {
@@ -475,7 +478,9 @@ export class GroupCoordinator {
       } of shard.groups())
         groups[type][state] = (groups[type][state] ?? 0) + 1
     }
-    return { groups, loadingPartitions, partitions: this.#shards.size }
+    const none = { Empty: 0, PreparingRebalance: 0, CompletingRebalance: 0, Stable: 0, Dead: 0 }
+    const groupsByState = { ...none, ...groups.classic }
+    return { groups, groupsByState, loadingPartitions, partitions: this.#shards.size }
   }
 }
 

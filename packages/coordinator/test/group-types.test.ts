@@ -99,6 +99,7 @@ test('lists and gauges have every type, and a list is complete or an error (libr
   ])
   const counts = { classic: { Empty: 1 }, consumer: { Stable: 1 }, share: { Stable: 1 } }
   expect(world.coordinator.status().groups).toEqual(counts)
+  expect(world.coordinator.status().groupsByState).toMatchObject({ Empty: 1, Stable: 0 })
   await world.failOver({ knownTo: 0 })
   expect(list(world).errorCode).toBe(errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
   world.log.replicate()

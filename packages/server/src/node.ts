@@ -2,12 +2,9 @@ import {
   ClusterError,
   type ClusterEvent,
   type DiskState,
-  type Hashing,
   type HostPort,
   type NodeId,
   inlineThreads,
-  type EmitEvent,
-  type Threads,
   type TopicId,
   requireBytes,
   type ResponsePart,
@@ -20,7 +17,7 @@ import {
   ControllerEndpoint,
   ImageWaiters,
 } from '@trimaran/broker'
-import type { ConnectionContext, ControllerChannel, Inspection, ReadEvents } from '@trimaran/broker'
+import type { ConnectionContext, ControllerChannel, Inspection } from '@trimaran/broker'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { Controller } from '@trimaran/controller'
 import type { BrokerLogs } from '@trimaran/log'
@@ -38,6 +35,9 @@ import { ControllerActivation } from './node/controller-activation.ts'
 import { AddressBook } from './node/address-book.ts'
 import { buildControllerConfig } from './node/controller-config.ts'
 import { FailStop } from './node/fail-stop.ts'
+import { completeConnection, completeRequest } from './node/legacy-requests.ts'
+import type { LegacyConnection, RelayRequest } from './node/legacy-requests.ts'
+import type { NodePorts } from './node/node-ports.ts'
 import { QuorumMetadataLog } from './node/metadata-log.ts'
 import { openLogs } from './node/open-logs.ts'
 import { QuorumCheckpointWriter, verifiedCheckpoint } from './node/quorum-checkpoint.ts'
@@ -55,25 +55,13 @@ import { createHashing } from '@trimaran/runtime/hashing'
 import type { Wait } from './readiness/unmet-conditions.ts'
 import { lockdownWarnings } from './recovery/recovery-lockdown.ts'
 import { PeerBrokerChannel } from '@trimaran/transport/rpc/broker-channel'
-import {
-  type ClientRequest,
-  type ClientResponse,
-  relayTo,
-} from '@trimaran/transport/rpc/client-request'
+import { type ClientResponse, relayTo } from '@trimaran/transport/rpc/client-request'
 import { PeerControllerChannel } from '@trimaran/transport/rpc/controller-channel'
 import { decodeEnvelope, encodeEnvelope } from '@trimaran/transport/rpc/envelope'
 import type { UnreachablePeer } from '@trimaran/transport/rpc/peer-links'
 import { PeerRpc } from '@trimaran/transport/rpc/peer-rpc'
 
 export type { ClusterNodeOptions } from './node/node-options.ts'
-
-type NodePorts = Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent' | 'checkStores'> & {
-  readonly hashing: Hashing
-  readonly threads: Threads
-  readonly emit: EmitEvent
-  readonly readEvents: ReadEvents
-  readonly inspection: Inspection
-}
 
 /**
  * One node: wires the Raft quorum, controller and broker to the injected ports. It has no sockets
@@ -255,8 +243,12 @@ export class ClusterNode {
   }
 
   /** Handles a client request frame (without the size prefix). */
-  handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
-    return this.serve(connection, frame).then(response => response && requireBytes(response))
+  handle(
+    connection: ConnectionContext | LegacyConnection,
+    frame: Uint8Array,
+  ): Promise<readonly Uint8Array[] | null> {
+    const response = this.serve(completeConnection(connection), frame)
+    return response.then(parts => parts && requireBytes(parts))
   }
 
   /**
@@ -281,9 +273,9 @@ export class ClusterNode {
   }
 
   /** Forwards a request from this node's console to another node. */
-  relay(to: NodeId, request: ClientRequest, timeoutMs: number): Promise<ClientResponse> {
+  relay(to: NodeId, request: RelayRequest, timeoutMs: number): Promise<ClientResponse> {
     return relayTo(to, this.#options.links, () =>
-      this.#rpc.request(to, 'clientRequest', request, timeoutMs),
+      this.#rpc.request(to, 'clientRequest', completeRequest(request), timeoutMs),
     )
   }
 

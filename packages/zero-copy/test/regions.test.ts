@@ -309,6 +309,14 @@ test('a modification by another process ends the window, but an append does not'
   await expect(fetch(0)).rejects.toMatchObject({ code: 'CORRUPT' })
 })
 
+test('a port without modifiedAtMs still serves regions, and corruption is detected', async () => {
+  const { fill, fetch, path } = openLog({}, { modifiedAtMs: undefined })
+  await fill(10)
+  expect((await fetch(0)).region).toBeDefined()
+  flipBit(path, KiB)
+  await expect(fetch(0)).rejects.toMatchObject({ code: 'CORRUPT' })
+})
+
 test('a fetch uses the normal path if the sent marker cannot be written', async () => {
   const { fill, fetch, clock, disk, space } = openLog()
   await fill(10)

@@ -163,6 +163,7 @@ export class ShareLeader {
       sessions: this.#sessionCount,
       sessionPartitions,
       delayedFetches,
+      parkedFetches: delayedFetches,
       lockedRecords,
     }
   }

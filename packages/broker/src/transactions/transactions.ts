@@ -52,6 +52,8 @@ export interface TransactionsOptions {
 export interface TransactionStatus extends TransactionCounts, OpenTransactions {
   /** The number of markers that this broker's coordinator still has to deliver. */
   readonly pendingMarkerCount: number
+  /** @deprecated Use `pendingMarkerCount`. */
+  readonly markersDue: number
 }
 
 /**
@@ -111,6 +113,7 @@ export class Transactions {
       ...this.coordinator.counts(),
       ...collectOpenTransactions(replicas, clock.wallMs(), config.transactions.maxTimeoutMs),
       pendingMarkerCount: this.#sender.size,
+      markersDue: this.#sender.size,
     }
   }
 

@@ -221,6 +221,7 @@ describe('limits of a client', () => {
     expect(share.cluster.broker(1).shares.status()).toMatchObject({
       lockedRecords: 0,
       delayedFetches: 1,
+      parkedFetches: 1,
     })
     room.reserve.mockReturnValue(1e6)
     room.reserve.mock.lastCall[2]()

@@ -58,6 +58,11 @@ export class MetricsRegistry {
     this.#register(this.#family(name, 'counter'), labelText(labels), labels, read)
   }
 
+  /** @deprecated Use `functionCounter`. */
+  counted(name: MetricName, read: () => number, labels?: MetricLabels): void {
+    this.functionCounter(name, read, labels)
+  }
+
   /** Removes every series with this label value, for example after a topic is deleted. */
   removeByLabel(label: string, value: string): void {
     for (const family of this.#families.values()) {
@@ -65,6 +70,11 @@ export class MetricsRegistry {
         if (series.labels[label] === value) family.series.delete(key)
       }
     }
+  }
+
+  /** @deprecated Use `removeByLabel`. */
+  forget(label: string, value: string): void {
+    this.removeByLabel(label, value)
   }
 
   /** Returns the rates of a counter, or null if nothing was counted yet. */
@@ -100,6 +110,11 @@ export class MetricsRegistry {
       }
     }
     this.#sampledAtMs = nowMs
+  }
+
+  /** @deprecated Use `sample`. */
+  look(nowMs: number): void {
+    this.sample(nowMs)
   }
 
   /**

@@ -23,8 +23,11 @@ export interface ZeroCopyPort {
   isAvailable(): boolean | Promise<boolean>
   /** Reads a small range if it is in the page cache. The result is valid until the next call. */
   readCached(range: DescriptorRange): Uint8Array | null
-  /** Returns a file's modification time off the event loop, or null if that fails. */
-  modifiedAtMs(range: DescriptorRange): Promise<number | null>
+  /**
+   * Returns a file's modification time off the event loop, or null if that fails. A port written
+   * for release 0.4 lacks it, so files count as modified and are verified again.
+   */
+  modifiedAtMs?(range: DescriptorRange): Promise<number | null>
   /**
    * Verifies the batches in a range off the event loop. Resolves with false if they are corrupt or
    * cannot be verified. The normal read path then finds and reports the cause.

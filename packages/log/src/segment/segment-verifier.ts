@@ -76,7 +76,12 @@ export class SegmentVerifier {
       file,
       content: 'records',
       runSync: () => null,
-      runAsync: () => file.withDescriptor(0, 0, range => this.#port.modifiedAtMs(range)),
+      runAsync: () =>
+        file.withDescriptor(
+          0,
+          0,
+          range => this.#port.modifiedAtMs?.(range) ?? Promise.resolve(null),
+        ),
     })
     const isUnchanged =
       modifiedAtMs !== null &&

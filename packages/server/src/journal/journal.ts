@@ -128,6 +128,11 @@ export class Journal {
     return previousStart
   }
 
+  /** @deprecated Use `replaceStartRecord`. */
+  swapStart(start: StartRecord): StartRecord | null {
+    return this.replaceStartRecord(start)
+  }
+
   /** Records a local event. */
   readonly emit = (newEvent: NewEvent): EventId => {
     if (this.#ports === null) return ''
@@ -145,6 +150,9 @@ export class Journal {
     return id
   }
 
+  /** @deprecated Use `emit`. */
+  readonly tell = this.emit
+
   /**
    * Records a fatal error, unless the node already has. It logs nothing, because the caller logs
    * the error.
@@ -153,6 +161,11 @@ export class Journal {
     if (this.#ports === null || this.#hasCrashed) return
     this.#ports = { ...this.#ports, logEvent: () => {} }
     this.emit(crash)
+  }
+
+  /** @deprecated Use `recordCrash`. */
+  tellDeath(crash: NewEvent): void {
+    this.recordCrash(crash)
   }
 
   /**

@@ -1,0 +1,15 @@
+import type { Inspection, ReadEvents } from '@trimaran/broker'
+import type { EmitEvent, Hashing, Threads } from '@trimaran/common'
+import type { ClusterNodeOptions } from './node-options.ts'
+
+/** The dependencies that a node injects into its components. */
+export type NodePorts = Pick<
+  ClusterNodeOptions,
+  'clock' | 'random' | 'logEvent' | 'checkStores'
+> & {
+  readonly hashing: Hashing
+  readonly threads: Threads
+  readonly emit: EmitEvent
+  readonly readEvents: ReadEvents
+  readonly inspection: Inspection
+}
