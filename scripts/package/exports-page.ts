@@ -69,8 +69,8 @@ for examples.
 
 Programs that compiled with an earlier release keep compiling, with two exceptions. Enumerations in
 results, such as error codes and event kinds, can gain values. A node's \`raft\`, \`controller\`,
-\`broker\` and \`statusSources()\` are internal, and only their status fields are stable. Their other
-released members stay declared while they exist, and new ones are not declared.
+\`broker\` and \`statusSources()\` are internal, and only their status fields are stable. Their
+other released members stay declared while they exist, and new ones are not declared.
 `
 
 /** Returns the page and the names that lack a doc comment. */

@@ -1,9 +1,8 @@
-/** Builds each release from git, and checks the current code against its exports and its data. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+/** Builds each release from git, and checks the current code against its data. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { moduleLoader } from '../../scripts/package/declarations.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { kafkaJs } from '../support/kafkajs.ts'
 import { allocatePorts } from '@trimaran/test-support/ports'
@@ -17,8 +16,9 @@ const releases = [
   { commit: '565b1ec', hasGroups: true, hasUsers: true },
   { commit: '62c014b', hasGroups: true, hasUsers: true },
 ]
+const fixtures = process.env['TRIMARAN_RELEASED']
 /** To save time, CI runs one case if the installation tests already open every release's data. */
-const isReduced = isCiTier && Boolean(process.env['TRIMARAN_RELEASED'])
+const isReduced = isCiTier && Boolean(fixtures)
 const shutdowns = isReduced ? ['SIGKILL'] : ['a clean shutdown', 'SIGKILL']
 
 const timeout = 300_000
@@ -34,16 +34,6 @@ const settings = {
 const cliOf = (main, cluster) => async (line, input) => {
   const args = [main, ...line.split(' '), '--bootstrap-server', cluster.bootstrapServers]
   return (await runOk(process.execPath, args, { input: input ?? '' })).stdout
-}
-
-/** Lists the exports of a built checkout as `SUBPATH: NAME`. */
-function exportsOf(checkout) {
-  const { exports } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8'))
-  const load = moduleLoader(checkout)
-  return Object.entries(exports).flatMap(([subpath, conditions]) => {
-    const types = conditions.import?.types
-    return types === undefined ? [] : load(types).exportedNames.map(name => `${subpath}: ${name}`)
-  })
 }
 
 /** Stores committed, aborted and open transactions, each with a consumer offset. */
@@ -94,15 +84,6 @@ describe.for(isReduced ? releases.slice(-1) : releases)('release $commit', relea
   }, timeout)
   afterAll(() => rmSync(scratch, { recursive: true, force: true }), timeout)
 
-  // The first release has no declaration files. released-exports.test.ts covers its exports.
-  const withTypes = commit === 'b024fc8' ? [] : [commit]
-  test.runIf(isAvailable).for(withTypes)('the exports of %s still exist', () => {
-    const current = exportsOf(join(import.meta.dirname, '../..'))
-    const released = exportsOf(dirname(dirname(oldMain)))
-    expect(released).toContain('.: startCluster')
-    expect(released.filter(name => !current.includes(name))).toEqual([])
-  })
-
   test.runIf(isAvailable).for(shutdowns)('its data is intact after %s', { timeout }, async how => {
     const cluster = new CliCluster({ port: await allocatePorts(), settings })
     onTestFinished(() => cluster.destroy())
@@ -131,4 +112,17 @@ describe.for(isReduced ? releases.slice(-1) : releases)('release $commit', relea
     if (hasGroups) await verifyTransactions(cluster, cli)
     expect((await cli('users list')).includes('alice')).toBe(hasUsers)
   })
+})
+
+// The optional fixtures define tests only where they exist, because a skipped test fails CI. The
+// installation tests open those of the older releases.
+const storedClusters = fixtures ? ['62c014b', '62c014b-killed'] : []
+test.for(storedClusters)('the stored cluster %s opens intact', { timeout }, async name => {
+  const cwd = mkdtempSync(join(tmpdir(), 'trimaran-release-'))
+  onTestFinished(() => rmSync(cwd, { recursive: true }))
+  mkdirSync(join(cwd, 'node_modules/.bin'), { recursive: true })
+  const launcher = `#!/bin/sh\nexec '${process.execPath}' '${cliMain}' "$@"\n`
+  writeFileSync(join(cwd, 'node_modules/.bin/trimaran'), launcher, { mode: 0o755 })
+  const { stdout } = await runOk(join(fixtures, 'check'), [name], { cwd, timeoutMs: timeout })
+  expect(stdout).toContain(`${name} opened whole`)
 })

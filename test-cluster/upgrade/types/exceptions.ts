@@ -1,0 +1,27 @@
+/**
+ * The accepted differences from released declarations. Each name covers what a program can reach
+ * only through that member. A name that no longer covers a difference fails the test.
+ */
+export const exceptions = [
+  {
+    names: [
+      'ClusterNode.broker',
+      'ClusterNode.controller',
+      'ClusterNode.raft',
+      'ClusterNode.statusSources',
+    ],
+    reason: 'They expose internal components. The status that these report is still checked.',
+  },
+  {
+    names: ['SaslServices.image'],
+    reason: 'Metadata images gain fields, but a program gets them from `node.image`.',
+  },
+  {
+    names: ['History.deliveries', 'History.drained'],
+    reason: 'A program passes a `new History()`, which has them.',
+  },
+  {
+    names: ['ScenarioContext.nemesis'],
+    reason: 'Only implementations of `round` see it. scenarios.mts shows that callers can omit it.',
+  },
+]
