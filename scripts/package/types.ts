@@ -77,6 +77,8 @@ export function writeCommonJsTypes(directory: string, { name, exports }: OutputC
     .join('\n')
   const from = `"./${name}.js", { with: { "resolution-mode": "import" } }`
   const lines = exports.toSorted().flatMap(each => {
+    if (each === 'default')
+      return [`declare const _default: typeof import(${from}).default`, 'export default _default']
     const value = `export declare const ${each}: typeof import(${from}).${each}`
     return isClass(text, each) ? [value, `export type ${each} = import(${from}).${each}`] : [value]
   })

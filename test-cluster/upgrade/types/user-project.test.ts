@@ -51,7 +51,9 @@ test('a strict TypeScript 5 project compiles without skipLibCheck', { timeout: 3
     cluster.connect(Consumer, { groupId: 'billing', groupProtocol: 'unknown' })`
   writeFileSync(join(project, 'src/mistake.ts'), mistake)
   const patterns = ['{examples,src,test}/**/*.{ts,mts}', 'node_modules/trimaran/generated/*']
-  const files = globSync(patterns, { cwd: project }).map(file => join(project, file))
+  // Jest is not installed in this workspace.
+  const exclude = ['**/generated/jest.d.*']
+  const files = globSync(patterns, { cwd: project, exclude }).map(file => join(project, file))
   expect(files).toContain(join(project, 'examples/order-service/consuming.test.ts'))
   const program = ts.createProgram(files, {
     strict: true,
