@@ -6,7 +6,7 @@ import { formatCount, CliError, parseOverrides, UsageError } from '@trimaran/com
 import { printable } from '@trimaran/common/printable'
 import { withUserEdits } from '@trimaran/local-cluster/processes/node-config'
 import { fetchStatus, isInternalTopicName } from '@trimaran/local-cluster/processes/node-status'
-import { stopCluster } from '@trimaran/local-cluster/processes/processes'
+import { killNodeSync, stopCluster } from '@trimaran/local-cluster/processes/processes'
 import {
   withRegistry,
   type RegistryOptions,
@@ -107,6 +107,11 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
     printNotice(`Keeping manual edits to the nodes' server.properties: ${edits.join('; ')}`)
   }
   const interrupt = options.detach === true ? null : interruptSignal()
+  // A second Ctrl-C exits before the nodes can be stopped.
+  const killIfInterrupted = (): void => {
+    if (interrupt?.aborted === true) for (const { id } of toStart) killNodeSync(options.dir, id)
+  }
+  process.once('exit', killIfInterrupted)
   const startedMs = performance.now()
   await startNodes(options.dir, before, toStart, ({ id }) =>
     mergeNodeSettings(state, requireNode(state, id)),
@@ -114,6 +119,7 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
     if (interrupt?.aborted === true) await stopCluster(options.dir, state)
     throw (await containerPortConflict(toStart)) ?? error
   })
+  process.off('exit', killIfInterrupted)
   const tookMs = performance.now() - startedMs
   // Save the settings only after a successful start, so that invalid ones cannot block later
   // starts.

@@ -12,7 +12,7 @@ import {
   formatBootstrapServers,
   defaultDirectory,
   nodeDirectory,
-  processState,
+  findProcessAsync,
   readState,
 } from '@trimaran/local-cluster/processes/state'
 import type { ClusterEvent, NodeId } from '@trimaran/common'
@@ -56,6 +56,8 @@ export class DiagnosisSource {
   readonly directory: string | null
   readonly #options: SourceOptions
   #previous: Diagnosis | undefined
+  /** The processes of a `cluster up` cluster, as of the last `read`. */
+  #processes: readonly { readonly id: NodeId; readonly state: string }[] = []
 
   constructor(options: SourceOptions) {
     this.#options = options
@@ -71,26 +73,27 @@ export class DiagnosisSource {
     this.directory = dir ?? (isLocalCluster ? localDirectory : null)
   }
 
-  /** Returns the state of each process of a `cluster up` cluster. */
-  #processes(): { readonly id: NodeId; readonly state: string }[] {
+  async #refreshProcesses(): Promise<void> {
     const { directory } = this
-    if (directory === null) return []
-    return (readState(directory)?.nodes ?? []).map(({ id }) => ({
-      id,
-      state: processState(directory, id),
-    }))
+    if (directory === null) return
+    this.#processes = await Promise.all(
+      (readState(directory)?.nodes ?? []).map(async ({ id }) => ({
+        id,
+        state: (await findProcessAsync(directory, id)).state,
+      })),
+    )
   }
 
   get hasRunningNode(): boolean {
-    return this.#processes().some(({ state }) => state !== 'down')
+    return this.#processes.some(({ state }) => state !== 'down')
   }
 
   get paused(): NodeId[] {
-    return this.#processes().flatMap(({ id, state }) => (state === 'paused' ? [id] : []))
+    return this.#processes.flatMap(({ id, state }) => (state === 'paused' ? [id] : []))
   }
 
   get isLocal(): boolean {
-    return this.#processes().length > 0
+    return this.directory !== null && (readState(this.directory)?.nodes.length ?? 0) > 0
   }
 
   /**
@@ -122,6 +125,7 @@ export class DiagnosisSource {
 
   /** Queries the cluster, falling back to its journal files if no node responds. */
   async read(client: ClusterClient, eventsMax: number): Promise<ClusterReport> {
+    await this.#refreshProcesses()
     if (this.#options.dir !== undefined && !this.hasRunningNode) return this.#readFiles()
     try {
       return await this.#queryCluster(client, eventsMax)
@@ -131,12 +135,13 @@ export class DiagnosisSource {
         error instanceof ConnectionError ||
         (error instanceof ClientError && error.problem.kind === 'unreachable')
       if (!isUnavailable || this.directory === null) throw error
+      await this.#refreshProcesses()
       return this.#readFiles()
     }
   }
 
   async #queryCluster(client: ClusterClient, eventsMax: number): Promise<ClusterReport> {
-    const processes = this.hasRunningNode ? this.#processes() : []
+    const processes = this.hasRunningNode ? this.#processes : []
     const nodeIdsInState = (targetState: string): NodeId[] =>
       processes.filter(({ state }) => state === targetState).map(({ id }) => id)
     const stoppedJournals = await Promise.all(
@@ -176,7 +181,7 @@ export class DiagnosisSource {
 
   async #readFiles(): Promise<ClusterReport> {
     const directory = this.directory ?? ''
-    const processes = this.#processes()
+    const processes = this.#processes
     const dataDirectories =
       processes.length > 0
         ? await Promise.all(processes.map(({ id }) => this.#dataDirectory(id)))

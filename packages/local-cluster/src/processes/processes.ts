@@ -120,11 +120,15 @@ const exitSyncTimeoutMs = 2000
  * handler.
  */
 export function respawnSync(directory: string, state: LocalClusterState, id: number): void {
+  killNodeSync(directory, id)
+  spawnNode(directory, state, id)
+}
+
+export function killNodeSync(directory: string, id: number): void {
   const pid = readPid(directory, id)
   if (pid !== null) sendSignal(pid, 'SIGKILL')
   const deadlineMs = performance.now() + exitSyncTimeoutMs
   while (processState(directory, id) !== 'down' && performance.now() < deadlineMs) sleepSync(50)
-  spawnNode(directory, state, id)
 }
 
 export async function waitUntilExited(

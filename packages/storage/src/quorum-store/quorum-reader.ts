@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { ClusterError, type Offset } from '@trimaran/common'
 import type { Entry, SnapshotId } from '@trimaran/raft'
 import { removePathSync } from '@trimaran/runtime/platform/busy-files'
+import { isWindows } from '@trimaran/runtime/platform/system'
 import { type Database, openDatabase, snapshotContent, stateKey } from './level-quorum-store.ts'
 import { loadLevel } from './load-level.ts'
 import { decodeEntry, decodeState, type StoredState } from './quorum-log-codec.ts'
@@ -37,17 +38,23 @@ export async function* readQuorum(directory: string): AsyncGenerator<QuorumItem>
   }
   const copy = mkdtempSync(join(tmpdir(), 'trimaran-quorum-'))
   const removeCopy = (): void => removePathSync(copy, { recursive: true, force: true })
+  let db: Database | undefined
   // Also remove the copy if a signal terminates the process.
   const stop = (signal: NodeJS.Signals): void => {
-    removeCopy()
-    process.kill(process.pid, signal)
+    const exit = (): void => {
+      removeCopy()
+      process.kill(process.pid, signal)
+    }
+    // Windows cannot delete the files of an open database.
+    if (isWindows() && db !== undefined) void db.close().finally(exit)
+    else exit()
   }
   const signals = ['SIGINT', 'SIGTERM'] as const
   for (const signal of signals) process.once(signal, stop)
   try {
     copyDatabase(source, copy)
     const Level = await loadLevel()
-    const db: Database = new Level(copy, { valueEncoding: 'buffer' })
+    db = new Level(copy, { valueEncoding: 'buffer' })
     await openDatabase(db)
     try {
       yield* readItems(db)
