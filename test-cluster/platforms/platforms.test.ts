@@ -126,4 +126,12 @@ describe.runIf(hasWine)('under Wine', { timeout: 120_000 }, () => {
 describe.runIf(process.platform === 'linux')('without /proc or root', { timeout: 120_000 }, () => {
   useProject(projectWithoutProc)
   commonTests(name => `kafka/bin/${name}.sh`)
+
+  test('a pause is detected, and a kill does not count as a power loss', async () => {
+    await project.trimaran(`cluster up --detach --nodes 1 --port ${port} --dir k`)
+    expect(await project.trimaran('cluster pause 1 --dir k')).toContain('Node 1 is paused.')
+    for (const step of ['kill 1', 'restart 1', 'down'])
+      await project.trimaran(`cluster ${step} --dir k`)
+    expect(read('k/node-1/node.log')).toContain('"previous":"clean"')
+  })
 })
