@@ -26,10 +26,11 @@ const firstLines = (message: string): string =>
   )
 
 /**
- * The later tiers start commands and nodes from the built package. It is what users run, and it
+ * Integration tests start commands and nodes from the built package. It is what users run, and it
  * starts twice as fast as the sources.
  */
-export const usesBuiltPackage = ({ tier }: SelectedTests): boolean => tier !== 'test'
+export const usesBuiltPackage = ({ tier, name }: SelectedTests): boolean =>
+  tier !== 'test' || name === 'smoke'
 
 /** Bypasses the shims in node_modules/.bin, which Windows can run only through a shell. */
 export function toNodeArguments(program: string, args: readonly string[]): string[] {

@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import { History } from 'trimaran/history'
 import { expect, onTestFinished, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
@@ -9,12 +10,14 @@ import { kafkaJsWriter } from './writers.ts'
 
 /** The writer gets this many sends acknowledged before the kill, and as many after it. */
 const sendsMin = 20
+/** `npm start` runs the sources, whereas the other cluster tests use the built package. */
+const main = join(import.meta.dirname, '../../packages/cli/src/main.ts')
 
 test(
   'the process of a leader is killed while kafkajs writes, and nothing is lost',
   { timeout: 90_000 },
   async () => {
-    const cluster = await CliCluster.up({ port: await allocatePorts() })
+    const cluster = await CliCluster.up({ port: await allocatePorts(), main })
     onTestFinished(() => cluster.destroy())
     await cluster.createTopic('orders', 1)
     const history = new History()

@@ -164,6 +164,11 @@ class History {
   }
 }
 
-test('a read_committed reader sees what was committed and nothing else, whatever happens to the log (T2)', async () => {
-  expect(await firstFailure({ seeds: 40, steps: 250 }, seed => new History(seed))).toBe(null)
-})
+test.each([1, 11, 21, 31])(
+  'a read_committed reader sees what was committed and nothing else, whatever happens to the log (T2), from seed %i',
+  async firstSeed => {
+    expect(
+      await firstFailure({ firstSeed, seeds: 10, steps: 250 }, seed => new History(seed)),
+    ).toBe(null)
+  },
+)

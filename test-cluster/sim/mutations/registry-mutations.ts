@@ -25,7 +25,7 @@ export const registryMutations = {
       'the ID of a permanently deleted schema is reused after compaction',
       at('registry/src/core/deletes.ts')('highestIdRecord(state.highestId), ', ''),
     ),
-    test: testIn('registry/test/identity.test.ts')(
+    test: testIn('registry/test/identity.ci.test.ts')(
       'the topic alone preserves the highest deleted ID (E1)',
     ),
   },

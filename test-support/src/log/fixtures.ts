@@ -259,11 +259,11 @@ export async function crashAt(
  * other seeds.
  */
 export async function firstFailure(
-  counts: { seeds: number; steps: number },
+  counts: { seeds: number; steps: number; firstSeed?: number },
   begin: (seed: number) => { bench: Bench; trace: string[]; step(): Promise<void> },
 ): Promise<string | null> {
   const seeds = Number(process.env['SEEDS'] ?? counts.seeds)
-  const firstSeed = Number(process.env['SEED'] ?? 1)
+  const firstSeed = Number(process.env['SEED'] ?? counts.firstSeed ?? 1)
   for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
     const history = begin(seed)
     try {
