@@ -14,6 +14,8 @@ export default defineConfig({
     // A mutation may cause an infinite loop. Threads exit with vitest; a forked process would not.
     pool: 'threads',
     maxWorkers: 1,
+    // Only the root configuration defines the tags with which tests declare their needs.
+    strictTags: false,
     testTimeout: 60_000,
   },
 })
