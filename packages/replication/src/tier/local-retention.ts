@@ -15,7 +15,7 @@ import { findDivergence } from './remote-epochs.ts'
 const confirmationSliceMs = 5_000
 const retryFirstMs = 100
 
-/** Learned from the manifest, because a log that was copied has no cleaner checkpoint. */
+/** Learned from the manifest, because a cleaner checkpoint does not cover copied records. */
 const uploadedCompactedEnds = new WeakMap<PartitionLog, Offset>()
 
 interface Attempt {
@@ -164,7 +164,7 @@ async function findExpiredEnd(partition: Partition): Promise<Offset> {
  * together, because another replica's upload may have values whose tombstones they no longer have.
  */
 function compactedEndOffset(log: PartitionLog): Offset {
-  const offset = log.firstDirtyOffset || (uploadedCompactedEnds.get(log) ?? 0)
+  const offset = Math.max(log.firstDirtyOffset, uploadedCompactedEnds.get(log) ?? 0)
   if (offset <= log.logStartOffset) return 0
   return nextSealedEndOffset(log, offset - 1) ?? log.logEndOffset
 }
