@@ -1,5 +1,5 @@
 /**
- * Makes each `packages/PACKAGE/src/SUBSYSTEM.lazy.ts` a chunk that loads on first use, together with
+ * Makes each `packages/PACKAGE/src/SUBSYSTEM.lazy.ts` a chunk that loads on first use, along with
  * the modules that only it imports. The sources import it normally, so the simulator is unaffected.
  * In the package, the first access to an imported name loads the chunk synchronously, which cannot
  * reorder requests or make an API asynchronous. If loading fails, the access throws.

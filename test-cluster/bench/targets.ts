@@ -1,4 +1,4 @@
-/** Bounds on the median ratio of this build's rounds to another side's. They are never published. */
+/** Bounds on the median ratio of this build's rounds to another side's. None is published. */
 import type { Sample } from './results.ts'
 import { workloads } from './workloads.ts'
 

@@ -1,7 +1,7 @@
 /**
  * One process of the replication floor: `main.ts FILE [FOLLOWER_PORT…]`, which prints its port. It
- * only checksums and writes what it receives. The leader reads from TCP, and relays gRPC messages on
- * Node's HTTP/2 streams, as a node does. It sends one byte for each message that all have written.
+ * only checksums and writes what it receives. The leader reads from TCP, and relays gRPC messages
+ * on Node's HTTP/2 streams, as a node does. It sends a byte for each message that all have written.
  */
 import { once } from 'node:events'
 import { open } from 'node:fs/promises'

@@ -9,7 +9,7 @@ import type { FittedRequest } from './fetch-memory.ts'
 
 /**
  * Maximum concurrent fetches of old records, for throttled and for exempt ones. Each holds one
- * response in memory. The others queue, so that they do not slow down clients at the end of the log.
+ * response in memory. The others queue, so as not to slow down clients at the end of the log.
  */
 const coldFetchesMax = 2
 /** Maximum file reads for a non-empty response. The consumer gets the rest with its next fetch. */
