@@ -116,3 +116,16 @@ test('without /proc, polling for an exit rarely runs a program, and never blocks
   expect(blocking).not.toHaveBeenCalled()
   expect(queries).toHaveBeenCalledOnce()
 })
+
+test(
+  'a killed node has exited only when all its threads have',
+  { tags: 'needs-linux' },
+  async () => {
+    const pid = await start(nodeArguments(nodePath))
+    const hasExited = watchExit(pid, nodePath)
+    process.kill(pid, 'SIGKILL')
+    // Polling without a timer keeps this process from reaping the child.
+    while (!(await hasExited())) continue
+    expect(fs.readdirSync(`/proc/${pid}/task`)).toEqual([String(pid)])
+  },
+)

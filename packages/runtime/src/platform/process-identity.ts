@@ -7,6 +7,7 @@ import {
   hasProc,
   inspectProcess,
   inspectProcessSync,
+  isExiting,
   isPidInUse,
   type ProcessInfo,
 } from './process-info.ts'
@@ -37,7 +38,7 @@ export function watchExit(pid: number, nodePath: string): () => Promise<boolean>
   let inspectedAtMs = performance.now()
   return async () => {
     if (!hasProc() && performance.now() - inspectedAtMs < inspectIntervalMs) return !isPidInUse(pid)
-    if ((await nodeProcessStateAsync(pid, nodePath)) === 'down') return true
+    if ((await nodeProcessStateAsync(pid, nodePath)) === 'down') return !isExiting(pid)
     inspectedAtMs = performance.now()
     return false
   }

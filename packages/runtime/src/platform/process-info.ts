@@ -79,6 +79,17 @@ function readProcFile(pid: number, name: string): string | null {
 /** Linux sets this flag (PF_EXITING) before it clears the command line of an exiting process. */
 const exitingFlag = 0x4
 
+/**
+ * True while Linux tears down a process. Its main thread can already be a zombie while the other
+ * threads still hold its ports and file locks.
+ */
+export function isExiting(pid: number): boolean {
+  const fields = hasProc() ? processFields(pid) : []
+  const [state = '', , , , , , flags] = fields
+  const threadCount = Number(fields[17])
+  return (Number(flags) & exitingFlag) !== 0 && (threadCount > 1 || !/^[ZX]/.test(state))
+}
+
 function readFromProc(pid: number): ProcessInfo | null {
   const commandLine = readProcFile(pid, 'cmdline')?.replaceAll('\0', ' ')
   const fields = processFields(pid)
