@@ -551,6 +551,7 @@ export class Controller {
       const epoch: number = record.brokerEpoch
       assert(epoch === offset, 'a broker epoch must equal the offset of its registration')
     }
+    if (record.kind === 'removeTopic') term.replicaReports.discardTopic(term.view, record.topicId)
     if (record.kind !== 'partitionChange') return
     const { topicId, partition, leader = noLeader } = record
     if (leader !== noLeader) term.replicaReports.discard(topicId, partition)

@@ -67,6 +67,13 @@ export class ReplicaReports {
     return this.#corruptLeaders.values()
   }
 
+  /** `image` must precede the topic's deletion. */
+  discardTopic(image: Image, topicId: TopicId): void {
+    if (this.#reports.size === 0) return
+    for (const { partition } of image.topicsById.get(topicId)?.partitions ?? [])
+      this.discard(topicId, partition)
+  }
+
   /** Discards a partition's reports once it has a new leader. */
   discard(topicId: TopicId, partition: number): void {
     this.#reports.delete(partitionKey(topicId, partition))
