@@ -8,6 +8,7 @@ import { affectedNodeOf, type NodeOutage } from './node-outages.ts'
 import { metadataOffsetOf } from '@trimaran/journal/file-format'
 import { collectFindings, deriveHealthStatus, type HealthStatus } from './findings.ts'
 import {
+  quorumRackRiskText,
   rackRiskText,
   singleCopyRiskText,
   failureRiskText,
@@ -253,6 +254,7 @@ function withoutFindings(
       : 'Health is unknown. The checks that could run found no problem.'
   const risks = [
     count === 1 ? 'The cluster has only one node, so it cannot tolerate a failure.' : risk,
+    quorumRackRiskText(cluster),
     rackRiskText(cluster),
     singleCopyRiskText(cluster),
   ]

@@ -385,7 +385,18 @@ describe('the verdict', () => {
       return evaluateRunningCluster({ ...view, nodes }, []).risk
     }
     expect(riskWith([1, 2])).toContain('orders-0 has all replicas in one rack.')
-    expect(riskWith([1, 3])).not.toContain('rack')
+    expect(riskWith([1, 3])).not.toContain('in one rack')
+  })
+
+  test.each([
+    ['aab', ['If rack a fails, the quorum is lost.']],
+    ['abc', []],
+    ['aaa', []],
+  ])('it names a rack that the quorum depends on, with voters in racks %s', (racks, expected) => {
+    const view = viewOf()
+    const nodes = view.nodes.map(node => ({ ...node, rack: racks[node.id - 1] }))
+    const { risk } = evaluateRunningCluster({ ...view, nodes }, [])
+    expect(risk?.match(/If rack.*?\./g) ?? []).toEqual(expected)
   })
 
   test("the controller's reason for an outage wins over a node that happens to be down", () => {

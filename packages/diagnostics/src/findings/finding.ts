@@ -148,6 +148,19 @@ export function rackRiskText({ snapshot }: ClusterState): string | null {
     : `${partitionsWithVerb(singleRack, 'has', 'have')} all replicas in one rack.`
 }
 
+/** Names a rack without which the remaining voters are not a majority. */
+export function quorumRackRiskText({ snapshot, voters }: ClusterState): string | null {
+  const nodes = snapshot?.nodes.filter(({ rack }) => rack !== null) ?? []
+  const racks = Map.groupBy(nodes, ({ rack }) => rack)
+  // With fewer than three voters, `failureRiskText` already reports that none may fail.
+  if (racks.size < 2 || voters.length < 3) return null
+  for (const [rack, members] of racks) {
+    if (members.filter(({ id }) => voters.includes(id)).length * 2 >= voters.length)
+      return `If rack ${rack} fails, the quorum is lost.`
+  }
+  return null
+}
+
 /**
  * Names the partitions that have enough replicas for min.insync.replicas=2, but use 1. Their ISR
  * can shrink to one replica with no other eligible to lead, even in a clean shutdown of all nodes.
