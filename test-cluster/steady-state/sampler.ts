@@ -1,0 +1,51 @@
+import { globSync, readdirSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import type { NodeProcess } from '../support/child-cluster.ts'
+import { logDirsOf } from './cluster.ts'
+import type { Sample } from './flatness.ts'
+import { request } from './http.ts'
+
+type ThreadMemory = Record<string, { readonly heap: number; readonly buffers: number }>
+
+const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0)
+
+/** Returns sizes by relative path. Directories are included, since empty ones can leak too. */
+export function listSizes(root: string): Map<string, number> {
+  const sizes = new Map<string, number>()
+  for (const path of globSync(['**/*', '**/.*', '**/.*/**/*'], { cwd: root })) {
+    const stats = statSync(join(root, path), { throwIfNoEntry: false })
+    if (stats !== undefined) sizes.set(path, stats.isFile() ? stats.size : 0)
+  }
+  return sizes
+}
+
+export async function measure(
+  nodes: readonly NodeProcess[],
+  objectSizes: readonly number[],
+): Promise<Sample['values']> {
+  const values: Record<string, number> = {
+    'bucket bytes': sum(objectSizes),
+    'bucket files': objectSizes.length,
+  }
+  for (const node of nodes) {
+    const name = `node-${node.nodeId}`
+    const socketPath = join(node.directory, 'probe')
+    const threads = JSON.parse(await request('http://localhost/', { socketPath })) as ThreadMemory
+    for (const [thread, { heap, buffers }] of Object.entries(threads)) {
+      values[`${name} ${thread} heap`] = heap
+      values[`${name} ${thread} buffers`] = buffers
+    }
+    const journal: number[] = []
+    const strays: number[] = []
+    const data: number[] = []
+    for (const [path, size] of logDirsOf(node).flatMap(root => [...listSizes(root)]))
+      (path.startsWith('events/') ? journal : path.includes('-stray') ? strays : data).push(size)
+    values[`${name} rss`] = node.rssBytes()
+    values[`${name} descriptors`] = readdirSync(`/proc/${node.pid}/fd`).length
+    values[`${name} disk bytes`] = sum(data)
+    values[`${name} disk files`] = data.length
+    values[`${name} journal`] = sum(journal)
+    values[`${name} strays`] = sum(strays)
+  }
+  return values
+}
