@@ -39,13 +39,11 @@ afterAll(async () => {
 const allPartitions = async () => (await cluster.newestStatus()).partitions
 const topicNames = async () => [...new Set((await allPartitions()).map(({ topic }) => topic))]
 
-function expectOneReplicaPerHost(partitions): void {
-  expect(partitions.length).toBeGreaterThan(0)
-  for (const { topic, partition, replicas } of partitions)
-    expect(replicas.map(hostOf).toSorted().join(), `${topic}-${partition}`).toBe(
-      'host1,host2,host3',
-    )
-}
+/** Returns the distinct combinations of hosts on which the partitions have their replicas. */
+const placementsOf = partitions => [
+  ...new Set(partitions.map(({ replicas }) => replicas.map(hostOf).toSorted().join())),
+]
+const onePerHost = ['host1,host2,host3']
 
 async function writeToAllPartitions(topic: string, value: string): Promise<void> {
   const producer = await TransactionalProducer.open(client, { transactionalId: 'writer' })
@@ -59,7 +57,7 @@ test('a topic and its added partitions span the hosts, and every node leads a sh
   await createPartitions(client, [{ name: 'orders', count: 12, assignments: null }])
   await expect.poll(() => cluster.partitionsOf('orders'), { timeout: 30_000 }).toHaveLength(12)
   const partitions = await cluster.partitionsOf('orders')
-  expectOneReplicaPerHost(partitions)
+  expect(placementsOf(partitions)).toEqual(onePerHost)
   for (const id of cluster.nodeIds)
     expect(partitions.filter(({ replicas }) => replicas[0] === id)).toHaveLength(2)
 })
@@ -79,12 +77,12 @@ test('internal topics span the hosts', async () => {
   const internal = ['__consumer_offsets', '__transaction_state', '__share_group_state', '_schemas']
   await expect.poll(topicNames, { timeout: 30_000 }).toEqual(expect.arrayContaining(internal))
   await consumer.close()
-  expectOneReplicaPerHost(await allPartitions())
+  expect(placementsOf(await allPartitions())).toEqual(onePerHost)
 })
 
 test.each(['1,2,3,4,5,6', '1,2,3,5'])('a plan for brokers %s spans the hosts', async brokers => {
   const plan = await cluster.trimaran('reassign', '--generate', 'orders', '--brokers', brokers)
-  expectOneReplicaPerHost(JSON.parse(plan).partitions)
+  expect(placementsOf(JSON.parse(plan).partitions)).toEqual(onePerHost)
 })
 
 test("the cluster survives the loss of the active controller's host", async () => {
@@ -104,18 +102,18 @@ test("the cluster survives the loss of the active controller's host", async () =
   await writeToAllPartitions('during-outage', 'after')
   for (const node of lost) node.start()
   await cluster.whenHealed()
-  expectOneReplicaPerHost(await cluster.partitionsOf('during-outage'))
+  expect(placementsOf(await cluster.partitionsOf('during-outage'))).toEqual(onePerHost)
 })
 
 test('rebalance spreads a partition that has two replicas on one host', async () => {
   await cluster.trimaran('topics', 'create', 'manual', '--replica-assignment', '1:2:3')
   await cluster.trimaran('rebalance')
-  expectOneReplicaPerHost(await allPartitions())
+  expect(placementsOf(await allPartitions())).toEqual(onePerHost)
 })
 
 test('decommissioning a node keeps its replicas on its host', async () => {
   await cluster.trimaran('cluster', 'remove', '4')
   const partitions = await allPartitions()
   expect(partitions.flatMap(({ replicas }) => replicas)).not.toContain(4)
-  expectOneReplicaPerHost(partitions)
+  expect(placementsOf(partitions)).toEqual(onePerHost)
 })

@@ -12,7 +12,7 @@ const { values } = parseArgs({
   options: {
     out: { type: 'string' },
     minutes: { type: 'string', default: '120' },
-    'round-ms': { type: 'string', default: '8000' },
+    'round-ms': { type: 'string', default: '12000' },
     port: { type: 'string' },
     s3: { type: 'string' },
     trend: { type: 'boolean', default: false },

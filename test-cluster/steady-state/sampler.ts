@@ -19,6 +19,9 @@ export function listSizes(root: string): Map<string, number> {
   return sizes
 }
 
+export const probe = (node: NodeProcess, action: 'measure' | 'snapshot'): Promise<string> =>
+  request(`http://localhost/${action}`, { socketPath: join(node.directory, 'probe') })
+
 export async function measure(
   nodes: readonly NodeProcess[],
   objectSizes: readonly number[],
@@ -29,8 +32,7 @@ export async function measure(
   }
   for (const node of nodes) {
     const name = `node-${node.nodeId}`
-    const socketPath = join(node.directory, 'probe')
-    const threads = JSON.parse(await request('http://localhost/', { socketPath })) as ThreadMemory
+    const threads = JSON.parse(await probe(node, 'measure')) as ThreadMemory
     for (const [thread, { heap, buffers }] of Object.entries(threads)) {
       values[`${name} ${thread} heap`] = heap
       values[`${name} ${thread} buffers`] = buffers

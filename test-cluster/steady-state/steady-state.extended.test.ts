@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { directoryBucket } from './bucket.ts'
 import { runSteadyState } from './steady-state.ts'
 
-const durationMs = 12 * 60_000
+const durationMs = 16 * 60_000
 
 test.skipIf(process.platform !== 'linux')(
   'under churn, resource use is flat after warm-up and no acknowledged record is lost',
@@ -17,7 +17,7 @@ test.skipIf(process.platform !== 'linux')(
       directory,
       port: await allocatePorts(),
       durationMs,
-      roundIntervalMs: 1000,
+      roundIntervalMs: 2000,
       bucket: directoryBucket(join(directory, 'bucket')),
     })
     expect(failures, `the samples and logs are in ${directory}`).toEqual([])

@@ -8,8 +8,15 @@ import type { Bucket } from './bucket.ts'
 import { type ClusterAccess, createCluster, startSecured } from './cluster.ts'
 import { analyzeTrends, formatTrend, type Sample } from './flatness.ts'
 import { RecordChecker } from './record-checker.ts'
-import { measure } from './sampler.ts'
-import { activities, prepareWorkload, readRange, type Round, verifiedTopic } from './workload.ts'
+import { measure, probe } from './sampler.ts'
+import {
+  activities,
+  prepareWorkload,
+  readRange,
+  type Round,
+  uniqueName,
+  verifiedTopic,
+} from './workload.ts'
 
 interface Options {
   /** Receives the samples, the verdict and the nodes' files. */
@@ -124,7 +131,7 @@ class Run {
     const round: Round = {
       index,
       access: this.#access,
-      client: new ClusterClient({ ...this.#access.user, clientId: `client-${index}` }),
+      client: new ClusterClient({ ...this.#access.user, clientId: uniqueName('client', index) }),
       admin: this.#admin,
       checker: this.#checker,
       defer: cleanup => cleanups.push(cleanup),
@@ -185,6 +192,8 @@ export async function runSteadyState(options: Options): Promise<string[]> {
     const failures = report.filter(line => line.startsWith('FAIL'))
     const verdict = failures.length === 0 ? 'PASSED' : 'FAILED'
     writeFileSync(join(directory, 'verdict.txt'), [verdict, ...report, ''].join('\n'))
+    for (const node of cluster.nodes)
+      if (failures.length > 0 && node.isAlive) await probe(node, 'snapshot')
     return failures
   } finally {
     await admin?.close()

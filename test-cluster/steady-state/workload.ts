@@ -36,9 +36,13 @@ export interface Round {
   readonly defer: (cleanup: () => Promise<unknown>) => void
 }
 
+/** Long names make a leaked key larger, and fill the journal's buffers sooner. */
+export const uniqueName = (kind: string, index: number, length = 240): string =>
+  `${kind}-${index}-`.padEnd(length, 'x')
+
 const randomValue = (): string => randomBytes(256).toString('hex')
 const toRecord = (value: string) => ({ key: null, value: Buffer.from(value) })
-const topicOf = ({ index }: Round): string => `topic-${index}`
+const topicOf = ({ index }: Round): string => uniqueName('topic', index, 120)
 
 async function createTiered(
   client: ClusterClient,
@@ -113,7 +117,7 @@ async function churnProducer({ client, index, checker }: Round): Promise<void> {
 /** Commits, aborts or abandons a transaction. */
 async function churnTransaction({ client, index, checker }: Round): Promise<void> {
   const producer = await TransactionalProducer.open(client, {
-    transactionalId: `transaction-${index}`,
+    transactionalId: uniqueName('transaction', index),
     transactionTimeoutMs: 15_000,
     versionMax: index % 2 === 0 ? 1 : 2,
   })
@@ -148,7 +152,7 @@ async function churnTopic(round: Round): Promise<void> {
 async function churnGroup(round: Round, protocol: 'classic' | 'consumer'): Promise<void> {
   const Member = protocol === 'classic' ? GroupMember : ConsumerMember
   const topics = [verifiedTopic, topicOf(round)]
-  const member = new Member(round.client, `${protocol}-${round.index}`, topics)
+  const member = new Member(round.client, uniqueName(protocol, round.index), topics)
   try {
     const assigned = await member.join(() => {})
     if (assigned.length === 0) throw new Error('no partition was assigned')
@@ -160,7 +164,7 @@ async function churnGroup(round: Round, protocol: 'classic' | 'consumer'): Promi
 
 async function churnShareGroup(round: Round): Promise<void> {
   const { access, admin, index, defer } = round
-  const groupId = `share-${index}`
+  const groupId = uniqueName('share', index)
   const setResetPolicy = async (value: string | null): Promise<void> => {
     const changes = [['share.auto.offset.reset', value] as const]
     for (const result of await alterConfigs(admin, [groupResource(groupId)], changes))
@@ -188,7 +192,7 @@ async function churnShareGroup(round: Round): Promise<void> {
 /** The subjects share a schema, because the registry remembers every ID that it has assigned. */
 async function churnSubject({ access, index }: Round): Promise<void> {
   const url = must(access.registryUrls[index % access.registryUrls.length], 'a registry')
-  const subject = `${url}/subjects/subject-${index}`
+  const subject = `${url}/subjects/${uniqueName('subject', index)}`
   const send = (method: string, target: string, body?: object): Promise<string> =>
     request(target, { ...access.https, method }, body)
   const schema = { schema: '"string"' }
