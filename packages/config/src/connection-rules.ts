@@ -53,12 +53,12 @@ export function connectionRules(
 ): () => ConnectionRules {
   warnAboutUnknownListeners(config, logEvent)
   let lastImage = currentImage()
-  let rules = buildRules(lastImage, config, logEvent, null)
+  let rules = buildRules(lastImage, config, logEvent, new Map())
   return () => {
     const image = currentImage()
     if (image.configs !== lastImage.configs || image.clientQuotas !== lastImage.clientQuotas) {
       lastImage = image
-      rules = buildRules(image, config, logEvent, rules)
+      rules = buildRules(image, config, logEvent, rules.addresses)
     }
     return rules
   }
@@ -83,11 +83,15 @@ interface Rules extends ConnectionRules {
   readonly addresses: Map<string, readonly string[]>
 }
 
+/**
+ * The result's closures retain the arguments. Passing the previous rules would therefore chain all
+ * earlier rules, each with its metadata image.
+ */
 function buildRules(
   image: Image,
   config: Config,
   logEvent: LogEvent,
-  previous: Rules | null,
+  knownAddresses: Rules['addresses'],
 ): Rules {
   const { nodeId, properties, listeners } = config
   const text = (key: string): string => effectiveBrokerConfig(image, properties, nodeId, key) ?? ''
@@ -105,7 +109,7 @@ function buildRules(
         addresses.set(host, found)
         for (const address of found) values.set(normalizeIpAddress(address), value)
       }
-      const cached = isIP(host) === 0 ? previous?.addresses.get(host) : [host]
+      const cached = isIP(host) === 0 ? knownAddresses.get(host) : [host]
       if (cached !== undefined) applyAddresses(cached)
       else void resolveHost(host, logEvent).then(found => found !== null && applyAddresses(found))
     }

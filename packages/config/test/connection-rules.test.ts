@@ -1,0 +1,24 @@
+import { setImmediate } from 'node:timers/promises'
+import { emptyImage } from '@trimaran/metadata'
+import { collectGarbage } from '@trimaran/runtime/heap-memory'
+import { expect, test } from 'vitest'
+import { connectionRules } from '../src/connection-rules.ts'
+
+test('the current rules do not retain the metadata images of earlier rules', async () => {
+  let image = emptyImage
+  const config = { nodeId: 1, properties: new Map([['max.connections', '7']]), listeners: [] }
+  const rules = connectionRules(
+    config,
+    () => image,
+    () => {},
+  )
+  const images = Array.from({ length: 10 }, () => {
+    image = { ...emptyImage, clientQuotas: new Map() }
+    rules()
+    return new WeakRef(image)
+  })
+  await setImmediate()
+  await collectGarbage('regular')
+  expect(images.filter(each => each.deref() !== undefined).length).toBe(1)
+  expect(rules().broker.count).toBe(7)
+})
