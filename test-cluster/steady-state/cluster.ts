@@ -35,7 +35,8 @@ const fixedSettings: Settings = {
   'log.segment.delete.delay.ms': '1000',
   'log.cleaner.min.cleanable.ratio': '0.1',
   'metadata.log.max.record.bytes.between.snapshots': '32768',
-  // The default cache would take longer than the run to fill.
+  // The default tail cache and download cache would take longer than the run to fill.
+  'memory.limit.bytes': String(256 * 1024 * 1024),
   'remote.log.cache.bytes': '1048576',
   'remote.log.chunk.bytes': '65536',
   'offsets.topic.num.partitions': '3',

@@ -27,10 +27,15 @@ const growthMaxByKind: Readonly<Record<string, number>> = {
   files: 30,
 }
 /**
- * These are meant to grow for longer than any run. The journal fills up to its size limit, and each
- * failover quarantines a few uncommitted records for a week.
+ * These are meant to grow for much of a run. The journal fills up to its size limit, and each
+ * failover quarantines a few uncommitted records for a week. The quorum's LevelDB reclaims space
+ * only after 4 MiB of writes.
  */
-const valueMaxByKind: Readonly<Record<string, number>> = { journal: 64 * mib, strays: 256 * kib }
+const valueMaxByKind: Readonly<Record<string, number>> = {
+  journal: 64 * mib,
+  quorum: 6 * mib,
+  strays: 256 * kib,
+}
 const windowSamplesMin = 5
 
 /** A leak raises the troughs of a series. Work in progress and pauses raise only its peaks. */

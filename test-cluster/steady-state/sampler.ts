@@ -19,6 +19,12 @@ export function listSizes(root: string): Map<string, number> {
   return sizes
 }
 
+function kindOf(path: string): string {
+  if (path.startsWith('events/')) return 'journal'
+  if (path.startsWith('quorum/level/')) return 'quorum'
+  return path.includes('-stray') ? 'strays' : 'data'
+}
+
 export const probe = (node: NodeProcess, action: 'measure' | 'snapshot'): Promise<string> =>
   request(`http://localhost/${action}`, { socketPath: join(node.directory, 'probe') })
 
@@ -37,17 +43,16 @@ export async function measure(
       values[`${name} ${thread} heap`] = heap
       values[`${name} ${thread} buffers`] = buffers
     }
-    const journal: number[] = []
-    const strays: number[] = []
-    const data: number[] = []
-    for (const [path, size] of logDirsOf(node).flatMap(root => [...listSizes(root)]))
-      (path.startsWith('events/') ? journal : path.includes('-stray') ? strays : data).push(size)
+    const files = logDirsOf(node).flatMap(root => Array.from(listSizes(root)))
+    const sizesOf = (kind: string): number[] =>
+      files.filter(([path]) => kindOf(path) === kind).map(([, size]) => size)
+    const data = sizesOf('data')
     values[`${name} rss`] = node.rssBytes()
     values[`${name} descriptors`] = readdirSync(`/proc/${node.pid}/fd`).length
     values[`${name} disk bytes`] = sum(data)
     values[`${name} disk files`] = data.length
-    values[`${name} journal`] = sum(journal)
-    values[`${name} strays`] = sum(strays)
+    for (const kind of ['journal', 'quorum', 'strays'])
+      values[`${name} ${kind}`] = sum(sizesOf(kind))
   }
   return values
 }

@@ -1,7 +1,7 @@
 /** The activities of one round. Each round uses new connections, and names that never repeat. */
 import { randomBytes } from 'node:crypto'
 import { requireSuccess } from '@trimaran/admin/client'
-import { alterConfigs, groupResource } from '@trimaran/admin/configs'
+import { alterConfigs, groupResource, topicResource } from '@trimaran/admin/configs'
 import { deleteGroup } from '@trimaran/admin/groups'
 import { alterQuotas } from '@trimaran/admin/quotas'
 import { createTopics } from '@trimaran/admin/topics'
@@ -190,13 +190,19 @@ async function churnShareGroup(round: Round): Promise<void> {
 }
 
 /** The subjects share a schema, because the registry remembers every ID that it has assigned. */
-async function churnSubject({ access, index }: Round): Promise<void> {
+async function churnSubject({ access, admin, index }: Round): Promise<void> {
   const url = must(access.registryUrls[index % access.registryUrls.length], 'a registry')
   const subject = `${url}/subjects/${uniqueName('subject', index)}`
   const send = (method: string, target: string, body?: object): Promise<string> =>
     request(target, { ...access.https, method }, body)
   const schema = { schema: '"string"' }
-  if (index < 3) await send('POST', `${url}/subjects/permanent/versions`, schema)
+  if (index < 3) {
+    await send('POST', `${url}/subjects/permanent/versions`, schema)
+    // The first write creates the topic, which keeps tombstones for a day.
+    const changes = [['delete.retention.ms', '30000'] as const]
+    for (const result of await alterConfigs(admin, [topicResource('_schemas')], changes))
+      requireSuccess(result)
+  }
   await send('POST', `${subject}/versions`, schema)
   await send('GET', `${subject}/versions/latest`)
   await send('DELETE', subject)
