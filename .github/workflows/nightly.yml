@@ -29,6 +29,7 @@ jobs:
           - installs releases runtimes
           - differential
           - soak
+          - steady-state
     steps:
       - uses: actions/checkout@v5
         with:
