@@ -69,7 +69,8 @@ export function createCluster(
   const main = join(import.meta.dirname, 'probed-node.mjs')
   const settings = { ...fixedSettings, ...tiering }
   for (const [key, ms] of Object.entries(intervalsMs)) settings[key] = String(ms * timeScale)
-  return new ChildCluster({ port, parent, main, settings })
+  const options = { port, parent, main, settings }
+  return new ChildCluster(options)
 }
 
 export async function startSecured(cluster: ChildCluster): Promise<ClusterAccess> {

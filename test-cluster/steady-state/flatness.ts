@@ -45,8 +45,8 @@ function lowerQuartile(samples: readonly Sample[], name: string): number {
 }
 
 /**
- * Discards the first half of the run as warm-up, and compares the first and last thirds of the rest.
- * A series with too few samples in either window fails.
+ * Discards the first half of the run as warm-up, and compares the first and last thirds of the
+ * rest. A series with too few samples in either window fails.
  */
 export function analyzeTrends(samples: readonly Sample[]): Trend[] {
   const durationMs = must(samples.at(-1), 'a sample').elapsedMs
