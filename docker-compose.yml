@@ -2,7 +2,7 @@
 # The console is at http://localhost:19001. All ports are published on loopback.
 # For the schema registry at http://localhost:8081, set TRIMARAN_REGISTRY_PORT_1=8081.
 #
-#   docker-compose up                  # or: docker compose up
+#   docker-compose up --build          # or: docker compose up
 #   npx trimaran topics create orders --partitions 6 --replication-factor 3
 #   npx trimaran chaos run             # repeatedly kills the leader and checks every record
 #   docker-compose down                # keeps the data; add -v to delete it

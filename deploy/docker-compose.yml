@@ -8,7 +8,7 @@
 # All ports are published on loopback. For Kafka clients on other machines, set
 # TRIMARAN_BIND_ADDRESS=0.0.0.0 and TRIMARAN_ADVERTISED_HOST to the name that they connect to.
 #
-#   docker-compose -f deploy/docker-compose.yml up -d
+#   docker-compose -f deploy/docker-compose.yml up -d --build
 #   docker-compose -f deploy/docker-compose.yml down          # keeps the data; -v deletes it
 #
 # The docker-compose.yml in the repository root extends these services.

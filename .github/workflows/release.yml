@@ -23,6 +23,13 @@ jobs:
         with:
           version: v4.2.0
       - run: npm run release -- --tag "$GITHUB_REF_NAME"
+      - name: Install and run the tarball outside the checkout
+        run: |
+          cd "$(mktemp -d)"
+          npm install "$GITHUB_WORKSPACE/release/trimaran-${GITHUB_REF_NAME#v}.tgz"
+          node_modules/.bin/trimaran --version
+          cp "$GITHUB_WORKSPACE/test-cluster/install/project/round-trip.mjs" .
+          test "$(node round-trip.mjs)" = '2 records'
       - uses: actions/upload-artifact@v4
         with:
           name: trimaran-${{ github.ref_name }}
@@ -56,7 +63,9 @@ jobs:
           reported=$(docker run --rm --entrypoint trimaran "trimaran:$version" --version)
           test "$reported" = "$version+${commit:0:8}"
           archive=trimaran-image-$version-$ARCH.tar.gz
-          docker save "trimaran:$version" | gzip >"$archive"
+          # The chart's default tag is latest.
+          docker tag "trimaran:$version" trimaran:latest
+          docker save "trimaran:$version" trimaran:latest | gzip >"$archive"
           sha256sum "$archive" >"$archive.sha256"
       - uses: actions/upload-artifact@v4
         with:

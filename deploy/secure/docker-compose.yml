@@ -9,7 +9,7 @@
 # All ports are published on loopback. For Kafka clients on other machines, set
 # TRIMARAN_BIND_ADDRESS=0.0.0.0 and TRIMARAN_ADVERTISED_HOST to the name that they connect to.
 #
-#   docker-compose -f deploy/secure/docker-compose.yml up -d    # 1.29 or newer, or docker compose
+#   docker-compose -f deploy/secure/docker-compose.yml up -d --build    # Compose 1.29 or newer
 #   npx trimaran topics create orders --partitions 6 --replication-factor 3                # as admin
 #   npx trimaran produce orders --command-config deploy/secure/secrets/alice.properties
 #   docker-compose -f deploy/secure/docker-compose.yml down     # -v also deletes data and secrets

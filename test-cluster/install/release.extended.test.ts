@@ -132,7 +132,8 @@ describe('npm run release', { timeout }, () => {
     const output = await shellIn(directory)(
       `npm install -D '${tarball}' vitest kafkajs && npx vitest run`,
     )
-    expect(output).toMatch(/Tests +10 passed \(10\)/)
+    // The test runs once without faults, and then under each of the ten.
+    expect(output).toMatch(/Tests +11 passed \(11\)/)
   })
 
   test.each(Object.keys(managers))('the tarball installs with %s', async manager => {
