@@ -23,13 +23,10 @@ const projects: Record<string, Patterns> =
 const hasTimeBudget = ['test', 'ci'].includes(tier)
 const nativeSources = hasTimeBudget ? [/\/packages\/(?!web\/)[^/]+\/src\//] : []
 
-/**
- * These take minutes. Started late, they would leave the other workers idle. The Compose test must
- * also finish early, because a command that names no cluster can discover its containers.
- */
+/** These take minutes. Started late, they would leave the other workers idle. */
 const longFiles = [
   '/install/package.',
-  '/chaos/compose.',
+
   '/install/',
   '/rolling-upgrade.',
   '/upgrade/',

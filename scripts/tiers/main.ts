@@ -3,7 +3,7 @@
  * `N passed, N failed, N skipped`.
  *
  *   node scripts/tiers/main.ts check|test|ci|extended [STAGE|FOLDER|FILE…] [--list]
- *     [--tally FILE] [--fail-on-skip] [--only commands|tests]
+ *     [--tally FILE] [--fail-on-skip] [--only commands|tests] [--notice TEXT]
  *
  * With --tally, the summary includes earlier runs that used the same file. --fail-on-skip
  * accepts only the skips of tests that need root.
@@ -27,6 +27,7 @@ function parse() {
   try {
     const options = {
       list: { type: 'boolean' },
+      notice: { type: 'string' },
       only: { type: 'string' },
       tally: { type: 'string' },
       'fail-on-skip': { type: 'boolean' },
@@ -68,6 +69,7 @@ if (values.list) {
     file !== undefined && existsSync(file)
       ? (JSON.parse(readFileSync(file, 'utf8')) as Tally)
       : emptyTally()
+  if (values.notice !== undefined) tally.notices.push(values.notice)
   if (chosen.some(stage => 'files' in stage && usesBuiltPackage(stage)))
     await runStage(build, tally)
   for (const stage of chosen) await runStage(stage, tally)

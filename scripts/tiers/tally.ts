@@ -9,6 +9,8 @@ export interface Tally {
   readonly failures: string[]
   /** Tests that passed only on retry. Each indicates a problem in the test or the product. */
   readonly flaky: string[]
+  /** Caveats about the run, which the summary prints above the totals. */
+  readonly notices: string[]
   readonly nearTimeout: string[]
   readonly stages: { readonly name: string; readonly ms: number; readonly ok: boolean }[]
 }
@@ -20,6 +22,7 @@ export const emptyTally = (): Tally => ({
   files: [],
   failures: [],
   flaky: [],
+  notices: [],
   nearTimeout: [],
   stages: [],
 })
@@ -53,6 +56,7 @@ export function summaryText(tally: Tally): string {
     ...stages.map(({ name, ms, ok }) => row(ok ? '✓' : '✗', name, ms)),
     row(' ', 'total', totalMs),
     '',
+    ...tally.notices,
     `${passed} passed, ${failures.length} failed, ${skipped.length + needRoot.length} skipped`,
   ].join('\n')
 }

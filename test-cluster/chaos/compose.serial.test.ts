@@ -1,6 +1,6 @@
 /**
  * The three steps of the README, with the compose file of the repository's root and without an
- * option that names the cluster.
+ * option that names the cluster. It runs alone, because other tests could discover its containers.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
