@@ -77,7 +77,7 @@ function commonTests(scriptPath) {
     const entry = JSON.parse(read(file))
     const { uid, gid } = fs.statSync(project.path(file))
     await project.shell(scriptPath('kafka-server-stop'))
-    expect(read('kafka/logs/server.log')).toContain('node is stopping')
+    expect(read('kafka/logs/server.log')).toContain('node stopped')
 
     const other = project.start(
       '-p',

@@ -230,6 +230,8 @@ export interface AsyncDisk extends Disk {
    * `closeFiles`, possibly several times, and retries.
    */
   renameAsync(from: string, to: string, closeFiles?: () => void): Promise<void>
+  /** Called after startup. Synchronous calls then fail instead of waiting for a busy file. */
+  stopBlockingRetries?(): void
   removeFileAsync(path: string): Promise<void>
   writeFileAtomicAsync(path: string, content: Uint8Array, closeFiles?: () => void): Promise<void>
 }

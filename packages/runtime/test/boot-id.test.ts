@@ -7,14 +7,18 @@ import { expect, test, vi } from 'vitest'
 let importCount = 0
 
 /** Returns what a new process would find on a machine without /proc. */
-async function bootOn(platform, stdout, { status = 0, nowMs = 1e12, uptimeSeconds = 99 } = {}) {
+async function bootOn(
+  platform,
+  stdout,
+  { dev = 42, status = 0, nowMs = 1e12, uptimeSeconds = 99 } = {},
+) {
   const url = new URL(`../src/platform/boot-id.ts?copy=${++importCount}`, import.meta.url)
   const { currentBoot } = await import(url.href)
   vi.spyOn(process, 'platform', 'get').mockReturnValue(platform)
   vi.spyOn(fs, 'readFileSync').mockImplementation(() => {
     throw new Error('no /proc')
   })
-  vi.spyOn(fs, 'statSync').mockReturnValue({ dev: 42 })
+  vi.spyOn(fs, 'statSync').mockReturnValue({ dev })
   vi.spyOn(children, 'spawnSync').mockReturnValue({ status, stdout })
   vi.spyOn(Date, 'now').mockReturnValue(nowMs)
   vi.spyOn(os, 'uptime').mockReturnValue(uptimeSeconds)
@@ -40,6 +44,10 @@ test('on Windows, a reboot changes the ID even if the counter or the clock repea
   expect(await idOf(1, { nowMs: 1e12 + 60_015, uptimeSeconds: 159 })).toBe(id)
   expect(await idOf(1, { nowMs: 1e12 + 5_000 })).not.toBe(id)
   expect(await idOf(2)).not.toBe(id)
+})
+
+test('there is no boot ID if volumes cannot be told apart', async () => {
+  expect(await bootOn('win32', counter(1), { dev: 0 })).toBeNull()
 })
 
 test.for([

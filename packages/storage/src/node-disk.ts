@@ -56,6 +56,7 @@ interface Io {
   readonly write: (write: Write) => void
   /** One promise for each closed file whose descriptor is still open, for example for an fsync. */
   readonly closing: Set<Promise<void>>
+  retrySync: typeof retryWhileBusySync
 }
 
 /** The real file system, accessed through `node:fs`. Relative paths are below `root`. */
@@ -69,6 +70,7 @@ export class NodeDisk implements AsyncDisk {
     this.#io = {
       fs: blockingFs,
       closing: new Set(),
+      retrySync: retryWhileBusySync,
       write: smallWrites === undefined ? writeInPool : write => smallWrites.write(write),
     }
   }
@@ -76,7 +78,7 @@ export class NodeDisk implements AsyncDisk {
   open(path: string, options?: OpenOptions): AsyncFile {
     const absolutePath = this.#resolve(path)
     return withDiskErrors('open', absolutePath, () => {
-      const fd = retryWhileBusySync(() =>
+      const fd = this.#io.retrySync(() =>
         this.#io.fs.openSync(absolutePath, openFlags(options), fileMode),
       )
       return new NodeDiskFile(path, absolutePath, fd, this.#io.fs.fstatSync(fd).size, this.#io)
@@ -130,6 +132,10 @@ export class NodeDisk implements AsyncDisk {
     })
   }
 
+  stopBlockingRetries(): void {
+    this.#io.retrySync = attempt => attempt()
+  }
+
   exists(path: string): boolean {
     const absolutePath = this.#resolve(path)
     return withDiskErrors('stat', absolutePath, () => this.#io.fs.existsSync(absolutePath))
@@ -156,14 +162,14 @@ export class NodeDisk implements AsyncDisk {
   rename(from: string, to: string, closeFiles?: () => void): void {
     const absolutePath = this.#resolve(from)
     withDiskErrors('rename', absolutePath, () =>
-      retryWhileBusySync(() => this.#io.fs.renameSync(absolutePath, this.#resolve(to)), closeFiles),
+      this.#io.retrySync(() => this.#io.fs.renameSync(absolutePath, this.#resolve(to)), closeFiles),
     )
   }
 
   removeFile(path: string): void {
     const absolutePath = this.#resolve(path)
     withDiskErrors('remove', absolutePath, () =>
-      retryWhileBusySync(() => this.#io.fs.unlinkSync(absolutePath)),
+      this.#io.retrySync(() => this.#io.fs.unlinkSync(absolutePath)),
     )
   }
 
@@ -179,7 +185,7 @@ export class NodeDisk implements AsyncDisk {
   readFile(path: string): Uint8Array {
     const absolutePath = this.#resolve(path)
     return withDiskErrors('read', absolutePath, () =>
-      retryWhileBusySync(() => this.#io.fs.readFileSync(absolutePath)),
+      this.#io.retrySync(() => this.#io.fs.readFileSync(absolutePath)),
     )
   }
 
@@ -201,7 +207,7 @@ export class NodeDisk implements AsyncDisk {
       } finally {
         this.#io.fs.closeSync(fd)
       }
-      retryWhileBusySync(() => this.#io.fs.renameSync(temporary, absolutePath))
+      this.#io.retrySync(() => this.#io.fs.renameSync(temporary, absolutePath))
       syncDirectoryAt(dirname(absolutePath), this.#io.fs)
     })
   }
@@ -426,7 +432,7 @@ class NodeDiskFile implements AsyncFile {
   truncate(sizeBytes: number): void {
     this.#assertOpen()
     withDiskErrors('truncate', this.#absolutePath, () =>
-      retryWhileBusySync(() => this.#io.fs.ftruncateSync(this.#fd, sizeBytes)),
+      this.#io.retrySync(() => this.#io.fs.ftruncateSync(this.#fd, sizeBytes)),
     )
     this.#sizeBytes = sizeBytes
   }

@@ -19,6 +19,13 @@ beforeEach(() => {
     open.set(fd, join(path))
     return fd
   })
+  const real = new NodeDisk(root)
+  const openAsync = real.openAsync.bind(real)
+  real.openAsync = async (path, options) => {
+    const opened = await openAsync(path, options)
+    open.set(opened.descriptor, join(path))
+    return opened
+  }
   vi.spyOn(fs, 'close').mockImplementation((fd, done) => {
     open.delete(fd)
     close(fd, done)
@@ -33,7 +40,7 @@ beforeEach(() => {
   vi.spyOn(fs.promises, 'rename').mockImplementation(async (from, to) => rename(from, to))
   syncBuiltinESMExports()
   failure = Promise.withResolvers()
-  disk = new WriteBehindDisk({ disk: new NodeDisk(root), root, failed: failure.reject })
+  disk = new WriteBehindDisk({ disk: real, root, failed: failure.reject })
   disk.makeDirectory(`${root}/a`)
   file = disk.open(`${root}/a/log`, { create: true })
   file.append([Buffer.from('one')])
@@ -61,6 +68,7 @@ test.for(['starting', 'serving'])('a %s node moves a directory with an open file
   await Promise.race([file.sync(), failure.promise])
   expect(Buffer.from(await read).toString()).toBe('one')
   expect(await contentAfterRetry('c/log')).toBe('one two')
+  expect(rejectionCount).toBeGreaterThanOrEqual(2)
 })
 
 test('a rename waits for an fsync in the directory without using up its retries', async () => {
@@ -89,4 +97,26 @@ test('a rename waits for a scanner without blocking the event loop', async () =>
   setTimeout(fs.close, 100, fs.openSync(`${root}/a/log`, 'r'), () => {})
   disk.rename(`${root}/a`, `${root}/b`)
   expect(await contentAfterRetry('b/log')).toBe('one')
+})
+
+test('the fsync of a removed file does not reopen it after a rename has closed it', async () => {
+  disk.startWriteBehind()
+  disk.rename(`${root}/a`, `${root}/b`)
+  disk.removeFile(`${root}/b/log`)
+  await Promise.race([file.sync(), failure.promise])
+  expect(fs.readdirSync(`${root}/b`)).toEqual([])
+})
+
+test('a synchronous read waits for a busy file only during startup', () => {
+  disk.replaceFile(`${root}/a/other`, Buffer.from('text'))
+  const readWhileBusy = () => {
+    vi.spyOn(fs, 'readFileSync').mockImplementationOnce(() => {
+      throw Object.assign(new Error('locked'), { code: 'EBUSY' })
+    })
+    syncBuiltinESMExports()
+    return String(disk.readFile(`${root}/a/other`))
+  }
+  expect(readWhileBusy()).toBe('text')
+  disk.startWriteBehind()
+  expect(readWhileBusy).toThrow('EBUSY')
 })

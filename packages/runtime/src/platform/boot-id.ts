@@ -46,7 +46,9 @@ function queryBoot(): Boot | null {
   if (id === null) return null
   try {
     // On macOS, / is a read-only snapshot, and /var is on the volume of the home directories.
-    return { id, device: fs.statSync(isWindows() ? windowsDirectory() : '/var').dev }
+    const device = fs.statSync(isWindows() ? windowsDirectory() : '/var').dev
+    // Some libuv versions report 0 for every volume on Windows.
+    return device === 0 ? null : { id, device }
   } catch (error) {
     if (errorCodeOf(error) === undefined) throw error
     return null

@@ -28,6 +28,8 @@ export function killProcessGroup(child: ChildProcess): void {
 /** Returns the shell command that runs a script. Windows ignores `#!` lines. */
 export function scriptCommand(path: string): string {
   if (!isWindows()) return shellQuote(path)
+  if (/%.+%/.test(path))
+    throw new UsageError(`cmd.exe would expand a variable in ${path}. Use a path without "%".`)
   const extension = extname(path).toLowerCase()
   if (['.bat', '.cmd', '.exe'].includes(extension)) return `"${path}"`
   if (/^\.[cm]?[jt]s$/.test(extension)) return `"${process.execPath}" "${path}"`

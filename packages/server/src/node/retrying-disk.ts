@@ -72,6 +72,10 @@ export class RetryingDisk implements AsyncDisk {
     return this.#disk.removeDirectory(directory)
   }
 
+  stopBlockingRetries(): void {
+    this.#disk.stopBlockingRetries?.()
+  }
+
   exists(path: string): boolean {
     return this.#disk.exists(path)
   }

@@ -179,6 +179,10 @@ export class FaultyDisk implements AsyncDisk {
     this.unsynced.directorySynced(entryChanges)
   }
 
+  stopBlockingRetries(): void {
+    this.#disk.stopBlockingRetries?.()
+  }
+
   exists(path: string): boolean {
     return this.#disk.exists(path)
   }

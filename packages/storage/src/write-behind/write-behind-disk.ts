@@ -89,6 +89,7 @@ export class WriteBehindDisk implements ServingDisk {
    */
   startWriteBehind(): void {
     this.#isWriteBehind = true
+    this.#disk.stopBlockingRetries?.()
   }
 
   get waitMs(): number {
@@ -440,8 +441,13 @@ export class WriteBehindDisk implements ServingDisk {
       await this.#descriptors.syncs.run(() =>
         this.#descriptors.using(file, async () => {
           if (this.#isDeleted(file)) return
+          // A pending rename may close the descriptor, and a removed file cannot be reopened.
+          const canReopen = this.#isLinked(file)
           if (this.#isWriteBehind)
-            await this.#change('open', file, async path => void (await this.#openAsync(file, path)))
+            await this.#change('open', file, async path => {
+              if (canReopen) await this.#openAsync(file, path)
+            })
+          if (this.#isDeleted(file)) return
           await this.#monitored('sync', file.path, this.#openSync(file).sync())
         }),
       )
