@@ -61,12 +61,16 @@ test.each([
   '${file:DIR/all:admin}',
   '${dir:DIR:admin}',
 ])('%s is resolved, and is neither logged nor described', text => {
+  expectResolvedAndHidden(text)
+})
+
+function expectResolvedAndHidden(text) {
   const reference = inRoot(text)
   const config = load({ ...withPassword(reference), 'delegation.token.secret.key': reference })
   expect(passwordOf(config)).toBe(secret)
   const described = describeBrokerConfigs(emptyImage, config.properties, 1)
   expect(JSON.stringify([config.notices, described])).not.toContain(secret)
-})
+}
 
 test.each([
   ['${env:APP_MISSING}', 'is not set'],
@@ -93,7 +97,7 @@ test.each([
 test('a symlink is followed only within the allowed paths', { tags: 'needs-symlinks' }, () => {
   symlinkSync('admin', join(allowed, 'link'))
   symlinkSync(`${allowed}-other`, join(allowed, 'escape'))
-  expect(passwordOf(load(withPassword(inRoot('${dir:DIR:link}'))))).toBe(secret)
+  expectResolvedAndHidden('${dir:DIR:link}')
   expect(() => load(withPassword(inRoot('${dir:DIR:escape}')))).toThrow('missing or outside')
 })
 
