@@ -102,10 +102,11 @@ test("the cluster survives the loss of the active controller's host", async () =
   await writeToAllPartitions('during-outage', 'after')
   for (const node of lost) node.start()
   await cluster.whenHealed()
-  expect(placementsOf(await cluster.partitionsOf('during-outage'))).toEqual(onePerHost)
+  const created = await cluster.partitionsOf('during-outage')
+  expect(created.map(({ replicas }) => new Set(replicas.map(hostOf)).size)).toEqual([2, 2, 2, 2])
 })
 
-test('rebalance spreads a partition that has two replicas on one host', async () => {
+test('rebalance spreads the partitions that have two replicas on one host', async () => {
   await cluster.trimaran('topics', 'create', 'manual', '--replica-assignment', '1:2:3')
   await cluster.trimaran('rebalance')
   expect(placementsOf(await allPartitions())).toEqual(onePerHost)

@@ -74,9 +74,6 @@ function rackAlternatingRing(image: Image, random: Random): Candidate[] {
  * Places one partition. The leader goes to the broker with the fewest leaderships, and each
  * follower to the rack and broker with the fewest replicas. Active brokers are preferred.
  * `rotation` breaks ties round-robin.
- *
- * The last follower prefers an offline broker in an unused rack to an active one in a used rack,
- * because the assignment outlives the outage. The other replicas keep the partition writable.
  */
 function placePartition(
   brokers: readonly Candidate[],
@@ -89,7 +86,6 @@ function placePartition(
   for (let replica = 0; replica < replicationFactor; replica++) {
     let best: Candidate | undefined
     let bestScore = Infinity
-    const isLastFollower = replica > 0 && replica === replicationFactor - 1
     for (let step = 0; step < brokers.length; step++) {
       const candidate = brokers[(rotation + step) % brokers.length] as Candidate
       // The criteria are packed as digits of one score, most significant first. No digit overflows,
@@ -99,9 +95,7 @@ function placePartition(
       const byLoad = leaderCount * (partitionsMax + 1) + candidate.replicaCount
       // Most candidates can be ruled out by load alone, without a map lookup.
       if (byLoad >= bestScore || chosen.has(candidate)) continue
-      const inRack = chosenPerRack.get(candidate.rack) ?? 0
-      const downPenalty = isLastFollower && inRack === 0 ? 1 : 2 * replicationFactor
-      const byRack = 2 * inRack + isDown * downPenalty
+      const byRack = isDown * (replicationFactor + 1) + (chosenPerRack.get(candidate.rack) ?? 0)
       const score = byRack * (partitionsMax + 1) ** 2 + byLoad
       if (score >= bestScore) continue
       best = candidate
@@ -120,7 +114,7 @@ function placePartition(
  * Invariants: a partition's replicas are on different brokers, and in different racks while there
  * are unused racks with active brokers. With racks of equal size, leader counts differ by at most
  * one and replica counts by at most two. Offline brokers are used only when there are too few
- * others or to reach another rack, and never lead.
+ * others, and never lead.
  *
  * O(partitions × replicas × brokers): at most 10,000 × 3 × 1,000, or a few hundred milliseconds.
  */

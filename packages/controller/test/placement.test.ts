@@ -128,26 +128,3 @@ test('in a large cluster, many brokers follow the partitions that one broker lea
   const heirs = assignments.filter(([leader]) => leader === 0).map(([, heir]) => heir)
   expect(new Set(heirs).size).toBeGreaterThanOrEqual(10)
 })
-
-// An assignment outlives the outage during which it was made.
-test.each([
-  { down: 'c', replicationFactor: 3, rackCount: 3, activeCount: 2 },
-  { down: 'c', replicationFactor: 2, rackCount: 2, activeCount: 2 },
-  { down: 'bc', replicationFactor: 3, rackCount: 2, activeCount: 2 },
-  { down: 'bc', replicationFactor: 2, rackCount: 2, activeCount: 1 },
-  { down: 'bc', replicationFactor: 1, rackCount: 1, activeCount: 1 },
-])(
-  'with racks $down down, $replicationFactor replicas span $rackCount racks',
-  ({ down, replicationFactor, rackCount, activeCount }) => {
-    const brokers = 'aaabbbccc'
-      .split('')
-      .map((rack, id) => ({ id, rack, isUp: !down.includes(rack) }))
-    const assignments = placed(imageOf(brokers), 1, 18, replicationFactor)
-    expect(assignments).toHaveLength(18)
-    for (const replicas of assignments) {
-      expect(new Set(replicas.map(id => brokers[id].rack)).size).toBe(rackCount)
-      expect(replicas.filter(id => brokers[id].isUp)).toHaveLength(activeCount)
-      expect(brokers[replicas[0]].isUp).toBe(true)
-    }
-  },
-)
