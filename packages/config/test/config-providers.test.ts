@@ -60,9 +60,7 @@ test.each([
   '${strimzi:OTHER_APP_SECRET}',
   '${file:DIR/all:admin}',
   '${dir:DIR:admin}',
-])('%s is resolved, and is neither logged nor described', text => {
-  expectResolvedAndHidden(text)
-})
+])('%s is resolved, and is neither logged nor described', expectResolvedAndHidden)
 
 function expectResolvedAndHidden(text) {
   const reference = inRoot(text)

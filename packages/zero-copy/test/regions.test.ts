@@ -175,19 +175,24 @@ function pausedReadahead() {
   return port
 }
 
-test('a readahead that ends after a truncation does not verify the new records', async () => {
-  const port = pausedReadahead()
-  const { consume, log, fill, clock, path } = await openBacklog(port)
-  await consume(2)
-  await expect.poll(() => port.pendingCount).toBe(1)
-  log.truncateTo(8)
-  await fill(20)
-  flipBit(path, 8.5 * 50 * KiB)
-  clock.advance(windowMs)
-  port.resume()
-  await nextTurn()
-  await expect(consume(1)).rejects.toMatchObject({ code: 'CORRUPT' })
-})
+// On Windows, which has no zero-copy fetch, the truncation would wait for the paused read.
+test(
+  'a readahead that ends after a truncation does not verify the new records',
+  { tags: 'needs-posix' },
+  async () => {
+    const port = pausedReadahead()
+    const { consume, log, fill, clock, path } = await openBacklog(port)
+    await consume(2)
+    await expect.poll(() => port.pendingCount).toBe(1)
+    log.truncateTo(8)
+    await fill(20)
+    flipBit(path, 8.5 * 50 * KiB)
+    clock.advance(windowMs)
+    port.resume()
+    await nextTurn()
+    await expect(consume(1)).rejects.toMatchObject({ code: 'CORRUPT' })
+  },
+)
 
 test('at most six readaheads are pending', async () => {
   const port = pausedReadahead()
