@@ -154,6 +154,7 @@ export class Compaction implements CompactionPass {
   readonly #state: LogState
   readonly #limits: CompactionLimits
   readonly #passNumber: number
+  readonly #wasEnabled: boolean
   readonly #work: BatchJobRunner
   readonly #steps: Steps<void>
   #removedMarkerCount = 0
@@ -163,6 +164,7 @@ export class Compaction implements CompactionPass {
   constructor(state: LogState, limits: CompactionLimits, { count, dirtyFrom }: CompactionPlan) {
     this.#state = state
     this.#limits = limits
+    this.#wasEnabled = state.log.config.cleanupCompact
     this.#passNumber = ++state.compactionPass
     this.#work = new BatchJobRunner(state.context.threads, state.context.random.bytes(16))
     failDirectoryOnError(state, () => state.compactionSteps?.return())
@@ -193,7 +195,7 @@ export class Compaction implements CompactionPass {
   /** Resumes the pass. Returns the next read or, at the end of a step, whether work remains. */
   #resume(outcome: ReadOutcome): DiskRead | boolean {
     const { compactionPass, log, context } = this.#state
-    const isDisabled = this.#limits.config.cleanupCompact && !log.config.cleanupCompact
+    const isDisabled = this.#wasEnabled && !log.config.cleanupCompact
     // Truncation or retention since the pass started invalidates what it has read.
     const isCurrent =
       compactionPass === this.#passNumber && !log.isClosed && context.failed === null && !isDisabled
