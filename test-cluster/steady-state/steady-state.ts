@@ -98,6 +98,8 @@ class Run {
         failed <= succeeded * failureRatioMax,
         `${name}: ${succeeded} succeeded, ${failed} failed`,
       ])
+    const series = Object.keys(this.#samples.at(-1)?.values ?? {})
+    checks.push([series.some(name => name.endsWith('registry heap')), 'worker heaps were sampled'])
     return [
       ...checks.map(([isOk, text]) => `${isOk ? 'ok  ' : 'FAIL'} ${text}`),
       ...analyzeTrends(this.#samples).map(formatTrend),
