@@ -268,6 +268,11 @@ export class Broker implements MetadataPublisher {
     return registered?.epoch === this.brokerEpoch && !registered.fenced
   }
 
+  /** @deprecated Use `cleanShutdownEpoch`. */
+  get cleanStopEpoch(): BrokerEpoch {
+    return this.cleanShutdownEpoch
+  }
+
   /** @deprecated Use `isRegisteredAndUnfenced`. */
   get isAdmitted(): boolean {
     return this.isRegisteredAndUnfenced

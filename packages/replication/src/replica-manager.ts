@@ -455,6 +455,11 @@ export class ReplicaManager {
     return this.#missing.all(this.#health?.unhealthyReplicas() ?? [])
   }
 
+  /** @deprecated Use `incompleteReplicas`. */
+  lacking(): (IncompleteReplica & { readonly isDamaged: boolean })[] {
+    return this.incompleteReplicas().map(each => ({ ...each, isDamaged: each.isCorrupt }))
+  }
+
   checkCopy(request: CheckCopyRequest): Promise<CheckCopyResponse> {
     return this.#healthMachine().copyChecks.serve(request)
   }

@@ -34,6 +34,9 @@ test('the status of the quorum and the broker has its earlier names', async () =
   expect(status.strangers).toBe(status.foreignPeers)
   expect([node.raft.standsAside, node.broker.isAdmitted]).toEqual([false, true])
   expect(node.broker.transactions.status().markersDue).toBe(0)
+  expect(node.broker.cleanStopEpoch).toBe(node.broker.brokerEpoch)
+  node.broker.replicas.incompleteReplicas = () => [{ partition: 3, isCorrupt: true }]
+  expect(node.broker.replicas.lacking()).toMatchObject([{ partition: 3, isDamaged: true }])
 })
 
 test('the journal has tell, tellDeath and swapStart', async () => {

@@ -30,6 +30,7 @@ const breaking = [
   ['export function f(): string «→| null»', 'incompatible output: f() (can be null)'],
   ['export function f(): «1→Promise<1>»', 'incompatible output: f() (can be Promise<1>)'],
   ['export const a: { x«→?»: 1 }', 'incompatible output: a.x (can be undefined)'],
+  ['export const a: «1[]→any»', 'incompatible output: a (can be any)'],
   ['export const a: Map<1, «number→string»>', 'incompatible output: a (can be string)'],
   ['export function f(g: (a: «1→2») => void): void', 'incompatible output: f(g)(a) (can be 2)'],
 ]

@@ -44,7 +44,7 @@ describe.runIf(commits.every(hasRelease))('the declarations', { timeout }, () =>
   }, timeout)
   afterAll(() => rmSync(scratch, { recursive: true, force: true }), timeout)
 
-  // A type that does not resolve would be compatible with everything. user-project.test.ts rules
+  // An input type that does not resolve would accept everything. user-project.test.ts rules
   // that out by checking the declarations themselves.
   test.for(commits)('are compatible with %s', commit => {
     expect(differences.get(commit).breaks.map(explain)).toEqual([])

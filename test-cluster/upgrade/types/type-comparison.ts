@@ -66,7 +66,11 @@ export class TypeComparison {
     if (released === current) return
     const [source, target] = pair.direction === 'input' ? [released, current] : [current, released]
     if (target.flags & (ts.TypeFlags.Any | ts.TypeFlags.Unknown | ts.TypeFlags.Void)) return
-    if (source.flags & ts.TypeFlags.Any) return
+    if (source.flags & ts.TypeFlags.Any) {
+      // A callback that is passed to an untyped value gets implicitly untyped parameters.
+      if (pair.direction === 'output') yield this.#mismatch(pair, source)
+      return
+    }
     if (released.isUnion() || current.isUnion()) yield* this.#compareUnions(pair, depth)
     else if (!isObject(released) || !isObject(current)) {
       if (!this.#checker.isTypeAssignableTo(source, target)) yield this.#mismatch(pair, source)
