@@ -98,7 +98,7 @@ test('a SASL session has admit and readsImage', () => {
   sasl.admit(apis.saslHandshake.key, 0)
   expect(() => sasl.admit(apis.metadata.key, 0)).toThrow('before authentication')
   expect(sasl.readsImage).toBe(false)
-  sasl.handshake('SCRAM-SHA-256', 1, {})
+  void sasl.handshake('SCRAM-SHA-256', 1, {})
   expect(sasl.readsImage).toBe(true)
 })
 

@@ -79,7 +79,7 @@ test('a rename waits for an fsync in the directory without using up its retries'
   const synced = file.sync()
   const finishFsync = await fsync.promise
   disk.rename(`${root}/a`, `${root}/b`)
-  setTimeout(finishFsync, 200, null)
+  setTimeout(() => finishFsync(null), 200)
   await synced
   expect(await contentAfterRetry('b/log')).toBe('one')
   expect(rejectionCount).toBe(1)

@@ -18,9 +18,9 @@ async function failOver(cluster) {
 await globalSetup()
 after(globalTeardown)
 
-testWith({})('a cluster in the host process fails over', ({ cluster }) => failOver(cluster))
+void testWith({})('a cluster in the host process fails over', ({ cluster }) => failOver(cluster))
 
-test('a cluster on disk fails over', async context => {
+void test('a cluster on disk fails over', async context => {
   const cluster = await startCluster({ inMemory: false, directory: 'kit data' })
   context.after(() => cluster.stop())
   await failOver(cluster)
