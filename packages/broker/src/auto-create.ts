@@ -19,7 +19,7 @@ import type { MetadataPropagation } from './propagation.ts'
  * Limits concurrent creations, because clients can request any number of names of up to 249
  * characters.
  */
-const inFlightMax = 1000
+export const creationsInFlightMax = 1000
 /** Backoff after a failed creation. Clients retry every 100 ms. */
 const retryAfterMs = 250
 
@@ -74,7 +74,7 @@ export class TopicAutoCreator {
   ): Promise<number> {
     const pending = this.#inFlight.get(name)
     if (pending !== undefined) return pending
-    if (this.#inFlight.size >= inFlightMax) return Promise.resolve(LEADER_NOT_AVAILABLE)
+    if (this.#inFlight.size >= creationsInFlightMax) return Promise.resolve(LEADER_NOT_AVAILABLE)
     const creation = waitAtMost(
       this.#clock,
       metadataWaitMs,

@@ -1,5 +1,11 @@
 import type { Clock } from '@trimaran/common'
-import { type BatchHeader, errorCodes, ProtocolError, readBatchHeader } from '@trimaran/protocol'
+import {
+  BATCH_OVERHEAD,
+  type BatchHeader,
+  errorCodes,
+  ProtocolError,
+  readBatchHeader,
+} from '@trimaran/protocol'
 import type { AppendPartition, HostedPartition } from '@trimaran/replication'
 import { topicNameError } from './topics.ts'
 import { FirstSequences } from './transactions/first-sequences.ts'
@@ -51,6 +57,8 @@ export class EarlyBatches {
 }
 
 function tryReadHeader(batch: Uint8Array): BatchHeader | null {
+  // A small request can have 131,000 truncated batches, and an exception for each takes seconds.
+  if (batch.length < BATCH_OVERHEAD) return null
   try {
     return readBatchHeader(batch, 0)
   } catch (error) {

@@ -29,6 +29,7 @@ import { checkedByHandler } from '../access/rules.ts'
 import { authorizedOperations, operationsNotRequested } from '../access/caller.ts'
 import { failedTopic, PartitionViews, type PartitionView } from '../partition-views.ts'
 import { needsRecentlyFenced } from '../recently-fenced.ts'
+import { creationsInFlightMax } from '../auto-create.ts'
 import { brokerEndpoint, clusterView, topicNameError } from '../topics.ts'
 import { buildChangeOrigin } from './forward-change.ts'
 import { handler, type HandlerContext } from './handler.ts'
@@ -53,20 +54,28 @@ export const metadata = handler({
   access: checkedByHandler,
   handle: (request, context) => {
     const names = namesToCreate(request, context)
-    const creations = names.map(
-      async name =>
-        [
-          name,
-          await context.topicCreator.create(
+    // The others would be rejected, and a promise for each would stall the event loop.
+    const creations = names
+      .slice(0, creationsInFlightMax)
+      .map(
+        async name =>
+          [
             name,
-            buildChangeOrigin(context, true),
-            context.quota?.mutatingClient(0),
-          ),
-        ] as const,
-    )
+            await context.topicCreator.create(
+              name,
+              buildChangeOrigin(context, true),
+              context.quota?.mutatingClient(0),
+            ),
+          ] as const,
+      )
     if (names.length === 0 || context.header.apiVersion > lastVersionThatWaits)
       return buildResponse(request, noErrors, context)
-    return Promise.all(creations).then(errors => buildResponse(request, new Map(errors), context))
+    return Promise.all(creations).then(results => {
+      const errors = new Map(results)
+      for (const name of names.slice(creationsInFlightMax))
+        errors.set(name, errorCodes.LEADER_NOT_AVAILABLE)
+      return buildResponse(request, errors, context)
+    })
   },
   errorResponse: ({ topics }, errorCode, image) => ({
     brokers: [],
