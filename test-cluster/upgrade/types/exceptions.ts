@@ -21,10 +21,6 @@ export const exceptions = [
     reason: 'A program passes a `new History()`, which has them.',
   },
   {
-    names: ['Scene.nemesis'],
-    reason: 'Programs of 0.3.0 omit it, and those of 0.4.0 use it unchecked, so it is untyped.',
-  },
-  {
     names: ['ScenarioContext.nemesis'],
     reason: 'Only implementations of `round` see it. scenarios.mts shows that callers can omit it.',
   },
