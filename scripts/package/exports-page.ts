@@ -67,8 +67,8 @@ Every name that the \`trimaran\` package exports. Releases add exports but never
 [API report](api-report.md) for signatures and [Test clusters](/docs/testing/test-clusters.md)
 for examples.
 
-Programs that compiled with an earlier release keep compiling, with three exceptions. Enumerations in
-results, such as error codes and event kinds, can gain values. A node's \`raft\`, \`controller\`,
+Programs that compiled with an earlier release keep compiling, with three exceptions. Enumerations
+in results, such as error codes and event kinds, can gain values. A node's \`raft\`, \`controller\`,
 \`broker\` and \`statusSources()\` are internal, and only their status fields are stable. Their
 other released members stay declared while they exist, and new class members are not declared. The
 deprecated \`Scene\` has an optional, untyped \`nemesis\`; use \`ScenarioContext\` for a typed one.
