@@ -7,12 +7,14 @@ export class TokenBucket {
   #burst: number
   #tokens: number
   #refilledAtMs: number
+  #takenAtMs: number
 
   constructor(perSecond: number, burst: number, nowMs: number) {
     this.#perSecond = perSecond
     this.#burst = burst
     this.#tokens = burst
     this.#refilledAtMs = nowMs
+    this.#takenAtMs = nowMs
   }
 
   get perSecond(): number {
@@ -32,6 +34,7 @@ export class TokenBucket {
   take(amount: number, nowMs: number, debtMax = Infinity): void {
     this.#refill(nowMs)
     this.#tokens = Math.max(this.#tokens - amount, -debtMax)
+    this.#takenAtMs = nowMs
   }
 
   /**
@@ -47,6 +50,10 @@ export class TokenBucket {
   /** A full bucket is equivalent to a new one, so it can be dropped. */
   isFull(nowMs: number): boolean {
     return this.waitMs(nowMs, this.#burst) === 0
+  }
+
+  idleMs(nowMs: number): number {
+    return nowMs - this.#takenAtMs
   }
 
   #refill(nowMs: number): void {
@@ -66,12 +73,14 @@ export const bucketsMax = 10_000
  * millisecond, which is too much to repeat for each new key.
  */
 const sweepIntervalMs = 1_000
+/** Below `bucketsMax`, a full bucket is kept for this long, because metrics report its usage. */
+export const bucketExpiryMs = 5 * 60_000
 
 /**
- * Token buckets by key, with bounded memory. At `bucketsMax`, buckets that have refilled completely
- * are evicted, since they are equivalent to new ones. If none can be evicted, a new key shares the
- * overflow bucket of its `overflowKey`. There is one overflow bucket per `overflowKey`, so clients
- * must not be able to choose that key.
+ * Token buckets by key, with bounded memory. A bucket that has refilled completely is equivalent to
+ * a new one, so a new key evicts it if it has expired or if there are `bucketsMax` buckets. If none
+ * can be evicted, a new key shares the overflow bucket of its `overflowKey`. There is one overflow
+ * bucket per `overflowKey`, so clients must not be able to choose that key.
  */
 export class TokenBuckets<B extends TokenBucket = TokenBucket> {
   readonly #buckets = new Map<string, B>()
@@ -89,8 +98,7 @@ export class TokenBuckets<B extends TokenBucket = TokenBucket> {
   get(key: string, overflowKey: string, nowMs: number, create: (isShared: boolean) => B): B {
     const existing = this.#buckets.get(key)
     if (existing !== undefined) return existing
-    if (this.#buckets.size >= bucketsMax && nowMs - this.#lastSweepMs >= sweepIntervalMs)
-      this.#sweep(nowMs)
+    if (nowMs - this.#lastSweepMs >= sweepIntervalMs) this.#sweep(nowMs)
     const isShared = this.#buckets.size >= bucketsMax
     const bucket =
       (isShared ? this.#overflowBuckets.get(overflowKey) : undefined) ?? create(isShared)
@@ -101,7 +109,9 @@ export class TokenBuckets<B extends TokenBucket = TokenBucket> {
 
   #sweep(nowMs: number): void {
     this.#lastSweepMs = nowMs
+    const idleMsMin = this.#buckets.size >= bucketsMax ? 0 : bucketExpiryMs
     for (const buckets of [this.#buckets, this.#overflowBuckets])
-      for (const [key, bucket] of buckets) if (bucket.isFull(nowMs)) buckets.delete(key)
+      for (const [key, bucket] of buckets)
+        if (bucket.idleMs(nowMs) >= idleMsMin && bucket.isFull(nowMs)) buckets.delete(key)
   }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { bucketsMax, TokenBucket, TokenBuckets } from '../src/token-bucket.ts'
+import { bucketExpiryMs, bucketsMax, TokenBucket, TokenBuckets } from '../src/token-bucket.ts'
 
 test('a debt is paid at the rate, and an idle bucket saves no more than its burst', () => {
   const bucket = new TokenBucket(1000, 200, 0)
@@ -24,4 +24,16 @@ test('keys beyond the limit share a bucket until idle buckets are evicted', () =
   expect(buckets.size).toBe(bucketsMax + 1)
   expect(get('late', 0)).toBe(get('later', 0))
   expect(get('late', 2000)).not.toBe(get('later', 2000))
+})
+
+test('a new key evicts expired buckets, but not those that are in use or in debt', () => {
+  const buckets = new TokenBuckets()
+  const get = (key: string, nowMs: number) =>
+    buckets.get(key, 'others', nowMs, () => new TokenBucket(1, 1, nowMs))
+  const [idle, active, indebted] = [get('idle', 0), get('active', 0), get('indebted', 0)]
+  indebted.take(1e6, 0)
+  active.take(1, 1)
+  get('new', bucketExpiryMs)
+  const isKept = [idle, active, indebted].map(bucket => buckets.values().includes(bucket))
+  expect(isKept).toEqual([false, true, true])
 })
