@@ -65,6 +65,22 @@ describe.each([true, false])('with zero.copy.enable=%s', isEnabled => {
     expect(segment.subarray(0, -newest.length).equals(oldest)).toBe(true)
   })
 
+  test('a response has up to 4 MiB, or 8 MiB after a zero-copy response', async () => {
+    const consumer = await RawClient.connect(leader.ports.client)
+    const request = fetchRequest(topic, { maxBytes: 50 * MiB })
+    request.topics = Array.from({ length: 4 }, () => request.topics[0])
+    const fetchSegments = async () => {
+      const { responses } = await consumer.request(apis.fetch, 4, request)
+      const records = Buffer.concat(responses.map(({ partitions }) => partitions[0].records))
+      return records.length / segment.length
+    }
+    const counts = [await fetchSegments(), await fetchSegments(), await fetchSegments()]
+    await consumer.fetch(topic, { ...large, fetchOffset: 49 })
+    counts.push(await fetchSegments())
+    expect(counts).toEqual(isEnabled && process.platform === 'linux' ? [1, 2, 2, 1] : [1, 1, 1, 1])
+    consumer.destroy()
+  })
+
   test('a consumer that stops reading delays no other, and later gets its responses in order', async () => {
     const slow = await RawClient.connect(leader.ports.client)
     slow.socket.pause()

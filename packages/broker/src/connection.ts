@@ -46,6 +46,8 @@ export interface ConnectionContext {
    * for zero-copy transfer.
    */
   readonly acceptsFileRegions?: boolean
+  /** The record bytes of the last Fetch response that were file regions. */
+  lastFetchRegionBytes?: number
   /** The connection's memory budget for fetched records. */
   readonly recordRoom?: RecordMemory | undefined
   /**

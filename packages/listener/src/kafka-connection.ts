@@ -500,6 +500,7 @@ export class ClosableConnectionContext implements ConnectionContext {
   readonly remoteAddress: string
   closed = false
   acceptsFileRegions = false
+  lastFetchRegionBytes = 0
   requestSinceMs = 0
   clientId: string | null = null
   mutedForMs: (() => number) | undefined = undefined

@@ -69,7 +69,7 @@ export class ResponseSender {
           unsent.push(part)
           continue
         }
-        onSent(this.#sendHeader(socket, unsent))
+        onSent(this.#sendHeader(socket, unsent, unsent[0] === parts[0]))
         if (unsent.length > 0) await writer.write(unsent.splice(0))
         const sentBytes = await sendRegion(part, transfer, writer)
         if (socket.destroyed) return []
@@ -85,12 +85,13 @@ export class ResponseSender {
 
   /**
    * Lets a partition's header share a packet with its records, which saves the consumer a wakeup.
+   * The first header is sent at once, so that the consumer allocates its buffer in the meantime.
    * Removes what it has sent from `unsent`, and returns the number of bytes.
    */
-  #sendHeader(socket: Socket, unsent: Uint8Array[]): number {
+  #sendHeader(socket: Socket, unsent: Uint8Array[], isFirst: boolean): number {
     const [header] = unsent
     if (header === undefined || unsent.length > 1 || socket.writableLength > 0) return 0
-    const sentBytes = this.#options.calls.sendMore(socket, header)
+    const sentBytes = this.#options.calls.send(socket, header, !isFirst)
     if (sentBytes === header.length) unsent.pop()
     else unsent[0] = header.subarray(sentBytes)
     return sentBytes

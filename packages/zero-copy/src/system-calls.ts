@@ -12,10 +12,10 @@ export interface SystemCalls {
    */
   sendfile(socket: Socket, range: DescriptorRange): Promise<number | string>
   /**
-   * Queues bytes that the kernel sends with the next write. Returns how many it accepted. Errors
-   * count as 0, because the next write reports them.
+   * Returns how many bytes the kernel accepted. With `hasMore`, it sends them with the next write.
+   * Errors count as 0, because the next write reports them.
    */
-  sendMore(socket: Socket, bytes: Uint8Array): number
+  send(socket: Socket, bytes: Uint8Array, hasMore: boolean): number
   /** Reads a small range if that needs no disk access. The result is valid until the next call. */
   readCached(range: DescriptorRange): Uint8Array | null
 }
@@ -57,8 +57,8 @@ export function loadSystemCalls(): SystemCalls {
   const send = libc.func('send', 'long', ['int', 'void *', 'size_t', 'int'])
   return {
     sendfile: bindSendfile(koffi, libc),
-    sendMore: (socket, bytes) =>
-      Math.max(0, send(descriptorOf(socket), bytes, bytes.length, MSG_MORE)),
+    send: (socket, bytes, hasMore) =>
+      Math.max(0, send(descriptorOf(socket), bytes, bytes.length, hasMore ? MSG_MORE : 0)),
     readCached: bindReadCached(koffi, libc),
   }
 }

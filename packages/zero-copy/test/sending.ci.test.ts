@@ -60,8 +60,9 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
     const { fill, fetch } = openLog()
     await fill(4)
     const { region } = await fetch(0)
-    const sendMore = (socket, bytes) => loadSystemCalls().sendMore(socket, bytes.subarray(0, 1))
-    expect(await (await respond([region, region], { sendMore })).isIntact()).toBe(true)
+    const send = (socket, bytes, hasMore) =>
+      loadSystemCalls().send(socket, bytes.subarray(0, 1), hasMore)
+    expect(await (await respond([region, region], { send })).isIntact()).toBe(true)
   })
 
   test('consumers that do not read hold no pool thread', async () => {

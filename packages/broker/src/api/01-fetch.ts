@@ -1,10 +1,10 @@
 /**
  * Fetch v4–18: returns complete batches, as stored, from many partitions.
  *
- * - Waits up to maxWaitMs for minBytes. maxBytes is capped by `fetch.max.bytes` and by 4 MiB,
- *   because a response is read in one step and held until the client receives it. The first batch
- *   of the first partition with data is always returned in full (KIP-74). Partitions are served in
- *   request order, which clients rotate for fairness.
+ * - Waits up to maxWaitMs for minBytes. maxBytes is capped by `fetch.max.bytes` and by 4 MiB, or up
+ *   to 8 MiB with zero-copy, because a response is held until the client receives it. The first
+ *   batch of the first partition with data is always returned in full (KIP-74). Partitions are
+ *   served in request order, which clients rotate for fairness.
  * - When response memory is low, a response has fewer records or none (`fetch-memory.ts`).
  * - Offsets below the local start are served from tiered storage (KIP-405). A partition is empty in
  *   the response until its records are downloaded, so it never delays the others.
@@ -22,7 +22,7 @@
  *
  * Limitation: a debugging consumer (replica id −2) can read only up to the high watermark.
  */
-import { emptyBytes, type BrokerId } from '@trimaran/common'
+import { type BrokerId, emptyBytes, isBytes } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import type {
   FetchPartition,
@@ -30,6 +30,7 @@ import type {
   FetchResult,
   HostedPartition,
 } from '@trimaran/replication'
+import type { ConnectionContext } from '../connection.ts'
 import { selectReadReplica } from '../read-replica.ts'
 import { topicConfig } from '../topic-configs.ts'
 import { LeaderHints, partitionOf } from '../topics.ts'
@@ -46,9 +47,16 @@ type PartitionResponse = Response['responses'][number]['partitions'][number]
 export const waitMaxMs = 5 * 60_000
 /**
  * Maximum record bytes per response, regardless of the request. Reading 55 MiB (`fetch.max.bytes`)
- * in one step would block the event loop for 200 ms. With zero-copy, 8 MiB saves no CPU time.
+ * in one step would block the event loop for 200 ms.
  */
 export const responseMaxBytes = 4 * 1024 * 1024
+
+/**
+ * File regions are not read on the event loop, so a consumer that gets them can save round trips.
+ * Whether it does is known only after the reads, so its previous response decides.
+ */
+const responseBytesLimit = ({ lastFetchRegionBytes = 0 }: ConnectionContext): number =>
+  responseMaxBytes + Math.min(lastFetchRegionBytes, responseMaxBytes)
 
 interface PlannedPartition {
   readonly partitionIndex: number
@@ -111,12 +119,12 @@ export const fetch = handler({
     const maxBytes = Math.min(
       Math.max(request.maxBytes, 0),
       context.config.fetchMaxBytes,
-      responseMaxBytes,
+      responseBytesLimit(connection),
       quotaBytes,
     )
     const fetchRequest: RegionFetchRequest = {
       maxWaitMs: plan.hasRedirect ? 0 : Math.min(Math.max(request.maxWaitMs, 0), waitMaxMs),
-      minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),
+      minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes, responseMaxBytes),
       maxBytes,
       batchBytesMax: plan.batchBytesMax,
       isolation: request.isolationLevel === 1 ? 'readCommitted' : 'readUncommitted',
@@ -128,6 +136,10 @@ export const fetch = handler({
     let results = await context.replicas.reads.fetch(
       tiering?.fetches.extendWait(fetchRequest) ?? fetchRequest,
       connection,
+    )
+    connection.lastFetchRegionBytes = results.reduce(
+      (sum, { records }) => sum + (isBytes(records) ? 0 : records.length),
+      0,
     )
     // A leader lease is required under fast failure detection, which can replace this leader before
     // it notices.
