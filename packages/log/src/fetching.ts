@@ -64,13 +64,19 @@ export function isInMemory(
   return true
 }
 
-/** Like `readFetch`, but returns a file region if the result is large enough for one. */
-export function* readRegionFetch(
+/**
+ * Like `readFetch`, but returns a file region if that is allowed and the result is large enough. It
+ * returns nothing if the log's version has changed or the offset was deleted since the fetch began.
+ */
+export function* readFetchAtVersion(
   state: LogState,
+  version: number,
   offset: Offset,
-  limits: FetchLimits,
+  limits: FetchLimits & Partial<RegionFetchLimits>,
 ): ReadTask<Fetched<FetchedRecords>> {
-  const region = yield* findRegion(state, offset, limits)
+  if (offset < state.logStartOffset || state.segments.version !== version)
+    return emptyFetchResult(limits)
+  const region = limits.allowsRegion === true ? yield* findRegion(state, offset, limits) : null
   if (region === null) return yield* readFetch(state, offset, limits)
   const abortedTransactions =
     limits.reader === 'readCommitted'

@@ -17,13 +17,13 @@ import type { LogConfig } from './config.ts'
 import { epochsChecksum } from './directory/checkpoints.ts'
 import type { LogContext, PartitionLogView, LogDescriptor } from './directory/context.ts'
 import {
+  emptyFetchResult,
   type Fetched,
+  type FetchedRecords,
   type FetchLimits,
   isInMemory,
-  emptyFetchResult,
   readFetch,
-  type FetchedRecords,
-  readRegionFetch,
+  readFetchAtVersion,
   type RegionFetchLimits,
 } from './fetching.ts'
 import { type FollowerBatch, readFollowerBatches, groupIntoWrites } from './follower-batches.ts'
@@ -303,14 +303,10 @@ export class PartitionLog {
   fetchAsync(offset: Offset, limits: RegionFetchLimits): Promise<Fetched<FetchedRecords>>
   fetchAsync(offset: Offset, limits: FetchLimits): Promise<Fetched>
   async fetchAsync(offset: Offset, limits: FetchLimits): Promise<Fetched<FetchedRecords>> {
-    const read = 'allowsRegion' in limits && limits.allowsRegion ? readRegionFetch : readFetch
     const state = this.#state
     if (state.segments === null) return emptyFetchResult(limits)
     const { version } = this
-    return state.segments.readAsync(function* () {
-      const isAvailable = offset >= state.logStartOffset && state.segments.version === version
-      return isAvailable ? yield* read(state, offset, limits) : emptyFetchResult(limits)
-    })
+    return state.segments.readAsync(() => readFetchAtVersion(state, version, offset, limits))
   }
 
   /** Incremented by every truncation, and whenever compaction replaces a segment. */

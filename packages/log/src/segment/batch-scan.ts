@@ -60,6 +60,47 @@ export interface ScanRange {
   readonly wantsBytes?: (header: BatchHeader) => boolean
 }
 
+/**
+ * The part of a file that a scan has in memory. Nested generator functions would be simpler, but V8
+ * builds a new prototype for each instance of one.
+ */
+class ScanBuffer {
+  chunk = emptyBytes
+  chunkStart: number
+  nextReadBytes: number
+  readonly #file: ReadableFile
+  readonly #range: ScanRange
+
+  constructor(file: ReadableFile, range: ScanRange) {
+    this.#file = file
+    this.#range = range
+    this.chunkStart = range.from
+    this.nextReadBytes = range.verify && !range.mayEndEarly ? chunkBytesMax : firstChunkBytes
+  }
+
+  contains(position: number, lengthBytes: number): boolean {
+    return position + lengthBytes <= this.chunkStart + this.chunk.length
+  }
+
+  *load(position: number, minBytes: number): ReadTask<void> {
+    const lengthBytes = Math.min(Math.max(minBytes, this.nextReadBytes), this.#range.to - position)
+    this.chunk =
+      this.#range.readCached?.(position, lengthBytes) ??
+      (yield* readBytes(this.#file, position, lengthBytes))
+    this.chunkStart = position
+    this.nextReadBytes = Math.min(this.nextReadBytes * 4, chunkBytesMax)
+  }
+
+  *peek(at: number): ReadTask<BatchHeader | null> {
+    if (this.contains(at, BATCH_OVERHEAD))
+      return plausibleHeaderOrNull(this.chunk, at - this.chunkStart)
+    // The read may reuse the chunk's buffer.
+    this.chunk = emptyBytes
+    const cached = this.#range.readCached?.(at, BATCH_OVERHEAD)
+    return plausibleHeaderOrNull(cached ?? (yield* readBytes(this.#file, at, BATCH_OVERHEAD)), 0)
+  }
+}
+
 /** Visits batches until the visitor returns false, the range ends, or invalid data is found. */
 export function* scanBatches(
   file: ReadableFile,
@@ -70,39 +111,24 @@ export function* scanBatches(
   const { minOffset, to } = range
   const bounds = range.bounds ?? { baseOffset: minOffset, endOffset: Infinity, sizeBytes: to }
   const validator = new HeaderValidator(bounds, minOffset, range.minEpoch)
-  let chunk = emptyBytes
-  let chunkStart = position
-  let chunkBytes = range.verify && !range.mayEndEarly ? chunkBytesMax : firstChunkBytes
-  function* load(minBytes: number): ReadTask<void> {
-    const lengthBytes = Math.min(Math.max(minBytes, chunkBytes), range.to - position)
-    chunk =
-      range.readCached?.(position, lengthBytes) ?? (yield* readBytes(file, position, lengthBytes))
-    chunkStart = position
-    chunkBytes = Math.min(chunkBytes * 4, chunkBytesMax)
-  }
-  function* peek(at: number): ReadTask<BatchHeader | null> {
-    if (chunkStart + chunk.length - at >= BATCH_OVERHEAD)
-      return plausibleHeaderOrNull(chunk, at - chunkStart)
-    // The read may reuse the chunk's buffer.
-    chunk = emptyBytes
-    const cached = range.readCached?.(at, BATCH_OVERHEAD)
-    return plausibleHeaderOrNull(cached ?? (yield* readBytes(file, at, BATCH_OVERHEAD)), 0)
-  }
+  const buffer = new ScanBuffer(file, range)
   while (position < range.to) {
     if (range.to - position < BATCH_OVERHEAD)
       return { position, problem: 'incomplete batch header' }
-    if (chunkStart + chunk.length - position < BATCH_OVERHEAD) yield* load(BATCH_OVERHEAD)
+    if (!buffer.contains(position, BATCH_OVERHEAD)) yield* buffer.load(position, BATCH_OVERHEAD)
     const expected = { nextOffset: minOffset, remainingBytes: range.to - position }
-    const header = readPlausibleHeader(chunk, position - chunkStart, expected)
+    const header = readPlausibleHeader(buffer.chunk, position - buffer.chunkStart, expected)
     if (typeof header === 'string') return { position, problem: header }
     const { sizeBytes } = header
-    const next = validator.needsNext(header, position) ? yield* peek(position + sizeBytes) : null
+    const next = validator.needsNext(header, position)
+      ? yield* buffer.peek(position + sizeBytes)
+      : null
     const needsBytes = range.verify || header.isControl || range.wantsBytes?.(header) === true
-    if (needsBytes && chunkStart + chunk.length - position < sizeBytes) yield* load(sizeBytes)
-    if (!needsBytes && sizeBytes >= skippedBytesMin) chunkBytes = firstChunkBytes
-    const currentChunk = chunk
+    if (needsBytes && !buffer.contains(position, sizeBytes)) yield* buffer.load(position, sizeBytes)
+    if (!needsBytes && sizeBytes >= skippedBytesMin) buffer.nextReadBytes = firstChunkBytes
+    const { chunk, chunkStart } = buffer
     const chunkPosition = position - chunkStart
-    if (range.verify && !verifyBatchCrc(currentChunk, chunkPosition, sizeBytes))
+    if (range.verify && !verifyBatchCrc(chunk, chunkPosition, sizeBytes))
       return { position, problem: 'checksum mismatch' }
     const problem = validator.validate(header, position, next)
     if (problem !== null) return { position, problem }
@@ -110,13 +136,9 @@ export function* scanBatches(
     const bytes = (): Uint8Array => {
       assert(needsBytes, 'bytes() requires wantsBytes to select the batch')
       // Always verify markers, because a single bit distinguishes an abort from a commit.
-      if (
-        header.isControl &&
-        !range.verify &&
-        !verifyBatchCrc(currentChunk, chunkPosition, sizeBytes)
-      )
+      if (header.isControl && !range.verify && !verifyBatchCrc(chunk, chunkPosition, sizeBytes))
         throw corruptionError(file.path, 'checksum mismatch', batchPosition)
-      return currentChunk.subarray(chunkPosition, chunkPosition + sizeBytes)
+      return chunk.subarray(chunkPosition, chunkPosition + sizeBytes)
     }
     if (!visit({ header, position, bytes })) return { position, problem: null }
     position += sizeBytes
