@@ -1,10 +1,9 @@
-import { freeBuffer, markOwned } from '@trimaran/common'
 import { countDeadBuffers } from '@trimaran/runtime/heap-memory'
 
 /** RFC 9113 §4.1. A gap of this size between chunks cannot also hold another stream's data. */
 const frameHeaderBytes = 9
-/** Small reads are left to the garbage collector, which is cheaper than tracking them. */
-const trackedBytesMin = 4096
+/** Small reads are left to the garbage collector, which is cheaper than freeing them. */
+const freedBytesMin = 4096
 
 /**
  * Frees the socket read buffers behind the chunks of one HTTP/2 stream. The next read then reuses
@@ -32,8 +31,8 @@ export class ReadBuffers {
   #release(): void {
     if (this.#buffer === null) return
     const { byteLength } = this.#buffer
-    if (byteLength >= trackedBytesMin && byteLength - this.#exclusiveEnd <= frameHeaderBytes)
-      freeBuffer(markOwned(new Uint8Array(this.#buffer)))
+    if (byteLength >= freedBytesMin && byteLength - this.#exclusiveEnd <= frameHeaderBytes)
+      (this.#buffer as ArrayBuffer).transfer(0)
     else countDeadBuffers(byteLength)
   }
 }
