@@ -1,5 +1,5 @@
 /** Appends batches to a partition log: validation as leader, then the write itself. */
-import { assert, type LeaderEpoch, type Offset } from '@trimaran/common'
+import { assert, AssertionError, type LeaderEpoch, type Offset } from '@trimaran/common'
 import {
   type BatchHeader,
   decodeMarkerBatch,
@@ -49,10 +49,10 @@ export function appendAsLeader(
   // In an empty log, the latest epoch comes only from the checkpoint file and no batch confirms it.
   // If it is ahead of the leader epoch, treat it as corrupt and discard it.
   if (state.sizeBytes === 0 && leaderEpoch < state.epochs.latestEpoch) state.epochs.clear()
-  assert(
-    leaderEpoch >= state.epochs.latestEpoch,
-    `cannot append in leader epoch ${leaderEpoch} after epoch ${state.epochs.latestEpoch}`,
-  )
+  if (leaderEpoch < state.epochs.latestEpoch)
+    throw new AssertionError(
+      `cannot append in leader epoch ${leaderEpoch} after epoch ${state.epochs.latestEpoch}`,
+    )
   // Transaction markers are exempt from the size limit, because nothing else can end their
   // transaction.
   if (batch.length > state.log.config.segmentBytes && !incomingHeader.isControl) {

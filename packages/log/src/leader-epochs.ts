@@ -1,4 +1,4 @@
-import { assert, type LeaderEpoch, noEpoch, type Offset } from '@trimaran/common'
+import { AssertionError, type LeaderEpoch, noEpoch, type Offset } from '@trimaran/common'
 
 export interface EpochStart {
   readonly epoch: LeaderEpoch
@@ -50,7 +50,8 @@ export class LeaderEpochs {
   assign(epoch: LeaderEpoch, startOffset: Offset): void {
     const latest = this.#starts.at(-1)
     if (latest !== undefined && epoch <= latest.epoch) {
-      assert(epoch === latest.epoch, `cannot assign leader epoch ${epoch} after ${latest.epoch}`)
+      if (epoch !== latest.epoch)
+        throw new AssertionError(`cannot assign leader epoch ${epoch} after ${latest.epoch}`)
       return
     }
     while (

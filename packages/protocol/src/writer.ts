@@ -1,4 +1,4 @@
-import { assert, isBytes, requireBytes, type ResponsePart } from '@trimaran/common'
+import { assert, AssertionError, isBytes, requireBytes, type ResponsePart } from '@trimaran/common'
 import { setInt16, setInt32, setInt64 } from './big-endian.ts'
 
 /**
@@ -110,7 +110,8 @@ export class Writer {
    * Writes a 64-bit zigzag varint. `value` is within ±2^52, since twice the value must be exact.
    */
   varlong(value: number): void {
-    assert(Math.abs(value) <= varlongMax, `varlong ${value} is out of range`)
+    if (!(Math.abs(value) <= varlongMax))
+      throw new AssertionError(`varlong ${value} is out of range`)
     let rest = value >= 0 ? value * 2 : -value * 2 - 1
     while (rest >= 0x80) {
       this.int8((rest % 128) | 0x80)
@@ -122,15 +123,16 @@ export class Writer {
   uuid(value: string): void {
     const position = this.#reserve(16)
     const written = value.length === 22 ? this.#buffer.write(value, position, 16, 'base64url') : 0
-    assert(written === 16, `a uuid must be 22 characters of base64url, not "${value}"`)
+    if (written !== 16)
+      throw new AssertionError(`a uuid must be 22 characters of base64url, not "${value}"`)
   }
 
   string(value: string): void {
     const size = textBytes(value)
-    assert(
-      size <= int16Max,
-      `a string of ${size} bytes is too long for this version of the message`,
-    )
+    if (size > int16Max)
+      throw new AssertionError(
+        `a string of ${size} bytes is too long for this version of the message`,
+      )
     this.int16(size)
     this.#text(value, size)
   }

@@ -201,7 +201,7 @@ export class Segments implements SegmentOwner {
   }
 
   at(index: number): Segment {
-    return must(this.#list[index], `the log has no segment ${index}`)
+    return must(this.#list[index], 'a segment index is out of range')
   }
 
   /**

@@ -1,5 +1,5 @@
 import protobuf from 'protobufjs/minimal.js'
-import { assert, ClusterError, emptyBytes } from '@trimaran/common'
+import { assert, AssertionError, ClusterError, emptyBytes } from '@trimaran/common'
 import type { Field, Fields } from '@trimaran/common/message-fields'
 import { ProtoWriter } from './proto-writer.ts'
 
@@ -163,7 +163,8 @@ const scalars = {
     absent: 0,
     encode(writer, value) {
       if (value === 0) return
-      assert(Number.isSafeInteger(value), `${value} is not a valid value for an integer field`)
+      if (!Number.isSafeInteger(value))
+        throw new AssertionError(`${value} is not a valid value for an integer field`)
       writeInt(writer.uint32(varintTag(number)), value)
     },
     decode: reader => readInt(reader),
@@ -197,7 +198,7 @@ function enumCodec(number: number, words: readonly string[]): FieldCodec<string>
     absent: words[0] as string,
     encode(writer, value) {
       const index = words.indexOf(value)
-      assert(index >= 0, `${value} is not one of ${words.join(', ')}`)
+      if (index < 0) throw new AssertionError(`${value} is not one of ${words.join(', ')}`)
       if (index > 0) writer.uint32(varintTag(number)).uint32(index)
     },
     decode(reader) {
