@@ -1,6 +1,8 @@
 import {
   type BrokerId,
   type Clock,
+  LinkedList,
+  type ListNode,
   type LogEvent,
   type Offset,
   TopicPartitionMap,
@@ -49,7 +51,7 @@ const hasFailed = ({ errorCode }: AppendResult): boolean => errorCode !== errorC
  */
 export class RequestStalls {
   readonly #options: RequestStallsOptions
-  readonly #pendingProduces = new Set<PendingProduce>()
+  readonly #pendingProduces = new LinkedList<PendingProduce>()
   /** Created on first use, so that a broker whose writes succeed tracks nothing. */
   #produceStalls: ProduceStalls | null = null
   #wasStalled = false
@@ -58,24 +60,23 @@ export class RequestStalls {
     this.#options = options
   }
 
-  beginProduce(acks: number, partitions: PendingProduce['partitions']): PendingProduce {
+  beginProduce(acks: number, partitions: PendingProduce['partitions']): ListNode<PendingProduce> {
     const produce = { startMs: this.#options.clock.monotonicMs(), acks, partitions }
-    this.#pendingProduces.add(produce)
-    return produce
+    return this.#pendingProduces.push(produce)
   }
 
   /** `results` is null if the request has only completed its validation. */
-  endProduce(produce: PendingProduce, results: readonly AppendResult[] | null): void {
-    this.#pendingProduces.delete(produce)
+  endProduce(produce: ListNode<PendingProduce>, results: readonly AppendResult[] | null): void {
+    this.#pendingProduces.remove(produce)
     if (results === null || !(this.#produceStalls?.hasFailures || results.some(hasFailed))) return
     this.#produceStalls ??= new ProduceStalls(this.#options)
-    this.#produceStalls.onResults(produce, results)
+    this.#produceStalls.onResults(produce.value, results)
   }
 
   list(): StalledPartition[] {
     const thresholdMs = this.#options.config.requestStalledAfterMs
     if (this.#pendingProduces.size > 0) this.#produceStalls ??= new ProduceStalls(this.#options)
-    const produces = this.#produceStalls?.list(thresholdMs, this.#pendingProduces) ?? []
+    const produces = this.#produceStalls?.list(thresholdMs, this.#pendingProduces.toArray()) ?? []
     return [
       ...this.#describe('fetchStalled', this.#options.replicas.reads.listStalls(thresholdMs)),
       ...this.#describe('produceStalled', produces),

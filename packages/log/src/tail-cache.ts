@@ -8,6 +8,7 @@ import {
   markShared,
   type Offset,
 } from '@trimaran/common'
+import { LruSizes } from './lru-sizes.ts'
 import type { ReadLimits } from './segment/segment.ts'
 
 /** Default tail cache size per log: twice what a producer has in flight for one partition. */
@@ -279,8 +280,7 @@ export class TailBudget {
   readonly schedule: (delayMs: number, work: () => void) => void
   /** Size limit for a single cache, so that one log cannot evict all the others and then itself. */
   readonly logBytesMax: number
-  readonly #sizes = new Map<TailCache, number>()
-  #totalBytes = 0
+  readonly #sizes = new LruSizes<TailCache>()
 
   constructor(bytesMax: number, schedule: (delayMs: number, work: () => void) => void) {
     this.#bytesMax = bytesMax
@@ -289,24 +289,20 @@ export class TailBudget {
   }
 
   onAppend(tail: TailCache): void {
-    this.#totalBytes += tail.sizeBytes - (this.#sizes.get(tail) ?? 0)
-    this.#sizes.delete(tail)
-    this.#sizes.set(tail, tail.sizeBytes)
-    while (this.#totalBytes > this.#bytesMax) {
-      const oldest = this.#sizes.keys().next()
-      if (oldest.done === true) return
-      oldest.value.clear()
+    this.#sizes.touch(tail, tail.sizeBytes)
+    while (this.#sizes.totalBytes > this.#bytesMax) {
+      const { oldest } = this.#sizes
+      if (oldest === undefined) return
+      oldest.clear()
     }
   }
 
   /** Records that a cache has shrunk, without changing its eviction order. */
   onShrink(tail: TailCache): void {
-    this.#totalBytes += tail.sizeBytes - (this.#sizes.get(tail) ?? 0)
-    this.#sizes.set(tail, tail.sizeBytes)
+    this.#sizes.resize(tail, tail.sizeBytes)
   }
 
   onClear(tail: TailCache): void {
-    this.#totalBytes -= this.#sizes.get(tail) ?? 0
     this.#sizes.delete(tail)
   }
 }

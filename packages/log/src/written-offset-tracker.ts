@@ -1,4 +1,4 @@
-import type { Offset } from '@trimaran/common'
+import { LinkedList, type Offset } from '@trimaran/common'
 
 /** Appends that reach the file with the same write. */
 interface WriteGroup {
@@ -12,7 +12,7 @@ interface WriteGroup {
  */
 export class WrittenOffsetTracker {
   #end: Offset
-  readonly #inFlight = new Set<WriteGroup>()
+  readonly #inFlight = new LinkedList<WriteGroup>()
   #last: WriteGroup | null = null
   #writeBarrier: Promise<void> | null = null
 
@@ -56,11 +56,11 @@ export class WrittenOffsetTracker {
   }
 
   #trackWrite(group: WriteGroup): void {
-    this.#inFlight.add(group)
+    const node = this.#inFlight.push(group)
     this.#last = group
     group.written.then(
       () => {
-        this.#inFlight.delete(group)
+        this.#inFlight.remove(node)
         if (this.#last === group) this.#last = null
         this.#end = Math.max(this.#end, group.end)
       },
@@ -72,7 +72,7 @@ export class WrittenOffsetTracker {
   /** The truncation is applied after the in-flight writes, so they count only up to `end`. */
   truncatedTo(end: Offset): void {
     this.#end = Math.min(this.#end, end)
-    for (const group of this.#inFlight) group.end = Math.min(group.end, end)
+    for (const group of this.#inFlight.toArray()) group.end = Math.min(group.end, end)
   }
 
   /**

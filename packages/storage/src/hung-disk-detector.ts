@@ -1,4 +1,11 @@
-import type { Clock, EventId, NodeId, EmitEvent } from '@trimaran/common'
+import {
+  type Clock,
+  type EmitEvent,
+  type EventId,
+  LinkedList,
+  type ListNode,
+  type NodeId,
+} from '@trimaran/common'
 import { bean, type MetricsScope } from '@trimaran/common/metrics'
 import type { DiskStall, Settings } from '@trimaran/metadata'
 
@@ -42,7 +49,7 @@ interface Options {
 export class HungDiskDetector {
   readonly #options: Options
   /** Oldest first. */
-  readonly #pending = new Set<Operation>()
+  readonly #pending = new LinkedList<Operation>()
   readonly #completedMs = new Map<IoKind, number>()
   /** Advances by one interval per check, so that a process pause does not count as disk time. */
   #observedMs = 0
@@ -59,7 +66,7 @@ export class HungDiskDetector {
 
   /** Null unless an operation has been pending for a whole check interval. */
   get stall(): DiskStall | null {
-    const [oldest] = this.#pending
+    const oldest = this.#pending.first
     const waitMs = oldest === undefined ? 0 : this.#observedMs - oldest.startedMs
     return waitMs > 0 ? { waitMs, isHung: this.#hung !== null } : null
   }
@@ -81,16 +88,16 @@ export class HungDiskDetector {
     ]
   }
 
-  begin(kind: IoKind, path: string): Operation {
-    const operation = { kind, path, startedMs: this.#observedMs + checkIntervalMs }
-    this.#pending.add(operation)
+  begin(kind: IoKind, path: string): ListNode<Operation> {
+    const startedMs = this.#observedMs + checkIntervalMs
+    const operation = this.#pending.push({ kind, path, startedMs })
     this.#scheduleCheck()
     return operation
   }
 
-  end(operation: Operation): void {
-    this.#pending.delete(operation)
-    this.#completedMs.set(operation.kind, this.#observedMs + checkIntervalMs)
+  end(operation: ListNode<Operation>): void {
+    this.#pending.remove(operation)
+    this.#completedMs.set(operation.value.kind, this.#observedMs + checkIntervalMs)
   }
 
   #scheduleCheck(): void {
@@ -108,7 +115,7 @@ export class HungDiskDetector {
   #check(): void {
     const { nodeId, emit, timeoutMs } = this.#options
     const nowMs = this.#observedMs
-    const pending = [...this.#pending]
+    const pending = this.#pending.toArray()
     this.#areReadsStalled = pending.some(
       ({ kind, startedMs }) => kind === 'read' && nowMs - startedMs >= timeoutMs / 2,
     )

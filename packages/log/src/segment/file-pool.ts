@@ -1,4 +1,11 @@
-import { assert, type ServingDisk, type ServingFile, type UseDescriptor } from '@trimaran/common'
+import {
+  assert,
+  LinkedList,
+  type ListNode,
+  type ServingDisk,
+  type ServingFile,
+  type UseDescriptor,
+} from '@trimaran/common'
 import { type FileCreation, PendingFile } from './pending-files.ts'
 
 /**
@@ -8,10 +15,9 @@ import { type FileCreation, PendingFile } from './pending-files.ts'
 export class FilePool {
   readonly #disk: ServingDisk
   readonly #openCountMax: number
-  readonly #open = new Map<PooledFile, ServingFile>()
-  /** Open files without in-flight I/O, least recently used first. Each use reinserts the file. */
-  readonly #idle = new Set<PooledFile>()
-  #newest: PooledFile | null = null
+  readonly #open = new Map<PooledFile, { handle: ServingFile; node: ListNode<PooledFile> }>()
+  /** Open files without in-flight I/O, least recently used first. */
+  readonly #idle = new LinkedList<PooledFile>()
 
   constructor(disk: ServingDisk, openCountMax: number) {
     assert(openCountMax >= 1, 'a file pool must allow at least one open file')
@@ -20,52 +26,51 @@ export class FilePool {
   }
 
   handle(file: PooledFile): ServingFile {
-    let handle = this.#open.get(file)
-    if (handle !== undefined) {
-      if (this.#newest !== file) {
-        if (this.#idle.delete(file)) this.#idle.add(file)
-        this.#newest = file
-      }
-      return handle
+    const open = this.#open.get(file)
+    if (open !== undefined) {
+      if (file.callsInFlight === 0) this.#idle.moveToEnd(open.node)
+      return open.handle
     }
-    handle = this.#disk.open(file.path, { sizeBytes: file.sizeBytes })
+    const handle = this.#disk.open(file.path, { sizeBytes: file.sizeBytes })
     this.register(file, handle)
     return handle
   }
 
   handleIfOpen(file: PooledFile): ServingFile | undefined {
-    return this.#open.get(file)
+    return this.#open.get(file)?.handle
   }
 
   register(file: PooledFile, handle: ServingFile): void {
-    this.#open.set(file, handle)
-    this.#newest = file
-    if (file.callsInFlight === 0) this.#idle.add(file)
-    for (const oldest of this.#idle) {
-      if (this.#open.size <= this.#openCountMax || oldest === file) break
+    const node = this.#open.get(file)?.node ?? this.#idle.push(file)
+    this.#open.set(file, { handle, node })
+    if (file.callsInFlight > 0) this.#idle.remove(node)
+    while (this.#open.size > this.#openCountMax) {
+      const oldest = this.#idle.first ?? file
+      if (oldest === file) break
       this.close(oldest)
     }
   }
 
   close(file: PooledFile): void {
-    const handle = this.#open.get(file)
-    if (handle === undefined) return
+    const open = this.#open.get(file)
+    if (open === undefined) return
     this.#open.delete(file)
-    this.#idle.delete(file)
-    if (this.#newest === file) this.#newest = null
-    handle.close()
+    this.#idle.remove(open.node)
+    open.handle.close()
   }
 
   /** Keeps the file open while I/O is in flight. */
   callStarted(file: PooledFile): void {
     file.callsInFlight++
-    this.#idle.delete(file)
+    const open = this.#open.get(file)
+    if (open !== undefined) this.#idle.remove(open.node)
   }
 
   callEnded(file: PooledFile): void {
-    if (--file.callsInFlight > 0) return
+    const open = this.#open.get(file)
+    if (--file.callsInFlight > 0 || open === undefined) return
     if (file.isClosed || this.#open.size > this.#openCountMax) this.close(file)
-    else this.#idle.add(file)
+    else this.#idle.moveToEnd(open.node)
   }
 }
 

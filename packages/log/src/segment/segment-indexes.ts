@@ -1,6 +1,7 @@
 import type { ServingDisk, Offset } from '@trimaran/common'
 import { crc32c } from '@trimaran/protocol'
 import { type SegmentFileKind, segmentFilePath } from '../directory/file-names.ts'
+import { LruSizes } from '../lru-sizes.ts'
 import { IndexEntries } from './index-entries.ts'
 import { offsetEntryBytes } from './offset-index.ts'
 import { type ReadTask, readWholeFile } from './reading.ts'
@@ -91,9 +92,7 @@ export function contentCrc(entries: IndexEntries): number {
 export class LoadedIndexes<Owner extends object> {
   readonly #bytesMax: number
   readonly #unload: (owner: Owner) => void
-  readonly #sizes = new Map<Owner, number>()
-  #newest: Owner | null = null
-  #totalBytes = 0
+  readonly #sizes = new LruSizes<Owner>()
 
   constructor(bytesMax: number, unload: (owner: Owner) => void) {
     this.#bytesMax = bytesMax
@@ -101,22 +100,16 @@ export class LoadedIndexes<Owner extends object> {
   }
 
   touch(owner: Owner, sizeBytes: number): void {
-    const before = this.#sizes.get(owner)
-    if (before === sizeBytes && this.#newest === owner) return
-    if (before !== undefined) this.#sizes.delete(owner)
-    this.#sizes.set(owner, sizeBytes)
-    this.#newest = owner
-    this.#totalBytes += sizeBytes - (before ?? 0)
-    while (this.#totalBytes > this.#bytesMax && this.#sizes.size > 1) {
-      const oldest = this.#sizes.keys().next().value as Owner
+    this.#sizes.touch(owner, sizeBytes)
+    while (this.#sizes.totalBytes > this.#bytesMax) {
+      const { oldest = owner } = this.#sizes
+      if (oldest === owner) return
       this.forget(oldest)
       this.#unload(oldest)
     }
   }
 
   forget(owner: Owner): void {
-    this.#totalBytes -= this.#sizes.get(owner) ?? 0
     this.#sizes.delete(owner)
-    if (this.#newest === owner) this.#newest = null
   }
 }

@@ -1,4 +1,4 @@
-import { type AsyncFile, Semaphore } from '@trimaran/common'
+import { type AsyncFile, LinkedList, type ListNode, Semaphore } from '@trimaran/common'
 import { isBelow } from './path-map.ts'
 import type { WriteBehindFile } from './write-behind-file.ts'
 
@@ -37,8 +37,9 @@ export class Descriptors {
   readonly #openCountMax: number
   readonly #canReopen: (file: WriteBehindFile) => boolean
   /** Open files without a call in flight, least recently used first. */
-  readonly #idle = new Set<WriteBehindFile>()
-  readonly #open = new Set<WriteBehindFile>()
+  readonly #idle = new LinkedList<WriteBehindFile>()
+  /** Each open file has a node for `#idle`. */
+  readonly #open = new Map<WriteBehindFile, ListNode<WriteBehindFile>>()
 
   constructor(countMax: number, canReopen: (file: WriteBehindFile) => boolean, sharesPool = false) {
     const limits = sharesPool ? multiDiskLimits : singleDiskLimits
@@ -57,13 +58,15 @@ export class Descriptors {
   /** Attaches an open descriptor to a file and returns it. */
   attach(file: WriteBehindFile, handle: AsyncFile): AsyncFile {
     file.underlying = handle
-    this.#open.add(file)
-    for (const oldest of this.#idle) {
-      if (this.#open.size <= this.#openCountMax) break
+    if (!this.#open.has(file)) this.#open.set(file, this.#idle.push(file))
+    this.#setIdle(file, false)
+    while (this.#open.size > this.#openCountMax) {
+      const oldest = this.#idle.first
+      if (oldest === undefined) break
+      this.#setIdle(oldest, false)
       if (this.#canReopen(oldest)) this.close(oldest)
-      else this.#idle.delete(oldest)
     }
-    if (file.callsInFlight === 0) this.#idle.add(file)
+    this.#setIdle(file, file.callsInFlight === 0)
     return handle
   }
 
@@ -79,11 +82,18 @@ export class Descriptors {
 
   callStarted(file: WriteBehindFile): void {
     file.callsInFlight++
-    this.#idle.delete(file)
+    this.#setIdle(file, false)
   }
 
   callEnded(file: WriteBehindFile): void {
-    if (--file.callsInFlight === 0 && file.underlying !== null) this.#idle.add(file)
+    if (--file.callsInFlight === 0) this.#setIdle(file, true)
+  }
+
+  #setIdle(file: WriteBehindFile, isIdle: boolean): void {
+    const node = this.#open.get(file)
+    if (node === undefined) return
+    if (isIdle) this.#idle.moveToEnd(node)
+    else this.#idle.remove(node)
   }
 
   /**
@@ -92,7 +102,7 @@ export class Descriptors {
    */
   closeForRename(paths: readonly string[], moved: readonly [string, WriteBehindFile][] = []): void {
     for (const [, file] of moved) this.close(file)
-    for (const file of this.#open)
+    for (const file of this.#open.keys())
       if (paths.some(path => file.path === path || isBelow(file.path, path))) this.close(file)
   }
 
@@ -100,7 +110,7 @@ export class Descriptors {
     if (file.underlying === null) return
     file.underlying.close()
     file.underlying = null
+    this.#setIdle(file, false)
     this.#open.delete(file)
-    this.#idle.delete(file)
   }
 }

@@ -1,3 +1,5 @@
+import { LinkedList } from '@trimaran/common'
+
 /**
  * Runs work in order per key: a task waits for all earlier tasks that share one of its keys, and
  * for nothing else. After a failure no more work starts, and the promises of unfinished work never
@@ -6,7 +8,7 @@
 export class KeyedQueue {
   readonly #lastTaskByKey = new Map<string, Promise<void>>()
   /** Unfinished work since the last `waitForAll`, whose barrier covers all earlier work. */
-  readonly #tasksSinceBarrier = new Set<Promise<void>>()
+  readonly #tasksSinceBarrier = new LinkedList<Promise<void>>()
   readonly #failed: (error: unknown) => void
   /**
    * Callers of `settled`, woken on failure. Racing against a shared failure promise would leak
@@ -34,7 +36,7 @@ export class KeyedQueue {
 
   /** Makes later work under a key wait for all earlier work under every key. */
   waitForAll(key: string): void {
-    const dependencies = [...this.#tasksSinceBarrier]
+    const dependencies = this.#tasksSinceBarrier.toArray()
     this.#tasksSinceBarrier.clear()
     if (dependencies.length > 0) void this.#add([key], dependencies, async () => {})
   }
@@ -69,12 +71,12 @@ export class KeyedQueue {
     work: () => Promise<void>,
   ): Promise<void> {
     const ended: Promise<void> = this.#runAfter(dependencies, work, () => {
-      this.#tasksSinceBarrier.delete(ended)
+      this.#tasksSinceBarrier.remove(node)
       for (const key of keys)
         if (this.#lastTaskByKey.get(key) === ended) this.#lastTaskByKey.delete(key)
     })
     for (const key of keys) this.#lastTaskByKey.set(key, ended)
-    this.#tasksSinceBarrier.add(ended)
+    const node = this.#tasksSinceBarrier.push(ended)
     return ended
   }
 

@@ -1,4 +1,11 @@
-import type { Clock, EventId, NodeId, EmitEvent } from '@trimaran/common'
+import {
+  type Clock,
+  type EmitEvent,
+  type EventId,
+  LinkedList,
+  type ListNode,
+  type NodeId,
+} from '@trimaran/common'
 import { bean, type Histogram, type MetricsScope } from '@trimaran/common/metrics'
 
 /** A healthy device takes a few milliseconds per operation, or 100 ms under heavy writeback. */
@@ -26,7 +33,7 @@ export class SlowDiskDetector {
   readonly #emit: EmitEvent
   readonly #about: { readonly nodes: readonly NodeId[] }
   readonly #time: Histogram
-  readonly #inFlight = new Set<Operation>()
+  readonly #inFlight = new LinkedList<Operation>()
   #isCheckScheduled = false
   #reportedMs = -Infinity
   #slow: { readonly eventId: EventId; readonly sinceMs: number; lastMs: number } | null = null
@@ -54,7 +61,7 @@ export class SlowDiskDetector {
 
   /** Returns the age of the oldest operation in flight; 0 if there is none. */
   get waitMs(): number {
-    const [oldest] = this.#inFlight
+    const oldest = this.#inFlight.first
     return oldest === undefined ? 0 : this.#clock.monotonicMs() - oldest.startedMs
   }
 
@@ -72,20 +79,20 @@ export class SlowDiskDetector {
   }
 
   /** `end` is not called for an operation that fails. */
-  begin(doing: string, path: string): Operation {
-    const operation: Operation = { action: doing, path, startedMs: this.#clock.monotonicMs() }
-    this.#inFlight.add(operation)
+  begin(action: string, path: string): ListNode<Operation> {
+    const operation = this.#inFlight.push({ action, path, startedMs: this.#clock.monotonicMs() })
     this.#scheduleCheck()
     return operation
   }
 
-  end(operation: Operation): void {
-    this.#inFlight.delete(operation)
+  end(operation: ListNode<Operation>): void {
+    this.#inFlight.remove(operation)
     const nowMs = this.#clock.monotonicMs()
-    this.#time.record(nowMs - operation.startedMs)
-    if (this.#slow !== null && nowMs - operation.startedMs >= slowMs) this.#slow.lastMs = nowMs
-    if (nowMs - operation.startedMs >= slowMs)
-      this.#lastSlow = { atMs: nowMs, waitMs: nowMs - operation.startedMs }
+    const waitMs = nowMs - operation.value.startedMs
+    this.#time.record(waitMs)
+    if (waitMs < slowMs) return
+    if (this.#slow !== null) this.#slow.lastMs = nowMs
+    this.#lastSlow = { atMs: nowMs, waitMs }
   }
 
   /**
@@ -103,7 +110,7 @@ export class SlowDiskDetector {
   }
 
   #check(): void {
-    const [oldest] = this.#inFlight
+    const oldest = this.#inFlight.first
     const nowMs = this.#clock.monotonicMs()
     if (oldest === undefined || nowMs - oldest.startedMs < slowMs)
       return this.#reportIfRecovered(nowMs)
