@@ -331,6 +331,30 @@ test('a sequential reader detects a modification within 100 ms', async () => {
   await expect(fetch(10, limits)).rejects.toMatchObject({ code: 'CORRUPT' })
 })
 
+test('a verification that a modification overtakes does not start a window', async () => {
+  let modifiedAtMs = 0
+  const [hasRead, mayFinish] = [Promise.withResolvers(), Promise.withResolvers()]
+  const verify = async range => {
+    const { data: isValid } = verifyRange.run({ data: range, bytes: [] })
+    hasRead.resolve()
+    await mayFinish.promise
+    return isValid
+  }
+  const check = async () => {
+    if (modifiedAtMs > 0) setImmediate(mayFinish.resolve)
+    return modifiedAtMs
+  }
+  const { fill, fetch, clock, path } = openLog({}, { modifiedAtMs: check, verify })
+  await fill(20)
+  clock.advance(windowMs)
+  const overtaken = fetch(0)
+  await hasRead.promise
+  flipBit(path, KiB)
+  modifiedAtMs = clock.wallMs()
+  await Promise.all([fetch(10), overtaken])
+  await expect(fetch(0)).rejects.toMatchObject({ code: 'CORRUPT' })
+})
+
 test('a port without modifiedAtMs still serves regions, and corruption is detected', async () => {
   const { fill, fetch, path } = openLog({}, { modifiedAtMs: undefined })
   await fill(10)

@@ -48,6 +48,7 @@ export class SegmentVerifier {
   #writtenAtWallMs = -Infinity
   #modifiedAtMs: number | null = null
   #modificationCheckedMs = -Infinity
+  #modificationCount = 0
 
   constructor(segment: Segment, segments: Segments, port: ZeroCopyPort) {
     this.#segment = segment
@@ -93,7 +94,9 @@ export class SegmentVerifier {
       (modifiedAtMs === this.#modifiedAtMs || Math.floor(modifiedAtMs) <= this.#writtenAtWallMs)
     this.#modifiedAtMs = modifiedAtMs
     if (modifiedAtMs !== null) this.#modificationCheckedMs = nowMs
-    if (!isUnchanged) this.#verified.remove(0, Infinity)
+    if (isUnchanged) return
+    this.#modificationCount++
+    this.#verified.remove(0, Infinity)
   }
 
   #markVerified(from: number, to: number): void {
@@ -185,10 +188,13 @@ export class SegmentVerifier {
       if (from >= to) return true
       if (file.isClosed) return false
       const batches = boundedRange(bounds, from, to)
+      const modificationCount = this.#modificationCount
       const isValid = await file.withDescriptor(from, to - from, range =>
         this.#port.verify({ ...range, batches }, this.#context.directory),
       )
-      if (isValid === true) this.#markVerified(from, to)
+      // The bytes may have been read before a modification that was detected meanwhile.
+      if (isValid === true && modificationCount === this.#modificationCount)
+        this.#markVerified(from, to)
       return isValid === true
     })
   }
