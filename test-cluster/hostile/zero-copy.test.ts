@@ -17,6 +17,13 @@ describe.each([true, false])('with zero.copy.enable=%s', isEnabled => {
   const sentBytes = () => leader.metric('trimaran_log_zerocopy_bytesout_total')
   const unreadBytes = () => leader.metric('kafka_network_socketserver_unreadresponsebytes')
   const isSegment = ({ records }) => segment.equals(records)
+  const countFetchedSegments = async consumer => {
+    const request = fetchRequest(topic, { maxBytes: 50 * MiB })
+    request.topics = Array.from({ length: 4 }, () => request.topics[0])
+    const { responses } = await consumer.request(apis.fetch, 4, request)
+    const records = Buffer.concat(responses.map(({ partitions }) => partitions[0].records))
+    return records.length / segment.length
+  }
 
   beforeAll(async () => {
     const settings = {
@@ -67,17 +74,21 @@ describe.each([true, false])('with zero.copy.enable=%s', isEnabled => {
 
   test('a response has up to 4 MiB, or 8 MiB after a zero-copy response', async () => {
     const consumer = await RawClient.connect(leader.ports.client)
-    const request = fetchRequest(topic, { maxBytes: 50 * MiB })
-    request.topics = Array.from({ length: 4 }, () => request.topics[0])
-    const fetchSegments = async () => {
-      const { responses } = await consumer.request(apis.fetch, 4, request)
-      const records = Buffer.concat(responses.map(({ partitions }) => partitions[0].records))
-      return records.length / segment.length
-    }
+    const fetchSegments = () => countFetchedSegments(consumer)
     const counts = [await fetchSegments(), await fetchSegments(), await fetchSegments()]
     await consumer.fetch(topic, { ...large, fetchOffset: 49 })
     counts.push(await fetchSegments())
     expect(counts).toEqual(isEnabled && process.platform === 'linux' ? [1, 2, 2, 1] : [1, 1, 1, 1])
+    consumer.destroy()
+  })
+
+  test('a response that was partly copied does not raise the limit', async () => {
+    const consumer = await RawClient.connect(leader.ports.client)
+    await countFetchedSegments(consumer)
+    const request = fetchRequest(topic, { maxBytes: 50 * MiB })
+    request.topics.push(...fetchRequest(topic, { ...large, fetchOffset: 49 }).topics)
+    await consumer.request(apis.fetch, 4, request)
+    expect(await countFetchedSegments(consumer)).toBe(1)
     consumer.destroy()
   })
 

@@ -46,7 +46,7 @@ export interface ConnectionContext {
    * for zero-copy transfer.
    */
   readonly acceptsFileRegions?: boolean
-  /** The record bytes of the last Fetch response that were file regions. */
+  /** The record bytes of the last Fetch response that were sent as file regions. */
   lastFetchRegionBytes?: number
   /** The connection's memory budget for fetched records. */
   readonly recordRoom?: RecordMemory | undefined

@@ -19,6 +19,7 @@ import {
   readRegions,
   type ResponsePart,
   type SecurityProtocol,
+  totalLength,
   usesSasl,
   withOpenRegions,
 } from '@trimaran/common'
@@ -49,6 +50,8 @@ const readAheadBytes = 64 * 1024
  */
 const defaultHalfClosedMaxMs = 10_000
 const sizeFieldBytes = 4
+/** If more of a zero-copy response remains to be written, it includes copied records. */
+const trailerBytesMax = 64 * 1024
 /** How long a closing connection waits for the client to close its side; see `#end`. */
 const lingerMs = 1_000
 
@@ -336,7 +339,11 @@ export class KafkaConnection {
         ? sendRegions(this.#socket, parts, sizeBytes => (this.#zeroCopyBytes += sizeBytes))
         : readRegions(parts),
     ).then(
-      rest => this.#onResponse(slot, rest),
+      rest => {
+        // A consumer that is too slow for zero-copy would hold a larger response in memory.
+        if (totalLength(rest) > trailerBytesMax) this.context.lastFetchRegionBytes = 0
+        this.#onResponse(slot, rest)
+      },
       (error: unknown) => {
         if (!(error instanceof ClusterError)) return this.#onFailure(slot, error)
         // The frame cannot be completed. Clients discard a partial frame and fetch again.

@@ -65,6 +65,15 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
     expect(await (await respond([region, region], { send })).isIntact()).toBe(true)
   })
 
+  test('only the first header is sent without waiting for its records', async () => {
+    const { fill, fetch } = openLog()
+    await fill(4)
+    const { region } = await fetch(0)
+    const send = vi.fn(loadSystemCalls().send)
+    await (await respond([region, region], { send })).isIntact()
+    expect(send.mock.calls.map(call => call[2])).toEqual([false, true])
+  })
+
   test('consumers that do not read hold no pool thread', async () => {
     const { region } = await largeRegion()
     const stalled = []

@@ -34,9 +34,8 @@ export function reserveFetchMemory(
   const hasCapacity = reservedBytes > 0
   const maxBytes = hasCapacity ? reservedBytes : unreservedBytesMax
   if (maxBytes >= request.maxBytes) return { request, hasCapacity }
-  // Complete batches rarely fill the reservation exactly, so a `minBytes` close to it would never
-  // be reached.
-  const minBytes = Math.min(request.minBytes, hasCapacity ? 1 : maxBytes)
+  // A minimum above the reservation would never be reached.
+  const minBytes = request.minBytes <= maxBytes ? request.minBytes : hasCapacity ? 1 : maxBytes
   return { request: { ...request, maxBytes, minBytes }, hasCapacity }
 }
 
