@@ -96,6 +96,21 @@ describe('a formerly compacted topic', () => {
     expect(await rangesOf(tiered)).toEqual(['0-20'])
   })
 
+  test('is measured again if tiering was disabled before the first upload', async () => {
+    await using tiered = await existingTopic()
+    tiered.intercept = unavailable
+    await tiered.configure(enable)
+    await tiered.configure({
+      'remote.storage.enable': 'false',
+      'remote.log.delete.on.disable': 'true',
+    })
+    tiered.intercept = () => {}
+    tiered.replica(3).log.fileState.firstDirtyOffset = 7
+    await tiered.configure(enable)
+    await tiered.run(30_000)
+    expect(await rangesOf(tiered)).toEqual(['0-20'])
+  })
+
   test('is uploaded as a whole if the only compacted replica is unreachable', async () => {
     await using tiered = await existingTopic()
     tiered.cluster.unreachable.add(3)

@@ -49,6 +49,17 @@ export function reportExtent(partition: Partition, refetch: (partition: Partitio
   })
 }
 
+/** An untiered topic may be compacted, so the leader must forget the size that it last received. */
+export function withdrawExtent(
+  partition: Partition,
+  refetch: (partition: Partition) => void,
+): void {
+  const { following } = partition
+  if (following === null || following.measurement === null) return
+  following.measurement = null
+  refetch(partition)
+}
+
 type Verdict = 'same' | 'mayDiffer' | 'pending'
 
 /** The leader's side, for one leader epoch. */

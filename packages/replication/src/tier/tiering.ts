@@ -33,7 +33,7 @@ import { LostProducers } from './lost-producers.ts'
 import { RemoteFetches } from './remote-fetches.ts'
 import { RemoteLookups } from './remote-lookups.ts'
 import { ReplicaBootstrap, type ReplicaBootstrapServices } from './replica-bootstrap.ts'
-import { reportExtent } from './replica-comparison.ts'
+import { reportExtent, withdrawExtent } from './replica-comparison.ts'
 import { removeWhenConfirmed } from './replica-removal.ts'
 import { TierReporter } from './status.ts'
 import type { TieredLeaderServices } from './tiered-leader.ts'
@@ -395,7 +395,10 @@ export class Tiering {
       for (const partition of Array.from(this.#waitingToLead)) this.#resume(partition)
       let count = 0
       for (const partition of this.#replication.table) {
-        if (partition.config.tiering === undefined) continue
+        if (partition.config.tiering === undefined) {
+          withdrawExtent(partition, this.#hooks.refetch)
+          continue
+        }
         if (++count % replicasPerIteration === 0) await sleepFor(clock, 0)
         this.#uploads.check(partition)
         if (this.#replication.stalledDirs?.isHung(partition.log) !== true) {
