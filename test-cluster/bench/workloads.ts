@@ -36,7 +36,7 @@ export const workloads: readonly Workload[] = [
     name: 'sync',
     title: 'one node, 32 synchronous producers',
     unit: 'records/s',
-    rounds: 5,
+    rounds: 7,
     measure: underLoad('single', syncProduce, 80),
   },
   {
@@ -92,7 +92,7 @@ export const workloads: readonly Workload[] = [
     name: 'replicated-produce',
     title: 'three nodes, bulk produce',
     unit: 'MB/s',
-    rounds: 5,
+    rounds: 7,
     measure: underLoad('replicated', bulkProduce, 20),
   },
   {
@@ -106,14 +106,14 @@ export const workloads: readonly Workload[] = [
     name: 'replicated-consume',
     title: 'three nodes, consume, one group',
     unit: 'MB/s',
-    rounds: 3,
+    rounds: 7,
     measure: underLoad('replicated', consume(1), 10),
   },
   {
     name: 'latency',
     title: 'end-to-end latency at 1,000 records/s',
     unit: 'ms',
-    rounds: 3,
+    rounds: 7,
     measure: underLoad('replicated', endToEndLatency, 10),
   },
   {
