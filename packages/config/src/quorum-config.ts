@@ -9,6 +9,7 @@ import {
   parseVoters,
 } from './listeners.ts'
 import type { VoterAddress } from './listeners.ts'
+import type { ConfigNotice } from './notices.ts'
 
 export interface QuorumConfig {
   /** The initial voters of a new quorum, or null if none are configured. */
@@ -33,6 +34,7 @@ export const defaultInterNodePort = 9093
 export function resolveQuorum(
   properties: ReadonlyMap<string, string>,
   nodeId: NodeId,
+  notices: ConfigNotice[],
   formatArguments = '',
 ): QuorumConfig {
   const initial = initialControllers(
@@ -61,9 +63,18 @@ export function resolveQuorum(
   if (formatted?.some(voter => voter.nodeId === nodeId))
     return { voters: formatted, joinAddresses: [] }
   const isStandalone = isController && servers.length === 1 && isSelfAddress(first, properties)
-  return isStandalone
-    ? { voters: [{ nodeId, ...first }], joinAddresses: [] }
-    : { voters: null, joinAddresses: servers }
+  if (!isStandalone) return { voters: null, joinAddresses: servers }
+  if (readSelfAddress(properties).host === null && !isThisHost(first.host)) {
+    notices.push({
+      level: 'warn',
+      message: 'assuming that the only bootstrap server is this node, which forms its own quorum',
+      fields: {
+        host: first.host,
+        hint: "add this node's controller address to advertised.listeners. If it should have joined another node's quorum, also stop it and move its data directories away",
+      },
+    })
+  }
+  return { voters: [{ nodeId, ...first }], joinAddresses: [] }
 }
 
 /**

@@ -157,7 +157,8 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
   const { given, fromEnvironment, areListenersDerived, isHttpGiven, givenId, notices } =
     readSources(sources, merged)
   const nodeId = givenId ?? 1
-  const { voters, joinAddresses } = resolveQuorum(given, nodeId, fromEnvironment.formatArguments)
+  const { formatArguments } = fromEnvironment
+  const { voters, joinAddresses } = resolveQuorum(given, nodeId, notices, formatArguments)
   const roles = parseRoles(given, nodeId, { voters, joinAddresses }, notices)
   const isStandalone = voters === null && joinAddresses.length === 0
   const membership = { nodeId, roles, voters, joinAddresses, isStandalone }

@@ -299,6 +299,15 @@ describe('a node', () => {
   })
 
   test.each([
+    [{ [servers]: 'a:9093' }, 1],
+    [{ [servers]: 'localhost:9093' }, 0],
+    [{ [servers]: 'a:9093', 'advertised.listeners': 'PLAINTEXT://a:9092,CONTROLLER://a:9093' }, 0],
+  ])('warns only if the bootstrap server of %j may be another node', (settings, count) => {
+    const { notices } = load({ ...controller, ...settings })
+    expect(notices.filter(({ message }) => message.includes('its own quorum'))).toHaveLength(count)
+  })
+
+  test.each([
     [{ [servers]: 'a:9093' }],
     [{ [servers]: 'a:9093', 'process.roles': '' }],
     [{ [servers]: 'a:9093', 'advertised.listeners': 'PLAINTEXT://a:9092,CONTROLLER://a:9093' }],
