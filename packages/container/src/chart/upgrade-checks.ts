@@ -15,7 +15,7 @@ export function findUpgradeError(
   if (release.clusterId !== state.clusterId)
     return `The volumes belong to another cluster id: set clusterId=${state.clusterId}. ${newClusterHint}`
   if (release.volumeBytes < state.volumeBytes)
-    return `persistence.size is less than the current volume size of ${state.volumeBytes / 2 ** 20}Mi. Volumes cannot shrink, and the lower retention limit would delete records.`
+    return `persistence.size is less than the current volume size of ${state.volumeBytes / 2 ** 20}Mi. Volumes cannot shrink, so set it to at least that size.`
   if (pods.length === 0) {
     if (release.replicas >= state.replicas) return null
     return `The volumes belong to ${state.replicas} brokers, and the highest-numbered ones may hold the only copies of records. Install with replicas=${state.replicas}, and then upgrade to ${release.replicas}.`

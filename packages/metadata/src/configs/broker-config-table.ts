@@ -139,7 +139,7 @@ offsets.topic.replication.factor | short | 3 | R | >=1 | Replication factor of t
 offsets.topic.segment.bytes | int | 104857600 | R | >=1 | Segment size of the offsets topic.
 principal.builder.class | class | org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder | R |  | Java class that derives the principal of a connection.
 process.roles | list | null | R | [broker,controller] | Roles of the node: broker, controller or both.
-producer.id.expiration.ms | int | 86400000 | C | >=1 | Idle time after which a producer ID and its sequence numbers expire.
+producer.id.expiration.ms | int | 86400000 | C | >=1 | Age of its last record timestamp at which an idle producer ID expires.
 producer.purgatory.purge.interval.requests | int | 1000 | R |  | Number of completed produce requests between purgatory purges.
 queued.max.request.bytes | long | -1 | R |  | Maximum total size of queued requests; -1 is no limit.
 queued.max.requests | int | 500 | R | >=1 | Maximum number of queued requests.
