@@ -35,12 +35,24 @@ for (;;) {
   while (Atomics.load(state, 0) === ${idle}) Atomics.wait(state, 0, ${idle})
   const [name, args] = receiveMessageOnPort(port).message
   try {
-    const value = ({ read, watch }[name] ?? fs[name])(...args)
+    let value = ({ read, watch }[name] ?? fs[name])(...args)
+    const isBytes = value instanceof Uint8Array
+    if (isBytes && value.length < value.buffer.byteLength) value = new Uint8Array(value)
     port.postMessage({ value }, name === 'read' ? [value.buffer] : [])
   } catch (error) {
     port.postMessage({ error: { ...error, message: error.message } })
   }
 }`
+
+/**
+ * A message copies the whole buffer behind a view, such as Node's buffer pool, so each small file
+ * would cost up to 64 KiB. The worker trims its results for the same reason.
+ */
+function trimViews(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(trimViews)
+  const isView = value instanceof Uint8Array && value.length < value.buffer.byteLength
+  return isView ? new Uint8Array(value) : value
+}
 
 interface Reply {
   readonly value?: unknown
@@ -100,7 +112,7 @@ class FsThread {
   }
 
   #post(name: string, args: readonly unknown[]): void {
-    this.#channel.port1.postMessage([name, args], [])
+    this.#channel.port1.postMessage([name, trimViews(args)], [])
     Atomics.store(this.#state, 0, busy)
     Atomics.notify(this.#state, 0)
   }
