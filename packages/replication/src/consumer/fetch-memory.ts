@@ -35,7 +35,7 @@ export function reserveFetchMemory(
   const maxBytes = hasCapacity ? reservedBytes : unreservedBytesMax
   if (maxBytes >= request.maxBytes) return { request, hasCapacity }
   // A minimum above the reservation would never be reached.
-  const minBytes = request.minBytes <= maxBytes ? request.minBytes : hasCapacity ? 1 : maxBytes
+  const minBytes = Math.min(request.minBytes, maxBytes)
   return { request: { ...request, maxBytes, minBytes }, hasCapacity }
 }
 
