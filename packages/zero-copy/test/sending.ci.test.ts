@@ -69,7 +69,7 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
     const { fill, fetch } = openLog()
     await fill(4)
     const { region } = await fetch(0)
-    const send = vi.fn(loadSystemCalls().send)
+    const send = vi.fn<() => number>(loadSystemCalls().send)
     await (await respond([region, region], { send })).isIntact()
     expect(send.mock.calls.map(call => call[2])).toEqual([false, true])
   })
