@@ -243,6 +243,7 @@ export class Controller {
 
   /** Called after entries have been committed and applied. */
   committed(image: Image): void {
+    this.#observations.committedEvents.forgetCompletedDeletions(image)
     const term = this.#term
     if (term === null) return this.#index.updateTo(image)
     term.committedEnd = Math.max(term.committedEnd, image.endOffset)

@@ -2,7 +2,14 @@
  * Remembers recent journal events, so that the controller can name one as the cause of a later
  * event.
  */
-import type { ClusterEvent, EventId, NodeId, ReplicatedFacts } from '@trimaran/common'
+import {
+  type ClusterEvent,
+  type EventId,
+  must,
+  type NodeId,
+  type ReplicatedFacts,
+} from '@trimaran/common'
+import type { Image } from '@trimaran/metadata'
 
 type Kind = keyof ReplicatedFacts
 export type RecentEvent<K extends Kind> = Pick<
@@ -47,6 +54,8 @@ function isAfter(a: EventId, b: EventId): boolean {
 /** The newest event of each kind for each node and topic. */
 export class RecentEvents {
   readonly #events = new Map<string, RecentEvent<Kind>>()
+  /** The keys of the `topic.deleted` events. */
+  readonly #deletionKeys = new Set<string>()
   readonly #older: RecentEvents | undefined
 
   /** Lookups that miss fall back to `older`. */
@@ -65,11 +74,26 @@ export class RecentEvents {
       const key = `${kind}/${subject}`
       this.#events.delete(key)
       this.#events.set(key, event)
+      if (kind === 'topic.deleted') this.#deletionKeys.add(key)
     }
     for (const key of this.#events.keys()) {
       if (this.#events.size <= entriesMax) break
-      this.#events.delete(key)
+      this.#delete(key)
     }
+  }
+
+  /** A topic's deletion is a cause only while replicas remain to be deleted. */
+  forgetCompletedDeletions({ deletions, endOffset }: Image): void {
+    if (deletions.size > 0) return
+    for (const key of this.#deletionKeys) {
+      const [offset = 0] = parseEventId(must(this.#events.get(key), 'a deletion has no event').id)
+      if (offset < endOffset) this.#delete(key)
+    }
+  }
+
+  #delete(key: string): void {
+    this.#events.delete(key)
+    this.#deletionKeys.delete(key)
   }
 
   last<K extends Kind>(kind: K, subject: NodeId | string): RecentEvent<K> | undefined {
