@@ -1,4 +1,4 @@
-import { must, type Offset } from '@trimaran/common'
+import { must, type Offset, partitionKey } from '@trimaran/common'
 import { corruptObject, objectLocation } from '../format/document.ts'
 import { chunkKey, indexKey } from '../format/keys.ts'
 import {
@@ -74,7 +74,8 @@ function requireCoverage(entries: readonly Extent[], parent: Extent, location: s
 export class Catalog {
   readonly #context: ReadContext
   readonly #downloads: Downloads
-  readonly #documents: BoundedMap<Entries>
+  /** Pages by key, and manifests by partition, so that each upload's replaces the last one. */
+  readonly #documents: BoundedMap<{ readonly key: string; readonly entries: Entries }>
   readonly #indexes: BoundedMap<readonly ChunkEntry[]>
   /**
    * For each partition, blocks of consecutive segments around the offsets being read. They stay
@@ -110,7 +111,8 @@ export class Catalog {
   /** Returns the manifest's pages and segments in offset order. */
   manifest(source: RemoteSource): Promise<Entries> {
     const key = must(source.log.manifestKey, 'a remote log with records has a manifest')
-    return this.#document(key, source, async () => {
+    const slot = partitionKey(source.log.topicId, source.log.partition)
+    return this.#document(slot, key, source, async () => {
       const { pages, segments } = await readManifest(this.#context.store, key)
       return [...pages, ...segments]
     })
@@ -118,7 +120,7 @@ export class Catalog {
 
   page(source: RemoteSource, page: PageEntry): Promise<Entries> {
     const { store } = this.#context
-    return this.#document(page.key, source, async () => {
+    return this.#document(page.key, page.key, source, async () => {
       const segments = await withSkipHint(page, readPage(store, page))
       requireCoverage(segments, page, objectLocation(store, page.key))
       return segments
@@ -140,16 +142,18 @@ export class Catalog {
   }
 
   async #document(
+    slot: string,
     key: string,
     source: RemoteSource,
     read: () => Promise<Entries>,
   ): Promise<Entries> {
     const load = async (): Promise<Entries> => {
       const entries = await this.#downloads.request(key, source, read)
-      this.#documents.set(key, entries, (entries.length + 1) * (keyBytes + entryBytes))
+      this.#documents.set(slot, { key, entries }, (entries.length + 1) * (keyBytes + entryBytes))
       return entries
     }
-    return this.#documents.get(key) ?? this.#downloads.run(key, source, load)
+    const cached = this.#documents.get(slot)
+    return cached?.key === key ? cached.entries : this.#downloads.run(key, source, load)
   }
 
   async #loadBlock(source: RemoteSource, offset: Offset): Promise<void> {

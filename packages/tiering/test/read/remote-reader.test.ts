@@ -209,6 +209,15 @@ describe('caching', () => {
     expect(baseOffsetsOf(fetched.records)).toEqual([3])
   })
 
+  test('only the last manifest of a partition stays cached', async () => {
+    const fixture = new ReaderFixture()
+    const [source, other] = [1, 2].map(count => fixture.addPartition(denseChunks(count)))
+    const [first, second] = [source.log.manifestKey, other.log.manifestKey]
+    for (const [leaderEpoch, manifestKey] of [first, first, second, first].entries())
+      await fixture.read({ ...source, leaderEpoch, log: { ...source.log, manifestKey } }, 0)
+    expect(fixture.requests.filter(key => key.endsWith('manifest'))).toEqual([first, second, first])
+  })
+
   test('the fetch quota limits downloads, and can be lifted while they wait', async () => {
     const fixture = new ReaderFixture({ fetchBytesPerSecond: 2 * chunkBytes })
     const consumer = fixture.consume([fixture.addPartition(denseChunks(60))])
