@@ -64,7 +64,8 @@ export function resolveQuorum(
     return { voters: formatted, joinAddresses: [] }
   const isStandalone = isController && servers.length === 1 && isSelfAddress(first, properties)
   if (!isStandalone) return { voters: null, joinAddresses: servers }
-  if (readSelfAddress(properties).host === null && !isThisHost(first.host)) {
+  const isAssumed = readSelfAddress(properties).host === null && !isThisHost(first.host)
+  if (isAssumed && !hasJoinedQuorum(properties)) {
     notices.push({
       level: 'warn',
       message: 'assuming that the only bootstrap server is this node, which forms its own quorum',
