@@ -20,9 +20,11 @@ test.each([
     { stored: [9, 0], min: 7, max: 100 },
     false,
   ],
+  ['that backlog while memory is low', { stored: [9, 0], min: 7, max: 100, grant: 9 }, true],
+  ['no backlog while memory is low', { stored: [2, 0], min: 50, max: 100, grant: 9 }, false],
 ])(
   'a fetch with a large minBytes that finds %s (%j) is answered immediately: %s',
-  async (_what, { stored, min, max }, isAnswered) => {
+  async (_what, { stored, min, max, grant = max }, isAnswered) => {
     await using cluster = await TestCluster.start()
     await cluster.addTopic(
       'orders',
@@ -34,6 +36,7 @@ test.each([
         await client.produce('orders', batchOf(['a']), { index })
     }
     const bytes = (halves: number): number => Math.floor((halves * batchBytes) / 2)
+    client.connection.recordRoom = { reserve: () => bytes(grant), keep: () => {} }
     const partitions = stored.map((_, partition) => ({
       partition,
       fetchOffset: 0,

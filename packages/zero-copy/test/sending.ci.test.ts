@@ -70,7 +70,7 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
     await fill(4)
     const { region } = await fetch(0)
     const send = vi.fn<() => number>(loadSystemCalls().send)
-    await (await respond([region, region], { send })).isIntact()
+    expect(await (await respond([region, region], { send })).isIntact()).toBe(true)
     expect(send.mock.calls.map(call => call[2])).toEqual([false, true])
   })
 

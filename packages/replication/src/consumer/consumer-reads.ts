@@ -152,7 +152,7 @@ export class ConsumerReads {
     if (attemptsInPurgatory) releaseUnusedMemory(requester, null)
     else {
       const mustComplete = request.maxWaitMs <= 0 || requester.closed
-      const attempt = { request: fitted.request, hasCapacity, files: nothingLoaded }
+      const attempt = { ...fitted, files: nothingLoaded }
       const results = this.#attemptAndRelease(requester, attempt, mustComplete)
       if (results) return Promise.resolve(results)
     }
@@ -347,7 +347,7 @@ export class ConsumerReads {
    * as its full limit, as in Kafka. If all partitions have more data, waiting cannot enlarge the
    * response.
    */
-  #hasBacklog({ request, files }: Attempt, results: readonly FetchResult[]): boolean {
+  #hasBacklog({ request, files, isReduced }: Attempt, results: readonly FetchResult[]): boolean {
     let availableBytes = 0
     let allHaveMore = true
     for (const [index, part] of request.partitions.entries()) {
@@ -358,6 +358,8 @@ export class ConsumerReads {
       const endOffset = loaded?.endOffset ?? visibleEndOffset(result, request.isolation)
       const nextOffset = offsetAfter(result.records, part.fetchOffset)
       const hasMore = nextOffset < endOffset
+      // Waiting would release the reservation, and there may be no memory at the deadline.
+      if (hasMore && isReduced === true) return true
       availableBytes += Math.max(result.records.length, hasMore ? part.maxBytes : 0)
       allHaveMore &&= hasMore
     }

@@ -21,6 +21,8 @@ export interface FittedRequest {
   readonly request: FetchRequest
   /** If false, not even the first batch may exceed `maxBytes`, and no file is read. */
   readonly hasCapacity: boolean
+  /** True if the reservation is smaller than the original `maxBytes`. */
+  readonly isReduced?: boolean
 }
 
 /** Reserves memory for a fetch. If none is available, `onAvailable` is called once there is. */
@@ -36,7 +38,7 @@ export function reserveFetchMemory(
   if (maxBytes >= request.maxBytes) return { request, hasCapacity }
   // A minimum above the reservation would never be reached.
   const minBytes = Math.min(request.minBytes, maxBytes)
-  return { request: { ...request, maxBytes, minBytes }, hasCapacity }
+  return { request: { ...request, maxBytes, minBytes }, hasCapacity, isReduced: true }
 }
 
 /**
