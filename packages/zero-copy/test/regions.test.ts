@@ -341,7 +341,7 @@ test('a verification that a modification overtakes does not start a window', asy
     return isValid
   }
   const check = async () => {
-    if (modifiedAtMs > 0) setImmediate(mayFinish.resolve)
+    if (modifiedAtMs > 0) setImmediate(() => mayFinish.resolve())
     return modifiedAtMs
   }
   const { fill, fetch, clock, path } = openLog({}, { modifiedAtMs: check, verify })
