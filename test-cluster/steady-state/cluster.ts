@@ -60,13 +60,19 @@ export const logDirsOf = (node: NodeProcess): string[] =>
 
 const registryUrlOf = (node: NodeProcess): string => `https://127.0.0.1:${node.ports.http + 10}`
 
+export interface ClusterOptions {
+  /** Receives the samples, the verdict and the nodes' files. */
+  readonly directory: string
+  readonly port: number
+  readonly isUnoptimized?: boolean
+}
+
 export function createCluster(
-  port: number,
-  parent: string,
+  { port, directory: parent, isUnoptimized }: ClusterOptions,
   tiering: Settings,
   timeScale: number,
 ): ChildCluster {
-  const main = join(import.meta.dirname, 'probed-node.mjs')
+  const main = join(import.meta.dirname, isUnoptimized ? 'unoptimized-node.mjs' : 'probed-node.mjs')
   const settings = { ...fixedSettings, ...tiering }
   for (const [key, ms] of Object.entries(intervalsMs)) settings[key] = String(ms * timeScale)
   const options = { port, parent, main, settings }

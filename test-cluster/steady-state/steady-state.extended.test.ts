@@ -16,6 +16,7 @@ test.skipIf(process.platform !== 'linux')(
     const failures = await runSteadyState({
       directory,
       port: await allocatePorts(),
+      isUnoptimized: true,
       durationMs,
       roundIntervalMs: 2000,
       bucket: directoryBucket(join(directory, 'bucket')),

@@ -5,7 +5,7 @@ import { ClusterClient } from '@trimaran/client'
 import type { ChildCluster } from '../support/child-cluster.ts'
 import { readOffsets } from '../support/tiering.ts'
 import type { Bucket } from './bucket.ts'
-import { type ClusterAccess, createCluster, startSecured } from './cluster.ts'
+import { type ClusterAccess, type ClusterOptions, createCluster, startSecured } from './cluster.ts'
 import { analyzeTrends, formatTrend, type Sample } from './flatness.ts'
 import { RecordChecker } from './record-checker.ts'
 import { measure, probe } from './sampler.ts'
@@ -18,10 +18,7 @@ import {
   verifiedTopic,
 } from './workload.ts'
 
-interface Options {
-  /** Receives the samples, the verdict and the nodes' files. */
-  readonly directory: string
-  readonly port: number
+interface Options extends ClusterOptions {
   readonly durationMs: number
   readonly roundIntervalMs: number
   readonly bucket: Bucket
@@ -178,11 +175,11 @@ class Run {
 
 /** Writes `verdict.txt`, and returns the checks that failed. */
 export async function runSteadyState(options: Options): Promise<string[]> {
-  const { directory, port, bucket } = options
+  const { directory, bucket } = options
   mkdirSync(directory, { recursive: true })
   // Fails if the directory holds the results of another run.
   writeFileSync(join(directory, 'samples.jsonl'), '', { flag: 'wx' })
-  const cluster = createCluster(port, directory, bucket.settings, timeScaleOf(options))
+  const cluster = createCluster(options, bucket.settings, timeScaleOf(options))
   let admin: ClusterClient | undefined
   try {
     const access = await startSecured(cluster)
