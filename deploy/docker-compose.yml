@@ -17,7 +17,7 @@
 version: '3.7'
 
 x-node: &node # docker-compose 1 builds only missing images, so each release has its own tag.
-  image: trimaran:0.5.0
+  image: trimaran:0.6.0
   restart: 'no'
   stop_grace_period: 20s
   # A readiness check: healthy means that the node serves clients. The image's own check tests only
