@@ -3,6 +3,7 @@ import { Prng } from '@trimaran/common'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { encodeBatch } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
+import { formatBlock } from '../src/directory/inventory-file.ts'
 import { encodeProducerSnapshot } from '../src/producers/producer-snapshot.ts'
 import { ProducerStates } from '../src/producers/producer-state.ts'
 import type { SimDisk } from '../src/testing/index.ts'
@@ -177,6 +178,53 @@ test('a first record that was not written because of a kill is not treated as co
   shorten(bench, 0, 0)
   bench.open()
   expect([...bench.directory.losses()]).toMatchObject([{ isUnsyncedTailLoss: true }])
+})
+
+describe('a lost log with one record', () => {
+  async function oneRecord(recordedAfterMs: number): Promise<Bench> {
+    const bench = new Bench()
+    bench.directory.beginIncarnation(brokerEpoch)
+    bench.append()
+    await flushMicrotasks()
+    bench.clock.advance(recordedAfterMs)
+    return bench
+  }
+
+  /** Removes the log, and returns the next offset. The loss must survive a second restart. */
+  async function offsetAfterLoss(bench: Bench, hasOtherReplicas = false): Promise<number> {
+    await bench.disk.removeDirectory(bench.logDirectory)
+    bench.open()
+    await stops['a clean stop'](bench)
+    bench.open()
+    const log = bench.directory.create({ topicId, topicName, partition: 0, config: bench.config })
+    bench.directory.resumeAfterLoss(log, { leaderEpoch: 1, nowWallMs: 0, hasOtherReplicas })
+    return log.logEndOffset
+  }
+
+  test.each(Object.entries(stops))('does not reuse its offset after %s', async (_, stop) => {
+    for (const hasOtherReplicas of [false, true]) {
+      const bench = await oneRecord(100)
+      await stop(bench)
+      expect(await offsetAfterLoss(bench, hasOtherReplicas)).toBe(1)
+    }
+  })
+
+  test('starts at offset 0 if its first write was still in flight', async () => {
+    const bench = await oneRecord(0)
+    await stops['kill -9'](bench)
+    expect(await offsetAfterLoss(bench)).toBe(0)
+  })
+
+  test.each([
+    ['closed', 1],
+    ['open', 0],
+  ])('continues from the %s inventory of 0.5.0 at offset %i', async (state, offset) => {
+    const bench = await oneRecord(0)
+    await stops['kill -9'](bench)
+    const lines = [`${state} ${brokerEpoch}`, `log ${topicId} 0 ${topicName} 0 1`]
+    bench.disk.writeFileAtomic('data/.trimaran_logs', formatBlock(lines))
+    expect(await offsetAfterLoss(bench)).toBe(offset)
+  })
 })
 
 describe('a loss that has not been accepted', () => {

@@ -8,10 +8,17 @@ import { encodeText, decodeText } from './checkpoints.ts'
  *
  *     open BROKER_EPOCH | closed BROKER_EPOCH
  *     log TOPIC_ID PARTITION TOPIC START_OFFSET END_OFFSET [unsynced|lost FROM_OFFSET]
+ *     written TOPIC_ID PARTITION TOPIC
  *     gone TOPIC_ID PARTITION TOPIC
  *     tracks-first-writes
  *     updates-header-journals
+ *
+ * A log is listed with end offset 1 before its first write. A `written` line follows a `log` line
+ * whose end offset 1 is real. Releases before 0.6.0 neither write nor read it.
  */
+
+/** The end offset with which a log is listed while its first write is in flight. */
+export const firstRecordEndOffset = 1
 
 /** Identifies a log in the inventory, the list of logs in a data directory (inventory.ts). */
 export interface InventoryLogId {
@@ -34,6 +41,8 @@ export interface InventoryEntry extends InventoryLogId {
   readonly startOffset: Offset
   readonly endOffset: Offset
   readonly loss?: RecordedDataLoss | undefined
+  /** The end offset only announces the first record, which may never have been written. */
+  readonly isFirstWritePending?: boolean | undefined
 }
 
 /**
@@ -69,8 +78,12 @@ export const headerLine = ({ brokerEpoch, isClosed }: InventoryHeader): string =
   `${isClosed ? 'closed' : 'open'} ${brokerEpoch}`
 const lossText = (loss: RecordedDataLoss | undefined): string =>
   loss === undefined ? '' : ` ${loss.isUnsyncedTailLoss ? 'unsynced' : 'lost'} ${loss.fromOffset}`
-export const logLine = (log: InventoryEntry): string =>
-  `log ${toInventoryKey(log)} ${log.startOffset} ${log.endOffset}${lossText(log.loss)}`
+export function logLine(log: InventoryEntry): string {
+  const key = toInventoryKey(log)
+  const line = `log ${key} ${log.startOffset} ${log.endOffset}${lossText(log.loss)}`
+  const hasOneRecord = log.endOffset === firstRecordEndOffset && log.isFirstWritePending !== true
+  return hasOneRecord ? `${line}\nwritten ${key}` : line
+}
 export const removalLine = (log: InventoryLogId): string => `gone ${toInventoryKey(log)}`
 
 const checksumLine = (body: string): string => `= ${crc32c(encodeText(body))}`
@@ -94,7 +107,7 @@ export function parseInventory(bytes: Uint8Array): InventoryContent {
     }
     if (line !== checksumLine(block.join('\n')))
       return { header: null, logs, tracksFirstWrites, updatesJournals }
-    for (const each of block) header = applyLine(each, logs) ?? header
+    for (const each of block) header = applyLine(each, logs, header) ?? header
     tracksFirstWrites ||= block.includes(trackingLine)
     updatesJournals ||= block.includes(journalsLine)
     block = []
@@ -106,15 +119,25 @@ export function parseInventory(bytes: Uint8Array): InventoryContent {
  * Applies one line to `logs`. Returns the header if it is a header line. Unknown line types are
  * skipped.
  */
-function applyLine(line: string, logs: Map<string, InventoryEntry>): InventoryHeader | null {
+function applyLine(
+  line: string,
+  logs: Map<string, InventoryEntry>,
+  header: InventoryHeader | null,
+): InventoryHeader | null {
   const [kind, first = '', partition, topicName = '', start, end, lossKind, from] = line.split(' ')
   if (kind === 'open' || kind === 'closed')
     return { brokerEpoch: Number(first), isClosed: kind === 'closed' }
   const name = { topicId: first === '?' ? null : first, topicName, partition: Number(partition) }
-  if (kind === 'gone') logs.delete(toInventoryKey(name))
+  const key = toInventoryKey(name)
+  const listed = logs.get(key)
+  if (kind === 'gone') logs.delete(key)
+  if (kind === 'written' && listed) logs.set(key, { ...listed, isFirstWritePending: false })
   if (kind !== 'log') return null
-  const log = { ...name, startOffset: Number(start), endOffset: Number(end) }
+  // No write is in flight at a clean shutdown, even without a `written` line.
+  const isExact = lossKind === undefined ? header?.isClosed === true : lossKind === 'lost'
+  const isFirstWritePending = Number(end) === firstRecordEndOffset && !isExact
+  const log = { ...name, startOffset: Number(start), endOffset: Number(end), isFirstWritePending }
   const loss = { fromOffset: Number(from), isUnsyncedTailLoss: lossKind === 'unsynced' }
-  logs.set(toInventoryKey(name), lossKind === undefined ? log : { ...log, loss })
+  logs.set(key, lossKind === undefined ? log : { ...log, loss })
   return null
 }

@@ -1,6 +1,7 @@
 import { type BrokerEpoch, noEpoch, type Offset } from '@trimaran/common'
 import type { LogContext, LogIdentity, PartitionLogView } from './context.ts'
 import {
+  firstRecordEndOffset,
   formatBlock,
   removalLine,
   toInventoryKey,
@@ -119,13 +120,23 @@ export class Inventory {
     if (line !== null) this.#append([line])
   }
 
+  /** Lists the first record before it is written, so that a missing directory is noticed. */
+  announceFirstWrite(log: LogIdentity): void {
+    const line = this.#advanceEndOffset(log, firstRecordEndOffset, true)
+    if (line !== null) this.#append([line])
+  }
+
   #advanceEndOffset(
     { topicId, topicName, partition }: LogIdentity,
     endOffset: Offset,
+    isFirstWritePending = false,
   ): string | null {
-    const entry = { topicId, topicName, partition, startOffset: 0, endOffset }
+    const entry = { topicId, topicName, partition, startOffset: 0, endOffset, isFirstWritePending }
     const key = toInventoryKey(entry)
-    if (endOffset <= (this.#logs.get(key)?.endOffset ?? -1)) return null
+    const listed = this.#logs.get(key)
+    const confirmsFirstWrite =
+      listed?.isFirstWritePending === true && endOffset > 0 && !isFirstWritePending
+    if (endOffset <= (listed?.endOffset ?? -1) && !confirmsFirstWrite) return null
     this.#logs.set(key, entry)
     return logLine(entry)
   }

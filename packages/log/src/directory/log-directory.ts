@@ -55,7 +55,6 @@ import {
   describeForSalvage,
   detectLoss,
   findLoss,
-  firstRecordEndOffset,
   type DataLoss,
   type LostPartitions,
   inventoryEntries,
@@ -291,7 +290,7 @@ export class LogDirectory {
   resumeAfterLoss(log: PartitionLog, resumeOptions: ResumeOptions): void {
     const loss = this.lossOf(log)
     if (loss === undefined) return
-    skipLostOffsets(log, loss.previousEndOffset, resumeOptions)
+    skipLostOffsets(log, loss, resumeOptions)
     this.acceptLoss(loss)
   }
 
@@ -418,7 +417,7 @@ export class LogDirectory {
     if (this.#disk.exists(path)) renameForRemoval(this.#context, path, log, 'replaced')
     if (this.#checkpoints.removeDurably(log.topicName, log.partition)) this.#disk.inOrder(path)
     this.#inventory.beforeFirstWrite(log, path)
-    this.#inventory.raiseEndOffset(log, firstRecordEndOffset)
+    this.#inventory.announceFirstWrite(log)
     createPartitionDirectory(this.#context, path, log)
   }
 

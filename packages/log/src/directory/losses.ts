@@ -13,6 +13,7 @@ import {
 } from '../recovery/readable-log-state.ts'
 import type { LogIdentity, LogDescriptor } from './context.ts'
 import {
+  firstRecordEndOffset,
   type RecordedDataLoss,
   type InventoryEntry,
   type InventoryLogId,
@@ -31,6 +32,8 @@ export interface DataLoss extends InventoryLogId {
    * first write was in flight.
    */
   readonly isUnsyncedTailLoss: boolean
+  /** The only missing record is a first write that was in flight, and may never have existed. */
+  readonly isFirstWritePending: boolean
 }
 
 /**
@@ -47,15 +50,16 @@ export function detectLoss(
   const endOffset = log?.logEndOffset ?? 0
   if (endOffset >= previousEndOffset) return null
   const recordedLoss = previous?.lossOf(listed)
+  const isFirstWritePending =
+    previousEndOffset === firstRecordEndOffset && previous?.isFirstWritePending(listed) === true
   const mayBeUnsynced =
     recordedLoss === undefined
-      ? previous?.brokerEpoch === noEpoch || previousEndOffset === firstRecordEndOffset
+      ? previous?.brokerEpoch === noEpoch || isFirstWritePending
       : recordedLoss.isUnsyncedTailLoss &&
         (endOffset >= recordedLoss.fromOffset || previous?.brokerEpoch === noEpoch)
   // A new log is listed before the checkpoints of an earlier log of that name are removed, and
   // gets its directory only afterward.
-  const isCheckpointStale =
-    log === null && previousEndOffset === firstRecordEndOffset && recoveryPoint > previousEndOffset
+  const isCheckpointStale = log === null && isFirstWritePending && recoveryPoint > previousEndOffset
   const isOfUnsyncedTail =
     mayBeUnsynced && (topicId === null || isCheckpointStale || endOffset >= recoveryPoint)
   const logEndOffset = log === null ? null : endOffset
@@ -66,6 +70,7 @@ export function detectLoss(
     previousEndOffset,
     logEndOffset,
     isUnsyncedTailLoss: isOfUnsyncedTail,
+    isFirstWritePending,
   }
 }
 
@@ -149,12 +154,6 @@ export function listLostPartitions(
   return { brokerEpoch, partitions }
 }
 
-/**
- * The end offset in the inventory while a log's first write is in flight. That record may never
- * have been written.
- */
-export const firstRecordEndOffset = 1
-
 /** Parameters for resuming as leader after data loss. */
 export interface ResumeOptions {
   readonly leaderEpoch: LeaderEpoch
@@ -165,14 +164,15 @@ export interface ResumeOptions {
 /**
  * Advances a log to its previous end offset, so that no offset is assigned twice and no consumer
  * skips new records. An empty log simply starts there, unless it has other replicas, which would
- * treat the new start offset as a deletion and remove their records.
+ * treat the new start offset as a deletion and remove their records. A first write that was only
+ * announced is not skipped, because a consumer that waits at offset 0 would be out of range.
  */
 export function skipLostOffsets(
   log: PartitionLog,
-  endOffset: Offset,
+  { previousEndOffset: endOffset, isFirstWritePending }: DataLoss,
   options: ResumeOptions,
 ): void {
-  if (endOffset <= Math.max(log.logEndOffset, firstRecordEndOffset)) return
+  if (isFirstWritePending || endOffset <= log.logEndOffset) return
   if (log.sizeBytes === 0 && !options.hasOtherReplicas) log.truncateFullyAndStartAt(endOffset)
   else
     log.appendAsFollower(emptyPaddingBatch(endOffset - 1, options.leaderEpoch, options.nowWallMs))
@@ -197,7 +197,8 @@ export function* inventoryEntries(directory: LogLookup): Generator<InventoryEntr
     const lost = directory.lossOf(log)
     const endOffset = Math.max(logEndOffset, lost?.previousEndOffset ?? 0)
     const loss = lost && toRecordedDataLoss(lost)
-    if (log.isOnDisk) yield { topicId, topicName, partition, startOffset, endOffset, loss }
+    const entry = { topicId, topicName, partition, startOffset, endOffset, loss }
+    if (log.isOnDisk) yield { ...entry, isFirstWritePending: lost?.isFirstWritePending }
   }
   for (const {
     topicId,
@@ -223,6 +224,7 @@ export function* inventoryEntries(directory: LogLookup): Generator<InventoryEntr
         startOffset: 0,
         endOffset,
         loss: toRecordedDataLoss(lost),
+        isFirstWritePending: lost.isFirstWritePending,
       }
   }
 }

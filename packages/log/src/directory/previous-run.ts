@@ -11,6 +11,7 @@ import type { LogIdentity } from './context.ts'
 import type { DirectoryCheckpoints } from './directory-checkpoints.ts'
 import { cleanShutdownFileName, inventoryFileName } from './file-names.ts'
 import {
+  firstRecordEndOffset,
   toInventoryKey,
   type RecordedDataLoss,
   type InventoryEntry,
@@ -52,6 +53,7 @@ export class PreviousRun {
   readonly #inventoryEntries: Map<string, InventoryEntry>
   readonly #idsByName = new Map<string, TopicId | null>()
   readonly #losses = new Map<string, RecordedDataLoss>()
+  readonly #pendingFirstWrites = new Set<string>()
   readonly #foundNames = new Set<string>()
 
   /**
@@ -92,6 +94,7 @@ export class PreviousRun {
     for (const [key, log] of logs) {
       this.#idsByName.set(toPartitionKey(log), log.topicId)
       if (log.loss !== undefined) this.#losses.set(key, log.loss)
+      if (log.isFirstWritePending === true) this.#pendingFirstWrites.add(key)
     }
   }
 
@@ -137,6 +140,14 @@ export class PreviousRun {
    */
   lossOf(log: InventoryLogId): RecordedDataLoss | undefined {
     return this.#losses.get(toInventoryKey(log))
+  }
+
+  /** True if the log's first record was announced, but is not known to have been written. */
+  isFirstWritePending(log: InventoryLogId): boolean {
+    const { highWatermark, recoveryPoint } = this.#checkpoints.offsetsOf(log)
+    // Higher checkpoints next to such an entry belong to an earlier log of the same name.
+    const isCheckpointed = Math.max(highWatermark, recoveryPoint) === firstRecordEndOffset
+    return this.#pendingFirstWrites.has(toInventoryKey(log)) && !isCheckpointed
   }
 
   /** Returns the recorded topic id for this partition name, or null if it is unknown. */
