@@ -102,7 +102,7 @@ export async function planImport(
   const used = [...partitionDirectories.values()].filter(({ isUnused }) => !isUnused)
   if (!config.roles.broker && used[0] !== undefined)
     issues.push(importError(`${used[0].path} has records. Add broker to process.roles.`))
-  const volumes = measureVolumes(targets.logDirs, leftovers)
+  const volumes = await measureVolumes(targets.logDirs, leftovers)
   const placements = assignPartitionsToLogDirs(used, volumes, issues)
   const unlisted = checkDirectories(source, translator)
   const missing =

@@ -10,6 +10,7 @@ import { withReadErrors } from '@trimaran/dump/read-only-file'
 import * as names from '@trimaran/log/directory/file-names'
 import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-name'
 import { quorumStoreFileNames } from '@trimaran/storage/quorum-store/recovery-files'
+import { measureVolume } from '@trimaran/storage/volume-size'
 import { type ImportIssue, importError } from './issues.ts'
 import { checkpointFileNames, type PartitionDirectory } from './partition-directories.ts'
 import { listNames, type KafkaNodeFiles, statOf } from './source.ts'
@@ -133,21 +134,23 @@ function sizeOfTree(path: string): number {
 }
 
 /** Returns the volume of each log directory. Leftovers count as free, since they are removed. */
-export function measureVolumes(
+export async function measureVolumes(
   logDirs: readonly string[],
   leftovers: readonly string[],
-): Map<string, Volume> {
+): Promise<Map<string, Volume>> {
   const byDevice = new Map<number, Volume>()
-  const volumeOf = (path: string): Volume => {
+  const volumeOf = async (path: string): Promise<Volume> => {
     const existing = existingAncestor(path)
     const { dev } = fs.statSync(existing)
-    const { bavail, bsize } = fs.statfsSync(existing)
-    const volume = byDevice.get(dev) ?? { freeBytes: bavail * bsize - headroomBytes }
+    const { usableBytes } = await measureVolume(existing)
+    const volume = byDevice.get(dev) ?? { freeBytes: usableBytes - headroomBytes }
     byDevice.set(dev, volume)
     return volume
   }
-  for (const path of leftovers) volumeOf(path).freeBytes += sizeOfTree(path)
-  return new Map(logDirs.map(path => [path, volumeOf(path)]))
+  for (const path of leftovers) (await volumeOf(path)).freeBytes += sizeOfTree(path)
+  const volumes = new Map<string, Volume>()
+  for (const path of logDirs) volumes.set(path, await volumeOf(path))
+  return volumes
 }
 
 /** Places the largest partitions first, each in the least used directory that has space for it. */

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Ballast } from './ballast.ts'
 import type { BlockingFs } from './blocking-fs.ts'
+import { measureVolume } from './volume-size.ts'
 
 /**
  * The ballast must free enough space for LevelDB to open, which converts up to 4 MiB of its log
@@ -63,9 +64,9 @@ export class BallastFile implements Ballast {
 
   async #grow(): Promise<void> {
     const restoreAtMs = this.#restoreAtMs
-    const { bsize, blocks, bavail } = await fs.promises.statfs(this.#directory)
-    const targetBytes = Math.min(ballastBytesMax, Math.floor(bsize * blocks * volumeFraction))
-    if (bsize * bavail < 4 * targetBytes) return
+    const { totalBytes, usableBytes } = await measureVolume(this.#directory)
+    const targetBytes = Math.min(ballastBytesMax, Math.floor(totalBytes * volumeFraction))
+    if (usableBytes < 4 * targetBytes) return
     const file = await fs.promises.open(this.#path, 'a')
     try {
       let { size } = await file.stat()

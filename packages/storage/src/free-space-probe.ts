@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto'
-import { statfs, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { removePath } from '@trimaran/runtime/platform/busy-files'
 import { isOutOfSpace } from './disk-errors.ts'
+import { measureVolume } from './volume-size.ts'
 
 /** Enough for the small files that LevelDB and the logs write when they open. */
 const probeBytes = 128 * 1024
@@ -14,8 +15,7 @@ const probeBytes = 128 * 1024
 export async function hasFreeSpace(directory: string): Promise<boolean> {
   const path = join(directory, '.probe')
   try {
-    const { bsize, bavail } = await statfs(directory)
-    if (bsize * bavail >= probeBytes) return true
+    if ((await measureVolume(directory)).usableBytes >= probeBytes) return true
     await writeFile(path, randomBytes(probeBytes)).finally(() => removePath(path, { force: true }))
     return true
   } catch (error) {

@@ -1,5 +1,4 @@
 import * as fs from 'node:fs'
-import { statfs } from 'node:fs/promises'
 import { basename, dirname, isAbsolute, join } from 'node:path'
 import { promisify } from 'node:util'
 import { assert, markOwned, totalLength } from '@trimaran/common'
@@ -11,6 +10,7 @@ import { type Write, writeInPool } from './small-writes/write-thread.ts'
 import type { BlockingFs } from './blocking-fs.ts'
 import { diskError } from './disk-errors.ts'
 import { syncDirectoryAsyncAt, syncDirectoryAt, syncHandle } from './sync-directory.ts'
+import { measureVolume } from './volume-size.ts'
 
 /** Linux's limit on the number of buffers in one writev (IOV_MAX). */
 const partsPerWriteMax = 1024
@@ -240,13 +240,8 @@ export class NodeDisk implements AsyncDisk {
     })
   }
 
-  async volume(): Promise<VolumeSize | null> {
-    try {
-      const { bsize, blocks, bavail } = await statfs(this.#root)
-      return { totalBytes: bsize * blocks, usableBytes: bsize * bavail }
-    } catch {
-      return null
-    }
+  volume(): Promise<VolumeSize | null> {
+    return measureVolume(this.#root).catch(() => null)
   }
 
   modifiedAtMs(path: string): number {

@@ -14,6 +14,7 @@ import {
   journalStreams,
 } from '@trimaran/journal/file-format'
 import { removePath } from '@trimaran/runtime/platform/busy-files'
+import { measureVolume } from '@trimaran/storage/volume-size'
 import {
   type JournalStore,
   queryPageBytesMax,
@@ -377,10 +378,9 @@ export class JournalFiles implements JournalStore {
 
   async #volume(): Promise<{ readonly totalBytes: number; readonly usableBytes: number }> {
     if (this.#options.volume !== undefined) return this.#options.volume()
-    const size = await fs.statfs(this.#options.dataDirectory).catch(() => null)
+    const size = await measureVolume(this.#options.dataDirectory).catch(() => null)
     // Some network and FUSE file systems report no size, or a size of zero.
-    if (size === null || size.blocks === 0) return { totalBytes: Infinity, usableBytes: Infinity }
-    return { totalBytes: size.bsize * size.blocks, usableBytes: size.bsize * size.bavail }
+    return size?.totalBytes ? size : { totalBytes: Infinity, usableBytes: Infinity }
   }
 
   #currentFilePath(stream: JournalStream): string {
