@@ -1,5 +1,5 @@
 /** A follower must truncate its log, but the bytes that it must read to do so are corrupt. */
-import { ClusterError } from '@trimaran/common'
+import { ClusterError, unlimitedCapacity } from '@trimaran/common'
 import { expect, test } from 'vitest'
 import {
   type Cluster,
@@ -42,4 +42,21 @@ test('it keeps that log as long as it is in the ISR', async () => {
   await cluster.clock.run(8_000)
   expect(cluster.node(1).phrases).toContain('replica damaged')
   expect(cluster.node(1).retired('stray')).toBe(0)
+})
+
+test('it keeps that log until a second copy fits', async () => {
+  const cluster = await diverged([2, 3])
+  let freeBytes = 100
+  const diskCapacity = {
+    ...unlimitedCapacity,
+    availableBytesFor: use => (use === 'compaction' ? freeBytes : Infinity),
+  }
+  Object.assign(cluster.node(1).logs.context, { diskCapacity })
+  await cluster.clock.run(30_000)
+  expect(cluster.node(1).retired('stray')).toBe(0)
+  expect(cluster.node(1).manager.warnings().join()).toContain('no space for a second copy')
+  freeBytes = Infinity
+  await cluster.clock.run(8_000)
+  expect(cluster.node(1).retired('stray')).toBe(1)
+  expect(cluster.replica(1)?.isr).toEqual([2, 3, 1])
 })

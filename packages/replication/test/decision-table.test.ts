@@ -9,8 +9,12 @@ const examples = [
   ['failed leader isEligible isOnlyInSync isLossAccepted', 'leaveIsr'],
   ['failed follower', 'stayOffline'],
   ['unusable follower wasRebuiltRecently isNeededForMinIsr', 'rebuild'],
-  ['unusable follower wasRebuiltRecently', 'stayOffline recentRebuild'],
-  ['unusable follower isNeededForMinIsr lacksSpace', 'rebuild'],
+  [
+    'unusable follower wasRebuiltRecently isNeededForMinIsr isBackingOff',
+    'stayOffline recentRebuild',
+  ],
+  ['unusable follower isNeededForMinIsr lacksSpace', 'stayOffline space'],
+  ['unusable follower', 'rebuild'],
   ['corrupt leader isEligible hasBetterLeader wasRebuiltRecently lacksSpace', 'yieldLeadership'],
   ['corrupt leaderless', 'serve onlyCopy'],
   ['unreadable leader isEligible isOnlyInSync isLossAccepted', 'serve onlyCopy'],
@@ -18,6 +22,7 @@ const examples = [
   ['unreadable follower isDiverged wasRebuiltRecently isNeededForMinIsr', 'rebuild'],
   ['corrupt follower complete wasRebuiltRecently', 'serve recentRebuild'],
   ['corrupt follower isEligible isDiverged isNeededForMinIsr lacksSpace', 'leaveIsr'],
+  ['corrupt follower isDiverged isNeededForMinIsr lacksSpace', 'serve space'],
   ['unreadable follower isDiverged isFetching', 'rebuild'],
   ['corrupt follower incomplete isNeededForMinIsr', 'serve lastCopy'],
   ['corrupt follower complete isEligible isNeededForMinIsr', 'serve minIsr'],
@@ -34,12 +39,15 @@ const examples = [
   ['missingTail leaderless', 'serve'],
 ]
 
+const conditionNames = [...new Set(decisionTable.flatMap(({ when }) => Object.keys(when)))]
+
 function parse(text) {
   const [fault, role, ...conditions] = text.split(' ')
   const entries = conditions.map(each =>
     each.endsWith('complete') ? ['otherCopies', each] : [each, true],
   )
-  return { fault, role, otherCopies: 'unknown', ...Object.fromEntries(entries) }
+  const absent = Object.fromEntries(conditionNames.map(name => [name, false]))
+  return { ...absent, fault, role, otherCopies: 'unknown', ...Object.fromEntries(entries) }
 }
 
 test.each(examples)('%s: %s', (situation, expected) => {
@@ -54,9 +62,7 @@ test('every row has an example', () => {
 
 function allSituations() {
   const values = {
-    ...Object.fromEntries(
-      decisionTable.flatMap(({ when }) => Object.keys(when)).map(key => [key, [false, true]]),
-    ),
+    ...Object.fromEntries(conditionNames.map(key => [key, [false, true]])),
     fault: [...new Set(decisionTable.flatMap(({ faults }) => faults))],
     role: ['leader', 'follower', 'leaderless'],
     otherCopies: ['unknown', 'complete', 'incomplete'],
@@ -77,10 +83,11 @@ test.each([
     each => each.action === 'rebuild',
     each => each.role === 'follower' && !each.isEligible,
   ],
+  ['a rebuild needs free space', each => each.action === 'rebuild', each => !each.lacksSpace],
   [
-    'a second rebuild within an hour needs free space, and producers that would stall without it',
+    'a second rebuild within an hour needs an expired backoff, and producers that would stall without it',
     each => each.action === 'rebuild' && each.wasRebuiltRecently,
-    each => each.isNeededForMinIsr && !each.lacksSpace && (each.isDiverged || !isServing(each)),
+    each => each.isNeededForMinIsr && !each.isBackingOff && (each.isDiverged || !isServing(each)),
   ],
   [
     'a log that can serve is given up only with other copies, free space and a large enough ISR',

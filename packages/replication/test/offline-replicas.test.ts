@@ -1,4 +1,4 @@
-import { ClusterError } from '@trimaran/common'
+import { ClusterError, unlimitedCapacity } from '@trimaran/common'
 import type { LogDirectory } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
@@ -10,7 +10,10 @@ import { Cluster, topicId } from '@trimaran/test-support/replication/replica-clu
  */
 function damageAtStart(logs: LogDirectory): readonly unknown[] {
   const error = new ClusterError('CORRUPT', 'simulated')
-  const readableState = { gaps: { needsUncleanElection: true } }
+  const readableState = {
+    gaps: { needsUncleanElection: true },
+    files: [{ baseOffset: 0, sizeBytes: 1000 }],
+  }
   const damaged = [
     { topicId, topicName: 'orders', partition: 0, directory: 'x', error, readableState },
   ]
@@ -74,4 +77,22 @@ test('a replica that is elected with a corrupt log resigns', async () => {
     isr: [2, 3, 1],
   })
   expect(damaged).toEqual([])
+})
+
+test('a log that cannot be opened is rebuilt only once a second copy fits', async () => {
+  const cluster = new Cluster()
+  const { logs, manager } = cluster.node(3)
+  const damaged = damageAtStart(logs)
+  const diskCapacity = { ...unlimitedCapacity, availableBytesFor: () => 999 }
+  Object.assign(logs.context, { diskCapacity })
+  await cluster.start()
+  await cluster.clock.run(30_000)
+  expect(damaged).toHaveLength(1)
+  expect(cluster.replica(1)?.isr).toEqual([1, 2])
+  expect(manager.warnings()).toEqual([expect.stringContaining('no space for a second copy')])
+  diskCapacity.availableBytesFor = () => 1000
+  await cluster.clock.run(5_000)
+  expect(damaged).toEqual([])
+  expect(cluster.replica(1)?.isr).toEqual([1, 2, 3])
+  expect(manager.warnings()).toEqual([])
 })

@@ -1,8 +1,9 @@
-import { noEpoch, type ServingDisk } from '@trimaran/common'
+import { ClusterError, noEpoch, type ServingDisk } from '@trimaran/common'
 import type { LogContext, LogDescriptor } from '../directory/context.ts'
 import { parseSegmentFileName, swapSuffix } from '../directory/file-names.ts'
 import type { CorruptLog } from '../directory/losses.ts'
 import { isAccessError, isUnreadable, ReadError, systemCodeOf } from '../segment/read-error.ts'
+import type { SegmentFile } from './readable-log-state.ts'
 import type { LogCheckpoints } from './recovery.ts'
 
 /**
@@ -31,8 +32,33 @@ export function describeUnreadableLog(
     hint: 'this replica is offline, and is rebuilt once another replica leads. If there is none, make the file accessible and restart the node',
   })
   const extent = { logStartOffset, logEndOffset: previousEndOffset, latestEpoch: noEpoch }
-  const readableState = { ...extent, gaps: null, files: [] }
+  const readableState = { ...extent, gaps: null, files: findSegmentFiles(context.disk, directory) }
   return { ...log, directory, error, previousEndOffset, readableState }
+}
+
+/** Lists the segments whose size is accessible, from which the size of a rebuild is estimated. */
+function findSegmentFiles(disk: ServingDisk, directory: string): SegmentFile[] {
+  const unlessUnreadable = <T>(read: () => readonly T[]): readonly T[] => {
+    try {
+      return read()
+    } catch (error) {
+      // The caller reports why the log cannot be read.
+      if (!(error instanceof ClusterError)) throw error
+      return []
+    }
+  }
+  return unlessUnreadable(() => disk.list(directory)).flatMap(name =>
+    unlessUnreadable(() => {
+      const parsed = parseSegmentFileName(name)
+      if (parsed?.kind !== 'log') return []
+      const file = disk.open(`${directory}/${name}`)
+      try {
+        return [{ baseOffset: parsed.baseOffset, sizeBytes: file.sizeBytes }]
+      } finally {
+        file.close()
+      }
+    }),
+  )
 }
 
 /** Returns the error if the directory cannot be listed, or one of its files cannot be opened. */

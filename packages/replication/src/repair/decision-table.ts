@@ -3,46 +3,57 @@
  */
 import { must } from '@trimaran/common'
 
-/**
- * The states of replica-health.ts, and two losses that the log directory stores because they must
- * survive a restart: `missingTail` and `missingPrefix`. A log is `unusable` if corruption prevents
- * opening or changing it.
- */
-export type Fault =
-  | 'directoryOffline'
-  | 'failed'
-  | 'unusable'
-  | 'corrupt'
-  | 'unreadable'
-  | 'deletedPrefix'
-  | 'missingPrefix'
-  | 'missingTail'
-
 /** Whether the other in-sync replicas together have an intact copy of every record. */
 export type OtherCopies = 'unknown' | 'complete' | 'incomplete'
 
-/** An absent condition is false. */
-export interface Situation {
-  readonly fault: Fault
+interface Conditions {
   readonly role: 'leader' | 'follower' | 'leaderless'
   /** The replica is in the ISR or the ELR, so the cluster relies on its records. */
-  readonly isEligible?: boolean
+  readonly isEligible: boolean
   /** The replica is fetching, so its leader may add it to the ISR at any moment. */
-  readonly isFetching?: boolean
+  readonly isFetching: boolean
   /** Another replica can lead, and may have records that this one cannot serve. */
-  readonly hasBetterLeader?: boolean
+  readonly hasBetterLeader: boolean
   /** The controller has elected this replica although it knows of the corruption. */
-  readonly isLossAccepted?: boolean
+  readonly isLossAccepted: boolean
   /** The fault prevents a truncation, so the replica cannot catch up with this leader. */
-  readonly isDiverged?: boolean
-  readonly wasRebuiltRecently?: boolean
-  readonly isOnlyInSync?: boolean
-  /** Without this replica, the ISR is below `min.insync.replicas`. */
-  readonly isNeededForMinIsr?: boolean
-  /** The disk cannot hold a new copy beside the quarantined log. */
-  readonly lacksSpace?: boolean
-  readonly otherCopies?: OtherCopies
+  readonly isDiverged: boolean
+  readonly isOnlyInSync: boolean
+  readonly otherCopies: OtherCopies
 }
+
+/** What limits a rebuild, whatever its cause. */
+export interface RebuildConditions {
+  /** Without this replica, the ISR is below `min.insync.replicas`. */
+  readonly isNeededForMinIsr: boolean
+  readonly wasRebuiltRecently: boolean
+  /** After several recent rebuilds, even one that `min.insync.replicas` needs must wait briefly. */
+  readonly isBackingOff: boolean
+  /** The disk cannot hold a new copy beside the quarantined log. */
+  readonly lacksSpace: boolean
+}
+
+/**
+ * The conditions that a caller must supply for each fault, and the only ones that its rows may use.
+ *
+ * The faults are the states of replica-health.ts, and two losses that the log directory stores
+ * because they must survive a restart: `missingTail` and `missingPrefix`. A log is `unusable` if
+ * corruption prevents opening or changing it.
+ */
+interface ConditionsByFault {
+  directoryOffline: Pick<Conditions, 'role'>
+  failed: Pick<Conditions, 'role' | 'isEligible'>
+  unusable: Pick<Conditions, 'role' | 'isEligible' | 'isLossAccepted'> & RebuildConditions
+  corrupt: Conditions & RebuildConditions
+  unreadable: Conditions & RebuildConditions
+  deletedPrefix: Pick<Conditions, 'role' | 'hasBetterLeader' | 'isOnlyInSync'>
+  missingPrefix: Pick<Conditions, 'role' | 'hasBetterLeader'>
+  missingTail: Pick<Conditions, 'role'>
+}
+
+export type Fault = keyof ConditionsByFault
+
+export type Situation = { [F in Fault]: { readonly fault: F } & ConditionsByFault[F] }[Fault]
 
 export type Action =
   /** Keep the log, and serve and replicate what it can. */
@@ -67,14 +78,21 @@ export interface Decision {
   readonly deferral?: Deferral
 }
 
+type AllConditions = Conditions & RebuildConditions
+
 interface Row extends Decision {
   readonly faults: readonly Fault[]
-  readonly when: Partial<Omit<Situation, 'fault'>>
+  readonly when: Partial<AllConditions>
 }
 
-const rows = (
-  faults: readonly Fault[],
-  ...entries: readonly (readonly [Row['when'], Action, Deferral?])[]
+/** The conditions that all of these faults have. */
+type SharedConditions<F extends Fault> = Partial<
+  Pick<AllConditions, keyof ConditionsByFault[F] & keyof AllConditions>
+>
+
+const rows = <F extends Fault>(
+  faults: readonly F[],
+  ...entries: readonly (readonly [NoInfer<SharedConditions<F>>, Action, Deferral?])[]
 ): Row[] =>
   entries.map(([when, action, deferral]) => ({
     faults,
@@ -83,8 +101,8 @@ const rows = (
     ...(deferral && { deferral }),
   }))
 
-/** A replica that cannot replicate stalls `acks=all` if the ISR needs it, so it does not wait. */
-const urgent = { isNeededForMinIsr: true, lacksSpace: false }
+/** A replica that cannot replicate stalls `acks=all` if the ISR needs it, so it skips the hour. */
+const urgent = { isNeededForMinIsr: true, isBackingOff: false, lacksSpace: false }
 
 /** The first matching row applies. */
 export const decisionTable: readonly Row[] = [
@@ -102,11 +120,13 @@ export const decisionTable: readonly Row[] = [
     [{ isEligible: true }, 'leaveIsr'],
   ),
   ...rows(['failed'], [{}, 'stayOffline']),
-  // This log serves nothing, so waiting would protect nothing.
+  // This log serves nothing, so it waits only to protect the other logs on its disk. A copy that
+  // does not fit would never join the ISR, and would make the node reject all producers.
   ...rows(
     ['unusable'],
     [urgent, 'rebuild'],
     [{ wasRebuiltRecently: true }, 'stayOffline', 'recentRebuild'],
+    [{ lacksSpace: true }, 'stayOffline', 'space'],
     [{}, 'rebuild'],
   ),
 
@@ -126,6 +146,7 @@ export const decisionTable: readonly Row[] = [
     [{ wasRebuiltRecently: true }, 'serve', 'recentRebuild'],
     // A diverged follower is as useless as an unusable one.
     [{ isDiverged: true, isEligible: true }, 'leaveIsr'],
+    [{ isDiverged: true, lacksSpace: true }, 'serve', 'space'],
     [{ isDiverged: true }, 'rebuild'],
     // Replicas with different bad ranges keep their logs and lead in turn.
     [{ otherCopies: 'incomplete' }, 'serve', 'lastCopy'],
@@ -153,10 +174,9 @@ export const decisionTable: readonly Row[] = [
 ]
 
 export function decide(situation: Situation): Decision {
+  const conditions: Partial<AllConditions> = situation
   const matches = ({ faults, when }: Row): boolean =>
     faults.includes(situation.fault) &&
-    Object.entries(when).every(
-      ([key, value]) => (situation[key as keyof Situation] ?? false) === value,
-    )
+    Object.entries(when).every(([key, value]) => conditions[key as keyof AllConditions] === value)
   return must(decisionTable.find(matches), 'the replica decision table has no matching row')
 }

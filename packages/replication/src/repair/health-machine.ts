@@ -1,5 +1,5 @@
 import { ClusterError, type Offset, partitionKey, type TopicId } from '@trimaran/common'
-import { type BrokerLogs, ReadError, systemCodeOf } from '@trimaran/log'
+import { type LogDirectory, type LogDirs, ReadError, systemCodeOf } from '@trimaran/log'
 import {
   deletableOffset,
   type LocalPartition,
@@ -27,11 +27,12 @@ import { closedSituation, hasSuccessor, openSituation } from './situations.ts'
 /** Free space, settings and the time since a rebuild change without an event. */
 const reviewIntervalMs = 2_000
 
-type Context = FaultTrackerContext & Services<'table' | 'emit' | 'jbod' | 'storageErrors'>
+type Context = FaultTrackerContext &
+  Services<'table' | 'emit' | 'jbod' | 'storageErrors' | 'config'>
 
 /** What the state machine needs from the replica manager. */
 interface ReplicaControls {
-  readonly logs: BrokerLogs
+  readonly logs: LogDirectory | LogDirs
   readonly peers: CopyCheckChannel
   readonly isrRemovals: IsrRemovals
   readonly unhost: (name: PartitionName) => void
@@ -54,12 +55,14 @@ export class HealthMachine {
   readonly #peers: CopyCheckChannel
   readonly #rebuilds: Rebuilds
   readonly #trackers = new Map<Partition, FaultTracker>()
+  /** The closed replicas whose rebuild is deferred, by partition key. */
+  readonly #deferred = new Map<string, PartitionName & { readonly decision: Decision }>()
 
   constructor(context: Context, controls: ReplicaControls) {
     this.#context = context
     this.#controls = controls
     this.#peers = limitPolls(controls.peers)
-    this.#rebuilds = new Rebuilds(context)
+    this.#rebuilds = new Rebuilds(context, controls.logs)
     this.copyChecks = new CopyCheckServer(context)
   }
 
@@ -100,7 +103,10 @@ export class HealthMachine {
     const name = { topicId, partition: image.partition }
     const { brokerId, emit } = this.#context
     const closed = this.updateClosedState(name)
-    const { action } = this.#decide(name, image)
+    const decision = this.#decide(name, image)
+    const { action } = decision
+    this.#deferred.delete(partitionKey(topicId, image.partition))
+    if (closed !== null && decision.deferral !== undefined) this.#defer(name, decision)
     if (action === 'rebuild') this.#rebuild(local, closed)
     else if (action === 'salvage') this.#salvage(local)
     else if (closed?.kind === 'unopenable') {
@@ -160,11 +166,13 @@ export class HealthMachine {
 
   onUnassigned(name: PartitionName): void {
     this.#context.table.closed.delete(partitionKey(name.topicId, name.partition))
+    this.#deferred.delete(partitionKey(name.topicId, name.partition))
     this.#rebuilds.forget(name)
   }
 
   stop(): void {
     for (const partition of this.#trackers.keys()) this.onUnhosted(partition)
+    this.#deferred.clear()
   }
 
   // Reports
@@ -178,7 +186,11 @@ export class HealthMachine {
       health: each.health,
       deferral: this.#decide(each, each.image).deferral,
     }))
-    return healthWarnings(this.#context.brokerId, replicas)
+    const closed = [...this.#deferred].flatMap(([key, { decision }]) => {
+      const health = this.#context.table.closed.get(key)
+      return health?.kind === 'unopenable' ? { health, deferral: decision.deferral } : []
+    })
+    return healthWarnings(this.#context.brokerId, [...replicas, ...closed])
   }
 
   // State
@@ -226,14 +238,33 @@ export class HealthMachine {
   }
 
   #decide({ topicId, partition: index }: PartitionName, image: PartitionImage): Decision {
-    const { table, brokerId } = this.#context
+    const { table, brokerId, config } = this.#context
+    const broker = { id: brokerId, cluster: table.image, rebuilds: this.#rebuilds }
     const closed = table.closed.get(partitionKey(topicId, index))
-    if (closed !== undefined) return decide(closedSituation(brokerId, closed, image))
+    if (closed !== undefined) {
+      const minIsrOf = (topic: string): number => config.topic(table.image, topic).minInsyncReplicas
+      return decide(closedSituation(broker, closed, image, minIsrOf))
+    }
     const partition = table.get(topicId, index)
     const tracker = partition && this.#trackers.get(partition)
-    const broker = { id: brokerId, cluster: table.image, rebuilds: this.#rebuilds }
     const situation = partition && tracker && openSituation(broker, partition, tracker, image)
     return situation ? decide(situation) : { action: 'serve' }
+  }
+
+  /** A closed replica has no tracker, so its decision is polled until it changes. */
+  #defer(name: PartitionName, decision: Decision): void {
+    const { clock, table, timers } = this.#context
+    const key = partitionKey(name.topicId, name.partition)
+    const entry = { ...name, decision }
+    this.#deferred.set(key, entry)
+    const reviewLater = (): void =>
+      void timers.scheduleAt(clock.monotonicMs() + reviewIntervalMs, () => {
+        const image = partitionOf(table.image, name.topicId, name.partition)
+        if (this.#deferred.get(key) !== entry || image === undefined) return
+        if (this.#decide(name, image) === decision) reviewLater()
+        else this.#controls.reapply(name)
+      })
+    reviewLater()
   }
 
   /** Acts on new evidence, and resumes a follower that had stopped for a rebuild now deferred. */
@@ -285,7 +316,8 @@ export class HealthMachine {
     const name = { topicId, partition: image.partition }
     const replica = table.get(topicId, image.partition)
     const isLoss = replica && this.#trackers.get(replica)?.hasUntruncatedLoss
-    this.#rebuilds.onStarted(name, replica?.sizeBytes ?? 0)
+    const log = closed?.kind === 'unopenable' ? this.#rebuilds.describe(closed.log) : replica
+    this.#rebuilds.onStarted(name, log?.sizeBytes ?? 0)
     this.#controls.unhost(name)
     this.#controls.logs.quarantine(topicId, image.partition, isLoss ? 'cut' : 'damaged')
     // The error of an open log has already been logged.

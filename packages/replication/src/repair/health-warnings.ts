@@ -1,15 +1,18 @@
 import type { BrokerId } from '@trimaran/common'
 import type { Deferral } from './decision-table.ts'
-import type { OpenHealth } from './replica-health.ts'
+import type { ClosedHealth, OpenHealth } from './replica-health.ts'
 
 const deferralAdvice: Readonly<Record<Exclude<Deferral, 'onlyCopy'> | 'noIntactCopy', string>> = {
   recentRebuild:
-    'it was already rebuilt within the last hour. The repair starts when the hour has passed. ' +
+    'it was already rebuilt within the last hour. The repair starts when the hour has passed, ' +
+    'or within 15 minutes if the replica cannot replicate and min.insync.replicas needs it. ' +
     'Repeated faults suggest a failing disk, so consider replacing it.',
   minIsr:
     'acks=all would fail while the log is replicated again. To start the repair, bring all ' +
     'replicas in sync, add a replica or temporarily lower min.insync.replicas.',
-  space: 'its disk has no space for a second copy. Free up space or enlarge the volume.',
+  space:
+    'its disk has no space for a second copy. Free up space or enlarge the volume, or stop the ' +
+    "node and move the replica's folder to another disk.",
   copyCheck:
     'the other replicas have not yet verified their copies. That reads the whole log, and nodes ' +
     'that run an earlier release must be upgraded first.',
@@ -27,7 +30,10 @@ const deferralAdvice: Readonly<Record<Exclude<Deferral, 'onlyCopy'> | 'noIntactC
 /** The warnings name no topic, because their reader may not be authorized to describe it. */
 export function healthWarnings(
   brokerId: BrokerId,
-  replicas: readonly { readonly health: OpenHealth; readonly deferral: Deferral | undefined }[],
+  replicas: readonly {
+    readonly health: OpenHealth | ClosedHealth
+    readonly deferral: Deferral | undefined
+  }[],
 ): string[] {
   const warnings = new Set<string>()
   const { length } = replicas.filter(
@@ -43,7 +49,10 @@ export function healthWarnings(
   for (const { health, deferral } of replicas) {
     if (deferral === undefined || deferral === 'onlyCopy') continue
     const reason = health.kind === 'corrupt' && health.hasNoIntactCopy ? 'noIntactCopy' : deferral
-    const replica = health.kind === 'unreadable' ? 'an unreadable replica' : 'a corrupt replica'
+    const isUnreadable =
+      health.kind === 'unreadable' ||
+      (health.kind === 'unopenable' && health.log.readableState.gaps === null)
+    const replica = isUnreadable ? 'an unreadable replica' : 'a corrupt replica'
     warnings.add(
       `Node ${brokerId} defers the repair of ${replica}, because ${deferralAdvice[reason]}`,
     )

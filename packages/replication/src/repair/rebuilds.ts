@@ -1,42 +1,99 @@
-import { partitionKey } from '@trimaran/common'
+import { backoffMs, partitionKey, unlimitedCapacity } from '@trimaran/common'
+import type { CorruptLog, LogDirectory, LogDirs, PartitionLog } from '@trimaran/log'
+import { directoriesOf } from '../log-dirs.ts'
 import type { Services } from '../services.ts'
-import type { Partition } from '../partition.ts'
 import type { PartitionName } from '../types.ts'
+import type { RebuildConditions } from './decision-table.ts'
 
 const rebuildIntervalMinMs = 3_600_000
+/**
+ * The delays of rebuilds that producers are waiting for. The second one starts at once, and the
+ * third after the minimum. A disk that keeps failing then adds four strays per hour and replica.
+ */
+const urgentBackoffMinMs = 5_000
+const urgentBackoffMaxMs = 900_000
 
 type Context = Services<'brokerId' | 'clock' | 'table'>
+
+/** The log that a rebuild would replace. Its size is the estimate for the new copy. */
+export type RebuiltLog = PartitionName &
+  Pick<PartitionLog, 'diskCapacity' | 'logDirectory' | 'sizeBytes'>
+
+interface History {
+  readonly startedMs: number
+  /** The number of consecutive rebuilds that were less than an hour apart. */
+  readonly count: number
+}
 
 const keyOf = ({ topicId, partition }: PartitionName): string => partitionKey(topicId, partition)
 
 /** Tracks the time and the disk space of rebuilds. There is at most one entry per partition. */
 export class Rebuilds {
   readonly #context: Context
-  readonly #startedMs = new Map<string, number>()
+  readonly #logs: LogDirectory | LogDirs
+  readonly #histories = new Map<string, History>()
   /** The final sizes of the rebuilds in progress, which compete for free space. */
   readonly #inProgress = new Map<string, PartitionName & { readonly sizeBytes: number }>()
 
-  constructor(context: Context) {
+  constructor(context: Context, logs: LogDirectory | LogDirs) {
     this.#context = context
+    this.#logs = logs
+  }
+
+  /** Describes a log that could not be opened. */
+  describe(log: CorruptLog): RebuiltLog {
+    const { topicId, partition, readableState } = log
+    const holder = directoriesOf(this.#logs).find(
+      ({ logs }) => logs?.corruptLog(topicId, partition) === log,
+    )
+    return {
+      topicId,
+      partition,
+      logDirectory: holder?.path ?? '',
+      // The directory may have just failed, in which case nothing is rebuilt.
+      diskCapacity: holder?.logs?.diskCapacity ?? unlimitedCapacity,
+      sizeBytes: readableState.files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+    }
   }
 
   onStarted(name: PartitionName, sizeBytes: number): void {
-    this.#startedMs.set(keyOf(name), this.#context.clock.monotonicMs())
+    const count = (this.#recentHistory(name)?.count ?? 0) + 1
+    this.#histories.set(keyOf(name), { startedMs: this.#context.clock.monotonicMs(), count })
     this.#inProgress.set(keyOf(name), { ...name, sizeBytes })
   }
 
   forget(name: PartitionName): void {
-    this.#startedMs.delete(keyOf(name))
+    this.#histories.delete(keyOf(name))
     this.#inProgress.delete(keyOf(name))
   }
 
   wasRecent(name: PartitionName): boolean {
-    const startedMs = this.#startedMs.get(keyOf(name)) ?? -Infinity
-    return this.#context.clock.monotonicMs() < startedMs + rebuildIntervalMinMs
+    return this.#recentHistory(name) !== null
+  }
+
+  limitsOf(log: RebuiltLog): Omit<RebuildConditions, 'isNeededForMinIsr'> {
+    return {
+      wasRebuiltRecently: this.wasRecent(log),
+      isBackingOff: this.#isBackingOff(log),
+      lacksSpace: !this.#hasSpaceFor(log),
+    }
+  }
+
+  #recentHistory(name: PartitionName): History | null {
+    const history = this.#histories.get(keyOf(name))
+    const nowMs = this.#context.clock.monotonicMs()
+    return history && nowMs < history.startedMs + rebuildIntervalMinMs ? history : null
+  }
+
+  #isBackingOff(name: PartitionName): boolean {
+    const history = this.#recentHistory(name)
+    if (history === null || history.count < 2) return false
+    const delayMs = backoffMs(urgentBackoffMinMs, history.count - 2, urgentBackoffMaxMs)
+    return this.#context.clock.monotonicMs() < history.startedMs + delayMs
   }
 
   /** Uses the limit of compaction, so that the copy cannot make the node reject producers. */
-  hasSpaceFor({ log: { diskCapacity, logDirectory }, sizeBytes }: Partition): boolean {
+  #hasSpaceFor({ diskCapacity, logDirectory, sizeBytes }: RebuiltLog): boolean {
     const spareBytes =
       diskCapacity.availableBytesFor('compaction') - this.#bytesLeftToCopy(logDirectory)
     return diskCapacity.state === 'hasRoom' && sizeBytes <= spareBytes

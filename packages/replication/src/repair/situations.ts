@@ -8,9 +8,9 @@ import {
 } from '@trimaran/metadata'
 import { isInIsrOrElr, roleIn } from '../isr.ts'
 import type { Partition } from '../partition.ts'
-import type { Situation } from './decision-table.ts'
+import type { RebuildConditions, Situation } from './decision-table.ts'
 import type { FaultTracker } from './fault-tracker.ts'
-import type { Rebuilds } from './rebuilds.ts'
+import type { Rebuilds, RebuiltLog } from './rebuilds.ts'
 import type { ClosedHealth } from './replica-health.ts'
 
 /** True if another replica has every committed record and could lead immediately. */
@@ -26,18 +26,44 @@ export const hasSuccessor = (
       !isInOfflineLogDir(cluster, id, topicId, partition),
   )
 
+interface Broker {
+  readonly id: BrokerId
+  readonly cluster: Image
+  readonly rebuilds: Rebuilds
+}
+
+const rebuildConditions = (
+  broker: Broker,
+  log: RebuiltLog,
+  image: PartitionImage,
+  minInsyncReplicas: number,
+): RebuildConditions => ({
+  isNeededForMinIsr:
+    image.isr.filter(id => id !== broker.id).length <
+    Math.min(minInsyncReplicas, image.replicas.length),
+  ...broker.rebuilds.limitsOf(log),
+})
+
 export function closedSituation(
-  brokerId: BrokerId,
+  broker: Broker,
   health: ClosedHealth,
   image: PartitionImage,
+  minInsyncReplicas: (topicName: string) => number,
 ): Situation {
-  const role = roleIn(image, brokerId)
+  const role = roleIn(image, broker.id)
   if (health.kind === 'directoryOffline') return { fault: health.kind, role }
-  const { gaps } = health.log.readableState
+  const { log } = health
+  const { gaps } = log.readableState
   return {
     fault: 'unusable',
     role,
-    isEligible: isInIsrOrElr(image, brokerId),
+    isEligible: isInIsrOrElr(image, broker.id),
+    ...rebuildConditions(
+      broker,
+      broker.rebuilds.describe(log),
+      image,
+      minInsyncReplicas(log.topicName),
+    ),
     // After a read error the gaps are unknown, and the records may still be intact.
     isLossAccepted:
       image.isr.length === 1 && gaps !== null && (image.recovering || !gaps.needsUncleanElection),
@@ -46,7 +72,7 @@ export function closedSituation(
 
 /** Returns null if the replica is healthy. `image` may be newer than the replica's own. */
 export function openSituation(
-  broker: { readonly id: BrokerId; readonly cluster: Image; readonly rebuilds: Rebuilds },
+  broker: Broker,
   partition: Partition,
   tracker: FaultTracker,
   image: PartitionImage,
@@ -65,9 +91,7 @@ export function openSituation(
     // Corruption that is found after an unclean election needs another one.
     isLossAccepted: image.recovering && image.leaderEpoch !== partition.leaderEpoch,
     isDiverged: tracker.divergedEpoch === image.leaderEpoch,
-    wasRebuiltRecently: broker.rebuilds.wasRecent(partition),
-    isNeededForMinIsr: image.isr.filter(id => id !== broker.id).length < partition.effectiveMinIsr,
-    lacksSpace: !broker.rebuilds.hasSpaceFor(partition),
+    ...rebuildConditions(broker, partition.log, image, partition.config.minInsyncReplicas),
     otherCopies: tracker.copies.otherCopies(image.isr),
   }
 }

@@ -1,0 +1,44 @@
+import { unlimitedCapacity } from '@trimaran/common'
+import { SimClock } from '@trimaran/common/testing/sim-clock'
+import { expect, test } from 'vitest'
+import { decide } from '../src/repair/decision-table.ts'
+import { Rebuilds } from '../src/repair/rebuilds.ts'
+
+const log = { topicId: 'id', partition: 0, sizeBytes: 1, diskCapacity: unlimitedCapacity }
+
+/** A replica that `min.insync.replicas` needs, and that fails again right after each rebuild. */
+function failingReplica() {
+  const clock = new SimClock()
+  const rebuilds = new Rebuilds({ clock, table: new Map() })
+  const situation = {
+    fault: 'unusable',
+    role: 'follower',
+    isEligible: false,
+    isNeededForMinIsr: true,
+  }
+  async function secondsUntilRebuild() {
+    let seconds = 0
+    for (; decide({ ...situation, ...rebuilds.limitsOf(log) }).action !== 'rebuild'; seconds += 5)
+      await clock.run(5_000)
+    rebuilds.onStarted(log, log.sizeBytes)
+    return seconds
+  }
+  async function delays(count) {
+    const all = []
+    while (all.length < count) all.push(await secondsUntilRebuild())
+    return all
+  }
+  return { clock, delays }
+}
+
+test('rebuilds that producers wait for back off, to at most 15 minutes', async () => {
+  const { delays } = failingReplica()
+  expect(await delays(12)).toEqual([0, 0, 5, 10, 20, 40, 80, 160, 320, 640, 900, 900])
+})
+
+test('the backoff ends after an hour without a rebuild', async () => {
+  const { clock, delays } = failingReplica()
+  await delays(5)
+  await clock.run(3_600_000)
+  expect(await delays(3)).toEqual([0, 0, 5])
+})
