@@ -16,6 +16,7 @@ import {
   StepRunner,
   type HostedPartition,
 } from '@trimaran/replication'
+import { ReadableRecordFinder, type RecordSearch } from './readable-records.ts'
 
 export interface StallsOptions {
   readonly nodeId: BrokerId
@@ -23,26 +24,32 @@ export interface StallsOptions {
   readonly clock: Clock
   readonly emit: EmitEvent
   readonly image: () => Image
-  readonly replicas: Pick<ReplicaManager, 'partition' | 'partitions'>
+  readonly replicas: Pick<ReplicaManager, 'partition' | 'partitions' | 'reads'>
   readonly groups: Pick<GroupCoordinator, 'committed'>
   /** Called at the start of each periodic check. */
   readonly onCheck?: () => void
 }
 
-interface ObservedOffset {
-  readonly offset: Offset
-  readonly sinceMs: number
+/** A partition in which a group has lag, for as long as its committed offset stays the same. */
+interface PartitionLag {
+  readonly committedOffset: Offset
+  readonly search: RecordSearch
+  sinceMs: number
+  /** A readable record below this offset has been available since `sinceMs`. */
+  endOffset: Offset
 }
 
 /** The partitions of one topic in which one group has lag. */
 interface TopicLag {
   readonly about: About
   readonly type: GroupOffsets['type']
-  readonly partitions: ReadonlyMap<number, ObservedOffset>
+  readonly partitions: ReadonlyMap<number, PartitionLag>
   readonly eventId: EventId | null
 }
 
-interface OpenTransaction extends ObservedOffset {
+interface OpenTransaction {
+  readonly offset: Offset
+  readonly sinceMs: number
   readonly producerId: ProducerId
   eventId: EventId | null
 }
@@ -55,13 +62,15 @@ const checksPerTimeout = 4
 const stepsPerIteration = 500
 
 /**
- * Detects stalls: groups that commit no progress, and transactions that stay open. No request
- * signals these, so they are found by periodic checks. A group is checked only in partitions that
- * have a replica on this broker, because the end offsets of the others are unknown here.
+ * Detects stalls: groups that commit no progress although they have records to read, and
+ * transactions that stay open. No request signals these, so they are found by periodic checks. A
+ * group is checked only in partitions that have a replica on this broker, because the logs of the
+ * others are unknown here.
  */
 export class StallDetector {
   readonly #options: StallsOptions
   readonly #stepRunner: StepRunner
+  readonly #finder: ReadableRecordFinder
   #laggingTopics = new Map<string, TopicLag>()
   /** The entries from the previous check that the check in progress has not revisited yet. */
   #unchecked = new Map<string, TopicLag>()
@@ -70,6 +79,7 @@ export class StallDetector {
 
   constructor(options: StallsOptions) {
     this.#options = options
+    this.#finder = new ReadableRecordFinder(options.replicas.reads)
     this.#stepRunner = new StepRunner({
       clock: options.clock,
       stepsPerIteration,
@@ -92,6 +102,7 @@ export class StallDetector {
   stop(): void {
     this.#cancel()
     this.#stepRunner.stop()
+    this.#finder.stop()
   }
 
   /** Yields each stalled group, and each partition with a hanging transaction. */
@@ -111,13 +122,15 @@ export class StallDetector {
     this.#laggingTopics = new Map()
     const withMembers = new Set<string>()
     const coordinated = new Set<string>()
+    const searches: RecordSearch[] = []
     for (const group of groups.committed()) {
       coordinated.add(group.groupId)
       if (group.memberCount > 0) withMembers.add(group.groupId)
       for (const topic of group.memberCount > 0 ? [...group.offsets.keys()] : [])
-        yield this.#checkGroup(group, topic, previousCheck)
+        yield this.#checkGroup(group, topic, previousCheck, searches)
       yield
     }
+    void this.#finder.runRound(searches)
     for (const { about, type, eventId } of previousCheck.values()) {
       if (eventId === null) continue
       const groupId = about.group ?? ''
@@ -134,30 +147,41 @@ export class StallDetector {
   /**
    * Checks one topic of a group. `previousCheck` has the entries of the previous check. A stall
    * that continues is removed from it, so the stalls left in it at the end are those that have
-   * ended.
+   * ended. The partitions that need a read are added to `searches`.
    */
-  #checkGroup(group: GroupOffsets, name: string, previousCheck: Map<string, TopicLag>): void {
-    const { clock, config, image, replicas, emit } = this.#options
+  #checkGroup(
+    group: GroupOffsets,
+    name: string,
+    previousCheck: Map<string, TopicLag>,
+    searches: RecordSearch[],
+  ): void {
+    if (!group.isSubscribedTo(name)) return
+    const { clock, image, replicas, emit } = this.#options
     const key = `${name} ${group.groupId}`
     const previous = previousCheck.get(key)
     const topicId = image().topicsByName.get(name)?.id ?? ''
     const nowMs = clock.monotonicMs()
-    const partitions = new Map<number, ObservedOffset>()
+    const partitions = new Map<number, PartitionLag>()
     const stalled = { partitions: [] as number[], lag: 0, sinceMs: nowMs }
     for (const [index, { offset }] of group.offsets.get(name) ?? []) {
-      const lag = (replicas.partition(topicId, index)?.lastStableOffset ?? 0) - offset
-      // Ignore a lag of 1: a transaction marker occupies an offset, which most clients do not
-      // commit.
-      if (offset < 0 || lag <= 1) continue
-      const last = previous?.partitions.get(index)
-      const seen = last?.offset === offset ? last : { offset, sinceMs: nowMs }
-      partitions.set(index, seen)
-      if (nowMs - seen.sinceMs < config.stalledAfterMs) continue
+      const hosted = replicas.partition(topicId, index)
+      // Ignore a lag of 1: some applications commit their last record's offset, not the next one.
+      if (hosted === undefined || offset < 0 || hosted.lastStableOffset - offset <= 1) continue
+      const lag = previous?.partitions.get(index)
+      if (lag?.committedOffset !== offset || lag.search.topicId !== topicId) {
+        partitions.set(index, newLag(hosted, offset, nowMs))
+        continue
+      }
+      partitions.set(index, lag)
+      const isStalled = this.#updateLag(lag, hosted)
+      const { search } = lag
+      if (!search.isCurrent && search.offset < hosted.lastStableOffset) searches.push(search)
+      if (!isStalled) continue
       stalled.partitions.push(index)
-      stalled.lag += lag
-      stalled.sinceMs = Math.min(stalled.sinceMs, seen.sinceMs)
+      stalled.lag += hosted.lastStableOffset - search.offset
+      stalled.sinceMs = Math.min(stalled.sinceMs, lag.sinceMs)
     }
-    const isStalled = stalled.partitions.length > 0 && group.isSubscribedTo(name)
+    const isStalled = stalled.partitions.length > 0
     if (isStalled && previous !== undefined && previous.eventId !== null) {
       previousCheck.delete(key)
       this.#laggingTopics.set(key, { ...previous, partitions })
@@ -169,6 +193,26 @@ export class StallDetector {
       const eventId = isStalled ? emit({ kind: 'group.stalled', about, facts }) : null
       this.#laggingTopics.set(key, { about, type: group.type, partitions, eventId })
     }
+  }
+
+  /** Returns true if a readable record has been waiting for the timeout. */
+  #updateLag(lag: PartitionLag, { logStartOffset, lastStableOffset }: HostedPartition): boolean {
+    const { clock, config } = this.#options
+    const { search } = lag
+    if (search.offset < logStartOffset) {
+      search.offset = logStartOffset
+      search.isCurrent = false
+    }
+    if (search.offset >= lag.endOffset) {
+      // The group has been idle rather than stalled, so a new record gets the full timeout.
+      lag.sinceMs = clock.monotonicMs()
+      lag.endOffset = lastStableOffset
+      search.hasRecord &&= search.isCurrent
+    }
+    const isStalled = search.hasRecord && clock.monotonicMs() - lag.sinceMs >= config.stalledAfterMs
+    // A stall continues when retention deletes its first records.
+    if (isStalled) lag.endOffset = lastStableOffset
+    return isStalled
   }
 
   #checkTransactions(partition: HostedPartition): void {
@@ -198,4 +242,12 @@ export class StallDetector {
     const { producerId, currentTransactionFirstOffset: offset } = oldest
     this.#openTransactions.set(partition, { producerId, offset, sinceMs: nowMs, eventId: null })
   }
+}
+
+function newLag(hosted: HostedPartition, committedOffset: Offset, sinceMs: number): PartitionLag {
+  const { topicId, partition, logStartOffset, lastStableOffset: endOffset } = hosted
+  // A consumer whose offset is out of range may reset to the end of the log without committing it.
+  const offset = committedOffset < logStartOffset ? endOffset : committedOffset
+  const search = { topicId, partition, offset, hasRecord: false, isCurrent: false }
+  return { committedOffset, search, sinceMs, endOffset }
 }

@@ -271,7 +271,8 @@ export interface LocalFacts extends QuorumFacts {
     readonly idleMs: number
   }
   /**
-   * The group committed progress, became empty or changed its coordinator. Ends `group.stalled`.
+   * The group committed progress, has nothing left to read, became empty or changed its
+   * coordinator. Ends `group.stalled`.
    */
   'group.resumed': { readonly type: string; readonly reason: 'committed' | 'empty' | 'moved' }
   /** A share group archived records at its delivery limit. `offset` identifies one of them. */

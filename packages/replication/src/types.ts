@@ -290,6 +290,8 @@ export interface FetchRequest {
    * first batch.
    */
   readonly batchBytesMax?: number
+  /** True for the broker's own reads. No client waits for them, so they never count as stalled. */
+  readonly isInternal?: boolean
   /** The partitions are served in this order until maxBytes is used up. */
   readonly partitions: readonly FetchPartition[]
 }

@@ -8,7 +8,8 @@ import {
   type Requester,
 } from '@trimaran/replication'
 import type { ShareContext } from './context.ts'
-import { parseBatches, type ReadBatch, extractAcquiredBatches } from './log-batches.ts'
+import { parseBatches, type ReadBatch } from '../read-batches.ts'
+import { extractAcquiredBatches } from './log-batches.ts'
 import type { AcquiredRange } from './selection.ts'
 import {
   notLeaderResult,

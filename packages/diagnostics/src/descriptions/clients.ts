@@ -127,7 +127,7 @@ export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' |
     loss: 'Nothing, unless retention deletes the unread records.',
   }),
   'group.resumed': event => ({
-    sentence: `${groupSubject(event)} ${{ committed: 'is making progress again', empty: 'is now empty', moved: 'moved to another coordinator' }[event.facts.reason]}`,
+    sentence: `${groupSubject(event)} ${{ committed: 'is no longer stalled', empty: 'is now empty', moved: 'moved to another coordinator' }[event.facts.reason]}`,
     severity: event.facts.reason === 'committed' ? 'good' : 'plain',
   }),
   'share.archived': event => ({

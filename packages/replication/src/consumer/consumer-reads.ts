@@ -331,6 +331,7 @@ export class ConsumerReads {
     result: FetchResult,
     usedBytes: number,
   ): boolean {
+    if (request.isInternal === true) return false
     if (result.errorCode !== errorCodes.NONE || result.waitsFor !== undefined) return true
     const { isolation, batchBytesMax = Infinity } = request
     if (result.diverging || part.fetchOffset >= visibleEndOffset(result, isolation)) return false

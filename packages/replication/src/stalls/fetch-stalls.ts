@@ -82,6 +82,7 @@ export class FetchStalls {
     const { clock, table } = this.#context
     const nowMs = clock.monotonicMs()
     for (const fetch of delayed) {
+      if (fetch.request.isInternal === true) continue
       const forMs = nowMs - blockedSinceMs(fetch)
       if (forMs >= thresholdMs) yield* this.#blockedPartitions(fetch, forMs)
       else if (!this.#streaks.isEmpty) this.#extendWhileWaiting(fetch)
