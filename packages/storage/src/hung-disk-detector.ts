@@ -72,6 +72,15 @@ export class HungDiskDetector {
   }
 
   /**
+   * The wait of the oldest operation other than a write. A write can take many event loop
+   * iterations, and these checks are too coarse to tell that from a slow disk.
+   */
+  get nonWriteWaitMs(): number {
+    const oldest = this.#pending.toArray().find(({ kind }) => kind !== 'write')
+    return oldest === undefined ? 0 : Math.max(0, this.#observedMs - oldest.startedMs)
+  }
+
+  /**
    * True if a read has been pending for half the timeout. This is reported early, before the
    * followers that wait for the read count as lagging.
    */

@@ -96,7 +96,7 @@ export function createDiskStack(
     },
   }
   const diskReport = (): DiskReport | null => space.report(watch?.slowWaitMs ?? null)
-  const waitMs = (): number => Math.max(writeBehind?.waitMs ?? 0, hungDisk.stall?.waitMs ?? 0)
+  const waitMs = (): number => Math.max(writeBehind?.waitMs ?? 0, hungDisk.nonWriteWaitMs)
   return { guarded, writeBehind, space, hungDisk, store, diskReport, waitMs }
 }
 

@@ -7,6 +7,7 @@ import {
   type NodeId,
 } from '@trimaran/common'
 import { bean, type Histogram, type MetricsScope } from '@trimaran/common/metrics'
+import { ResponsiveClock } from '../responsive-clock.ts'
 
 /** A healthy device takes a few milliseconds per operation, or 100 ms under heavy writeback. */
 const slowMs = 1_000
@@ -22,21 +23,29 @@ interface Operation {
   readonly action: string
   readonly path: string
   readonly startedMs: number
+  /** The start on the responsive clock. */
+  readonly waitingSinceMs: number
+}
+
+interface SlowPeriod {
+  readonly eventId: EventId
+  readonly sinceMs: number
+  lastMs: number
 }
 
 /**
  * Measures the latency of each disk operation, and reports which file is waiting when the disk is
- * slow.
+ * slow. Time during which the event loop was late does not count as waiting for the disk.
  */
 export class SlowDiskDetector {
   readonly #clock: Clock
+  readonly #waitClock: ResponsiveClock
   readonly #emit: EmitEvent
   readonly #about: { readonly nodes: readonly NodeId[] }
   readonly #time: Histogram
   readonly #inFlight = new LinkedList<Operation>()
-  #isCheckScheduled = false
   #reportedMs = -Infinity
-  #slow: { readonly eventId: EventId; readonly sinceMs: number; lastMs: number } | null = null
+  #slow: SlowPeriod | null = null
   #lastSlow = { atMs: -Infinity, waitMs: 0 }
 
   constructor(options: {
@@ -46,6 +55,11 @@ export class SlowDiskDetector {
     readonly metrics: MetricsScope
   }) {
     this.#clock = options.clock
+    // Checks run while an operation is in flight, because on a hung disk it never completes.
+    this.#waitClock = new ResponsiveClock(options.clock, () => {
+      this.#check()
+      return this.#inFlight.size > 0
+    })
     this.#emit = options.emit
     this.#about = { nodes: [options.nodeId] }
     const disk = (name: string, help: string) => bean('trimaran.log', 'Disk', name, help)
@@ -59,10 +73,10 @@ export class SlowDiskDetector {
     )
   }
 
-  /** Returns the age of the oldest operation in flight; 0 if there is none. */
+  /** Returns how long the oldest operation in flight has waited; 0 if there is none. */
   get waitMs(): number {
     const oldest = this.#inFlight.first
-    return oldest === undefined ? 0 : this.#clock.monotonicMs() - oldest.startedMs
+    return oldest === undefined ? 0 : this.#waitClock.nowMs - oldest.waitingSinceMs
   }
 
   /**
@@ -80,40 +94,28 @@ export class SlowDiskDetector {
 
   /** `end` is not called for an operation that fails. */
   begin(action: string, path: string): ListNode<Operation> {
-    const operation = this.#inFlight.push({ action, path, startedMs: this.#clock.monotonicMs() })
-    this.#scheduleCheck()
-    return operation
+    this.#waitClock.start()
+    const startedMs = this.#clock.monotonicMs()
+    return this.#inFlight.push({ action, path, startedMs, waitingSinceMs: this.#waitClock.nowMs })
   }
 
   end(operation: ListNode<Operation>): void {
     this.#inFlight.remove(operation)
     const nowMs = this.#clock.monotonicMs()
-    const waitMs = nowMs - operation.value.startedMs
-    this.#time.record(waitMs)
+    const elapsedMs = nowMs - operation.value.startedMs
+    this.#time.record(elapsedMs)
+    if (elapsedMs < slowMs) return
+    const waitMs = this.#waitClock.nowMs - operation.value.waitingSinceMs
     if (waitMs < slowMs) return
     if (this.#slow !== null) this.#slow.lastMs = nowMs
     this.#lastSlow = { atMs: nowMs, waitMs }
   }
 
-  /**
-   * Checks once a second while an operation is in flight, because on a hung disk it never
-   * completes.
-   */
-  #scheduleCheck(): void {
-    if (this.#isCheckScheduled || (this.#inFlight.size === 0 && this.#slow === null)) return
-    this.#isCheckScheduled = true
-    this.#clock.wakeAt(this.#clock.monotonicMs() + slowMs, () => {
-      this.#isCheckScheduled = false
-      this.#check()
-      this.#scheduleCheck()
-    })
-  }
-
   #check(): void {
     const oldest = this.#inFlight.first
+    const { waitMs } = this
+    if (oldest === undefined || waitMs < slowMs) return
     const nowMs = this.#clock.monotonicMs()
-    if (oldest === undefined || nowMs - oldest.startedMs < slowMs)
-      return this.#reportIfRecovered(nowMs)
     if (this.#slow !== null) this.#slow.lastMs = nowMs
     if (nowMs - this.#reportedMs < recoveryMs) return
     this.#reportedMs = nowMs
@@ -121,17 +123,21 @@ export class SlowDiskDetector {
       kind: 'disk.slow',
       about: this.#about,
       cause: this.#slow?.eventId ?? null,
-      facts: { doing: oldest.action, waitMs: Math.round(nowMs - oldest.startedMs) },
+      facts: { doing: oldest.action, waitMs: Math.round(waitMs) },
       details: { path: oldest.path, changesUnderWay: this.#inFlight.size },
     })
-    this.#slow ??= { eventId, sinceMs: oldest.startedMs, lastMs: nowMs }
+    if (this.#slow !== null) return
+    this.#slow = { eventId, sinceMs: oldest.startedMs, lastMs: nowMs }
+    this.#awaitRecovery(this.#slow)
   }
 
-  #reportIfRecovered(nowMs: number): void {
-    if (this.#slow === null || nowMs - this.#slow.lastMs < recoveryMs) return
-    const { eventId: cause, sinceMs, lastMs } = this.#slow
-    this.#slow = null
-    const facts = { slowMs: Math.round(lastMs - sinceMs) }
-    this.#emit({ kind: 'disk.recovered', about: this.#about, cause, facts })
+  #awaitRecovery(slow: SlowPeriod): void {
+    const { eventId: cause, sinceMs, lastMs } = slow
+    this.#clock.wakeAt(lastMs + recoveryMs, () => {
+      if (slow.lastMs > lastMs) return this.#awaitRecovery(slow)
+      this.#slow = null
+      const facts = { slowMs: Math.round(lastMs - sinceMs) }
+      this.#emit({ kind: 'disk.recovered', about: this.#about, cause, facts })
+    })
   }
 }
