@@ -131,6 +131,41 @@ describe('the scrubber', () => {
     expect(rig.scrubber.warnings()).toEqual([])
   })
 
+  it('does not count downtime towards an overdue pass', async () => {
+    const rig = new Rig()
+    await rig.secondsUntilFirstPass()
+    rig.scrubber.stop()
+    await rig.bench.restart()
+    rig.bench.clock.nowMs += 15 * 86_400_000
+    rig.start()
+    await rig.run(1)
+    expect(rig.scrubber.warnings()).toEqual([])
+    rig.isStalled = true
+    await rig.run(2700)
+    expect(rig.scrubber.warnings()).toEqual([expect.stringContaining('overdue')])
+  })
+
+  it.each([
+    ['shutdown', true],
+    ['crash', true],
+    ['crash', false],
+  ])('warns if a %s precedes every pass (earlier pass: %s)', async (how, hasPassed) => {
+    const rig = new Rig()
+    await (hasPassed ? rig.secondsUntilFirstPass() : rig.run(1))
+    const overdue = []
+    for (let run = 0; run < 16; run++) {
+      if (how === 'crash') rig.bench.kill('process')
+      else {
+        rig.scrubber.stop()
+        await rig.bench.restart()
+      }
+      rig.start({ initialDelayMs: 600_000 })
+      await rig.run(300)
+      overdue.push(rig.scrubber.warnings().length)
+    }
+    expect([overdue[12], overdue[15]]).toEqual([0, 1])
+  })
+
   it('keeps the age and the schedule of its passes across a restart', async () => {
     const rig = new Rig()
     await rig.secondsUntilFirstPass()

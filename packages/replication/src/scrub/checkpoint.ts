@@ -12,17 +12,24 @@ export async function loadCheckpoint({ logs, checkpoint }: ScrubbedDirectory): P
   try {
     if (!disk.exists(path)) return
     const text = decodeText(await disk.readFileAsync(path))
-    const { startedAtMs, completedAtMs, logKey, offset, damaged = [] } = JSON.parse(text) ?? {}
-    const hasNumbers = [startedAtMs, completedAtMs, offset].every(Number.isSafeInteger)
+    const stored = JSON.parse(text) ?? {}
+    const { startedAtMs, completedAtMs, lateMs = 0, logKey, offset, damaged = [] } = stored
+    const hasNumbers = [startedAtMs, completedAtMs, lateMs, offset].every(Number.isSafeInteger)
     const hasNames =
       Array.isArray(damaged) && damaged.every(each => typeof each?.topicId === 'string')
     if (!hasNumbers || !hasNames || (logKey !== null && typeof logKey !== 'string'))
       throw new SyntaxError('invalid field')
-    Object.assign(checkpoint, { startedAtMs, completedAtMs, logKey, offset, damaged })
+    Object.assign(checkpoint, { startedAtMs, completedAtMs, lateMs, logKey, offset, damaged })
   } catch (err) {
     if (!(err instanceof ClusterError || err instanceof SyntaxError)) throw err
     logEvent('warn', 'scrub checkpoint ignored', { path, err })
   }
+}
+
+export function recordCompletedPass(context: ScrubContext, directory: ScrubbedDirectory): void {
+  directory.checkpoint.completedAtMs = context.clock.wallMs()
+  directory.checkpoint.lateMs = 0
+  saveCheckpoint(context, directory)
 }
 
 /** Returns false if the disk is full or stalled, so that a later attempt may succeed. */

@@ -1,7 +1,7 @@
 import { ClusterError, partitionKey, TokenBucket } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
 import { checkSlice } from './check-slice.ts'
-import { saveCheckpoint } from './checkpoint.ts'
+import { recordCompletedPass, saveCheckpoint } from './checkpoint.ts'
 import type { ScrubbedDirectory, ScrubContext } from './ports.ts'
 
 /** Findings are reported, and the checkpoint advances, at the end of a slice. */
@@ -57,8 +57,7 @@ export class ScrubPass {
       if (this.#isCanceled) return
     }
     checkpoint.logKey = null
-    checkpoint.completedAtMs = clock.wallMs()
-    saveCheckpoint(this.#context, this.#directory)
+    recordCompletedPass(this.#context, this.#directory)
     logEvent('info', 'scrub pass completed', {
       directory: logs.directory,
       ...(checkpoint.startedAtMs >= 0 && {

@@ -50,6 +50,11 @@ interface ScrubCheckpoint {
   startedAtMs: number
   /** When the last full pass or full `trimaran verify` ended. */
   completedAtMs: number
+  /**
+   * How long the node has run since `completedAtMs` became older than one interval, or in total if
+   * no pass has completed. Downtime is excluded, because no pass can run then.
+   */
+  lateMs: number
   /** The partition key of the log at which an unfinished pass continues. Null between passes. */
   logKey: string | null
   offset: Offset

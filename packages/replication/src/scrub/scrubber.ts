@@ -8,6 +8,8 @@ import { ReplicaVerifier } from './verifier.ts'
 
 /** With a very short interval, a pass normally takes several of them. */
 const overdueMinMs = 3_600_000
+/** A late pass's running time is counted and saved in these steps. A restart loses at most one. */
+const lateStepMs = 60_000
 
 export interface ScrubStatus {
   readonly isEnabled: boolean
@@ -26,10 +28,8 @@ export class Scrubber {
   /** Has an entry for each directory whose checkpoint is loaded. It is null until needed. */
   readonly #damaged = new Map<ScrubbedDirectory, DamagedLogs | null>()
   #verifier: ReplicaVerifier | null = null
-  readonly #createdAtMs: number
 
   constructor(options: ScrubOptions, registry: MetricsRegistry) {
-    this.#createdAtMs = options.clock.wallMs()
     const totals = { bytes: 0, badRanges: 0, badFiles: 0 }
     this.#context = { ...options, totals, directories: [], isStopped: false }
     const metric = (name: string, help: string) => bean('kafka.log', 'LogScrubber', name, help)
@@ -60,6 +60,7 @@ export class Scrubber {
       const checkpoint = {
         startedAtMs: -1,
         completedAtMs: -1,
+        lateMs: 0,
         logKey: null,
         offset: 0,
         damaged: [],
@@ -76,6 +77,7 @@ export class Scrubber {
           saveCheckpoint(this.#context, directory)
         }
         this.#schedule(directory, config.initialDelayMs)
+        if (config.isEnabled) this.#countLateTime(directory)
       })
     }
   }
@@ -105,15 +107,31 @@ export class Scrubber {
     }
   }
 
-  /** A pass is overdue after two intervals: one until it starts, and one for it to complete. */
+  /**
+   * A pass is overdue after two intervals: one until it starts, and one for it to complete. Only
+   * the first may pass while the node is down.
+   */
   warnings(): string[] {
-    const { config, clock, directories } = this.#context
+    const { config, directories } = this.#context
     const ageMaxMs = Math.max(2 * config.intervalMs, overdueMinMs) + config.initialDelayMs
-    return directories.flatMap(({ logs, checkpoint: { completedAtMs, startedAtMs } }) => {
-      const ageMs =
-        clock.wallMs() - ([completedAtMs, startedAtMs].find(atMs => atMs >= 0) ?? this.#createdAtMs)
+    return directories.flatMap(({ logs, checkpoint: { completedAtMs, lateMs } }) => {
+      const ageMs = (completedAtMs < 0 ? 0 : config.intervalMs) + lateMs
       if (!config.isEnabled || logs.failed !== null || ageMs <= ageMaxMs) return []
       return `The scrub of ${logs.directory} is overdue, so corruption can go unnoticed. Run trimaran verify, or raise log.scrub.io.max.bytes.per.second.`
+    })
+  }
+
+  #countLateTime(directory: ScrubbedDirectory): void {
+    const { logs, checkpoint } = directory
+    logs.context.schedule(lateStepMs, () => {
+      const { config, clock, isStopped } = this.#context
+      if (isStopped || logs.failed !== null) return
+      const { completedAtMs } = checkpoint
+      if (completedAtMs < 0 || clock.wallMs() - completedAtMs > config.intervalMs) {
+        checkpoint.lateMs += lateStepMs
+        saveCheckpoint(this.#context, directory)
+      }
+      this.#countLateTime(directory)
     })
   }
 

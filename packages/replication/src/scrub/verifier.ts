@@ -2,7 +2,7 @@ import { ClusterError, Semaphore, sleepFor, waitAtMost } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
 import { errorCodes, type privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { checkSlice } from './check-slice.ts'
-import { saveCheckpoint } from './checkpoint.ts'
+import { recordCompletedPass } from './checkpoint.ts'
 import type { ScrubContext } from './ports.ts'
 import { RangeDigests } from './range-digests.ts'
 
@@ -81,10 +81,7 @@ export class ReplicaVerifier {
   }
 
   #recordPass(): Response {
-    for (const directory of this.#context.directories) {
-      directory.checkpoint.completedAtMs = this.#context.clock.wallMs()
-      saveCheckpoint(this.#context, directory)
-    }
+    for (const directory of this.#context.directories) recordCompletedPass(this.#context, directory)
     return { ...emptyVerifyResponse, state: 'online' }
   }
 
