@@ -18,13 +18,15 @@ async function segmentOnNode(usableBytes = 1024 * MiB) {
   disk.makeDirectory(directory)
   disk.writeFileAtomic(path, content)
   for (const parent of ['', 'logs']) disk.syncDirectory(parent)
-  disk.volume = async () => ({ totalBytes: 4096 * MiB, usableBytes })
+  const volume = { totalBytes: 4096 * MiB, usableBytes }
+  disk.volume = async () => ({ ...volume })
+  const clock = new SimClock()
   const [failures, logged] = [[], []]
   const { guarded, writeBehind, space } = createDiskStack(
     { disk, config: { nodeId: 1, logDirectory: 'logs' } },
     new Settings(new Map([['disk.reserve.bytes', String(64 * MiB)]])),
     {
-      clock: new SimClock(),
+      clock,
       metrics: new MetricsRegistry(),
       emit: () => {},
       failed: error => failures.push(error),
@@ -39,7 +41,7 @@ async function segmentOnNode(usableBytes = 1024 * MiB) {
     await guarded.settled()
   }
   const hasPrefix = sizeBytes => content.subarray(0, sizeBytes).equals(disk.content(path))
-  return { disk, space, failures, logged, truncate, hasPrefix }
+  return { disk, clock, volume, space, failures, logged, truncate, hasPrefix }
 }
 
 test('a copy does not change the free space that the node computes', async () => {
@@ -61,12 +63,55 @@ test.each(['openAsync', 'renameAsync'])(
   'if %s fails, the disk fails and the file is unchanged',
   async call => {
     const { disk, truncate, hasPrefix, failures } = await segmentOnNode()
-    disk[call] = () => Promise.reject(new ClusterError('DISK_FULL', 'no space'))
+    disk[call] = () => Promise.reject(new ClusterError('DISK_FAILED', 'I/O error'))
     await truncate()
-    expect([hasPrefix(content.length), failures]).toMatchObject([true, [{ code: 'DISK_FULL' }]])
+    expect([hasPrefix(content.length), failures]).toMatchObject([true, [{ code: 'DISK_FAILED' }]])
     expect(disk.list(directory)).toEqual(['0.log'])
   },
 )
+
+test.each(['open', 'append', 'sync', 'rename'])(
+  'if the volume is full at the %s of a copy, the truncation waits for space',
+  async step => {
+    const { disk, clock, space, truncate, hasPrefix, failures } = await segmentOnNode()
+    disk.fault = (operation, at) =>
+      operation === step && at.includes('.copy') ? 'DISK_FULL' : null
+    const truncated = truncate()
+    await clock.run(1_100)
+    expect([hasPrefix(content.length), space.state, failures]).toEqual([true, 'exhausted', []])
+    expect(disk.list(directory)).toEqual(['0.log'])
+    disk.fault = () => null
+    await clock.run(1_000)
+    await truncated
+    await space.check()
+    expect([hasPrefix(keptBytes), space.state, failures]).toEqual([true, 'hasRoom', []])
+  },
+)
+
+test('a copy that cannot fit does not fill the volume while it waits', async () => {
+  const { disk, clock, volume, truncate, hasPrefix } = await segmentOnNode(keptBytes - 1)
+  const touched = new Set()
+  disk.fault = (_operation, at) => {
+    touched.add(at)
+    return null
+  }
+  const truncated = truncate()
+  await clock.run(1_000)
+  expect([...touched].join()).not.toContain('.copy')
+  volume.usableBytes = keptBytes
+  await clock.run(1_000)
+  await truncated
+  expect(hasPrefix(keptBytes)).toBe(true)
+})
+
+test('a shutdown does not wait for the space', async () => {
+  const { clock, space, truncate, hasPrefix, failures } = await segmentOnNode(MiB)
+  const truncated = truncate()
+  await clock.run(1_000)
+  space.stop()
+  await truncated
+  expect([hasPrefix(content.length), failures]).toMatchObject([true, [{ code: 'DISK_FULL' }]])
+})
 
 test.each(crashModes)('a crash (%s) at any step leaves the old file or the copy', async mode => {
   let steps = 0

@@ -11,7 +11,7 @@ import { GuardedDisk } from '@trimaran/storage/guarded-disk'
 import { HungDiskDetector, hungTimeoutMs } from '@trimaran/storage/hung-disk-detector'
 import type { PendingCalls } from '@trimaran/storage/pending-calls'
 import type { ClusterNodeOptions, OnlineLogDir } from './node-options.ts'
-import { RetryingDisk } from './retrying-disk.ts'
+import { retryAsync, RetryingDisk } from './retrying-disk.ts'
 
 const missingFileReportIntervalMs = 60_000
 
@@ -76,7 +76,7 @@ export function createDiskStack(
         watch: (watch = new SlowDiskDetector(options)),
         hungDisk,
         alreadyDeleted: missingFileReporter(options),
-        copier: new PrefixCopier(disk),
+        copier: new PrefixCopier(disk, copy => retryAsync(space, copy)),
       }),
   )
   const writeBehind = serving instanceof WriteBehindDisk ? serving : null

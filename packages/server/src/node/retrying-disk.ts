@@ -217,7 +217,8 @@ function retrySync<T>(space: Space, change: () => T): T {
   }
 }
 
-function retryAsync<T>(space: Space, change: () => Promise<T>): Promise<T> {
+/** Runs `change`, and repeats it for as long as it fails because the disk is full. */
+export function retryAsync<T>(space: Space, change: () => Promise<T>): Promise<T> {
   return change().catch((error: unknown) => {
     if (!isDiskFull(error)) throw error
     return retryWhenSpaceAvailable(space, error, change)

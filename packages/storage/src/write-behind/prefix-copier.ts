@@ -5,16 +5,23 @@ import { parentOf } from './path-map.ts'
 
 const chunkBytes = 1024 * 1024
 
+type RetryWhileFull = (attempt: () => Promise<void>) => Promise<void>
+
 /**
  * Truncates a file by replacing it with a copy of its start. Truncating in place could change page
  * cache pages that `sendfile` has queued in a socket, and so corrupt a fetch response.
  */
 export class PrefixCopier {
   readonly #disk: AsyncDisk
+  readonly #retryWhileFull: RetryWhileFull
 
-  /** Writes to `disk` must fail instead of waiting for space, because a partial copy holds some. */
-  constructor(disk: AsyncDisk) {
+  /**
+   * Writes to `disk` must fail instead of waiting for space, because a partial copy holds some.
+   * `retryWhileFull` repeats the entire copy instead.
+   */
+  constructor(disk: AsyncDisk, retryWhileFull: RetryWhileFull = attempt => attempt()) {
     this.#disk = disk
+    this.#retryWhileFull = retryWhileFull
   }
 
   /**
@@ -27,8 +34,27 @@ export class PrefixCopier {
     sizeBytes: number,
     closeSource?: () => void,
   ): Promise<boolean> {
-    const disk = this.#disk
     if ((await source.readAsync(sizeBytes, 1)).length === 0) return false
+    await this.#retryWhileFull(() => this.#copyAndRename(path, source, sizeBytes, closeSource))
+    await this.#disk.syncDirectoryAsync(parentOf(path))
+    return true
+  }
+
+  /** It is safe to repeat this after a failed fsync, because that copy is discarded. */
+  async #copyAndRename(
+    path: string,
+    source: AsyncFile,
+    sizeBytes: number,
+    closeSource?: () => void,
+  ): Promise<void> {
+    const disk = this.#disk
+    // Each attempt at a copy that cannot fit would fill the volume again.
+    const volume = await disk.volume()
+    if (volume !== null && volume.totalBytes > 0 && volume.usableBytes < sizeBytes)
+      throw new ClusterError(
+        'DISK_FULL',
+        `truncating ${path} needs ${sizeBytes} bytes of free space`,
+      )
     // After a crash, log recovery removes files with this suffix.
     const copyPath = `${path}.copy${deletedSuffix}`
     let copy: AsyncFile | null = null
@@ -42,8 +68,6 @@ export class PrefixCopier {
     } finally {
       copy?.close()
     }
-    await disk.syncDirectoryAsync(parentOf(path))
-    return true
   }
 }
 
