@@ -115,7 +115,7 @@ groups:
           description: Run "trimaran tier status" for the cause and the local and remote sizes.
       - alert: TrimaranDiskFillingUp
         expr: max by (job, namespace) (trimaran_health_condition{rule="soonFull"}) == 1
-        for: 5m
+        for: 1m
         labels:
           severity: warning
         annotations:

@@ -120,8 +120,8 @@ export interface LocalFacts extends QuorumFacts {
   'quorum.found': { readonly leader: NodeId }
 
   /**
-   * Free space fell to four or two times the disk reserve. `fullInMs` is extrapolated from the time
-   * that free space took to fall from the previous threshold.
+   * The disk is filling steadily, or free space fell to four or two times the disk reserve.
+   * `fullInMs` is the estimated time until producers are rejected. A later event revises it.
    */
   'disk.low': LogDirFacts & DiskFacts & { readonly fullInMs: number | null }
   /**
@@ -129,7 +129,7 @@ export interface LocalFacts extends QuorumFacts {
    * offset commits.
    */
   'disk.full': LogDirFacts & DiskFacts & { readonly state: 'full' | 'exhausted' }
-  /** Space is available again. Ends `disk.full` or `disk.low`. */
+  /** The disk has space again, or has stopped filling. Ends `disk.full` or `disk.low`. */
   'disk.freed': LogDirFacts & DiskFacts & { readonly was: 'low' | 'full' }
   /** A write operation has been pending for a second. `doing` names the operation. */
   'disk.slow': LogDirFacts & { readonly doing: string; readonly waitMs: number }

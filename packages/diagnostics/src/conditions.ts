@@ -266,7 +266,9 @@ export class Conditions {
       for (const partition of partitionNumbersOf(topic) ?? [noPartition]) {
         const earlier = byPartition.get(partition)
         if (earlier === undefined) count++
-        else earlier.latest = event
+        // A report to the controller must not hide the node's estimate of the time until full.
+        else if (event.kind !== 'disk.reported' || earlier.latest.kind !== 'disk.low')
+          earlier.latest = event
         byPartition.set(partition, earlier ?? condition)
       }
     }

@@ -455,6 +455,15 @@ describe('the verdict', () => {
     expect(evaluateRunningCluster(viewOf({ nowMs: 2 * hour }), events).rule).toBe('well')
   })
 
+  test('a later report to the controller does not hide a disk-full estimate', () => {
+    const emit = journal()
+    const events = [
+      emit(2, hour, 'disk.low', 2, { usableBytes: 4e9, fullInMs: 2 * hour }),
+      emit('m', hour + second, 'disk.reported', 2, { state: 'low', usableBytes: 4e9 }),
+    ]
+    expect(evaluateRunningCluster(viewOf({ nowMs: 2 * hour }), events).rule).toBe('soonFull')
+  })
+
   test('a slow disk does not hide a node that is down', () => {
     const slow = journal()(1, hour, 'disk.slow', 1, { waitMs: 1100 })
     expect(evaluateRunningCluster(viewOf(), [slow]).rule).toBe('slowDisk')
