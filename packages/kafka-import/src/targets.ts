@@ -8,10 +8,11 @@ import { identityFile } from '@trimaran/config/data-directory'
 import { canonicalPath } from '@trimaran/config/log-dirs'
 import { withReadErrors } from '@trimaran/dump/read-only-file'
 import * as names from '@trimaran/log/directory/file-names'
+import { identifyVolume } from '@trimaran/storage/mounts'
 import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-name'
 import { quorumStoreFileNames } from '@trimaran/storage/quorum-store/recovery-files'
 import { measureVolume } from '@trimaran/storage/volume-size'
-import { type ImportIssue, importError } from './issues.ts'
+import { type ImportIssue, importError, importWarning } from './issues.ts'
 import { checkpointFileNames, type PartitionDirectory } from './partition-directories.ts'
 import { listNames, type KafkaNodeFiles, statOf } from './source.ts'
 import { markerFileName, ownDirectoryKey, readMarker } from './unfinished-marker.ts'
@@ -113,6 +114,8 @@ export function findLeftovers(targets: Targets): string[] {
 /** Targets on the same file system share one of these. */
 interface Volume {
   freeBytes: number
+  /** The ZFS pool, if any. */
+  readonly pool: string | null
 }
 
 /** A target log directory, and the partitions that are copied to it. */
@@ -141,10 +144,10 @@ export async function measureVolumes(
   const byDevice = new Map<number, Volume>()
   const volumeOf = async (path: string): Promise<Volume> => {
     const existing = existingAncestor(path)
-    const { dev } = fs.statSync(existing)
+    const { device, pool } = identifyVolume(fs.realpathSync(existing), fs.statSync(existing).dev)
     const { usableBytes } = await measureVolume(existing)
-    const volume = byDevice.get(dev) ?? { freeBytes: usableBytes - headroomBytes }
-    byDevice.set(dev, volume)
+    const volume = byDevice.get(device) ?? { freeBytes: usableBytes - headroomBytes, pool }
+    byDevice.set(device, volume)
     return volume
   }
   for (const path of leftovers) (await volumeOf(path)).freeBytes += sizeOfTree(path)
@@ -180,5 +183,27 @@ export function assignPartitionsToLogDirs(
     const message = `Not enough space in ${paths}. Free another ${formatBytes(-freeBytes, 'prose')}, or use a larger volume.`
     issues.push(importError(message))
   }
+  for (const [pool, sharing] of Map.groupBy(placements, each => volumeOf(each).pool))
+    if (pool !== null) issues.push(...checkPool(pool, Map.groupBy(sharing, volumeOf)))
   return placements
+}
+
+/**
+ * Only warns, because a dataset with a quota reports less than its pool has, and `statfs` does not
+ * show whether it has one.
+ */
+function checkPool(pool: string, datasets: ReadonlyMap<Volume, LogDirAssignment[]>): ImportIssue[] {
+  let neededBytes = 0
+  let poolFreeBytes = 0
+  for (const [{ freeBytes }, placements] of datasets) {
+    const partitions = placements.flatMap(each => each.partitionDirectories)
+    const bytes = partitions.reduce((sum, each) => sum + spaceFor(each), 0)
+    neededBytes += bytes
+    poolFreeBytes = Math.max(poolFreeBytes, freeBytes + bytes)
+  }
+  if (datasets.size < 2 || neededBytes <= poolFreeBytes) return []
+  const message =
+    `Several log directories share the ZFS pool ${pool}, and need ` +
+    `${formatBytes(neededBytes, 'prose')} together. Check with zfs list that it has that space.`
+  return [importWarning(message)]
 }

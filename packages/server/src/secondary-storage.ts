@@ -1,5 +1,5 @@
 /** Identifies, locks and opens the log directories after the first. */
-import { existsSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError, type LogEvent, type Random, type Uuid } from '@trimaran/common'
 import {
@@ -21,6 +21,7 @@ import { BallastFile } from '@trimaran/storage/ballast-file'
 import type { BlockingFs } from '@trimaran/storage/blocking-fs'
 import { diskError, isOutOfSpace } from '@trimaran/storage/disk-errors'
 import { hasFreeSpace } from '@trimaran/storage/free-space-probe'
+import { identifyVolume } from '@trimaran/storage/mounts'
 import type { NodeDisk } from '@trimaran/storage/node-disk'
 import { TimedFs } from '@trimaran/storage/timed-fs'
 import { removePathSync } from '@trimaran/runtime/platform/busy-files'
@@ -200,7 +201,8 @@ async function open(
   try {
     while (!(await timed.race(() => hasFreeSpace(path)))) if (!ballast.release()) break
     await timed.race(() => options.lock(path))
-    const { dev } = calls.statSync(path)
+    const volume = identifyVolume(calls.realpathSync(path), calls.statSync(path).dev)
+    const first = identifyVolume(realpathSync(primaryPath), statSync(primaryPath).dev)
     const disk = options.createDisk(path, calls)
     // A new id would erase the evidence by which the node rejects an outdated copy.
     const replacedIds = options.replacedIds.filter(
@@ -220,7 +222,8 @@ async function open(
       disk,
       ballast,
       probePath: join(path, identityFile),
-      device: dev === statSync(primaryPath).dev ? 'primary' : dev,
+      device: volume.device === first.device ? 'primary' : volume.device,
+      pool: volume.pool !== null && volume.pool === first.pool ? '' : volume.pool,
       endStartup: () => {
         const error = timed.disable()
         return error && diskError('open', path, error)

@@ -30,8 +30,8 @@ export async function measureVolume(path: string): Promise<VolumeSize> {
 
 /**
  * For Node versions without `frsize`. The value cannot be guessed, because ZFS, NFS and CephFS do
- * count in large blocks. If `stat` is unavailable, `bsize` is the safer error: it never makes a node
- * reject writes that would fit.
+ * count in large blocks. If `stat` is unavailable, `bsize` is the safer error: it never makes a
+ * node reject writes that would fit.
  */
 async function findBlockSize(path: string, bsize: number): Promise<number> {
   if (process.platform !== 'linux' || bsize <= usualBlockBytes) return bsize

@@ -4,6 +4,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { CliError } from '@trimaran/common/tool'
 import { sampleFiles } from '@trimaran/kafka-scripts/samples'
+import { readMounts } from '@trimaran/storage/mounts'
 
 export interface ConfigLocation {
   readonly file: string
@@ -91,16 +92,7 @@ interface DataDirectoryOptions {
 
 const holdsData = (directory: string): boolean => existsSync(join(directory, 'meta.properties'))
 
-/**
- * Returns this process's mount points: the fifth field of each line, with octal escapes decoded.
- */
-export function readMountPoints(list = '/proc/self/mountinfo'): ReadonlySet<string> {
-  const lines = readFileSync(list, 'utf8').split('\n')
-  return new Set(
-    lines.map(line =>
-      (line.split(' ')[4] ?? '').replaceAll(/\\([0-7]{3})/g, (_all, octal: string) =>
-        String.fromCharCode(Number.parseInt(octal, 8)),
-      ),
-    ),
-  )
+/** Returns this process's mount points. */
+export function readMountPoints(list?: string): ReadonlySet<string> {
+  return new Set(readMounts(list).map(({ mountPoint }) => mountPoint))
 }

@@ -31,12 +31,18 @@ export interface LogDirStatus {
   readonly incomingBytesRemaining: number
 }
 
+/** The same device means the same file system, and the same ZFS pool the same free space. */
+export interface VolumeRef {
+  readonly device: number | string
+  readonly pool: string | null
+}
+
 interface Options {
   readonly nodeId: NodeId
   readonly logDirs: LogDirs
   readonly diskOf: (path: string) => DiskStack
-  /** By path. Directories on one volume have the same value. */
-  readonly devices: ReadonlyMap<string, number | string>
+  /** By path. */
+  readonly volumes: ReadonlyMap<string, VolumeRef>
   readonly image: () => Image
   readonly emit: EmitEvent
 }
@@ -45,6 +51,16 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a +
 
 const bytesRemaining = (moves: ReturnType<LogDirs['moves']['progress']>): number =>
   sum(moves.map(({ log, copiedBytes }) => Math.max(0, log.sizeBytes - copiedBytes)))
+
+/** Each dataset reports its own usage plus the pool's free space, or less if it has a quota. */
+function sizesOfPool(datasets: readonly DiskSpace['sizes'][]): DiskSpace['sizes'] {
+  const usableBytes = Math.max(...datasets.map(each => each.usableBytes))
+  return {
+    totalBytes: usableBytes + sum(datasets.map(each => each.totalBytes - each.usableBytes)),
+    usableBytes,
+    reserveBytes: Math.max(...datasets.map(each => each.reserveBytes)),
+  }
+}
 
 const unknownSizes = { totalBytes: -1, usableBytes: -1, reserveBytes: -1 }
 
@@ -92,15 +108,19 @@ export class LogDirMonitor {
   }
 
   get sizes(): DiskSpace['sizes'] {
-    const { logDirs, diskOf, devices } = this.#options
-    const byVolume = new Map<string, DiskSpace['sizes']>()
+    const { logDirs, diskOf, volumes } = this.#options
+    const byVolume = new Map<string, DiskSpace['sizes'] & { readonly pool: string }>()
     for (const { path, failure } of logDirs.dirs) {
       const { sizes } = diskOf(path).space
-      // Directories with their own quotas share a device, but report different sizes.
-      if (failure === null && sizes.totalBytes >= 0)
-        byVolume.set(`${devices.get(path)} ${sizes.totalBytes}`, sizes)
+      if (failure !== null || sizes.totalBytes < 0) continue
+      const { device, pool } = volumes.get(path) ?? { device: path, pool: null }
+      // Directories with their own quotas share a device, but report different sizes. The size of a
+      // ZFS dataset changes between two checks.
+      const key = pool === null ? `${device} ${sizes.totalBytes}` : `${device}`
+      byVolume.set(key, { ...sizes, pool: pool === null ? key : `pool ${pool}` })
     }
-    const measured = [...byVolume.values()]
+    const byPool = Map.groupBy(byVolume.values(), ({ pool }) => pool)
+    const measured = Array.from(byPool.values(), sizesOfPool)
     if (measured.length === 0) return unknownSizes
     // Elastic file systems report 8 EiB each, and the sum would overflow an int64.
     const total = (key: keyof typeof unknownSizes): number =>

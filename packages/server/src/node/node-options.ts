@@ -69,6 +69,8 @@ export interface OnlineLogDir {
   readonly probePath?: string
   /** Identifies the volume, which may be that of the first directory. */
   readonly device?: number | 'primary'
+  /** The ZFS pool, whose datasets share free space. An empty string is the first directory's. */
+  readonly pool?: string | null
   /** Ends the timeout of the disk's synchronous calls. Returns the error if one has timed out. */
   readonly endStartup?: () => ClusterError | null
 }

@@ -3,7 +3,7 @@ import type { LogDirectoryOptions } from '@trimaran/log'
 import { LogDirs } from '@trimaran/log/log-dirs'
 import { type Image, isLogDirCordoned, supportsMultipleLogDirs } from '@trimaran/metadata'
 import type { DiskStack } from './disk-stack.ts'
-import { LogDirMonitor } from './log-dir-monitor.ts'
+import { LogDirMonitor, type VolumeRef } from './log-dir-monitor.ts'
 import type { NodeDisks } from './node-disks.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
 
@@ -54,10 +54,13 @@ export function openLogDirs(
     if (disk !== undefined) disk.onFailure = error => dir.fail(error)
     onFailure(dir)
   }
-  const devices = new Map<string, number | string>([[config.logDirectory, 'primary']])
+  const sharesPool = secondaryLogDirs.some(each => 'pool' in each && each.pool === '')
+  const volumes = new Map<string, VolumeRef>([
+    [config.logDirectory, { device: 'primary', pool: sharesPool ? '' : null }],
+  ])
   for (const each of secondaryLogDirs) {
     if ('failure' in each) continue
-    devices.set(each.path, each.device ?? each.path)
+    volumes.set(each.path, { device: each.device ?? each.path, pool: each.pool ?? null })
     // Recovery tolerates some read errors, so it may have completed despite a timeout.
     const timeout = each.endStartup?.()
     if (timeout) disks.secondaries.get(each.path)?.fail(timeout)
@@ -67,7 +70,7 @@ export function openLogDirs(
     nodeId: config.nodeId,
     logDirs,
     diskOf,
-    devices,
+    volumes,
     image,
     emit,
   })

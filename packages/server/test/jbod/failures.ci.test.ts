@@ -300,6 +300,19 @@ test('directories on one volume count its space once', async () => {
   }
 })
 
+test('datasets of one ZFS pool count its free space once', async () => {
+  const nodes = await TwoDisks.start(1)
+  nodes.disk(1).volume = async () => ({ totalBytes: 11e9, usableBytes: 10e9 })
+  nodes.second(1).volume = async () => ({ totalBytes: 13e9, usableBytes: 10e9 })
+  await nodes.stop(1)
+  Object.assign(nodes.machine(1).second, { device: 7, pool: '' })
+  await nodes.boot(1)
+  await nodes.run(5_000)
+  const { totalBytes, usableBytes } = nodes.node(1).statusSources().logDirs.sizes
+  expect(totalBytes).toBe(14e9)
+  expect(usableBytes / 1e9).toBeCloseTo(10)
+})
+
 test('the long removal of a moved log is not reported as a slow disk', async () => {
   const nodes = await TwoDisks.start(1)
   nodes.second(1).removeDirectory = () => new Promise(resolve => nodes.clock.after(5_000, resolve))
