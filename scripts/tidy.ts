@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, readdirSync } from 'node:fs'
 import { basename, dirname, join, posix } from 'node:path'
 import { mayImport } from './layers.ts'
+import { checkBufferOwnership } from './tidy-buffers.ts'
 import { checkLinks } from './tidy-links.ts'
 import { checkComments, checkReferences, checkWidth, type TidyFile } from './tidy-prose.ts'
 import { checkIsSource } from './tidy-sources.ts'
@@ -147,6 +148,7 @@ export function tidyProblems(root: string): string[] {
   return [
     ...files.flatMap(checkIsSource),
     ...files.flatMap(checkFile),
+    ...files.flatMap(checkBufferOwnership),
     ...checkReferences(files.map(file => (hasProse(file.path) ? file : { ...file, text: '' }))),
     ...checkLinks(files),
     ...checkPackages(root),

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream'
-import type { HostPort } from '@trimaran/common'
+import { type HostPort, markOwned } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { ConnectionError, NotServingError, ClosedOnConnectError } from './errors.ts'
 import { Handshake, type Versions } from './handshake.ts'
@@ -116,8 +116,11 @@ export class Channel {
     const socket = await (dial?.({ host, port }) ??
       openSocket(this.#options, security?.tls, timeoutMs, onread))
     this.#socket = socket
+    // A socket allocates a buffer for each read, while a custom transport may keep using its own.
     if (onread === undefined)
-      socket.on('data', (bytes: Buffer) => this.#receive(bytes, bytes.length))
+      socket.on('data', (bytes: Buffer) =>
+        this.#receive(dial === undefined ? markOwned(bytes) : bytes, bytes.length),
+      )
     socket.on('error', error =>
       this.#fail(
         toTlsAlertError(this.#address, error) ??

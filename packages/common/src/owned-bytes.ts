@@ -1,28 +1,75 @@
 /**
+ * The only module that frees a buffer early or transfers it to another thread. Both detach the
+ * buffer, which empties every view of it, so both require a mark of ownership. The mark records
+ * what the code that allocated or received the buffer knows: sizes cannot show that nothing else
+ * refers to it. `scripts/tidy-buffers.ts` rejects every other way to detach one.
+ *
  * Network buffers are allocated outside the V8 heap and normally freed only by garbage collection.
  * At full load, they alone would trigger ten collections per second. If a buffer has a single owner
  * at a time, the last owner frees it explicitly, so that its memory is reused. A buffer that is
  * never freed is collected as usual.
  */
+import { assert } from './assert.ts'
+
 const ownedBuffers = new WeakSet<ArrayBufferLike>()
 
 /** Freeing smaller buffers costs more than it saves. */
 const ownedBytesMin = 4 * 1024
-/**
- * The most bytes by which a buffer may be larger than the view that is marked as owned, to allow
- * for a frame header. A larger buffer is one of Node's shared pools, and must not be freed.
- */
-const framingBytesMax = 64
 
 /**
- * Marks the dedicated buffer behind `bytes` as having a single owner: first the caller, then
- * whoever receives the bytes. Returns `bytes`.
+ * Marks the buffer behind `bytes` as having a single owner: first the caller, then whoever receives
+ * the bytes. The caller must own `bytes` and the `headerBytes` that precede them. If the buffer
+ * holds anything else, as Node's pools do, it is not marked. Returns `bytes`.
  */
-export function markOwned<T extends Uint8Array>(bytes: T): T {
+export function markOwned<T extends Uint8Array>(bytes: T, headerBytes = 0): T {
   const { buffer } = bytes
-  if (bytes.length >= ownedBytesMin && buffer.byteLength - bytes.length <= framingBytesMax)
+  if (bytes.length >= ownedBytesMin && buffer.byteLength - bytes.length <= headerBytes)
     ownedBuffers.add(buffer)
   return bytes
+}
+
+/**
+ * Marks the whole buffer behind `bytes` as owned, whatever its size. The caller must have allocated
+ * it, or received it from another thread. Returns `bytes`.
+ */
+export function markTransferable<T extends Uint8Array>(bytes: T): T {
+  // An empty buffer may be a shared constant, and there is nothing to gain from detaching it.
+  if (bytes.buffer.byteLength > 0) ownedBuffers.add(bytes.buffer)
+  return bytes
+}
+
+/** Returns a copy that `transferList` accepts. */
+export const transferableCopy = (bytes: Uint8Array): Uint8Array<ArrayBuffer> =>
+  markTransferable(new Uint8Array(bytes))
+
+/** Leaves the buffer to the garbage collector, because its views now have different owners. */
+export function disown({ buffer }: Uint8Array): void {
+  ownedBuffers.delete(buffer)
+}
+
+/** A `MessagePort`, which this package cannot name. */
+interface Port {
+  readonly postMessage: unknown
+}
+
+/**
+ * Returns the transfer list for a message, and ends this thread's ownership of the buffers. Each
+ * must be marked as owned and have no readers. Empty buffers are left out, and so are cloned.
+ */
+export function transferList(...bytes: readonly Uint8Array[]): ArrayBuffer[]
+export function transferList<P extends Port>(...ports: readonly P[]): P[]
+export function transferList(...items: readonly (Uint8Array | Port)[]): (ArrayBuffer | Port)[] {
+  return items.flatMap<ArrayBuffer | Port>(item => {
+    if (!ArrayBuffer.isView(item)) {
+      assert('postMessage' in item, 'only bytes and message ports can be transferred')
+      return [item]
+    }
+    const { buffer } = item
+    if (buffer.byteLength === 0) return []
+    assert(!referenceCounts.has(buffer), 'cannot transfer a buffer that is still being read')
+    assert(ownedBuffers.delete(buffer), 'cannot transfer a buffer that is not marked as owned')
+    return [buffer as ArrayBuffer]
+  })
 }
 
 /** Returns whether `freeBuffer` would free anything. */

@@ -1,11 +1,16 @@
 import { expect, test } from 'vitest'
 import {
+  emptyBytes,
   freeBuffer,
   isOwned,
   lendView,
   releaseBuffer,
   markOwned,
   markShared,
+  markTransferable,
+  retainBuffer,
+  transferableCopy,
+  transferList,
 } from '../src/index.ts'
 
 test('a buffer that was passed on is freed once, through any view on it', () => {
@@ -30,8 +35,9 @@ test('a buffer is not freed if it was never passed on, is part of a pool, or is 
   }
 })
 
-test('five bytes of framing around a message belong to it', () => {
-  const message = markOwned(new Uint8Array(50_005).subarray(5))
+test('bytes before a message belong to it only if the caller declares them as its header', () => {
+  expect(isOwned(markOwned(new Uint8Array(50_005).subarray(5)))).toBe(false)
+  const message = markOwned(new Uint8Array(50_005).subarray(5), 5)
   freeBuffer(message)
   expect(message.length).toBe(0)
 })
@@ -49,4 +55,34 @@ test('a shared buffer is freed when its owner and all its readers are done, in a
     if (!isOwnerFirst) releaseBuffer(block)
     expect(block.length).toBe(0)
   }
+})
+
+const send = (bytes: Uint8Array) => structuredClone(bytes, { transfer: transferList(bytes) })
+
+test('only a marked buffer is transferred, and only once', () => {
+  const shared = Uint8Array.of(1, 2, 3)
+  expect(() => send(shared)).toThrow('not marked as owned')
+  expect(() => transferList(shared.buffer)).toThrow('only bytes and message ports')
+  const copy = transferableCopy(shared)
+  expect([...send(copy)]).toEqual([1, 2, 3])
+  expect([shared.length, copy.length]).toEqual([3, 0])
+  const listed = transferableCopy(shared)
+  transferList(listed)
+  expect(() => transferList(listed)).toThrow('not marked as owned')
+})
+
+test('a buffer with a reader is not transferred', () => {
+  const bytes = markOwned(new Uint8Array(10_000))
+  retainBuffer(bytes)
+  expect(() => send(bytes)).toThrow('still being read')
+  releaseBuffer(bytes)
+  expect(send(bytes).length).toBe(10_000)
+})
+
+test('the shared empty buffer is never detached, even if it is marked by mistake', () => {
+  for (const mark of [markOwned, markShared, markTransferable]) {
+    expect(send(mark(emptyBytes)).length).toBe(0)
+    freeBuffer(mark(emptyBytes))
+  }
+  expect(emptyBytes.buffer.detached).toBe(false)
 })

@@ -14,6 +14,7 @@ import {
   isBytes,
   isOwned,
   type LogEvent,
+  markOwned,
   type OpenRegion,
   type Principal,
   readRegions,
@@ -211,7 +212,7 @@ export class KafkaConnection {
     }
     this.#backpressure.onBytesReceived(chunk.length)
     if (isBorrowed) this.#frames.addBorrowed(chunk)
-    else this.#frames.add(chunk)
+    else this.#frames.add(markOwned(chunk))
     this.#processFrames()
   }
 

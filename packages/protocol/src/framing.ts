@@ -1,4 +1,4 @@
-import { markOwned } from '@trimaran/common'
+import { disown, freeBuffer, markOwned } from '@trimaran/common'
 
 const sizeBytes = 4
 /** Maximum response size. A fetch requests at most 50 MiB, and may get one additional batch. */
@@ -60,10 +60,13 @@ export class FrameReader {
     return this.#bufferedBytes
   }
 
-  /** Takes ownership of the chunk: its memory is freed once it has been copied into a frame. */
+  /**
+   * The chunk must not be modified afterwards. If it is marked as owned, it is freed once it has
+   * been copied into a frame.
+   */
   add(chunk: Buffer): void {
     const rest = this.#fillFrame(chunk)
-    if (rest === null) release(chunk)
+    if (rest === null) freeBuffer(chunk)
     else this.#chunks.push(rest)
   }
 
@@ -77,7 +80,7 @@ export class FrameReader {
     // A slice of Node's buffer pool would retain more memory than the caller accounts for.
     const chunk = Buffer.allocUnsafeSlow(rest.length)
     chunk.set(rest)
-    this.#chunks.push(chunk)
+    this.#chunks.push(markOwned(chunk))
   }
 
   /** Returns the missing part of a preallocated frame, or null if there is none. */
@@ -115,7 +118,7 @@ export class FrameReader {
     let position = 0
     for (const chunk of this.#chunks.splice(0)) {
       position += chunk.copy(this.#frame, position)
-      release(chunk)
+      freeBuffer(chunk)
     }
     return startsFrame ? input.subarray(sizeBytes) : input
   }
@@ -151,6 +154,8 @@ export class FrameReader {
       return markOwned(preallocated)
     }
     const first = this.#chunks[0] as Buffer
+    // The result is a view of the chunk, so neither it nor the rest may be freed.
+    if (first.length >= count) disown(first)
     if (first.length > count) {
       this.#chunks[0] = first.subarray(count)
       return first.subarray(0, count)
@@ -176,7 +181,7 @@ export class FrameReader {
     }
     const consumed = this.#chunks.splice(0, used)
     const frame = Buffer.concat(parts, count)
-    for (const chunk of consumed) release(chunk)
+    for (const chunk of consumed) freeBuffer(chunk)
     return markOwned(frame)
   }
 
@@ -186,15 +191,6 @@ export class FrameReader {
     if (size <= 0) return `a request of ${size} bytes`
     return `a request of ${size} bytes; ${this.#limitKey} is ${this.#frameBytesMax}`
   }
-}
-
-/**
- * Frees a copied chunk's memory immediately, so that it can be reused without waiting for garbage
- * collection. A chunk that shares its buffer with frames is not freed.
- */
-function release(chunk: Buffer): void {
-  const { buffer } = chunk
-  if (buffer instanceof ArrayBuffer && chunk.length === buffer.byteLength) buffer.transfer(0)
 }
 
 const httpMethods = new Set([

@@ -1,3 +1,4 @@
+import { emptyBytes, freeBuffer, markTransferable } from '@trimaran/common'
 import { expect, test } from 'vitest'
 import { FrameReader, FramingError } from '../src/framing.ts'
 
@@ -10,7 +11,9 @@ const frameOf = (content: string): Buffer => {
 /** Chunks as a socket gives them: each has all of its memory for itself. */
 const chunksOf = (bytes: Buffer, ...ends: number[]): Buffer[] =>
   [0, ...ends].map((start, at) =>
-    Buffer.from(Uint8Array.from(bytes.subarray(start, ends[at] ?? bytes.length)).buffer),
+    markTransferable(
+      Buffer.from(Uint8Array.from(bytes.subarray(start, ends[at] ?? bytes.length)).buffer),
+    ),
   )
 
 const textOf = (frame: Uint8Array | null): string | null =>
@@ -44,6 +47,25 @@ test('the memory of a chunk is freed as soon as it is copied into a frame', () =
   expect(begin.buffer.byteLength).toBe(20)
   expect(end.buffer.byteLength).toBe(stream.length - 60)
   expect(frames.map(textOf)).toEqual(['first', 'x'.repeat(90), 'last'])
+})
+
+test('chunks that are not marked as owned are never freed, even if they fill their buffers', () => {
+  const stream = frameOf('x'.repeat(20_000))
+  const chunks = [stream.subarray(0, 10_000), stream.subarray(10_000)].map(part =>
+    Buffer.from(Uint8Array.from(part).buffer),
+  )
+  const reader = new FrameReader()
+  for (const chunk of [chunks[0], Buffer.from(emptyBytes.buffer), chunks[1]]) reader.add(chunk)
+  expect(textOf(reader.next())).toBe('x'.repeat(20_000))
+  expect(chunks.map(({ length }) => length)).toEqual([10_000, 10_004])
+  expect(emptyBytes.buffer.detached).toBe(false)
+})
+
+test('freeing a frame does not free the other frames of its chunk', () => {
+  const reader = new FrameReader()
+  reader.add(chunksOf(Buffer.concat([frameOf('x'.repeat(9000)), frameOf('next')]))[0])
+  freeBuffer(reader.next())
+  expect(textOf(reader.next())).toBe('next')
 })
 
 test('memory that a chunk shares with others is left alone', () => {

@@ -5,6 +5,7 @@
  */
 import * as fs from 'node:fs'
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads'
+import { transferList } from '@trimaran/common'
 import type { BlockingFs } from './blocking-fs.ts'
 
 /** A thread starts in about 30 ms. The rest is a margin for an overloaded machine. */
@@ -13,17 +14,16 @@ const threadStartTimeoutMs = 10_000
 const threadLifetimeMs = 2_000
 /** The timeout counts whole waits of this length, so that a process pause is not disk time. */
 const waitSliceMs = 100
+/** Reads go through shared memory of this size, so that they leave no garbage in either thread. */
+const readBufferBytes = 1024 * 1024
 
 const [idle, busy] = [0, 1]
 
 /** Inline, because loading a module file can need the main thread, which is blocked. */
 const workerSource = `
 const fs = require('node:fs')
-const { receiveMessageOnPort, workerData: { port, state } } = require('node:worker_threads')
-function read(fd, length, position) {
-  const bytes = Buffer.allocUnsafeSlow(length)
-  return bytes.subarray(0, fs.readSync(fd, bytes, 0, length, position))
-}
+const { receiveMessageOnPort, workerData: { port, state, readBuffer } } = require('node:worker_threads')
+const read = (fd, length, position) => fs.readSync(fd, readBuffer, 0, length, position)
 function watch(sliceCount, message) {
   while (Atomics.load(state, 1) === ${busy})
     if (Atomics.wait(state, 1, ${busy}, ${waitSliceMs}) === 'timed-out' && --sliceCount <= 0)
@@ -38,7 +38,7 @@ for (;;) {
     let value = ({ read, watch }[name] ?? fs[name])(...args)
     const isBytes = value instanceof Uint8Array
     if (isBytes && value.length < value.buffer.byteLength) value = new Uint8Array(value)
-    port.postMessage({ value }, name === 'read' ? [value.buffer] : [])
+    port.postMessage({ value })
   } catch (error) {
     port.postMessage({ error: { ...error, message: error.message } })
   }
@@ -60,6 +60,7 @@ interface Reply {
 }
 
 class FsThread {
+  readonly readBuffer = new Uint8Array(new SharedArrayBuffer(readBufferBytes))
   /** The states of the worker, and of a call that it watches. */
   readonly #state = new Int32Array(new SharedArrayBuffer(8)).fill(busy)
   readonly #channel = new MessageChannel()
@@ -72,8 +73,8 @@ class FsThread {
       name: 'startup I/O',
       execArgv: [],
       env: {},
-      workerData: { port, state: this.#state },
-      transferList: [port],
+      workerData: { port, state: this.#state, readBuffer: this.readBuffer },
+      transferList: transferList(port),
       // The main thread keeps using the descriptors after the worker has exited.
       trackUnmanagedFds: false,
     })
@@ -211,17 +212,25 @@ export class TimedFs {
         this.#timeoutMs,
         `${this.#timeoutMessage}; repair the volume, or remove it from log.dirs\n`,
       )
-    if (name === 'readSync') {
-      const [fd, into, offset, length, position] = args as Parameters<BlockingFs['readSync']>
-      const bytes = this.#send(thread, 'read', [fd, length, position]) as Uint8Array
-      into.set(bytes, offset)
-      return bytes.length
-    }
+    if (name === 'readSync') return this.#read(thread, args as Parameters<BlockingFs['readSync']>)
     const value = this.#send(thread, name, args)
     // A Buffer arrives from another thread as a plain Uint8Array.
     return ArrayBuffer.isView(value)
       ? Buffer.from(value.buffer, value.byteOffset, value.byteLength)
       : value
+  }
+
+  #read(thread: FsThread, args: Parameters<BlockingFs['readSync']>): number {
+    const [fd, into, offset, length, position] = args
+    let readBytes = 0
+    while (readBytes < length) {
+      const wantedBytes = Math.min(length - readBytes, readBufferBytes)
+      const count = this.#send(thread, 'read', [fd, wantedBytes, position + readBytes]) as number
+      into.set(thread.readBuffer.subarray(0, count), offset + readBytes)
+      readBytes += count
+      if (count < wantedBytes) break
+    }
+    return readBytes
   }
 
   #send(thread: FsThread, name: string, args: readonly unknown[]): unknown {

@@ -1,5 +1,5 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads'
-import { ClusterError, siblingModuleUrl } from '@trimaran/common'
+import { ClusterError, siblingModuleUrl, transferList } from '@trimaran/common'
 import {
   type HostResponse,
   serializeMessage,
@@ -46,7 +46,7 @@ export class HostConnection {
     const thread = new Worker(new URL(siblingModuleUrl(import.meta, 'host-thread')), {
       workerData: data,
       execArgv: [],
-      transferList: [port2],
+      transferList: transferList(port2),
     })
     thread.unref()
     this.#port = port1

@@ -1,11 +1,15 @@
 import type { Readable } from 'node:stream'
 import { finished } from 'node:stream/promises'
+import { freeBuffer, markOwned, markTransferable } from '@trimaran/common/owned-bytes'
 import type { Payload } from './s3-messages.ts'
 
 const mebibyte = 1024 * 1024
 /** Twice the default chunk size. Larger objects are not worth holding twice. */
 const reusedBytesMax = 8 * mebibyte
 const idleMs = 1000
+
+const allocate = (sizeBytes: number): Buffer<ArrayBuffer> =>
+  markTransferable(Buffer.allocUnsafeSlow(sizeBytes))
 
 /**
  * Receives response bodies. V8 runs a full collection whenever a thread's buffers have grown by a
@@ -30,7 +34,7 @@ export class DownloadBuffers {
   async receive(body: Readable, sizeBytes: number): Promise<Payload | null> {
     const reused =
       sizeBytes >= mebibyte && sizeBytes <= reusedBytesMax ? this.#take(sizeBytes) : null
-    if (reused === null) return readInto(Buffer.allocUnsafeSlow(sizeBytes), body, sizeBytes)
+    if (reused === null) return readInto(allocate(sizeBytes), body, sizeBytes)
     let received = null
     try {
       received = await readInto(reused, body, sizeBytes)
@@ -41,7 +45,7 @@ export class DownloadBuffers {
     if (received === null) return null
     this.#freeBuffers.push(reused)
     this.#release.refresh()
-    const bytes = Buffer.allocUnsafeSlow(sizeBytes)
+    const bytes = allocate(sizeBytes)
     reused.copy(bytes)
     return bytes
   }
@@ -54,14 +58,14 @@ export class DownloadBuffers {
     // Chunks differ slightly in size, so rounding up lets the next one fit.
     const roundedBytes = Math.ceil(sizeBytes / mebibyte) * mebibyte
     if (this.#totalBytes + roundedBytes > this.#totalBytesMax) return null
-    const buffer = Buffer.allocUnsafeSlow(roundedBytes)
+    const buffer = allocate(roundedBytes)
     this.#totalBytes += roundedBytes
     return buffer
   }
 
-  #discard({ buffer }: Buffer<ArrayBuffer>): void {
-    this.#totalBytes -= buffer.byteLength
-    buffer.transfer(0)
+  #discard(buffer: Buffer<ArrayBuffer>): void {
+    this.#totalBytes -= buffer.length
+    freeBuffer(buffer)
   }
 }
 
@@ -74,7 +78,7 @@ async function readInto(
   body.on('data', (piece: Buffer<ArrayBuffer>) => {
     receivedBytes += piece.copy(target, receivedBytes)
     // The HTTP parser gives each piece its own buffer. Freeing it now saves garbage collections.
-    if (piece.length === piece.buffer.byteLength) piece.buffer.transfer(0)
+    freeBuffer(markOwned(piece))
   })
   await finished(body)
   return receivedBytes === sizeBytes ? target : null

@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads'
-import { siblingModuleUrl } from '@trimaran/common'
+import { markTransferable, siblingModuleUrl, transferableCopy } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import type {
   ListOptions,
@@ -80,7 +80,7 @@ export class S3Store implements ObjectStore {
     return this.#call('PUT', key, () => ({
       kind: 'putIf',
       key,
-      bytes: new Uint8Array(bytes),
+      bytes: transferableCopy(bytes),
       version,
     }))
   }
@@ -140,8 +140,8 @@ export class S3Store implements ObjectStore {
           progressId,
           attemptTimeoutMs: limits.attemptTimeoutMs,
         }
-        const transfer = 'bytes' in call ? [call.bytes.buffer] : []
-        const outcome = await this.#worker.call(call, { transfer, signal })
+        const transferred = 'bytes' in call ? [call.bytes] : []
+        const outcome = await this.#worker.call(call, { transferred, signal })
         if ('result' in outcome) onProgress()
         return outcome
       } catch (err) {
@@ -155,7 +155,7 @@ export class S3Store implements ObjectStore {
 
   #concatenate(parts: readonly Uint8Array[]): Payload {
     const sizeBytes = totalBytes(parts)
-    const bytes = new Uint8Array(this.#takeBuffer(sizeBytes), 0, sizeBytes)
+    const bytes = markTransferable(new Uint8Array(this.#takeBuffer(sizeBytes), 0, sizeBytes))
     let index = 0
     for (const part of parts) {
       bytes.set(part, index)

@@ -1,6 +1,7 @@
 /** The thread of `S3Store`. It imports no broker code, which would be loaded a second time. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parentPort, workerData } from 'node:worker_threads'
+import { markTransferable, transferList } from '@trimaran/common/owned-bytes'
 import type { S3StoreConfig } from '@trimaran/config/object-store-config'
 import { S3Bucket } from './s3-bucket.ts'
 import { classifyFailure, S3Failure } from './s3-failures.ts'
@@ -72,12 +73,14 @@ async function executeWithRetries(call: S3Request, signal: AbortSignal): Promise
 async function serve(id: number, call: S3Request): Promise<void> {
   const controller = new AbortController()
   running.set(id, controller)
+  // A PUT returns its buffer to the main thread for reuse.
+  if (call.kind === 'put') markTransferable(call.bytes)
   try {
     const result = await executeWithRetries(call, controller.signal)
     const hasBytes = typeof result === 'object' && result !== null && 'bytes' in result
     parentPort?.postMessage(
       { kind: 'result', id, result: { result } } satisfies FromWorker,
-      hasBytes ? [result.bytes.buffer] : [],
+      transferList(...(hasBytes ? [result.bytes] : [])),
     )
   } catch (error) {
     const { reason, message } = classifyFailure(error, config)

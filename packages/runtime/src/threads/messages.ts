@@ -3,7 +3,7 @@
  * buffer.
  */
 import type { MessagePort } from 'node:worker_threads'
-import { type JobPayload, totalLength } from '@trimaran/common'
+import { type JobPayload, markTransferable, totalLength, transferList } from '@trimaran/common'
 
 export interface Message<T> {
   readonly payloads: readonly { readonly data: T; readonly sizes: readonly number[] }[]
@@ -45,7 +45,7 @@ export function postPayloads<T>(
     payloads: payloads.map(({ data, bytes }) => ({ data, sizes: bytes.map(part => part.length) })),
     buffer: joined.buffer,
   }
-  port.postMessage(message, [joined.buffer])
+  port.postMessage(message, transferList(markTransferable(joined)))
 }
 
 export function unpackPayloads<T>({ payloads, buffer }: Message<T>): JobPayload<T>[] {

@@ -1,5 +1,5 @@
 import { parentPort } from 'node:worker_threads'
-import type { Job, JobPayload } from '@trimaran/common'
+import { freeBuffer, type Job, type JobPayload, markOwned } from '@trimaran/common'
 import {
   type Message,
   type JobRequest,
@@ -30,8 +30,8 @@ export function serveJobs(jobs: readonly Job<unknown, unknown>[]): void {
   }
   port.on('message', (message: Message<JobRequest>) => {
     postPayloads(port, unpackPayloads(message).map(run))
-    // Detaching frees the memory for the next message without waiting for a GC.
-    message.buffer.transfer(0)
+    // The next message can then reuse the memory without waiting for a GC.
+    freeBuffer(markOwned(new Uint8Array(message.buffer)))
   })
   port.postMessage(readyMessage)
 }

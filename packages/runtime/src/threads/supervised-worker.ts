@@ -1,5 +1,6 @@
 /** Starts a worker thread on demand, and replaces it if it crashes or stops responding. */
-import type { Transferable, Worker } from 'node:worker_threads'
+import type { Worker } from 'node:worker_threads'
+import { transferList } from '@trimaran/common'
 
 const pingIntervalMs = 2000
 /**
@@ -33,7 +34,8 @@ interface SupervisorOptions<Message, Result> {
 }
 
 interface CallOptions {
-  readonly transfer?: readonly Transferable[]
+  /** Bytes of the call that are transferred instead of copied. They must be marked as owned. */
+  readonly transferred?: readonly Uint8Array[]
   /** Sends `{ kind: 'cancel', id }`. The worker must still reply. */
   readonly signal?: AbortSignal
 }
@@ -71,11 +73,11 @@ export class SupervisedWorker<Message extends { readonly kind: string }, Result>
   }
 
   /** Sends the call with an `id`, and waits for the reply that has the same one. */
-  async call(call: object, { transfer = [], signal }: CallOptions = {}): Promise<Result> {
+  async call(call: object, { transferred = [], signal }: CallOptions = {}): Promise<Result> {
     const worker = this.ensureStarted()
     if (worker === null) return this.#options.failedResult(this.#lastFailure)
     const id = ++this.#lastId
-    worker.postMessage({ ...call, id }, transfer)
+    worker.postMessage({ ...call, id }, transferList(...transferred))
     signal?.addEventListener('abort', () => worker.postMessage({ kind: 'cancel', id }))
     return new Promise(resolve => void this.#pending.set(id, resolve))
   }

@@ -3,7 +3,7 @@
  * channels instead of sockets. This is the main thread's side of those connections. It executes
  * requests for this node directly, and relays the others over the inter-node links.
  */
-import type { HostPort, NodeId } from '@trimaran/common'
+import { type HostPort, type NodeId, transferableCopy, transferList } from '@trimaran/common'
 import { advertisedAddress, type Endpoint } from '@trimaran/metadata'
 import type { ClusterNode } from '../node.ts'
 import { closedResponse } from '@trimaran/transport/rpc/client-request'
@@ -149,10 +149,9 @@ export function serveConnection(context: DialContext, dial: DialMessage): void {
     // The handlers expect a Buffer, as they get from a socket.
     exchange(Buffer.from(frame.buffer, frame.byteOffset, frame.length))
       .then(response => {
-        // A frame from a link is a view of a shared buffer, which must not be transferred.
-        const ownsBuffer = response.frame.length === response.frame.buffer.byteLength
-        const transferable = ownsBuffer ? response.frame : new Uint8Array(response.frame)
-        port.postMessage({ ...response, frame: transferable }, [transferable.buffer as ArrayBuffer])
+        // The frame may be a view of a link's buffer, or a shared constant.
+        const copy = transferableCopy(response.frame)
+        port.postMessage({ ...response, frame: copy }, transferList(copy))
       })
       .catch(() => port.close())
   })

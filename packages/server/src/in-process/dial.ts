@@ -5,7 +5,7 @@
 import { setPriority } from 'node:os'
 import { Duplex } from 'node:stream'
 import { MessageChannel, type MessagePort, parentPort } from 'node:worker_threads'
-import { type HostPort, must } from '@trimaran/common'
+import { type HostPort, must, transferableCopy, transferList } from '@trimaran/common'
 import type { Identity, Login } from '@trimaran/console/environment'
 import { FrameReader } from '@trimaran/protocol'
 
@@ -59,8 +59,8 @@ export function connect(to: HostPort, caller: Caller, onLogin?: (login: Login) =
     const frame = isWaiting ? null : requests.next()
     if (frame === null) return
     isWaiting = true
-    const frameCopy = new Uint8Array(frame)
-    port.postMessage(frameCopy, [frameCopy.buffer])
+    const frameCopy = transferableCopy(frame)
+    port.postMessage(frameCopy, transferList(frameCopy))
   }
   const stream = new Duplex({
     read() {},
@@ -83,6 +83,9 @@ export function connect(to: HostPort, caller: Caller, onLogin?: (login: Login) =
   })
   port.once('close', () => stream.destroy())
   const parent = must(parentPort, 'only a worker thread can dial its node')
-  parent.postMessage({ kind: 'dial', to, caller, port: port2 } satisfies DialMessage, [port2])
+  parent.postMessage(
+    { kind: 'dial', to, caller, port: port2 } satisfies DialMessage,
+    transferList(port2),
+  )
   return stream
 }

@@ -2,7 +2,7 @@ import type { Http2Stream } from 'node:http2'
 import { ClusterError, freeBuffer, markOwned } from '@trimaran/common'
 import { countDeadBuffers } from '@trimaran/runtime/heap-memory'
 import type { LinkStream } from '../link-stream.ts'
-import { frameMessages, GatheredMessage, MessageReader } from './message-framing.ts'
+import { frameMessages, GatheredMessage, MessageReader, prefixBytes } from './message-framing.ts'
 import { ReadBuffers } from './read-buffers.ts'
 
 /** The interface that grpc-js server and client calls share. */
@@ -126,7 +126,7 @@ export class CallStream implements LinkStream {
     // A call that is not read does not report its end, even if it has no messages.
     this.#options.call.on('data', message => {
       countDeadBuffers(message.length)
-      this.#deliver(markOwned(message))
+      this.#deliver(markOwned(message, prefixBytes))
     })
     if (this.#stream !== null) this.#read(this.#stream)
   }

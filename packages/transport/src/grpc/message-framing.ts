@@ -5,7 +5,7 @@
 import { assert, freeBuffer, isOwned, lendView, markOwned, totalLength } from '@trimaran/common'
 import { invalidFrameError } from '../rpc/frame-assembler.ts'
 
-const prefixBytes = 5
+export const prefixBytes = 5
 /** Smaller pieces are cheaper to copy than to write separately. */
 const referencedBytesMin = 64 * 1024
 /**

@@ -1,3 +1,4 @@
+import { freeBuffer, markOwned } from '@trimaran/common'
 import { countDeadBuffers } from '@trimaran/runtime/heap-memory'
 
 /** RFC 9113 §4.1. A gap of this size between chunks cannot also hold another stream's data. */
@@ -32,7 +33,7 @@ export class ReadBuffers {
     if (this.#buffer === null) return
     const { byteLength } = this.#buffer
     if (byteLength >= freedBytesMin && byteLength - this.#exclusiveEnd <= frameHeaderBytes)
-      (this.#buffer as ArrayBuffer).transfer(0)
+      freeBuffer(markOwned(new Uint8Array(this.#buffer)))
     else countDeadBuffers(byteLength)
   }
 }

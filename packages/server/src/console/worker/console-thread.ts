@@ -1,7 +1,7 @@
 /** Starts the console's worker on demand, forwards requests to it, and terminates it when idle. */
 import { on } from 'node:events'
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
-import { anonymousPrincipal, must, siblingModuleUrl } from '@trimaran/common'
+import { anonymousPrincipal, must, siblingModuleUrl, transferList } from '@trimaran/common'
 import { errorResponse, type HttpRequest, type HttpResponse } from '@trimaran/console/http-messages'
 import { HttpAdapter } from '@trimaran/console/http-adapter'
 import { type SessionStore, newSessionStore } from '@trimaran/console/environment'
@@ -185,7 +185,10 @@ export class ConsoleThread {
       port.close()
     })
     const messages = on(port, 'message', { close: ['close'] })
-    worker.postMessage({ kind: 'request', request, port: port2 } satisfies ToWorker, [port2])
+    worker.postMessage(
+      { kind: 'request', request, port: port2 } satisfies ToWorker,
+      transferList(port2),
+    )
     const { done, value } = await messages.next()
     if (done === true) return failed
     const head = value[0] as ResponseHead

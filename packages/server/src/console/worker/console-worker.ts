@@ -9,7 +9,7 @@ import { isBuffered, type HttpRequest } from '@trimaran/console/http-messages'
 import type { Identity, Login } from '@trimaran/console/environment'
 import { verifyPassword } from '@trimaran/console/password-login'
 import { Router } from '@trimaran/console/router'
-import { type HostPort, must } from '@trimaran/common'
+import { type HostPort, must, transferList } from '@trimaran/common'
 import type { RegistryResponse } from '@trimaran/registry/exchange'
 import { RegistryClientError, type RegistryTransport } from '@trimaran/registry/rest-client'
 import { connect, lowerThreadPriority } from '../../in-process/dial.ts'
@@ -36,7 +36,10 @@ function registryTransport({ principal, address, ceiling }: Identity): RegistryT
   const identity = { principal, address, ceiling }
   return async (request, signal) => {
     const { port1: responses, port2: port } = new MessageChannel()
-    parent.postMessage({ kind: 'registry', identity, request, port } satisfies FromWorker, [port])
+    parent.postMessage(
+      { kind: 'registry', identity, request, port } satisfies FromWorker,
+      transferList(port),
+    )
     try {
       const [response] = await once(responses, 'message', { signal })
       return response as RegistryResponse
