@@ -55,6 +55,7 @@ export default defineConfig({
       extends: true,
       test: { name, include, exclude: [...defaultExclude, ...exclude] },
     })),
+    setupFiles: ['test-support/src/setup.ts'],
     tags: requirementTags(),
     isolate: run?.isolate ?? true,
     env: {

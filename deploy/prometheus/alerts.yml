@@ -77,6 +77,17 @@ groups:
           severity: critical
         annotations:
           summary: Another cluster uses the same tier in the object store.
+      # The condition also covers a crash, which resets the counter. The counter also works if the
+      # error is in the health rules.
+      - alert: TrimaranInternalErrors
+        expr: max by (job, namespace) (trimaran_health_condition{rule="internalError"}) == 1
+          or sum by (job, namespace) (increase(trimaran_internal_errors_total[5m])) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: A node had an unexpected exception, which is a bug in Trimaran.
+          description: >-
+            "trimaran why" names the node and the component. The node's log has the stack.
       - alert: TrimaranFetchesStalled
         expr: max by (job, namespace) (trimaran_health_condition{rule="fetchStalled"}) == 1
         for: 1m

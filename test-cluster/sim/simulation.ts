@@ -448,6 +448,8 @@ export class Simulation {
     if (this.#trace !== null && level !== 'trace') {
       this.#note(node.id, `${level.padEnd(5)} ${phrase} ${fieldsText(fields)}`)
     }
+    // No injected fault excuses an internal error.
+    if (fields['internalError'] === true) return this.#fail(fields['err'])
     if (level !== 'error' && level !== 'fatal') return
     const failure = this.#errors.judge(node, phrase, fields, this.#oracle)
     if (failure !== null) this.#fail(failure)

@@ -237,7 +237,7 @@ export class ChildCluster extends CliCluster {
     }, readyTimeoutMs)
   }
 
-  /** Kills the nodes and ignores their logs, since these tests provoke errors. */
+  /** Kills the nodes. These tests provoke logged errors, so only an internal one fails them. */
   override async down(): Promise<void> {
     await Promise.all(this.nodes.map(node => node.kill()))
     this.destroy({ keepsFiles: process.env['TRIMARAN_KEEP'] !== undefined })

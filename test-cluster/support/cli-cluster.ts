@@ -12,6 +12,7 @@ import {
 } from '@trimaran/local-cluster/processes/state'
 import { until, untilRecovered } from '@trimaran/local-cluster/processes/wait-until'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server'
+import { readLogs, watchLogs } from '@trimaran/test-support/internal-errors'
 import { cliMain, isolatedEnvironment, runOk } from './run.ts'
 
 /** The slowest command is the one that wipes the logs of a benchmark. */
@@ -73,6 +74,12 @@ export class CliCluster extends ProcessCluster {
     super(mkdtempSync(join(parent, 'trimaran-cluster-')), newCluster(nodes, port), statusTimeoutMs)
     this.#options = options
     this.killOnExit()
+    watchLogs(this.directory)
+  }
+
+  override destroy(options?: { keepsFiles?: boolean }): void {
+    readLogs()
+    super.destroy(options)
   }
 
   static async up(options: CliClusterOptions): Promise<CliCluster> {

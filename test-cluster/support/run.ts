@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
+import { checkOutput, watchCommand } from '@trimaran/test-support/internal-errors'
 
 export { until } from '@trimaran/local-cluster/processes/wait-until'
 
@@ -46,6 +47,7 @@ export class Running {
   #outputBytes = 0
 
   constructor(command: string, args: readonly string[], options: RunOptions = {}) {
+    watchCommand(args)
     this.child = spawn(command, args, {
       env: options.env ?? isolatedEnvironment(),
       ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
@@ -53,6 +55,8 @@ export class Running {
     children.add(this.child)
     this.#exited = new Promise((resolve, reject) => {
       this.child.once('error', reject)
+      // A node that runs in the foreground logs to its standard output.
+      if (args.includes('start')) this.child.once('close', () => checkOutput(this.stdout))
       this.child.once('close', code => resolve(code))
     })
     this.#exited.finally(() => children.delete(this.child)).catch(() => {})

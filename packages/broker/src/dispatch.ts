@@ -6,7 +6,7 @@
  * Everything up to the handler's first `await` runs synchronously, so pipelined Produce requests
  * are appended in order.
  */
-import { AssertionError, type ResponsePart } from '@trimaran/common'
+import { AssertionError, type ResponsePart, unexpectedErrorFields } from '@trimaran/common'
 import {
   ProtocolError,
   Reader,
@@ -27,6 +27,7 @@ import { CloseConnection, type ConnectionContext } from './connection.ts'
 import { errorTranslator, type ErrorTranslator } from './error-versions.ts'
 import type { RequestMetrics } from './metrics.ts'
 import { ClientQuotas, type RequestQuota } from './quotas/client-quotas.ts'
+import { readOnlyApiKeys } from './read-only-apis.ts'
 
 /** The size of the API key, version and correlation id, which start the header in every version. */
 const headerStartBytes = 8
@@ -75,21 +76,24 @@ export class Dispatcher<S extends AdminServices> {
   /**
    * `frame` is a request without its size prefix. Resolves with the size-prefixed response, or null
    * if there is none. Rejects with CloseConnection if the connection must be closed, or
-   * AssertionError if an invariant is violated.
+   * AssertionError if an invariant of replicated state is violated.
    */
   handle(
     connection: ConnectionContext,
     frame: Uint8Array,
   ): Promise<readonly ResponsePart[] | null> {
     const startMs = this.#services.clock.monotonicMs()
+    // Undefined until the request is decoded.
+    let api: Api | undefined
     try {
       if (connection.sasl?.awaitsRawMessage === true) {
         const response = connection.sasl.authenticateRaw(frame, this.#services)
-        return response.catch((error: unknown) => this.#reject(error))
+        return response.catch((error: unknown) => this.#reject(error, apis.saslAuthenticate))
       }
       const parsed = this.#parse(connection, frame, startMs)
       if (parsed.kind === 'responded') return Promise.resolve(parsed.response)
       const { entry, header, request } = parsed
+      api = entry.handler.api
       connection.clientId = header.clientId
       entry.metrics.queueTime.record(startMs - (connection.requestSinceMs ?? startMs))
       const caller = this.#accessControl.callerOf(connection, entry.handler.api.name, header)
@@ -100,22 +104,22 @@ export class Dispatcher<S extends AdminServices> {
       const outcome = authorizeAndHandle(entry.handler, request, context)
       quota?.chargeRequest(requestBytes, startMs)
       const finish = (result: unknown): readonly ResponsePart[] | null => {
-        const body = result === null ? null : translateErrors(entry, header.apiVersion, result)
-        const response = body === null ? null : encode(entry.handler.api, header, body, quota)
-        this.#recordMetrics(
-          entry,
-          requestBytes,
-          response,
-          body,
-          this.#services.clock.monotonicMs() - startMs,
-        )
-        return response
+        try {
+          const body = result === null ? null : translateErrors(entry, header.apiVersion, result)
+          const response = body === null ? null : encode(entry.handler.api, header, body, quota)
+          const elapsedMs = this.#services.clock.monotonicMs() - startMs
+          this.#recordMetrics(entry, requestBytes, response, body, elapsedMs)
+          return response
+        } catch (error) {
+          // Encoding changes no state, so not even an assertion failure stops the node.
+          throw this.#closeAfter(error, `${entry.handler.api.name} responses`)
+        }
       }
       if (!(outcome instanceof Promise)) return Promise.resolve(finish(outcome))
-      return outcome.then(finish).catch((error: unknown) => this.#reject(error))
+      return outcome.then(finish).catch((error: unknown) => this.#reject(error, api))
     } catch (error) {
       connection.hasFailed = true
-      return Promise.resolve().then(() => this.#reject(error))
+      return Promise.resolve().then(() => this.#reject(error, api))
     }
   }
 
@@ -170,15 +174,20 @@ export class Dispatcher<S extends AdminServices> {
   }
 
   /**
-   * An assertion failure propagates and terminates the node. Any other error closes only its
-   * connection, because a client must never be able to stop a broker.
+   * An assertion failure in a handler that uses replicated state propagates and terminates the node.
+   * Any other error closes only its connection, because a client must not be able to stop a broker.
    */
-  #reject(error: unknown): never {
+  #reject(error: unknown, api?: Api): never {
     this.#services.metrics.rejectedRequests.add()
-    if (error instanceof AssertionError || error instanceof CloseConnection) throw error
+    if (error instanceof CloseConnection) throw error
+    if (error instanceof AssertionError && api && !readOnlyApiKeys.has(api.key)) throw error
     if (error instanceof ProtocolError) throw new CloseConnection(error.message, { cause: error })
-    this.#services.logEvent('error', 'request failed', { err: error })
-    throw new CloseConnection('internal error while handling the request', { cause: error })
+    throw this.#closeAfter(error, api ? `${api.name} requests` : 'request decoding')
+  }
+
+  #closeAfter(error: unknown, place: string): CloseConnection {
+    this.#services.logEvent('error', 'request failed', unexpectedErrorFields(place, error))
+    return new CloseConnection('internal error while handling the request', { cause: error })
   }
 }
 

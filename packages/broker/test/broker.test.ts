@@ -1,3 +1,4 @@
+import { allowInternalErrors } from '@trimaran/test-support/internal-errors'
 import { AssertionError, ClusterError } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
@@ -78,6 +79,7 @@ test('a topic that cannot be created is not requested again forevery Metadata re
 
 test('a bug in a handler closes the connection, and an assertion failure propagates to the node', async () => {
   await using cluster = await TestCluster.start()
+  allowInternalErrors(/a bug|another/)
   const ask = () => cluster.client().call(apis.unregisterBroker, 0, { brokerId: 1 })
   for (const error of [new TypeError('a bug'), new RangeError('another')]) {
     cluster.controller.overrides.unregisterBroker = () => {

@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { allowInternalErrors } from '@trimaran/test-support/internal-errors'
 import { ManualThreads } from '@trimaran/common/testing/manual-threads'
 import { apis, decodeBatch, errorCodes, readBatchHeader, verifyBatchCrc } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
@@ -140,6 +141,7 @@ test("the time in a thread counts against the client's request_percentage", asyn
 test('a job that fails behind another closes its connection, and is no unhandled rejection', async () => {
   const { threads, send, finish } = await leader()
   const first = send([packed('a')])
+  allowInternalErrors(/no memory/)
   threads.run = () => Promise.reject(new RangeError('no memory'))
   const second = send([packed('b')]).catch(error => error)
   await nextTurn()

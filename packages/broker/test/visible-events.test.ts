@@ -35,6 +35,7 @@ test.each([
   ['node.started', {}, 'changedSettings', 'describeConfigs cluster'],
   ['writes.refused', ofA, 'required', 'describeConfigs topic a'],
   ['node.died', {}, 'error', 'alter cluster'],
+  ['node.internalError', {}, 'error', 'alter cluster'],
 ])('of %s about %j the fact %s needs %s', (kind, about, fact, right) => {
   const rights = ['describe cluster', 'describe topic a', 'describe group g']
   const event = { kind, about, facts: { [fact]: 'told' } }

@@ -1,6 +1,6 @@
 /**
- * A violated invariant. It is never caught to continue: the node halts, because a replica that
- * serves wrong data is worse than one that is down.
+ * A violated invariant. The node halts, because a replica that serves wrong data is worse than one
+ * that is down. Only a request that cannot have changed replicated state fails on its own.
  */
 export class AssertionError extends Error {
   override readonly name = 'AssertionError'

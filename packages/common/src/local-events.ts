@@ -102,9 +102,22 @@ export interface LocalFacts extends QuorumFacts {
   'node.stopped': Record<never, never>
   /**
    * The node exited on an error. `code` is a ClusterError code or the error's class. `error` can
-   * name any file, so access to it is restricted.
+   * name any file, so access to it is restricted. `internalError` marks a bug in Trimaran.
    */
-  'node.died': { readonly code: string; readonly error: string | null }
+  'node.died': {
+    readonly code: string
+    readonly error: string | null
+    readonly internalError?: true
+  }
+  /**
+   * The node caught an unexpected exception in `place`, and continued. `code` is the error's class.
+   * `error` can contain user data, so access to it is restricted.
+   */
+  'node.internalError': {
+    readonly place: string
+    readonly code: string
+    readonly error: string | null
+  }
   /** The process was paused for `cost.pauseMs`, more than a second. `time` is when it resumed. */
   'node.paused': Record<never, never>
 

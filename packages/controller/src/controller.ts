@@ -60,7 +60,7 @@ import { electLeaderless, electAfterUnfence } from './partition-changes.ts'
 import { allocateProducerIds } from './producer-ids.ts'
 import { addRaftVoter, removeRaftVoter } from './raft-voters.ts'
 import { alterPartitionReassignments } from './reassignments.ts'
-import { decideSecurity, securityOperations } from './security.ts'
+import { decideSecurity } from './security.ts'
 import {
   type FenceTrigger,
   type WriteTrigger,
@@ -72,19 +72,7 @@ import type { RequestKind, DelayedResponse, RequestOf, ResponseOf, Term } from '
 import { decideTier, newTierRecords } from './tiering.lazy.ts'
 import { createPartitions, createTopics, deleteTopics } from './topics.ts'
 import { UnfinishedChanges } from './unfinished-changes.ts'
-
-/** User operations, each of which is written as one atomic entry. */
-const userOperations: ReadonlySet<RequestKind> = new Set([
-  'createTopics',
-  'deleteTopics',
-  'createPartitions',
-  'alterConfigs',
-  'updateFeatures',
-  'alterPartitionReassignments',
-  'beginRestore',
-  'restoreMetadata',
-  ...securityOperations,
-])
+import { isolateDecision, userOperations } from './user-operations.ts'
 
 /** The leader's interface to the metadata log. An entry's header says why it was written. */
 export interface MetadataLog extends AuditedLog {
@@ -283,7 +271,7 @@ export class Controller {
       return Promise.reject(error)
     }
     const command = { kind, request } as Command
-    const decision = this.#decide(term, command)
+    const decision = isolateDecision(kind, this.#logEvent, () => this.#decide(term, command))
     // The first tiered topic also creates `tier`, the cluster's tiered storage state.
     if (term.view.tier === null && decision.records.some(requiresTier))
       this.#write(term, maintenanceTrigger, { records: newTierRecords(this.#cluster(term)) })

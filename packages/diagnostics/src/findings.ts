@@ -5,6 +5,7 @@
 import { recordsLost } from './findings/data-loss.ts'
 import { diskFull, diskHung, slowDisk, diskAlmostFull } from './findings/disks.ts'
 import type { HealthRule, Finding, HealthRuleName } from './findings/finding.ts'
+import { internalErrors } from './findings/internal-errors.ts'
 import { offline } from './findings/offline.ts'
 import { logDirOffline } from './findings/offline-log-dirs.ts'
 import { hangingTransactions, retentionDeletions, stalledGroups } from './findings/records.ts'
@@ -37,6 +38,7 @@ const rules: Readonly<Record<HealthRuleName, HealthRule>> = {
   diskFull,
   tierUnavailable,
   tierConflict,
+  internalError: internalErrors,
   // These symptoms follow the outages that can explain them.
   fetchStalled,
   produceStalled,

@@ -16,6 +16,8 @@ export interface NodeOutageFacts {
   readonly seenBy: readonly NodeId[]
   /** The fatal error, if the node exited with one. */
   readonly error: string | null
+  /** Set if that error is a bug in Trimaran. */
+  readonly isInternalError?: true
   /** When the node returned, or null if it is still down. */
   readonly backTime: number | null
 }
@@ -350,6 +352,7 @@ function toOutageEvent(draft: OutageDraft, paused: readonly NodeId[]): NodeOutag
       how: how === 'silent' && endMs === null && paused.includes(node) ? 'paused' : how,
       seenBy: observersOf(draft),
       error: fatalExit === undefined ? null : (fatalExit.facts.error ?? fatalExit.facts.code),
+      ...(fatalExit?.facts.internalError && { isInternalError: true }),
       backTime: endMs,
     },
     cost: endMs === null ? {} : { pauseMs: Math.max(0, endMs - startMs) },

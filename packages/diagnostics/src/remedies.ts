@@ -137,6 +137,20 @@ export class Remedies {
     return [...preparation, { text, command: this.#nodeCommand('restart', node) }]
   }
 
+  /** `affected` names all affected nodes, and the commands are for `node`. */
+  forInternalErrors(node: NodeId, affected: string): Remedy[] {
+    return [
+      {
+        text: `This is a bug in Trimaran. Report it with the "internalError" records in the log of ${affected}.`,
+        command: this.#nodeCommand('logs', node),
+      },
+      {
+        text: `If the errors continue, restart ${affected}. Restart only one node at a time.`,
+        command: this.#cluster.snapshot && this.#nodeCommand('restart', node),
+      },
+    ]
+  }
+
   forOfflineLogDir(dir: OfflineLogDir): Remedy[] {
     const { node, id, isHung } = dir
     if (isHung) {

@@ -154,8 +154,9 @@ function isImplied(
   chain: readonly IncidentStep[],
   { downNodes }: ClusterState,
 ): boolean {
-  // Neither an offline directory nor the object store explains a node that is down.
+  // An offline directory, an internal error or the object store does not explain a down node.
   if (first.rule === 'logDirOffline' && other.rule === 'fragile') return downNodes.length === 0
+  if (first.rule === 'internalError') return false
   if (first.rule.startsWith('tier') && other.rule === 'fragile') return false
   return (
     impliedRules.has(other.rule) ||

@@ -23,6 +23,7 @@ const mergeAll = { separateCount: 1, windowMs: minuteMs }
 const flapping = { separateCount: 3, windowMs: 60 * minuteMs }
 
 const rules: { readonly [Kind in EventKind]?: Omit<MergeRule, 'key'> } = {
+  'node.internalError': { separateCount: 1, windowMs: 10 * minuteMs },
   'log.truncated': mergeAll,
   'replica.damaged': mergeAll,
   'replica.readable': mergeAll,
@@ -40,7 +41,7 @@ const summedFacts = ['segments', 'bytes', 'records', 'acknowledgedRecords'] as c
 
 export function mergeRuleFor({ kind, about, facts, cause }: ClusterEvent): MergeRule {
   const rule = rules[kind]
-  const { reason, state, operation, logDirectory, sourceDirectory } = facts as Record<
+  const { reason, state, operation, place, logDirectory, sourceDirectory } = facts as Record<
     string,
     unknown
   >
@@ -52,6 +53,7 @@ export function mergeRuleFor({ kind, about, facts, cause }: ClusterEvent): Merge
   ]
   if (logDirectory !== undefined) subject.push(logDirectory, sourceDirectory)
   if (operation !== undefined) subject.push(operation)
+  if (place !== undefined) subject.push(place)
   const key = JSON.stringify([kind, subject, reason, state, rule === undefined ? null : cause])
   return { key, ...(rule ?? defaultRule) }
 }

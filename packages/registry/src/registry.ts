@@ -10,7 +10,12 @@ import {
   ConnectionError,
   RetriableError,
 } from '@trimaran/client'
-import { type LogEvent, registryClientId } from '@trimaran/common'
+import {
+  type LogEvent,
+  registryClientId,
+  isProgrammingError,
+  unexpectedErrorFields,
+} from '@trimaran/common'
 import { systemClock } from '@trimaran/runtime/clock'
 import { systemRandom } from '@trimaran/runtime/random'
 import { dispatch } from './api/dispatch.ts'
@@ -100,7 +105,7 @@ export class Registry {
       this.#logEvent('error', 'schema registry request failed', {
         method,
         url,
-        stack: (error as Error).stack,
+        ...unexpectedErrorFields('the schema registry', error),
       })
       return errorResponse(500, "Internal error. The node's log has the details.")
     }
@@ -125,7 +130,15 @@ export class Registry {
   async #poll(): Promise<void> {
     const reason = await this.#store.audit().then(
       () => null,
-      (error: Error) => error.message,
+      (error: Error) => {
+        if (isProgrammingError(error))
+          this.#logEvent(
+            'error',
+            'schema registry audit failed',
+            unexpectedErrorFields('the schema registry', error),
+          )
+        return error.message
+      },
     )
     if (this.#client.isClosed) return
     if (reason !== null && this.#isAvailable)

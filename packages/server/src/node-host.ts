@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net'
 import { availableParallelism } from 'node:os'
 import type { ConnectionContext } from '@trimaran/broker'
-import { must, randomUuid } from '@trimaran/common'
+import { must, randomUuid, AssertionError, unexpectedErrorFields } from '@trimaran/common'
 import type { Clock, Disk, HostPort, LogEvent, Random, ResponsePart } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import type { ObjectStore } from '@trimaran/common/object-store'
@@ -18,6 +18,7 @@ import { InProcessRequests } from './in-process-requests.lazy.ts'
 import { type ExposedSocket, assessExposure, logExposure } from './exposure/exposure.ts'
 import { GrpcLinks } from '@trimaran/transport/grpc-links'
 import type { LinkAuthenticator } from '@trimaran/transport/link-security/link-authenticator'
+import { InternalErrors } from './internal-errors.ts'
 import type { Journal } from './journal/journal.ts'
 import {
   loadLinkSecurity,
@@ -89,6 +90,8 @@ export interface NodeHostOptions {
   readonly clock: Clock
   readonly random: Random
   readonly logEvent: LogEvent
+  /** Pass it, with its `logEvent`, to track components outside the host too, such as a console. */
+  readonly internalErrors?: InternalErrors
   readonly openStorage: () => Promise<NodeStorage>
   /** Called when the node has halted itself. Its sockets and storage stay open until `kill`. */
   readonly onFatal: (error: unknown) => void
@@ -133,14 +136,16 @@ export class NodeHost {
   #objectStore: ObjectStore | undefined
   #sourceStore: ObjectStore | undefined
 
-  static async open(options: NodeHostOptions): Promise<NodeHost> {
-    const { config, logEvent } = options
+  static async open(given: NodeHostOptions): Promise<NodeHost> {
+    const { config, internalErrors = new InternalErrors(given.clock, given.logEvent) } = given
+    const { logEvent } = internalErrors
+    const options = { ...given, internalErrors, logEvent }
     const host = await NodeHost.#open(options)
     try {
       const store = await openConfiguredObjectStore(options)
       host.#objectStore = store && (options.wrapObjectStore?.(store) ?? store)
       const source = config.objectStore?.source
-      if (source) host.#sourceStore = await openStore(source, config)
+      if (source) host.#sourceStore = await openStore(source, options)
       if (config.registryListener === null) return host
       const { openRegistry } = await import('./registry/node-registry.ts')
       host.#registry = await openRegistry({ config, host, logEvent, metrics: host.#metrics })
@@ -187,7 +192,10 @@ export class NodeHost {
       logEvent,
       clock: faults?.clock ?? clock,
       handle: faults ? (connection, frame) => faults.handle(connection, frame, requests) : handle,
-      failed: error => options.onFatal(error),
+      failed: error =>
+        error instanceof AssertionError
+          ? options.onFatal(error)
+          : logEvent('error', 'request failed', unexpectedErrorFields('client connections', error)),
     })
     const openingStorage = options.openStorage()
     const openingCopyGuard = openingStorage.then(storage => openCopyGuard(options, storage))
@@ -386,6 +394,7 @@ export class NodeHost {
       () => node.raft.isLoadingSnapshot,
     )
     node.start()
+    this.#options.internalErrors?.attach(config.nodeId, journal.emit, this.#metrics)
     this.#copyGuard?.start(clock, () => tierLeaseToken(node))
     void offerInitialSecurity(node, config.initialSecurity, logEvent, config.properties)
     for (const stores of [tls, this.#links.authenticator, this.#registry?.stores ?? null])
@@ -464,10 +473,11 @@ const responseGraceMs = 250
 
 async function openStore(
   store: ObjectStoreConfig,
-  { memory }: NodeHostOptions['config'],
+  { config: { memory }, logEvent }: NodeHostOptions,
 ): Promise<ObjectStore> {
   const shareBytes = memory.limitBytes === Infinity ? Infinity : memory.workerBytes.objectStore
-  return (await import('@trimaran/object-store/open-store')).openObjectStore(store, shareBytes)
+  const { openObjectStore } = await import('@trimaran/object-store/open-store')
+  return openObjectStore(store, shareBytes, logEvent)
 }
 
 async function openConfiguredObjectStore(
@@ -475,7 +485,7 @@ async function openConfiguredObjectStore(
 ): Promise<ObjectStore | undefined> {
   const { config, logEvent } = options
   if (!config.objectStore) return undefined
-  const store = options.objectStore ?? (await openStore(config.objectStore, config))
+  const store = options.objectStore ?? (await openStore(config.objectStore, options))
   logEvent('info', 'tiered storage enabled', { location: store.location })
   return store
 }

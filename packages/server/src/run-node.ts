@@ -12,7 +12,7 @@ import {
 } from '@trimaran/config/data-directory'
 import { withSavedCredentials } from '@trimaran/config/initial-security'
 import type { Environment } from '@trimaran/config/environment'
-import { ClusterError } from '@trimaran/common'
+import { ClusterError, programmingErrorFields, unexpectedErrorFields } from '@trimaran/common'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import type { HostPort, LogEvent, Random } from '@trimaran/common'
 import { ensureConsoleKey } from './console/key-file.ts'
@@ -25,6 +25,7 @@ import type { ClusterNode } from './node.ts'
 import { collectSockets } from './exposure/sockets.ts'
 import { loadHttpAccess } from './http/http-access.ts'
 import { type HttpServer, serveHttp } from './http/http-server.ts'
+import { InternalErrors } from './internal-errors.ts'
 import { NodeHost } from './node-host.ts'
 import { openDiskStorage } from './node-storage.ts'
 import { serveRecoveryRequests } from './recovery/recovery-request.ts'
@@ -149,7 +150,7 @@ export async function runConfiguredNode(
     config.logDirs.length > 1 ? exitImmediately(code) : process.exit(code)
   const opening = open(config, logger, { die, fatalErrors, stored, ...options }).catch(
     (error: unknown): never => {
-      logger.logEvent('fatal', fatalMessage, { err: error })
+      logger.logEvent('fatal', fatalMessage, programmingErrorFields('startup', error))
       fatalErrors.write(error)
       logger.flush()
       exit(1)
@@ -245,7 +246,7 @@ function dieOnUnhandledErrors(
   fatalErrors: FatalErrorRecorder,
 ): (error: unknown) => never {
   const die = (error: unknown): never => {
-    logger.logEvent('fatal', fatalMessage, { err: error })
+    logger.logEvent('fatal', fatalMessage, unexpectedErrorFields('the process', error))
     return exitImmediately(1, () => {
       logger.flush()
       fatalErrors.write(error)
@@ -273,7 +274,8 @@ async function open(
 ): Promise<() => Promise<void>> {
   const { stored, onHttp } = options
   const startMs = performance.now()
-  const { logEvent } = logger
+  const internalErrors = new InternalErrors(systemClock, logger.logEvent)
+  const { logEvent } = internalErrors
   for (const { level, message, fields } of initialConfig.notices) logEvent(level, message, fields)
   // On an unsupported platform, fail before writing to the data directory.
   await loadLevel()
@@ -298,7 +300,7 @@ async function open(
   const isNewCluster = initialConfig.clusterId === null && stored?.isNew !== false
   const start = async (): Promise<readonly [NodeHost, ClusterNode]> => {
     const hostContext = { config, clusterId, random, logEvent, space, faults, isNewCluster }
-    host = await openHost(hostContext, options)
+    host = await openHost(hostContext, internalErrors, options)
     if (http !== null) host.warningSources.add(http)
     // Write the console key before the node serves, because `cluster up` reads it at that point.
     const openConsole = await prepareConsole(config, logEvent, options.startedBy)
@@ -348,6 +350,7 @@ interface HostContext extends Pick<StartedNode, 'config' | 'clusterId' | 'logEve
 
 function openHost(
   { config, clusterId, random, logEvent, space, faults, isNewCluster }: HostContext,
+  internalErrors: InternalErrors,
   { die, fatalErrors }: OpenOptions,
 ): Promise<NodeHost> {
   return NodeHost.open({
@@ -356,6 +359,7 @@ function openHost(
     clock: systemClock,
     random,
     logEvent,
+    internalErrors,
     openStorage: async () => {
       const onDiskFull = { ballast: space.quorumBallast, logEvent }
       const storageOptions = { ...config, clusterId, random, onFailure: die, onDiskFull, logEvent }
@@ -460,10 +464,10 @@ async function startHttp(config: ServerConfig, options: HttpOptions): Promise<Ht
   const httpListener = collectSockets(config).find(({ role }) => role === 'http')
   if (httpListener === undefined) return null
   const { faults, node, getConsole, logEvent, onHttp } = options
-  const hasConsole = httpListener.services.includes('console')
+  const consoleOf = httpListener.services.includes('console') ? getConsole : null
   const access = await loadHttpAccess(config, logEvent)
   const serve = (address: HostPort): Promise<HttpServer> =>
-    serveHttp(address, node, faults?.handle.bind(faults), access, hasConsole ? getConsole : null)
+    serveHttp(address, node, faults?.handle.bind(faults), access, consoleOf, logEvent)
   const server = await serve(httpListener).catch((error: unknown) => {
     if (httpListener.isDefaultPort !== true) throw error
     return serve({ ...httpListener, port: 0 })
@@ -539,7 +543,9 @@ async function createInitialTopics(
       topics: initialTopics.map(topic => ({ ...topic, assignments: [] })),
       client: null,
     })
-    .catch((err: unknown) => logEvent('error', 'initial topics not created', { err }))
+    .catch((err: unknown) =>
+      logEvent('error', 'initial topics not created', unexpectedErrorFields('startup', err)),
+    )
   for (const { name, errorCode, errorMessage } of response?.topics ?? []) {
     if (errorCode === errorCodes.TOPIC_ALREADY_EXISTS) continue
     if (errorCode === errorCodes.NONE) logEvent('info', 'initial topic created', { topic: name })

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
+import { allowInternalErrors } from '@trimaran/test-support/internal-errors'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { errorCodes } from '@trimaran/protocol'
 import { allocatePorts } from '@trimaran/test-support/ports'
@@ -95,6 +96,7 @@ test('a node that is signalled during startup shuts down gracefully', async () =
 })
 
 test('a fatal error is the last event in the journal', async () => {
+  allowInternalErrors(/out of luck/)
   const directory = join(scratch, 'dying')
   const prelude = "process.on('SIGUSR2', () => { throw new RangeError('out of luck') })"
   const node = new NodeProcess({ ...anyPorts, 'log.dirs': directory }, {}, prelude)
@@ -105,6 +107,7 @@ test('a fatal error is the last event in the journal', async () => {
     /^node\.(started|died)/.test(kind),
   )
   expect(events.map(({ facts }) => facts.error)).toEqual([undefined, 'out of luck'])
+  expect([events[1].facts.internalError, node.lines.at(-1).internalError]).toEqual([true, true])
 })
 
 test('a port conflict exits the process with a code and a reason', async () => {

@@ -1,4 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest'
+import { allowInternalErrors } from '@trimaran/test-support/internal-errors'
 import { type Cluster, startCluster } from '@trimaran/testkit'
 import { ClusterError } from '@trimaran/server'
 import { produceSomewhere, start } from '@trimaran/test-support/testkit/clusters'
@@ -146,6 +147,7 @@ test('a crash ends a wait at once, and the error has the node, the cause and the
   const { controllerChannel } = cluster.node(1)
   vi.spyOn(controllerChannel, 'request').mockReturnValue(new Promise(() => {}))
   const waiting = refusal(() => cluster.createTopic({ name: 'orders' }))
+  allowInternalErrors(/out of luck/)
   // A node halts if any of its input handlers throws.
   const { raft } = cluster.node(3)
   vi.spyOn(raft, 'receive').mockImplementation(() => {

@@ -172,7 +172,8 @@ export class AccessCluster {
           storeReplaced: ignore,
           waitedForMemory: ignore,
           log: (_node, level, phrase, fields) => {
-            if (phrase === 'request failed') this.fail(fields['err'])
+            if (phrase === 'request failed' || fields['internalError'] === true)
+              this.fail(fields['err'])
             options.log(nodeId, level, phrase, fields)
           },
           failed: this.fail,

@@ -20,6 +20,7 @@ import { topicReplicaConfig } from '../../../packages/broker/src/topic-configs.t
 import { TestClient, TestConnection } from './client.ts'
 import { StandInController } from '../replication/stand-in-controller.ts'
 import { createHashing } from '../../../packages/runtime/src/hashing.ts'
+import { checkLogRecord } from '../internal-errors.ts'
 
 const directoryIdOf = (id: BrokerId): string => `directory${String(id).padStart(12, '0')}A`
 
@@ -122,7 +123,10 @@ export class TestCluster {
       objectStore,
     }: TestClusterOptions,
   ): void {
-    const logEvent: LogEvent = (_level, phrase, fields) => this.events.push({ phrase, fields })
+    const logEvent: LogEvent = (_level, phrase, fields) => {
+      checkLogRecord(phrase, fields)
+      this.events.push({ phrase, fields })
+    }
     const { clock, controller } = this
     const config = brokerConfig(
       new Map(

@@ -1,5 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process'
 import { join } from 'node:path'
+import { checkOutput, watchCommand } from '../internal-errors.ts'
 
 const main =
   process.env['TRIMARAN_TEST_CLI'] ?? join(import.meta.dirname, '../../../packages/cli/src/main.ts')
@@ -26,6 +27,7 @@ export interface RunOptions {
 
 /** Starts the real program in a process of its own, as a person or a script runs it. */
 export function startTrimaran(args: readonly string[], options: RunOptions = {}): Running {
+  watchCommand(args)
   const child = spawn(process.execPath, [main, ...args], {
     env: { ...process.env, NO_COLOR: '1', ...options.environment },
     cwd: options.cwd,
@@ -37,6 +39,7 @@ export function startTrimaran(args: readonly string[], options: RunOptions = {})
   child.stdin.end(options.input ?? '')
   const ended = new Promise<Outcome>((settle, fail) => {
     child.on('error', fail)
+    child.on('close', () => checkOutput(stdout))
     child.on('close', code => settle({ code: code ?? -1, stdout, stderr }))
   })
   return { child, output: () => stdout, errors: () => stderr, ended }

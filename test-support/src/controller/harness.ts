@@ -16,6 +16,7 @@ import {
   type AuditHeader,
   type Transition,
 } from '@trimaran/metadata'
+import { checkLogRecord } from '../internal-errors.ts'
 
 /** A metadata log, as seen by its leader, that commits on demand. */
 export class SimulatedLog implements MetadataLog {
@@ -107,7 +108,10 @@ export class TestCluster {
         formatVersions: () => new Map(),
         ...options.config,
       },
-      logEvent: (_level, phrase, fields) => this.events.push(`${phrase} ${JSON.stringify(fields)}`),
+      logEvent: (_level, phrase, fields) => {
+        checkLogRecord(phrase, fields)
+        this.events.push(`${phrase} ${JSON.stringify(fields)}`)
+      },
     })
   }
 

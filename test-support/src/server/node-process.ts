@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { errorCodes } from '@trimaran/protocol'
+import { checkOutput } from '../internal-errors.ts'
 import { KafkaClient } from './kafka-client.ts'
 
 const processes = new Set<ChildProcess>()
@@ -45,6 +46,7 @@ export class NodeProcess {
     this.child.stdout?.on('data', chunk => {
       const lines = (rest + String(chunk)).split('\n')
       rest = lines.pop() ?? ''
+      checkOutput(lines.join('\n'))
       for (const line of lines) this.#line(JSON.parse(line) as Line)
     })
     this.child.stderr?.on('data', chunk => (this.stderr += String(chunk)))

@@ -112,9 +112,10 @@ function withVisibleFacts(event: ClusterEvent, caller: Caller): ClusterEvent | n
     case 'transaction.hanging':
     case 'transaction.released':
       return isStallVisible({ topics }, caller) ? event : null
-    // The error may contain a file path of any topic. A caller with ALTER on the cluster could
-    // grant itself any permission anyway.
+    // The error may contain a file path of any topic, or data from any request. A caller with ALTER
+    // on the cluster could grant itself any permission anyway.
     case 'node.died':
+    case 'node.internalError':
       return caller.isAllowed('alter', 'cluster') ? event : redactFact('error')
     default:
       return event

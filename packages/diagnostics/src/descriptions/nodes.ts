@@ -184,6 +184,11 @@ export const nodeDescribers: Describers<
     sentence: `${nodeSubject(event)} exited with an error: ${displayName(event.facts.error ?? event.facts.code, errorLengthMax)}`,
     severity: 'bad',
   }),
+  'node.internalError': ({ node, facts }) => ({
+    sentence: `Node ${node} had an internal error in ${displayName(facts.place)}`,
+    detail: displayName(facts.error ?? facts.code, errorLengthMax),
+    severity: 'bad',
+  }),
   'node.paused': event => ({
     sentence: `${nodeSubject(event)} was paused for ${formatDuration(event.cost.pauseMs ?? 0)}`,
     severity: 'warn',

@@ -28,6 +28,7 @@ export type HealthRuleName =
   | 'diskFull'
   | 'tierUnavailable'
   | 'tierConflict'
+  | 'internalError'
   | 'fetchStalled'
   | 'produceStalled'
   | 'hanging'

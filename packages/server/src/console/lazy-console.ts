@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import type { LogEvent } from '@trimaran/common'
+import { type LogEvent, unexpectedErrorFields } from '@trimaran/common'
 import type { ConsoleSettings } from '@trimaran/console/route'
 import type { ConsoleConfig } from '@trimaran/config/console-config'
 import type { ServerConfig } from '@trimaran/config/server-config'
@@ -53,7 +53,7 @@ export class LazyConsole {
       await use(await this.#thread)
       return true
     } catch (err) {
-      this.#node.logEvent('error', 'console failed', { err })
+      this.#node.logEvent('error', 'console failed', unexpectedErrorFields('the console', err))
       return false
     }
   }

@@ -12,12 +12,13 @@ const relevantConfigs = /retention|min\.insync\.replicas|cleanup\.policy/
 export const isHealthEvent = ({ kind }: ClusterEvent): boolean => !irrelevantKinds.test(kind)
 
 /**
- * Removes principals, client addresses and unrelated configs from an event. The events are served
- * on `/status`, where no ACLs apply.
+ * Removes principals, client addresses, messages that may quote a request, and unrelated configs
+ * from an event. The events are served on `/status`, where no ACLs apply.
  */
 function redactEvent(event: ClusterEvent): ClusterEvent {
   const facts: Record<string, unknown> = { ...event.facts, client: undefined }
   if (event.kind === 'node.started') facts['changedSettings'] = null
+  if (event.kind === 'node.internalError') facts['error'] = null
   if (event.kind === 'config.changed')
     facts['changes'] = event.facts.changes?.filter(({ key }) => relevantConfigs.test(key)) ?? null
   return { ...event, by: null, facts } as ClusterEvent

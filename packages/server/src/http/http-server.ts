@@ -1,5 +1,6 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { type AddressInfo, Server as TcpServer } from 'node:net'
+import { type LogEvent, unexpectedErrorFields } from '@trimaran/common'
 import { itemMetricsText } from '@trimaran/broker'
 import { isLoopback } from '@trimaran/security/origin-checks'
 import {
@@ -58,11 +59,12 @@ export async function serveHttp(
   faults: RequestHandler | null = null,
   access: HttpAccess = unsecuredAccess,
   getConsole: (() => LazyConsole | null) | null = null,
+  logEvent: LogEvent = () => {},
 ): Promise<HttpServer> {
   const connections = new ConnectionTable(connectionsMax)
-  // By default Node checks request timeouts only every 30 s. By then, slow requests could hold all
-  // connections.
-  const server = createServer({ connectionsCheckingInterval: 1_000 }, (request, response) => {
+  const report = (error: unknown): void =>
+    logEvent('error', 'http request failed', unexpectedErrorFields('the HTTP server', error))
+  const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const boundAddress = (server.address() as AddressInfo | null)?.address ?? ''
     const decision = authorizeRequest(request, access, boundAddress)
     const isForConsole = isConsolePath(decision.path) && decision.path !== '/api/health'
@@ -81,8 +83,22 @@ export async function serveHttp(
     else if (isForConsole && getConsole !== null) respond(response, 503, textType, 'starting\n')
     else if (!decision.isTrusted && decision.path.startsWith('/faults/') && faults !== null)
       respond(response, 403, textType, 'fault injection is allowed only from localhost\n')
-    else if (faults?.(request, response) !== true) route(request, response, node(), decision)
-  })
+    else if (faults?.(request, response) !== true)
+      await route(request, response, node(), decision, report)
+  }
+  // By default Node checks request timeouts only every 30 s. By then, slow requests could hold all
+  // connections.
+  const server: Server = createServer(
+    { connectionsCheckingInterval: 1_000 },
+    (request, response) => {
+      // An uncaught exception would terminate the node.
+      serve(request, response).catch((error: unknown) => {
+        report(error)
+        if (response.headersSent) response.destroy()
+        else respond(response, 500, textType, 'internal error; see the log of the node\n')
+      })
+    },
+  )
   access.https?.attach(server, connections)
   server.on('connection', socket => connections.add(socket))
   server.requestTimeout = requestTimeoutMs
@@ -128,12 +144,13 @@ function respond(response: ServerResponse, code: number, type: string, body: str
   response.writeHead(code, { 'content-type': type, ...headers }).end(body)
 }
 
-function route(
+async function route(
   request: IncomingMessage,
   response: ServerResponse,
   node: ClusterNode | null,
   { path, isTrusted, maySeeNames }: AccessDecision,
-): void {
+  report: (error: unknown) => void,
+): Promise<void> {
   const send = (code: number, type: string, body: string): void =>
     respond(response, code, type, body)
   const isJolokia = isJolokiaPath(path)
@@ -172,8 +189,8 @@ function route(
   else if (path === '/api/health') send(200, textType, 'healthy')
   else if (path === '/profile') serveProfile(request, response, isTrusted)
   else if (node === null) send(503, textType, 'starting\n')
-  else if (path === '/metrics') sendMetrics(response, node)
-  else if (isJolokia) serveJolokia(request, response, node)
+  else if (path === '/metrics') sendMetrics(response, node, report)
+  else if (isJolokia) await serveJolokia(request, response, node)
   else if (path === '/status')
     send(200, jsonType, statusText(node, isTrusted && /[?&]events\b/.test(request.url ?? '')))
   else
@@ -211,11 +228,16 @@ const statusText = (node: ClusterNode, withEvents: boolean): string =>
   JSON.stringify({ ...node.status(), ...(withEvents && { events: healthEvents(node.journal) }) })
 
 /** Sends /metrics. If evaluating the health rules throws, all other series are still sent. */
-function sendMetrics(response: ServerResponse, node: ClusterNode): void {
+function sendMetrics(
+  response: ServerResponse,
+  node: ClusterNode,
+  report: (error: unknown) => void,
+): void {
   let text = metricsText(node)
   try {
     text += healthMetricsText(node)
   } catch (error) {
+    report(error)
     text += `# The health rules failed: ${JSON.stringify(String(error))}\ntrimaran_health_status{status="unknown"} 1\n`
   }
   respond(response, 200, prometheusType, text)

@@ -3,7 +3,12 @@ import * as fs from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { EventPage, EventQuery } from '@trimaran/broker'
-import type { ClusterEvent, EventId, LogEvent } from '@trimaran/common'
+import {
+  type ClusterEvent,
+  type EventId,
+  type LogEvent,
+  programmingErrorFields,
+} from '@trimaran/common'
 import {
   fileNameOf,
   lastTimeOf,
@@ -122,7 +127,11 @@ export class JournalFiles implements JournalStore {
   static async open(options: JournalFilesOptions): Promise<JournalFiles> {
     const files = new JournalFiles(options)
     await files.#load().catch((err: unknown) => {
-      options.logEvent('warn', 'journal cannot be opened, events are kept in memory', { err })
+      options.logEvent(
+        'warn',
+        'journal cannot be opened, events are kept in memory',
+        programmingErrorFields('the event journal', err),
+      )
     })
     return files
   }
@@ -206,7 +215,11 @@ export class JournalFiles implements JournalStore {
           return { events, cursor: `${block.position.number}:${block.position.end}` }
       }
     } catch (err) {
-      this.#options.logEvent('debug', 'journal cannot be read', { err })
+      this.#options.logEvent(
+        'debug',
+        'journal cannot be read',
+        programmingErrorFields('the event journal', err),
+      )
     }
     return { events, cursor: null }
   }

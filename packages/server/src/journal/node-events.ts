@@ -6,6 +6,7 @@ import {
   type NodeId,
   type Offset,
   type EmitEvent,
+  isInternalError,
 } from '@trimaran/common'
 import type { ChangedSetting, LocalFacts, NewEvent } from '@trimaran/common'
 import { productVersion } from '@trimaran/common/tool'
@@ -181,9 +182,13 @@ const exitKinds: Readonly<Record<string, LocalFacts['node.started']['previous']>
 export function crashEvent(nodeId: NodeId, err: unknown): NewEvent {
   const isError = err instanceof Error
   const code = err instanceof ClusterError ? err.code : isError ? err.name : 'Error'
-  const error = (isError ? err.message : String(err)).slice(0, errorLengthMax)
-  return { kind: 'node.died', about: { nodes: [nodeId] }, facts: { code, error }, details: { err } }
+  const mark = isInternalError(err) && { internalError: true as const }
+  const facts = { code, error: errorMessageOf(err), ...mark }
+  return { kind: 'node.died', about: { nodes: [nodeId] }, facts, details: { err } }
 }
+
+export const errorMessageOf = (err: unknown): string =>
+  (err instanceof Error ? err.message : String(err)).slice(0, errorLengthMax)
 
 const nonSecretTypes = new Set(['boolean', 'short', 'int', 'long', 'double'])
 

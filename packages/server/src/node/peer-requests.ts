@@ -1,5 +1,5 @@
 import type { Broker } from '@trimaran/broker'
-import { ClusterError, type NodeId } from '@trimaran/common'
+import { ClusterError, type NodeId, AssertionError } from '@trimaran/common'
 import { brokerRpcHandlers } from '@trimaran/transport/rpc/broker-channel'
 import { checkSender } from '@trimaran/transport/rpc/check-sender'
 import {
@@ -42,7 +42,13 @@ export async function servePeerRequest<K extends PeerRequestKind>(
     }
     return await brokerRpcHandlers[kind](broker, request as never)
   } catch (error) {
-    if (!(error instanceof ClusterError)) failStop.fail(error)
+    // The controller may have failed halfway through a write. A broker's calls carry input from
+    // clients, so only an assertion failure is fatal there, as for requests on a socket.
+    const isForController = call !== 'clientRequest' && !isBrokerCall(call)
+    const isFatal = isForController
+      ? !(error instanceof ClusterError)
+      : error instanceof AssertionError
+    if (isFatal) failStop.fail(error)
     throw error
   }
 }

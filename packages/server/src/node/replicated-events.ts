@@ -1,4 +1,9 @@
-import type { ClusterEvent, LogEvent, Offset } from '@trimaran/common'
+import {
+  type ClusterEvent,
+  type LogEvent,
+  type Offset,
+  unexpectedErrorFields,
+} from '@trimaran/common'
 import { EventDeriver } from '@trimaran/journal/derive'
 import type { EntryObserver, Image, MetadataRecord } from '@trimaran/metadata'
 
@@ -42,6 +47,10 @@ export class ReplicatedEvents implements EntryObserver {
 
   #failed(err: unknown): void {
     this.reset()
-    this.#logEvent('error', 'cannot derive events from a metadata entry', { err })
+    this.#logEvent(
+      'error',
+      'cannot derive events from a metadata entry',
+      unexpectedErrorFields('the event journal', err),
+    )
   }
 }

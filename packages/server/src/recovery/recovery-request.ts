@@ -7,7 +7,7 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { LogEvent } from '@trimaran/common'
+import { type LogEvent, programmingErrorFields } from '@trimaran/common'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import type { ClusterNode } from '../node.ts'
 import { repeat } from '@trimaran/runtime/clock'
@@ -126,7 +126,7 @@ async function serve({ config, logEvent, runWhileStopped }: RunningNode): Promis
       logEvent('warn', 'quorum recovered', { formerLog })
       await response({ formerLog })
     } catch (err) {
-      logEvent('error', 'quorum recovery failed', { err })
+      logEvent('error', 'quorum recovery failed', programmingErrorFields('quorum recovery', err))
       await response({ failure: (err as Error).message })
     }
   })

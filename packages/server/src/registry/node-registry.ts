@@ -1,7 +1,7 @@
 /** Binds the schema registry's port. Everything else is loaded when it is first needed. */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import type { LogEvent } from '@trimaran/common'
+import { type LogEvent, unexpectedErrorFields } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
 import { registryAddresses, registryListenerName } from '@trimaran/config/registry-listener'
 import type { ServerConfig } from '@trimaran/config/server-config'
@@ -207,7 +207,11 @@ class RegistryServer implements NodeRegistry {
   }
 
   #onError(err: unknown): RegistryResponse {
-    this.#context.logEvent('error', 'schema registry request failed', { err })
+    this.#context.logEvent(
+      'error',
+      'schema registry request failed',
+      unexpectedErrorFields('the schema registry', err),
+    )
     return internalError
   }
 }

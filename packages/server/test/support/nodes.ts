@@ -2,6 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { concatBytes, Prng, randomUuid } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { DurableLog } from '@trimaran/raft/testing'
+import { checkLogRecord } from '@trimaran/test-support/internal-errors'
 import { loadConfig } from '../../../config/src/server-config.ts'
 import { ClusterNode } from '../../src/node.ts'
 import { MemoryDisk } from '../../../storage/src/memory-disk.ts'
@@ -83,7 +84,10 @@ export class Nodes {
         learn: () => {},
         start: receiver => this.#receivers.set(nodeId, receiver),
       },
-      logEvent: (level, phrase, fields) => this.logged.push({ nodeId, level, phrase, ...fields }),
+      logEvent: (level, phrase, fields) => {
+        checkLogRecord(phrase, fields)
+        this.logged.push({ nodeId, level, phrase, ...fields })
+      },
       onFatal: error => this.fatal.push(error),
     })
     node.start()

@@ -47,6 +47,7 @@ export class NodeConsole {
       null,
       access,
       () => this.#console,
+      logEvent,
     )
     this.#port = this.#server.port
     host.warningSources.add(this.#server)

@@ -3,9 +3,11 @@ import type { Clock, ClusterEvent, LogEvent, NodeId, Random } from '@trimaran/co
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import type { VoterAddress } from '@trimaran/config/listeners'
+import { InternalErrors } from '@trimaran/server/internal-errors'
 import type { ClusterNode } from '@trimaran/server/node'
 import { NodeHost, type NodeStorage } from '@trimaran/server/node-host'
 import { MemoryStorage, openDiskStorage } from '@trimaran/server/node-storage'
+import { warn } from '../warnings.ts'
 import type { LinkFaults } from './link-faults.ts'
 import type { LogDirFaults } from './log-dir-faults.ts'
 import { loopbackHost, type NodePorts, withPorts } from './node-config.ts'
@@ -28,6 +30,13 @@ export interface NodeContext {
   readonly requests: RequestFaults
   /** Called when the node halts on a fatal error. */
   onFatalError(nodeId: NodeId, error: unknown): void
+}
+
+function warnOfBug(nodeId: NodeId, { place, err }: Readonly<Record<string, unknown>>): void {
+  const details = (err instanceof Error && err.stack) || String(err)
+  warn(
+    `node ${nodeId} had an internal error in ${String(place)}, which is a bug in Trimaran: ${details}`,
+  )
 }
 
 /**
@@ -170,8 +179,14 @@ export class NodeHandle {
   }
 
   async #open(stopCount: number): Promise<void> {
-    const { clusterId, clock, random, logEvent, links, requests } = this.#context
+    const { clusterId, clock, random, links, requests } = this.#context
     const { nodeId } = this
+    const internalErrors = new InternalErrors(realClock, (level, message, fields) => {
+      // The log is silent by default, and the test may pass although a request has failed.
+      if (level === 'error' && fields?.['internalError'] === true) warnOfBug(nodeId, fields)
+      this.#context.logEvent(level, message, { nodeId, ...fields })
+    })
+    const { logEvent } = internalErrors
     links.revealCrash(nodeId)
     const gate = new PauseGate()
     this.#gate = gate
@@ -182,9 +197,10 @@ export class NodeHandle {
       // the cluster's adjustable one.
       clock: realClock,
       random,
-      logEvent: (level, message, fields) => logEvent(level, message, { nodeId, ...fields }),
+      logEvent,
+      internalErrors,
       openStorage: async () => {
-        const storage = await this.#openStorageWithFaults()
+        const storage = await this.#openStorageWithFaults(logEvent)
         storage.journal.subscribe(this.#context.onEvent)
         return { ...storage, store: gate.wrapStore(storage.store) }
       },
@@ -203,9 +219,7 @@ export class NodeHandle {
       registry: host.registry?.port ?? 0,
     }
     try {
-      await this.console?.open(this.#config, host, (level, message, fields) =>
-        logEvent(level, message, { nodeId, ...fields }),
-      )
+      await this.console?.open(this.#config, host, logEvent)
       if (this.#stopCount !== stopCount) this.#throwStopped()
       this.#host = host
     } catch (error) {
@@ -292,17 +306,17 @@ export class NodeHandle {
     return host
   }
 
-  async #openStorageWithFaults(): Promise<NodeStorage> {
-    if (this.logDirs.length === 1) return this.#openStorage()
+  async #openStorageWithFaults(logEvent: LogEvent): Promise<NodeStorage> {
+    if (this.logDirs.length === 1) return this.#openStorage(logEvent)
     const { LogDirFaults: Faults } = await import('./log-dir-faults.ts')
     this.logDirFaults ??= new Faults(this.logDirs.slice(1), this.#memory, this.#context.random)
-    return this.logDirFaults.open(() => this.#openStorage())
+    return this.logDirFaults.open(() => this.#openStorage(logEvent))
   }
 
-  #openStorage(): Promise<NodeStorage> {
+  #openStorage(logEvent: LogEvent): Promise<NodeStorage> {
     if (this.#memory !== null) return Promise.resolve(this.#memory.open())
     return openDiskStorage({
-      logEvent: this.#context.logEvent,
+      logEvent,
       dataDirectory: this.#config.dataDirectory,
       metadataDirectory: this.#config.metadataDirectory,
       logDirs: this.logDirs,

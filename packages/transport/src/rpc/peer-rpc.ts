@@ -1,4 +1,10 @@
-import { ClusterError, clusterErrorCodes, type Timer, TimerQueue } from '@trimaran/common'
+import {
+  ClusterError,
+  clusterErrorCodes,
+  type Timer,
+  TimerQueue,
+  unexpectedErrorFields,
+} from '@trimaran/common'
 import type { Clock, ClusterErrorCode, LogEvent, NodeId, Random } from '@trimaran/common'
 import type { HistoryName } from '@trimaran/raft'
 import { encodeEnvelope, isBrokerCall } from './envelope.ts'
@@ -102,13 +108,19 @@ export class PeerRpc {
         new ClusterError('RPC_UNAVAILABLE', `${count} requests to node ${to} are already pending`),
       )
     }
+    const id = this.#nextId++
+    let frame: ReturnType<typeof encodeEnvelope>
+    try {
+      const history = this.#options.history() ?? undefined
+      frame = encodeEnvelope({ kind: 'request', id, call, body, history })
+    } catch (error) {
+      // The body may contain a client's values, so this must fail only the call.
+      return Promise.reject(new ClusterError('RPC_INVALID', this.#failure(id, call, error).message))
+    }
     this.#countByPeer.set(to, count + 1)
     return new Promise((resolve, reject) => {
-      const id = this.#nextId++
       const { clock } = this.#options
       const timer = this.#timers.scheduleAt(clock.monotonicMs() + timeoutMs, () => this.#expire(id))
-      const history = this.#options.history() ?? undefined
-      const frame = encodeEnvelope({ kind: 'request', id, call, body, history })
       const sent = this.#options.send(to, frame, requestLane(call))
       this.#pending.set(id, {
         to,
@@ -277,16 +289,24 @@ export class PeerRpc {
       reply({ kind: 'failure', failure: { id, code: 'RPC_UNAVAILABLE', message } })
       return
     }
-    this.#options.serve(from, call, body as never).then(
-      response => reply({ kind: 'response', id, call, body: response }),
-      (error: unknown) => reply({ kind: 'failure', failure: this.#failure(id, call, error) }),
-    )
+    const fail = (error: unknown): void =>
+      reply({ kind: 'failure', failure: this.#failure(id, call, error) })
+    this.#options
+      .serve(from, call, body as never)
+      .then(response => reply({ kind: 'response', id, call, body: response }), fail)
+      .catch(fail)
   }
 
   #failure(id: number, call: PeerRequestKind, error: unknown): Failure {
     if (error instanceof ClusterError) return { id, code: error.code, message: error.message }
-    this.#options.logEvent('error', 'peer request failed', { call, err: error })
-    return { id, code: 'RPC_INVALID', message: String(error) }
+    const fields = unexpectedErrorFields(`inter-node RPC (${call})`, error)
+    this.#options.logEvent('error', 'peer request failed', { call, ...fields })
+    // The message can reach a client, and may contain the data of another one.
+    return {
+      id,
+      code: 'RPC_INVALID',
+      message: `internal error in ${call}; see the log of the node`,
+    }
   }
 }
 

@@ -11,11 +11,11 @@ const bodyBytesMax = 1024 * 1024
 const bulkCountMax = 1_000
 
 /** Serves a read-only Jolokia API, for monitoring tools that were built for Kafka's JMX. */
-export function serveJolokia(
+export async function serveJolokia(
   request: IncomingMessage,
   response: ServerResponse,
   node: ClusterNode,
-): void {
+): Promise<void> {
   const [path = '', queryText = ''] = (request.url ?? '').split(/\?(.*)/s)
   const query = new URLSearchParams(queryText)
   const send = (status: number, body: unknown): void => {
@@ -41,22 +41,21 @@ export function serveJolokia(
     }
     return
   }
-  readBody(request, body => {
-    if (body === null) {
-      reject(413, `the request body exceeds ${bodyBytesMax} bytes`)
-      return
-    }
-    const json = parseJson(body)
-    if (json === undefined) reject(400, 'Invalid JSON request')
-    else if (!Array.isArray(json)) send(200, execute(parseJsonRequest(json, query)))
-    else if (json.length > bulkCountMax)
-      reject(413, `a bulk request may contain at most ${bulkCountMax} requests`)
-    else
-      send(
-        200,
-        json.map(each => execute(parseJsonRequest(each, query))),
-      )
-  })
+  const body = await readBody(request)
+  if (body === null) {
+    reject(413, `the request body exceeds ${bodyBytesMax} bytes`)
+    return
+  }
+  const json = parseJson(body)
+  if (json === undefined) reject(400, 'Invalid JSON request')
+  else if (!Array.isArray(json)) send(200, execute(parseJsonRequest(json, query)))
+  else if (json.length > bulkCountMax)
+    reject(413, `a bulk request may contain at most ${bulkCountMax} requests`)
+  else
+    send(
+      200,
+      json.map(each => execute(parseJsonRequest(each, query))),
+    )
 }
 
 function beanSources({ broker, metrics }: ClusterNode): readonly BeanSource[] {
@@ -81,8 +80,8 @@ function beanSources({ broker, metrics }: ClusterNode): readonly BeanSource[] {
   ]
 }
 
-/** `done` receives null if the body is too large. The excess is discarded. */
-function readBody(request: IncomingMessage, done: (body: string | null) => void): void {
+/** Resolves with null if the body is too large. The excess is discarded. */
+function readBody(request: IncomingMessage): Promise<string | null> {
   const chunks: Buffer[] = []
   let sizeBytes = 0
   request.on('data', (chunk: Buffer) => {
@@ -90,9 +89,11 @@ function readBody(request: IncomingMessage, done: (body: string | null) => void)
     if (sizeBytes <= bodyBytesMax) chunks.push(chunk)
     else chunks.length = 0
   })
-  request.on('end', () =>
-    done(sizeBytes > bodyBytesMax ? null : Buffer.concat(chunks).toString('utf8')),
-  )
+  return new Promise(resolve => {
+    request.on('end', () =>
+      resolve(sizeBytes > bodyBytesMax ? null : Buffer.concat(chunks).toString('utf8')),
+    )
+  })
 }
 
 function parseJson(body: string): unknown {
