@@ -172,7 +172,7 @@ export function writeBatches(
     throw state.context.fail(error, segment.file.path)
   }
   segment.writtenAtWallMs = nowWallMs
-  regionFinderFor(state.segments, segment)?.onAppend(bytes.length)
+  regionFinderFor(state.segments, segment)?.onAppend(bytes.length, batches.some(isEmpty))
   for (const { header, marker } of batches) {
     segment.indexBatch(header, state.log.config.indexIntervalBytes)
     // As in recovery, an offset gap before a batch belongs to that batch's epoch.
@@ -186,3 +186,5 @@ export function writeBatches(
   state.writtenOffset.onAppend(state.logEndOffset, segment.file.pendingWrite)
   state.flusher.onAppend(state.logEndOffset)
 }
+
+const isEmpty = ({ header }: BatchWithMarker): boolean => header.recordCount === 0

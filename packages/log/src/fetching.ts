@@ -9,6 +9,7 @@ import {
   isTransactionalBatch,
   readBatchHeader,
 } from '@trimaran/protocol'
+import { withoutEmptyBatches } from './empty-batches.ts'
 import type { LogState } from './log-state.ts'
 import { findAbortedTransactions } from './segment/aborted-lookup.ts'
 import type { ReadTask } from './segment/reading.ts'
@@ -91,23 +92,35 @@ export function* readFetch(
   limits: FetchLimits,
 ): ReadTask<Fetched> {
   const { segments } = state
-  let records = state.tailCache?.read(offset, limits) ?? (yield* segments.read(offset, limits))
-  if (limits.reader === 'replica') return { records, abortedTransactions: null }
-  // Some clients, such as kafkajs, resume after the last record they received, so batches without
-  // records would stall them forever. Skip such batches unless nothing follows them.
-  let next = endOffsetIfAllEmpty(records)
-  for (; next !== null && next < limits.endOffset; next = endOffsetIfAllEmpty(records)) {
-    const nextRecords = state.tailCache?.read(next, limits) ?? (yield* segments.read(next, limits))
-    if (nextRecords.length === 0) break
-    records = nextRecords
-  }
-  if (limits.reader === 'readUncommitted') return { records, abortedTransactions: null }
+  const isReplica = limits.reader === 'replica'
+  // The tail cache holds only what this replica appended as the leader, so no empty batches.
+  const records =
+    state.tailCache?.read(offset, limits) ??
+    (yield* isReplica ? segments.read(offset, limits) : readForConsumer(state, offset, limits))
+  if (limits.reader !== 'readCommitted') return { records, abortedTransactions: null }
   // Many clients default to read_committed, so avoid the index lookup for non-transactional
   // batches.
   const last = lastTransactionalOffset(records)
   const abortedTransactions =
     last < 0 ? [] : yield* findAbortedTransactions(segments, offset, last + 1)
   return { records, abortedTransactions }
+}
+
+/** Reads on past empty batches. If nothing can follow them, returns the last one. */
+function* readForConsumer(
+  state: LogState,
+  offset: Offset,
+  limits: ReadLimits,
+): ReadTask<Uint8Array> {
+  const { segments } = state
+  let records = yield* segments.read(offset, limits)
+  let next = endOffsetIfAllEmpty(records)
+  for (; next !== null && next < limits.endOffset; next = endOffsetIfAllEmpty(records)) {
+    const nextRecords = state.tailCache?.read(next, limits) ?? (yield* segments.read(next, limits))
+    if (nextRecords.length === 0) break
+    records = nextRecords
+  }
+  return withoutEmptyBatches(records, next ?? limits.endOffset)
 }
 
 function* findRegion(
@@ -135,7 +148,7 @@ function lastTransactionalOffset(batches: Uint8Array): Offset {
  * there are no batches.
  */
 export function endOffsetIfAllEmpty(batches: FetchedRecords): Offset | null {
-  // The first batch of a region always has records.
+  // A region has no empty batches.
   if (!isBytes(batches)) return null
   let endOffset: Offset | null = null
   for (let position = 0; position < batches.length;) {

@@ -40,3 +40,4 @@ export type { TruncationOptions, QuarantinedTail } from './quarantine/quarantine
 export type { Stray } from './quarantine/stray-directories.ts'
 export { isExpirable, containsLostRecords, type StrayReason } from './quarantine/stray-metadata.ts'
 export type { EpochStart } from './leader-epochs.ts'
+export { withoutEmptyBatches } from './empty-batches.ts'

@@ -20,7 +20,7 @@ export class RangeVerifier {
     this.#entry = entry
   }
 
-  /** Resolves with false if the range is corrupt or unreadable, or if the thread has failed. */
+  /** Resolves with false if the range cannot be sent unchanged, or if the thread has failed. */
   verify(range: VerificationRange): Promise<boolean> {
     return new Promise((resolve, reject) => {
       const thread = this.#isClosed ? null : (this.#thread ??= this.#start())

@@ -1,7 +1,7 @@
 import { readSync } from 'node:fs'
 import type { Job } from '@trimaran/common'
 import type { VerificationRange } from '@trimaran/log'
-import { areBatchesValid } from '@trimaran/log/batch-scan'
+import { canSendUnchanged } from '@trimaran/log/batch-scan'
 
 /** Reused for every read, because a scan needs only its latest chunk. */
 let buffer = new Uint8Array()
@@ -14,6 +14,6 @@ export const verifyRange: Job<VerificationRange, boolean> = {
       if (buffer.length < count) buffer = new Uint8Array(count)
       return buffer.subarray(0, readSync(fd, buffer, 0, count, from))
     }
-    return { data: areBatchesValid({ read }, batches), bytes: [] }
+    return { data: canSendUnchanged({ read }, batches), bytes: [] }
   },
 }

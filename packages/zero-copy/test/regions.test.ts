@@ -4,6 +4,7 @@ import { ClusterError, Prng, withOpenRegions } from '@trimaran/common'
 import { batchesWithin, offsetAfter } from '@trimaran/log'
 import { expect, onTestFinished, test } from 'vitest'
 import { batch, headersIn, marker } from '@trimaran/test-support/log/fixtures'
+import { encodeBatch } from '../../protocol/src/index.ts'
 import { RangeVerifier } from '../src/index.ts'
 import { verifyRange } from '../src/verify-job.ts'
 import { KiB, MiB, openLog, readParts, windowMs } from './support.ts'
@@ -393,4 +394,22 @@ test.each(['verify', 'sendfile'])('a hung %s call is monitored as a read', async
   resolve(true)
   await sent
   expect(monitored).toHaveLength(1)
+})
+
+test.each([
+  ['appended by this process', 0],
+  ['found by verification', 2 * windowMs],
+])('a range with empty batches that were %s uses the normal path', async (_, ageMs) => {
+  const { log, fill, fetch, clock } = openLog()
+  await fill(4)
+  for (const baseOffset of [4, 5])
+    log.appendAsFollower(
+      encodeBatch({ records: [], baseOffset, lastOffsetDelta: 0, partitionLeaderEpoch: 0 }),
+    )
+  await fill(6)
+  clock.advance(ageMs)
+  const offsets = headersIn((await fetch(0)).records).map(({ baseOffset }) => baseOffset)
+  expect(offsets).toEqual([0, 1, 2, 3, 6, 7, 8, 9, 10, 11])
+  expect((await fetch(0, { endOffset: 4 })).region).toBeDefined()
+  expect((await fetch(8)).region).toBeDefined()
 })

@@ -213,10 +213,15 @@ export function positionOfBatchAfter(
   return readSync(findBatchAfter(blockingFile(file), range))
 }
 
-/** Returns whether the range consists of complete, valid batches. It blocks. */
-export function areBatchesValid(file: Pick<ReadableFile, 'read'>, bounded: BoundedRange): boolean {
+/**
+ * Returns whether the range can be sent to a consumer unchanged: it consists of complete, valid
+ * batches, none of which is empty. It blocks.
+ */
+export function canSendUnchanged(file: Pick<ReadableFile, 'read'>, bounded: BoundedRange): boolean {
   const range = { ...bounded, minOffset: bounded.bounds.baseOffset, verify: true }
-  return readSync(scanBatches(blockingFile(file), range, () => true)).problem === null
+  let hasRecords = true
+  const visit = ({ header }: ScannedBatch): boolean => (hasRecords = header.recordCount > 0)
+  return readSync(scanBatches(blockingFile(file), range, visit)).problem === null && hasRecords
 }
 
 const blockingFile = (file: Pick<ReadableFile, 'read'>): ReadableFile => ({

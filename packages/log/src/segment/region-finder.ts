@@ -29,8 +29,8 @@ export interface ZeroCopyPort {
    */
   modifiedAtMs?(range: DescriptorRange): Promise<number | null>
   /**
-   * Verifies the batches in a range off the event loop. Resolves with false if they are corrupt or
-   * cannot be verified. The normal read path then finds and reports the cause.
+   * Verifies the batches in a range off the event loop. Resolves with false if they are corrupt,
+   * include an empty batch or cannot be verified. The normal read path then handles the cause.
    */
   verify(range: VerificationRange, logDirectory: string): Promise<boolean>
 }
@@ -76,10 +76,14 @@ export class RegionFinder {
     this.#verifier = new SegmentVerifier(segment, segments, port)
   }
 
-  /** Batches are validated before they are appended, so new bytes count as verified. */
-  onAppend(sizeBytes: number): void {
+  /**
+   * Batches are validated before they are appended, so new bytes count as verified, unless they
+   * include an empty batch.
+   */
+  onAppend(sizeBytes: number, hasEmptyBatch: boolean): void {
     const end = this.#segment.sizeBytes
-    this.#verifier.onAppend(end - sizeBytes, end)
+    if (!hasEmptyBatch) this.#verifier.markVerified(end - sizeBytes, end)
+    this.#verifier.onAppend()
   }
 
   /** Returns null if the batches are small, empty or cannot be verified. The caller reads them. */
@@ -91,7 +95,7 @@ export class RegionFinder {
     const from = cursor?.position ?? floorPosition(offsets, segment.baseOffset, offset)
     if (segment.sizeBytes - from < regionBytesMin || !(yield* this.#isAvailable())) return null
     const first = cursor ?? (yield* this.#seek(from, ({ header }) => header.lastOffset >= offset))
-    // Consumers need special treatment of batches that compaction has emptied; see `readFetch`.
+    // Only the normal path can omit empty batches. Verification finds those later in the range.
     if (first === null || first.header.recordCount === 0) return null
 
     const { position, header } = first

@@ -58,8 +58,7 @@ export class SegmentVerifier {
     this.#verified = new VerifiedRanges(port.verifyIntervalMs)
   }
 
-  onAppend(from: number, to: number): void {
-    this.#markVerified(from, to)
+  onAppend(): void {
     const write = this.#segment.file.pendingWrite
     if (write !== null && write === this.#lastWrite) return
     this.#lastWrite = write
@@ -99,7 +98,7 @@ export class SegmentVerifier {
     this.#verified.remove(0, Infinity)
   }
 
-  #markVerified(from: number, to: number): void {
+  markVerified(from: number, to: number): void {
     this.#verified.add(from, to, this.#context.clock.monotonicMs())
   }
 
@@ -119,7 +118,7 @@ export class SegmentVerifier {
     this.#verified.remove(from, to)
   }
 
-  /** Returns false if the range is corrupt or cannot be verified. */
+  /** Returns false if the range is corrupt, has an empty batch or cannot be verified. */
   *verify(range: ByteRange): ReadTask<boolean> {
     if (this.#firstUnverified(range.from) >= range.to) return true
     const { file } = this.#segment
@@ -194,7 +193,7 @@ export class SegmentVerifier {
       )
       // The bytes may have been read before a modification that was detected meanwhile.
       if (isValid === true && modificationCount === this.#modificationCount)
-        this.#markVerified(from, to)
+        this.markVerified(from, to)
       return isValid === true
     })
   }

@@ -86,6 +86,10 @@ export const batchSizeBytes = (bytes: Uint8Array, position: number): number =>
 export const isTransactionalBatch = (bytes: Uint8Array, position: number): boolean =>
   (int16At(bytes, position + ATTRIBUTES_OFFSET) & transactionalBit) !== 0
 
+/** Returns whether the batch has no records. Producers cannot write such a batch. */
+export const isEmptyBatch = (bytes: Uint8Array, position: number): boolean =>
+  int32At(bytes, position + 57) === 0
+
 export function sequenceAfter(sequence: number, delta: number): number {
   return (sequence + delta) % sequenceCount
 }

@@ -1,7 +1,13 @@
 /** Selects batches from a chunk (a downloaded data object) by their headers. */
 import { emptyBytes, lendView, type Offset } from '@trimaran/common'
-import { type Fetched, type FetchLimits, emptyFetchResult } from '@trimaran/log'
-import { batchBaseOffset, batchSizeBytes, readBatchHeader } from '@trimaran/protocol'
+import {
+  type Fetched,
+  type FetchLimits,
+  emptyFetchResult,
+  offsetAfter,
+  withoutEmptyBatches,
+} from '@trimaran/log'
+import { batchBaseOffset, batchSizeBytes, isEmptyBatch, readBatchHeader } from '@trimaran/protocol'
 import type { Chunk } from '../format/chunk.ts'
 
 /**
@@ -34,14 +40,15 @@ export function seekBatch(
 }
 
 /**
- * Returns the batches from `position` that fit the limits, as a reference-counted view of the chunk
- * (see `lendView`). `nextOffset` is −1 if no batch fits.
+ * Returns the batches from `position` that fit the limits, without the empty ones. The result is
+ * usually a reference-counted view of the chunk (see `lendView`). `nextOffset` is −1 if no batch
+ * fits. `isLast` is true if the consumer will not need the chunk again.
  */
 export function takeBatches(
   { records, aborted }: Chunk,
   position: number,
   limits: FetchLimits,
-): { readonly fetched: Fetched; readonly nextOffset: Offset } {
+): { readonly fetched: Fetched; readonly nextOffset: Offset; readonly isLast: boolean } {
   let end = position
   let last = -1
   while (end < records.length && batchBaseOffset(records, end) < limits.endOffset) {
@@ -50,9 +57,11 @@ export function takeBatches(
     last = end
     end = next
   }
-  if (last < 0) return { fetched: emptyFetchResult(limits), nextOffset: -1 }
+  if (last < 0) return { fetched: emptyFetchResult(limits), nextOffset: -1, isLast: false }
   const baseOffset = batchBaseOffset(records, position)
-  const nextOffset = readBatchHeader(records, last).lastOffset + 1
+  const lastOffset = readBatchHeader(records, last).lastOffset
+  const taken = withoutEmptyBatches(records.subarray(position, end), limits.endOffset)
+  const nextOffset = isEmptyBatch(records, last) ? offsetAfter(taken, baseOffset) : lastOffset + 1
   // Listing a transaction whose marker precedes these batches would make the client drop the
   // producer's later, committed records.
   const abortedTransactions =
@@ -62,8 +71,9 @@ export function takeBatches(
           .map(({ producerId, firstOffset }) => ({ producerId, firstOffset }))
       : null
   return {
-    fetched: { records: lendView(records.subarray(position, end)), abortedTransactions },
+    fetched: { records: lendView(taken), abortedTransactions },
     nextOffset,
+    isLast: end === records.length && nextOffset > lastOffset,
   }
 }
 

@@ -108,11 +108,14 @@ export class RemoteReader {
     }
     const { chunk, at, target } = found
     this.#lastHitMs = cursor.usedMs
-    const { fetched, nextOffset } = takeBatches(withAborted(chunk, target.aborted), at, limits)
+    const { fetched, nextOffset, isLast } = takeBatches(
+      withAborted(chunk, target.aborted),
+      at,
+      limits,
+    )
     const sizeBytes = fetched.records.length
     if (sizeBytes > 0) this.#cursors.save(source, { ...cursor, nextOffset, sizeBytes })
-    const isConsumed =
-      at + sizeBytes === chunk.records.length || nextOffset >= remoteEndOffsetOf(position)
+    const isConsumed = isLast || nextOffset >= remoteEndOffsetOf(position)
     this.#chunks.setConsumed(target.key, isConsumed)
     return { kind: 'records', fetched }
   }

@@ -76,6 +76,18 @@ test('reads and time lookups match the log, with any gaps and cache size (S7)', 
   await fc.assert(property, { seed: 1, numRuns: 200 })
 })
 
+test('a read omits empty batches, except one that reaches the visible end offset', async () => {
+  const fixture = new ReaderFixture()
+  const batches = [...'r--r--'].map((kind, at) =>
+    kind === 'r' ? batchAt(at, [1]) : emptyBatchAt(at),
+  )
+  const source = fixture.addPartition([{ batches, endOffset: 6 }])
+  const read = async endOffset =>
+    baseOffsetsOf((await fixture.read(source, 0, { maxBytes: 10_000, endOffset })).fetched.records)
+  expect(await read(7)).toEqual([0, 3])
+  expect(await read(6)).toEqual([0, 3, 5])
+})
+
 test('a read respects the size limit and the visible end offset', async () => {
   const fixture = new ReaderFixture()
   const source = fixture.addPartition(denseChunks(1))
