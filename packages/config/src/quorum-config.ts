@@ -1,6 +1,11 @@
 import { hostname } from 'node:os'
 import { type HostPort, isWildcardHost, type NodeId } from '@trimaran/common'
-import { readFormatArguments, hasJoinedQuorum } from './format-arguments.ts'
+import {
+  formatArgumentsPath,
+  hasJoinedQuorum,
+  mustJoinQuorum,
+  readFormatArguments,
+} from './format-arguments.ts'
 import {
   splitList,
   optionalAddress,
@@ -28,8 +33,8 @@ export const defaultInterNodePort = 9093
 /**
  * `controller.quorum.voters` lists the voters of a new quorum. Without it,
  * `controller.quorum.bootstrap.servers` locates an existing one. A controller that is its own only
- * bootstrap server bootstraps a new quorum, as after `kafka-storage format --standalone`. All other
- * nodes join, as after `--no-initial-controllers`.
+ * bootstrap server bootstraps a new quorum, as after `kafka-storage format --standalone`, unless it
+ * was formatted with `--no-initial-controllers`. All other nodes join.
  */
 export function resolveQuorum(
   properties: ReadonlyMap<string, string>,
@@ -48,7 +53,11 @@ export function resolveQuorum(
     parseHostPort(serversKey, item),
   )
   const [first] = servers
-  if (first === undefined) return { voters: null, joinAddresses: [] }
+  const mustJoin = mustJoinQuorum(properties, formatArguments)
+  if (first === undefined) {
+    if (mustJoin && !hasJoinedQuorum(properties)) notices.push(nothingToJoinNotice)
+    return { voters: null, joinAddresses: [] }
+  }
   const roles = properties.get('process.roles') ?? ''
   const isController = roles === '' || roles.includes('controller')
   // The --initial-controllers stored by `kafka-storage format` apply only until the node has joined
@@ -65,6 +74,10 @@ export function resolveQuorum(
   const isStandalone = isController && servers.length === 1 && isSelfAddress(first, properties)
   if (!isStandalone) return { voters: null, joinAddresses: servers }
   const isAssumed = readSelfAddress(properties).host === null && !isThisHost(first.host)
+  if (mustJoin) {
+    if (!isAssumed && !hasJoinedQuorum(properties)) notices.push(joinsItselfNotice(properties))
+    return { voters: null, joinAddresses: servers }
+  }
   if (isAssumed && !hasJoinedQuorum(properties)) {
     notices.push({
       level: 'warn',
@@ -77,6 +90,20 @@ export function resolveQuorum(
   }
   return { voters: [{ nodeId, ...first }], joinAddresses: [] }
 }
+
+const nothingToJoinNotice: ConfigNotice = {
+  level: 'warn',
+  message: '--no-initial-controllers has no effect, because no quorum is configured',
+  fields: { hint: `to join a quorum, set ${serversKey} and start with empty data directories` },
+}
+
+const joinsItselfNotice = (properties: ReadonlyMap<string, string>): ConfigNotice => ({
+  level: 'warn',
+  message: 'this node is its own only bootstrap server, but has --no-initial-controllers',
+  fields: {
+    hint: `it waits for a quorum. Add another controller to ${serversKey}. To bootstrap a new quorum instead, delete ${formatArgumentsPath(properties)}`,
+  },
+})
 
 /**
  * Returns the voters from `--initial-controllers 1@host1:9093:DIRECTORY,…` of

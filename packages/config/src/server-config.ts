@@ -40,6 +40,7 @@ import { resolveObjectStore } from './tiering.lazy.ts'
 import { applyOrdinal } from './ordinal.ts'
 import { dropPlaceholders } from './placeholders.ts'
 import { type DiscoveryConfig, resolveDiscovery, zookeeperNotices } from './zookeeper.ts'
+import { mustJoinQuorum } from './format-arguments.ts'
 import { type QuorumConfig, resolveQuorum } from './quorum-config.ts'
 import { readRackFile } from './rack-file.ts'
 import { parseRegistryListener, type RegistryListener } from './registry-listener.ts'
@@ -107,6 +108,8 @@ export interface ServerConfig extends NodeAddresses {
   readonly testPeerAddresses: readonly VoterAddress[]
   readonly initialTopics: readonly InitialTopic[]
   readonly initialSecurity: InitialSecurity
+  /** True if the node joins its bootstrap servers because of --no-initial-controllers. */
+  readonly mustJoinQuorum: boolean
   /** Notices to log once the logger exists. */
   readonly notices: readonly ConfigNotice[]
 }
@@ -157,7 +160,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
   const { given, fromEnvironment, areListenersDerived, isHttpGiven, givenId, notices } =
     readSources(sources, merged)
   const nodeId = givenId ?? 1
-  const { formatArguments } = fromEnvironment
+  const { formatArguments, createTopics, createTopicsSeparator } = fromEnvironment
   const { voters, joinAddresses } = resolveQuorum(given, nodeId, notices, formatArguments)
   const roles = parseRoles(given, nodeId, { voters, joinAddresses }, notices)
   const isStandalone = voters === null && joinAddresses.length === 0
@@ -181,7 +184,6 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
   const multiNodeProperties = withoutSingleNodeDefaults(properties, given)
   const discovery = isStandalone ? resolveDiscovery(given, nodeContext, multiNodeProperties) : null
   const httpListener = resolveHttpAddress(given, isHttpGiven, addresses)
-  const { createTopics, createTopicsSeparator } = fromEnvironment
   const givenClusterId = fromEnvironment.clusterId ?? given.get('cluster.id') ?? null
   return {
     nodeId,
@@ -190,6 +192,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
     isClusterIdGiven: givenClusterId !== null,
     voters: voterSet,
     bootstrapServers: joinAddresses,
+    mustJoinQuorum: joinAddresses.length > 0 && mustJoinQuorum(given, formatArguments),
     discovery,
     sharedListenerName: null,
     ...addresses,
@@ -213,7 +216,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
     logFormat: parseLogFormat(settings),
     properties,
     initialTopics: parseInitialTopics(createTopics, createTopicsSeparator),
-    initialSecurity: parseInitialSecurity(given, fromEnvironment.formatArguments, merged.addScram),
+    initialSecurity: parseInitialSecurity(given, formatArguments, merged.addScram),
     notices: [
       ...notices,
       ...zookeeperNotices(given, discovery),

@@ -140,6 +140,13 @@ describe('scripts for nodes', () => {
     expect(info.stdout).toContain(`cluster.id=${id.trim()}`)
   })
 
+  test('--no-initial-controllers is recorded in the directory', async () => {
+    writeFileSync(join(home, 'joins.properties'), `node.id=5\nlog.dirs=${join(home, 'data-5')}\n`)
+    await script('kafka-storage.sh', 'format', '-t', 'A'.repeat(22), '-c', 'joins.properties', '-N')
+    const recorded = readFileSync(join(home, 'data-5', 'format-arguments'), 'utf8')
+    expect(recorded).toBe('--no-initial-controllers\n')
+  })
+
   test('kafka-dump-log reads what a node has stored, and names a file that it cannot read', async () => {
     const segment = join(home, 'data-0', 'replicated-0', '00000000000000000000.log')
     const { stdout } = await script('kafka-dump-log.sh', '--files', segment, '--print-data-log')

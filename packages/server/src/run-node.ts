@@ -10,6 +10,7 @@ import {
   formatOrVerifyDirectory,
   storedClusterId,
 } from '@trimaran/config/data-directory'
+import { saveNoInitialControllers } from '@trimaran/config/format-arguments'
 import { withSavedCredentials } from '@trimaran/config/initial-security'
 import type { Environment } from '@trimaran/config/environment'
 import { ClusterError, programmingErrorFields, unexpectedErrorFields } from '@trimaran/common'
@@ -411,14 +412,11 @@ async function initializeIdentity(
     config,
     storedClusterId(config.dataDirectory) ?? secondaryClusterId,
   )
-  const { clusterId } = await space.retryWhileFull(() =>
-    formatOrVerifyDirectory(
-      config.dataDirectory,
-      { ...config, clusterId: expectedClusterId },
-      ports.random,
-      discovered?.role,
-    ),
-  )
+  const { clusterId } = await space.retryWhileFull(() => {
+    if (config.mustJoinQuorum) saveNoInitialControllers(config.dataDirectory)
+    const expected = { ...config, clusterId: expectedClusterId }
+    return formatOrVerifyDirectory(config.dataDirectory, expected, ports.random, discovered?.role)
+  })
   discovered?.startPolling()
   return { config, clusterId }
 }

@@ -18,7 +18,11 @@ import { atMostOneOf, selectSubcommand } from '../actions.ts'
 import { readText } from '../cluster.ts'
 import { flag, repeatable, noEffect, single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { configuredLogDirs, saveFormatArguments } from '@trimaran/config/format-arguments'
+import {
+  configuredLogDirs,
+  noInitialControllersOption,
+  saveFormatArguments,
+} from '@trimaran/config/format-arguments'
 
 const release = '4.3-IV0'
 
@@ -148,6 +152,8 @@ function format(options: ScriptOptions): void {
     const controllers = options.value('initial-controllers')
     if (controllers !== undefined)
       saveFormatArguments(directory, `--initial-controllers ${controllers}`)
+    if (options.has('no-initial-controllers'))
+      saveFormatArguments(directory, noInitialControllersOption)
     printFormatting('metadata', directory)
   }
   if (formatted.length === directories.length)
