@@ -1,6 +1,7 @@
 import type { NodeId, Offset } from '@trimaran/common'
 import { encodeSnapshot, isBrokerActive } from '@trimaran/metadata'
 import type { Image, PartitionImage, TopicImage } from '@trimaran/metadata'
+import { effectiveMinIsr } from '@trimaran/metadata/min-isr'
 import type { NodeView } from './cluster-view.ts'
 import { violated } from './violation.ts'
 
@@ -186,7 +187,7 @@ function checkPartition(name: string, partition: PartitionImage, minIsr: number)
       `${name}: ${target.join(' ')} are in sync, but the reassignment has not completed`,
     )
   }
-  if (isr.length >= Math.min(minIsr, replicas.length) && elr.length > 0) {
+  if (isr.length >= effectiveMinIsr(minIsr, partition) && elr.length > 0) {
     violated(
       'P2',
       `${name}: the ELR (${elr.join(' ')}) is not empty although the ISR (${isr.join(' ')}) is large enough`,

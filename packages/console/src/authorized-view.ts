@@ -33,6 +33,8 @@ export interface TopicStats {
   readonly minInSyncReplicas: number | null
   /** The partitions under min ISR, whose leader rejects writes with `acks=all`. */
   readonly underMinIsr: ReadonlySet<number>
+  /** The replicas that a reassignment is adding, by partition. */
+  readonly addingReplicas: ReadonlyMap<number, readonly number[]>
   /** The total size of all replicas; `leaderBytes` counts only the leaders. */
   readonly sizeBytes: number | null
   readonly leaderBytes: number | null
@@ -288,6 +290,9 @@ export class AuthorizedView {
     const minimum = Math.max(configuredMinIsr, ...nodeSamples.map(each => each.minInSyncReplicas))
     const isMinIsrVisible =
       minimum >= 0 && allows(topic.topicAuthorizedOperations, 'describeConfigs')
+    const addingReplicas = new Map(
+      nodeSamples.flatMap(each => each.addingReplicas).map(each => [each.partition, each.nodes]),
+    )
     const underMinIsr = new Set<number>()
     for (const { partitionIndex, leaderId, isrNodes, replicaNodes } of topic.partitions) {
       // Trust only the current leader's report, since an isolated node may still act as leader. If
@@ -302,6 +307,7 @@ export class AuthorizedView {
         leader: leaderId,
         isr: isrNodes,
         replicas: replicaNodes,
+        addingReplicas: addingReplicas.get(partitionIndex) ?? [],
         isReportedUnderMinIsr,
       }
       if (isUnderMinIsr(partition, isMinIsrVisible ? minimum : null))
@@ -312,6 +318,7 @@ export class AuthorizedView {
     return {
       minInSyncReplicas: isMinIsrVisible ? minimum : null,
       underMinIsr,
+      addingReplicas,
       sizeBytes: this.seesCluster ? total('sizeBytes') : null,
       leaderBytes: this.seesCluster ? total('leaderBytes') : null,
       remoteBytes: this.seesCluster && remoteBytes >= 0 ? remoteBytes : null,

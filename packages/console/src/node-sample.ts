@@ -22,6 +22,7 @@ export interface TopicSample extends Pick<
   | 'topicId'
   | 'minInSyncReplicas'
   | 'underMinIsr'
+  | 'addingReplicas'
   | 'sizeBytes'
   | 'leaderBytes'
   | 'leaderRecords'
@@ -106,6 +107,7 @@ export async function sampleBroker(
         topicId,
         minInSyncReplicas: -1,
         underMinIsr: [],
+        addingReplicas: [],
         sizeBytes: sumSizeBytes(replicas),
         leaderBytes: sumSizeBytes(replicas.filter(each => highWatermarks.has(each.partition))),
         leaderRecords: sum(counts),

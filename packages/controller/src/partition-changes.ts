@@ -6,6 +6,7 @@ import type {
   PartitionChangeRecord,
   PartitionImage,
 } from '@trimaran/metadata'
+import { effectiveMinIsr } from '@trimaran/metadata/min-isr'
 import {
   type Cluster,
   isAliveIn,
@@ -142,14 +143,14 @@ function nextLastKnownElr(
  */
 function nextElr(
   before: PartitionImage,
-  replicas: readonly BrokerId[],
+  assignment: ReplicaAssignment,
   isr: readonly BrokerId[],
   changeOptions: PartitionChangeOptions,
 ): readonly BrokerId[] {
-  if (isr.length >= Math.min(changeOptions.minInsyncReplicas, replicas.length)) return []
+  if (isr.length >= effectiveMinIsr(changeOptions.minInsyncReplicas, assignment)) return []
   const { elr = [], lastKnownElr = [] } = before
   const wasComplete = [...before.isr, ...elr]
-  return replicas.filter(
+  return assignment.replicas.filter(
     id =>
       wasComplete.includes(id) &&
       !isr.includes(id) &&
@@ -274,7 +275,7 @@ export function changePartition(
       lastKnownElr = []
     }
   }
-  elr ??= nextElr(before, assignment.replicas, isr, changeOptions)
+  elr ??= nextElr(before, assignment, isr, changeOptions)
   const { replicas } = assignment
   // Record the data loss, because an empty log on a new disk looks like one that never had records.
   if (

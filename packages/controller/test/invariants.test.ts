@@ -12,6 +12,7 @@ import {
   partitionStateOf,
   replicaStateOf,
 } from '@trimaran/metadata'
+import { effectiveMinIsr } from '@trimaran/metadata/min-isr'
 import { expect, test } from 'vitest'
 import { ClusterIndex } from '../src/cluster-index.ts'
 import { TestCluster } from '@trimaran/test-support/controller/harness'
@@ -51,7 +52,7 @@ function brokenRules(image: Image, isSettled: boolean): string[] {
       rule(`P2 ${name} ISR and ELR disjoint`, !elr.some(id => isr.includes(id)))
       rule(
         `P2 ${name} no ELR while the ISR is large enough`,
-        elr.length === 0 || isr.length < Math.min(minInsync, replicas.length),
+        elr.length === 0 || isr.length < effectiveMinIsr(minInsync, partition),
       )
       rule(
         `P16 ${name} has a leader if an eligible replica is up`,

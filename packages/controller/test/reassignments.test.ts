@@ -254,3 +254,11 @@ test('a partition that is added during a reassignment gets the target replicatio
   await cluster.ask('createPartitions', { validateOnly: false, topics })
   expect(cluster.partition('orders', 1).replicas).toHaveLength(3)
 })
+
+test('a new replica that leaves the ISR of a moving sole replica is not eligible to lead', async () => {
+  const cluster = await orders({ 'min.insync.replicas': '2' }, [1])
+  await cluster.reassign('orders', [2, 3])
+  await cluster.alterIsr('orders', [1, 2])
+  await cluster.alterIsr('orders', [1])
+  expect(cluster.describe('orders')).toBe('1/1')
+})

@@ -2,6 +2,7 @@
  * The health of one partition, shared by the cluster health check and every table of partitions.
  */
 import type { NodeId } from '@trimaran/common'
+import { effectiveMinIsr } from '@trimaran/metadata/min-isr'
 import type { PartitionSnapshot } from './health-snapshot.ts'
 
 type Partition = Omit<PartitionSnapshot, 'partition'>
@@ -13,17 +14,19 @@ export const isOffline = ({ leader }: Partition, down: readonly NodeId[]): boole
 export const isUnderReplicated = ({ isr, replicas }: Partition): boolean =>
   isr.length < replicas.length
 
-/** True if the leader rejects `acks=all`. The minimum is capped at the replication factor. */
+/** True if the leader rejects `acks=all`. */
 export const isUnderMinIsr = (partition: Partition, minInSync: number | null): boolean =>
   partition.leader >= 0 &&
   isUnderReplicated(partition) &&
-  (minInSync === null ? partition.isReportedUnderMinIsr === true : partition.isr.length < minInSync)
+  (minInSync === null
+    ? partition.isReportedUnderMinIsr === true
+    : partition.isr.length < effectiveMinIsr(minInSync, partition))
 
 /** True if the partition accepts `acks=all` now, but not after one more failure. */
 export const isAtMinIsr = (partition: Partition, minInSync: number | null): boolean =>
   partition.leader >= 0 &&
   !isUnderMinIsr(partition, minInSync) &&
-  partition.isr.length <= (minInSync ?? 1)
+  partition.isr.length <= effectiveMinIsr(minInSync ?? 1, partition)
 
 /**
  * From worst to best. The console API returns these names: `leaderSilent` is an unresponsive

@@ -13,6 +13,7 @@ import {
   type PartitionImage,
   type RemoteLog,
 } from '@trimaran/metadata'
+import { effectiveMinIsr } from '@trimaran/metadata/min-isr'
 import { endOffsetAtLeader, type EpochEnd } from './epoch-ends.ts'
 import type { FollowerState } from './follower/follower-state.ts'
 import type { FollowerPosition } from './leader/follower-position.ts'
@@ -139,7 +140,7 @@ export class Partition implements HostedPartition {
     return this.image.replicas
   }
   get effectiveMinIsr(): number {
-    return Math.min(this.config.minInsyncReplicas, this.image.replicas.length)
+    return effectiveMinIsr(this.config.minInsyncReplicas, this.image)
   }
   get highWatermark(): Offset {
     return this.#highWatermark

@@ -125,6 +125,35 @@ test('the effective minimum is at most the replication factor', () => {
   expect(leader.highWatermark).toBe(10)
 })
 
+const moving = { replicas: [2, 3, 1], addingReplicas: [2, 3], removingReplicas: [1], isr: [1] }
+
+test('a sole replica keeps committing while it is being moved', () => {
+  const leader = leaderOf({ image: moving })
+  expect(leader.hasEnoughReplicas).toBe(true)
+  expect(leader.highWatermark).toBe(10)
+})
+
+test('a reassignment does not lower the minimum of a partition that had enough replicas', () => {
+  const leader = leaderOf({ image: { ...moving, addingReplicas: [2], removingReplicas: [3, 1] } })
+  expect(leader.hasEnoughReplicas).toBe(false)
+  expect(leader.highWatermark).toBe(5)
+})
+
+test('a moving replica does not commit past an ELR that an older controller has kept', () => {
+  expect(leaderOf({ image: { ...moving, elr: [2] } }).highWatermark).toBe(5)
+})
+
+test('after an ISR shrink, a moving replica commits only once the metadata shows no ELR', () => {
+  const leader = leaderOf({ image: { ...moving, isr: [1, 2] } })
+  const nowMs = 2 * lagTimeMaxMs
+  leader.tick(nowMs)
+  const response = { errorCode: errorCodes.NONE, isr: [1], leaderEpoch: 5, partitionEpoch: 11 }
+  expect(leader.onResponse(leader.takeProposal(), response, true, nowMs)).toBe('committed')
+  expect(leader.highWatermark).toBe(5)
+  leader.onMetadata(image({ ...moving, partitionEpoch: 11 }), nowMs)
+  expect(leader.highWatermark).toBe(10)
+})
+
 test('a leader counts its own log only as far as it is durable', () => {
   const leader = leaderOf({ image: { replicas: [1], isr: [1] }, minInsyncReplicas: 1 })
   leader.onAppend(20, 10, 1)

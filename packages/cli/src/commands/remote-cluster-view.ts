@@ -18,6 +18,7 @@ import {
 import type { QuorumView } from '@trimaran/local-cluster/processes/quorum-view'
 import type { HealthSnapshot } from '@trimaran/diagnostics/health-snapshot'
 import { isUnderMinIsr } from '@trimaran/diagnostics/partition-health'
+import { effectiveMinIsr } from '@trimaran/metadata/min-isr'
 import { findLeaderless } from './leaderless.ts'
 
 export async function describeRemoteCluster(
@@ -128,7 +129,14 @@ async function topicViews(
   const reports = Map.groupBy(await findLeaderless(client, topics, bootstrapServers), each =>
     partitionName(each.topic, each.partition),
   )
-  const minIsrByTopic = new Map(snapshot.topics.map(({ name, minInSync }) => [name, minInSync]))
+  const minIsrs = new Map(
+    snapshot.topics.flatMap(({ name, minInSync, partitions }) =>
+      partitions.map(
+        each =>
+          [partitionName(name, each.partition), effectiveMinIsr(minInSync ?? 0, each)] as const,
+      ),
+    ),
+  )
   const toPartitionView = (
     topic: string,
     each: Metadata['topics'][number]['partitions'][number],
@@ -136,7 +144,7 @@ async function topicViews(
     const { partitionIndex: partition, leaderId: leader, replicaNodes, isrNodes } = each
     const hosted = replicasByPartition.get(partitionName(topic, partition)) ?? []
     const leaderReplica = hosted.find(({ nodeId }) => nodeId === leader)
-    const minInSyncReplicas = Math.min(minIsrByTopic.get(topic) ?? 0, replicaNodes.length)
+    const minInSyncReplicas = minIsrs.get(partitionName(topic, partition)) ?? 0
     return {
       topic,
       partition,

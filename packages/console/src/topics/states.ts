@@ -20,7 +20,7 @@ export { healths, type Health }
 
 export function derivePartitionHealth(
   { partitionIndex, leaderId, isrNodes, replicaNodes }: PartitionMetadata,
-  { underMinIsr, minInSyncReplicas }: TopicStats,
+  { underMinIsr, minInSyncReplicas, addingReplicas }: TopicStats,
   downNodes: readonly NodeId[],
 ): Health {
   const isReportedUnderMinIsr = underMinIsr.has(partitionIndex)
@@ -28,6 +28,7 @@ export function derivePartitionHealth(
     leader: leaderId,
     isr: isrNodes,
     replicas: replicaNodes,
+    addingReplicas: addingReplicas.get(partitionIndex) ?? [],
     isReportedUnderMinIsr,
   }
   return partitionHealth(partition, minInSyncReplicas, downNodes)

@@ -9,6 +9,7 @@ import {
 } from '@trimaran/common'
 import type { LogExtent } from '../channels.ts'
 import type { IsrShrinkReason, PartitionImage } from '@trimaran/metadata'
+import { effectiveMinIsr } from '@trimaran/metadata/min-isr'
 import { errorCodes } from '@trimaran/protocol'
 import { committedIsr, isInIsrOrElr, type IsrState, maximalIsr, proposedIsr } from '../isr.ts'
 
@@ -180,8 +181,15 @@ export class LeaderState {
   get logEndOffset(): Offset {
     return this.#logEndOffset
   }
+  /**
+   * The ELR is complete only if the high watermark stands still. Adding replicas therefore count
+   * while there may be an ELR: the controller may have completed the reassignment in a change whose
+   * metadata has not arrived, or may run release 0.5 or earlier, which always counts them.
+   */
   get effectiveMinIsr(): number {
-    return Math.min(this.#minInsyncReplicas, this.#image.replicas.length)
+    const { replicas, elr, partitionEpoch } = this.#image
+    const mayHaveElr = (elr?.length ?? 0) > 0 || partitionEpoch < this.#partitionEpoch
+    return effectiveMinIsr(this.#minInsyncReplicas, mayHaveElr ? { replicas } : this.#image)
   }
   get hasEnoughReplicas(): boolean {
     return this.#state.isr.size >= this.effectiveMinIsr
