@@ -19,7 +19,8 @@ version: '3.7'
 x-node: &node # docker-compose 1 builds only missing images, so each release has its own tag.
   image: trimaran:0.6.0
   restart: 'no'
-  stop_grace_period: 20s
+  # Longer than the 30 s after which a node aborts its own shutdown.
+  stop_grace_period: 35s
   # A readiness check: healthy means that the node serves clients. The image's own check tests only
   # liveness, because some engines restart unhealthy containers.
   healthcheck:

@@ -30,7 +30,8 @@ x-node: &node
   depends_on:
     secrets:
       condition: service_completed_successfully
-  stop_grace_period: 20s
+  # Longer than the 30 s after which a node aborts its own shutdown.
+  stop_grace_period: 35s
   healthcheck:
     test: ['CMD', '/opt/trimaran/health.sh', '/healthz']
     interval: 1s

@@ -8,8 +8,9 @@ export const versionPatterns: Readonly<Record<string, RegExp>> = {
   'CHANGELOG.md': /(?<=^## )\d\S*/m,
   'deploy/docker-compose.yml': /(?<=image: trimaran:)\S+/g,
   'deploy/helm/trimaran/Chart.yaml': /(?<=^(?:version|appVersion): )\S+/gm,
+  'deploy/helm/trimaran/values.yaml': /(?<=^ {2}tag: )\S+/gm,
   'deploy/secure/docker-compose.yml': /(?<=image: trimaran:)\S+/g,
-  'docs/deploy/kubernetes.md': /(?<=\/trimaran:|image\.tag=)\d\S*/g,
+  'docs/deploy/kubernetes.md': /(?<=[/ ]trimaran:|image\.tag=)\d\S*/g,
   'docs/start/install.md': /(?<=trimaran-)\d\S*(?=\.tgz)/g,
   'packages/common/src/tool.ts': /(?<=productVersion = ')[^']+/,
 }

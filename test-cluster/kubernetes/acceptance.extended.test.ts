@@ -5,6 +5,7 @@
  * TRIMARAN_KUBERNETES_STEPS=upgrade,drain runs only those steps, on a running cluster that already
  * has the image, and leaves the release installed.
  */
+import { productVersion } from '@trimaran/common/tool'
 import { expect, onTestFinished, test } from 'vitest'
 import { cliMain, measured, run, Running, runOk, seconds } from '../support/run.ts'
 import { root } from './manual.ts'
@@ -224,11 +225,12 @@ const steps = {
 
 async function startKubernetes() {
   const wasRunning = (await run(tool, ['exec', 'true'])).code === 0
-  const build = ['build', '-f', 'deploy/Dockerfile', '-t', 'trimaran', '.']
+  const image = `trimaran:${productVersion}`
+  const build = ['build', '-f', 'deploy/Dockerfile', '-t', image, '.']
   await runOk('docker', build, { cwd: root, timeoutMs: 600_000 })
   if (!wasRunning) onTestFinished(() => kubernetes('down'), 120_000)
   await kubernetes('up', '--nodes', '3')
-  await kubernetes('load', 'trimaran')
+  await kubernetes('load', image)
 }
 
 /** Each acknowledged record is in the log once, at the place where the group has read it. */

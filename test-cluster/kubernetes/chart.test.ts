@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { stopGracePeriodMs } from '@trimaran/common/tool'
 import { parseProperties } from '@trimaran/config/properties-file'
 import { loadConfig } from '@trimaran/config/server-config'
 import { describe, expect, test } from 'vitest'
@@ -48,9 +49,40 @@ test('the chart has the version of the product', () => {
   )
 })
 
+test.each([
+  ['docker-compose.yml', /stop_grace_period: (\d+)s/],
+  ['secure/docker-compose.yml', /stop_grace_period: (\d+)s/],
+  ['helm/trimaran/values.yaml', /terminationGracePeriodSeconds: (\d+)/],
+])('deploy/%s lets a node finish or abort its shutdown before SIGKILL', (file, pattern) => {
+  const [, seconds] = pattern.exec(readFileSync(join(root, 'deploy', file), 'utf8'))
+  expect(Number(seconds) * 1000).toBe(stopGracePeriodMs)
+})
+
 describe.skipIf(!helmIsThere)('the chart', () => {
   test('passes helm lint', async () => {
     expect((await runOk('helm', ['lint', '--strict', chart])).stdout).toContain('0 chart(s) failed')
+  })
+
+  test('defaults to the image that the manual and the compose files build', async () => {
+    const images = new Set((await render({})).match(/(?<=^ +image: ")[^"]+/gm))
+    const [image] = images
+    expect(images.size).toBe(1)
+    const commands = examples('sh').flatMap(({ text }) => text.split('\n'))
+    expect(commands.find(line => line.startsWith('docker build'))).toContain(` -t ${image} `)
+    const composeFile = readFileSync(join(root, 'deploy/docker-compose.yml'), 'utf8')
+    expect(composeFile).toContain(`image: ${image}\n`)
+  })
+
+  test.each([
+    [{}, 'console.example.com'],
+    [
+      { 'http.allowed.hosts': 'kafka.shop,.example.org' },
+      'console.example.com,kafka.shop,.example.org',
+    ],
+  ])('allows the host of the ingress with the config %j', async (config, expected) => {
+    const ingress = { enabled: true, host: 'console.example.com' }
+    const [file] = propertiesIn(await render({ config, console: { enabled: true, ingress } }))
+    expect(configOf(file, 'kafka-0').properties.get('http.allowed.hosts')).toBe(expected)
   })
 
   test('gives brokers a claim, a mount and a log directory for each additional volume', async () => {

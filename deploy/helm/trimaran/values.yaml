@@ -3,7 +3,7 @@
 image:
   # The image is not published. Build deploy/Dockerfile and push it to your own registry.
   repository: trimaran
-  tag: latest
+  tag: 0.6.0
   pullPolicy: IfNotPresent
   # Names of image pull secrets.
   pullSecrets: []
@@ -178,7 +178,8 @@ podDisruptionBudget:
 podLabels: {}
 podAnnotations: {}
 priorityClassName: ''
-terminationGracePeriodSeconds: 30
+# Longer than the 30 s after which a node aborts its own shutdown.
+terminationGracePeriodSeconds: 35
 # On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
 podSecurityContext:
   runAsNonRoot: true

@@ -144,7 +144,7 @@ export async function requireAnyCluster(
 }
 
 export const startClusterHint = (): string =>
-  `Start one with: trimaran cluster up${composeDirectory() === null ? '' : ', or docker-compose up'}`
+  `Start one with: trimaran cluster up${composeDirectory() === null ? '' : ', or docker-compose up --build'}`
 
 /**
  * Returns the `cluster up` cluster, for commands that do not support containers. For a Compose

@@ -41,7 +41,7 @@ test.each(['cluster kill 1', 'chaos run --here'])(
     const docker = dockerWith(...strangers)
     const { code, stderr } = await docker.trimaran(line)
     expect(code).toBe(2)
-    expect(stderr).toContain('Start one with: trimaran cluster up, or docker-compose up')
+    expect(stderr).toContain('Start one with: trimaran cluster up, or docker-compose up --build')
     expect(docker.calls.map(call => call.split(' ')[0])).toEqual(['ps', 'inspect'])
   },
 )

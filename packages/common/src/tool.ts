@@ -55,3 +55,8 @@ export const formatNumber = (value: number): string =>
 /** Formats an amount with its noun, such as `1,234 records`. */
 export const formatCount = (amount: number, singular: string, plural = `${singular}s`): string =>
   `${formatNumber(amount)} ${amount === 1 ? singular : plural}`
+
+/** A node aborts a shutdown that takes longer, and its next start recovers the logs. */
+export const shutdownDeadlineMs = 30_000
+/** How long to wait for a stopping node before SIGKILL. The files in deploy/ repeat this value. */
+export const stopGracePeriodMs = shutdownDeadlineMs + 5_000

@@ -3,6 +3,7 @@ import module from 'node:module'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCodes } from '@trimaran/common/error-codes'
 import { decodeTextFile } from '@trimaran/common/text-file'
+import { shutdownDeadlineMs } from '@trimaran/common/tool'
 import { loadConfig, type ServerConfig } from '@trimaran/config/server-config'
 import { parseConsoleConfig } from '@trimaran/config/console-config'
 import {
@@ -83,8 +84,6 @@ export interface StartedNode {
   becomeVoter(): Promise<void>
 }
 
-/** A shutdown that takes longer is aborted, and the next start recovers the logs. */
-const shutdownDeadlineMs = 30_000
 /**
  * How long a shutdown waits for a node that is still starting. Most nodes finish sooner and then
  * shut down gracefully. A long log recovery is abandoned.

@@ -70,9 +70,6 @@
 
 {{- if and $isBroker $.Values.console.enabled -}}
   {{- $_ := set $own "console.read.only" $.Values.console.readOnly -}}
-  {{- if $.Values.console.ingress.enabled -}}
-    {{- $_ := set $own "http.allowed.hosts" $.Values.console.ingress.host -}}
-  {{- end -}}
 {{- end -}}
 {{- if and $isBroker (include "trimaran.registryScheme" $) -}}
   {{- $_ := set $own "schema.registry.listener" (printf "%s://0.0.0.0:8081" (include "trimaran.registryScheme" $)) -}}
@@ -124,6 +121,10 @@
     {{- fail (printf "config: the chart sets %s from its other values; remove it from config" $key) -}}
   {{- end -}}
   {{- if not (kindIs "invalid" $value) }}{{ $_ := set $all $key $value }}{{ end -}}
+{{- end -}}
+{{- if and $isBroker $.Values.console.enabled $.Values.console.ingress.enabled -}}
+  {{- $hosts := list $.Values.console.ingress.host (get $all "http.allowed.hosts") -}}
+  {{- $_ := set $all "http.allowed.hosts" (compact $hosts | join ",") -}}
 {{- end -}}
 {{- range $key, $value := $all }}
 {{ $key }}={{ include "trimaran.text" $value | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" }}

@@ -1,5 +1,5 @@
 import { must } from '@trimaran/common'
-import { CliError } from '@trimaran/common/tool'
+import { CliError, stopGracePeriodMs } from '@trimaran/common/tool'
 import type { NodeStatus } from '@trimaran/server'
 import type {
   ManagedCluster,
@@ -20,8 +20,7 @@ import { docker, DockerError, dockerSync } from './docker.ts'
 const httpAddress = 'http://127.0.0.1:8080'
 /** The timeout of an HTTP request to a node, which may be slow on a busy machine. */
 const responseTimeoutSeconds = 5
-/** Matches the stop grace period in the compose file. */
-const stopTimeoutSeconds = 20
+const stopTimeoutSeconds = stopGracePeriodMs / 1000
 /** Allows for log recovery at startup, and for log truncation during a simulated power loss. */
 const stateChangeTimeoutMs = 60_000
 /** Each poll starts a process in the container, which takes CPU time from the node. */

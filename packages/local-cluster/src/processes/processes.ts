@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { siblingModuleUrl } from '@trimaran/common'
-import { CliError } from '@trimaran/common/tool'
+import { CliError, stopGracePeriodMs } from '@trimaran/common/tool'
 import { requestStop, sendSignal } from '@trimaran/runtime/platform/process-control'
 import { nodeLockFile } from '@trimaran/runtime/platform/process-identity'
 import { openLock } from '@trimaran/runtime/platform/process-lock'
@@ -47,11 +47,6 @@ const nodeEnvironment = {
   ...mallocSettings,
   ...threadPoolSettings,
 }
-/**
- * Allows for leadership transfer and flushing in a controlled shutdown. A node that takes longer is
- * killed.
- */
-const stopTimeoutMs = 20_000
 
 /**
  * Returns the extra argument, if any, that makes a node join the quorum instead of bootstrapping
@@ -158,7 +153,7 @@ export async function stopNodes(
       const pid = readPid(directory, id)
       if (pid === null) return false
       const isStopping = await requestStop(pid, stopPipeFile(directory, id))
-      if (isStopping && (await waitUntilExited(directory, id, stopTimeoutMs))) return false
+      if (isStopping && (await waitUntilExited(directory, id, stopGracePeriodMs))) return false
       await killNode(directory, id)
       return true
     }),
