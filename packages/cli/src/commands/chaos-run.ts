@@ -28,6 +28,7 @@ import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
 import { outcomeText } from '@trimaran/client'
 import { formatCount, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { type CompletedRun, writeReport } from './chaos-html-report.ts'
+import { InternalErrorWatch, type InternalErrorReport } from './chaos-internal-errors.ts'
 import { verdictLines } from './chaos-verdict.ts'
 import { ChaosScreen } from './chaos-screen.ts'
 import {
@@ -271,7 +272,9 @@ async function executeRun(
     transactions,
     groups,
   })
+  const watch = await InternalErrorWatch.start(chaosCluster)
   let inconclusiveReasons: readonly string[] = []
+  let errors: InternalErrorReport
   try {
     inconclusiveReasons = await runChaos({
       scenario,
@@ -297,6 +300,7 @@ async function executeRun(
       recordsPerSecond: rate,
     })
   } finally {
+    errors = await watch.finish()
     file.close()
   }
   // Check the history as read back from the file, so that `chaos check` reaches the same verdict.
@@ -304,12 +308,7 @@ async function executeRun(
   progress.reportEvent('checking the history')
   const countLeaderAcks = acks === '1'
   const checked = judge(await readHistory(path), { countLeaderAcks })
-  const verdict = {
-    ...checked,
-    // `kept` means that the run passed, and `doubts` lists why it is inconclusive.
-    kept: checked.kept && inconclusiveReasons.length === 0,
-    doubts: [...new Set([...inconclusiveReasons, ...checked.doubts])],
-  }
+  const verdict = runVerdict(checked, inconclusiveReasons, errors)
   const run = {
     scenario,
     seed,
@@ -321,6 +320,18 @@ async function executeRun(
   }
   return { verdict, report: await saveReport(options, run) }
 }
+
+/** `kept` means that the run passed, and `doubts` lists why it is inconclusive. */
+const runVerdict = (
+  checked: Verdict,
+  inconclusiveReasons: readonly string[],
+  errors: InternalErrorReport,
+): Verdict & InternalErrorReport => ({
+  ...checked,
+  ...errors,
+  kept: checked.kept && inconclusiveReasons.length === 0 && errors.internalErrors.length === 0,
+  doubts: [...new Set([...inconclusiveReasons, ...checked.doubts])],
+})
 
 /** A report that cannot be written does not change the verdict. */
 async function saveReport(

@@ -16,6 +16,10 @@ import {
 import { formatElapsed } from '@trimaran/chaos/history-file'
 import { columnsMax } from '@trimaran/chaos/progress'
 import { bold, dim, green, red, wrapWords, yellow } from '@trimaran/terminal/output'
+import type { InternalErrorReport } from './chaos-internal-errors.ts'
+
+/** Only a run has the nodes' internal errors. They are not in its history. */
+type RunVerdict = Verdict & Partial<InternalErrorReport>
 
 const colours = { good: green, bad: red, warn: yellow }
 
@@ -24,7 +28,7 @@ const anomalyCount = (amount: number): string => (amount === 0 ? '0' : red(Strin
 
 /** Returns the headline first, then the figures and the examples of violations. */
 export function verdictLines(
-  verdict: Verdict,
+  verdict: RunVerdict,
   file: string,
   { countLeaderAcks }: VerdictOptions,
   report: string | null = null,
@@ -39,6 +43,7 @@ export function verdictLines(
     `  lost          ${anomalyCount(lost)}${uncheckedRecordsText(records.leaderOnly, countLeaderAcks)}`,
     `  duplicated    ${anomalyCount(duplicated)}`,
     `  reordered     ${anomalyCount(reordered)}`,
+    ...internalErrorLines(verdict),
     ...transactionLines(verdict),
     ...groupLines(verdict),
     ...otherAnomalyLines(verdict),
@@ -67,7 +72,13 @@ const uncheckedRecordsText = (leaderOnly: number, countLeaderAcks: boolean): str
 
 /** Returns the first line of the verdict. Scripts match its wording. */
 export function formatHeadline(
-  { kept: hasPassed, evidence: violations, doubts: inconclusiveReasons, records }: Verdict,
+  {
+    kept: hasPassed,
+    evidence: violations,
+    doubts: inconclusiveReasons,
+    records,
+    internalErrors = [],
+  }: RunVerdict,
   countLeaderAcks: boolean,
 ): { headline: string; severity: keyof typeof colours } {
   const isComplete = countLeaderAcks || records.leaderOnly === 0
@@ -77,7 +88,35 @@ export function formatHeadline(
       severity: 'good',
     }
   if (violations.length > 0) return { headline: 'A promise was broken.', severity: 'bad' }
+  if (internalErrors.length > 0)
+    return {
+      headline: 'A node had an internal error, which is a bug in Trimaran.',
+      severity: 'bad',
+    }
   return { headline: `Nothing can be said: ${inconclusiveReasons.join('; ')}.`, severity: 'warn' }
+}
+
+const internalErrorsListedMax = 5
+
+function internalErrorLines({
+  internalErrors = [],
+  internalErrorsUnchecked: reason,
+}: RunVerdict): string[] {
+  const total = internalErrors.reduce((sum, { count }) => sum + count, 0)
+  const details = internalErrors
+    .slice(0, internalErrorsListedMax)
+    .map(({ node, count, place, error }) =>
+      printable(`    node ${node}: ${count} in ${place}: ${error}`),
+    )
+  return [
+    ...(total === 0
+      ? []
+      : [
+          `  node errors   ${red(String(total))}; the logs have the stacks, marked "internalError"`,
+        ]),
+    ...details,
+    ...(reason ? [`  ${yellow(printable(`Not checked for internal errors: ${reason}`))}`] : []),
+  ]
 }
 
 const summarizedAnomalies: ReadonlySet<string> = new Set([...losses, 'duplicate', ...reorderings])
@@ -120,14 +159,16 @@ const groupLines = ({ groups }: Verdict): string[] =>
     return `  ${label.padEnd(13)} ${formatCount(delivered, 'record')} read, ${summaryText}`
   })
 
-function otherAnomalyLines(verdict: Verdict): string[] {
+function otherAnomalyLines(verdict: RunVerdict): string[] {
   const { anomalies, evidence: violations, doubts: inconclusiveReasons } = verdict
   const isShown = (name: string): boolean =>
     summarizedAnomalies.has(name) || (hasTransactions(verdict) && transactionLabels.has(name))
   const others = Object.entries(anomalies).filter(([name]) => !isShown(name))
   return [
     ...others.map(([name, amount]) => `  ${name.padEnd(12)}  ${red(String(amount))}`),
-    ...(violations.length > 0 ? inconclusiveReasons.map(reason => `  ${yellow(reason)}`) : []),
+    ...(violations.length > 0 || verdict.internalErrors?.length
+      ? inconclusiveReasons.map(reason => `  ${yellow(reason)}`)
+      : []),
   ]
 }
 
