@@ -4,6 +4,7 @@
  */
 import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import { isProgrammingError } from '@trimaran/common'
 import {
   isAddressedToLocalhost,
   isEncrypted,
@@ -46,10 +47,16 @@ const commonHeaders = {
 export class HttpAdapter {
   readonly #handle: RequestHandler
   readonly #hasAnonymousWrite: boolean
+  readonly #onInternalError: ((error: Error) => void) | undefined
   #requests = 0
   #bodyBytes = 0
 
-  constructor(handler: RequestHandler, { hasAnonymousWrite } = { hasAnonymousWrite: false }) {
+  constructor(
+    handler: RequestHandler,
+    { hasAnonymousWrite } = { hasAnonymousWrite: false },
+    onInternalError?: (error: Error) => void,
+  ) {
+    this.#onInternalError = onInternalError
     this.#handle = handler
     this.#hasAnonymousWrite = hasAnonymousWrite
   }
@@ -80,7 +87,9 @@ export class HttpAdapter {
         rejection ??
         (await this.#handle(await toHttpRequest(request, trustsLoopback), closed.signal))
       await send(response, result, closed.signal)
-    } catch {
+    } catch (error) {
+      // Other errors mean that the client or the worker has closed its end.
+      if (isProgrammingError(error)) this.#onInternalError?.(error)
       response.destroy()
     }
   }

@@ -79,6 +79,18 @@ describe('the pool', () => {
     expect(last.value.data).not.toBe(onLoop)
   })
 
+  test.for(['bug', 'die'])(
+    'a job that fails only on its thread is an internal error: %s',
+    async data => {
+      const marked = []
+      const { pool } = poolOf({
+        logEvent: (_, __, fields) => fields.internalError && marked.push(fields.place),
+      })
+      expect((await pool.run(long, parcel(data))).data).toBe(onLoop)
+      expect(marked).toEqual(['a job thread'])
+    },
+  )
+
   test('the event loop runs the jobs of a thread that dies, and the next thread starts after a backoff', async () => {
     const { pool, time, warnings } = poolOf()
     const results = await Promise.all(['', 'die', ''].map(data => pool.run(long, parcel(data))))

@@ -292,6 +292,10 @@ export class NodeHost {
     ))
   }
 
+  get logEvent(): LogEvent {
+    return this.#options.logEvent
+  }
+
   get listener(): KafkaListener {
     return this.#listener
   }

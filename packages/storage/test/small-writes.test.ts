@@ -89,7 +89,11 @@ test('no write is lost when the thread dies, and the failure is logged', async (
   await fill(thread, 10 * writesMax, 100, () => setImmediate(() => void worker.terminate()))
   expect(thread.isReady).toBe(false)
   expect(logEvent.mock.calls).toEqual([
-    ['warn', 'write thread failed, falling back to the thread pool', { err: undefined }],
+    [
+      'warn',
+      'write thread failed, falling back to the thread pool',
+      expect.objectContaining({ internalError: true, place: 'the write thread' }),
+    ],
   ])
 })
 

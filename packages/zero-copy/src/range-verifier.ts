@@ -1,4 +1,4 @@
-import { type LogEvent, siblingModuleUrl } from '@trimaran/common'
+import { type LogEvent, siblingModuleUrl, unexpectedErrorFields } from '@trimaran/common'
 import type { VerificationRange } from '@trimaran/log'
 import { JobThread, type Task } from '@trimaran/runtime/threads/job-thread'
 import { verifyRange } from './verify-job.ts'
@@ -44,6 +44,12 @@ export class RangeVerifier {
       return new JobThread(this.#entry, idleMs, {
         onCapacityAvailable: () => {},
         onJobFinished: (task, { data }) => complete(task, data?.output),
+        onJobError: err =>
+          this.#logEvent(
+            'warn',
+            'checksum job failed',
+            unexpectedErrorFields('the checksum thread', err),
+          ),
         onExit: (unfinished, error) => {
           this.#thread = null
           if (error !== null) this.#onFailure(error)
@@ -58,6 +64,10 @@ export class RangeVerifier {
 
   #onFailure(err: unknown): void {
     this.#isClosed = true
-    this.#logEvent('warn', 'checksum thread failed, copying older records instead', { err })
+    this.#logEvent(
+      'warn',
+      'checksum thread failed, copying older records instead',
+      unexpectedErrorFields('the checksum thread', err),
+    )
   }
 }

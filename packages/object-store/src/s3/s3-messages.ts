@@ -43,7 +43,7 @@ export type S3Request = S3Call & {
 }
 
 /** The request has sent or received part of its body. */
-export interface Progress {
+interface Progress {
   readonly kind: 'progress'
   readonly progressId: number
 }
@@ -54,4 +54,6 @@ export type Outcome =
   | { readonly result: S3Result }
   | { readonly reason: ObjectStoreFailure; readonly problem: string }
 
-export type FromWorker = Progress | Reply<Outcome>
+export type Notification = Progress | { readonly kind: 'internalError'; readonly err: Error }
+
+export type FromWorker = Notification | Reply<Outcome>

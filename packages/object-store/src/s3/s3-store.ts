@@ -1,5 +1,11 @@
 import { Worker } from 'node:worker_threads'
-import { markTransferable, siblingModuleUrl, transferableCopy } from '@trimaran/common'
+import {
+  markTransferable,
+  siblingModuleUrl,
+  transferableCopy,
+  type LogEvent,
+  unexpectedErrorFields,
+} from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import type {
   ListOptions,
@@ -8,18 +14,23 @@ import type {
   StoredObject,
 } from '@trimaran/common/object-store'
 import type { S3StoreConfig } from '@trimaran/config/object-store-config'
-import { SupervisedWorker, type WorkerFailure } from '@trimaran/runtime/threads/supervised-worker'
+import {
+  SupervisedWorker,
+  type WorkerFailure,
+  workerFailureFields,
+} from '@trimaran/runtime/threads/supervised-worker'
 import { CallQueue, type Work } from '../call-queue.ts'
 import { checkKey, checkPrefix } from '../key-check.ts'
 import { bufferLimits } from './buffer-limits.ts'
 import { environmentFor } from './credential-sources.ts'
-import type { Outcome, Payload, Progress, S3Call, S3Request, S3Results } from './s3-messages.ts'
+import type { Outcome, Notification, Payload, S3Call, S3Request, S3Results } from './s3-messages.ts'
 import { UploadWindow } from './upload-window.ts'
 
 /** Covers the default number of small uploads, downloads and deletions. Each needs a connection. */
 const runningMax = 64
 /** Smaller uploads bypass the upload window, so that manifests do not wait behind a backlog. */
 const largeUploadBytesMin = 256 * 1024
+const place = 'the S3 client'
 const mebibyte = 1024 * 1024
 /** A worker that crashes at startup must not be restarted in a loop. */
 const restartBackoffMs = 1000
@@ -34,14 +45,16 @@ export class S3Store implements ObjectStore {
   readonly location: string
   readonly #calls: CallQueue
   readonly #spareBuffers: ArrayBuffer[] = []
-  readonly #worker: SupervisedWorker<Progress, Outcome>
+  readonly #worker: SupervisedWorker<Notification, Outcome>
   readonly #config: S3StoreConfig
+  readonly #logEvent: LogEvent
   readonly #limits: ReturnType<typeof bufferLimits>
   readonly #uploads: UploadWindow
   readonly #progressListeners = new Map<number, () => void>()
   #lastProgressId = 0
 
-  constructor(config: S3StoreConfig, memoryBytes: number) {
+  constructor(config: S3StoreConfig, memoryBytes: number, logEvent: LogEvent = () => {}) {
+    this.#logEvent = logEvent
     this.location = `s3://${config.bucket}/${config.prefix}`
     this.#calls = new CallQueue(runningMax, config.timeoutMs)
     this.#config = config
@@ -60,7 +73,20 @@ export class S3Store implements ObjectStore {
           resourceLimits,
           ...environment,
         }),
-      onMessage: ({ progressId }) => this.#progressListeners.get(progressId)?.(),
+      onMessage: message =>
+        message.kind === 'internalError'
+          ? logEvent(
+              'error',
+              'object store request failed',
+              unexpectedErrorFields(place, message.err),
+            )
+          : this.#progressListeners.get(message.progressId)?.(),
+      onFailure: failure =>
+        logEvent(
+          'error',
+          'S3 client failed, restarting on the next request',
+          workerFailureFields(place, failure),
+        ),
       failedResult: workerFailure,
     })
     // Start the worker now, because an upgrade may replace its files before the first call.
@@ -145,7 +171,8 @@ export class S3Store implements ObjectStore {
         if ('result' in outcome) onProgress()
         return outcome
       } catch (err) {
-        // The process has run out of memory.
+        // The process has run out of memory, or the request's buffer cannot be transferred.
+        this.#logEvent('error', 'object store request failed', unexpectedErrorFields(place, err))
         return workerFailure({ err })
       } finally {
         this.#progressListeners.delete(progressId)

@@ -1,6 +1,7 @@
 /** The thread of `S3Store`. It imports no broker code, which would be loaded a second time. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parentPort, workerData } from 'node:worker_threads'
+import { isProgrammingError } from '@trimaran/common/internal-error'
 import { markTransferable, transferList } from '@trimaran/common/owned-bytes'
 import type { S3StoreConfig } from '@trimaran/config/object-store-config'
 import { S3Bucket } from './s3-bucket.ts'
@@ -50,6 +51,13 @@ async function attempt(call: S3Request, cancelled: AbortSignal): Promise<S3Resul
   }
 }
 
+/** The SDK attaches the response to an error that an invalid response has caused. */
+function toFailure(err: unknown): S3Failure {
+  if (isProgrammingError(err) && !('$response' in err || '$metadata' in err))
+    parentPort?.postMessage({ kind: 'internalError', err } satisfies FromWorker)
+  return classifyFailure(err, config)
+}
+
 /** The SDK's own retries do not cover response bodies, and would repeat a conditional PUT. */
 async function executeWithRetries(call: S3Request, signal: AbortSignal): Promise<S3Result> {
   for (let count = 1; ; count++) {
@@ -59,7 +67,7 @@ async function executeWithRetries(call: S3Request, signal: AbortSignal): Promise
       // attempt may still refer to it.
       return call.kind === 'put' && count > 1 ? null : result
     } catch (error) {
-      const failure = classifyFailure(error, config)
+      const failure = toFailure(error)
       if (failure.reason === 'denied' || failure.reason === 'timeout') bucket.reloadCredentials()
       // If a conditional PUT took effect, repeating it would report a conflict with itself.
       const isRetriable =
@@ -83,7 +91,7 @@ async function serve(id: number, call: S3Request): Promise<void> {
       transferList(...(hasBytes ? [result.bytes] : [])),
     )
   } catch (error) {
-    const { reason, message } = classifyFailure(error, config)
+    const { reason, message } = toFailure(error)
     const result = { reason, problem: message }
     parentPort?.postMessage({ kind: 'result', id, result } satisfies FromWorker)
   } finally {

@@ -22,6 +22,8 @@ export interface ThreadEvents {
   /** Called when the thread can accept more jobs. */
   onCapacityAvailable(): void
   onJobFinished(task: Task, outcome: JobPayload<JobResult>): void
+  /** A job threw a programming error. It is still reported as finished, without a result. */
+  onJobError(error: Error): void
   /** The thread has exited. `error` is null unless the exit was unexpected. */
   onExit(unfinished: readonly Task[], error: unknown): void
 }
@@ -39,7 +41,7 @@ export class JobThread {
     this.#events = events
     this.#worker = new Worker(entry, { ...statelessWorkerOptions(), name: 'jobs' })
     this.#worker.on('message', message =>
-      this.#onMessage(message as Message<JobResult> | typeof readyMessage),
+      this.#onMessage(message as Message<JobResult> | Error | typeof readyMessage),
     )
     this.#worker.on('error', error => this.terminate(error))
     this.#worker.on('exit', code =>
@@ -77,8 +79,10 @@ export class JobThread {
     this.#events.onExit(this.#pending.splice(0).flat(), error)
   }
 
-  #onMessage(message: Message<JobResult> | typeof readyMessage): void {
+  #onMessage(message: Message<JobResult> | Error | typeof readyMessage): void {
     if (this.#hasEnded) return
+    if (typeof message === 'object' && !('payloads' in message))
+      return this.#events.onJobError(message)
     this.#idleTimer.refresh()
     if (message === readyMessage) this.#isReady = true
     else {

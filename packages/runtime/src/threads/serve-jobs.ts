@@ -1,5 +1,11 @@
 import { parentPort } from 'node:worker_threads'
-import { freeBuffer, type Job, type JobPayload, markOwned } from '@trimaran/common'
+import {
+  freeBuffer,
+  type Job,
+  type JobPayload,
+  markOwned,
+  isProgrammingError,
+} from '@trimaran/common'
 import {
   type Message,
   type JobRequest,
@@ -22,7 +28,9 @@ export function serveJobs(jobs: readonly Job<unknown, unknown>[]): void {
       const result = job.run({ data: input, bytes })
       const elapsedMs = performance.now() - startMs
       return { data: { output: result.data, elapsedMs }, bytes: result.bytes }
-    } catch {
+    } catch (error) {
+      // The rerun may succeed, and would then hide the bug.
+      if (isProgrammingError(error)) port.postMessage(error)
       // Cloning the error would lose its class. The pool reruns the job on the event loop to get
       // the original error.
       return { data: null, bytes: [] }

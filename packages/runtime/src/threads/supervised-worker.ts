@@ -1,6 +1,6 @@
 /** Starts a worker thread on demand, and replaces it if it crashes or stops responding. */
 import type { Worker } from 'node:worker_threads'
-import { transferList } from '@trimaran/common'
+import { transferList, unexpectedErrorFields } from '@trimaran/common'
 
 const pingIntervalMs = 2000
 /**
@@ -41,6 +41,20 @@ interface CallOptions {
 }
 
 const stopped: WorkerFailure = { reason: 'worker thread was stopped' }
+
+const exited = { reason: 'worker thread exited' }
+
+/**
+ * Returns the log fields for a failure. An unresponsive worker is not an internal error, because it
+ * may only be short of CPU time.
+ */
+export function workerFailureFields(
+  place: string,
+  failure: WorkerFailure,
+): Readonly<Record<string, unknown>> {
+  if ('err' in failure) return unexpectedErrorFields(place, failure.err)
+  return failure === exited ? unexpectedErrorFields(place, new Error(exited.reason)) : failure
+}
 
 export class SupervisedWorker<Message extends { readonly kind: string }, Result> {
   readonly #options: SupervisorOptions<Message, Result>
@@ -110,7 +124,7 @@ export class SupervisedWorker<Message extends { readonly kind: string }, Result>
       }
     })
     worker.on('error', err => fail({ err }))
-    worker.once('exit', () => fail({ reason: 'worker thread exited' }))
+    worker.once('exit', () => fail(exited))
     // This must follow the listeners, because adding one references the worker again.
     worker.unref()
   }

@@ -1,5 +1,5 @@
 import { realTimers } from '../real-timers.ts'
-import { siblingModuleUrl } from '@trimaran/common'
+import { siblingModuleUrl, unexpectedErrorFields } from '@trimaran/common'
 import type { Clock, Job, OffloadedResult, LogEvent, JobPayload, Threads } from '@trimaran/common'
 import { ThreadDemand } from './demand.ts'
 import { JobThread, type Task } from './job-thread.ts'
@@ -111,6 +111,12 @@ export class ThreadPool implements Threads {
       const thread: JobThread = new JobThread(entry, idleMs, {
         onCapacityAvailable: () => this.#scheduleDispatch(),
         onJobFinished: (task, outcome) => this.#onJobFinished(task, outcome),
+        onJobError: err =>
+          this.#options.logEvent(
+            'warn',
+            'job failed, repeating it on the event loop',
+            unexpectedErrorFields('a job thread', err),
+          ),
         onExit: (unfinished, error) => {
           this.#threads.splice(this.#threads.indexOf(thread), 1)
           this.#fallbackTasks = this.#fallbackTasks.concat(unfinished)
@@ -127,9 +133,11 @@ export class ThreadPool implements Threads {
 
   #onThreadFailed(err: unknown): void {
     this.#restartAtMs = this.#nowMs + restartBackoffMs
-    this.#options.logEvent('warn', 'worker thread failed, running its jobs on the event loop', {
-      err,
-    })
+    this.#options.logEvent(
+      'warn',
+      'worker thread failed, running its jobs on the event loop',
+      unexpectedErrorFields('a job thread', err),
+    )
   }
 
   #onJobFinished(task: Task, { data, bytes }: JobPayload<JobResult>): void {

@@ -9,6 +9,7 @@ export const reverse = {
   run({ data, bytes }) {
     if (data === 'throw') throw new Refusal()
     if (data === 'die' && !isMainThread) process.exit(7)
+    if (data === 'bug' && !isMainThread) throw new TypeError('a bug')
     if (data === 'hang') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)
     return { data: threadId, bytes: bytes.map(part => part.toReversed()) }
   },

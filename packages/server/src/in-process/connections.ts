@@ -3,7 +3,13 @@
  * channels instead of sockets. This is the main thread's side of those connections. It executes
  * requests for this node directly, and relays the others over the inter-node links.
  */
-import { type HostPort, type NodeId, transferableCopy, transferList } from '@trimaran/common'
+import {
+  type HostPort,
+  type NodeId,
+  transferableCopy,
+  transferList,
+  unexpectedErrorFields,
+} from '@trimaran/common'
 import { advertisedAddress, type Endpoint } from '@trimaran/metadata'
 import type { ClusterNode } from '../node.ts'
 import { closedResponse } from '@trimaran/transport/rpc/client-request'
@@ -153,6 +159,10 @@ export function serveConnection(context: DialContext, dial: DialMessage): void {
         const copy = transferableCopy(response.frame)
         port.postMessage({ ...response, frame: copy }, transferList(copy))
       })
-      .catch(() => port.close())
+      .catch((error: unknown) => {
+        const fields = unexpectedErrorFields('in-process connections', error)
+        context.host.logEvent('error', 'request failed', fields)
+        port.close()
+      })
   })
 }

@@ -1,7 +1,7 @@
 /** The main thread's handle on the registry's worker thread. */
 import type { Worker } from 'node:worker_threads'
 import type { LogEvent } from '@trimaran/common'
-import { SupervisedWorker } from '@trimaran/runtime/threads/supervised-worker'
+import { SupervisedWorker, workerFailureFields } from '@trimaran/runtime/threads/supervised-worker'
 import type { DialMessage } from '../in-process/dial.ts'
 import type { Call, Notification, Result } from './messages.ts'
 import { internalError } from './responder.ts'
@@ -41,7 +41,11 @@ export class RegistryThread {
         else onInvalidate()
       },
       onFailure(failure) {
-        logEvent('error', 'schema registry failed, restarting on the next request', failure)
+        logEvent(
+          'error',
+          'schema registry failed, restarting on the next request',
+          workerFailureFields('the schema registry', failure),
+        )
         onInvalidate()
       },
     })

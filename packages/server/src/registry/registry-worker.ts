@@ -1,6 +1,6 @@
 /** The schema registry's worker thread. A slow schema or a crash does not affect the broker. */
 import { parentPort, workerData } from 'node:worker_threads'
-import { type HostPort, type LogEvent, must } from '@trimaran/common'
+import { type HostPort, type LogEvent, must, programmingErrorFields } from '@trimaran/common'
 import type { Login } from '@trimaran/console/environment'
 import {
   errorResponse,
@@ -67,7 +67,10 @@ async function execute(call: Call): Promise<Result> {
     await registry.clear()
     return null
   } catch (err) {
-    logEvent('error', 'schema registry request failed', { call: call.kind, err })
+    logEvent('error', 'schema registry request failed', {
+      call: call.kind,
+      ...programmingErrorFields('the schema registry', err),
+    })
     // The details of a failed login must not reach an unauthenticated client.
     const message = call.kind === 'login' ? 'Authentication is unavailable. Retry.' : String(err)
     return errorResponse(50_001, message)

@@ -2,7 +2,7 @@ import { realTimers } from '@trimaran/runtime/real-timers'
 import * as fs from 'node:fs'
 import { getSystemErrorMessage, getSystemErrorName } from 'node:util'
 import { Worker } from 'node:worker_threads'
-import { siblingModuleUrl, type LogEvent } from '@trimaran/common'
+import { siblingModuleUrl, type LogEvent, unexpectedErrorFields } from '@trimaran/common'
 import { statelessWorkerOptions } from '@trimaran/runtime/threads/light-thread'
 import { batchBytesMax, countAt, newWriteBatch, ownerAt, owners, writesMax } from './write-batch.ts'
 
@@ -43,7 +43,7 @@ export class WriteThread {
     try {
       return new WriteThread(logEvent)
     } catch (err) {
-      logEvent('warn', failureMessage, { err })
+      logEvent('warn', failureMessage, unexpectedErrorFields('the write thread', err))
       return null
     }
   }
@@ -61,7 +61,12 @@ export class WriteThread {
     let err: unknown
     this.#worker.on('error', error => (err = error))
     this.#worker.on('exit', () => {
-      if (this.#state !== 'ended') logEvent('warn', failureMessage, { err })
+      if (this.#state !== 'ended')
+        logEvent(
+          'warn',
+          failureMessage,
+          unexpectedErrorFields('the write thread', err ?? new Error('the thread exited')),
+        )
       this.#exited()
     })
     this.#worker.unref()

@@ -1,12 +1,18 @@
 /** Starts the console's worker on demand, forwards requests to it, and terminates it when idle. */
 import { on } from 'node:events'
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
-import { anonymousPrincipal, must, siblingModuleUrl, transferList } from '@trimaran/common'
+import {
+  anonymousPrincipal,
+  must,
+  siblingModuleUrl,
+  transferList,
+  unexpectedErrorFields,
+} from '@trimaran/common'
 import { errorResponse, type HttpRequest, type HttpResponse } from '@trimaran/console/http-messages'
 import { HttpAdapter } from '@trimaran/console/http-adapter'
 import { type SessionStore, newSessionStore } from '@trimaran/console/environment'
 import { schemasTopicOf } from '@trimaran/config/registry-listener'
-import { SupervisedWorker } from '@trimaran/runtime/threads/supervised-worker'
+import { SupervisedWorker, workerFailureFields } from '@trimaran/runtime/threads/supervised-worker'
 import type { ConsoleNode } from '../lazy-console.ts'
 import { anyBroker, formatAddress, serveConnection } from '../../in-process/connections.ts'
 import { workerResourceLimits } from '../../in-process/worker-memory.ts'
@@ -102,6 +108,8 @@ export class ConsoleThread {
     this.httpAdapter = new HttpAdapter(
       (request, signal) => this.#forward(request, signal),
       node.consoleConfig,
+      err =>
+        node.logEvent('error', 'console request failed', unexpectedErrorFields('the console', err)),
     )
     this.#node = node
     this.#sessions = newSessionStore(openedMs)
@@ -111,7 +119,11 @@ export class ConsoleThread {
       failedResult: () => null,
       onMessage: message => this.#onMessage(message),
       onFailure: failure => {
-        node.logEvent('error', 'console failed, restarting on the next request', failure)
+        node.logEvent(
+          'error',
+          'console failed, restarting on the next request',
+          workerFailureFields('the console', failure),
+        )
         if (node.consoleConfig.isAlwaysOn)
           setTimeout(() => this.ensureStarted(), 30 * restartBackoffMs).unref()
       },
@@ -159,15 +171,25 @@ export class ConsoleThread {
       else if (message.kind === 'registry') this.#forwardToRegistry(message)
       else if (message.kind === 'sessions') this.#sessions = message.sessions
       else if (message.kind === 'internalError')
-        logEvent('error', 'console request failed', { path: message.path, stack: message.stack })
+        logEvent('error', 'console request failed', message.fields)
     } catch (err) {
-      logEvent('error', 'console request failed', { err })
+      logEvent('error', 'console request failed', unexpectedErrorFields('the console', err))
     }
   }
 
   #forwardToRegistry({ identity, request, port }: RegistryMessage): void {
     const registry = must(this.#node.host.registry, 'the schema registry is disabled')
-    void registry.request(identity, request).then(response => port.postMessage(response))
+    registry
+      .request(identity, request)
+      .then(response => port.postMessage(response))
+      .catch((err: unknown) => {
+        this.#node.logEvent(
+          'error',
+          'console request failed',
+          unexpectedErrorFields('the console', err),
+        )
+        port.close()
+      })
   }
 
   async #forward(request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {

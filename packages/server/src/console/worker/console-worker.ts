@@ -9,7 +9,7 @@ import { isBuffered, type HttpRequest } from '@trimaran/console/http-messages'
 import type { Identity, Login } from '@trimaran/console/environment'
 import { verifyPassword } from '@trimaran/console/password-login'
 import { Router } from '@trimaran/console/router'
-import { type HostPort, must, transferList } from '@trimaran/common'
+import { type HostPort, must, transferList, unexpectedErrorFields } from '@trimaran/common'
 import type { RegistryResponse } from '@trimaran/registry/exchange'
 import { RegistryClientError, type RegistryTransport } from '@trimaran/registry/rest-client'
 import { connect, lowerThreadPriority } from '../../in-process/dial.ts'
@@ -72,7 +72,10 @@ const router = new Router({
     return (await verifyPassword({ bootstrapServers, dial }, mechanisms, account)) && login
   },
   onInternalError: (path, error) =>
-    send({ kind: 'internalError', path, stack: (error as Error | null)?.stack ?? String(error) }),
+    send({
+      kind: 'internalError',
+      fields: { path, ...unexpectedErrorFields('the console', error) },
+    }),
 })
 
 async function handleRequest(request: HttpRequest, port: MessagePort): Promise<void> {

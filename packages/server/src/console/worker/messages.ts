@@ -42,7 +42,7 @@ export type Notification =
   | DialMessage
   | RegistryMessage
   | { readonly kind: 'sessions'; readonly sessions: SessionStore }
-  | { readonly kind: 'internalError'; readonly path: string; readonly stack: string }
+  | { readonly kind: 'internalError'; readonly fields: Readonly<Record<string, unknown>> }
 
 export type FromWorker = Notification | Reply<never>
 
