@@ -13,12 +13,17 @@ const tickMs = 50
 export class ResponsiveClock {
   readonly #clock: Clock
   readonly #onTick: () => boolean
+  readonly #isSuspended: () => boolean
   #delayedMs = 0
   /** Infinity while the clock does not tick. */
   #tickDueMs = Infinity
 
-  /** `onTick` returns false once the clock is no longer needed. */
-  constructor(clock: Clock, onTick: () => boolean) {
+  /**
+   * `onTick` returns false once the clock is no longer needed. A tick adds no time while
+   * `isSuspended` returns true.
+   */
+  constructor(clock: Clock, onTick: () => boolean, isSuspended = (): boolean => false) {
+    this.#isSuspended = isSuspended
     this.#clock = clock
     this.#onTick = onTick
   }
@@ -33,6 +38,7 @@ export class ResponsiveClock {
     this.#tickDueMs = this.#clock.monotonicMs() + tickMs
     this.#clock.wakeAt(this.#tickDueMs, () => {
       this.#delayedMs += Math.max(0, this.#clock.monotonicMs() - this.#tickDueMs)
+      if (this.#isSuspended()) this.#delayedMs += tickMs
       this.#tickDueMs = Infinity
       if (this.#onTick()) this.start()
     })

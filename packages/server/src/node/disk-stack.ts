@@ -59,10 +59,11 @@ export function createDiskStack(
     segmentBytesMax: nodeOptions.segmentBytesMax,
     volume: () => serving.volume(),
   })
+  const isOutOfSpace = (): boolean => space.state === 'exhausted'
   const hungDisk = new HungDiskDetector({
     ...options,
     timeoutMs: hungTimeoutMs(settings),
-    isOutOfSpace: () => space.state === 'exhausted',
+    isOutOfSpace,
   })
   const serving = createServingDisk(
     (secondary ?? nodeOptions).disk,
@@ -73,7 +74,7 @@ export function createDiskStack(
         openFileCountMax: perLogDir(nodeOptions, nodeOptions.openFileCountMax ?? Infinity),
         sharesPool: (nodeOptions.secondaryLogDirs?.length ?? 0) > 0,
         failed: ports.failed,
-        watch: (watch = new SlowDiskDetector(options)),
+        watch: (watch = new SlowDiskDetector({ ...options, isOutOfSpace })),
         hungDisk,
         alreadyDeleted: missingFileReporter(options),
         copier: new PrefixCopier(disk, copy => retryAsync(space, copy)),

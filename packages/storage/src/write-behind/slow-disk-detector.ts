@@ -53,13 +53,16 @@ export class SlowDiskDetector {
     readonly nodeId: NodeId
     readonly emit: EmitEvent
     readonly metrics: MetricsScope
+    /** Writes that wait for free space are not slow. */
+    readonly isOutOfSpace?: () => boolean
   }) {
     this.#clock = options.clock
     // Checks run while an operation is in flight, because on a hung disk it never completes.
-    this.#waitClock = new ResponsiveClock(options.clock, () => {
+    const onTick = (): boolean => {
       this.#check()
       return this.#inFlight.size > 0
-    })
+    }
+    this.#waitClock = new ResponsiveClock(options.clock, onTick, options.isOutOfSpace)
     this.#emit = options.emit
     this.#about = { nodes: [options.nodeId] }
     const disk = (name: string, help: string) => bean('trimaran.log', 'Disk', name, help)
@@ -76,7 +79,7 @@ export class SlowDiskDetector {
   /** Returns how long the oldest operation in flight has waited; 0 if there is none. */
   get waitMs(): number {
     const oldest = this.#inFlight.first
-    return oldest === undefined ? 0 : this.#waitClock.nowMs - oldest.waitingSinceMs
+    return oldest === undefined ? 0 : Math.max(0, this.#waitClock.nowMs - oldest.waitingSinceMs)
   }
 
   /**

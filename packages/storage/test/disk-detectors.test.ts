@@ -5,13 +5,13 @@ import { HungDiskDetector } from '../src/hung-disk-detector.ts'
 import { SlowDiskDetector } from '../src/write-behind/slow-disk-detector.ts'
 
 /** Each iteration of this event loop takes `iterationMs`. */
-function start(iterationMs) {
+function start(iterationMs, isOutOfSpace = () => false) {
   const clock = new SimClock()
   const kinds = []
   const emit = ({ kind }) => `1.0.${kinds.push(kind)}`
-  const ports = { clock, nodeId: 1, emit, metrics: new MetricsRegistry() }
+  const ports = { clock, nodeId: 1, emit, isOutOfSpace, metrics: new MetricsRegistry() }
   const slow = new SlowDiskDetector(ports)
-  const hung = new HungDiskDetector({ ...ports, timeoutMs: 5000, isOutOfSpace: () => false })
+  const hung = new HungDiskDetector({ ...ports, timeoutMs: 5000 })
   const iterate = count => {
     for (let iteration = 0; iteration < count; iteration++) {
       clock.nowMs += iterationMs
@@ -65,4 +65,12 @@ test('a hung fsync is reported on a busy CPU', () => {
   iterate(35)
   expect(kinds).toEqual(['disk.hung'])
   expect(hung.nonWriteWaitMs).toBeGreaterThanOrEqual(5000)
+})
+
+test('a write that waits for free space is neither slow nor hung', () => {
+  const { kinds, slow, iterate, beginWrite } = start(10, () => true)
+  const end = beginWrite()
+  iterate(1000)
+  end()
+  expect([kinds, slow.slowWaitMs]).toEqual([[], null])
 })
