@@ -27,10 +27,10 @@ export type Cause = { readonly id: EventId; readonly certainty: ClusterEvent['ce
 /** Deletions within this time of a retention change are attributed to it. */
 const retentionChangeMs = 3_600_000
 /**
- * Matches retention configs except `local.retention.*`, which loses no records because they stay in
- * tiered storage.
+ * The topic and broker configs behind each reason for a deletion. `local.retention.*` is not among
+ * them, because those records stay in tiered storage.
  */
-const retentionKey = /(?<!local\.)retention\.(ms|bytes)$/
+const retentionKeys = { time: /^(log\.)?retention\.ms$/, size: /^(log\.)?retention\.bytes$/ }
 
 export function findCause(event: NewEvent, history: EventHistory): Cause {
   const lastNodeEvent = (...kinds: EventKind[]): ClusterEvent | undefined =>
@@ -74,7 +74,7 @@ export function findCause(event: NewEvent, history: EventHistory): Cause {
     case 'segments.deleted':
       return event.facts.reason === 'deleteRecords'
         ? null
-        : retentionChangeCause(event.about, history)
+        : retentionChangeCause(event.about, retentionKeys[event.facts.reason], history)
     case 'group.moved': {
       const { partition } = event.facts
       const offsetsPartition: About = {
@@ -139,12 +139,12 @@ function changesMinIsr(event: ClusterEvent, about: About, isrChangeKind: EventKi
   return changesConfig(event, about, /^min\.insync\.replicas$/)
 }
 
-function retentionChangeCause(about: About, history: EventHistory): Cause {
-  const change = history.find('metadata', each => changesConfig(each, about, retentionKey))
+function retentionChangeCause(about: About, key: RegExp, history: EventHistory): Cause {
+  const change = history.find('metadata', each => changesConfig(each, about, key))
   const isRecent = history.time - (change?.time ?? 0) < retentionChangeMs
   return isRecent &&
     change?.kind === 'config.changed' &&
-    change.facts.changes?.some(shortensRetention)
+    change.facts.changes?.some(each => key.test(each.key) && shortensRetention(each))
     ? probableCause(change)
     : null
 }
@@ -153,8 +153,8 @@ function retentionChangeCause(about: About, history: EventHistory): Cause {
  * The event does not include the default value, so a change from or to the default counts as
  * shortening.
  */
-function shortensRetention({ key, from, to }: ConfigChangeFacts): boolean {
-  if (!retentionKey.test(key) || Number(to) < 0) return false
+function shortensRetention({ from, to }: ConfigChangeFacts): boolean {
+  if (Number(to) < 0) return false
   return from === null || to === null || Number(from) < 0 || Number(to) < Number(from)
 }
 

@@ -130,6 +130,12 @@ test.each([
     [['config.changed', setting('retention.ms')]],
     'm0.0',
   ],
+  ...['delete.retention.ms', 'local.retention.ms', 'retention.bytes'].map(key => [
+    `not ${key}, if segments expire`,
+    { kind: 'segments.deleted', ...ofA, facts: { reason: 'time' } },
+    [['config.changed', setting(key)]],
+    null,
+  ]),
   [
     'the election in its partition',
     moved('g'),
