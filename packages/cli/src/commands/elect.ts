@@ -55,7 +55,7 @@ async function confirmDataLoss(client: ClusterClient, options: ElectOptions): Pr
   const { topics } = await client.metadata(options.topic === undefined ? null : [options.topic])
   const found = await Promise.all([
     findLeaderless(client, topics, null),
-    findCorruptLeaders(client, topics, null, { includesReplicated: true }),
+    findCorruptLeaders(client, topics, null),
   ])
   const reports = found
     .flat()

@@ -18,6 +18,7 @@ import {
 } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import { describeLogDirs } from '@trimaran/admin/log-dirs'
+import { awaitNode } from '@trimaran/admin/node-request'
 import { describeNode } from '@trimaran/admin/nodes'
 import { describePartitions } from '@trimaran/admin/partitions'
 
@@ -90,14 +91,13 @@ export async function findLeaderless(
 
 /**
  * Finds partitions whose leader has a corrupt log. Such a leader reports the missing records as its
- * own offset lag in DescribeLogDirs. By default, only leaders without an in-sync follower are
- * queried, so that listing replicated topics does not wait for every broker.
+ * own offset lag in DescribeLogDirs.
  */
 export async function findCorruptLeaders(
   client: ClusterClient,
   topics: readonly TopicMetadata[],
   bootstrapServers: string | null,
-  { includesReplicated = false } = {},
+  { includesReplicated = true, waitMs = timeoutMs } = {},
 ): Promise<LeaderlessReport[]> {
   const candidates = topics.flatMap(({ name, partitions }) =>
     partitions
@@ -113,9 +113,11 @@ export async function findCorruptLeaders(
   )
   const reports = await Promise.all(
     [...Map.groupBy(candidates, ({ leader }) => leader)].map(async ([leader, ledPartitions]) => {
-      const storedReplicas = await nullIfUnavailable(async () =>
+      const response = nullIfUnavailable(async () =>
         fetchReplicas(await client.broker(leader), leader, ledPartitions),
       )
+      const result = await awaitNode(client, leader, response, waitMs)
+      const storedReplicas = result.kind === 'response' ? result.value : null
       return ledPartitions
         .filter(
           each =>

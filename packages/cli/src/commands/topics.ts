@@ -13,6 +13,7 @@ import {
   table,
   yellow,
 } from '@trimaran/terminal/output'
+import { nodeTimeoutMs } from '@trimaran/admin/query-all-nodes'
 import { findCorruptLeaders, findLeaderless } from './leaderless.ts'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
@@ -170,13 +171,16 @@ export async function describe(
       ),
     )
     const shown = rows.flatMap(row => row.leaderless ?? [])
-    const corrupt = await findCorruptLeaders(client, topics, explicitBootstrapServer)
+    const corrupt = await findCorruptLeaders(client, topics, explicitBootstrapServer, briefWait)
     const lines = [shown, ...corrupt.map(each => [each])].flatMap(each =>
       leaderlessLines(each, explicitBootstrapServer),
     )
     if (lines.length > 0) printLine(`\n${lines.join('\n')}`)
   })
 }
+
+/** An unresponsive leader must not delay a description for long. */
+const briefWait = { waitMs: nodeTimeoutMs }
 
 const isFiltered = (options: DescribeOptions): boolean =>
   options.unavailablePartitions === true || options.underReplicatedPartitions === true

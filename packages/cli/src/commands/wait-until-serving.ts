@@ -54,7 +54,7 @@ async function servingPartitions(
   partitions: readonly PartitionOutcome[],
 ): Promise<Set<string>> {
   const { topics } = await client.metadata([...new Set(partitions.map(({ topic }) => topic))])
-  const corrupt = await findCorruptLeaders(client, topics, null)
+  const corrupt = await findCorruptLeaders(client, topics, null, { includesReplicated: false })
   const serving = new Set<string>()
   for (const [leaderId, led] of Map.groupBy(onlinePartitions(topics), each => each.leaderId)) {
     try {
