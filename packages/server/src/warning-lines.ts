@@ -22,11 +22,16 @@ const describePeer = ({ nodeId, address }: UnreachablePeer): string =>
 export const unreachableText = (peer: UnreachablePeer): string =>
   `${describePeer(peer)} is unreachable: ${peer.reason}`
 
-/** Returns one line per peer and reason, listing the nodes that cannot reach it. */
+/**
+ * Returns one line per peer and reason, listing the nodes that cannot reach it. `nodes` are all
+ * members of the cluster, because peers keep dialing a decommissioned node for a while.
+ */
 export function unreachableLines(
   nodes: readonly { readonly id: NodeId; readonly unreachable: readonly UnreachablePeer[] }[],
 ): string[] {
-  const reports = nodes.flatMap(({ id, unreachable }) => unreachable.map(peer => ({ id, peer })))
+  const reports = nodes
+    .flatMap(({ id, unreachable }) => unreachable.map(peer => ({ id, peer })))
+    .filter(({ peer }) => peer.nodeId === null || nodes.some(({ id }) => id === peer.nodeId))
   return Array.from(Map.groupBy(reports, ({ peer }) => unreachableText(peer)).values(), same => {
     const { peer } = same[0] as (typeof same)[number]
     const from = formatNodes(same.map(({ id }) => id))

@@ -21,7 +21,12 @@ test('/healthz lists unreachable peers, and a serving node still responds with 2
 })
 
 test('nodes that cannot reach the same peer for the same reason share a line', () => {
-  expect(unreachableLines([1, 2].map(id => ({ id, unreachable })))).toEqual([
+  const nodes = [1, 2, 3].map(id => ({ id, unreachable: id === 3 ? [] : unreachable }))
+  expect(unreachableLines(nodes)).toEqual([
     'node 3 at c:9093 is unreachable from nodes 1 and 2: connection refused',
   ])
+})
+
+test('a decommissioned node is not listed as unreachable', () => {
+  expect(unreachableLines([1, 2].map(id => ({ id, unreachable })))).toEqual([])
 })
