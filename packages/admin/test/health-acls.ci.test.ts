@@ -1,6 +1,7 @@
 import { diagnose } from '../src/diagnosis.ts'
 import { ClusterClient } from '@trimaran/client'
-import { expect, onTestFinished, test } from 'vitest'
+import { warningWithPartitions } from '@trimaran/common'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { apis } from '@trimaran/protocol'
 import { clientOf, start } from '@trimaran/test-support/testkit/clusters'
 import { joinGroup } from '@trimaran/test-support/testkit/group-member'
@@ -54,4 +55,20 @@ test.each([
   await cluster.deleteTopic('orders')
   await cluster.clock.advance(200)
   await expectVerdict({ status: 'healthy' })
+})
+
+test('a warning names its partitions only to a user who may describe every topic', async () => {
+  const cluster = await start({ nodes: 1, config })
+  const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
+  onTestFinished(() => client.close())
+  await cluster.createTopic({ name: 'orders' })
+  const warning = warningWithPartitions('A repair is deferred.', ['orders-0'])
+  vi.spyOn(cluster.node(1).broker.replicas, 'warnings').mockReturnValue([warning])
+  const why = async () => (await diagnose(client, { timeoutMs: 20_000 })).verdict.why
+  expect(await why()).toBe('A repair is deferred. Affected partitions: orders-0.')
+  const acl = { resourceType: topicType, resourceName: 'orders', principal: 'User:other' }
+  const grant = { resourcePatternType: literal, operation: describe, permissionType: allow }
+  const broker = await client.anyBroker()
+  await broker.request(apis.createAcls, { creations: [{ ...acl, ...grant, host: '*' }] })
+  await expect.poll(why, { timeout: 10_000 }).toBe('A repair is deferred.')
 })

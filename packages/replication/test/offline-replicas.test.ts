@@ -89,7 +89,9 @@ test('a log that cannot be opened is rebuilt only once a second copy fits', asyn
   await cluster.clock.run(30_000)
   expect(damaged).toHaveLength(1)
   expect(cluster.replica(1)?.isr).toEqual([1, 2])
-  expect(manager.warnings()).toEqual([expect.stringContaining('no space for a second copy')])
+  expect(manager.warnings()).toEqual([
+    expect.stringMatching(/no space for a second copy.* Affected partitions: orders-0\.$/),
+  ])
   diskCapacity.availableBytesFor = () => 1000
   await cluster.clock.run(5_000)
   expect(damaged).toEqual([])

@@ -6,7 +6,7 @@
  * require DESCRIBE on the cluster. A topic requires DESCRIBE on it, and its min.insync.replicas
  * requires DESCRIBE_CONFIGS.
  */
-import { redactOverrideWarnings } from '@trimaran/common'
+import { redactOverrideWarnings, redactWarningPartitions } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes, privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import type { HostedPartition } from '@trimaran/replication'
@@ -69,7 +69,8 @@ function visibleNodeDetails(context: AdminContext): Response['node'] {
   const stalls = [...(context.stalls?.active() ?? [])]
   const hasHiddenStalls = !stalls.every(each => isStallVisible(each, context.caller))
   const canDescribeConfigs = context.caller.isAllowed('describeConfigs', 'cluster')
-  const warnings = canDescribeConfigs ? details.warnings : redactOverrideWarnings(details.warnings)
+  const named = hasHiddenTopics ? redactWarningPartitions(details.warnings) : details.warnings
+  const warnings = canDescribeConfigs ? named : redactOverrideWarnings(named)
   const status = context.inspection.tier()?.status()
   const tier = status
     ? visibleTierStatus(status, { isVisible, hasHiddenTopics, canDescribeConfigs })

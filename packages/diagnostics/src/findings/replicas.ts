@@ -48,7 +48,6 @@ function describeCorruption({ history }: ClusterState, problems: readonly NodePr
       each =>
         each.kind === 'replica.damaged' && each.node === node && sharesPartition(each.about, about),
     )
-  // The warnings about deferred repairs name no topic, so this sentence has to.
   const subject =
     about.topics.length > 1
       ? `${formatPartitions(about.topics)} of ${formatTopicNames(about.topics)} have`

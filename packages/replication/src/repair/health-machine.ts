@@ -183,12 +183,15 @@ export class HealthMachine {
 
   warnings(): string[] {
     const replicas = this.unhealthyReplicas().map(each => ({
+      name: `${each.topicName}-${each.partition}`,
       health: each.health,
       deferral: this.#decide(each, each.image).deferral,
     }))
     const closed = [...this.#deferred].flatMap(([key, { decision }]) => {
       const health = this.#context.table.closed.get(key)
-      return health?.kind === 'unopenable' ? { health, deferral: decision.deferral } : []
+      if (health?.kind !== 'unopenable') return []
+      const name = `${health.log.topicName}-${health.log.partition}`
+      return { name, health, deferral: decision.deferral }
     })
     return healthWarnings(this.#context.brokerId, [...replicas, ...closed])
   }

@@ -1,4 +1,4 @@
-import type { BrokerId } from '@trimaran/common'
+import { type BrokerId, warningWithPartitions } from '@trimaran/common'
 import type { Deferral } from './decision-table.ts'
 import type { ClosedHealth, OpenHealth } from './replica-health.ts'
 
@@ -27,10 +27,10 @@ const deferralAdvice: Readonly<Record<Exclude<Deferral, 'onlyCopy'> | 'noIntactC
     'other replicas quarantine, which may have some of them.',
 }
 
-/** The warnings name no topic, because their reader may not be authorized to describe it. */
 export function healthWarnings(
   brokerId: BrokerId,
   replicas: readonly {
+    readonly name: string
     readonly health: OpenHealth | ClosedHealth
     readonly deferral: Deferral | undefined
   }[],
@@ -46,16 +46,19 @@ export function healthWarnings(
         'restore the files from a backup, or run kafka-delete-records to permanently delete all ' +
         'records before the first segment after the unreadable one.',
     )
-  for (const { health, deferral } of replicas) {
+  const deferred = new Map<string, string[]>()
+  for (const { name, health, deferral } of replicas) {
     if (deferral === undefined || deferral === 'onlyCopy') continue
     const reason = health.kind === 'corrupt' && health.hasNoIntactCopy ? 'noIntactCopy' : deferral
     const isUnreadable =
       health.kind === 'unreadable' ||
       (health.kind === 'unopenable' && health.log.readableState.gaps === null)
     const replica = isUnreadable ? 'an unreadable replica' : 'a corrupt replica'
-    warnings.add(
-      `Node ${brokerId} defers the repair of ${replica}, because ${deferralAdvice[reason]}`,
-    )
+    const text = `Node ${brokerId} defers the repair of ${replica}, because ${deferralAdvice[reason]}`
+    const names = deferred.get(text) ?? []
+    names.push(name)
+    deferred.set(text, names)
   }
+  for (const [text, names] of deferred) warnings.add(warningWithPartitions(text, names))
   return [...warnings]
 }
