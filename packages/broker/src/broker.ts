@@ -177,7 +177,7 @@ export class Broker implements MetadataPublisher {
     const groups = this.#groups.coordinator
     this.transactions = new Transactions({ ...shared, groups, peers })
     const requestStalls = (this.requestStalls = new RequestStalls(shared))
-    this.#stalls = new StallDetector({ ...shared, groups, onCheck: () => requestStalls.check() })
+    this.#stalls = new StallDetector({ ...shared, groups })
     const services: BrokerServices = {
       ...shared,
       clusterId,
@@ -302,6 +302,7 @@ export class Broker implements MetadataPublisher {
   start(): void {
     this.#lifecycle.start()
     this.#stalls.start()
+    this.requestStalls.start()
     this.scrubber.start()
     this.#logDirReporter?.start()
   }
@@ -390,6 +391,7 @@ export class Broker implements MetadataPublisher {
   async #stop(): Promise<void> {
     this.#lifecycle.stop()
     this.#stalls.stop()
+    this.requestStalls.stop()
     this.scrubber.stop()
     this.#logDirReporter?.stop()
     this.#imageWaiters.stop()

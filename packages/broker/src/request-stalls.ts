@@ -1,12 +1,13 @@
 import {
   type BrokerId,
   type Clock,
+  type EmitEvent,
   LinkedList,
   type ListNode,
-  type LogEvent,
   type Offset,
   TopicPartitionMap,
 } from '@trimaran/common'
+import { toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import type { Image } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import {
@@ -21,7 +22,7 @@ interface RequestStallsOptions {
   readonly nodeId: BrokerId
   readonly config: { readonly requestStalledAfterMs: number }
   readonly clock: Clock
-  readonly logEvent: LogEvent
+  readonly emit: EmitEvent
   readonly image: () => Image
   readonly replicas: Pick<ReplicaManager, 'partition' | 'reads'>
 }
@@ -41,23 +42,42 @@ export interface StalledPartition {
 
 /** Bounds a status response. The limit is per kind, like that of other replica problems. */
 const reportedPartitionsMax = 1000
-const loggedPartitionsMax = 5
+/** How often stalls are journaled within `request.stalled.after.ms`. */
+const checksPerTimeout = 4
+
+const operations = { fetchStalled: 'fetch', produceStalled: 'produce' } as const
+const keyOf = ({ kind, topic, partition }: StalledPartition): string =>
+  `${kind} ${partition} ${topic}`
 
 const hasFailed = ({ errorCode }: AppendResult): boolean => errorCode !== errorCodes.NONE
 
 /**
  * Reports the symptoms that clients see, so that health does not depend on recognizing their cause.
- * Pending requests are examined only when a report is requested, so they need no timer.
+ * Pending requests are examined only for a report or a periodic check, so they need no timers.
  */
 export class RequestStalls {
   readonly #options: RequestStallsOptions
   readonly #pendingProduces = new LinkedList<PendingProduce>()
   /** Created on first use, so that a broker whose writes succeed tracks nothing. */
   #produceStalls: ProduceStalls | null = null
-  #wasStalled = false
+  #journaled = new Map<string, StalledPartition>()
+  #cancel: () => void = () => {}
 
   constructor(options: RequestStallsOptions) {
     this.#options = options
+  }
+
+  start(): void {
+    const { clock, config } = this.#options
+    const dueMs = clock.monotonicMs() + config.requestStalledAfterMs / checksPerTimeout
+    this.#cancel = clock.wakeAt(dueMs, () => {
+      this.#check()
+      this.start()
+    })
+  }
+
+  stop(): void {
+    this.#cancel()
   }
 
   beginProduce(acks: number, partitions: PendingProduce['partitions']): ListNode<PendingProduce> {
@@ -83,14 +103,39 @@ export class RequestStalls {
     ]
   }
 
-  /** Logs the current stalls. Call it periodically, because listing also drops expired state. */
-  check(): void {
-    const { logEvent } = this.#options
-    const stalls = this.list()
-    const first = stalls.slice(0, loggedPartitionsMax)
-    if (stalls.length > 0) logEvent('warn', 'requests are stalled', { count: stalls.length, first })
-    else if (this.#wasStalled) logEvent('info', 'requests are no longer stalled')
-    this.#wasStalled = stalls.length > 0
+  /** Journals the stalls that have begun or ended. Listing them also drops expired state. */
+  #check(): void {
+    const { clock, emit } = this.#options
+    const previous = this.#journaled
+    const current = new Map(this.list().map(stall => [keyOf(stall), stall]))
+    this.#journaled = current
+    for (const { about, operation } of this.#changes(previous, current))
+      emit({ kind: 'requests.resumed', about, facts: { operation } })
+    for (const { about, operation, oldest } of this.#changes(current, previous)) {
+      const { error, offset, timeMs } = oldest
+      const facts = { operation, error, stalledMs: Math.round(clock.wallMs() - timeMs) }
+      emit({ kind: 'requests.stalled', about, facts, details: offset < 0 ? {} : { offset } })
+    }
+  }
+
+  /** Groups the stalls that `others` lacks by operation, so that one cause makes few events. */
+  #changes(stalls: Map<string, StalledPartition>, others: Map<string, StalledPartition>) {
+    const changed = [...stalls].flatMap(([key, stall]) => (others.has(key) ? [] : stall))
+    return Array.from(
+      Map.groupBy(changed, each => each.kind),
+      ([kind, same]) => {
+        const topics = Array.from(
+          Map.groupBy(same, each => each.topic),
+          ([name, ofTopic]) => ({
+            name,
+            partitions: toPartitionRanges(ofTopic.map(each => each.partition)),
+          }),
+        )
+        const oldest = same.reduce((a, b) => (b.timeMs < a.timeMs ? b : a))
+        const about = { nodes: [this.#options.nodeId], topics }
+        return { about, operation: operations[kind], oldest }
+      },
+    )
   }
 
   #describe(

@@ -26,8 +26,6 @@ export interface StallsOptions {
   readonly image: () => Image
   readonly replicas: Pick<ReplicaManager, 'partition' | 'partitions' | 'reads'>
   readonly groups: Pick<GroupCoordinator, 'committed'>
-  /** Called at the start of each periodic check. */
-  readonly onCheck?: () => void
 }
 
 /** A partition in which a group has lag, for as long as its committed offset stays the same. */
@@ -92,7 +90,6 @@ export class StallDetector {
     this.#cancel = clock.wakeAt(
       clock.monotonicMs() + config.stalledAfterMs / checksPerTimeout,
       () => {
-        this.#options.onCheck?.()
         if (this.#stepRunner.isIdle) this.#stepRunner.run(this.#check())
         this.start()
       },

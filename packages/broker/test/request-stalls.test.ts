@@ -104,6 +104,19 @@ describe('fetches are stalled', () => {
     expect(cluster.events.map(({ phrase }) => phrase)).toContain('requests are stalled')
   })
 
+  test('and the journal keeps their beginning and end', async () => {
+    const cluster = await start()
+    const repair = breakReads(logOf(cluster), empty)
+    await repeat(cluster, 15, () => fetch(cluster, [at(1)]))
+    repair()
+    await repeat(cluster, 3, () => fetch(cluster, [at(1)]))
+    const about = { nodes: [1], topics: [{ name: 'orders', partitions: [[0, 0]] }] }
+    expect(cluster.told.filter(({ kind }) => kind.startsWith('requests.'))).toMatchObject([
+      { kind: 'requests.stalled', about, facts: { operation: 'fetch', error: 'NONE' } },
+      { kind: 'requests.resumed', about, facts: { operation: 'fetch' } },
+    ])
+  })
+
   test('until that offset is served, whatever other consumers receive', async () => {
     const cluster = await start()
     const repair = breakReads(logOf(cluster), empty)

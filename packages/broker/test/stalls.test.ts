@@ -147,3 +147,17 @@ test('a group that commits causes no reads, and an idle one only the first', asy
   await orders.run(3 * timeoutMs)
   expect(fetch).toHaveBeenCalledOnce()
 })
+
+test('a transaction is hanging only if the same one stays open', async () => {
+  const { orders, committed, detector, kindsAfter } = await start()
+  committed.offset = -1
+  await orders.change({ leader: 2 })
+  detector.start()
+  for (let producerId = 0; producerId < 4; producerId++) {
+    await orders.beginTransaction(producerId)
+    expect(await kindsAfter(timeoutMs - 100)).toEqual([])
+    await orders.endTransaction(producerId, true)
+  }
+  await orders.beginTransaction(4)
+  expect(await kindsAfter(2 * timeoutMs)).toEqual(['transaction.hanging'])
+})

@@ -200,6 +200,22 @@ export interface LocalFacts extends QuorumFacts {
    */
   'writes.resumed': { readonly reason: 'enoughInSync' | 'diskFreed' | 'leaderMoved' }
 
+  /**
+   * Fetch or produce requests have failed or waited for `request.stalled.after.ms`. `error` and
+   * `stalledMs` are those of the oldest stall.
+   */
+  'requests.stalled': {
+    readonly operation: 'fetch' | 'produce'
+    readonly error: string
+    readonly stalledMs: number
+  }
+  /** The requests succeed again, or clients have stopped sending them. Ends `requests.stalled`. */
+  'requests.resumed': { readonly operation: 'fetch' | 'produce' }
+
+  /** An in-sync follower has been too slow for `acks=1` to wait for it, for at least 10 s. */
+  'replica.slow': { readonly waitMs: number }
+  /** Writes with `acks=1` wait for the follower again. Ends `replica.slow`. */
+  'replica.recovered': { readonly slowMs: number }
   /** A follower truncated its log. `cost.lostRecords` of the `records` had been committed. */
   'log.truncated': {
     /**

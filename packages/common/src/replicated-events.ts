@@ -226,8 +226,14 @@ export interface ReplicatedFacts {
    * the partitions.
    */
   'leaders.rebalanced': Record<never, never>
-  /** A client requested a leader election. */
-  'election.requested': ClientOrigin & { readonly type: 'preferred' | 'unclean' }
+  /**
+   * A client requested a leader election. With `isAutomatic`, a broker that has started reclaims
+   * its leaderships.
+   */
+  'election.requested': ClientOrigin & {
+    readonly type: 'preferred' | 'unclean'
+    readonly isAutomatic?: boolean
+  }
 
   /**
    * Partitions have a new leader. `from` is empty if they had none. `cost.pauseMs` counts from the

@@ -263,6 +263,19 @@ test('low disk space is reported at each halving and when full, without delaying
   expect(events.map(({ facts }) => facts.usableBytes)).toEqual([1000, 499, 240, 130])
 })
 
+test.each([
+  [asker, undefined],
+  [null, true],
+])('a preferred election is automatic only without a requester', async (origin, isAutomatic) => {
+  const cluster = await TestCluster.withOrders([1, 2])
+  const partitions = [{ topic: 'orders', partition: 0, replicas: [2, 1] }]
+  await cluster.ask('alterPartitionReassignments', { partitions })
+  const [event] = await during(cluster, () =>
+    cluster.ask('electLeaders', { kind: 'preferred', partitions: null, asker: origin }),
+  )
+  expect([event.kind, event.facts.isAutomatic]).toEqual(['election.requested', isAutomatic])
+})
+
 test('an offline partition lists the nodes it waits for, and an unclean election lists its requester', async () => {
   const cluster = await TestCluster.withOrders([1, 2])
   await cluster.alterIsr('orders', [1])

@@ -19,6 +19,7 @@ export type ConditionKind =
   | 'offline'
   | 'outOfSync'
   | 'writesRejected'
+  | 'requestsStalled'
   | 'groupStalled'
   | 'hangingTransaction'
   | 'reassigning'
@@ -48,6 +49,7 @@ const endedByRestart: ReadonlySet<ConditionKind> = new Set([
   'diskOffline',
   'noQuorum',
   'writesRejected',
+  'requestsStalled',
   'groupStalled',
   'hangingTransaction',
   'tierFailing',
@@ -218,6 +220,15 @@ export class Conditions {
         return this.#start('writesRejected', `by ${event.node}`, event, topics)
       case 'writes.resumed':
         return this.#end('writesRejected', `by ${event.node}`, event, topics)
+      case 'requests.stalled':
+        return this.#start(
+          'requestsStalled',
+          `${event.node} ${event.facts.operation}`,
+          event,
+          topics,
+        )
+      case 'requests.resumed':
+        return this.#end('requestsStalled', `${event.node} ${event.facts.operation}`, event, topics)
       case 'group.stalled':
         return this.#start('groupStalled', group, event, topics)
       case 'group.resumed':

@@ -6,7 +6,7 @@ import type { ClusterEvent, EventId, NodeId, TopicPartitions } from '@trimaran/c
 import { isAboutPartition, toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import { describeEvent, type Severity, type EventDescription } from './describe-event.ts'
 import { toEventHistory, type EventHistory, type HistoryEvent } from './event-history.ts'
-import { sortedUnique } from './format.ts'
+import { formatDuration, sortedUnique } from './format.ts'
 
 export interface IncidentStep extends EventDescription {
   readonly event: HistoryEvent
@@ -77,15 +77,34 @@ export function buildIncidents(
   for (const { id, cause } of selected) rootByEvent.set(id, rootByEvent.get(cause ?? '') ?? id)
   const ongoing = new Set(history.conditions.active.map(({ event }) => event.id))
   const retainedIds = new Set(history.chainOf(selectedEventId ?? '').map(({ id }) => id))
+  const restartNotes = describeEndsByRestart(history)
   return [...Map.groupBy(selected, ({ id }) => rootByEvent.get(id) ?? id)]
     .filter(([id, members]) =>
       selectedEventId === undefined
         ? members.some(each => (each.lastTime ?? each.time) >= sinceMs || ongoing.has(each.id))
         : retainedIds.has(id),
     )
-    .map(([, members]) => buildIncident(members, ongoing, retainedIds))
+    .map(([, members]) => buildIncident(members, ongoing, retainedIds, restartNotes))
     .sort((a, b) => a.startMs - b.startMs)
 }
+
+/**
+ * A process that exits cannot report the end of its conditions, so the step that started one says
+ * how it ended.
+ */
+const describeEndsByRestart = ({ conditions }: EventHistory): Map<EventId, string> =>
+  new Map(
+    conditions.all.flatMap(({ event, endedBy }) =>
+      endedBy?.kind === 'node.started'
+        ? [
+            [
+              event.id,
+              `until a restart ${formatDuration(endedBy.time - event.time)} later`,
+            ] as const,
+          ]
+        : [],
+    ),
+  )
 
 function withCauses(history: EventHistory, subject: Subject): HistoryEvent[] {
   const retainedIds = new Set<EventId | null>()
@@ -114,6 +133,7 @@ function buildIncident(
   members: readonly HistoryEvent[],
   ongoing: ReadonlySet<EventId>,
   retainedIds: ReadonlySet<EventId>,
+  restartNotes: ReadonlyMap<EventId, string>,
 ): Incident {
   const root = members[0] as HistoryEvent
   const effects = Map.groupBy(members.slice(1), ({ cause }) => cause)
@@ -123,7 +143,13 @@ function buildIncident(
     const { events, depth, omitted } = next
     if (steps.length >= stepsMax && !events.some(({ id }) => retainedIds.has(id))) continue
     const isOngoing = events.some(({ id }) => ongoing.has(id))
-    steps.push({ ...buildStep(mergeEvents(events), depth, isOngoing), omitted })
+    const step = buildStep(mergeEvents(events), depth, isOngoing)
+    const note = isOngoing ? undefined : restartNotes.get(step.event.id)
+    steps.push({
+      ...step,
+      detail: [step.detail ?? [], note ?? []].flat().join(', ') || null,
+      omitted,
+    })
     const rows = groupIntoRows(
       events.flatMap(({ id }) => effects.get(id) ?? []),
       retainedIds,

@@ -94,6 +94,10 @@ const logTemplates: {
   'disk.recovered': ['info', 'disk is fast again'],
   'writes.refused': ['warn', 'writes are rejected'],
   'writes.resumed': ['info', 'writes are accepted again'],
+  'requests.stalled': ['warn', 'requests are stalled'],
+  'requests.resumed': ['info', 'requests are no longer stalled'],
+  'replica.slow': ['info', 'follower is slow, acks=1 does not wait for it'],
+  'replica.recovered': ['info', 'follower is fast again'],
   'log.truncated': ['info', 'follower truncated its log'],
   'replica.damaged': ({ reason }, details) => [levelOfLoss(details), corruptionMessages[reason]],
   'replica.readable': ['info', 'replica is readable again'],
@@ -158,7 +162,8 @@ const listedMax = 10
 function subjectFields({ kind, about }: LoggableEvent): Fields {
   const { nodes: [nodeId] = [], topics = [], group: groupId, transactionalId } = about
   const peer = kind.startsWith('peer.') ? nodeId : null
-  const isOfBroker = /^(broker\.|node\.lost|replica\.failing|disk\.o(ff|n)line)/.test(kind)
+  const isOfBroker =
+    /^(broker\.|node\.lost|replica\.(failing|slow|recovered)|disk\.o(ff|n)line)/.test(kind)
   return {
     peer,
     brokerId: isOfBroker ? nodeId : null,

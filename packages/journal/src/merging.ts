@@ -31,6 +31,8 @@ const rules: { readonly [Kind in EventKind]?: Omit<MergeRule, 'key'> } = {
   'replica.moveFailed': mergeAll,
   'replica.reset': mergeAll,
   'replica.salvaged': mergeAll,
+  'replica.slow': flapping,
+  'replica.recovered': flapping,
   'segments.deleted': { separateCount: 1, windowMs: 60 * minuteMs },
   'tier.failing': flapping,
   'tier.recovered': flapping,

@@ -79,6 +79,26 @@ test.each([
   }
 })
 
+test('a follower that stays slow is journaled, and a brief delay is not', async () => {
+  const { nodes, writeMs, round } = await start([1, 2])
+  const reportsAfter = async (followerMs, seconds) => {
+    writeMs[2] = followerMs
+    for (let second = 0; second < seconds; second++) {
+      await round([0])
+      await nodes.run(1000)
+    }
+    const events = nodes.running.get(1).journal.events()
+    return events.filter(({ kind }) => /^replica\.(slow|recovered)/.test(kind))
+  }
+  expect([await reportsAfter(100, 8), await reportsAfter(0, 8)]).toEqual([[], []])
+  const [slow] = await reportsAfter(100, 20)
+  expect(slow).toMatchObject({ kind: 'replica.slow', about: { nodes: [2] } })
+  expect(await reportsAfter(0, 5)).toMatchObject([
+    {},
+    { kind: 'replica.recovered', cause: slow.id },
+  ])
+})
+
 test('acks=1 waits again for a slow follower that has recovered', async () => {
   const { nodes, writeMs, send, round } = await start([1, 2])
   writeMs[2] = 100

@@ -247,10 +247,11 @@ export class AuditHeaderBuilder {
         return emitIsrChanges(collector, image, trigger.request, records)
       case 'electLeaders': {
         const { kind: type } = trigger.request
+        const isAutomatic = type === 'preferred' && requesterOf(trigger) === null
         const requested = {
           kind: 'election.requested',
           about: {},
-          facts: { type, ...facts },
+          facts: { type, ...facts, ...(isAutomatic && { isAutomatic }) },
           by,
         } as const
         return { reason: `${type}Election`, cause: collector.emit(requested) }

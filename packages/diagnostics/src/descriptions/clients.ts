@@ -19,6 +19,9 @@ const transactionSubject = ({ about }: HistoryEvent, producerId: string | number
     ? `A transaction of producer ${displayName(String(producerId))}`
     : `Transaction ${displayName(about.transactionalId)}`
 
+const requestsText = (operation: string): string =>
+  operation === 'fetch' ? 'Fetches of' : 'Writes to'
+
 const memberText = (member: GroupMemberFacts | null): string =>
   member === null
     ? 'a member'
@@ -85,7 +88,9 @@ function describeRejectedWrites({
   }
 }
 
-export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' | 'transaction'>> = {
+export const clientDescribers: Describers<
+  KindsOf<'writes' | 'requests' | 'group' | 'share' | 'transaction'>
+> = {
   'writes.refused': describeRejectedWrites,
   'writes.resumed': ({ node, about, facts }) =>
     facts.reason === 'leaderMoved'
@@ -94,6 +99,17 @@ export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' |
           sentence: `${partitionsWithVerb(about.topics, 'accepts', 'accept')} writes again`,
           severity: 'good',
         },
+  'requests.stalled': ({ node, about, facts }) => ({
+    sentence: `${requestsText(facts.operation)} ${formatPartitions(about.topics)} are stalled on node ${node}`,
+    detail: facts.error === 'NONE' ? 'no records are returned' : displayName(facts.error),
+    severity: 'warn',
+    rule: 'Requests are stalled once they have failed or waited for request.stalled.after.ms.',
+    cost: `Clients had been waiting for ${formatDuration(facts.stalledMs)}.`,
+  }),
+  'requests.resumed': ({ node, about, facts }) => ({
+    sentence: `${requestsText(facts.operation)} ${formatPartitions(about.topics)} are no longer stalled on node ${node}`,
+    severity: 'good',
+  }),
 
   'group.rebalancing': event => ({
     ...rebalanceDetails(event.facts),

@@ -119,6 +119,13 @@ function describeTruncation({
   const lost = cost.lostRecords ?? 0
   const acknowledged = facts.acknowledgedRecords ?? 0
   const where = `of ${formatPartitions(about.topics)}`
+  // Only tiered storage can be ahead of a leader.
+  if (facts.reason === 'behind' && facts.leader === node) {
+    return {
+      sentence: `Node ${node} is loading its replica ${where} from tiered storage`,
+      rule: 'A leader whose log lacks uploaded records continues after the last of them.',
+    }
+  }
   if (facts.reason !== 'diverged') {
     return {
       sentence: `Node ${node} is rebuilding its replica ${where} from the leader`,
@@ -171,6 +178,17 @@ export const partitionDescribers: Describers<
   'replica.failing': describeFailingReplica,
   'replica.caughtUp': event => ({
     sentence: `Node ${affectedNodeOf(event)} has caught up`,
+    severity: 'good',
+  }),
+  'replica.slow': event => ({
+    sentence: `Node ${affectedNodeOf(event)} is in sync, but replicates slowly from node ${event.node}`,
+    detail: `${formatDuration(event.facts.waitMs)} per record`,
+    severity: 'warn',
+    rule: 'Writes with acks=1 do not wait for a slow follower, so they are lost if it is elected before it has them. Writes with acks=all do wait.',
+  }),
+  'replica.recovered': event => ({
+    sentence: `Node ${affectedNodeOf(event)} keeps up with node ${event.node} again`,
+    detail: `after ${formatDuration(event.facts.slowMs)}`,
     severity: 'good',
   }),
   'replica.deletion': event => {
@@ -259,9 +277,15 @@ export const partitionDescribers: Describers<
     sentence: 'The controller ran a preferred leader election',
     rule: 'It checks the leader balance every leader.imbalance.check.interval.seconds.',
   }),
-  'election.requested': event => ({
-    sentence: `${event.facts.type === 'unclean' ? 'An unclean' : 'A preferred'} leader election was requested`,
-    detail: requesterText(event),
-    severity: event.facts.type === 'unclean' ? 'warn' : 'plain',
-  }),
+  'election.requested': event =>
+    event.facts.isAutomatic === true
+      ? {
+          sentence: 'The controller ran a preferred leader election',
+          rule: 'A broker that has started reclaims the partitions whose preferred leader it is.',
+        }
+      : {
+          sentence: `${event.facts.type === 'unclean' ? 'An unclean' : 'A preferred'} leader election was requested`,
+          detail: requesterText(event),
+          severity: event.facts.type === 'unclean' ? 'warn' : 'plain',
+        },
 }

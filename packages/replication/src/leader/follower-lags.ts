@@ -1,4 +1,4 @@
-import type { BrokerId, Clock, Offset } from '@trimaran/common'
+import type { BrokerId, Clock, EmitEvent, EventId, Offset } from '@trimaran/common'
 import type { Partition } from '../partition.ts'
 import type { LeaderState } from './leader-state.ts'
 
@@ -18,6 +18,8 @@ const slowDelayMs = 2 * stallMs
 /** With these, three timely records in a row end the slow state, and an occasional one does not. */
 const delayMaxMs = slowDelayMs + stallMs
 const timelyCreditMs = stallMs / 2
+/** A busy follower is often slow for a moment, which is not worth a journal event. */
+const reportAfterMs = 10_000
 
 /** One log directory of one follower. */
 interface Directory {
@@ -26,6 +28,7 @@ interface Directory {
   delayMs: number
   sampledUntilMs: number
   slowSinceMs: number | null
+  report: { readonly eventId: EventId; readonly sinceMs: number } | null
 }
 
 /** Times the replication of one record to one follower. */
@@ -53,11 +56,13 @@ interface TrackedPartition {
  */
 export class FollowerLags {
   readonly #clock: Clock
+  readonly #emit: EmitEvent
   readonly #partitions = new WeakMap<LeaderState, TrackedPartition>()
   readonly #directories = new Map<BrokerId, Map<number, Directory>>()
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, emit: EmitEvent) {
     this.#clock = clock
+    this.#emit = emit
   }
 
   track(partition: Partition, leader: LeaderState, endOffset: Offset): void {
@@ -76,7 +81,7 @@ export class FollowerLags {
       const isInSync = leader.isInMaximalIsr(brokerId)
       let probe = probes.get(brokerId)
       if (probe && (!isInSync || logEndOffset >= probe.endOffset)) {
-        if (isInSync) recordConfirmation(probe, this.#clock.monotonicMs())
+        if (isInSync) this.#confirm(probe, brokerId)
         else if (probe.directory.stalled === probe) probe.directory.stalled = null
         probes.delete(brokerId)
         probe = undefined
@@ -108,6 +113,24 @@ export class FollowerLags {
     return slowSinceMs ?? probe.stalledSinceMs ?? (isCurrent ? stalled.stalledSinceMs : null)
   }
 
+  #confirm(probe: Probe, followerId: BrokerId): void {
+    const nowMs = this.#clock.monotonicMs()
+    recordConfirmation(probe, nowMs)
+    const { directory } = probe
+    const { slowSinceMs: sinceMs, report } = directory
+    if (sinceMs === null && report !== null) {
+      directory.report = null
+      const facts = { slowMs: Math.round(nowMs - report.sinceMs) }
+      const about = { nodes: [followerId] }
+      this.#emit({ kind: 'replica.recovered', about, cause: report.eventId, facts })
+    } else if (sinceMs !== null && report === null && directory.delayMs === delayMaxMs) {
+      if (nowMs - sinceMs < reportAfterMs) return
+      const facts = { waitMs: Math.round(nowMs - probe.startMs) }
+      const eventId = this.#emit({ kind: 'replica.slow', about: { nodes: [followerId] }, facts })
+      directory.report = { eventId, sinceMs }
+    }
+  }
+
   #startProbe(partition: Partition, leader: LeaderState, id: BrokerId, endOffset: Offset): Probe {
     // Replicas that have not fetched yet are tracked apart, since creating a log can take a while.
     const index =
@@ -116,7 +139,13 @@ export class FollowerLags {
     const directories = this.#directories.get(id) ?? new Map<number, Directory>()
     let directory = directories.get(index)
     if (!directory) {
-      directory = { stalled: null, delayMs: 0, sampledUntilMs: startMs, slowSinceMs: null }
+      directory = {
+        stalled: null,
+        delayMs: 0,
+        sampledUntilMs: startMs,
+        slowSinceMs: null,
+        report: null,
+      }
       this.#directories.set(id, directories.set(index, directory))
     }
     return {

@@ -5,7 +5,7 @@ import type { Partition } from '../partition.ts'
 import { FollowerLags, stallMs } from './follower-lags.ts'
 import type { LeaderState } from './leader-state.ts'
 
-export type LeaderAcksServices = Services<'clock' | 'lease' | 'table' | 'timers'>
+export type LeaderAcksServices = Services<'clock' | 'emit' | 'lease' | 'table' | 'timers'>
 
 /**
  * Decides when a produce with acks=1 is acknowledged. With fast failure detection, the controller
@@ -29,7 +29,7 @@ export class LeaderAcks {
 
   constructor(context: LeaderAcksServices) {
     this.#context = context
-    this.#lags = new FollowerLags(context.clock)
+    this.#lags = new FollowerLags(context.clock, context.emit)
     context.lease.onRenewal(() => {
       for (const partition of this.#active) this.advance(partition)
     })
