@@ -4,6 +4,7 @@ import {
   type EmitEvent,
   LinkedList,
   type ListNode,
+  nextRunMs,
   type Offset,
   TopicPartitionMap,
 } from '@trimaran/common'
@@ -43,7 +44,7 @@ export interface StalledPartition {
 /** Bounds a status response. The limit is per kind, like that of other replica problems. */
 const reportedPartitionsMax = 1000
 /** How often stalls are journaled within `request.stalled.after.ms`. */
-const checksPerTimeout = 4
+const checksPerTimeout = 5
 
 const operations = { fetchStalled: 'fetch', produceStalled: 'produce' } as const
 const keyOf = ({ kind, topic, partition }: StalledPartition): string =>
@@ -69,7 +70,7 @@ export class RequestStalls {
 
   start(): void {
     const { clock, config } = this.#options
-    const dueMs = clock.monotonicMs() + config.requestStalledAfterMs / checksPerTimeout
+    const dueMs = nextRunMs(clock.monotonicMs(), config.requestStalledAfterMs / checksPerTimeout)
     this.#cancel = clock.wakeAt(dueMs, () => {
       this.#check()
       this.start()

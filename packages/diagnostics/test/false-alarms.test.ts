@@ -226,6 +226,7 @@ const situations = {
       'a stall before a restart of the coordinator': after(stuck, restart()),
     },
   },
+  // server/test/disk-events.test.ts
   soonFull: {
     fires: after(low(hour)),
     quiet: {
