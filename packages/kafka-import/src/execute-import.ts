@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto'
-import { chmodSync, constants, mkdirSync, rmSync } from 'node:fs'
+import * as fs from 'node:fs'
 import { chmod, copyFile, mkdir, open, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { pipeline } from 'node:stream/promises'
 import { assert, must, uuidFromBytes } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import {
@@ -9,13 +10,14 @@ import {
   storeSecondaryIds,
   writeIdentity,
 } from '@trimaran/config/data-directory'
+import { actAsOwner, findOwner, type OwnerSession } from '@trimaran/config/directory-owner'
 import { formatOffsets } from '@trimaran/log/directory/checkpoints'
 import { cleanShutdownFileName, placementFileName } from '@trimaran/log/directory/file-names'
 import { formatPlacementFile } from '@trimaran/log/placement-file'
 import { NodeDisk } from '@trimaran/storage/node-disk'
 import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-name'
 import { LevelQuorumStore } from '@trimaran/storage/quorum-store/level-quorum-store'
-import { copyOwnership } from '@trimaran/storage/quorum-store/recovery-files'
+import { loadLevel } from '@trimaran/storage/quorum-store/load-level'
 import { syncDirectoryAsyncAt, syncDirectoryAt, syncHandle } from '@trimaran/storage/sync-directory'
 import type { ImportPlan } from './import-plan.ts'
 import { checkpointFileNames, filesToCopy } from './partition-directories.ts'
@@ -27,6 +29,8 @@ import { markerFileName, ownDirectoryKey, writeMarker } from './unfinished-marke
 
 /** Twice Node's default thread pool, so that a thread never waits for the event loop. */
 const concurrentCopies = 8
+/** Large enough that the round trips to the thread pool do not limit a streamed copy. */
+const copyBufferBytes = 1024 * 1024
 
 /**
  * Writes the node's directories, which stay marked as unfinished until everything is durable.
@@ -37,6 +41,25 @@ export async function executeImport(
   onProgress: (copiedBytes: number) => void,
 ): Promise<void> {
   assert(plan.errors.length === 0, 'cannot execute a plan with errors')
+  // The owner of the targets may be unable to read this installation.
+  await loadLevel()
+  const session = actAsOwner(targetRoots(plan.targets))
+  try {
+    await writeTargets(plan, session, onProgress)
+  } finally {
+    session?.end()
+  }
+}
+
+/** Root writes as the owner of the targets, who may be unable to read Kafka's files. */
+const readSource = <T>(session: OwnerSession | null, read: () => T): T =>
+  session === null ? read() : session.asRoot(read)
+
+async function writeTargets(
+  plan: ImportPlan,
+  session: OwnerSession | null,
+  onProgress: (copiedBytes: number) => void,
+): Promise<void> {
   const { source, targets } = plan
   const roots = targetRoots(targets)
   const first = must(roots[0], 'there is no log directory')
@@ -50,9 +73,9 @@ export async function executeImport(
       writeMarker(root, new Map([[ownDirectoryKey, partitionDirectoryNames(plan, root)]]))
     await writeQuorumStore(plan)
     writeQuorumCheckpoint(first, plan)
-    await copyPartitions(plan.placements, onProgress)
+    await copyPartitions(plan.placements, session, onProgress)
     for (const placement of plan.placements) writeCheckpoints(placement, plan.cleanShutdownMarker)
-    if (fingerprintOf(source) !== plan.fingerprint)
+    if (readSource(session, () => fingerprintOf(source)) !== plan.fingerprint)
       throw new CliError("Kafka's files changed during the import. Check that it is stopped.")
     formatDirectories(plan)
     // The other directories' markers are removed first, so this one must list their partitions
@@ -66,10 +89,9 @@ export async function executeImport(
         ]),
       ),
     )
-    for (const root of roots) copyOwnership(root, root)
     // A node cannot start without its first directory, so that one is released last.
     for (const root of roots.toReversed()) {
-      rmSync(join(root, markerFileName))
+      fs.rmSync(join(root, markerFileName))
       syncDirectoryAt(root)
     }
   } finally {
@@ -91,9 +113,9 @@ async function removeDurably(paths: readonly string[]): Promise<void> {
 
 /** A new directory is private, because it will hold records or SCRAM credentials. */
 function createDurably(directory: string): void {
-  const outermost = mkdirSync(directory, { recursive: true })
+  const outermost = fs.mkdirSync(directory, { recursive: true })
   if (outermost === undefined) return
-  chmodSync(directory, 0o700)
+  fs.chmodSync(directory, 0o700)
   for (let path = directory; path.length >= outermost.length; path = dirname(path))
     syncDirectoryAt(dirname(path))
 }
@@ -117,6 +139,7 @@ function writeQuorumCheckpoint(root: string, { source, quorumCheckpoint }: Impor
 
 async function copyPartitions(
   placements: readonly LogDirAssignment[],
+  session: OwnerSession | null,
   onProgress: (copiedBytes: number) => void,
 ): Promise<void> {
   // Copy the largest partitions first. They were assigned to directories in the same order, so
@@ -132,10 +155,32 @@ async function copyPartitions(
       for (const name of filesToCopy(path)) yield [join(path, name), join(to, name)]
   }
   let copiedBytes = 0
-  await forEachConcurrently(files(), async ([from, to]) => {
-    const sizeBytes = await copyDurably(from, to)
+  const finish = async (to: string): Promise<void> => {
+    const sizeBytes = await makeDurable(to)
     onProgress((copiedBytes += sizeBytes))
+  }
+  const denied: [from: string, to: string][] = []
+  const all = session === null ? files() : session.asRoot(() => [...files()]).values()
+  await forEachConcurrently(all, async ([from, to]) => {
+    try {
+      // A clone if possible, but no hard link, through which later writes would change the source.
+      await copyFile(from, to, fs.constants.COPYFILE_EXCL | fs.constants.COPYFILE_FICLONE)
+    } catch (error) {
+      if (session === null || (error as NodeJS.ErrnoException).code !== 'EACCES') throw error
+      denied.push([from, to])
+      return
+    }
+    await finish(to)
   })
+  // One at a time, because a concurrent write would also run as root.
+  for (const [from, to] of denied) {
+    const { fd, mode } = readSource(session, () => openKafkaFile(from))
+    await pipeline(
+      fs.createReadStream(from, { fd, highWaterMark: copyBufferBytes }),
+      fs.createWriteStream(to, { flags: 'wx', mode }),
+    )
+    await finish(to)
+  }
   await forEachConcurrently(partitionDirectories.values(), ({ to }) => syncDirectoryAsyncAt(to))
 }
 
@@ -157,15 +202,23 @@ async function forEachConcurrently<T>(
   if (failures.length > 0) throw failures[0]
 }
 
-/**
- * Copies a file and returns its size. It uses a copy-on-write clone if possible, but no hard link,
- * through which later writes would change Kafka's file.
- */
-async function copyDurably(from: string, to: string): Promise<number> {
-  await copyFile(from, to, constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE)
+/** Opens a file in a partition directory as root, unless a link could expose a private file. */
+function openKafkaFile(path: string): { readonly fd: number; readonly mode: number } {
+  const kafkaUser = findOwner(dirname(dirname(path)))
+  const fd = fs.openSync(path, 'r')
+  const { uid, mode } = fs.fstatSync(fd)
+  if (kafkaUser === null || uid === kafkaUser.uid) return { fd, mode }
+  fs.closeSync(fd)
+  throw new CliError(
+    `${path} does not belong to Kafka's user (${kafkaUser.uid}). Check that it is not a link, and change its owner.`,
+  )
+}
+
+/** Returns the size of a copied file. */
+async function makeDurable(to: string): Promise<number> {
   const { mode, size } = await stat(to)
   // The copy has the mode of the source, which may have been write-protected.
-  if ((mode & constants.S_IWUSR) === 0) await chmod(to, mode | constants.S_IWUSR)
+  if ((mode & fs.constants.S_IWUSR) === 0) await chmod(to, mode | fs.constants.S_IWUSR)
   const handle = await open(to, 'r+')
   await syncHandle(handle).finally(() => handle.close())
   return size

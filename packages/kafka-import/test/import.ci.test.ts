@@ -404,3 +404,29 @@ test('partitions may be logged in any order, but none may be missing', async () 
     expect.stringContaining('no partition 2 of topic orders'),
   ])
 })
+
+test(
+  "root imports private files of Kafka's user as the owner of the target",
+  { tags: 'needs-root' },
+  async () => {
+    const { root, a, target, plan } = createNode()
+    const [kafkaUid, nodeUid] = [1234, 1235]
+    const listAll = path => fs.readdirSync(path, { recursive: true }).map(name => join(path, name))
+    fs.chmodSync(root, 0o755)
+    for (const path of listAll(root)) fs.chownSync(path, kafkaUid, kafkaUid)
+    fs.chmodSync(a, 0o700)
+    fs.mkdirSync(target)
+    fs.chownSync(target, nodeUid, nodeUid)
+    const segment = join('orders-0', firstSegment)
+
+    fs.chownSync(join(a, segment), 0, 0)
+    fs.chmodSync(join(a, segment), 0o600)
+    await expect(executeImport(await plan(), ignoreProgress)).rejects.toThrow("Kafka's user")
+    fs.chownSync(join(a, segment), kafkaUid, kafkaUid)
+    await executeImport(await plan(), ignoreProgress)
+
+    expect(process.geteuid()).toBe(0)
+    expect(new Set(listAll(target).map(path => fs.statSync(path).uid))).toEqual(new Set([nodeUid]))
+    expect(fs.readFileSync(join(target, segment))).toEqual(fs.readFileSync(join(a, segment)))
+  },
+)

@@ -1,29 +1,12 @@
 /** Takes ownership of the container's data directories, and drops root privileges. */
-import {
-  accessSync,
-  chownSync,
-  constants,
-  existsSync,
-  mkdirSync,
-  realpathSync,
-  statSync,
-} from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { accessSync, constants, existsSync, statSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { CliError } from '@trimaran/common/tool'
+import { chownDirectory, nearestExisting, type Owner } from '@trimaran/config/directory-owner'
 import type { ConfigNotice } from '@trimaran/config/notices'
-import { chownContents } from '@trimaran/storage/chown-contents'
-
-export interface Owner {
-  readonly uid: number
-  readonly gid: number
-}
 
 /** The image's user, which takes ownership of root-owned directories. */
 export const containerUser: Owner = { uid: 1001, gid: 1001 }
-
-/** Returns the directory or its nearest existing ancestor. */
-const nearestExisting = (directory: string): string =>
-  existsSync(directory) ? directory : nearestExisting(dirname(directory))
 
 const ownerOf = (directory: string): Owner => {
   const { uid, gid } = statSync(nearestExisting(directory))
@@ -44,18 +27,8 @@ export function takeOwnership(directories: readonly string[]): Owner {
 }
 
 function chownIfRootOwned(directory: string, owner: Owner): void {
-  const ancestor = nearestExisting(directory)
-  // Skip directories owned by other users, because a symlink there could point anywhere.
-  if (statSync(ancestor).uid !== 0 || realpathSync(ancestor) !== ancestor) return
-  if (ancestor !== directory) {
-    const first = mkdirSync(directory, { recursive: true }) ?? directory
-    for (let created = directory; created.length >= first.length; created = dirname(created))
-      chownSync(created, owner.uid, owner.gid)
-    return
-  }
-  const hasNodeData = existsSync(join(directory, 'meta.properties'))
-  if (hasNodeData) chownContents(directory, owner.uid, owner.gid)
-  chownSync(directory, owner.uid, owner.gid)
+  if (ownerOf(directory).uid !== 0) return
+  chownDirectory(directory, owner, { recursive: existsSync(join(directory, 'meta.properties')) })
 }
 
 /**

@@ -8,6 +8,7 @@ import {
   formatOrVerifySecondaryDirectory,
   storeSecondaryIds,
 } from '@trimaran/config/data-directory'
+import { actAsOwner } from '@trimaran/config/directory-owner'
 import { rejectHungDirectory, resolveLogDirs } from '@trimaran/config/log-dirs'
 import { findSecondaryLogDirs, missingLogDirText } from '@trimaran/server/stored-log-dirs'
 import { saveCredentials, parseCredential } from '@trimaran/config/initial-users'
@@ -113,6 +114,15 @@ function printFormatting(kind: 'metadata' | 'data', directory: string): void {
   )
 }
 
+function writeAsOwner<T>(directory: string, write: () => T): T {
+  const session = actAsOwner([directory])
+  try {
+    return write()
+  } finally {
+    session?.end()
+  }
+}
+
 function format(options: ScriptOptions): void {
   atMostOneOf(options, quorumOptions)
   const settings = loadServerProperties(options)
@@ -143,17 +153,21 @@ function format(options: ScriptOptions): void {
       throw new CliError(
         `${formatted[0]} belongs to the cluster ${secondaryDirsClusterId}. Pass that as --cluster-id.`,
       )
-    mkdirSync(directory, { recursive: true })
-    if (credentials.length > 0) saveCredentials(directory, credentials)
-    const primary = formatOrVerifyDirectory(directory, { clusterId, nodeId }, systemRandom())
+    const primary = writeAsOwner(directory, () => {
+      mkdirSync(directory, { recursive: true })
+      if (credentials.length > 0) saveCredentials(directory, credentials)
+      return formatOrVerifyDirectory(directory, { clusterId, nodeId }, systemRandom())
+    })
     // A recovery of the quorum must not overlook the directories that have outlived the first.
     const survivorIds = findSecondaryLogDirs(config).present.map(({ id }) => id)
-    storeSecondaryIds(directory, primary, survivorIds)
-    const controllers = options.value('initial-controllers')
-    if (controllers !== undefined)
-      saveFormatArguments(directory, `--initial-controllers ${controllers}`)
-    if (options.has('no-initial-controllers'))
-      saveFormatArguments(directory, noInitialControllersOption)
+    writeAsOwner(directory, () => {
+      storeSecondaryIds(directory, primary, survivorIds)
+      const controllers = options.value('initial-controllers')
+      if (controllers !== undefined)
+        saveFormatArguments(directory, `--initial-controllers ${controllers}`)
+      if (options.has('no-initial-controllers'))
+        saveFormatArguments(directory, noInitialControllersOption)
+    })
     printFormatting('metadata', directory)
   }
   if (formatted.length === directories.length)
@@ -176,7 +190,9 @@ function formatSecondaries(config: ReturnType<typeof readLogDirs>, nodeId: numbe
       printNotice(`${directory} was not formatted. ${missingLogDirText(missing)}`)
       continue
     }
-    formatOrVerifySecondaryDirectory(directory, primary, systemRandom())
+    writeAsOwner(directory, () =>
+      formatOrVerifySecondaryDirectory(directory, primary, systemRandom()),
+    )
     printFormatting('data', directory)
   }
 }

@@ -3,7 +3,7 @@
  * is the ID of a quorum's bootstrap and of each later `quorum recover`.
  */
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { consumerOffsetsTopic, shareGroupStateTopic, transactionStateTopic } from '@trimaran/broker'
 import { ClusterError, type Offset, type Voter } from '@trimaran/common'
 import { readGenerationFile } from '../jbod.lazy.ts'
@@ -20,18 +20,18 @@ import {
   type DirectoryIdentity,
   storedIdentity,
 } from '@trimaran/config/data-directory'
+import { findOwner, runInOwnedDirectory } from '@trimaran/config/directory-owner'
 import { rejectHungDirectory } from '@trimaran/config/log-dirs'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { readQuorumCheckpoint } from '../node/quorum-checkpoint.ts'
 import { newHistoryId } from '../node/raft-config.ts'
 import { systemClock } from '@trimaran/runtime/clock'
 import { NodeDisk } from '@trimaran/storage/node-disk'
+import { loadLevel } from '@trimaran/storage/quorum-store/load-level'
 import { systemRandom } from '@trimaran/runtime/random'
 import {
-  copyOwnership,
   readStore,
   replaceStore,
-  requireOwnedLinkTarget,
   storedPartitions,
 } from '@trimaran/storage/quorum-store/recovery-files'
 import {
@@ -227,7 +227,7 @@ export function compareRecoveryPlans(
 /**
  * Returns the directory to which the previous metadata log was moved, or null if there was none.
  * @throws ClusterError WRONG_DIRECTORY if the node is running
- * @throws ClusterError BAD_CONFIG if root would follow a link to another user's directory
+ * @throws ClusterError BAD_CONFIG if root runs it, and the node's user does not own the directory
  */
 export async function executeRecovery(plan: RecoveryPlan): Promise<string | null> {
   requireAllLogDirs(plan)
@@ -244,12 +244,17 @@ export async function executeRecovery(plan: RecoveryPlan): Promise<string | null
     voter: { nodeId, directoryId, host, port },
     name,
   })
-  const identityPath = join(nodeConfig.dataDirectory, 'meta.properties')
-  requireOwnedLinkTarget(identityPath, nodeConfig.metadataDirectory)
-  const previous = await replaceStore(nodeConfig.metadataDirectory, write, name)
-  await resetStartHistory(nodeConfig.metadataDirectory, name)
-  copyOwnership(identityPath, nodeConfig.metadataDirectory)
-  return previous
+  const { dataDirectory, metadataDirectory } = nodeConfig
+  const replace = async (path: string): Promise<string | null> => {
+    const previous = await replaceStore(path, write, name)
+    await resetStartHistory(path, name)
+    return previous === null ? null : join(metadataDirectory, basename(previous))
+  }
+  const owner = findOwner(join(dataDirectory, 'meta.properties'))
+  if (owner === null) return replace(metadataDirectory)
+  // The node's user may be unable to read this installation.
+  await loadLevel()
+  return runInOwnedDirectory(metadataDirectory, owner, replace)
 }
 
 function findMetadataStore(from: string, localIdentity: DirectoryIdentity): string {

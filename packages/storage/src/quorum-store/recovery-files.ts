@@ -1,6 +1,6 @@
 /** What `trimaran quorum recover` reads and writes in the directories of a stopped node. */
 import * as fs from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { ClusterError, type Offset } from '@trimaran/common'
 import {
   parseEpochs,
@@ -10,7 +10,6 @@ import {
 import type { DurableState, Entry, QuorumWrite, Snapshot } from '@trimaran/raft'
 import type { LeaderEpoch, TopicId } from '@trimaran/common'
 import { removePathSync, renamePathSync } from '@trimaran/runtime/platform/busy-files'
-import { chownContents } from '../chown-contents.ts'
 import { syncDirectoryAt } from '../sync-directory.ts'
 import { replacementDirectoryName } from './replacement-name.ts'
 import { LevelQuorumStore } from './level-quorum-store.ts'
@@ -122,28 +121,4 @@ async function requireUnused(directory: string): Promise<void> {
   } catch (error) {
     if (!(error instanceof ClusterError) || error.code === 'WRONG_DIRECTORY') throw error
   }
-}
-
-/**
- * Call this before root writes to a directory that `copyOwnership` will give to the node's user.
- * That user could have replaced the directory with a link to someone else's files.
- */
-export function requireOwnedLinkTarget(referencePath: string, directory: string): void {
-  if (process.getuid?.() !== 0) return
-  const path = resolve(directory)
-  if (fs.lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return
-  const { uid } = fs.statSync(referencePath)
-  if (fs.statSync(path, { throwIfNoEntry: false })?.uid === uid) return
-  throw new ClusterError(
-    'BAD_CONFIG',
-    `${path} links to a directory that the node's user (${uid}) does not own; check the link, or run the command as that user`,
-  )
-}
-
-/** Files that root creates in a container must be owned by the user that the node runs as. */
-export function copyOwnership(referencePath: string, directory: string): void {
-  if (process.getuid?.() !== 0) return
-  const { uid, gid } = fs.statSync(referencePath)
-  chownContents(directory, uid, gid)
-  fs.chownSync(directory, uid, gid)
 }
