@@ -126,11 +126,17 @@ test('lines go in as records and come out as lines, with keys, offsets and forma
 })
 
 test('an invalid line is reported, and the lines before it are produced', async () => {
-  const { code, stderr } = await trimaran('produce pairs --key-separator :', 'a:1\nb:2\n\nc:3\n')
+  const { code, stderr } = await trimaran('produce pairs --key-separator :', 'a:1\nb:2\nc\nd:3\n')
   expect(code).toBe(1)
-  expect(stderr).toContain('The line "" has no key separator ":"')
+  expect(stderr).toContain('The line "c" has no key separator ":"')
   const stored = await trimaran('consume pairs --from-beginning -e')
   expect(stored.stdout).toBe('1\n2\n')
+})
+
+test('with a key separator, blank lines are skipped', async () => {
+  const { code } = await trimaran('produce spaced --key-separator :', 'a:1\n \nb:2\r\n\r\n\n')
+  expect(code).toBe(0)
+  expect((await trimaran('consume spaced --from-beginning -e')).stdout).toBe('1\n2\n')
 })
 
 test('acks=0 sends everything before exiting', { timeout: 60_000 }, async () => {

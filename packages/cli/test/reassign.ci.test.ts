@@ -167,6 +167,14 @@ test.each([
   expect(() => readPlan(file)).toThrow(why)
 })
 
+test('an invalid topic name in a plan file is quoted in the error', async () => {
+  const file = join(directory, 'spaces.json')
+  writeFileSync(file, '{"partitions":[{"topic":" orders ","partition":0,"replicas":[1]}]}')
+  const { code, stderr } = await trimaran('reassign', '--file', file)
+  expect(code).toBe(1)
+  expect(stderr).toContain('" orders " is not a valid topic name')
+})
+
 test('a plan covers all topics and brokers by default', async () => {
   const { partitions } = JSON.parse((await trimaran('reassign', '--generate')).stdout) as {
     readonly partitions: readonly { readonly topic: string; readonly replicas: number[] }[]

@@ -438,9 +438,11 @@ export class ClusterClient {
         const missing = errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
         if (missing && !allowAutoTopicCreation)
           throw new ClientError(`There is no topic "${name}".`, { kind: 'noTopic', topic: name })
+        const isInvalid = errorCode === errorCodes.INVALID_TOPIC_EXCEPTION
+        const message = isInvalid ? `${JSON.stringify(name)} is not a valid topic name.` : null
         throw withErrorDetails(
           new RetriableError(
-            formatKafkaError(errorCode, null, { topic: name }),
+            formatKafkaError(errorCode, message, { topic: name }),
             errorInfo(errorCode).retriable,
           ),
           { errorCode, topic: name },

@@ -1,3 +1,4 @@
+import { connect } from 'node:net'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { GroupMember, withClient } from '@trimaran/client'
 import { apis } from '@trimaran/protocol'
@@ -68,6 +69,14 @@ test.each([
   ['produce', { topic, records: [{ key: 'a' }, { keyBase64: '!' }] }, 400, 'Base64'],
   ['produce', { topic, records: Array.from({ length: 200_000 }, () => ({})) }, 400, 'at most'],
   ['produce', `{"records":[{"value":${'['.repeat(1e5)}${']'.repeat(1e5)}}]}`, 400, 'nested'],
+  ['produce', { topic, records: [{ key: 'a', value: 'x'.repeat(1_500_000) }] }, 400, 'TOO_LARGE'],
+  [
+    'produceAborted',
+    { topic, records: [{ key: 'a', value: 'x'.repeat(1_500_000) }] },
+    400,
+    'TOO_LARGE',
+  ],
+  ['produce', { topic, records: [{ value: 'no key' }] }, 400, 'INVALID_RECORD'],
   ['advertise', { brokers: ['localhost:1', 'localhost:2', 'localhost:0'] }, 400, 'localhost:0'],
   ['until.stored', { topic, count: 1, timeoutMs: 1 }, 504, topic],
 ])('a rejected %s changes nothing (%#)', async (method, body, status, message) => {
@@ -88,6 +97,24 @@ test('a call needs the token, POST and a bounded body', async () => {
   expect((await post('reset', {}, chunked)).status).toBe(413)
   expect(await call('topicNames')).toEqual([topic])
   await expect(startTestServer({ token: '' })).rejects.toThrow('token')
+})
+
+test('a client that closes the connection can send all of an oversized body, and gets 413', async () => {
+  const { controlUrl, token } = server.addresses
+  const { hostname, port } = new URL(controlUrl)
+  const body = Buffer.alloc(20 << 20, ' ')
+  const headers = `authorization: Bearer ${token}\r\nconnection: close\r\ncontent-length: ${body.length}`
+  const socket = connect(Number(port), hostname)
+  const response = socket.toArray()
+  socket.write(`POST /v1/reset HTTP/1.1\r\nhost: ${hostname}\r\n${headers}\r\n\r\n`)
+  expect(await new Promise(resolve => socket.write(body, resolve))).toBeFalsy()
+  expect(String(Buffer.concat(await response))).toMatch(/^HTTP\/1.1 413/)
+})
+
+test('a value that is nested too deeply for JSON libraries is returned as text', async () => {
+  const value = `${'['.repeat(20_000)}${']'.repeat(20_000)}`
+  await call('produce', { topic, records: [{ key: 'a', value }] })
+  expect(await call('records', { topic })).toMatchObject([{ value }])
 })
 
 test('concurrent calls are limited, and reset ends them', async () => {

@@ -49,12 +49,16 @@ export function createInputReader(
   }
   // With --tombstone, an empty line is a record.
   const hasJsonValues = format === 'lines' && options.valueSchema !== undefined && !tombstone
-  const skipsBlankLines = format === 'json' || hasJsonValues
+  const isSkipped = (line: Buffer): boolean => {
+    const { keySeparator } = options
+    const isRecord = keySeparator === undefined ? format !== 'json' : line.includes(keySeparator)
+    return (hasJsonValues || !isRecord) && line.every(byte => byte === 32 || byte === 9)
+  }
   return async function* (input, encode) {
     let lineNumber = 0
     for await (const rawRecord of format === 'raw' ? readAll(input) : readLines(input)) {
       lineNumber++
-      if (skipsBlankLines && rawRecord.every(byte => byte === 32 || byte === 9)) continue
+      if (isSkipped(rawRecord)) continue
       let record: InputRecord
       try {
         record = parseInputRecord(rawRecord)

@@ -1,6 +1,7 @@
 /** The HTTP side of the control API: authentication, routing, limits and error responses. */
 import { hash, timingSafeEqual } from 'node:crypto'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
+import { finished } from 'node:stream'
 import { AssertionError, ClusterError } from '@trimaran/common'
 import type { CallMethod } from './json-methods.ts'
 import { errorStatuses, methodPrefix, openApiDocument } from './openapi.ts'
@@ -67,7 +68,9 @@ export function createControlServer(token: string, call: CallMethod): Server {
   return createServer(timeouts, (request, response) => {
     handle(request)
       .then(body => send(response, 200, body))
-      .catch((error: Error) => {
+      .catch(async (error: Error) => {
+        // Closing the socket while the client is still sending could lose the response.
+        if (!response.shouldKeepAlive) await discardBody(request)
         const code = errorCodeOf(error)
         if (code === 'UNAUTHORIZED') response.setHeader('www-authenticate', 'Bearer')
         if (code === 'METHOD_NOT_ALLOWED') response.setHeader('allow', 'POST')
@@ -76,7 +79,11 @@ export function createControlServer(token: string, call: CallMethod): Server {
   })
 }
 
-/** The rest of an oversized body is discarded: closing the socket could lose the response. */
+/** Resolves when the client has sent the body, or has disconnected or timed out. */
+const discardBody = (request: IncomingMessage): Promise<unknown> =>
+  new Promise(resolve => void finished(request.resume(), resolve))
+
+/** The rest of an oversized body is discarded. */
 const readBody = (request: IncomingMessage): Promise<Buffer> =>
   new Promise((resolve, reject) => {
     const rejectSize = (): void =>

@@ -10,6 +10,12 @@ import { newRecords, requestSchema, type Route, storedRecords } from './routes.t
 type Body = Readonly<Record<string, unknown>>
 export type CallMethod = (method: string, route: Route, body: unknown) => Promise<unknown>
 
+/** The producers report the broker's error only as text, which includes its name. */
+const invalidRecordPattern =
+  /\b(?:MESSAGE_TOO_LARGE|RECORD_LIST_TOO_LARGE|INVALID_RECORD|INVALID_TIMESTAMP)[:)]/
+/** Deeper values are returned as text, because JSON libraries, including Node's, reject them. */
+const valueDepthMax = 1000
+
 export function jsonMethods(cluster: LocalCluster, addresses: AdvertisedAddresses): CallMethod {
   const methods = new RemoteMethods(cluster, { isStrict: true })
   return async (method, route, body) => {
@@ -20,7 +26,10 @@ export function jsonMethods(cluster: LocalCluster, addresses: AdvertisedAddresse
     if (method === 'advertise') return addresses.advertise(args[0] as string[])
     // A list of effects is a snapshot, so waiting for more of them would only delay the failure.
     if (Array.isArray((body as Body)['output'])) args[2] = { timeoutMs: 0, ...(args[2] as Body) }
-    const result = await methods.execute(method, args)
+    const result = await methods.execute(method, args).catch((error: Error) => {
+      const isInvalid = method.startsWith('produce') && invalidRecordPattern.test(error.message)
+      throw isInvalid ? badConfig(method, [error.message]) : error
+    })
     if (route.result === storedRecords) return (result as RawRecord[]).map(recordToJson)
     return route.result === undefined ? null : result
   }
@@ -54,8 +63,16 @@ function recordToJson(raw: RawRecord): Body {
   return {
     ...record,
     // Null would look like a tombstone, so a binary value is decoded lossily, like a binary key.
-    value: Buffer.isBuffer(record.value) ? record.value.toString() : record.value,
+    value:
+      Buffer.isBuffer(record.value) || isDeeperThan(record.value, valueDepthMax)
+        ? raw.bytes.value?.toString()
+        : record.value,
     keyBase64: raw.bytes.key?.toString('base64') ?? null,
     valueBase64: raw.bytes.value?.toString('base64') ?? null,
   }
 }
+
+const isDeeperThan = (value: unknown, depth: number): boolean =>
+  typeof value === 'object' &&
+  value !== null &&
+  (depth === 0 || Object.values(value).some(member => isDeeperThan(member, depth - 1)))
