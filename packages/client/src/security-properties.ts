@@ -1,5 +1,5 @@
 import { ClusterError, securityProtocols, usesSasl, usesTls } from '@trimaran/common'
-import { redactResolved } from '@trimaran/security/config-providers'
+import { ConfigProviders, redactResolved } from '@trimaran/security/config-providers'
 import { parseSystemProperties } from '@trimaran/security/jaas'
 import { createSettingsLookup } from '@trimaran/security/settings'
 import { ClientError } from './errors.ts'
@@ -29,6 +29,7 @@ export async function readSecurity(
   const reader: PropertyReader = {
     settings: createSettingsLookup(properties),
     systemProperties: parseSystemProperties(environment),
+    providers: new ConfigProviders(given, { ...process.env, ...environment }),
     warnings: [],
   }
   try {

@@ -2,6 +2,7 @@
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { decodeTextFile } from '@trimaran/common/text-file'
+import type { ConfigProviders } from '@trimaran/security/config-providers'
 import { readJvmTrustStore, withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { nonBlank, type Setting, type Settings } from '@trimaran/security/settings'
 import { ClientError } from './errors.ts'
@@ -11,6 +12,7 @@ export interface PropertyReader {
   readonly settings: Settings
   /** The Java system properties (`-D`) in KAFKA_OPTS. */
   readonly systemProperties: ReadonlyMap<string, string>
+  readonly providers: ConfigProviders
   readonly warnings: string[]
 }
 

@@ -229,6 +229,20 @@ describe('client properties', () => {
     ]).toEqual(Array(3).fill({ sasl: login }))
   })
 
+  test("references in a JAAS file's client section use the client's providers", async () => {
+    const server = jaas('plain.Plain', 'user_a="${other:X}"')
+    const client = jaas('scram.Scram', 'username="ann" password="${env:SECRET}"')
+    const file = saved('providers.conf', `KafkaServer { ${server} }; KafkaClient { ${client} };`)
+    const KAFKA_OPTS = `-Djava.security.auth.login.config=${file}`
+    const environment = { KAFKA_OPTS, SECRET: login.password }
+    const properties = sasl(login.mechanism, {
+      'config.providers': 'env',
+      'config.providers.env.class': 'org.apache.kafka.common.config.provider.EnvVarConfigProvider',
+    })
+    expect(await clientSecurityOf(properties, environment)).toEqual({ sasl: login })
+    await expect(clientSecurityOf(sasl(login.mechanism), environment)).rejects.toThrow('not list')
+  })
+
   test('Java and librdkafka keys load the same certificates from files and inline PEM', async () => {
     const { certificate: ca, ...authority } = createCertificateAuthority()
     const { key, certificate } = issueCertificate(

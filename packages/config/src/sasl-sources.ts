@@ -6,6 +6,7 @@
 import { readFileSync } from 'node:fs'
 import { type SecurityProtocol, usesSasl } from '@trimaran/common'
 import { decodeTextFile } from '@trimaran/common/text-file'
+import { ConfigProviders } from '@trimaran/security/config-providers'
 import {
   formatJaasConfig,
   type JaasFile,
@@ -87,7 +88,7 @@ export function addJaasKeys(
       const className = loginModules.get(mechanism)
       const key = jaasKeyOf(listener, mechanism)
       if (className === undefined || properties.get(key)) continue
-      file ??= readJaasFile(environment)
+      file ??= readJaasFile(properties, environment)
       const section = file.get(`${listener.toLowerCase()}.KafkaServer`) ?? file.get('KafkaServer')
       const modules = (section ?? []).filter(module => module.className === className)
       // As in Kafka, the first module that sets an option takes precedence.
@@ -142,7 +143,7 @@ const isInterBroker = (properties: ReadonlyMap<string, string>, listener: string
     properties.get('inter.broker.listener.name') || properties.get('security.inter.broker.protocol')
   )?.toUpperCase() === listener
 
-function readJaasFile(environment: Environment): JaasFile {
+function readJaasFile(properties: ReadonlyMap<string, string>, environment: Environment): JaasFile {
   const systemProperties = parseSystemProperties(environment)
   // A second `=` tells Java to read no other file, and the value may be a URL.
   const path = systemProperties.get(jaasFileProperty)?.replace(/^=?(?:file:(?:\/\/)?)?/, '')
@@ -156,7 +157,11 @@ function readJaasFile(environment: Environment): JaasFile {
       `-D${jaasFileProperty}: cannot read ${path} (${code}); mount the file, and make it readable by this user`,
     )
   }
-  return parseJaasFile(path, decodeTextFile(bytes), systemProperties)
+  const providers = new ConfigProviders(properties, environment)
+  // The other sections are for clients, which have their own providers.
+  return parseJaasFile(path, decodeTextFile(bytes), systemProperties, (reference, section) =>
+    section.endsWith('KafkaServer') ? providers.resolveJaasReference(path, reference) : reference,
+  )
 }
 
 type UserPassword = readonly [name: string, password: string]

@@ -122,6 +122,21 @@ test('credentials from variables and arguments are resolved or rejected', () => 
   expect(() => loadConfig({ environment: bitnami })).toThrow('does not list')
 })
 
+test("references in a JAAS file's server sections are resolved or rejected", () => {
+  const loadWithFile = (reference, config = { ...providers, ...plain }) => {
+    const path = join(root, 'jaas.conf')
+    const module = 'org.apache.kafka.common.security.plain.PlainLoginModule required'
+    const client = `KafkaClient { ${module} password="\${other:X}"; };`
+    writeFileSync(path, `KafkaServer { ${module} user_admin="${reference}"; }; ${client}`)
+    const KAFKA_OPTS = `-Djava.security.auth.login.config=${path}`
+    return loadConfig({ overrides: config, environment: { ...environment, KAFKA_OPTS } })
+  }
+  expect(passwordOf(loadWithFile('${env:APP_SECRET}'))).toBe(secret)
+  expect(() => loadWithFile('${env:APP_EMPTY}')).toThrow('an empty value')
+  expect(() => loadWithFile('${env:OTHER_APP_SECRET}')).toThrow('cannot resolve')
+  expect(() => loadWithFile('${a:b}', plain)).toThrow('does not list')
+})
+
 test('a secret file that holds a reference is rejected', async () => {
   writeFileSync(join(root, 'token'), '${env:A_LONG_VARIABLE_NAME}')
   const properties = new Map([['http.token.file', join(root, 'token')]])

@@ -79,6 +79,13 @@ export class ConfigProviders {
     )
   }
 
+  /** Resolves one reference in a JAAS file. Throws BAD_CONFIG if that fails or yields no text. */
+  resolveJaasReference(path: string, reference: string): string {
+    const value = this.resolve(path, reference, { isStrict: true, hasNames: true })
+    if (value !== '') return value
+    throw configError({ key: path }, `the config provider resolves ${reference} to an empty value`)
+  }
+
   /**
    * Returns `text` with its references resolved. Throws BAD_CONFIG if a declared provider cannot
    * resolve one, whereas Kafka would use the literal text of the reference as the value.

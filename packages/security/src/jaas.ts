@@ -24,19 +24,22 @@ export function parseJaasConfig(key: string, text: string): JaasModule {
 
 /**
  * Reads the file that `java.security.auth.login.config` names. As in Java, `${name}` in a value
- * stands for one of the `systemProperties`. Throws BAD_CONFIG.
+ * stands for one of the `systemProperties`. `resolveReference` gets each `${provider:key}` with the
+ * name of its section. Throws BAD_CONFIG.
  */
 export function parseJaasFile(
   path: string,
   text: string,
   systemProperties: ReadonlyMap<string, string> = new Map(),
+  resolveReference?: (reference: string, section: string) => string,
 ): JaasFile {
   const tokens = new Tokens(path, text.replace(/^\uFEFF/, ''))
-  const expand = (value: string): string =>
+  const expand = (value: string, section: string): string =>
     value.replace(
       /\$\{([^{}]*)\}/g,
-      (_, name: string) =>
+      (reference, name: string) =>
         systemProperties.get(name) ??
+        (/^[\w.-]+:/.test(name) ? resolveReference?.(reference, section) : undefined) ??
         tokens.fail('each ${…} to name a system property that is set with -D in KAFKA_OPTS'),
     )
   const sections = new Map<string, JaasModule[]>()
@@ -45,7 +48,7 @@ export function parseJaasFile(
     const name = tokens.expect('text', 'the name of a section, such as KafkaServer')
     const modules: JaasModule[] = []
     tokens.expect('{', '"{" after the name of the section')
-    while (!tokens.isAt('}')) modules.push(readModule(tokens, expand))
+    while (!tokens.isAt('}')) modules.push(readModule(tokens, value => expand(value, name)))
     tokens.expect('}', '"}"')
     tokens.expect(';', '";" after the section')
     sections.set(name, modules)

@@ -80,7 +80,7 @@ function requireBuiltIn(key: string, className: string | undefined): void {
  * KAFKA_OPTS.
  */
 async function loadJaasOptions(
-  { settings, systemProperties }: PropertyReader,
+  { settings, systemProperties, providers }: PropertyReader,
   hasUsername: boolean,
 ): Promise<{ readonly key: string; readonly options: JaasModule['options'] }> {
   const text = nonBlank(settings('sasl.jaas.config'))
@@ -92,7 +92,7 @@ async function loadJaasOptions(
   const key = text?.key ?? `KafkaClient in ${path}`
   const module =
     text === undefined
-      ? await readClientLoginModule(path ?? '', systemProperties)
+      ? await readClientLoginModule(path ?? '', { systemProperties, providers })
       : parseJaasConfig(key, text.value)
   requireBuiltIn(key, module?.className)
   return module === undefined
@@ -106,7 +106,7 @@ async function loadJaasOptions(
  */
 async function readClientLoginModule(
   path: string,
-  systemProperties: ReadonlyMap<string, string>,
+  { systemProperties, providers }: Pick<PropertyReader, 'systemProperties' | 'providers'>,
 ): Promise<JaasModule | undefined> {
   const bytes = await readFile(path).catch((error: Error) => {
     throw invalidProperty(
@@ -114,5 +114,10 @@ async function readClientLoginModule(
       `the file cannot be read: ${error.message}`,
     )
   })
-  return parseJaasFile(path, decodeTextFile(bytes), systemProperties).get('KafkaClient')?.[0]
+  // The other sections are for a node, which has its own providers.
+  const resolve = (reference: string, section: string): string =>
+    section === 'KafkaClient' ? providers.resolveJaasReference(path, reference) : reference
+  return parseJaasFile(path, decodeTextFile(bytes), systemProperties, resolve).get(
+    'KafkaClient',
+  )?.[0]
 }
