@@ -80,7 +80,7 @@ export class RegionFinder {
    * Batches are validated before they are appended, so new bytes count as verified, unless they
    * include an empty batch.
    */
-  onAppend(sizeBytes: number, hasEmptyBatch: boolean): void {
+  onAppend(sizeBytes: number, hasEmptyBatch = false): void {
     const end = this.#segment.sizeBytes
     if (!hasEmptyBatch) this.#verifier.markVerified(end - sizeBytes, end)
     this.#verifier.onAppend()
