@@ -251,9 +251,9 @@ export interface LocalFacts extends QuorumFacts {
   'replica.readable': Record<never, never>
   /**
    * A replica is the leader despite lost records. `cost.lostRecords` counts their offsets, if
-   * known.
+   * known. With `isTiered`, it has every uploaded record, and there may have been no later ones.
    */
-  'replica.salvaged': { readonly reason: 'corrupt' | 'missing' }
+  'replica.salvaged': { readonly reason: 'corrupt' | 'missing'; readonly isTiered?: true }
   /**
    * Retention deleted segments on the leader. Summed per topic and hour; `records` counts offsets.
    */

@@ -1,5 +1,10 @@
 /** Allocates schema IDs. The floor never decreases, so no ID is allocated twice (E1). */
-import { type ControllerRequests, schemaIdRecords, schemaIdsOf } from '@trimaran/metadata'
+import {
+  type ControllerRequests,
+  schemaIdRecords,
+  schemaIdsOf,
+  schemasLoadedRecords,
+} from '@trimaran/metadata'
 import { type Cluster, type Decision, failure, success } from './cluster.ts'
 
 type Call = ControllerRequests['updateFeatures']
@@ -12,7 +17,13 @@ const lossMargin = 100_000
 
 export function updateSchemaIds(
   { image }: Cluster,
-  { highestId, importedId, allocates, checkpoints }: NonNullable<Call['request']['schemaIds']>,
+  {
+    highestId,
+    importedId,
+    allocates,
+    checkpoints,
+    hasLoadedBackups,
+  }: NonNullable<Call['request']['schemaIds']>,
 ): Decision<Call['response']> {
   // The floor and the topic may not have been restored yet.
   if (image.tier?.state === 'restoring') {
@@ -31,7 +42,10 @@ export function updateSchemaIds(
   }
   const checkpoint = accepted && { ...accepted, revision: stored.revision + 1 }
   return {
-    records: schemaIdRecords(image, { ...ids, ...checkpoint, gap: 0 }),
+    records: [
+      ...schemaIdRecords(image, { ...ids, ...checkpoint, gap: 0 }),
+      ...(hasLoadedBackups ? schemasLoadedRecords(image) : []),
+    ],
     response: { ...success, schemaIds: { ...ids, checkpoints: [stored] } },
   }
 }

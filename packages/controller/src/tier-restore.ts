@@ -14,6 +14,7 @@ import {
   decodeRecords,
   type Image,
   isRestorable,
+  isAdoptionLevel,
   type MetadataRecord,
   newTier,
   quotaEntityKey,
@@ -123,6 +124,9 @@ function missingRecords(cluster: Cluster, bytes: Uint8Array): Result {
     if (!(error instanceof ClusterError)) throw error
     return failure('INVALID_REQUEST', `The records to restore are invalid: ${error.message}`)
   }
+  const isAdoptionState = (record: MetadataRecord): boolean =>
+    record.kind === 'featureLevel' && isAdoptionLevel(record.name)
+  if (cluster.image.tier?.state === 'adopting' && records.every(isAdoptionState)) return records
   if (records.length > 0 && cluster.image.tier?.state !== 'restoring')
     return failure('INVALID_REQUEST', 'Records can be restored only during a restore.')
   const other = records.find(record => !isRestorable(record))

@@ -4,6 +4,7 @@
  */
 import type { AclFacts } from '@trimaran/common'
 import {
+  isAdoptionLevel,
   isSchemaIdLevel,
   type Image,
   type MetadataRecord,
@@ -65,7 +66,11 @@ export function deriveSecurity(drafts: EventDrafts, record: MetadataRecord, befo
     const change = record.kind !== 'delegationToken' ? 'removed' : isKnown ? 'renewed' : 'created'
     drafts.getOrCreate('token.changed', {}, change, () => ({ ...clientFacts, change, count: 0 }))
       .facts.count++
-  } else if (record.kind === 'featureLevel' && !isSchemaIdLevel(record.name)) {
+  } else if (
+    record.kind === 'featureLevel' &&
+    !isSchemaIdLevel(record.name) &&
+    !isAdoptionLevel(record.name)
+  ) {
     const { name, level } = record
     drafts.getOrCreate('feature.changed', {}, name, () => ({ ...clientFacts, name, level }))
   } else if (record.kind === 'formatVersion') {

@@ -493,6 +493,7 @@ export const controllerCalls = {
           importedId: int(2),
           allocates: bool(3),
           checkpoints: list(4, schemaIdCheckpoint),
+          hasLoadedBackups: bool(5),
         }),
       ),
       asker,

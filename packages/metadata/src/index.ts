@@ -65,6 +65,7 @@ export {
 } from './configs/dynamic-security.ts'
 export { includesPartition, isInOfflineLogDir, supportsMultipleLogDirs } from './log-dir-state.ts'
 export type { LogDirState, TopicPartitions } from './log-dir-state.ts'
+export * from './adoption-state.ts'
 export * from './recovery-margins.ts'
 export * from './schema-ids.ts'
 export * from './tier-types.ts'

@@ -1,11 +1,12 @@
 import { ClusterClient, Producer } from '@trimaran/client'
-import { apis, errorCodes, privateApis } from '@trimaran/protocol'
+import { apis, encodeBatch, errorCodes, privateApis } from '@trimaran/protocol'
 import { systemClock } from '@trimaran/runtime/clock'
 import { systemRandom } from '@trimaran/runtime/random'
 import { startCluster } from 'trimaran'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { dispatch } from '../src/api/dispatch.ts'
 import { SchemaParser } from '../src/core/parser.ts'
+import { scopeRecord, versionRecord } from '../src/core/records.ts'
 import { Registry } from '../src/registry.ts'
 import { TransientError } from '../src/store/ports.ts'
 import { SchemaStore } from '../src/store/schema-store.ts'
@@ -417,4 +418,66 @@ test('a registry that has loaded too much to accept any schema reports it', asyn
   const call = open(120_000)
   expect(await call(versions, nth(99))).toEqual(failure(42209, /stored schemas/))
   expect(call.registry.exceedsMemory).toBe(true)
+})
+
+/** Serves one backup, as a broker does after a quorum recovery, until it is marked as loaded. */
+function backupOf(records) {
+  const backup = { isLoaded: false, error: null }
+  const batch = encodeBatch({
+    records: records.map(({ key, value }) => ({
+      key: Buffer.from(key),
+      value: Buffer.from(value),
+      timestampMs: 0,
+    })),
+  })
+  const intercept = (api, send, _skip, _broker, body) => {
+    backup.isLoaded ||= body.hasLoadedBackups === true
+    if (api !== privateApis.fetchSchemaBackup || backup.isLoaded) return send()
+    if (body.key === null) return { errorCode: 0, keys: ['key'] }
+    if (backup.error !== null) return { errorCode: -1, errorMessage: backup.error }
+    return { errorCode: 0, records: body.offset === 0 ? batch : new Uint8Array() }
+  }
+  return Object.assign(backup, { intercept })
+}
+
+const versionOne = (id, schema) =>
+  versionRecord({ subject: 'a', version: 1, id, schemaType: 'AVRO', references: [], schema })
+
+test.for([false, true])(
+  'schemas from tiered storage are loaded before the first response (version taken: %s)',
+  async isTaken => {
+    const { openStore } = await setUp()
+    if (isTaken) await openStore()(versions, { schema: '"int"' })
+    const backup = backupOf([versionOne(7, '"long"')])
+    expect(await openStore(backup.intercept)('GET /schemas/ids/7')).toMatchObject({
+      schema: '"long"',
+    })
+    expect(backup.isLoaded).toBe(true)
+    const call = openStore()
+    expect(await call('GET /subjects/a/versions/1')).toMatchObject({ id: isTaken ? 1 : 7 })
+    expect(await call('POST /subjects/b/versions', { schema: '"string"' })).toMatchObject({ id: 8 })
+  },
+)
+
+test('a backup that is older than the topic does not bring back a deleted setting', async () => {
+  const { openStore } = await setUp()
+  const call = openStore()
+  await call('PUT /config/a', { compatibility: 'NONE' })
+  await call('DELETE /config/a')
+  const backup = backupOf([scopeRecord('CONFIG', 'a', { compatibilityLevel: 'NONE' })])
+  expect(await openStore(backup.intercept)('GET /config/a?defaultToGlobal=true')).toMatchObject({
+    compatibilityLevel: 'BACKWARD',
+  })
+  expect(backup.isLoaded).toBe(true)
+})
+
+test('an unreadable backup blocks no request, and stays due until its loss is accepted', async () => {
+  const { openStore, events } = await setUp()
+  const backup = Object.assign(backupOf([versionOne(7, '"long"')]), { error: 'It is corrupt.' })
+  const call = openStore(backup.intercept)
+  expect(await call(versions, { schema: '"int"' })).toHaveProperty('id')
+  expect(events).toContain('cannot load schemas from tiered storage')
+  expect(backup.isLoaded).toBe(false)
+  await call('DELETE /schemas/lost')
+  expect(backup.isLoaded).toBe(true)
 })

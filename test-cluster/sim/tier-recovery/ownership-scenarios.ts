@@ -15,6 +15,7 @@ import {
   startProduction,
   takeOver,
 } from './operator.ts'
+import { Registry } from './registry.ts'
 import { sweepMaxMs, taskIntervalMs } from './settings.ts'
 import { deleteTopic, inputs, locate, produce, table } from './topics.ts'
 import { verify } from './verification.ts'
@@ -173,19 +174,25 @@ export async function rollBackDisks(env: Environment): Promise<void> {
   await runClients(cluster)
   await cluster.waitForUploads()
   const uploaded = [...cluster.ledger.records].filter(([{ partition }]) => partition !== table)
+  const uploadedSchemas = [...cluster.ledger.schemas]
   cluster.loadSnapshot(snapshot)
   const outageMs = env.random.pick([0, 300, 600, 900])
   if (outageMs > 0) cluster.store.suspend()
   await cluster.start()
   await cluster.waitUntilActive('S8: a restart')
   void cluster.pause(outageMs).then(() => cluster.store.resume())
-  const unaware = await writeDuringConflict(cluster)
+  // A schema that is accepted before the rollback is detected must not get the ID of an upload.
+  const [unaware] = await Promise.all([
+    writeDuringConflict(cluster),
+    new Registry(cluster).register(),
+  ])
   await cluster.waitFor('S20: the report of the rollback', () =>
     cluster.nodes.some(({ id }) => reportsConflict(cluster, id)) ? null : 'no node reports it',
   )
   const acknowledged = new Map(cluster.ledger.records)
   cluster.ledger.forget(record => unaware.has(record))
   for (const [record, offset] of uploaded) cluster.ledger.records.set(record, offset)
+  for (const schema of uploadedSchemas) cluster.ledger.schemas.add(schema)
   await recoverQuorum(cluster)
   await verify(cluster, 'S20')
   await runClients(cluster)

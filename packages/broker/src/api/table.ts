@@ -79,6 +79,7 @@ import { alterTier } from './32002-alter-tier.ts'
 import { restoreCluster } from './32003-restore-cluster.ts'
 import { verifyReplica } from './32004-verify-replica.ts'
 import { updateSchemaIds } from './32005-update-schema-ids.ts'
+import { fetchSchemaBackup } from './32006-fetch-schema-backup.ts'
 import { withFeatureGate } from './feature-gate.ts'
 import type { AdminContext, Handler, RequestOrigin } from './handler.ts'
 
@@ -164,6 +165,7 @@ const brokerHandlers: readonly Handler[] = [
   restoreCluster,
   verifyReplica,
   updateSchemaIds,
+  fetchSchemaBackup,
 ]
 
 export const handlers: readonly Handler[] = brokerHandlers.map(withFeatureGate)

@@ -239,14 +239,22 @@ export const partitionDescribers: Describers<
     sentence: `Node ${node} quarantined its replica of ${formatPartitions(about.topics)} and is rebuilding it from the leader`,
   }),
   'replica.salvaged': ({ node, about, facts, cost }) => ({
-    sentence: `${partitionsWithVerb(about.topics, 'continues', 'continue')} without the ${facts.reason === 'corrupt' ? 'corrupt' : 'missing'} records`,
     detail: `on node ${node}`,
     severity: 'bad',
-    rule: 'No replica had an intact log.',
-    loss:
-      cost.lostRecords === undefined
-        ? 'An unknown number of records.'
-        : `The records at ${pluralize(cost.lostRecords, 'offset')}.`,
+    ...(facts.isTiered === true
+      ? {
+          sentence: `${partitionsWithVerb(about.topics, 'continues', 'continue')} after the last record in tiered storage`,
+          rule: 'The local log lacked records that had been uploaded.',
+          loss: 'Only records that were never uploaded, if there were any.',
+        }
+      : {
+          sentence: `${partitionsWithVerb(about.topics, 'continues', 'continue')} without the ${facts.reason === 'corrupt' ? 'corrupt' : 'missing'} records`,
+          rule: 'No replica had an intact log.',
+          loss:
+            cost.lostRecords === undefined
+              ? 'An unknown number of records.'
+              : `The records at ${pluralize(cost.lostRecords, 'offset')}.`,
+        }),
   }),
   'log.truncated': describeTruncation,
   'records.lost': ({ about, facts }) => ({

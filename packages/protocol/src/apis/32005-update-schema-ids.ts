@@ -1,4 +1,15 @@
-import { api, array, boolean, int16, int32, int64, nullable, string, struct } from '../schema.ts'
+import {
+  api,
+  array,
+  boolean,
+  int16,
+  int32,
+  int64,
+  nullable,
+  string,
+  struct,
+  tagged,
+} from '../schema.ts'
 
 const checkpoint = struct({
   endOffset: int64,
@@ -26,6 +37,8 @@ export const updateSchemaIds = api({
     allocates: boolean,
     /** At most one. It is ignored unless its revision is the stored one. */
     checkpoints: array(checkpoint),
+    /** The caller has loaded the backups that FetchSchemaBackup lists, or has given up on them. */
+    hasLoadedBackups: tagged(0, '0+', boolean),
   },
   response: {
     errorCode: int16,

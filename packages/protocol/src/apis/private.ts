@@ -13,6 +13,7 @@ import { alterTier } from './32002-alter-tier.ts'
 import { restoreCluster } from './32003-restore-cluster.ts'
 import { verifyReplica } from './32004-verify-replica.ts'
 import { updateSchemaIds } from './32005-update-schema-ids.ts'
+import { fetchSchemaBackup } from './32006-fetch-schema-backup.ts'
 
 export const privateApis = {
   describeEvents,
@@ -21,6 +22,7 @@ export const privateApis = {
   restoreCluster,
   verifyReplica,
   updateSchemaIds,
+  fetchSchemaBackup,
 } as const
 
 const privateKeyMin = 32_000

@@ -9,6 +9,8 @@ import { RegistryError } from '../core/errors.ts'
 import { lostRecords } from '../core/loss.ts'
 import type { SchemaCatalog } from '../core/parser.ts'
 import { firstBatch, type WritePlan } from '../core/records.ts'
+import type { RegistryState } from '../core/state.ts'
+import { BackupLoader } from './backup-loader.ts'
 import { IdLedger } from './id-ledger.ts'
 import { type StorePorts, TransientError } from './ports.ts'
 import { MisplacedBatchError, SchemaTopic } from './schema-topic.ts'
@@ -41,6 +43,7 @@ export class SchemaStore {
   readonly #topic: SchemaTopic
   readonly #reader: TopicReader
   readonly #ledger: IdLedger
+  readonly #backups: BackupLoader
   /** Writes from one node run in order, so that they do not conflict with each other. */
   #writeQueue: Promise<unknown> = Promise.resolve()
   #pending: { readonly id: Buffer; isCommitted: boolean } | null = null
@@ -64,6 +67,10 @@ export class SchemaStore {
       ports.memoryBytes,
     )
     this.#ledger = new IdLedger(this.#topic, this.#reader)
+    this.#backups = new BackupLoader(this.#topic, this.#reader, ports, {
+      retry: request => this.#retry(ports.clock.monotonicMs() + requestTimeoutMs, request),
+      merge: state => this.#writeMissingRecords(state),
+    })
   }
 
   /** Contains only committed changes, but lacks recent ones unless `catchUp` was called. */
@@ -71,8 +78,15 @@ export class SchemaStore {
     return this.#reader.view
   }
 
-  catchUp(): Promise<void> {
-    return this.#afterReading(async () => {})
+  async catchUp(): Promise<void> {
+    await this.#afterReading(async () => {})
+    await this.#loadBackups()
+  }
+
+  async #loadBackups(): Promise<void> {
+    const loading = this.#backups.load()?.then(() => true)
+    if (loading !== undefined && !(await waitAtMost(this.#ports.clock, requestTimeoutMs, loading)))
+      throw this.#unavailable(new TransientError('schemas are still loading from tiered storage'))
   }
 
   /** Like `catchUp`, but gives up quickly and without an error during an outage. */
@@ -87,11 +101,13 @@ export class SchemaStore {
       if (!this.#ledger.isCheckpointCurrent) await this.#ledger.audit(read)
     })
     await this.#rewriteLostRecords()
+    await this.#loadBackups()
   }
 
   /** Ends the health warning about lost schemas, and returns their number. */
   async acceptLoss(): Promise<number> {
     await this.audit()
+    await this.#afterReading(() => this.#backups.acceptLoss())
     return this.#afterReading(read => this.#ledger.audit(read, { acceptsLoss: true }))
   }
 
@@ -105,10 +121,14 @@ export class SchemaStore {
 
   async #rewriteLostRecords(): Promise<void> {
     for (const lost of this.#reader.view.lostStates) {
-      await this.#writeBatches(({ state }) => firstBatch(lostRecords(lost, state)))
+      await this.#writeMissingRecords(lost)
       const { view } = this.#reader
       view.lostStates = view.lostStates.filter(each => each !== lost)
     }
+  }
+
+  async #writeMissingRecords(source: RegistryState): Promise<void> {
+    await this.#writeBatches(({ state }) => firstBatch(lostRecords(source, state)))
   }
 
   /** Calls `decide` again after each conflict. Resolves when its records are committed. */

@@ -215,6 +215,16 @@ export class SchemaTopic {
     return response
   }
 
+  /** Reads a backup from tiered storage, or with a null key, lists those that have to be loaded. */
+  async fetchBackup(key: string | null, offset = 0) {
+    const response = await this.#ports.request('any', privateApis.fetchSchemaBackup, {
+      key,
+      offset,
+    })
+    this.#check(response)
+    return response
+  }
+
   async #requestCreation(replicationFactor: number, { validateOnly = false } = {}) {
     const configs = Object.entries({
       'cleanup.policy': 'compact',

@@ -7,6 +7,7 @@ import {
 import type { LogEvent } from '@trimaran/common'
 import { checkpointOf, countMissingIds } from '../core/loss.ts'
 import { type SchemaCatalog, SchemaParser } from '../core/parser.ts'
+import type { StoredRecord } from '../core/records.ts'
 import { RegistryState } from '../core/state.ts'
 import { TransientError } from './ports.ts'
 import type { Location, SchemaTopic } from './schema-topic.ts'
@@ -45,6 +46,11 @@ interface ReaderEvents {
 /** Keeps a topic that is full of unreadable records from flooding the log. */
 const warningsMax = 20
 const decoder = new TextDecoder()
+
+export const storedRecordOf = ({ key, value }: FetchedRecord): StoredRecord => ({
+  key: key === null ? '' : decoder.decode(key),
+  value: value && decoder.decode(value),
+})
 
 /** Replays the committed records of the schemas topic. */
 export class TopicReader {
@@ -168,12 +174,8 @@ export class TopicReader {
   }
 
   #replay(view: View, record: FetchedRecord): void {
-    const { key, value, offset } = record
-    const stored = {
-      key: key === null ? '' : decoder.decode(key),
-      value: value && decoder.decode(value),
-    }
-    const problem = view.state.replay(stored, offset)
+    const { offset } = record
+    const problem = view.state.replay(storedRecordOf(record), offset)
     if (problem !== null && ++view.warningCount <= warningsMax)
       this.#events.logEvent('warn', 'unusable record in the schemas topic', {
         topic: this.#topic.name,

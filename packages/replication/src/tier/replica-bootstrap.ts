@@ -166,7 +166,7 @@ export class ReplicaBootstrap {
     this.#context.emit({
       kind: 'replica.salvaged',
       about: aboutReplica(this.#context.brokerId, partition),
-      facts: { reason: 'missing' },
+      facts: { reason: 'missing', isTiered: true },
       details: {
         directory: partition.log.directory,
         logEndOffset,

@@ -333,6 +333,7 @@ export class Tiering {
       ...shortLogWarnings(this.#replication),
       ...this.#abandonedUploads.warnings(this.#sweeper),
       ...this.recoveredLogs.warnings(),
+      ...this.backups.recovery.warnings(),
     ]
   }
 

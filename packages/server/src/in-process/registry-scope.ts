@@ -26,6 +26,7 @@ function referencedTopics(reader: Reader): readonly TopicReference[] | null {
     case apis.apiVersions.key:
     case apis.listGroups.key:
     case privateApis.updateSchemaIds.key:
+    case privateApis.fetchSchemaBackup.key:
       return []
     case apis.metadata.key:
       // In version 0, an empty list means all topics.

@@ -5,6 +5,7 @@ import { type LogEvent, unexpectedErrorFields } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
 import { registryAddresses, registryListenerName } from '@trimaran/config/registry-listener'
 import type { ServerConfig } from '@trimaran/config/server-config'
+import { tiersWithUnloadedSchemas } from '@trimaran/metadata'
 import type { RegistryRequest, RegistryResponse } from '@trimaran/registry/exchange'
 import { resolveBindHosts } from '@trimaran/runtime/addresses'
 import type { AllowedHosts } from '@trimaran/security/origin-checks'
@@ -132,8 +133,11 @@ class RegistryServer implements NodeRegistry {
    */
   async #check(): Promise<void> {
     const { host, policy } = this.#context
-    const hasTopic = host.node?.image.topicsByName.has(policy.topic) === true
-    if (!hasTopic && this.#handler?.service.thread.isRunning !== true) return
+    const image = host.node?.image
+    const hasSchemas =
+      image !== undefined &&
+      (image.topicsByName.has(policy.topic) || tiersWithUnloadedSchemas(image).length > 0)
+    if (!hasSchemas && this.#handler?.service.thread.isRunning !== true) return
     try {
       const { service } = await this.#load()
       if (!service.isReady) return

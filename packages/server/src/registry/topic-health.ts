@@ -1,5 +1,11 @@
 /** The registry's part of the health report. It needs only metadata, so any node can report it. */
-import { configKey, effectiveBrokerConfig, type Image, schemaIdsOf } from '@trimaran/metadata'
+import {
+  configKey,
+  effectiveBrokerConfig,
+  type Image,
+  schemaIdsOf,
+  tiersWithUnloadedSchemas,
+} from '@trimaran/metadata'
 import type { ServerConfig } from '@trimaran/config/server-config'
 
 export function schemasTopicWarnings(
@@ -15,6 +21,8 @@ export function schemasTopicWarnings(
     effectiveBrokerConfig(image, properties, nodeId, 'log.cleanup.policy') ??
     'delete'
   return [
+    tiersWithUnloadedSchemas(image).length > 0 &&
+      'the registry has not loaded the schemas from tiered storage since the quorum recovery, so adopted records may not be decodable; if this persists, fix the cause in the log ("cannot load schemas"), or accept the loss with DELETE /schemas/lost on the registry',
     lostCount > 0 &&
       `topic ${topic} has lost ${lostCount} of ${idCount} schema IDs, and records with those IDs cannot be decoded; import the schemas with their original IDs, or accept the loss with DELETE /schemas/lost on the registry`,
     partitionCount > 0 &&

@@ -11,7 +11,10 @@ import { isGroupStateTopic, type StaticConfig } from './format.ts'
 import { MetadataBackupWriter } from './metadata-writer.ts'
 import { type BackupSource, PartitionBackupWriter } from './partition-writer.ts'
 import { BackupPruner } from './pruner.ts'
+import { RecoveryReport } from './recovery-report.ts'
+import { SchemaBackups } from './schema-backups.ts'
 import { SchemaBarrier } from './schema-barrier.ts'
+import { SchemaIdGuard } from './schema-id-guard.ts'
 import { coalesce } from './steps.ts'
 
 /** Each running backup holds two chunks in memory, so all of them use 32 MiB by default. */
@@ -24,7 +27,10 @@ const revocationWaitMaxMs = 3_000
 const accessOverdueMs = 10_000
 
 interface BackupPorts {
-  readonly ownership: Pick<Ownership, 'isLeaseHolder' | 'verify' | 'waitForDeletionPermit'>
+  readonly ownership: Pick<
+    Ownership,
+    'isLeaseHolder' | 'rollback' | 'verify' | 'waitForDeletionPermit'
+  >
   readonly staticConfig: StaticConfig
   /** The partitions that this broker leads and that need backups. */
   readonly sources: () => Iterable<BackupSource>
@@ -47,6 +53,9 @@ export interface WrittenBackup {
  */
 export class Backups {
   readonly schemas: SchemaBarrier
+  readonly schemaBackups: SchemaBackups
+  readonly schemaIds: SchemaIdGuard
+  readonly recovery: RecoveryReport
   readonly #context: TierContext
   readonly #ports: BackupPorts
   readonly #pruner: BackupPruner
@@ -69,6 +78,9 @@ export class Backups {
     this.#context = context
     this.#ports = ports
     this.schemas = new SchemaBarrier(context, ports.fetchHighWatermarks)
+    this.schemaBackups = new SchemaBackups(context)
+    this.schemaIds = new SchemaIdGuard(context, ports.ownership.rollback, ports.fetchHighWatermarks)
+    this.recovery = new RecoveryReport(context, ports.staticConfig.hasAuthorizer)
     this.#pruner = new BackupPruner(context, ports.ownership)
   }
 
@@ -167,6 +179,7 @@ export class Backups {
     const { ownership, staticConfig } = this.#ports
     if (!ownership.isLeaseHolder) {
       this.#metadata = null
+      this.#failed.delete(this.recovery)
       this.#clear('backup', null)
       this.#context.monitor.clear('prune', null)
       return
@@ -177,6 +190,8 @@ export class Backups {
       this.#metadataStartedMs = this.#context.clock.monotonicMs()
       void this.#run(writer, 'backup', null, this.#writeMetadata)
     }
+    if (this.recovery.needsSurvey)
+      void this.#run(this.recovery, 'backup', null, () => this.recovery.survey())
     void this.#run(this.#pruner, 'prune', null, () => this.#pruner.runRound())
   }
 
@@ -191,7 +206,10 @@ export class Backups {
       const { log } = source
       const existing = previous.get(log)
       const isCurrent = existing?.tier.id === tier.id && existing.source.isLeader()
-      const writer = isCurrent ? existing : new PartitionBackupWriter(this.#context, tier, source)
+      const onOutdated = (): void => this.recovery.onOutdatedLog(log.topicName, tier.id)
+      const writer = isCurrent
+        ? existing
+        : new PartitionBackupWriter(this.#context, tier, source, onOutdated)
       previous.delete(log)
       this.#partitions.set(log, writer)
       if (log.topicName === this.schemas.topicName && log.partition === 0)
@@ -233,10 +251,12 @@ export class Backups {
     void this.#run(writer, 'backup', null, () => writer.update())
   }
 
-  /** The metadata and the checkpoints share one problem, which lasts while either fails. */
+  /** The cluster-wide tasks share one problem, which lasts while any of them fails. */
   #clear(operation: TierOperation, subject: AffectedPartition): void {
     const owners =
-      operation === 'backup' && subject === null ? [this.#metadata, this.#checkpoints] : []
+      operation === 'backup' && subject === null
+        ? [this.#metadata, this.#checkpoints, this.recovery]
+        : []
     if (!owners.some(owner => owner !== null && this.#failed.has(owner)))
       this.#context.monitor.clear(operation, subject)
   }

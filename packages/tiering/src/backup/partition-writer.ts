@@ -57,6 +57,7 @@ export class PartitionBackupWriter {
   readonly tier: Tier
   readonly #context: TierContext
   readonly #prefix: string
+  readonly #onOutdated: () => void
   /** What the next backup may extend. Undefined until the bucket has been listed. */
   #base: BaseBackup | null | undefined
   #written: Position | null = null
@@ -67,7 +68,9 @@ export class PartitionBackupWriter {
   #needsFullCopy = false
   #upToDateAtMs: number
 
-  constructor(context: TierContext, tier: Tier, source: BackupSource) {
+  /** `onOutdated` is called if the log lacks records of its backup in an inherited tier. */
+  constructor(context: TierContext, tier: Tier, source: BackupSource, onOutdated: () => void) {
+    this.#onOutdated = onOutdated
     this.#context = context
     this.tier = tier
     this.source = source
@@ -179,6 +182,7 @@ export class PartitionBackupWriter {
       // An inherited backup is never extended, because its owner may prune it.
       if (!this.#hasLostRecordsOf(base, isOwn)) return isOwn ? base : null
       this.#pruneHold = { key, untilWallMs: Number.MAX_SAFE_INTEGER }
+      if (!isOwn) this.#onOutdated()
       const { topicName: topic, partition } = this.source.log
       logEvent(
         'warn',

@@ -3,6 +3,7 @@ import { isMissingOrCorrupt } from '@trimaran/common/object-store'
 import type { TierContext } from '../context.ts'
 import type { FetchHighWatermarks } from './checkpoints.ts'
 import { findNewestBackup, partitionBackupsPrefix, readPartitionBackup } from './format.ts'
+import { schemasTopicName } from './schema-backups.ts'
 import { coalesce } from './steps.ts'
 
 /**
@@ -27,7 +28,7 @@ export class SchemaBarrier {
   #recheckAtMs: number | null = null
 
   constructor(context: TierContext, fetchHighWatermarks: FetchHighWatermarks) {
-    this.topicName = context.properties.get('schema.registry.topic')?.trim() || '_schemas'
+    this.topicName = schemasTopicName(context)
     this.#context = context
     this.#fetchHighWatermarks = fetchHighWatermarks
   }

@@ -1,25 +1,29 @@
 /**
  * After `quorum recover`, the metadata may not list the latest uploads, whose records the replicas
  * have already deleted locally. Adoption finds each partition's newest manifest in the bucket and
- * records it in the metadata. It writes no objects, and any broker can repeat it after a failure. A
- * tier is one cluster's key prefix in the bucket; an inherited tier is an earlier one that it still
- * reads after a restore, fork or quorum recovery.
+ * records it in the metadata, together with the need to load the later schemas. It writes no objects,
+ * and any broker can repeat it after a failure. A tier is one cluster's key prefix in the bucket; an
+ * inherited tier is an earlier one that it still reads after a restore, fork or quorum recovery.
  */
 import {
+  adoptionRecords,
   effectiveTopicConfig,
+  encodeRecords,
   isTieredTopic,
   partitionOf,
   recoveryEpochMargin,
   type RemoteLog,
   type Tier,
 } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/protocol'
+import { findSchemaBackups } from '../backup/schema-backups.ts'
 import type { TierContext } from '../context.ts'
 import { parseKey } from '../format/keys.ts'
 import { TierError } from '../monitor.ts'
 import { findNewerLogs } from './newer-logs.ts'
 import { findSuccessors, findTierAncestry } from './tier-ancestry.ts'
 import { addLostPartitions } from './lost-partitions.ts'
-import { changeTier, requireAccepted, brokerIdentity } from './tier-updates.ts'
+import { changeTier, currentTier, requireAccepted, brokerIdentity } from './tier-updates.ts'
 
 export async function adoptRemoteLogs(context: TierContext, tier: Tier): Promise<void> {
   const isAdopting = (current: Tier | null): boolean =>
@@ -40,15 +44,51 @@ export async function adoptRemoteLogs(context: TierContext, tier: Tier): Promise
     }
   }
   // The successors are added last, so that a repeated adoption starts from the same tier.
-  const successors = successorIds.map(id => ({ id, isTakenOver: false }))
-  await changeTier(context, current => {
-    if (!isAdopting(current)) return null
-    const earlier = current.inherited.filter(({ id }) => !successorIds.includes(id))
-    return { ...current, state: 'active', inherited: [...earlier, ...successors] }
-  })
+  const withSuccessors = ({ inherited }: Tier): Tier['inherited'] => [
+    ...inherited.filter(({ id }) => !successorIds.includes(id)),
+    ...successorIds.map(id => ({ id, isTakenOver: false })),
+  ]
+  if (sourceId !== undefined) {
+    const inheritedIds = withSuccessors(currentTier(context)).map(({ id }) => id)
+    const schemasTierId = await findTierWithSchemas(context, [sourceId, ...successorIds])
+    if (!isAdopting(context.image().tier)) return
+    await recordAdoption(context, tier, inheritedIds, schemasTierId)
+  }
+  await changeTier(context, current =>
+    isAdopting(current)
+      ? { ...current, state: 'active', inherited: withSuccessors(current) }
+      : null,
+  )
   context.logEvent('info', 'recorded the uploads found in the bucket in the recovered metadata', {
     tier: tier.id,
     inheritedTier: sourceId,
+  })
+}
+
+async function findTierWithSchemas(
+  context: TierContext,
+  tierIds: readonly string[],
+): Promise<string | undefined> {
+  for (const id of tierIds) if ((await findSchemaBackups(context, id)).length > 0) return id
+  return undefined
+}
+
+/** Leaves the schemas of the adopted records to the registry, which alone can merge them. */
+async function recordAdoption(
+  context: TierContext,
+  tier: Tier,
+  inheritedIds: readonly string[],
+  schemasTierId: string | undefined,
+): Promise<void> {
+  const records = encodeRecords(adoptionRecords(context.image(), inheritedIds, schemasTierId))
+  const request = { ...brokerIdentity(context), tierId: tier.id, records, topics: [] }
+  const outcome = await context.controller.request('restoreMetadata', request)
+  // A controller before 0.6.0 rejects these records, which must not keep the partitions offline.
+  if (outcome.errorCode !== errorCodes.INVALID_REQUEST)
+    return requireAccepted(outcome, 'record the adoption')
+  context.logEvent('warn', 'later schemas in the bucket will not be loaded', {
+    reason: outcome.errorMessage,
+    hint: 'upgrade the controller before a quorum recovery',
   })
 }
 

@@ -33,6 +33,16 @@ export class RollbackGuard {
     return this.#conflict?.outdatedPartitions.size ?? 0
   }
 
+  /** True while another history holds the lease, and nothing shows that it is a running clone. */
+  get isRolledBack(): boolean {
+    const conflict = this.#conflict
+    return (
+      conflict !== null &&
+      conflict.tierId === this.#context.image().tier?.id &&
+      conflict.state === 'rolledBack'
+    )
+  }
+
   rejectsWrites(topicId: TopicId, partition: number): boolean {
     const conflict = this.#conflict
     return (
