@@ -40,6 +40,8 @@ export interface BrokerConfig extends BrokerIdentity {
   readonly rack: string | null
   /** The topic of this broker's schema registry. Empty if it serves none. */
   readonly schemasTopic: string
+  /** `schema.registry.topic.listed` */
+  readonly isSchemasTopicListed: boolean
   /** The value of `cordoned.log.dirs` in the properties file, without dynamic overrides. */
   readonly staticCordonedLogDirs: string
   readonly logDirFailureTimeoutMs: number
@@ -108,6 +110,7 @@ export function brokerConfig(
     schemasTopic: settings.text('schema.registry.listener')?.trim()
       ? settings.text('schema.registry.topic')?.trim() || '_schemas'
       : '',
+    isSchemasTopicListed: settings.boolean('schema.registry.topic.listed'),
     staticCordonedLogDirs: settings.text('cordoned.log.dirs') ?? '',
     logDirFailureTimeoutMs: settings.number('log.dir.failure.timeout.ms'),
     autoCreateTopicsEnable: settings.boolean('auto.create.topics.enable'),

@@ -37,10 +37,14 @@ export function parseRegistryListener(
   const text = properties.get(key)?.trim() ?? ''
   if (text === '' || !isBroker) {
     // The topic's ACLs also decide who can browse an external registry in the console.
-    const usedKey = properties.get('console.schema.registry.url') ? topicKey : null
+    const usedKeys = properties.get('console.schema.registry.url') ? [topicKey] : []
+    // Every broker lists topics, also those of another broker's registry.
+    if (isBroker) usedKeys.push(`${topicKey}.listed`)
     const keys = [...properties.keys()].filter(
       each =>
-        each.startsWith('schema.registry.') && each !== usedKey && properties.get(each) !== '',
+        each.startsWith('schema.registry.') &&
+        !usedKeys.includes(each) &&
+        properties.get(each) !== '',
     )
     const message = `configuration keys without effect: the registry needs ${key} and the broker role`
     if (keys.length > 0) notices.push({ level: 'warn', message, fields: { keys } })

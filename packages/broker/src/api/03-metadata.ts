@@ -18,6 +18,7 @@
  * - Duplicate topics are returned once.
  * - A topic requires DESCRIBE. Otherwise it is omitted from the full list, and denied by name
  *   whether or not it exists. Automatic creation requires CREATE on the cluster or the topic.
+ * - The full list may omit the schema registry's topic, as described in `schemas-topic.ts`.
  *
  * REBOOTSTRAP_REQUIRED (v13, KIP-1102) is never returned, because a node cannot detect that clients
  * should rebootstrap.
@@ -33,6 +34,7 @@ import { creationsInFlightMax } from '../auto-create.ts'
 import { brokerEndpoint, clusterView, topicNameError } from '../topics.ts'
 import { buildChangeOrigin } from './forward-change.ts'
 import { handler, type HandlerContext } from './handler.ts'
+import { protectedSchemasTopics, schemasTopicListing } from './schemas-topic.ts'
 
 type Request = RequestOf<typeof apis.metadata>
 type Response = ResponseOf<typeof apis.metadata>
@@ -159,9 +161,16 @@ function topicResponses(
     describeTopic(topic, views, topicOperations(topic), context.header.apiVersion)
   const { topics } = request
   if (topics === null || (context.header.apiVersion === 0 && topics.length === 0)) {
+    const schemasTopics = protectedSchemasTopics(context)
     return [...image.topicsByName.values()]
       .filter(({ name }) => caller.isAllowed('describe', 'topic', name))
-      .map(describe)
+      .flatMap(topic => {
+        if (!schemasTopics.has(topic.name)) return describe(topic)
+        const listing = schemasTopicListing(topic.name, context)
+        return listing === 'omitted'
+          ? []
+          : { ...describe(topic), isInternal: listing === 'internal' }
+      })
   }
   const responses: TopicResponse[] = []
   const seen = new Set<string>()

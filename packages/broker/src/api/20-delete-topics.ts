@@ -46,18 +46,16 @@ export const deleteTopics = handler({
     const rejectedIds = new Set<string>()
     for (const topic of requested) {
       const id = resolvedId(topic, context)
-      const problem = duplicates.has(id)
-        ? 'Duplicate topic name or id.'
-        : (validateTopic(topic) ??
-          schemasTopicProblem(
-            topic.name ?? context.image().topicsById.get(id)?.name,
-            'delete it',
-            context,
-          ))
+      const invalid = duplicates.has(id) ? 'Duplicate topic name or id.' : validateTopic(topic)
+      const name = topic.name ?? context.image().topicsById.get(id)?.name
+      const problem = invalid ?? schemasTopicProblem(name, 'delete it', context)
       if (problem === null) validTopics.push(topic)
       else if (!rejectedIds.has(id)) {
         rejectedIds.add(id)
-        responses.push(failed(topic, errorCodes.INVALID_REQUEST, problem))
+        // Before v5, the client sees only the generic text of the code.
+        const errorCode =
+          invalid === null ? errorCodes.POLICY_VIOLATION : errorCodes.INVALID_REQUEST
+        responses.push(failed(topic, errorCode, problem))
       }
     }
     const removed = validTopics.length === 0 ? [] : await remove(validTopics, request, context)

@@ -1,9 +1,14 @@
 /** How a broker protects the schema registry's IDs and topic. */
 import { type ControllerRequests, groupsFormatVersion, schemaIdsOf } from '@trimaran/metadata'
-import { errorCodes, type privateApis, type RequestOf } from '@trimaran/protocol'
+import {
+  errorCodes,
+  type privateApis,
+  type RequestOf,
+  trimaranSoftwareName,
+} from '@trimaran/protocol'
 import { forward } from '../forward.ts'
 import { awaitFormatVersion } from './cluster-format.ts'
-import type { AdminContext } from './handler.ts'
+import type { AdminContext, HandlerContext } from './handler.ts'
 
 /** Shorter than the registry's request timeout, so that it learns the cause. */
 const forwardTimeoutMs = 2500
@@ -33,19 +38,43 @@ export async function forwardSchemaIds(
 }
 
 /**
- * Returns the reason to reject a destructive change, or null if no registered broker's registry
- * uses the topic. The registry cannot use a topic with several partitions, so such a topic can be
- * deleted.
+ * The topics that a registered broker's registry uses. The registry cannot use a topic with several
+ * partitions, so such a topic is not protected.
  */
+export function protectedSchemasTopics(context: AdminContext): Set<string> {
+  const { brokers, topicsByName } = context.image()
+  // A controller of an earlier release omits the topic from this broker's registration.
+  const names = [context.config, ...brokers.values()].map(each => each.schemasTopic ?? '')
+  return new Set(names.filter(name => topicsByName.get(name)?.partitions.length === 1))
+}
+
+/** MirrorMaker 2 puts `SOURCE->TARGET|CONNECTOR` into its client IDs. */
+const isMirrorMaker = (clientId: string | null): boolean => /->[^|]*\|/.test(clientId ?? '')
+
+/**
+ * Decides how a protected topic appears in the list of all topics. Cleanup code deletes whatever is
+ * listed, and many clients ignore the `isInternal` flag, so the topic is omitted for callers that
+ * could try. Trimaran's tools must see it to move its replicas. MirrorMaker 2 must see it to copy
+ * it, and skips internal topics.
+ */
+export function schemasTopicListing(
+  name: string,
+  { caller, connection, header, config }: HandlerContext,
+): 'internal' | 'omitted' | 'ordinary' {
+  if (connection.clientSoftware?.name === trimaranSoftwareName) return 'internal'
+  const mayDelete =
+    caller.isAllowed('delete', 'cluster') || caller.isAllowed('delete', 'topic', name)
+  const isListed = !mayDelete || config.isSchemasTopicListed || isMirrorMaker(header.clientId)
+  return isListed ? 'ordinary' : 'omitted'
+}
+
+/** Returns the reason to reject a destructive change, or null if the topic is not protected. */
 export function schemasTopicProblem(
   name: string | undefined,
   change: string,
   context: AdminContext,
 ): string | null {
-  const { brokers, topicsByName } = context.image()
-  if (name === undefined || topicsByName.get(name)?.partitions.length !== 1) return null
-  // A controller of an earlier release omits the topic from this broker's registration.
-  if (![context.config, ...brokers.values()].some(each => each.schemasTopic === name)) return null
+  if (name === undefined || !protectedSchemasTopics(context).has(name)) return null
   return `The schema registry stores its schemas in ${name}, and records cannot be decoded without them. To ${change}, first remove schema.registry.listener from all brokers.`
 }
 

@@ -57,10 +57,14 @@ export async function truncate(
         topicTruncations.map(truncation => [truncation.partition, truncation.toOffset]),
       )
       const results = await deleteRecordsBefore(client, topic, offsets)
+      const isRejected = [...results.values()].some(
+        each => each.errorCode === errorCodes.POLICY_VIOLATION,
+      )
+      const hint = isRejected ? await policyHint(client, topic) : null
       outcomes.push(
         ...topicTruncations.map(truncation => ({
           ...truncation,
-          error: describeErrorCode(results.get(truncation.partition)?.errorCode),
+          error: describeErrorCode(results.get(truncation.partition)?.errorCode, hint),
         })),
       )
     }
@@ -104,13 +108,18 @@ function truncationSummary(truncations: readonly Truncation[]): string {
   return `${formatCount(records, 'record')} in ${formatCount(truncations.length, 'partition')} of ${topics}`
 }
 
-function describeErrorCode(errorCode: number = errorCodes.UNKNOWN_SERVER_ERROR): string | null {
+async function policyHint(client: ClusterClient, topic: string): Promise<string> {
+  // Only the list of all topics marks the registry's topic, as internal without the prefix `__`.
+  const listed = (await client.metadata(null)).topics.find(({ name }) => name === topic)
+  return listed?.isInternal === true && !topic.startsWith('__')
+    ? 'The schema registry stores its schemas in this topic. Delete subjects through the registry instead.'
+    : 'Records can only be deleted if cleanup.policy includes "delete". Add it with trimaran configs alter, or delete the topic.'
+}
+
+function describeErrorCode(errorCode: number | undefined, hint: string | null): string | null {
   if (errorCode === errorCodes.NONE) return null
-  const hint =
-    errorCode === errorCodes.POLICY_VIOLATION
-      ? 'Records can only be deleted if cleanup.policy includes "delete". Add it with trimaran configs alter, or delete the topic.'
-      : null
-  return outcomeText(errorCode, hint)
+  const message = errorCode === errorCodes.POLICY_VIOLATION ? hint : null
+  return outcomeText(errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR, message)
 }
 
 function report(outcomes: readonly TruncationResult[], { json }: TruncateOptions): void {

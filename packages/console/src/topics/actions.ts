@@ -174,7 +174,9 @@ export const deleteTopic = action({
       ],
       warnings: [
         ...(row.isInternal
-          ? ['This is an internal topic that stores the state of groups or transactions.']
+          ? [
+              'This is an internal topic that stores schemas or the state of groups or transactions.',
+            ]
           : []),
         ...(row.rates.records ? ['Producers are writing to it right now.'] : []),
         ...(downNodes.length > 0

@@ -3,6 +3,7 @@ import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
 import { UsageError } from '@trimaran/common/tool'
 import { selectAction, atMostOneOf } from '../actions.ts'
+import { isSchemasTopic } from '../data/topic-lookup.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, throwIfError } from '../errors.ts'
 import { flag, repeatable, noEffect, single, printNotice, type ScriptOptions } from '../options.ts'
@@ -133,7 +134,11 @@ async function execute(
   options: ScriptOptions,
 ): Promise<void> {
   if (action === 'create') return create(client, options)
-  const found = await matchingTopics(client, options)
+  // The registry's topic cannot be deleted, so it is omitted unless it is named, as for Kafka's tool.
+  const omitsSchemas = action === 'list' || action === 'delete'
+  const found = (await matchingTopics(client, options)).filter(
+    topic => !omitsSchemas || !isSchemasTopic(topic) || topic.name === options.value('topic'),
+  )
   if (action === 'list') {
     process.stdout.write(`${found.map(({ name }) => name).join('\n')}\n`)
     return undefined

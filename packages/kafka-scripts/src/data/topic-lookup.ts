@@ -46,7 +46,16 @@ export function topicLookupByPattern(
     const { topics } = await client.metadata(null)
     return topics.filter(
       topic =>
-        exists(topic) && pattern.test(topic.name ?? '') && (withInternal || !topic.isInternal),
+        exists(topic) &&
+        pattern.test(topic.name ?? '') &&
+        (withInternal || !topic.isInternal || isSchemasTopic(topic)),
     )
   }
 }
+
+/**
+ * In the list of all topics, brokers mark the schema registry's topic as internal, unlike Kafka's
+ * own without the prefix `__`. It has application data, which a mirror needs.
+ */
+export const isSchemasTopic = ({ name, isInternal }: TopicMetadata): boolean =>
+  isInternal && name?.startsWith('__') === false

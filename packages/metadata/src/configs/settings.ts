@@ -65,6 +65,7 @@ restored.log.dir.ids | list |  | R |  | Outdated copies of log directories to us
 schema.registry.auth.listener.name | string | null | R |  | Kafka listener whose authentication the schema registry applies. Defaults to one that requires authentication, if there is one.
 schema.registry.listener | string | null | R |  | The http://host:port or https://host:port of the built-in schema registry, or a comma-separated list with one scheme. It is disabled if this is not set.
 schema.registry.topic | string | _schemas | R |  | Topic in which the schema registry stores its state. It must be the same on all nodes.
+schema.registry.topic.listed | boolean | false | R |  | Lists the schema registry's topic also for clients that may delete topics, such as a replicator that subscribes by pattern. Code that deletes every listed topic then fails.
 silence.detection.enable | boolean | true | R |  | Enables failure detection: a node that is unresponsive for much longer than usual is considered failed before the default timeouts expire.
 super.users | string | null | R |  | Principals that bypass authorization, separated by semicolons: User:a;User:b.
 test.faults | boolean | false | R |  | Lets any local process inject faults into the node through http.listener. For chaos tests only.
