@@ -16,9 +16,10 @@ test.for(['this release', '565b1ec'])(
     const original = isEarlier
       ? `'${process.execPath}' '${await unpackRelease(release, operator.directory)}'`
       : 'trimaran'
+    const registry = isEarlier ? '' : `--registry-port ${await allocatePorts()}`
     // Node 1 is down during the trial, so that its id is free in the original.
     await operator.run(`
-      ${original} cluster up --detach
+      ${original} cluster up --detach ${registry}
       trimaran topics create orders --partitions 1
       seq 1 100 | trimaran produce orders
       ${original} cluster down
