@@ -13,6 +13,8 @@ export interface RestoreReport {
    * if some groups restart at the log start offsets.
    */
   readonly groupOffsetsTimeMs?: number | null
+  /** Each `TOPIC:PARTITION` whose uploads are so far behind that it forces that rewind. */
+  readonly rewindingPartitions?: readonly string[]
   /** Set if groups cannot be rewound, because an earlier release wrote their backups. */
   readonly mayGroupsSkipInput?: true
   readonly topics: readonly RestoredTopic[]

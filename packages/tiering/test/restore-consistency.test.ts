@@ -1,6 +1,8 @@
 import { schemaIdsOf, tierFormatVersion } from '@trimaran/metadata'
 import { encodeBatch } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
+import { ManifestCheck } from '../src/restore/manifest-check.ts'
+import { findPartialTransactions } from '../src/restore/partial-transactions.ts'
 import { parseCredentials } from '../../config/src/initial-users.ts'
 import { decodeGroupRecord, encodeGroupRecord } from '../../coordinator/src/group/records.ts'
 import { shareStateCodec } from '../../coordinator/src/share-state/records.ts'
@@ -113,7 +115,22 @@ describe('restored groups', () => {
     if (upload !== null) await lost.base.upload({ topic: 'output', ...upload })
     const { report } = await lost.plan(options)
     expect(typeof report.groupOffsetsTimeMs).toBe(offset === 3 ? 'number' : 'undefined')
+    expect(report.rewindingPartitions).toEqual(offset === 3 ? ['output:0'] : undefined)
     expect(progressOf(await replace(lost, options))).toEqual([offset, offset])
+  })
+
+  test('name the partition whose stuck uploads rewind them to the log start', async () => {
+    const world = new World()
+    const lost = await BackedUpCluster.start(world)
+    for (const topic of ['input', 'stuck']) await lost.base.createTopic(topic)
+    lost.highWatermarks.stuck = 20
+    await lost.createState(offsets)
+    append(lost, offsets, { key: Uint8Array.of(0, 9), value: Uint8Array.of(1) })
+    await world.run(2 * recoveryPointMs)
+    expect((await lost.plan()).report).toMatchObject({
+      groupOffsetsTimeMs: null,
+      rewindingPartitions: ['stuck:0'],
+    })
   })
 
   test('use an earlier backup if a full copy lacks their older commits', async () => {
@@ -501,4 +518,13 @@ describe('revoked access', () => {
     await finish(world, lost.backups[2].backUpRevocation())
     expect(lost.base.warnings.join()).toContain('a restore would undo it')
   })
+})
+
+test('a restore names the offsets that a rebuilt manifest lacks, and not their placeholder', async () => {
+  const lost = { key: 'tier/segments/placeholder', baseOffset: 10, endOffset: 20, isLost: true }
+  const { bucket } = new World()
+  const cause = expect.stringMatching(/offsets 10 to 19 were already missing from \S*segments\/ /)
+  const check = new ManifestCheck(bucket, () => true)
+  expect(await check.findGaps({ pages: [], segments: [lost] }, 0)).toMatchObject([{ cause }])
+  await expect(findPartialTransactions(bucket, {}, lost)).rejects.toMatchObject({ message: cause })
 })

@@ -41,6 +41,9 @@ function rowsOf({ name, coverage, partitions }: RestoredTopic): (string | number
     ])
 }
 
+/** `--json` has all names. */
+const laggingNamesMax = 10
+
 export function printRestoreReport(report: RestoreReport): void {
   const { topics } = report
   printLine(
@@ -75,5 +78,14 @@ export function printRestoreReport(report: RestoreReport): void {
       `Groups are rewound ${timeMs === null ? 'as far as the log start offsets' : `to ${formatTime(timeMs)} or later`}, because their ` +
         'newer output may be lost. To keep their newest offsets, add --latest-offsets.',
     )
+  const { rewindingPartitions: lagging = [] } = report
+  if (lagging.length > 0) {
+    const more = lagging.length - laggingNamesMax
+    printLine(
+      `The uploads that are furthest behind force this rewind: ${lagging.slice(0, laggingNamesMax).join(', ')}` +
+        `${more > 0 ? ` and ${more} more` : ''}. To rewind only for the other partitions, add ` +
+        `--exclude-partition ${lagging[0]}, which restores it without any records.`,
+    )
+  }
   for (const warning of report.warnings) printWarning(warning)
 }

@@ -124,6 +124,9 @@ export async function restore(options: RestoreOptions): Promise<void> {
         'Groups may skip input whose output was lost, unless you reset them afterwards.'
       if (report.mayGroupsSkipInput && !(await confirm(question)))
         throw new CliError('Nothing was changed. To accept these offsets, add --latest-offsets.')
+      const rewind = 'Some groups restart at the log start offsets, and process all records again.'
+      if (report.groupOffsetsTimeMs === null && !(await confirm(rewind)))
+        throw new CliError('Nothing was changed. Choose --latest-offsets or --exclude-partition.')
       // Check again, because clients may have written records during the minutes that planning can
       // take.
       const empty = await requireEmptyTopics(client)

@@ -106,6 +106,7 @@ export async function createJob(
     aclCount: image.acls.size,
     userCount: image.scramCredentials.size,
     ...(plan.groupOffsetsTimeMs !== undefined && { groupOffsetsTimeMs: plan.groupOffsetsTimeMs }),
+    ...(plan.rewindingPartitions && { rewindingPartitions: plan.rewindingPartitions }),
     ...(plan.mayGroupsSkipInput && { mayGroupsSkipInput: true }),
     topics,
     warnings: [

@@ -4,7 +4,7 @@ import type { ObjectStore, ObjectStoreError } from '@trimaran/common/object-stor
 import { listKeys } from '../format/document.ts'
 import { chunkKey, indexKey, parseKey } from '../format/keys.ts'
 import { type Manifest, readIndex, readPage, type SegmentEntry } from '../format/manifest.ts'
-import { missingObject, orDamage } from './partition-source.ts'
+import { lostSegment, missingObject, orDamage } from './partition-source.ts'
 
 /**
  * The indexes of this many of the newest segments are always verified, because a lagging copy of
@@ -65,6 +65,7 @@ export class ManifestCheck {
     readsIndex: boolean,
   ): Promise<ObjectStoreError | null> {
     const { key } = segment
+    if (segment.isLost) return lostSegment(this.#store, segment)
     await this.#list(key.slice(0, key.lastIndexOf('/') + 1))
     const {
       hasIndex = false,

@@ -22,6 +22,7 @@ import {
   readProducerSnapshot,
   type SegmentEntry,
 } from '../format/manifest.ts'
+import { lostSegment } from './partition-source.ts'
 import { withoutLastSegment } from './previous-upload.ts'
 
 export type PartialTransactions = NonNullable<RestoredPartition['abortedTransactions']>
@@ -32,6 +33,7 @@ export async function findPartialTransactions(
   log: RemoteLog,
   lastSegment: SegmentEntry,
 ): Promise<PartialTransactions> {
+  if (lastSegment.isLost) throw lostSegment(store, lastSegment)
   const producers = restoreProducers(await readProducerSnapshot(store, lastSegment), log.endOffset)
   return [...producers.openTransactions()]
     .filter(({ producerId }) => !log.abortedProducerIds.includes(producerId))

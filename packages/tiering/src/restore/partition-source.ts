@@ -10,6 +10,7 @@ import type { Image, RemoteLog } from '@trimaran/metadata'
 import type { CheckpointFile, GroupPosition } from '../backup/checkpoints.ts'
 import type { BackupChunk } from '../backup/format.ts'
 import { objectLocation } from '../format/document.ts'
+import type { SegmentEntry } from '../format/manifest.ts'
 import type { RestoreSource } from './source.ts'
 
 export interface PlanContext extends RestoreSource {
@@ -83,6 +84,17 @@ export const unusableSource = (partition: number, cause: string): PartitionSourc
 
 export const missingObject = (store: ObjectStore, key: string): ObjectStoreError =>
   new ObjectStoreError('missing', `The object ${objectLocation(store, key)} does not exist.`)
+
+/** The key of an entry with `isLost` is a placeholder, so only its prefix helps an operator. */
+export const lostSegment = (
+  store: ObjectStore,
+  { key, baseOffset, endOffset }: SegmentEntry,
+): ObjectStoreError =>
+  new ObjectStoreError(
+    'missing',
+    `The objects with offsets ${baseOffset} to ${endOffset - 1} were already missing from ` +
+      `${objectLocation(store, key.slice(0, key.lastIndexOf('/') + 1))} when the manifest was rebuilt.`,
+  )
 
 /** Returns the error of a missing or corrupt object. An outage must never cause a fallback. */
 export const orDamage = <T>(reading: Promise<T>): Promise<T | ObjectStoreError> =>

@@ -41,23 +41,26 @@ export async function readCheckpoints(
   }
 }
 
-/** True unless the restore lacks a record that existed at the checkpoint, and was not excluded. */
-function isCovered(
+/**
+ * Yields each `TOPIC:PARTITION` of which the restore lacks a record that existed at the checkpoint,
+ * unless it was excluded.
+ */
+function* laggingPartitions(
   search: PlanContext,
   topics: ReadonlyMap<string, PlannedTopic>,
   checkpoint: Checkpoint,
-): boolean {
+): Generator<string> {
   const isNewer = checkpoint.metadataOffset > search.backup.metadataOffset
-  return Object.entries(checkpoint.highWatermarks).every(([id, offsets]) => {
-    const { coverage = 'none', partitions = [] } = topics.get(id) ?? {}
+  for (const [id, offsets] of Object.entries(checkpoint.highWatermarks)) {
+    const { name = id, coverage = 'none', partitions = [] } = topics.get(id) ?? {}
     // Later metadata show that the topic was deleted, or is no longer uploaded.
-    if (coverage === 'none' && !isNewer) return true
-    if (coverage === 'excluded' || search.excluded.has(id)) return true
-    return offsets.every((offset, index) => {
+    if (coverage === 'none' && !isNewer) continue
+    if (coverage === 'excluded' || search.excluded.has(id)) continue
+    for (const [index, offset] of offsets.entries()) {
       const { isExcluded = false, stableOffset = 0 } = partitions[index] ?? {}
-      return isExcluded || offset <= stableOffset
-    })
-  })
+      if (!isExcluded && offset > stableOffset) yield `${name}:${index}`
+    }
+  }
 }
 
 function newestPositions(checkpoints: readonly Checkpoint[]) {
@@ -106,13 +109,14 @@ export async function planGroups(
 ): Promise<{
   topics: PlannedTopic[]
   groupOffsetsTimeMs?: number | null
+  rewindingPartitions?: string[]
   mayGroupsSkipInput?: true
 }> {
   const { store, warnings } = search
   const byId = new Map(topics.map(topic => [topic.id, topic]))
-  const positions = newestPositions(
-    search.checkpoints.filter(each => isCovered(search, byId, each)),
-  )
+  const isCovered = (checkpoint: Checkpoint): boolean =>
+    laggingPartitions(search, byId, checkpoint).next().done === true
+  const positions = newestPositions(search.checkpoints.filter(isCovered))
   const initial = newestPositions(search.checkpoints.filter(each => each.metadataOffset === 0))
   let oldestMs = Infinity
   let lacksCheckpoints = false
@@ -143,8 +147,13 @@ export async function planGroups(
       'An earlier release backed up the group offsets, so they may be newer than the restored ' +
         'records. Rewind the groups that write to other topics with trimaran groups reset.',
     )
+  // The first checkpoint that could not be used shows which partitions are furthest behind.
+  const blocked = search.checkpoints
+    .toSorted((a, b) => a.wallMs - b.wallMs)
+    .find(each => each.wallMs >= oldestMs && !isCovered(each))
   return {
     topics: [...byId.values()],
+    ...(blocked && { rewindingPartitions: [...laggingPartitions(search, byId, blocked)] }),
     ...(lacksCheckpoints ? { mayGroupsSkipInput: true } : {}),
     ...(oldestMs < Infinity && { groupOffsetsTimeMs: oldestMs === -Infinity ? null : oldestMs }),
   }

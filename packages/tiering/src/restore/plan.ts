@@ -49,6 +49,7 @@ export interface RestorePlan extends RestoreSource {
   readonly topics: readonly PlannedTopic[]
   /** See `RestoreReport`. */
   readonly groupOffsetsTimeMs?: number | null
+  readonly rewindingPartitions?: readonly string[]
   readonly mayGroupsSkipInput?: true
   readonly warnings: readonly string[]
 }
