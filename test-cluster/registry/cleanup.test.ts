@@ -71,7 +71,7 @@ test('it is listed for a user who may not delete it', async () => {
     '-X',
     `${key}=${value}`,
   ])
-  const line = `acls allow alice read --topic _schemas -b ${cluster.bootstrapServers}`
+  const line = `acls deny alice delete --topic _schemas -b ${cluster.bootstrapServers}`
   expect(await command([...line.split(' '), ...flags])).toMatchObject({ code: 0 })
   const list = async (user: string) => (await admin(cluster.credentials(user).kafkajs)).listTopics()
   expect(await list('alice')).toContain('_schemas')

@@ -126,7 +126,8 @@ function missingRecords(cluster: Cluster, bytes: Uint8Array): Result {
   }
   const isAdoptionState = (record: MetadataRecord): boolean =>
     record.kind === 'featureLevel' && isAdoptionLevel(record.name)
-  if (cluster.image.tier?.state === 'adopting' && records.every(isAdoptionState)) return records
+  if (cluster.image.tier?.state === 'adopting' && records.every(isAdoptionState))
+    return [...records]
   if (records.length > 0 && cluster.image.tier?.state !== 'restoring')
     return failure('INVALID_REQUEST', 'Records can be restored only during a restore.')
   const other = records.find(record => !isRestorable(record))

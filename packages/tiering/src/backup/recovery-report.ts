@@ -23,13 +23,17 @@ interface Differences {
   readonly hasOtherAccess: boolean
 }
 
-const accessEntries = ({ acls, scramCredentials, delegationTokens }: Image): string[] => [
-  ...acls.keys(),
-  ...delegationTokens.keys(),
-  ...[...scramCredentials].flatMap(([user, credentials]) =>
-    [...credentials.values()].map(({ salt }) => `${user} ${Buffer.from(salt).toString('hex')}`),
-  ),
-]
+/** Every password change draws a new salt. */
+const describeAccess = ({ acls, scramCredentials, delegationTokens }: Image): string =>
+  [
+    ...acls.keys(),
+    ...delegationTokens.keys(),
+    ...[...scramCredentials].flatMap(([user, credentials]) =>
+      [...credentials.values()].map(({ salt }) => `${user} ${Buffer.from(salt).toString('hex')}`),
+    ),
+  ]
+    .toSorted()
+    .join()
 
 async function findDifferences(context: TierContext, sourceId: string): Promise<Differences> {
   const { store, clock } = context
@@ -46,9 +50,7 @@ async function findDifferences(context: TierContext, sourceId: string): Promise<
     .filter(([id]) => !image.topicsById.has(id) && !image.deletedTieredTopics.has(id))
     .map(([, name]) => name)
     .filter(name => !internalTopics.has(name) && name !== schemasTopicName(context))
-  const hasOtherAccess =
-    stored !== null &&
-    new Set(accessEntries(stored)).symmetricDifference(new Set(accessEntries(image))).size > 0
+  const hasOtherAccess = stored !== null && describeAccess(stored) !== describeAccess(image)
   return { sourceId, absentTopics: absentTopics.toSorted(), hasOtherAccess }
 }
 
