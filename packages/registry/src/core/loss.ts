@@ -16,26 +16,20 @@ interface Replayed {
   readonly nextOffset: number
 }
 
-/** Permanently deleted IDs count too, because they are accounted for. */
-const knownIds = (state: RegistryState): number[] => [
-  ...state.byId.keys(),
-  ...[...state.deletedIds.keys()].filter(id => state.byId.first(id) === undefined),
-]
-
 export const checkpointOf = ({ state, nextOffset }: Replayed): Checkpoint => ({
   endOffset: nextOffset,
-  idCount: knownIds(state).length,
+  idCount: state.idCount,
   highestId: state.highestId,
   missingCount: 0,
 })
 
 /** Returns a lower bound. The topic must have been read after the checkpoint was taken. */
 export function countMissingIds(checkpoint: Checkpoint, { state, nextOffset }: Replayed): number {
-  const ids = knownIds(state)
-  const remainingCount = ids.filter(id => id <= checkpoint.highestId).length
+  const laterIdCount = state.countIdsAbove(checkpoint.highestId)
+  const remainingCount = state.idCount - laterIdCount
   // Other registries delete an ID with only a tombstone, which compaction removes. So each later
   // offset that added no ID may have deleted one. Later writes must not end a known loss, though.
-  const laterOffsets = nextOffset - checkpoint.endOffset - (ids.length - remainingCount)
+  const laterOffsets = nextOffset - checkpoint.endOffset - laterIdCount
   const deletedMax =
     checkpoint.missingCount > 0 ? 0 : Math.max(laterOffsets, 0) + state.hiddenKeys.size
   return Math.max(checkpoint.idCount - remainingCount - deletedMax, 0)

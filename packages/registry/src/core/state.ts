@@ -60,6 +60,9 @@ export class RegistryState {
   removalCount = 0
   readonly #subjects = new Map<string, Map<number, SchemaVersion>>()
   readonly #recordBytes = new Map<SchemaVersion, number>()
+  /** The keys of `byId` and `deletedIds`. */
+  readonly #knownIds = new Set<number>()
+  #knownIdMax = 0
   #lastSequence = -1
   #recordedHighestId = 0
 
@@ -88,7 +91,28 @@ export class RegistryState {
   }
 
   knowsId(id: number): boolean {
-    return this.byId.first(id) !== undefined || this.deletedIds.has(id)
+    return this.#knownIds.has(id)
+  }
+
+  /** Permanently deleted IDs count too, because they are accounted for. */
+  get idCount(): number {
+    return this.#knownIds.size
+  }
+
+  /** Every registration calls this with a limit just below the highest ID, which needs no scan. */
+  countIdsAbove(limit: number): number {
+    const ids = this.#knownIds
+    let count = 0
+    if (this.#knownIdMax - limit < ids.size)
+      for (let id = limit + 1; id <= this.#knownIdMax; id++) count += Number(ids.has(id))
+    else for (const id of ids) count += Number(id > limit)
+    return count
+  }
+
+  #updateKnownIds(id: number): void {
+    this.#knownIdMax = Math.max(this.#knownIdMax, id)
+    if (this.byId.first(id) !== undefined || this.deletedIds.has(id)) this.#knownIds.add(id)
+    else this.#knownIds.delete(id)
   }
 
   /** Whether a consumer that looks up the version's ID gets this version's schema. */
@@ -154,6 +178,7 @@ export class RegistryState {
       case 'deletedId':
         if (change.guid === null) this.deletedIds.delete(change.id)
         else this.deletedIds.set(change.id, change.guid)
+        this.#updateKnownIds(change.id)
         return null
       case 'highestId':
         this.#recordedHighestId = change.id
@@ -175,6 +200,7 @@ export class RegistryState {
     const versions = this.#subjects.get(subject) ?? new Map<number, SchemaVersion>()
     this.#subjects.set(subject, versions.set(version, added))
     this.byId.add(id, added)
+    this.#updateKnownIds(id)
     this.byGuid.add(added.guid, added)
     // The new version takes over a GUID that resolved to an archived one.
     if (this.byOriginalGuid.first(added.originalGuid ?? added.guid)) this.removalCount += 1
@@ -196,6 +222,7 @@ export class RegistryState {
     versions.delete(version)
     if (versions.size === 0) this.#subjects.delete(subject)
     this.byId.delete(removed.id, removed)
+    this.#updateKnownIds(removed.id)
     this.byGuid.delete(removed.guid, removed)
     if (removed.originalGuid !== undefined)
       this.byOriginalGuid.delete(removed.originalGuid, removed)
