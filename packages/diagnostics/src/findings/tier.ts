@@ -197,7 +197,7 @@ export const tierConflict: HealthRule = (cluster, remedies) => {
         command: null,
       },
       {
-        text: 'If the disks were rolled back to a snapshot instead, stop the nodes and run "trimaran quorum recover". Until then, partitions with later uploads reject writes.',
+        text: 'If the disks were rolled back to a snapshot instead, stop the nodes and run "trimaran quorum recover". Until then, partitions with later uploads reject writes, and the registry rejects new schemas.',
         command: null,
       },
       showStatus(remedies),
