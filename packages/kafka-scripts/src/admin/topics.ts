@@ -134,7 +134,8 @@ async function execute(
   options: ScriptOptions,
 ): Promise<void> {
   if (action === 'create') return create(client, options)
-  // The registry's topic cannot be deleted, so it is omitted unless it is named, as for Kafka's tool.
+  // The registry's topic cannot be deleted, so it is omitted unless it is named, as for Kafka's
+  // tool.
   const omitsSchemas = action === 'list' || action === 'delete'
   const found = (await matchingTopics(client, options)).filter(
     topic => !omitsSchemas || !isSchemasTopic(topic) || topic.name === options.value('topic'),

@@ -37,8 +37,9 @@ const threadBytes = 32 << 20
 const schemaBytesMin = 10 << 20
 
 /**
- * The first requests also compile code and create the topic, and clients give up on them after a few
- * seconds. A thread cannot raise its priority again, so it lowers it only this long after they began.
+ * The first requests also compile code and create the topic, and clients give up on them after a
+ * few seconds. A thread cannot raise its priority again, so it lowers it only this long after they
+ * began.
  */
 const normalPriorityMs = 30_000
 let priorityTimer: NodeJS.Timeout | undefined

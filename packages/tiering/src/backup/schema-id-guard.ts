@@ -1,6 +1,6 @@
 /**
- * Prevents the reuse of schema IDs after a rollback to a disk backup. The abandoned history may have
- * assigned the next IDs, and `quorum recover` adopts its records.
+ * Prevents the reuse of schema IDs after a rollback to a disk backup. The abandoned history may
+ * have assigned the next IDs, and `quorum recover` adopts its records.
  *
  * A rollback restarts every broker, so each checks the bucket once, before its first new ID. If the
  * result is inconclusive, as in an outage, the registration succeeds with an ID beyond a gap.
@@ -19,15 +19,15 @@ const requestWaitMs = 1000
 /** An unresponsive store delays a registration by this much of its 15 s timeout. */
 const checkTimeoutMs = 4000
 /**
- * A full registry has 100,000 versions. The size of the gap is random, because the abandoned history
- * may have left one at the same ID.
+ * A full registry has 100,000 versions. The size of the gap is random, because the abandoned
+ * history may have left one at the same ID.
  */
 const gapMin = 100_000
 const gapMax = 1_000_000
 
 type Verdict = 'current' | 'unknown' | 'conflict'
 
-export type SchemaIdPermission =
+type SchemaIdPermission =
   | { readonly kind: 'rolledBack' }
   | { readonly kind: 'checking' }
   /** A new ID must skip `gap` IDs. */

@@ -1,9 +1,10 @@
 /**
  * After `quorum recover`, the metadata may not list the latest uploads, whose records the replicas
  * have already deleted locally. Adoption finds each partition's newest manifest in the bucket and
- * records it in the metadata, together with the need to load the later schemas. It writes no objects,
- * and any broker can repeat it after a failure. A tier is one cluster's key prefix in the bucket; an
- * inherited tier is an earlier one that it still reads after a restore, fork or quorum recovery.
+ * records it in the metadata, together with the need to load the later schemas. It writes no
+ * objects, and any broker can repeat it after a failure. A tier is one cluster's key prefix in the
+ * bucket; an inherited tier is an earlier one that it still reads after a restore, fork or quorum
+ * recovery.
  */
 import {
   adoptionRecords,
