@@ -181,6 +181,7 @@ export class StandInController implements ControllerChannel {
     advanceRemoteStart: request => this.#decideTier('advanceRemoteStart', request),
     updateTier: request => this.#decideTier('updateTier', request),
     adoptRemoteLogs: request => this.#decideTier('adoptRemoteLogs', request),
+    restoreMetadata: request => this.#decideTier('restoreMetadata', request),
     forgetTieredTopic: request => this.#decideTier('forgetTieredTopic', request),
     registerBroker: request => {
       const brokerEpoch = this.image.endOffset as number
