@@ -49,7 +49,11 @@ async function verify(
         return () => {}
       },
     }
-    const hosted = { partition: () => ({ isr, highWatermark }), incompleteReplicas: () => [] }
+    const hosted = {
+      partition: () => ({ isr, highWatermark }),
+      incompleteReplicas: () => [],
+      bulkReads: { acquire: async () => {} },
+    }
     const options = {
       clock,
       logs: benches[nodeId - 1]!.directory,

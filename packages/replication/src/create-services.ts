@@ -1,6 +1,7 @@
 /** Creates the state and services that a broker's replication components share. */
 import { TimerQueue } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
+import { BulkReadScheduler } from './bulk-read-scheduler.ts'
 import { permanentLease } from './leader-lease.ts'
 import { replicationMetrics } from './metrics.ts'
 import { ReplicationThrottle } from './replication-throttle.ts'
@@ -49,6 +50,7 @@ export function createServices(
       leader: new ReplicationThrottle(base, 'leader', metrics.throttledBytesOut),
       follower: new ReplicationThrottle(base, 'follower', metrics.throttledBytesIn),
     },
+    bulkReads: new BulkReadScheduler(clock, base.timers),
     config,
     partitionLogger: new PartitionEventLogger(clock, logEvent),
     controller: options.controller,

@@ -8,6 +8,7 @@ import {
   partitionOf,
 } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
+import type { BulkReadScheduler } from './bulk-read-scheduler.ts'
 import type { CheckCopyRequest, CheckCopyResponse } from './channels.ts'
 import { ConsumerReads } from './consumer/consumer-reads.ts'
 import { HealthMachine } from './repair/health-machine.ts'
@@ -424,6 +425,10 @@ export class ReplicaManager {
 
   partition(topicId: TopicId, partition: number): HostedPartition | undefined {
     return this.#table.get(topicId, partition)
+  }
+
+  get bulkReads(): BulkReadScheduler {
+    return this.#context.bulkReads
   }
 
   get tiering(): Tiering | null {

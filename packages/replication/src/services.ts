@@ -9,6 +9,7 @@ import type {
   EmitEvent,
 } from '@trimaran/common'
 import type { BrokerLogs, LogDirs } from '@trimaran/log'
+import type { BulkReadScheduler } from './bulk-read-scheduler.ts'
 import type { ControllerChannel } from './channels.ts'
 import type { LeaderLease } from './leader-lease.ts'
 import type { ReplicationMetrics } from './metrics.ts'
@@ -49,6 +50,7 @@ export interface AllServices {
   /** The leaders to which this broker is about to send a replica fetch. */
   readonly imminentFetches: ImminentFetches
   readonly throttles: Readonly<Record<ThrottleSide, ReplicationThrottle>>
+  readonly bulkReads: BulkReadScheduler
   readonly config: ReplicaConfig
   readonly logEvent: LogEvent
   /** Records a cluster event in the node's journal. */

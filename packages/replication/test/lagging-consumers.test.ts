@@ -1,30 +1,28 @@
 import { sleepFor, TimerQueue } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
+import { BulkReadScheduler } from '../src/bulk-read-scheduler.ts'
 import { FileFetches } from '../src/consumer/file-fetches.ts'
 
 /** One offset stands for a megabyte, so rates are in MB/s. A fetch of 4 MB takes 2 ms. */
-function broker({ produceRate, utilization }) {
+function broker({ produceRate, utilization, onTick = load => (load.readDoneMs = Infinity) }) {
   const clock = new SimClock()
   const startMs = clock.monotonicMs()
   const produced = () => Math.floor(((clock.monotonicMs() - startMs) * produceRate) / 1000)
-  const load = { utilization, busyMs: 0, atMs: startMs }
+  const load = { utilization, busyMs: 0, atMs: startMs, readWorkMs: 0, readDoneMs: 0 }
   clock.busyMs = () => {
     load.busyMs += (clock.monotonicMs() - load.atMs) * load.utilization
     load.atMs = clock.monotonicMs()
     return load.busyMs
   }
-  const batchBytes = {
-    get sum() {
-      return produced() * 1e6
-    },
+  const bulkReads = new BulkReadScheduler(clock, new TimerQueue(clock))
+  const tick = () => {
+    bulkReads.onAppend(produceRate * 1000)
+    onTick(load)
+    clock.after(1, tick)
   }
-  const context = {
-    clock,
-    timers: new TimerQueue(clock),
-    metrics: { batchBytes },
-    stalledDirs: null,
-  }
+  tick()
+  const context = { clock, bulkReads, stalledDirs: null }
   const fetches = new FileFetches(context, () => [])
   const request = { maxBytes: 4e6 }
 
@@ -41,7 +39,9 @@ function broker({ produceRate, utilization }) {
           () => ({ request, hasCapacity: true }),
           () => {},
         )
+        const doneAtMs = (load.readWorkMs += 2)
         await sleepFor(clock, 2)
+        while (load.readDoneMs < doneAtMs) await sleepFor(clock, 1)
       }
       consumer.isCaughtUp = true
     })()
@@ -73,8 +73,12 @@ test.each([
 )
 
 test('a consumer is limited to about twice its producers, not freed by them', async () => {
-  const { produced, consume, rateOf } = broker({ produceRate: 100, utilization: 1 })
-  expect(await rateOf(consume(() => 1e6 + produced()))).toBeLessThan(200 + 64 + 10)
+  const { clock, produced, consume } = broker({ produceRate: 100, utilization: 1 })
+  const consumer = consume(() => 1e6 + produced())
+  // This includes a pause, and the time in which the consumer makes up for it.
+  await clock.run(10_000)
+  expect(consumer.offset / 10).toBeGreaterThan(190)
+  expect(consumer.offset / 10).toBeLessThan(200 + 64 + 10)
 })
 
 test('the limit for a reader of an idle topic follows the event loop utilization', async () => {
@@ -85,4 +89,23 @@ test('the limit for a reader of an idle topic follows the event loop utilization
   expect(await rateOf(consumer)).toBeGreaterThan(1_900)
   load.utilization = 0.95
   expect(await rateOf(consumer)).toBeCloseTo(64, -1)
+})
+
+test('consumers that catch up use only the CPU time that producers leave', async () => {
+  // Producers need 85% of the event loop, and three groups would need 30% to catch up.
+  let [produceWorkMs, produceDelayMaxMs] = [0, 0]
+  const onTick = load => {
+    const readMs = Math.min(load.readWorkMs - load.readDoneMs, 0.5)
+    const produceMs = Math.min(produceWorkMs + 0.85, 1 - readMs)
+    load.readDoneMs += readMs
+    produceWorkMs += 0.85 - produceMs
+    produceDelayMaxMs = Math.max(produceDelayMaxMs, produceWorkMs)
+    load.busyMs += readMs + produceMs
+  }
+  const { clock, produced, consume } = broker({ produceRate: 100, utilization: 0, onTick })
+  const consumers = [1, 2, 3].map(() => consume(() => 1e6 + produced()))
+  await clock.run(10_000)
+  expect(produceDelayMaxMs).toBeLessThan(200)
+  // The remaining 15% allow 100 MB/s each.
+  for (const { offset } of consumers) expect(offset / 10).toBeGreaterThan(80)
 })

@@ -34,6 +34,7 @@ class Rig {
       bytesPerSecond: 130_000,
     }
     const replicas = {
+      bulkReads: { acquire: async () => {} },
       partition: () => ({ isr: [1], highWatermark: 100 }),
       onHealthChange: (listener: () => void) => void (this.onHealthChange = listener),
       incompleteReplicas: () => (this.isDamaged ? [{ topicId, partition: 0 }] : []),

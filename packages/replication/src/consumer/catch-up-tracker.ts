@@ -23,7 +23,7 @@ interface Progress {
 export class CatchUpTracker {
   readonly #byConnection = new WeakMap<object, Progress>()
 
-  /** Records the positions of a fetch. Returns true if it must not be throttled. */
+  /** Records the positions of a fetch. Returns true if the consumer is falling behind. */
   isTooSlow(
     connection: object,
     reads: readonly (Position & { readonly log: object })[],

@@ -5,6 +5,7 @@ import {
   freeBuffer,
   noEpoch,
   type Offset,
+  type TimerQueue,
   type TopicId,
   isBytes,
   must,
@@ -60,6 +61,7 @@ import {
 
 interface ConsumerReadContext extends FileFetchContext, FetchSources {
   readonly brokerId: BrokerId
+  readonly timers: TimerQueue
   readonly table: PartitionTable
   readonly storageErrors: Pick<
     StorageErrors,

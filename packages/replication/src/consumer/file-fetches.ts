@@ -1,15 +1,16 @@
-import { type Offset, Semaphore, type Clock, type TimerQueue } from '@trimaran/common'
+import { type Offset, Semaphore, type Clock } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
+import type { BulkReadScheduler } from '../bulk-read-scheduler.ts'
 import { FileFetch } from '../file-fetch.ts'
 import type { StalledDirs } from '../stalled-dirs.ts'
 import type { FetchPartition, FetchRequest, Requester } from '../types.ts'
 import { CatchUpTracker } from './catch-up-tracker.ts'
-import { ColdReadThrottle } from './cold-read-throttle.ts'
 import type { FittedRequest } from './fetch-memory.ts'
 
 /**
- * Maximum concurrent fetches of old records, for throttled and for exempt ones. Each holds one
- * response in memory. The others queue, so as not to slow down clients at the end of the log.
+ * Maximum concurrent fetches of old records, for consumers that are falling behind and for the
+ * rest. Each holds one response in memory. The others queue, so as not to slow down clients at the
+ * end of the log.
  */
 const coldFetchesMax = 2
 /** Maximum file reads for a non-empty response. The consumer gets the rest with its next fetch. */
@@ -42,8 +43,7 @@ interface PendingFetch {
 
 export interface FileFetchContext {
   readonly clock: Clock
-  readonly timers: TimerQueue
-  readonly metrics: { readonly batchBytes: { readonly sum: number } }
+  readonly bulkReads: BulkReadScheduler
   readonly stalledDirs: StalledDirs | null
 }
 
@@ -57,7 +57,6 @@ export class FileFetches {
   /** Separate slots, because throttled fetches wait in theirs. */
   readonly #catchUpSlots = new Semaphore(coldFetchesMax)
   readonly #catchUp = new CatchUpTracker()
-  readonly #coldReadThrottle: ColdReadThrottle
   readonly #loads = new Map<
     PendingFetch,
     { readonly sinceMs: number; readonly isQueued: boolean }
@@ -67,10 +66,8 @@ export class FileFetches {
 
   /** `findDiskReads` lists the partitions to read from disk, in request order. */
   constructor(context: FileFetchContext, findDiskReads: (request: FetchRequest) => DiskRead[]) {
-    const { clock, timers, metrics } = context
     this.#context = context
     this.#findDiskReads = findDiskReads
-    this.#coldReadThrottle = new ColdReadThrottle(clock, timers, () => metrics.batchBytes.sum)
   }
 
   /**
@@ -85,15 +82,16 @@ export class FileFetches {
   ): Promise<T> {
     const coldReads = diskReads.filter(({ log, offset }) => log.isCold(offset))
     if (coldReads.length === 0) return this.#load(pending, reserveMemory(), respond)
-    const { clock } = this.#context
+    const { clock, bulkReads } = this.#context
     const nowMs = clock.monotonicMs()
-    const isExempt = this.#catchUp.isTooSlow(pending.requester, coldReads, nowMs)
+    const isFallingBehind = this.#catchUp.isTooSlow(pending.requester, coldReads, nowMs)
     this.#loads.set(pending, { sinceMs: nowMs, isQueued: true })
-    return (isExempt ? this.#catchUpSlots : this.#coldSlots).run(async () => {
+    return (isFallingBehind ? this.#catchUpSlots : this.#coldSlots).run(async () => {
       const fitted = reserveMemory()
-      if (fitted.hasCapacity && !isExempt) {
+      if (fitted.hasCapacity) {
         const coldBytes = coldReads.reduce((sum, { part }) => sum + Math.max(part.maxBytes, 1), 0)
-        await this.#coldReadThrottle.acquire(Math.min(coldBytes, fitted.request.maxBytes))
+        const reader = isFallingBehind ? 'fallingBehind' : 'consumer'
+        await bulkReads.acquire(reader, Math.min(coldBytes, fitted.request.maxBytes))
       }
       this.#dequeuedMs = clock.monotonicMs()
       return this.#load(pending, fitted, respond)

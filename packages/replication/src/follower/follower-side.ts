@@ -20,6 +20,7 @@ import type { ReplicaBootstrap } from '../tier/replica-bootstrap.ts'
 
 type Context = Services<
   | 'brokerId'
+  | 'bulkReads'
   | 'clock'
   | 'fullDisks'
   | 'logEvent'
@@ -331,6 +332,7 @@ export class FollowerSide {
       if (missed !== null)
         return this.#rebuildLog(partition, follower, { leaderLogStartOffset, missed })
       log.appendAsFollower(records)
+      this.#context.bulkReads.onAppend(records.length)
     } else if (records.length === 0) {
       // A leader responds without records only if the follower has them all.
       partition.mayHaveLostRecords = false

@@ -9,6 +9,7 @@ import { RejectedWrites, type RejectedWritesServices } from './rejected-writes.t
 import { DirectoryRequestQuotas } from '../jbod.lazy.ts'
 
 type Context = Services<
+  | 'bulkReads'
   | 'clock'
   | 'config'
   | 'fullDisks'
@@ -182,6 +183,7 @@ export class Produces {
         const nowMs = clock.monotonicMs()
         metrics.appendTime.record(nowMs - startMs)
         metrics.batchBytes.record(part.batch.length)
+        this.#context.bulkReads.onAppend(part.batch.length)
         metrics.batchRecords.record(part.header.recordCount)
         this.#leaderSide.onAppend(partition, nowMs)
       }

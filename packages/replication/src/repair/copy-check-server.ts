@@ -11,7 +11,7 @@ const abandonedAfterMs = 30_000
 
 const unavailable: CheckCopyResponse = { status: 'unavailable', badRanges: [] }
 
-type Context = Services<'brokerId' | 'clock' | 'table' | 'missingPrefixes'>
+type Context = Services<'brokerId' | 'clock' | 'table' | 'missingPrefixes' | 'bulkReads'>
 
 interface Check {
   readonly id: number
@@ -47,11 +47,14 @@ export class CopyCheckServer {
   }
 
   async #run(partition: Partition, requester: BrokerId, check: Check): Promise<CheckCopyResponse> {
-    const { brokerId, clock, missingPrefixes } = this.#context
+    const { brokerId, bulkReads, clock, missingPrefixes } = this.#context
     const { log } = partition
     const slot = this.#slots.get(log.logDirectory) ?? new Semaphore(1)
     this.#slots.set(log.logDirectory, slot)
-    const pace = (): boolean => clock.monotonicMs() < check.polledMs + abandonedAfterMs
+    const pace = async (sizeBytes: number): Promise<boolean> => {
+      await bulkReads.acquire('background', sizeBytes)
+      return clock.monotonicMs() < check.polledMs + abandonedAfterMs
+    }
     let result
     try {
       // Reporting a known fault again would cause a failover that no reader needs.

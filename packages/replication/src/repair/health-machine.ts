@@ -28,7 +28,7 @@ import { closedSituation, hasSuccessor, openSituation } from './situations.ts'
 const reviewIntervalMs = 2_000
 
 type Context = FaultTrackerContext &
-  Services<'table' | 'emit' | 'jbod' | 'storageErrors' | 'config'>
+  Services<'table' | 'emit' | 'jbod' | 'storageErrors' | 'config' | 'bulkReads'>
 
 /** What the state machine needs from the replica manager. */
 interface ReplicaControls {

@@ -6,6 +6,7 @@ import {
   isInOfflineLogDir,
   type PartitionImage,
 } from '@trimaran/metadata'
+import { effectiveMinIsr } from '@trimaran/metadata/min-isr'
 import { isInIsrOrElr, roleIn } from '../isr.ts'
 import type { Partition } from '../partition.ts'
 import type { RebuildConditions, Situation } from './decision-table.ts'
@@ -39,8 +40,7 @@ const rebuildConditions = (
   minInsyncReplicas: number,
 ): RebuildConditions => ({
   isNeededForMinIsr:
-    image.isr.filter(id => id !== broker.id).length <
-    Math.min(minInsyncReplicas, image.replicas.length),
+    image.isr.filter(id => id !== broker.id).length < effectiveMinIsr(minInsyncReplicas, image),
   ...broker.rebuilds.limitsOf(log),
 })
 

@@ -92,12 +92,13 @@ export class ScrubPass {
     }
   }
 
-  /** Waits for the rate limit and for a stalled disk. Returns false if the check must end. */
+  /** Waits for the rate limits and for a stalled disk. Returns false if the check must end. */
   async #pace(log: PartitionLog, sizeBytes: number): Promise<boolean> {
-    const { clock, isStalled } = this.#context
+    const { clock, isStalled, replicas } = this.#context
     const isWanted = (): boolean => !this.#isCanceled && !log.isClosed
     this.#bucket.take(Math.max(sizeBytes, readCostBytesMin), clock.monotonicMs())
     if (isWanted()) await this.#sleep(this.#bucket.waitMs(clock.monotonicMs()))
+    if (isWanted()) await replicas.bulkReads.acquire('background', sizeBytes)
     while (isWanted() && isStalled(log.logDirectory)) await this.#sleep(retryDelayMs)
     return isWanted()
   }

@@ -1,6 +1,7 @@
 import type { Clock, LogEvent, Offset, TopicId } from '@trimaran/common'
 import type { LogDirectory, LogDirs } from '@trimaran/log'
 import type { privateApis, ResponseOf } from '@trimaran/protocol'
+import type { BulkReadScheduler } from '../bulk-read-scheduler.ts'
 import type { HostedPartition, PartitionName } from '../types.ts'
 
 export interface ScrubConfig {
@@ -27,6 +28,7 @@ export interface ScrubOptions {
     readonly tiering?: {
       readonly audits: { verify(name: PartitionName, fromOffset: Offset): Promise<BucketCheck> }
     } | null
+    readonly bulkReads: Pick<BulkReadScheduler, 'acquire'>
     onHealthChange(listener: () => void): void
     incompleteReplicas(): readonly PartitionName[]
   }

@@ -37,7 +37,7 @@ export const emptyVerifyResponse: Response = {
   digests: [],
 }
 
-/** Serves VerifyReplica requests, at the full speed of the disk. */
+/** Serves VerifyReplica requests, as fast as the disk and the producers allow. */
 export class ReplicaVerifier {
   readonly #context: ScrubContext
   /** By log directory, so that a hung disk does not block the others. */
@@ -108,13 +108,14 @@ export class ReplicaVerifier {
     log: PartitionLog,
     { fromOffset, toOffset, boundaries }: Request,
   ): Promise<Response> {
-    const { clock } = this.#context
+    const { clock, replicas } = this.#context
     // Describe the replica first, because a finding may take it offline.
     const before = this.#describe(log)
     if (before.state === 'offline') return before
     const ranges = new RangeDigests(boundaries)
     let yieldedMs = clock.monotonicMs()
-    const pace = async (): Promise<boolean> => {
+    const pace = async (sizeBytes: number): Promise<boolean> => {
+      await replicas.bulkReads.acquire('consumer', sizeBytes)
       if (clock.monotonicMs() - yieldedMs >= yieldIntervalMs) {
         await sleepFor(clock, 0)
         yieldedMs = clock.monotonicMs()
