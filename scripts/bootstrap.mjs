@@ -31,7 +31,7 @@ const commands = {
   ],
   compat: [...vitest, '--no-file-parallelism', 'test-cluster/compat'],
   walkthrough: [...vitest, 'test-cluster/walkthrough'],
-  soak: ['test-cluster/soak/main.ts'],
+  soak: ['test-cluster/steady-state/main.ts', '--soak'],
   bench: ['test-cluster/bench/main.ts'],
   'bench:micro': ['scripts/micro-bench/main.ts'],
   'apache-kafka': ['scripts/apache-kafka/main.ts'],

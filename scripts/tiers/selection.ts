@@ -11,7 +11,7 @@ export const aliases: Readonly<Partial<Record<Tier, Readonly<Record<string, stri
     'more-packages': 'packages',
     'more-cli': 'packages/{cli,kafka-scripts,perf}/test/*.heavy.*',
     measuring: 'serial',
-    simulator: 'test-cluster/{sim,scale,checkers,soak,differential}/**',
+    simulator: 'test-cluster/{sim,scale,checkers,differential}/**',
     'bad-input': 'hostile',
     clients: 'test-cluster/{compat,groups}/**',
     recovery: 'test-cluster/{{recipes,full-disk,tiering}/**,hostile/*corruption.*}',

@@ -226,8 +226,8 @@ export const stages: readonly (CommandStage | TestStage)[] = [
   {
     tier: 'extended',
     name: 'soak',
-    about: 'alternating simulator and chaos runs for 30 minutes',
-    command: ['node', 'test-cluster/soak/main.ts', '--for', '30m'],
+    about: 'simulator seeds and production runs in turns for 30 minutes',
+    command: ['node', 'test-cluster/steady-state/main.ts', '--soak', '--for', '30m'],
   },
   {
     tier: 'extended',

@@ -1,4 +1,4 @@
-/** Starts three secured nodes in which everything that the workload leaves behind expires soon. */
+/** Secures a cluster, and configures that of the flatness test, where everything expires soon. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type ClientOptions, clientSecurityOf } from '@trimaran/client'
@@ -7,6 +7,9 @@ import { parseProperties } from '@trimaran/config/properties-file'
 import { prepareSecurity } from '@trimaran/local-cluster/processes/secured'
 import { ChildCluster, type NodeProcess } from '../support/child-cluster.ts'
 import type { Settings } from '../support/cli-cluster.ts'
+
+export const builtCli =
+  process.env['TRIMARAN_TEST_CLI'] ?? join(import.meta.dirname, '../../generated/main.js')
 
 /** Clients outlast the pauses of a saturated machine. */
 export const clientTimeoutMs = 60_000
@@ -46,19 +49,30 @@ const fixedSettings: Settings = {
   'group.share.heartbeat.interval.ms': '500',
 }
 
+/** For SASL_SSL with SCRAM-SHA-512. */
+export interface Login {
+  readonly ca: string
+  readonly username: string
+  readonly password: string
+}
+
 export interface ClusterAccess {
   readonly admin: ClientOptions
   /** A user whose requests are subject to ACLs. */
   readonly user: ClientOptions
+  /** The same user, for other client libraries. Null on an unsecured cluster. */
+  readonly login: Login | null
   readonly registryUrls: readonly string[]
   readonly httpUrls: readonly string[]
-  readonly https: { readonly ca: string; readonly auth: string }
+  readonly https: { readonly ca?: string; readonly auth?: string }
 }
 
 export const logDirsOf = (node: NodeProcess): string[] =>
   ['data', 'data-2'].map(name => join(node.directory, name))
 
-const registryUrlOf = (node: NodeProcess): string => `https://127.0.0.1:${node.ports.http + 10}`
+export const registryPortOf = (node: NodeProcess): number => node.ports.http + 10
+
+const registryUrlOf = (node: NodeProcess): string => `https://127.0.0.1:${registryPortOf(node)}`
 
 export interface ClusterOptions {
   /** Receives the samples, the verdict and the nodes' files. */
@@ -75,38 +89,47 @@ export function createCluster(
   const main = join(import.meta.dirname, isUnoptimized ? 'unoptimized-node.mjs' : 'probed-node.mjs')
   const settings = { ...fixedSettings, ...tiering }
   for (const [key, ms] of Object.entries(intervalsMs)) settings[key] = String(ms * timeScale)
-  const options = { port, parent, main, settings }
+  const options = { port, parent, main, settings, variables: { STEADY_STATE_CLI: builtCli } }
   return new ChildCluster(options)
 }
 
-export async function startSecured(cluster: ChildCluster): Promise<ClusterAccess> {
+export const clientOptionsOf = ({ bootstrapServers }: ChildCluster): ClientOptions => ({
+  bootstrapServers,
+  retryTimeoutMs: clientTimeoutMs,
+  queryTimeoutMs: clientTimeoutMs / 3,
+})
+
+/** Generates the secrets. `start` adds TLS, SCRAM, ACLs, the registry and two log directories. */
+export async function secure(
+  cluster: ChildCluster,
+): Promise<{ readonly access: ClusterAccess; readonly start: (node: NodeProcess) => void }> {
   const security = prepareSecurity(cluster.directory, cluster.state)
-  for (const node of cluster.nodes) {
-    const { ports } = node
-    node.start({
-      ...Object.fromEntries(security),
-      listeners: `SASL_SSL://127.0.0.1:${ports.client},CONTROLLER://127.0.0.1:${ports.node}`,
-      'log.dirs': logDirsOf(node).join(),
-      'schema.registry.listener': registryUrlOf(node),
-    })
-  }
-  await cluster.whenHealed()
   const readSecret = (name: string): Map<string, string> =>
     parseProperties(readFileSync(join(cluster.directory, 'secrets', name), 'utf8'))
+  const passwordOf = (user: string): string =>
+    must(readSecret(`${user}.kcat`).get('sasl.password'), `the password of ${user}`)
   const optionsOf = async (user: string): Promise<ClientOptions> => ({
-    bootstrapServers: cluster.bootstrapServers,
+    ...clientOptionsOf(cluster),
     security: await clientSecurityOf(readSecret(`${user}.properties`)),
-    retryTimeoutMs: clientTimeoutMs,
-    queryTimeoutMs: clientTimeoutMs / 3,
   })
+  const ca = readFileSync(must(security.get('ssl.truststore.location'), 'the trust store'), 'utf8')
   return {
-    admin: await optionsOf('admin'),
-    user: await optionsOf('alice'),
-    registryUrls: cluster.nodes.map(registryUrlOf),
-    httpUrls: cluster.nodes.map(({ ports }) => `http://127.0.0.1:${ports.http}`),
-    https: {
-      ca: readFileSync(must(security.get('ssl.truststore.location'), 'the trust store'), 'utf8'),
-      auth: `admin:${readSecret('admin.kcat').get('sasl.password')}`,
+    access: {
+      admin: await optionsOf('admin'),
+      user: await optionsOf('alice'),
+      login: { ca, username: 'alice', password: passwordOf('alice') },
+      registryUrls: cluster.nodes.map(registryUrlOf),
+      httpUrls: cluster.nodes.map(({ ports }) => `http://127.0.0.1:${ports.http}`),
+      https: { ca, auth: `admin:${passwordOf('admin')}` },
+    },
+    start(node) {
+      const { ports } = node
+      node.start({
+        ...Object.fromEntries(security),
+        listeners: `SASL_SSL://127.0.0.1:${ports.client},CONTROLLER://127.0.0.1:${ports.node}`,
+        'log.dirs': logDirsOf(node).join(),
+        'schema.registry.listener': registryUrlOf(node),
+      })
     },
   }
 }

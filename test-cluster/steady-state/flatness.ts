@@ -1,5 +1,6 @@
 /** Decides whether resource use is flat after warm-up. */
 import { must } from '@trimaran/common'
+import type { Check } from './report.ts'
 
 export interface Sample {
   readonly elapsedMs: number
@@ -65,8 +66,9 @@ export function analyzeTrends(samples: readonly Sample[]): Trend[] {
   })
 }
 
-export const formatTrend = ({ name, early, late, lateMax, isWithinLimit }: Trend): string =>
-  `${isWithinLimit ? 'ok  ' : 'FAIL'} ${name}: ` +
-  (Number.isNaN(early + late)
-    ? 'too few samples'
-    : `${early} to ${late}, growth ${late - early}, allowed ${lateMax - early}`)
+export const toCheck = ({ name, early, late, lateMax, isWithinLimit }: Trend): Check => [
+  isWithinLimit,
+  Number.isNaN(early + late)
+    ? `${name}: too few samples`
+    : `${name}: ${early} to ${late}, growth ${late - early}, allowed ${lateMax - early}`,
+]

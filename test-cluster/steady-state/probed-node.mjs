@@ -1,12 +1,13 @@
 /**
- * Runs `trimaran start --config FILE` from the built package, and serves heap measurements on the
- * Unix socket `probe` beside that file. This is JavaScript so that the measured process does not
- * load the type stripper.
+ * Runs `trimaran start --config FILE` from the build in STEADY_STATE_CLI, and serves heap
+ * measurements on the Unix socket `probe` beside that file. This is JavaScript so that the measured
+ * process does not load the type stripper.
  */
 import { once, EventEmitter } from 'node:events'
 import { createServer } from 'node:http'
 import { Session } from 'node:inspector/promises'
 import { dirname, join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 
 const directory = dirname(process.argv.at(-1))
 const session = new Session()
@@ -70,4 +71,4 @@ createServer((request, response) => {
   .listen(join(directory, 'probe'))
   .unref()
 
-await import(new URL('../../generated/main.js', import.meta.url).href)
+await import(pathToFileURL(process.env.STEADY_STATE_CLI).href)

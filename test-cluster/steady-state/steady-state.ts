@@ -5,9 +5,10 @@ import { ClusterClient } from '@trimaran/client'
 import type { ChildCluster } from '../support/child-cluster.ts'
 import { readOffsets } from '../support/tiering.ts'
 import type { Bucket } from './bucket.ts'
-import { type ClusterAccess, type ClusterOptions, createCluster, startSecured } from './cluster.ts'
-import { analyzeTrends, formatTrend, type Sample } from './flatness.ts'
+import { type ClusterAccess, type ClusterOptions, createCluster, secure } from './cluster.ts'
+import { analyzeTrends, type Sample, toCheck } from './flatness.ts'
 import { RecordChecker } from './record-checker.ts'
+import { type Check, writeVerdict } from './report.ts'
 import { measure, probe } from './sampler.ts'
 import {
   activities,
@@ -79,11 +80,10 @@ class Run {
     await this.#verify(Infinity)
   }
 
-  /** Returns one line for each check. Those that failed start with FAIL. */
-  report(): string[] {
+  report(): Check[] {
     const { violation, verifiedCount, pendingCount } = this.#checker
     const errors = this.#cluster.complaints()
-    const checks: (readonly [boolean, string])[] = [
+    const checks: Check[] = [
       [violation === null, violation ?? `${verifiedCount} records verified`],
       [pendingCount === 0, `${pendingCount} records could not be read`],
       [this.#remoteReadCount > 0, `${this.#remoteReadCount} reads from tiered storage`],
@@ -97,10 +97,7 @@ class Run {
       ])
     const series = Object.keys(this.#samples.at(-1)?.values ?? {})
     checks.push([series.some(name => name.endsWith('registry heap')), 'worker heaps were sampled'])
-    return [
-      ...checks.map(([isOk, text]) => `${isOk ? 'ok  ' : 'FAIL'} ${text}`),
-      ...analyzeTrends(this.#samples).map(formatTrend),
-    ]
+    return [...checks, ...analyzeTrends(this.#samples).map(toCheck)]
   }
 
   async #repeat(intervalMs: number, action: () => Promise<unknown>): Promise<void> {
@@ -182,15 +179,14 @@ export async function runSteadyState(options: Options): Promise<string[]> {
   const cluster = createCluster(options, bucket.settings, timeScaleOf(options))
   let admin: ClusterClient | undefined
   try {
-    const access = await startSecured(cluster)
+    const { access, start } = await secure(cluster)
+    for (const node of cluster.nodes) start(node)
+    await cluster.whenHealed()
     admin = new ClusterClient(access.admin)
     await prepareWorkload(admin, timeScaleOf(options))
     const run = new Run(options, cluster, access, admin)
     await run.execute()
-    const report = run.report()
-    const failures = report.filter(line => line.startsWith('FAIL'))
-    const verdict = failures.length === 0 ? 'PASSED' : 'FAILED'
-    writeFileSync(join(directory, 'verdict.txt'), [verdict, ...report, ''].join('\n'))
+    const failures = writeVerdict(directory, run.report())
     for (const node of cluster.nodes)
       if (failures.length > 0 && node.isAlive) await probe(node, 'snapshot')
     return failures

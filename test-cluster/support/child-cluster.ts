@@ -36,6 +36,7 @@ export class NodeProcess {
   readonly ports: Readonly<Record<PortKind, number>>
   readonly #settings: Settings
   readonly #main: string
+  readonly #variables: Settings | undefined
   #child: ChildProcess | null = null
   #exited: Promise<ExitOutcome> = Promise.resolve({ code: 0, signal: null })
 
@@ -45,7 +46,9 @@ export class NodeProcess {
     readonly ports: NodeProcess['ports']
     readonly settings: Settings
     readonly main?: string | undefined
+    readonly variables?: Settings | undefined
   }) {
+    this.#variables = options.variables
     this.#main = options.main ?? cliMain
     this.nodeId = options.nodeId
     this.directory = options.directory
@@ -84,7 +87,7 @@ export class NodeProcess {
     const log = openSync(this.#logPath, 'a')
     const child = spawn(process.execPath, [this.#main, 'start', '--config', config], {
       stdio: ['ignore', log, log],
-      env: isolatedEnvironment(),
+      env: isolatedEnvironment(this.#variables),
     })
     closeSync(log)
     children.add(child)
@@ -184,6 +187,10 @@ export interface ChildClusterOptions {
   /** Node runs this file as the `trimaran` command. */
   readonly main?: string
   readonly settingsOf?: (nodeId: number) => Settings
+  /** The nodes get only the given settings, and none of those of `cluster up`. */
+  readonly omitsUsualSettings?: boolean
+  /** Additional environment variables of the nodes. */
+  readonly variables?: Settings
 }
 
 /**
@@ -204,9 +211,11 @@ export class ChildCluster extends CliCluster {
       const usual = nodeSettings(this.state, node)
       // A node then advertises its listeners, also where a test replaces them.
       usual.delete('advertised.listeners')
+      if (options.omitsUsualSettings === true) usual.clear()
       return new NodeProcess({
         nodeId: node.id,
         main: options.main,
+        variables: options.variables,
         directory: nodeDirectory(this.directory, node.id),
         ports: { client: node.port, node: node.nodePort, http: node.httpPort },
         settings: {

@@ -43,6 +43,7 @@ const suites = {
     python: isCiTier ? {} : { confluent: 'group_member' },
     java: [],
   },
+  production: { go: { 'franz-go': 'production' }, python: { librdkafka: 'production' }, java: [] },
 }
 type Suite = keyof typeof suites
 
