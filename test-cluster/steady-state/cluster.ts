@@ -70,6 +70,8 @@ export interface ClusterAccess {
 export const logDirsOf = (node: NodeProcess): string[] =>
   ['data', 'data-2'].map(name => join(node.directory, name))
 
+export const logPathOf = (node: NodeProcess): string => join(node.directory, 'node.log')
+
 export const registryPortOf = (node: NodeProcess): number => node.ports.http + 10
 
 const registryUrlOf = (node: NodeProcess): string => `https://127.0.0.1:${registryPortOf(node)}`

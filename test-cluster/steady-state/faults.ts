@@ -1,7 +1,6 @@
 /** Injects the faults of the schedule, and undoes them. */
 import { statSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { requireSuccess } from '@trimaran/admin/client'
 import { requestLogDirMoves } from '@trimaran/admin/log-dir-moves'
@@ -10,6 +9,7 @@ import type { ClusterClient } from '@trimaran/client'
 import { must } from '@trimaran/common'
 import type { NodeProcess } from '../support/child-cluster.ts'
 import { runOk, until, within } from '../support/run.ts'
+import { logPathOf } from './cluster.ts'
 import type { Deployment } from './profiles.ts'
 import type { Fault, Restart, SlowStart } from './schedule.ts'
 
@@ -31,7 +31,7 @@ type FaultOf<Kind> = Extract<Fault, { kind: Kind }>
 
 async function startSlowly(deployment: Deployment, node: NodeProcess, slowStart: SlowStart) {
   const { phase, holds } = slowStart
-  const logSize = (): number => statSync(join(node.directory, 'node.log')).size
+  const logSize = (): number => statSync(logPathOf(node)).size
   const previousLength = node.log().length
   let seenSize = logSize()
   deployment.start(node)

@@ -101,7 +101,7 @@ async function consumeForever({ id, topics }: ApplicationConfig['groups'][number
   for (;;) {
     const consumer = kafka.consumer({
       groupId: id,
-      sessionTimeout: 15_000,
+      sessionTimeout: 10_000,
       maxWaitTimeInMs: 2 * intervalMs,
       minBytes: 100_000,
       retry: { retries: 5, restartOnFailure: async () => false },

@@ -14,9 +14,11 @@ import {
   startApplication,
 } from './applications.ts'
 import type { Bucket } from './bucket.ts'
+import { logPathOf } from './cluster.ts'
 import { type FaultTarget, inject, recoveryTimeoutMs } from './faults.ts'
 import { HttpClients } from './http-clients.ts'
 import { Ledger, type LoggedRecord, SchemaIds } from './ledger.ts'
+import { LoggedErrors } from './logged-errors.ts'
 import { deploy, type Deployment, type Profile } from './profiles.ts'
 import { Progress } from './progress.ts'
 import { readLog } from './read-logs.ts'
@@ -53,6 +55,7 @@ class ProductionRun implements FaultTarget {
   readonly #schemaIds = new SchemaIds()
   readonly #progress = new Progress(line => this.#append('client-errors.log', line))
   readonly #httpClients: HttpClients
+  readonly #loggedErrors: LoggedErrors
   readonly #checks: Check[] = []
   readonly #startMs = performance.now()
   #applications: Application[] = []
@@ -62,6 +65,7 @@ class ProductionRun implements FaultTarget {
     this.#options = options
     this.deployment = deployment
     this.admin = new ClusterClient(deployment.access.admin)
+    this.#loggedErrors = new LoggedErrors(deployment.cluster.nodes.map(logPathOf))
     this.#httpClients = new HttpClients(deployment.access, this.#schemaIds, this.#progress)
   }
 
@@ -212,8 +216,7 @@ class ProductionRun implements FaultTarget {
     const schemaCount = this.#schemaIds.schemaById.size
     const exits = this.#applications.flatMap(application => application.exitProblem() ?? [])
     return [
-      // Each log file covers all incarnations of its node.
-      checkEmpty(this.deployment.cluster.complaints(), 'no node logged an error'),
+      checkEmpty(this.#loggedErrors.read(), 'no node logged an error'),
       checkEmpty(this.#ledger.abortedReads(), 'no group read an aborted record'),
       checkEmpty(this.#schemaIds.violations, `${schemaCount} schema IDs are stable`),
       checkEmpty(exits, 'no application exited'),
