@@ -2,7 +2,15 @@
  * Replaces the error codes that a request's version lacks, because clients treat an unknown code as
  * fatal. Handlers return the most specific code, and the dispatcher translates every response.
  */
-import { apis, errorCodes, inVersions, type Api, type Struct, type Wire } from '@trimaran/protocol'
+import {
+  apis,
+  errorCodes,
+  inVersions,
+  type Api,
+  type Struct,
+  type Wire,
+  fitsShortString,
+} from '@trimaran/protocol'
 
 type ErrorName = keyof typeof errorCodes
 type Rule = readonly [api: Api, error: ErrorName, firstVersion: number, replacement: ErrorName]
@@ -31,7 +39,7 @@ const rules: readonly Rule[] = [
 export type ErrorTranslator = (value: unknown) => unknown
 type Replacements = ReadonlyMap<unknown, number>
 
-/** The translator visits only the error code fields of a response, and never its records. */
+/** The translator visits only the error fields of a response, and never its records. */
 export function errorTranslator(api: Api, version: number): ErrorTranslator {
   const codes = new Map<number, number>()
   for (const [{ key }, error, firstVersion, replacement] of rules) {
@@ -67,11 +75,22 @@ function forType(wire: Wire, version: number, codes: Replacements): ErrorTransla
   }
 }
 
+/** Enough for any explanation. Only a message that quotes a client's oversized name is longer. */
+const shortenedLength = 1000
+
+/** Older versions cannot encode a string of more than 32,767 bytes. */
+const shortenMessage: ErrorTranslator = message =>
+  typeof message === 'string' && !fitsShortString(message)
+    ? `${message.slice(0, shortenedLength)}…`
+    : message
+
 function forStruct(struct: Struct, version: number, codes: Replacements): ErrorTranslator | null {
   const fields = fieldsIn(struct, version).flatMap(([name, { wire }]) => {
     const translate = /errorCode$/i.test(name)
       ? (code: unknown) => codes.get(code) ?? code
-      : forType(wire, version, codes)
+      : name === 'errorMessage'
+        ? shortenMessage
+        : forType(wire, version, codes)
     return translate === null ? [] : [{ name, translate }]
   })
   if (fields.length === 0) return null

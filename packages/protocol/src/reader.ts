@@ -13,6 +13,12 @@ const REQUEST_ELEMENTS_MAX = 128 * 1024
  */
 export const responseElementsMax = 64 * 1024 * 1024
 
+const shortStringBytesMax = 0x7fff
+
+/** Returns true if the text can be encoded in a message version that is not flexible. */
+export const fitsShortString = (text: string): boolean =>
+  text.length * 3 <= shortStringBytesMax || Buffer.byteLength(text) <= shortStringBytesMax
+
 const int64HighMin = -(2 ** 21)
 const int64HighMax = 2 ** 21
 const safeMax = Number.MAX_SAFE_INTEGER
@@ -160,12 +166,12 @@ export class Reader {
   }
 
   string(): string {
-    return this.#text(this.#notNull(this.int16()))
+    return this.#shortText(this.#notNull(this.int16()))
   }
 
   nullableString(): string | null {
     const length = this.int16()
-    return length < 0 ? null : this.#text(length)
+    return length < 0 ? null : this.#shortText(length)
   }
 
   compactString(): string {
@@ -250,6 +256,16 @@ export class Reader {
   #text(lengthBytes: number): string {
     const position = this.#consume(lengthBytes)
     return lengthBytes === 0 ? '' : this.#buffer.toString('utf8', position, position + lengthBytes)
+  }
+
+  /**
+   * Each invalid byte becomes a replacement character of three bytes. A string that outgrows its
+   * 16-bit length in this way could not be echoed in a response.
+   */
+  #shortText(lengthBytes: number): string {
+    const text = this.#text(lengthBytes)
+    if (!fitsShortString(text)) throw new ProtocolError('a long string is not valid UTF-8')
+    return text
   }
 
   #notNull(length: number): number {
