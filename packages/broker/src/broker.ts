@@ -17,7 +17,13 @@ import type { ConfiguredCredentials } from '@trimaran/common/configured-credenti
 import type { ObjectStore } from '@trimaran/common/object-store'
 import { type GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
 import type { LogDirectory, LogDirs } from '@trimaran/log'
-import { emptyImage, type Delta, type Image, type MetadataPublisher } from '@trimaran/metadata'
+import {
+  emptyImage,
+  type Delta,
+  type Image,
+  type MetadataPublisher,
+  toTopicPartitions,
+} from '@trimaran/metadata'
 import {
   type ControllerChannel,
   type ReplicaFetchRequest,
@@ -144,8 +150,8 @@ export class Broker implements MetadataPublisher {
     const brokerEpoch = (): BrokerEpoch => this.brokerEpoch
     this.#options = options
     this.metrics = options.metrics ?? new BrokerMetrics()
-    const reporter = (this.#logDirReporter = this.#createLogDirReporter())
-    this.#lifecycle = new BrokerLifecycle(lifecycleOptions(options, reporter), randomUuid(random))
+    this.#logDirReporter = this.#createLogDirReporter()
+    this.#lifecycle = this.#createLifecycle()
     this.#replicas = createReplicaManager(
       options,
       this.metrics,
@@ -225,6 +231,14 @@ export class Broker implements MetadataPublisher {
       hungDisk?.stall?.isHung === true || areReadsStalled?.(path) === true
     const options = { ...ports, config: config.scrub, logs, isStalled, replicas: this.#replicas }
     return new Scrubber(options, this.metrics.registry)
+  }
+
+  #createLifecycle(): BrokerLifecycle {
+    const options: LifecycleOptions = {
+      ...lifecycleOptions(this.#options, this.#logDirReporter),
+      damagedReplicas: () => toTopicPartitions(this.#replicas.damagedReplicas()),
+    }
+    return new BrokerLifecycle(options, randomUuid(this.#options.ports.random))
   }
 
   #createLogDirReporter(): LogDirReporter | null {
@@ -444,6 +458,7 @@ function createReplicaManager(
       },
     },
     brokerEpoch: () => lifecycle.brokerEpoch,
+    onDamagedReplicasChange: () => lifecycle.onLogDirsChange(),
     unverifiedMarker: options.unverifiedMarker,
     hungDisk: {
       isHung: () => options.hungDisk?.stall?.isHung === true,

@@ -16,6 +16,7 @@ import type {
   DiskStall,
   Image,
   LogDirState,
+  TopicPartitions,
 } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ControllerChannel } from '@trimaran/replication'
@@ -59,6 +60,8 @@ export interface LifecycleOptions {
   readonly logEvent: LogEvent
   readonly diskReport?: (() => DiskReport | null) | undefined
   readonly logDirState?: () => LogDirState
+  /** The replicas that must not win a preferred election. */
+  readonly damagedReplicas?: () => TopicPartitions
   /** `stall` is set while disk I/O is not completing. Heartbeats report it to the controller. */
   readonly hungDisk?: { readonly stall: DiskStall | null } | undefined
   /** True while the node cannot serve clients, so that its partitions should fail over. */
@@ -186,6 +189,7 @@ export class BrokerLifecycle {
     if (this.#brokerEpoch !== noEpoch) this.#sendNext()
   }
 
+  /** Reports a change of the log directories, or of a replica's health, immediately. */
   onLogDirsChange(): void {
     if (this.#brokerEpoch !== noEpoch) this.#sendNext()
   }
@@ -344,6 +348,7 @@ export class BrokerLifecycle {
     const brokerEpoch = this.#brokerEpoch
     const diskStall = this.#options.hungDisk?.stall ?? null
     const logDirState = this.#options.logDirState?.() ?? null
+    const damagedReplicas = this.#options.damagedReplicas?.() ?? []
     const response = await controller.request(
       'heartbeat',
       {
@@ -355,6 +360,7 @@ export class BrokerLifecycle {
         disk: this.#options.diskReport?.() ?? null,
         diskStall,
         logDirState: logDirState?.version === this.#confirmedLogDirVersion ? null : logDirState,
+        damagedReplicas: damagedReplicas.length === 0 ? null : damagedReplicas,
       },
       Math.ceil(sessionTimeoutMs / heartbeatsPerSession),
     )

@@ -1,6 +1,12 @@
-import { type BrokerId, type Clock, ClusterError, type TopicId } from '@trimaran/common'
+import { type BrokerId, type Clock, ClusterError } from '@trimaran/common'
 import type { LogDirs } from '@trimaran/log'
-import { type Image, type LogDirState, partitionOf, type TopicPartitions } from '@trimaran/metadata'
+import {
+  type Image,
+  type LogDirState,
+  partitionOf,
+  type TopicPartitions,
+  toTopicPartitions,
+} from '@trimaran/metadata'
 
 /**
  * How often the log directories are polled. A directory failure triggers an immediate check, but
@@ -22,12 +28,6 @@ interface Options {
   readonly onFatal: (error: ClusterError) => void
 }
 
-const byTopic = (replicas: readonly { topicId: TopicId; partition: number }[]): TopicPartitions =>
-  Array.from(
-    Map.groupBy(replicas, ({ topicId }) => topicId),
-    ([topicId, each]) => ({ topicId, partitions: each.map(({ partition }) => partition) }),
-  )
-
 /** Maintains the state that a broker with several log directories reports to the controller. */
 export class LogDirReporter {
   state: LogDirState
@@ -42,7 +42,9 @@ export class LogDirReporter {
   }
 
   get replicasOnReplacedDisks(): TopicPartitions {
-    return byTopic(this.#options.logDirs.placements().filter(({ isDiskLost }) => isDiskLost))
+    return toTopicPartitions(
+      this.#options.logDirs.placements().filter(({ isDiskLost }) => isDiskLost),
+    )
   }
 
   start(): void {
@@ -76,7 +78,9 @@ export class LogDirReporter {
     return {
       version,
       directories: logDirs.dirs.map(dir => ({ path: dir.path, isOnline: !offline.has(dir) })),
-      offlineReplicas: byTopic(placements.filter(({ dir }) => dir !== null && offline.has(dir))),
+      offlineReplicas: toTopicPartitions(
+        placements.filter(({ dir }) => dir !== null && offline.has(dir)),
+      ),
       staticCordon: staticCordonedLogDirs,
     }
   }

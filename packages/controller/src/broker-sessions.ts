@@ -1,5 +1,5 @@
 import type { BrokerEpoch, BrokerId, Offset } from '@trimaran/common'
-import type { DiskStall } from '@trimaran/metadata'
+import type { DiskStall, TopicPartitions } from '@trimaran/metadata'
 
 interface Session {
   readonly epoch: BrokerEpoch
@@ -17,6 +17,7 @@ interface Session {
    */
   shutdownOffset: Offset | null
   diskStall?: DiskStall | null
+  damagedReplicas?: TopicPartitions | undefined
 }
 
 /**
@@ -81,6 +82,15 @@ export class BrokerSessions {
 
   diskStallOf(brokerId: BrokerId): DiskStall | null {
     return this.#sessions.get(brokerId)?.diskStall ?? null
+  }
+
+  reportDamagedReplicas(brokerId: BrokerId, replicas: TopicPartitions | undefined): void {
+    const session = this.#sessions.get(brokerId)
+    if (session !== undefined) session.damagedReplicas = replicas
+  }
+
+  damagedReplicasOf(brokerId: BrokerId): TopicPartitions | undefined {
+    return this.#sessions.get(brokerId)?.damagedReplicas
   }
 
   metadataOffset(brokerId: BrokerId): Offset {

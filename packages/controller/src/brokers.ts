@@ -21,6 +21,7 @@ import {
 import { abandonDeletions, resumeDeletions, suspendDeletions } from './deletion.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
 import { failOverHungDisk } from './hung-disks.ts'
+import { difference } from './log-dirs.ts'
 import { electOneStep, electAfterUnfence, removeFromLeaderAndIsr } from './partition-changes.ts'
 
 type Registration = ControllerRequests['registerBroker']
@@ -211,6 +212,18 @@ function isAppliedByAllBrokers(
   return true
 }
 
+/** A preferred leader that declined leadership because of corruption may lead after its repair. */
+function updateDamagedReplicas(
+  { declinedLeaderships }: Cluster,
+  sessions: BrokerSessions,
+  { brokerId, damagedReplicas }: Heartbeat['request'],
+): void {
+  const current = damagedReplicas ?? undefined
+  for (const { topicId, partition } of difference(sessions.damagedReplicasOf(brokerId), current))
+    declinedLeaderships.delete(topicId, partition)
+  sessions.reportDamagedReplicas(brokerId, current)
+}
+
 /**
  * Drives the broker lifecycle. A broker is unfenced once it has caught up with the metadata. When
  * it requests a shutdown, it enters controlled shutdown and its leaderships are transferred. It may
@@ -239,6 +252,7 @@ export function heartbeat(
   }
   const isCaughtUp = request.metadataOffset > broker.epoch
   sessions.reportDiskStall(broker.id, request.diskStall)
+  updateDamagedReplicas(cluster, sessions, request)
   const requiredOffset = ({ records }: ChangeStep): number | null => {
     if (request.diskStall?.isHung !== true) return null
     return records.length > 0 ? cluster.nextOffset + 1 : cluster.image.endOffset

@@ -23,6 +23,7 @@ import {
   type CallOutcome,
   type PartitionImage,
   type TopicConfig,
+  type TopicPartitions,
 } from '@trimaran/metadata'
 import type { ClusterIndex, PartitionRef } from './cluster-index.ts'
 import type { DeclinedLeaderships } from './declined-leaderships.ts'
@@ -103,6 +104,8 @@ export interface Cluster {
   readonly isBeingRemovedFromIsrs: (brokerId: BrokerId) => boolean
   /** The pending I/O that the broker reported in its last heartbeat. */
   readonly diskStallOf: (brokerId: BrokerId) => DiskStall | null
+  /** The corrupt and unreadable replicas that the broker reported in its last heartbeat. */
+  readonly damagedReplicasOf: (brokerId: BrokerId) => TopicPartitions | undefined
 }
 
 /**

@@ -325,6 +325,7 @@ export class Controller {
         this.#disconnected.has(id) || this.#observations.suspects.has(id) || term.expired.has(id),
       hasContacted: id => term.sessions.hasContacted(id, term.view.brokers.get(id)?.epoch),
       diskStallOf: id => term.sessions.diskStallOf(id),
+      damagedReplicasOf: id => term.sessions.damagedReplicasOf(id),
       isBeingRemovedFromIsrs: id =>
         this.#unfinished.isBeingRemovedFromIsrs(id, term.view.brokers.get(id)?.epoch),
     }

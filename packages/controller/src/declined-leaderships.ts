@@ -26,6 +26,10 @@ export class DeclinedLeaderships {
     this.#untilMs.set(key, nowMs + declineMs)
   }
 
+  delete(topicId: TopicId, partition: number): void {
+    this.#untilMs.delete(partitionKey(topicId, partition))
+  }
+
   has(topicId: TopicId, partition: number, nowMs: number): boolean {
     return (this.#untilMs.get(partitionKey(topicId, partition)) ?? -Infinity) > nowMs
   }

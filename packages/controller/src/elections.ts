@@ -1,6 +1,7 @@
 import { noLeader, type TopicId } from '@trimaran/common'
 import {
   type ControllerRequests,
+  includesPartition,
   type MetadataRecord,
   type CallOutcome,
   type PartitionImage,
@@ -73,12 +74,22 @@ function elect(
     } as const
     return { record, outcome: success }
   }
-  const [preferred] = partition.replicas
+  const [preferred = noLeader] = partition.replicas
   const isNeeded =
     kind === 'preferred' ? partition.leader !== preferred : partition.leader === noLeader
   if (!isNeeded) {
     const message = 'Leader election not needed for topic partition.'
     return { record: null, outcome: failure('ELECTION_NOT_NEEDED', message) }
+  }
+  // It would fail over again at once. Without a leader, its intact records are better than none.
+  const isPreferredDamaged =
+    partition.leader !== noLeader &&
+    includesPartition(cluster.damagedReplicasOf(preferred), topicId, partition.partition)
+  if (kind === 'preferred' && isPreferredDamaged) {
+    const message =
+      `The preferred leader ${preferred} has a corrupt or unreadable replica. It can be elected ` +
+      'after its repair; run trimaran why to see what the repair needs.'
+    return { record: null, outcome: failure('PREFERRED_LEADER_NOT_AVAILABLE', message) }
   }
   const changeOptions = {
     ...defaultChangeOptions(cluster, topicName),

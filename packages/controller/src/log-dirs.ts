@@ -11,7 +11,11 @@ import type { PartitionRef } from './cluster-index.ts'
 import type { Cluster } from './cluster.ts'
 import { electionsFor, resolvePartitions } from './partition-changes.ts'
 
-function* difference(a: TopicPartitions = [], b: TopicPartitions = []): Generator<PartitionRef> {
+/** Yields the partitions of `a` that are not in `b`. */
+export function* difference(
+  a: TopicPartitions = [],
+  b: TopicPartitions = [],
+): Generator<PartitionRef> {
   for (const { topicId, partitions } of a)
     for (const partition of partitions)
       if (!includesPartition(b, topicId, partition)) yield { topicId, partition }

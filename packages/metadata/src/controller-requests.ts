@@ -233,6 +233,11 @@ export const controllerCalls = {
       diskStall: nullable(message(30, diskStall)),
       /** Null once the controller has confirmed this version. */
       logDirState: nullable(message(31, logDirState)),
+      /**
+       * The open replicas that are corrupt or unreadable, and await repair. Null if there are none,
+       * and from releases before 0.6.0.
+       */
+      damagedReplicas: nullable(list(32, topicPartitions)),
     },
     response: {
       ...outcome,
@@ -514,9 +519,13 @@ type Calls = typeof controllerCalls
 type WithOptionalOrigin<R> = 'asker' extends keyof R
   ? Omit<R, 'asker'> & { readonly asker?: ChangeOrigin | null }
   : R
+/** Programs that were written against 0.5.0 send heartbeats without this field. */
+type WithOptionalReport<R> = 'damagedReplicas' extends keyof R
+  ? Omit<R, 'damagedReplicas'> & Partial<Pick<R, 'damagedReplicas'>>
+  : R
 export type ControllerRequests = {
   [K in keyof Calls]: {
-    request: WithOptionalOrigin<MessageOf<Calls[K]['request']>>
+    request: WithOptionalReport<WithOptionalOrigin<MessageOf<Calls[K]['request']>>>
     response: MessageOf<Calls[K]['response']>
   }
 }

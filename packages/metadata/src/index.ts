@@ -63,7 +63,12 @@ export {
   isDynamicTlsKey,
   listenerOfStoreKey,
 } from './configs/dynamic-security.ts'
-export { includesPartition, isInOfflineLogDir, supportsMultipleLogDirs } from './log-dir-state.ts'
+export {
+  includesPartition,
+  isInOfflineLogDir,
+  supportsMultipleLogDirs,
+  toTopicPartitions,
+} from './log-dir-state.ts'
 export type { LogDirState, TopicPartitions } from './log-dir-state.ts'
 export * from './adoption-state.ts'
 export * from './recovery-margins.ts'

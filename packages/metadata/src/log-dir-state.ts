@@ -18,6 +18,14 @@ export const logDirState = {
 export type LogDirState = MessageOf<typeof logDirState>
 export type TopicPartitions = LogDirState['offlineReplicas']
 
+export const toTopicPartitions = (
+  replicas: readonly { topicId: TopicId; partition: number }[],
+): TopicPartitions =>
+  Array.from(
+    Map.groupBy(replicas, ({ topicId }) => topicId),
+    ([topicId, each]) => ({ topicId, partitions: each.map(({ partition }) => partition) }),
+  )
+
 const indexes = new WeakMap<TopicPartitions, Map<TopicId, Set<number>>>()
 
 export function includesPartition(

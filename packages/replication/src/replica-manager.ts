@@ -171,6 +171,7 @@ export class ReplicaManager {
     this.#healthListener?.()
     // Deferred, because a read or a fetch response is being processed.
     timers.scheduleAt(clock.monotonicMs(), () => {
+      this.#options.onDamagedReplicasChange?.()
       this.#leaderSide.wakeReaders(partition)
       this.#followerSide.refetch(partition)
     })
@@ -387,6 +388,7 @@ export class ReplicaManager {
     this.#dropRole(partition)
     this.#table.remove(partition)
     this.#health?.onUnhosted(partition)
+    if (partition.health.kind !== 'healthy') this.#options.onDamagedReplicasChange?.()
     this.#leaderSide.sessions.onUnhosted(partition)
     this.reads.purgatory.wake(partition)
   }
@@ -458,6 +460,12 @@ export class ReplicaManager {
 
   incompleteReplicas(): IncompleteReplica[] {
     return this.#missing.all(this.#health?.unhealthyReplicas() ?? [])
+  }
+
+  /** The open replicas that would fail over again if they were elected. */
+  damagedReplicas(): HostedPartition[] {
+    const unhealthy = this.#health?.unhealthyReplicas() ?? []
+    return unhealthy.filter(({ health }) => ['corrupt', 'unreadable'].includes(health.kind))
   }
 
   /** @deprecated Use `incompleteReplicas`. */

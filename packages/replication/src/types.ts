@@ -46,6 +46,8 @@ export interface ReplicaManagerOptions {
    */
   readonly replicasPerTurn?: number
   readonly hungDisk?: HungDiskEffects
+  /** Called when `damagedReplicas()` may have changed. */
+  readonly onDamagedReplicasChange?: () => void
   readonly unverifiedMarker?: UnverifiedMarker | null | undefined
   readonly tier?: TierOptions
 }
