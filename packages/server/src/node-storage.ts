@@ -7,6 +7,7 @@ import {
   rejectKafkaDataDirectory,
   storedSecondaryIds,
 } from '@trimaran/config/data-directory'
+import { reportWhileWaiting } from './directory-waits.ts'
 import { JournalFiles } from './journal/journal-files.ts'
 import { Journal } from './journal/journal.ts'
 import { crashEvent } from './journal/node-events.ts'
@@ -61,16 +62,13 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
   // Kafka's files, and those nodes must still start.
   if (!existsSync(join(metadataDirectory, 'level'))) rejectKafkaDataDirectory(metadataDirectory)
   mkdirSync(dataDirectory, { recursive: true })
-  const locks: (() => Promise<void>)[] = []
-  const lock = async (path: string): Promise<void> => void locks.push(await lockDirectory(path))
-  const unlock = (): Promise<unknown> => Promise.all(locks.map(release => release()))
-  if (!metadataDirectory.startsWith(join(dataDirectory, '/'))) await lock(dataDirectory)
+  const { lock, unlock } = createLocks()
+  if (!metadataDirectory.startsWith(join(dataDirectory, '/')))
+    await reportWhileWaiting(dataDirectory, lock(dataDirectory), options)
   try {
-    const store = await LevelQuorumStore.open({
-      directory: metadataDirectory,
-      onFailure: options.onFailure,
-      onDiskFull: options.onDiskFull,
-    })
+    const { onFailure, onDiskFull } = options
+    const opening = LevelQuorumStore.open({ directory: metadataDirectory, onFailure, onDiskFull })
+    const store = await reportWhileWaiting(metadataDirectory, opening, options)
     try {
       const identity = formatOrVerifyDirectory(dataDirectory, options, options.random)
       const secondaryLogDirs = await openSecondaries(options, identity, lock)
@@ -78,11 +76,12 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
       // modified.
       const { logEvent = () => {} } = options
       const { clusterId, directoryId } = identity
-      const files = await JournalFiles.open({
+      const journalOptions = { dataDirectory, owner: { clusterId, directoryId }, logEvent }
+      const files = await reportWhileWaiting(
         dataDirectory,
-        owner: { clusterId, directoryId },
-        logEvent,
-      })
+        JournalFiles.open(journalOptions),
+        options,
+      )
       const journal = new Journal(files)
       return {
         identity,
@@ -148,6 +147,23 @@ async function openSecondaries(
     (await openSecondaryLogDirs({ primaryPath, paths, primary, replacedIds, ...ports })) ??
     undefined
   )
+}
+
+function createLocks(): { lock: (path: string) => Promise<void>; unlock: () => Promise<unknown> } {
+  const releases: (() => Promise<void>)[] = []
+  let isUnlocked = false
+  return {
+    lock: async path => {
+      const release = await lockDirectory(path)
+      // A hung directory can grant its lock after the node has restarted within this process.
+      if (isUnlocked) await release()
+      else releases.push(release)
+    },
+    unlock: () => {
+      isUnlocked = true
+      return Promise.all(releases.map(release => release()))
+    },
+  }
 }
 
 /**

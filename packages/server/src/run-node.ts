@@ -19,6 +19,7 @@ import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import type { HostPort, LogEvent, Random } from '@trimaran/common'
 import { ensureConsoleKey } from './console/key-file.ts'
 import { LazyConsole, type ConsoleNode } from './console/lazy-console.ts'
+import { waitForDirectories } from './directory-waits.ts'
 import type { FaultInjector } from './fault-injector.ts'
 import { storedDiscoveryState, type StoredDiscoveryState } from '@trimaran/config/zookeeper'
 import type { DiscoveryPorts } from './zookeeper-discovery/discovery.ts'
@@ -30,7 +31,7 @@ import { type HttpServer, serveHttp } from './http/http-server.ts'
 import { InternalErrors } from './internal-errors.ts'
 import { NodeHost } from './node-host.ts'
 import { openDiskStorage } from './node-storage.ts'
-import { serveRecoveryRequests } from './recovery/recovery-request.ts'
+import { serveRestarts } from './restarts.ts'
 import { systemClock } from '@trimaran/runtime/clock'
 import { exitImmediately } from '@trimaran/runtime/exit-immediately'
 import {
@@ -124,7 +125,7 @@ export async function runConfiguredNode(
   enlargeThreadPool(config.logDirs.length)
   useChunkArchive()
   const roles = [config.roles.broker ? 'broker' : '', config.roles.controller ? 'controller' : '']
-  logDirectories(config)
+  await announceDirectories(config)
   const stored = storedDiscovery(config)
   // A broker without a configured ID gets one during ZooKeeper discovery.
   const nodeId = stored === null || config.discovery?.isIdGiven ? config.nodeId : stored.nodeId
@@ -161,10 +162,10 @@ export async function runConfiguredNode(
     stopRequested.then(() => sleep(openingGraceMs, null)),
   ])
   if (shutdown === null) {
-    // Log recovery is still running. The next start repeats it.
+    // Log recovery is still running, which the next start repeats, or a directory is hung.
     logger.logEvent('info', 'node stopped during startup')
     logger.flush()
-    exit(0)
+    return exitImmediately(0)
   }
   await stopRequested
   await shutdown()
@@ -177,12 +178,18 @@ export async function runConfiguredNode(
 }
 
 /**
- * A hung volume blocks this thread, so the paths are written synchronously before their first use.
- * The node's logger cannot do that, because its node ID may be stored on that volume.
+ * Logs the paths before their first use, and waits until the essential ones respond. The node's
+ * logger cannot do that, because its node ID may be stored on a hung volume.
  */
-function logDirectories({ logLevel, logFormat, logDirs, metadataDirectory }: ServerConfig): void {
+async function announceDirectories(config: ServerConfig): Promise<void> {
+  const { logLevel, logFormat, logDirs, dataDirectory, metadataDirectory } = config
   const logger = openLogger({ level: logLevel, format: logFormat, base: {} })
   logger.logEvent('info', 'opening directories', { logDirs, metadataDirectory })
+  logger.flush()
+  await waitForDirectories([dataDirectory, metadataDirectory], {
+    ...config,
+    logEvent: logger.logEvent,
+  })
   logger.flush()
 }
 
@@ -322,21 +329,15 @@ async function open(
     metadataOffset: first.image.endOffset,
   })
   afterStart(first, { config, clusterId, endpoints, logEvent }, options)
-  const runWhileStopped = async (work: () => Promise<void>): Promise<void> => {
-    const closing = [lazyConsole?.close(), host?.shutdown({ handOver: false })]
-    host = lazyConsole = null
+  const stop = async (handOver: boolean): Promise<void> => {
+    const closing = [lazyConsole?.close(), host?.shutdown({ handOver })]
+    lazyConsole = null
     await Promise.all(closing)
-    await work()
-    await start()
+    host = null
   }
-  const stopRecoveryRequests = serveRecoveryRequests({
-    config,
-    logEvent,
-    node,
-    runWhileStopped,
-  })
+  const stopRestarts = await serveRestarts({ config, logEvent, node, stop, start })
   return async () => {
-    await stopRecoveryRequests()
+    await stopRestarts()
     await host?.shutdown({ handOver: options.isClusterStopping?.() !== true })
   }
 }

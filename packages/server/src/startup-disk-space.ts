@@ -7,6 +7,7 @@ import { BallastFile } from '@trimaran/storage/ballast-file'
 import { diskError, isOutOfSpace } from '@trimaran/storage/disk-errors'
 import { hasFreeSpace } from '@trimaran/storage/free-space-probe'
 import { removePath } from '@trimaran/runtime/platform/busy-files'
+import { reportWhileWaiting } from './directory-waits.ts'
 
 const retryEveryMs = 1000
 const reportEveryMs = 60_000
@@ -68,7 +69,9 @@ export class StartupDiskSpace {
   }
 
   async #requireSpace(directory: string, ballast: Ballast): Promise<void> {
-    while (!(await hasFreeSpace(directory))) {
+    while (
+      !(await reportWhileWaiting(directory, hasFreeSpace(directory), { logEvent: this.#logEvent }))
+    ) {
       if (!ballast.release())
         throw diskError('write to', directory, {
           code: 'ENOSPC',

@@ -223,11 +223,20 @@ test('a node keeps its cluster ID when the voter list that it was derived from g
   expect(await start(voters.join())).toBe(clusterId)
 })
 
-test.skipIf(process.platform === 'win32')('a node logs the path of a hung directory', async () => {
+test.skipIf(process.platform === 'win32')('a node keeps reporting its hung directory', async () => {
   const directory = join(scratch, 'hung')
   mkdirSync(directory)
   // Opening a FIFO blocks until it has a writer.
   execFileSync('mkfifo', [join(directory, 'meta.properties')])
-  const node = new NodeProcess({ ...anyPorts, 'log.dirs': directory })
+  const node = new NodeProcess({
+    ...anyPorts,
+    'log.dirs': directory,
+    'replica.lag.time.max.ms': '600',
+  })
   expect(await node.logged('opening directories')).toMatchObject({ logDirs: [directory] })
+  const reports = () => node.lines.filter(({ msg }) => msg === 'startup is waiting for a directory')
+  await expect.poll(() => reports().length, { timeout: 20_000 }).toBeGreaterThan(1)
+  expect(reports().map(({ path }) => path)).toContain(directory)
+  node.child.kill('SIGTERM')
+  await node.exited
 })

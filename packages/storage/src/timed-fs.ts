@@ -133,6 +133,21 @@ const areDescriptorsShared = !('deno' in process.versions)
 let current: FsThread | null = null
 /** The threads that timed out, by directory, so that later steps do not wait for it again. */
 const abandoned = new Map<string, FsThread>()
+/** The asynchronous calls that timed out and are still in flight, with their directories. */
+const overdueCalls = new Map<Promise<unknown>, string>()
+
+/**
+ * True while a call that timed out has not returned. It may still change the directory, which must
+ * not be opened again until then.
+ */
+export function hasOverdueCall(directory: string): boolean {
+  const thread = abandoned.get(directory)
+  if (thread?.isBusy === false) {
+    abandoned.delete(directory)
+    thread.stop()
+  }
+  return abandoned.has(directory) || [...overdueCalls.values()].includes(directory)
+}
 
 /** Returns null if no thread can be started now. */
 function currentThread(directory: string): FsThread | null {
@@ -172,7 +187,7 @@ export class TimedFs {
     this.#directory = directory
     this.#timeoutMs = timeoutMs
     this.#isEnabled = Number.isFinite(timeoutMs)
-    this.#hasTimedOut = abandoned.get(directory)?.isBusy === true
+    this.#hasTimedOut = hasOverdueCall(directory)
     this.calls = new Proxy({} as BlockingFs, {
       get: (_, name: keyof BlockingFs) =>
         this.#isEnabled ? (...args: unknown[]) => this.#call(name, args) : fs[name],
@@ -184,13 +199,16 @@ export class TimedFs {
     this.#throwIfTimedOut()
     if (!this.#isEnabled) return work()
     const { promise: timeout, reject } = Promise.withResolvers<never>()
+    const call = work()
     let waitedMs = 0
     const timer = setInterval(() => {
       if ((waitedMs += waitSliceMs) < this.#timeoutMs) return
       this.#hasTimedOut = true
+      overdueCalls.set(call, this.#directory)
+      void Promise.allSettled([call]).then(() => overdueCalls.delete(call))
       reject(this.#timeoutError())
     }, waitSliceMs)
-    return Promise.race([work(), timeout]).finally(() => clearInterval(timer))
+    return Promise.race([call, timeout]).finally(() => clearInterval(timer))
   }
 
   /** Makes later calls directly. Returns the error if a call has timed out. */

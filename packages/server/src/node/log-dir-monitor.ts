@@ -1,4 +1,10 @@
-import { type DiskState, diskStates, type EmitEvent, type NodeId } from '@trimaran/common'
+import {
+  type ClusterError,
+  type DiskState,
+  diskStates,
+  type EmitEvent,
+  type NodeId,
+} from '@trimaran/common'
 import type { TopicId } from '@trimaran/common'
 import { formatCount } from '@trimaran/common/tool'
 import { diskRemedy } from '@trimaran/journal/log-lines'
@@ -66,10 +72,15 @@ const unknownSizes = { totalBytes: -1, usableBytes: -1, reserveBytes: -1 }
 
 /** Reports on the directories of a node that has several. It reads only memory. */
 export class LogDirMonitor {
+  /** The directories that have been offline since startup. */
+  readonly startupFailures: readonly { id: string; path: string; failure: ClusterError }[]
   readonly #options: Options
 
   constructor(options: Options) {
     this.#options = options
+    this.startupFailures = options.logDirs.dirs.flatMap(({ id, path, failure }) =>
+      failure === null ? [] : { id, path, failure },
+    )
   }
 
   /**

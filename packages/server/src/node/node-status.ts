@@ -165,7 +165,7 @@ export interface StatusSources {
   readonly diskState: DiskState
   readonly logDirs: Pick<
     LogDirMonitor,
-    'describe' | 'pathOf' | 'replicasInFullDirs' | 'warnings'
+    'describe' | 'pathOf' | 'replicasInFullDirs' | 'startupFailures' | 'warnings'
   > | null
   readonly unreachable: readonly UnreachablePeer[]
   /** The unmet readiness conditions. */
