@@ -184,6 +184,13 @@ export interface ServingDisk extends DiskCalls<ServingFile> {
    * done, or the disk has failed. It syncs nothing by itself.
    */
   settled(path?: string): Promise<void>
+  /** Opens the file for this read only. The result is shorter if the file ends earlier. */
+  readRangeAsync(path: string, position: number, lengthBytes: number): Promise<Uint8Array>
+  /**
+   * Runs work that reads synchronously, although the node is serving. The caller must just have
+   * read the same files asynchronously, so that they are cached.
+   */
+  runBlocking<T>(work: () => T): T
 }
 
 export interface ServingFile extends FileCalls {
@@ -232,6 +239,8 @@ export interface AsyncDisk extends Disk {
   renameAsync(from: string, to: string, closeFiles?: () => void): Promise<void>
   /** Called after startup. Synchronous calls then fail instead of waiting for a busy file. */
   stopBlockingRetries?(): void
+  /** For a disk that rejects blocking calls after startup; see `ServingDisk.runBlocking`. */
+  runBlocking?<T>(work: () => T): T
   removeFileAsync(path: string): Promise<void>
   writeFileAtomicAsync(path: string, content: Uint8Array, closeFiles?: () => void): Promise<void>
 }

@@ -25,6 +25,11 @@ export function writeThrough(disk: Disk): ServingDisk {
     queueDirectorySync: directory => disk.syncDirectory(directory),
     inOrder: () => {},
     settled: () => Promise.resolve(),
+    readRangeAsync: async (path, position, lengthBytes) => {
+      const file = disk.open(path)
+      return file.readAsync(position, lengthBytes).finally(() => file.close())
+    },
+    runBlocking: work => work(),
   }
 }
 

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { ClusterError } from '@trimaran/common'
 import { expect, test } from 'vitest'
 import {
@@ -7,6 +8,7 @@ import {
   tenBatches,
   topicId,
 } from '@trimaran/test-support/log/fixtures'
+import { findings, fourSegments, shorten, stops } from './lost-files-support.ts'
 
 const otherId = 'otherAAAAAAAAAAAAAAAAA'
 
@@ -49,6 +51,71 @@ test.each([true, false])(
     expect(offlineCount).toBeGreaterThan(2)
   },
 )
+
+/** Retries the log in virtual time. `meanwhile` runs while the retry waits for files to settle. */
+async function retry(bench: Bench, meanwhile = () => {}): Promise<boolean> {
+  const retrying = bench.directory.retryUnreadable(topicId, 0)
+  await nextTurn()
+  meanwhile()
+  await bench.clock.run(1_000)
+  return retrying
+}
+
+test.each([true, false])(
+  'a log opens completely once its read error has ended (clean shutdown: %s)',
+  async isClean => {
+    for (let from = 0, hasFailed = () => true; hasFailed(); from++) {
+      const bench = tenBatches()
+      const records = bench.readAll()
+      await bench.clock.run(200)
+      if (isClean) await bench.directory.close({ brokerEpoch: 7 })
+      bench.disk.crash('process')
+      hasFailed = failReads(bench, from)
+      bench.open()
+      if (bench.directory.corruptLog(topicId, 0) === undefined) continue
+      expect(await retry(bench)).toBe(false)
+      bench.disk.fault = () => null
+      expect(await retry(bench)).toBe(true)
+      expect(bench.readAll()).toEqual(records)
+      expect([...bench.directory.losses(), ...bench.directory.strayDirectories()]).toEqual([])
+    }
+  },
+)
+
+async function unreadableAtStartup(): Promise<Bench> {
+  const bench = await fourSegments()
+  await stops['kill -9'](bench)
+  const allowAccess = denyAccess(bench, /\.log$/, 'EACCES')
+  bench.open()
+  allowAccess()
+  return bench
+}
+
+test('a log that opens late is checked against the inventory, and its loss is stored', async () => {
+  const bench = await unreadableAtStartup()
+  shorten(bench, 15, 300)
+  expect(await retry(bench)).toBe(true)
+  expect(findings(bench).losses).toEqual(['18 of 20'])
+  bench.kill('process')
+  expect(findings(bench).losses).toEqual(['18 of 20'])
+})
+
+test('a log is not opened after its folder was moved away, or after its quarantine', async () => {
+  const moved = await unreadableAtStartup()
+  moved.disk.rename(moved.logDirectory, 'elsewhere')
+  expect(await retry(moved)).toBe(false)
+  const bench = await unreadableAtStartup()
+  expect(await retry(bench, () => bench.directory.quarantine(topicId, 0))).toBe(false)
+  expect(bench.directory.log(topicId, 0)).toBeUndefined()
+})
+
+test('a log is not opened while a segment is being written', async () => {
+  const bench = await unreadableAtStartup()
+  let modifiedAtMs = 0
+  bench.disk.modifiedAtMsAsync = async () => modifiedAtMs
+  expect(await retry(bench, () => modifiedAtMs++)).toBe(false)
+  expect(await retry(bench)).toBe(true)
+})
 
 test('a lack of descriptors is not blamed on a log', () => {
   const bench = tenBatches()

@@ -1,3 +1,4 @@
+import { ClusterError } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { BadDisks, recordCount } from './support/bad-disks.ts'
@@ -118,6 +119,72 @@ test('a record that no replica can read leaves the rest of the partition availab
   expect(nodes.partition().leaderEpoch - leaderEpoch).toBeLessThan(13)
   expect(await nodes.produce(nodes.leader)).toBe(0)
   expect((await nodes.fetch(nodes.leader, 3)).values).toHaveLength(1)
+})
+
+test('a fault that is corrected on all replicas at once quarantines none of them', async () => {
+  const nodes = await BadDisks.start()
+  for (const id of nodes.ids) nodes.disk(id).failReads(nodes.file(2), 'EACCES')
+  await nodes.consume(25_000)
+  const unreadable = () =>
+    nodes.ids.filter(id => nodes.node(id).broker.replicas.damagedReplicas()[0])
+  expect(unreadable()).toEqual(nodes.ids)
+  // The first replica recovers while the others' last probes still show the error.
+  const first = nodes.ids.find(id => id !== nodes.leader)
+  nodes.disk(first).endReadErrors()
+  await nodes.until(() => unreadable().length === 2)
+  for (const id of nodes.ids) nodes.disk(id).endReadErrors()
+  await nodes.until(() => unreadable().length === 0)
+  await nodes.run(30_000)
+  expect(repaired(nodes)).toEqual([])
+  expect(await nodes.consume()).toBe(recordCount)
+})
+
+/** Like a wrong owner, this also fails the synchronous calls of a startup. */
+function denySegment(nodes, id) {
+  nodes.disk(id).fault = (_, path) => {
+    if (path !== nodes.file(recordCount - 1)) return null
+    throw new ClusterError('DISK_FAILED', `open ${path}: EACCES`, { cause: { code: 'EACCES' } })
+  }
+}
+
+test('the only replica comes online once a file that was unreadable at startup is readable', async () => {
+  const nodes = await BadDisks.start(1)
+  await nodes.restart(1, () => denySegment(nodes, 1))
+  await nodes.run(20_000)
+  expect(nodes.leader).toBe(-1)
+  expect(nodes.lines('log cannot be read')).toHaveLength(1)
+  nodes.disk(1).fault = () => null
+  await nodes.until(() => nodes.leader === 1, 10_000)
+  expect(await nodes.consume()).toBe(recordCount)
+  expect(await nodes.produce(1)).toBe(0)
+  expect(nodes.node(1).broker.replicas.incompleteReplicas()).toEqual([])
+  expect(nodes.lines('replica is readable again')).toHaveLength(1)
+})
+
+test('replicas that were all unreadable at startup are reopened instead of rebuilt', async () => {
+  const nodes = await BadDisks.start()
+  nodes.kill(...nodes.ids)
+  for (const id of nodes.ids) {
+    nodes.disk(id).crash('process')
+    denySegment(nodes, id)
+  }
+  await nodes.startAll()
+  await nodes.run(7_000)
+  expect(nodes.lines('log cannot be read')).toHaveLength(3)
+  for (const id of nodes.ids) nodes.disk(id).fault = () => null
+  await nodes.until(() => nodes.leader > 0 && nodes.partition().isr.length === 3)
+  expect(repaired(nodes)).toEqual([])
+  expect(await nodes.consume()).toBe(recordCount)
+})
+
+test('a replica that is still unreadable after startup is rebuilt from the leader', async () => {
+  const nodes = await BadDisks.start()
+  const follower = nodes.ids.find(id => id !== nodes.leader)
+  await nodes.restart(follower, () => denySegment(nodes, follower))
+  await nodes.until(() => repaired(nodes).length > 0, 1_000)
+  expect(repaired(nodes)).toEqual([follower])
+  nodes.disk(follower).fault = () => null
+  await expectRepair(nodes, follower)
 })
 
 test('while another replica is down, the leader fails over and keeps its log', async () => {

@@ -106,6 +106,16 @@ export class GuardedDisk implements ServingDisk {
     return bytes
   }
 
+  async readRangeAsync(path: string, position: number, lengthBytes: number): Promise<Uint8Array> {
+    const bytes = await this.#track(this.#checkedDisk.readRangeAsync(path, position, lengthBytes))
+    this.#throwIfHalted()
+    return bytes
+  }
+
+  runBlocking<T>(work: () => T): T {
+    return this.#checkedDisk.runBlocking(work)
+  }
+
   replaceFile(path: string, content: Uint8Array): void {
     this.#write(() => this.#disk.replaceFile(path, content))
   }

@@ -120,6 +120,12 @@ export class Inventory {
     if (line !== null) this.#append([line])
   }
 
+  /** Replaces one log's entry, durably. */
+  record(log: InventoryEntry): void {
+    this.#logs.set(toInventoryKey(log), log)
+    this.#append([logLine(log)], { isSynced: true })
+  }
+
   /** Lists the first record before it is written, so that a missing directory is noticed. */
   announceFirstWrite(log: LogIdentity): void {
     const line = this.#advanceEndOffset(log, firstRecordEndOffset, true)

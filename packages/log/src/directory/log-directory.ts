@@ -5,6 +5,7 @@ import {
   ClusterError,
   type DiskCapacity,
   type LeaderEpoch,
+  must,
   type ServingDisk,
   noEpoch,
   type Offset,
@@ -15,16 +16,7 @@ import {
 } from '@trimaran/common'
 import type { LogState } from '../log-state.ts'
 import { PartitionLog } from '../partition-log.ts'
-import { quarantineSuperseded, resolveSegmentsBelowStart } from '../recovery/leftover-segments.ts'
-import {
-  computePreviousEndOffset,
-  type LogCheckpoints,
-  openLogState,
-} from '../recovery/recovery.ts'
 import { Salvage } from '../recovery/salvage.ts'
-import { CorruptLogError } from '../recovery/readable-log-state.ts'
-import { describeUnreadableLog } from '../recovery/unreadable-log.ts'
-import { StartMarker } from '../segment/start-marker.ts'
 import type { Stray } from '../quarantine/stray-directories.ts'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
 import { type CheckpointEntry, formatCleanShutdown } from './checkpoints.ts'
@@ -58,10 +50,12 @@ import {
   type DataLoss,
   type LostPartitions,
   inventoryEntries,
+  inventoryEntryOf,
   listLostPartitions,
   type ResumeOptions,
   skipLostOffsets,
 } from './losses.ts'
+import { LogLoader } from './log-loader.ts'
 import { MissingPrefixes } from './missing-prefixes.ts'
 
 export type CorruptionListener = (topicId: TopicId, partition: number, error: ClusterError) => void
@@ -99,6 +93,7 @@ export class LogDirectory {
   readonly #context: LogContext
   readonly #checkpoints: DirectoryCheckpoints
   readonly #inventory: Inventory
+  readonly #loader: LogLoader
   readonly #logs = new TopicPartitionMap<PartitionLog>()
   readonly #corruptLogs = new Map<string, CorruptLog>()
   readonly #losses = new Map<string, DataLoss>()
@@ -140,6 +135,12 @@ export class LogDirectory {
     })
     this.#inventory = new Inventory(this.#context, this.#path(names.inventoryFileName))
     this.missingPrefixes = new MissingPrefixes(this.#context)
+    this.#loader = new LogLoader({
+      context: this.#context,
+      corruptLogs: this.#corruptLogs,
+      add: (log, open) => this.#add(log, open),
+      recordLoss: (...found) => this.#recordLoss(...found),
+    })
     createDirectoryDurably(disk, directory)
     const previous = new PreviousRun(disk, directory, this.#checkpoints)
     this.wasCleanShutdown = previous.wasCleanShutdown
@@ -180,13 +181,32 @@ export class LogDirectory {
     const listed = [...inventoryEntries(this)]
     if (listed.length > 0 || this.#disk.exists(this.#path(names.inventoryFileName)))
       this.#inventory.replace({ brokerEpoch, isClosed: false }, listed)
+    this.#clampCheckpoints([...this.#logs.values()])
+  }
+
+  #clampCheckpoints(opened: readonly PartitionLog[]): void {
     this.#checkpoints.clampHighWatermarks(
-      this.#logs.values(),
+      opened,
       log => this.lossOf(log)?.isUnsyncedTailLoss === false,
     )
     // A process that was killed during a truncation may have left checkpoints beyond the log's end.
-    for (const log of this.#logs.values())
-      this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values())
+    for (const log of opened) this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values())
+  }
+
+  /**
+   * Tries to open a log that a read error left closed at startup. Resolves to true if it is now
+   * open, or known to be corrupt. The broker's registration has already reported it as incomplete.
+   */
+  async retryUnreadable(topicId: TopicId, partition: number): Promise<boolean> {
+    const unreadable = this.corruptLog(topicId, partition)
+    if (unreadable === undefined) return false
+    return this.#loader.retry(unreadable, () =>
+      this.#failOnError(unreadable.directory, () => {
+        const log = must(this.log(topicId, partition), 'the reopened log is missing')
+        this.#inventory.record(inventoryEntryOf(log, this.lossOf(log)))
+        this.#clampCheckpoints([log])
+      }),
+    )
   }
 
   /** Returns the size of the volume that holds this directory, or null if it is unknown. */
@@ -513,40 +533,7 @@ export class LogDirectory {
       return
     }
     this.#context.directoryNames.register(log, found)
-    const recorded = previous.markFound(log)
-    const closed = { context: this.#context, log, directory: path }
-    try {
-      if (previous.wasEarlierRelease) new StartMarker(this.#disk, path).discard()
-      const logStartOffset = resolveSegmentsBelowStart(closed, recorded)
-      this.#openLog(log, path, { ...recorded, logStartOffset }, previous)
-    } catch (error) {
-      const unreadable = describeUnreadableLog(closed, recorded, error, this.corruptLogs())
-      this.#corruptLogs.set(partitionKey(topicId, partition), unreadable)
-    }
-  }
-
-  #openLog(
-    log: LogDescriptor,
-    path: string,
-    recorded: LogCheckpoints,
-    previous: PreviousRun,
-  ): void {
-    const { topicId, partition } = log
-    const endOffset = computePreviousEndOffset(this.#disk, path, recorded.previousEndOffset)
-    const checkpoints = { ...recorded, previousEndOffset: endOffset }
-    try {
-      const opened = this.#add(log, owner => openLogState(this.#context, owner, checkpoints))
-      this.#recordLoss({ ...log, endOffset }, opened, previous)
-    } catch (error) {
-      if (!(error instanceof CorruptLogError)) throw error
-      if (quarantineSuperseded({ context: this.#context, log, directory: path }))
-        return this.#openLog(log, path, recorded, previous)
-      const { readableState } = error
-      const previousEndOffset = Math.max(endOffset, readableState.logEndOffset)
-      const corrupt = { ...log, directory: path, error, previousEndOffset, readableState }
-      this.#corruptLogs.set(partitionKey(topicId, partition), corrupt)
-      this.#context.logEvent('error', 'log damaged', { directory: path, err: error })
-    }
+    this.#loader.load(log, path, previous)
   }
 
   #recordLoss(

@@ -187,19 +187,19 @@ interface LogLookup {
   lossOf(log: LogIdentity): DataLoss | undefined
 }
 
-/**
- * Returns every log that has or had a directory. A log with data loss keeps its previous end
- * offset.
- */
+/** A log with data loss keeps its previous end offset. */
+export function inventoryEntryOf(log: PartitionLog, lost: DataLoss | undefined): InventoryEntry {
+  const { topicId, topicName, partition, logStartOffset: startOffset, logEndOffset } = log
+  const endOffset = Math.max(logEndOffset, lost?.previousEndOffset ?? 0)
+  const loss = lost && toRecordedDataLoss(lost)
+  const isFirstWritePending = lost?.isFirstWritePending
+  return { topicId, topicName, partition, startOffset, endOffset, loss, isFirstWritePending }
+}
+
+/** Returns every log that has or had a directory. */
 export function* inventoryEntries(directory: LogLookup): Generator<InventoryEntry> {
-  for (const log of directory.logs()) {
-    const { topicId, topicName, partition, logStartOffset: startOffset, logEndOffset } = log
-    const lost = directory.lossOf(log)
-    const endOffset = Math.max(logEndOffset, lost?.previousEndOffset ?? 0)
-    const loss = lost && toRecordedDataLoss(lost)
-    const entry = { topicId, topicName, partition, startOffset, endOffset, loss }
-    if (log.isOnDisk) yield { ...entry, isFirstWritePending: lost?.isFirstWritePending }
-  }
+  for (const log of directory.logs())
+    if (log.isOnDisk) yield inventoryEntryOf(log, directory.lossOf(log))
   for (const {
     topicId,
     topicName,

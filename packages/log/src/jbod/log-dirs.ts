@@ -330,6 +330,10 @@ export class LogDirs implements BrokerLogs {
     return this.dirOf(topicId, partition)?.logs?.closeCorruptLog(topicId, partition, err)
   }
 
+  async retryUnreadable(topicId: TopicId, partition: number): Promise<boolean> {
+    return this.#logsOf({ topicId, partition })?.retryUnreadable(topicId, partition) ?? false
+  }
+
   async salvage(topicId: TopicId, partition: number, leaderEpoch: LeaderEpoch): Promise<boolean> {
     return this.dirOf(topicId, partition)?.logs?.salvage(topicId, partition, leaderEpoch) ?? false
   }

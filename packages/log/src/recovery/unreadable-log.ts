@@ -29,7 +29,7 @@ export function describeUnreadableLog(
   context.logEvent('error', 'log cannot be read', {
     directory,
     err: error,
-    hint: 'this replica is offline, and is rebuilt once another replica leads. If there is none, make the file accessible and restart the node',
+    hint: 'this replica is offline, and is rebuilt once another replica leads. If there is none, make the file accessible; the node keeps retrying',
   })
   const extent = { logStartOffset, logEndOffset: previousEndOffset, latestEpoch: noEpoch }
   const readableState = { ...extent, gaps: null, files: findSegmentFiles(context.disk, directory) }

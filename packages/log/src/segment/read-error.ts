@@ -8,6 +8,12 @@ const resourceErrors = new Set(['EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS', 'EAGAIN
 /** Derived files (indexes and producer snapshots) can be rebuilt from the records. */
 export type FileContent = 'records' | 'derived'
 
+export interface FileRange {
+  readonly path: string
+  readonly position: number
+  readonly lengthBytes: number
+}
+
 /**
  * A failed read of a log's file. Unlike a failed write it leaves the stored state known, so it
  * affects one replica instead of the log directory.
@@ -17,6 +23,8 @@ export class ReadError extends ClusterError {
   readonly systemCode: string
   /** What is unreadable; null if the process only lacked a resource. */
   readonly unreadable: FileContent | null
+  /** What was being read, if known. Unlike `probe`, it stays usable after the log is closed. */
+  range: FileRange | null = null
   readonly #retry: () => Promise<unknown>
 
   constructor(failure: ClusterError, content: FileContent, retry: () => Promise<unknown>) {

@@ -7,7 +7,9 @@ export interface DiskRead<T = unknown> {
    * If this file is closed before the result is used, its segment was removed from the log and the
    * result is stale.
    */
-  readonly file?: { readonly isClosed?: boolean }
+  readonly file?: { readonly isClosed?: boolean; readonly path?: string }
+  readonly position?: number
+  readonly lengthBytes?: number
   /** Absent if the call does not itself read a file. */
   readonly content?: FileContent
   runSync(): T
@@ -47,6 +49,8 @@ export function createRecordsRead(
 ): DiskRead<Uint8Array> {
   return {
     file,
+    position,
+    lengthBytes,
     content: 'records',
     runSync: () => file.read(position, lengthBytes),
     runAsync: () => file.readAsync(position, lengthBytes),
@@ -91,7 +95,10 @@ const isInLog = (read: DiskRead): boolean => read.file?.isClosed !== true
 function toReadError(read: DiskRead, failure: unknown): ReadError | null {
   const isDiskFailure = failure instanceof ClusterError && failure.code === 'DISK_FAILED'
   if (!isDiskFailure || read.content === undefined) return null
-  return new ReadError(failure, read.content, async () => isInLog(read) && read.runAsync())
+  const error = new ReadError(failure, read.content, async () => isInLog(read) && read.runAsync())
+  const { file, position = 0, lengthBytes = 1 } = read
+  if (file?.path !== undefined) error.range = { path: file.path, position, lengthBytes }
+  return error
 }
 
 export interface ReadOwner {

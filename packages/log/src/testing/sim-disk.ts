@@ -157,6 +157,8 @@ export class SimDisk implements AsyncDisk {
     }
   }
 
+  readonly runBlocking = <T>(work: () => T): T => this.offEventLoop(work)
+
   exists(path: string): boolean {
     return this.#find(path) !== undefined
   }

@@ -31,6 +31,11 @@ export class UnverifiedLogs {
     return this.#pending.has(log)
   }
 
+  /** Adds a log that was unreadable at startup. */
+  onOpenedLate(log: PartitionLog): void {
+    if (log.sizeBytes > 0) this.#pending.add(log)
+  }
+
   /** A leader has nothing to compare with. Its followers do so, as after an unclean election. */
   onLeading(partition: Partition, { leaderEpoch, isr, replicas }: PartitionImage): void {
     if (!this.has(partition)) return
@@ -58,6 +63,8 @@ export class UnverifiedLogs {
       if (this.#logs.log(log.topicId, log.partition) === log) return
       this.#pending.delete(log)
     }
+    // An unreadable log may still open, now or after a restart.
+    for (const { readableState } of this.#logs.corruptLogs()) if (!readableState.gaps) return
     const jbod = jbodOf(this.#logs)
     for (const { topicId, partition } of jbod?.placements() ?? [])
       if (jbod?.isOffline(topicId, partition)) return

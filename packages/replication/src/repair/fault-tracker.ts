@@ -5,6 +5,7 @@ import type { CopyCheckChannel } from '../channels.ts'
 import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
 import { CopySurvey } from './copy-survey.ts'
+import type { Action } from './decision-table.ts'
 import { FailoverBackoff } from './failover-backoff.ts'
 import { healthy, type OpenHealth } from './replica-health.ts'
 
@@ -28,7 +29,11 @@ interface ReadFailure {
   isConfirmed: boolean
   /** Where the remaining files start, if the oldest segments were deleted. */
   deletedBelow: Offset | null
+  /** The step of a repair that is due. Only a probe that starts after that can confirm it. */
+  repair: { readonly action: Action; isConfirmed: boolean } | null
 }
+
+const isRepair = (action: Action): boolean => action === 'leaveIsr' || action === 'rebuild'
 
 /** Collects the evidence about one open replica, from its first error until it is healthy again. */
 export class FaultTracker {
@@ -99,9 +104,25 @@ export class FaultTracker {
     if (!(error instanceof ReadError)) {
       this.#corruption = { error, atMs: this.#context.clock.monotonicMs() }
     } else if (this.#readFailure === null) {
-      this.#readFailure = { error, isConfirmed: false, deletedBelow: null }
+      this.#readFailure = { error, isConfirmed: false, deletedBelow: null, repair: null }
       this.#probeAfter(confirmationMs, this.#readFailure)
     } else if (this.#readFailure.isConfirmed) this.#readFailure.error = error
+  }
+
+  /**
+   * Repeats the failed read as soon as a repair is due. What has made the other copies readable,
+   * such as a corrected file owner, may have fixed this one too.
+   */
+  onDecision(action: Action): void {
+    const failure = this.#readFailure
+    if (failure?.isConfirmed !== true || failure.repair?.action === action) return
+    failure.repair = isRepair(action) ? { action, isConfirmed: false } : null
+    if (failure.repair !== null) void this.#probe(failure)
+  }
+
+  awaitsProbe(action: Action): boolean {
+    const repair = this.#readFailure?.repair
+    return isRepair(action) && (repair?.action !== action || !repair.isConfirmed)
   }
 
   onPrefixDropped(): void {
@@ -155,12 +176,15 @@ export class FaultTracker {
   #probeAfter(delayMs: number, failure: ReadFailure): void {
     const { clock, timers } = this.#context
     timers.scheduleAt(clock.monotonicMs() + delayMs, () => {
-      if (this.#readFailure === failure) void this.#probe(failure)
+      if (this.#readFailure !== failure) return
+      void this.#probe(failure).then(() => {
+        if (this.#readFailure === failure) this.#probeAfter(probeIntervalMs, failure)
+      })
     })
   }
 
   async #probe(failure: ReadFailure): Promise<void> {
-    const { error } = failure
+    const { error, repair } = failure
     const result = await error.probe()
     const isMissing = result === 'persists' && error.systemCode === 'ENOENT'
     failure.deletedBelow = isMissing
@@ -168,8 +192,8 @@ export class FaultTracker {
       : null
     if (this.#readFailure !== failure) return
     if (result === 'resolved') this.#readFailure = null
-    else this.#probeAfter(probeIntervalMs, failure)
     if (result === 'persists') failure.isConfirmed = true
+    if (result === 'persists' && repair !== null) repair.isConfirmed = true
     this.#onChange()
   }
 }

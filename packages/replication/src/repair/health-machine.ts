@@ -8,6 +8,7 @@ import {
 } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { CopyCheckChannel } from '../channels.ts'
+import type { ManagerServices } from '../create-services.ts'
 import type { Services } from '../services.ts'
 import { roleIn } from '../isr.ts'
 import type { Partition } from '../partition.ts'
@@ -23,12 +24,14 @@ import type { IsrRemovals, RemovalPlan } from './isr-removals.ts'
 import { Rebuilds } from './rebuilds.ts'
 import type { ClosedHealth } from './replica-health.ts'
 import { closedSituation, hasSuccessor, openSituation } from './situations.ts'
+import { UnreadableLogs } from './unreadable-logs.ts'
 
 /** Free space, settings and the time since a rebuild change without an event. */
 const reviewIntervalMs = 2_000
 
 type Context = FaultTrackerContext &
-  Services<'table' | 'emit' | 'jbod' | 'storageErrors' | 'config' | 'bulkReads'>
+  Services<'table' | 'emit' | 'jbod' | 'storageErrors' | 'config' | 'bulkReads'> &
+  Pick<ManagerServices, 'unverifiedLogs'>
 
 /** What the state machine needs from the replica manager. */
 interface ReplicaControls {
@@ -54,6 +57,7 @@ export class HealthMachine {
   readonly #controls: ReplicaControls
   readonly #peers: CopyCheckChannel
   readonly #rebuilds: Rebuilds
+  readonly #unreadable: UnreadableLogs
   readonly #trackers = new Map<Partition, FaultTracker>()
   /** The closed replicas whose rebuild is deferred, by partition key. */
   readonly #deferred = new Map<string, PartitionName & { readonly decision: Decision }>()
@@ -63,6 +67,13 @@ export class HealthMachine {
     this.#controls = controls
     this.#peers = limitPolls(controls.peers)
     this.#rebuilds = new Rebuilds(context, controls.logs)
+    this.#unreadable = new UnreadableLogs({
+      clock: context.clock,
+      timers: context.timers,
+      logs: controls.logs,
+      onReadable: name => this.#onReadable(name),
+      onConfirmed: controls.reapply,
+    })
     this.copyChecks = new CopyCheckServer(context)
   }
 
@@ -106,6 +117,9 @@ export class HealthMachine {
     const decision = this.#decide(name, image)
     const { action } = decision
     this.#deferred.delete(partitionKey(topicId, image.partition))
+    if (closed?.kind !== 'unopenable' || !(closed.log.error instanceof ReadError))
+      this.#unreadable.forget(name)
+    else if (this.#unreadable.watch(name, { isRebuildDue: action === 'rebuild' })) return false
     if (closed !== null && decision.deferral !== undefined) this.#defer(name, decision)
     if (action === 'rebuild') this.#rebuild(local, closed)
     else if (action === 'salvage') this.#salvage(local)
@@ -125,6 +139,7 @@ export class HealthMachine {
     if (health.kind === 'healthy') return true
     if (partition.leading && hasSuccessor(this.#context.table.image, topicId, image))
       tracker.considerFailover(image)
+    tracker.onDecision(this.#lookUpDecision(partition, image).action)
     const { action, deferral } = this.#decide(partition, image)
     if (health.kind === 'corrupt' || health.kind === 'unreadable') {
       if (deferral !== undefined && deferral !== 'copyCheck') tracker.copies.markStale()
@@ -168,11 +183,13 @@ export class HealthMachine {
     this.#context.table.closed.delete(partitionKey(name.topicId, name.partition))
     this.#deferred.delete(partitionKey(name.topicId, name.partition))
     this.#rebuilds.forget(name)
+    this.#unreadable.forget(name)
   }
 
   stop(): void {
     for (const partition of this.#trackers.keys()) this.onUnhosted(partition)
     this.#deferred.clear()
+    this.#unreadable.stop()
   }
 
   // Reports
@@ -240,7 +257,17 @@ export class HealthMachine {
     this.#controls.onHealthChange(partition)
   }
 
-  #decide({ topicId, partition: index }: PartitionName, image: PartitionImage): Decision {
+  /** A repair waits until the read has failed again, because the last probe can be seconds old. */
+  #decide(name: PartitionName, image: PartitionImage): Decision {
+    const decision = this.#lookUpDecision(name, image)
+    const partition = this.#context.table.get(name.topicId, name.partition)
+    if (partition?.health.kind !== 'unreadable') return decision
+    if (this.#trackers.get(partition)?.awaitsProbe(decision.action) !== true) return decision
+    // A replica that has left the ISR must not fetch meanwhile, or it would rejoin.
+    return { action: decision.action === 'rebuild' ? 'stayOffline' : 'serve' }
+  }
+
+  #lookUpDecision({ topicId, partition: index }: PartitionName, image: PartitionImage): Decision {
     const { table, brokerId, config } = this.#context
     const broker = { id: brokerId, cluster: table.image, rebuilds: this.#rebuilds }
     const closed = table.closed.get(partitionKey(topicId, index))
@@ -268,6 +295,19 @@ export class HealthMachine {
         else this.#controls.reapply(name)
       })
     reviewLater()
+  }
+
+  /** A log that was unreadable at startup is now open, or has turned out to be corrupt. */
+  #onReadable(name: PartitionName): void {
+    const { brokerId, emit, unverifiedLogs } = this.#context
+    const log = this.#controls.logs.log(name.topicId, name.partition)
+    this.#unreadable.forget(name)
+    this.updateClosedState(name)
+    if (log !== undefined) {
+      unverifiedLogs?.onOpenedLate(log)
+      emit({ kind: 'replica.readable', about: aboutReplica(brokerId, log), facts: {} })
+    }
+    this.#controls.reapply(name)
   }
 
   /** Acts on new evidence, and resumes a follower that had stopped for a rebuild now deferred. */
@@ -321,6 +361,7 @@ export class HealthMachine {
     const isLoss = replica && this.#trackers.get(replica)?.hasUntruncatedLoss
     const log = closed?.kind === 'unopenable' ? this.#rebuilds.describe(closed.log) : replica
     this.#rebuilds.onStarted(name, log?.sizeBytes ?? 0)
+    this.#unreadable.forget(name)
     this.#controls.unhost(name)
     this.#controls.logs.quarantine(topicId, image.partition, isLoss ? 'cut' : 'damaged')
     // The error of an open log has already been logged.

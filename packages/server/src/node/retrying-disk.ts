@@ -72,6 +72,10 @@ export class RetryingDisk implements AsyncDisk {
     return this.#disk.removeDirectory(directory)
   }
 
+  runBlocking<T>(work: () => T): T {
+    return this.#disk.runBlocking ? this.#disk.runBlocking(work) : work()
+  }
+
   stopBlockingRetries(): void {
     this.#disk.stopBlockingRetries?.()
   }

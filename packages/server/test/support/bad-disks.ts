@@ -35,7 +35,7 @@ export class BadDisks extends Nodes {
       const disk = new SimDisk({ random: nodes.random.fork(id), ...io })
       Object.assign(nodes.machine(id), { disk, afterStoreWrite: after('metadata') })
     }
-    await nodes.#startAll()
+    await nodes.startAll()
     await nodes.create('orders', nodes.ids, configs)
     for (let at = 0; at < recordCount; at++) {
       await nodes.run(200)
@@ -47,7 +47,7 @@ export class BadDisks extends Nodes {
     )
     nodes.kill(...nodes.ids)
     for (const id of nodes.ids) nodes.disk(id).crash('process')
-    await nodes.#startAll()
+    await nodes.startAll()
     await nodes.until(() => nodes.partition().isr.length === nodeCount && nodes.leader > 0)
     await nodes.run(500)
     return nodes
@@ -58,10 +58,10 @@ export class BadDisks extends Nodes {
     this.kill(id)
     this.disk(id).crash('process')
     whileStopped()
-    await this.#startAll([id])
+    await this.startAll([id])
   }
 
-  async #startAll(ids = this.ids) {
+  async startAll(ids = this.ids) {
     const properties = new Map([...loadConfig({}).properties, ...Object.entries(this.#settings)])
     for (const id of ids) this.start(id, this.ids, { properties })
     await this.until(() => this.ids.every(id => this.node(id).hasBeenAdmitted))

@@ -251,12 +251,20 @@ export class WriteBehindDisk implements ServingDisk {
     return this.read(file, 0, file.sizeBytes)
   }
 
-  async readFileAsync(path: string): Promise<Uint8Array> {
+  runBlocking<T>(work: () => T): T {
+    return this.#disk.runBlocking ? this.#disk.runBlocking(work) : work()
+  }
+
+  readFileAsync(path: string): Promise<Uint8Array> {
+    return this.readRangeAsync(path, 0, Infinity)
+  }
+
+  async readRangeAsync(path: string, position: number, lengthBytes: number): Promise<Uint8Array> {
     if (!this.exists(path)) throw notFoundError('read', path)
     return this.#readInOrder('read', path, async () => {
       const file = await this.#disk.openAsync(path)
       try {
-        return await file.readAsync(0, file.sizeBytes)
+        return await file.readAsync(position, Math.min(lengthBytes, file.sizeBytes))
       } finally {
         file.close()
       }
