@@ -22,6 +22,7 @@ const restartBackoffMs = (restartCount: number): number =>
 
 interface Options {
   readonly logDirs: readonly string[]
+  readonly logDirTimeoutMs?: number | undefined
   readonly logEvent: LogEvent
   readonly node: () => ClusterNode | null
   /** Shuts the node down gracefully, and starts it again. */
@@ -43,7 +44,7 @@ interface Attempts {
 
 /** Returns a function that stops watching, and waits for a restart in progress. */
 export function watchLateLogDirs(options: Options): () => Promise<void> {
-  const { logDirs, logEvent, node, restart } = options
+  const { logDirs, logDirTimeoutMs = Infinity, logEvent, node, restart } = options
   const attemptsById = new Map<string, Attempts>()
   let restarting: Promise<void> | null = null
   let isStopped = false
@@ -55,7 +56,7 @@ export function watchLateLogDirs(options: Options): () => Promise<void> {
     if (attempts.isProbing || performance.now() < attempts.nextRestartMs) return
     const before = attempts.listing
     attempts.isProbing = true
-    attempts.listing = hasOverdueCall(path) ? null : await probe({ id, path })
+    attempts.listing = hasOverdueCall(path) ? null : await probe({ id, path }, logDirTimeoutMs)
     attempts.isProbing = false
     if (attempts.listing === null || attempts.listing !== before) return
     if (isStopped || restarting !== null || node() !== current || !canRestart(current)) return
@@ -93,13 +94,16 @@ function canRestart(node: ClusterNode): boolean {
 }
 
 /** Returns the names and sizes of the directory's files, or null if it is not usable. */
-async function probe({ id, path }: Directory): Promise<string | null> {
+async function probe({ id, path }: Directory, timeoutMs: number): Promise<string | null> {
   try {
+    const startMs = performance.now()
     const identityPath = join(path, identityFile)
     const identity = await readFile(identityPath, 'utf8')
     if (!identity.split(/\r?\n/).includes(`directory.id=${id}`)) return null
     const file = await open(identityPath, 'r+')
     await file.sync().finally(() => file.close())
+    // The startup would time out again.
+    if (performance.now() - startMs >= timeoutMs) return null
     return await listAccessibleFiles(path, true)
   } catch (error) {
     // The node has already reported the directory as offline.

@@ -25,6 +25,6 @@ export async function serveRestarts(options: Options): Promise<() => Promise<unk
   const failures = logDirs.length === 1 ? [] : node()?.statusSources().logDirs?.startupFailures
   if (!failures?.length) return stopRecoveries
   const { watchLateLogDirs } = await import('./late-log-dirs.ts')
-  const stopWatching = watchLateLogDirs({ logDirs, logEvent, node, restart: () => restart(true) })
+  const stopWatching = watchLateLogDirs({ ...config, logEvent, node, restart: () => restart(true) })
   return () => Promise.all([stopRecoveries(), stopWatching()])
 }
