@@ -57,7 +57,7 @@ test('a leader that is corrupt again after its rebuild fails over, and is report
   expect(damaged(nodes)).toEqual([1])
   expect(warnings(nodes)).toContain('rebuilt within the last hour')
 
-  expect(await elect(nodes, 'preferred')).toBe(errorCodes.NONE)
+  expect(await elect(nodes, 'preferred')).toBe(errorCodes.PREFERRED_LEADER_NOT_AVAILABLE)
   await nodes.run(500)
   expect(nodes.leader).not.toBe(1)
   expect(await nodes.consume()).toBe(recordCount)
