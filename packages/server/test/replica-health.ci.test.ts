@@ -125,14 +125,14 @@ test('a deferred rebuild checks the other copies again before it starts', async 
   const nodes = await BadDisks.start(2, { 'min.insync.replicas': '1' })
   const { leader } = nodes
   const [replica] = nodes.node(leader).broker.partitions()
-  Object.defineProperty(replica, 'sizeBytes', { value: 2 ** 40, configurable: true })
+  Object.defineProperty(replica.log, 'sizeBytes', { value: 2 ** 40, configurable: true })
   nodes.disk(leader).capacityBytes = 2 ** 39
   await nodes.run(11_000)
   faults.corrupt(nodes, leader, 2)
   expect(await nodes.consume()).toBe(recordCount)
   expect(warnings(nodes)).toContain('Free up space')
   faults.corrupt(nodes, nodes.leader, 4)
-  delete replica.sizeBytes
+  delete replica.log.sizeBytes
   await nodes.run(5_000)
   expect(rebuilt(nodes)).toEqual([])
   expect(warnings(nodes)).toContain('last good copy')

@@ -81,7 +81,7 @@ test('a repair waits for free space', async () => {
   const nodes = await BadDisks.start()
   const { leader } = nodes
   const disk = nodes.disk(leader)
-  Object.defineProperty(replicaOf(nodes, leader), 'sizeBytes', { value: 2 ** 40 })
+  Object.defineProperty(replicaOf(nodes, leader).log, 'sizeBytes', { value: 2 ** 40 })
   disk.capacityBytes = 2 ** 39
   await nodes.run(11_000)
   disk.failReads(nodes.file(2), 'EIO')
