@@ -1,4 +1,4 @@
-import { ClusterClient, Producer } from '@trimaran/client'
+import { ClusterClient, KafkaConnection, Producer } from '@trimaran/client'
 import { apis, encodeBatch, errorCodes, privateApis } from '@trimaran/protocol'
 import { systemClock } from '@trimaran/runtime/clock'
 import { systemRandom } from '@trimaran/runtime/random'
@@ -481,3 +481,25 @@ test('an unreadable backup blocks no request, and stays due until its loss is ac
   await call('DELETE /schemas/lost')
   expect(backup.isLoaded).toBe(true)
 })
+
+test('a backup that another node loads meanwhile is no failure, and its schemas are served', async () => {
+  const { openStore, events } = await setUp()
+  const backup = backupOf([versionOne(7, '"long"')])
+  const call = openStore(async (api, send, skip, broker, body) => {
+    if (api !== privateApis.fetchSchemaBackup || body.key === null)
+      return backup.intercept(api, send, skip, broker, body)
+    await openStore(backup.intercept)('GET /subjects')
+    return { errorCode: -1, errorMessage: 'It is not a schema backup that has to be loaded.' }
+  })
+  expect(await call('GET /schemas/ids/7')).toMatchObject({ schema: '"long"' })
+  expect(events).not.toContain('cannot load schemas from tiered storage')
+})
+
+test('a broker of an earlier release, without FetchSchemaBackup, delays no request', async () => {
+  const { open } = await setUp()
+  const { versionOf } = KafkaConnection.prototype
+  using _ = vi.spyOn(KafkaConnection.prototype, 'versionOf').mockImplementation(function (api) {
+    return api === privateApis.fetchSchemaBackup ? null : versionOf.call(this, api)
+  })
+  expect(await open()(versions, nth(1))).toMatchObject({ id: 1 })
+}, 12_000)

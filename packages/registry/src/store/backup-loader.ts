@@ -5,7 +5,7 @@
 import { CorruptBatchError, decodeFetchedRecords } from '@trimaran/client/fetched-records'
 import { RegistryError } from '../core/errors.ts'
 import { RegistryState } from '../core/state.ts'
-import { type StorePorts, TransientError } from './ports.ts'
+import { type StorePorts, TransientError, UnsupportedApiError } from './ports.ts'
 import type { SchemaTopic } from './schema-topic.ts'
 import { storedRecordOf, type TopicReader } from './topic-reader.ts'
 
@@ -62,11 +62,17 @@ export class BackupLoader {
     const { clock, logEvent } = this.#ports
     let hasListed = false
     try {
-      const { isAdopting, keys } = await this.#store.retry(() => this.#topic.fetchBackup(null))
+      const { isComplete, keys } = await this.#list()
       hasListed = true
-      for (const key of keys) await this.#loadBackup(key)
+      for (const key of keys)
+        await this.#loadBackup(key).catch(async (error: unknown) => {
+          // Once another node has loaded a backup, brokers no longer serve it.
+          const isLoaded =
+            error instanceof RegistryError && !(await this.#list()).keys.includes(key)
+          if (!isLoaded) throw error
+        })
       if (keys.length > 0) await this.#store.retry(() => this.#markLoaded())
-      if (!isAdopting) this.#checkedLocation = location
+      if (isComplete) this.#checkedLocation = location
       this.#failure = null
     } catch (error) {
       const types = [TransientError, RegistryError, CorruptBatchError]
@@ -78,6 +84,19 @@ export class BackupLoader {
         logEvent('warn', 'cannot load schemas from tiered storage', { reason })
       this.#failure = { atMs: clock.monotonicMs(), reason }
     }
+  }
+
+  #list(): Promise<{ isComplete: boolean; keys: readonly string[] }> {
+    return this.#store.retry(async () => {
+      try {
+        const { isAdopting, keys } = await this.#topic.fetchBackup(null)
+        return { isComplete: !isAdopting, keys }
+      } catch (error) {
+        // During a rolling upgrade, requests must not wait for a broker that has this API.
+        if (error instanceof UnsupportedApiError) return { isComplete: false, keys: [] }
+        throw error
+      }
+    })
   }
 
   async #loadBackup(key: string): Promise<void> {

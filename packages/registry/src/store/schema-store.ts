@@ -80,13 +80,16 @@ export class SchemaStore {
 
   async catchUp(): Promise<void> {
     await this.#afterReading(async () => {})
-    await this.#loadBackups()
+    // Another node may have written the schemas of a backup meanwhile.
+    if (await this.#loadBackups()) await this.#afterReading(async () => {})
   }
 
-  async #loadBackups(): Promise<void> {
+  /** Returns false if there was nothing to wait for. */
+  async #loadBackups(): Promise<boolean> {
     const loading = this.#backups.load()?.then(() => true)
-    if (loading !== undefined && !(await waitAtMost(this.#ports.clock, requestTimeoutMs, loading)))
-      throw this.#unavailable(new TransientError('schemas are still loading from tiered storage'))
+    if (loading === undefined) return false
+    if (await waitAtMost(this.#ports.clock, requestTimeoutMs, loading)) return true
+    throw this.#unavailable(new TransientError('schemas are still loading from tiered storage'))
   }
 
   /** Like `catchUp`, but gives up quickly and without an error during an outage. */
