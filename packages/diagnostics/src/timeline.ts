@@ -131,6 +131,7 @@ function toLaneSpan({ kind, node, event, endMs }: Condition): LaneItem<TimelineS
     offline: ['leaders', `${count} without a leader`],
     outOfSync: ['inSync', `${count} without node ${node}`],
     writesRejected: ['inSync', 'writes rejected'],
+    requestsStalled: [nodeLane, 'requests stalled'],
     groupStalled: ['groups', `${displayName(event.about.group ?? '')} stalled`],
     hangingTransaction: ['groups', 'open transaction'],
     reassigning: ['changes', `${count} being reassigned`],

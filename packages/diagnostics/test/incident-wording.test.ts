@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { buildIncidents } from '../src/incidents.ts'
+import { buildTimelineLanes } from '../src/timeline.ts'
 import { journal, of, second, titles } from './support/events.ts'
 
 test('a past request stall is an incident that ends with its last partition', () => {
@@ -11,6 +12,9 @@ test('a past request stall is an incident that ends with its last partition', ()
     event(1, 2 * second, 'requests.resumed', of('orders', 1), { operation: 'fetch' }),
   ]
   expect(buildIncidents(events.slice(0, 2))[0].isOngoing).toBe(true)
+  expect(buildTimelineLanes(events, { nodes: [1] })[0].spans).toMatchObject([
+    { label: 'requests stalled', endMs: 2 * second },
+  ])
   const [incident] = buildIncidents(events, { about: { topic: 'orders', partition: 1 } })
   expect(incident).toMatchObject({
     isOngoing: false,
