@@ -15,6 +15,7 @@ const releases = [
   { commit: 'b01e947', hasGroups: true, hasUsers: false },
   { commit: '565b1ec', hasGroups: true, hasUsers: true },
   { commit: '62c014b', hasGroups: true, hasUsers: true },
+  { commit: 'dce781a', hasGroups: true, hasUsers: true },
 ]
 const fixtures = process.env['TRIMARAN_RELEASED']
 /** To save time, CI runs one case if the installation tests already open every release's data. */
@@ -116,7 +117,7 @@ describe.for(isReduced ? releases.slice(-1) : releases)('release $commit', relea
 
 // The optional fixtures define tests only where they exist, because a skipped test fails CI. The
 // installation tests open those of the older releases.
-const storedClusters = fixtures ? ['62c014b', '62c014b-killed'] : []
+const storedClusters = fixtures ? ['62c014b', '62c014b-killed', 'dce781a', 'dce781a-killed'] : []
 test.for(storedClusters)('the stored cluster %s opens intact', { timeout }, async name => {
   const cwd = mkdtempSync(join(tmpdir(), 'trimaran-release-'))
   onTestFinished(() => rmSync(cwd, { recursive: true }))

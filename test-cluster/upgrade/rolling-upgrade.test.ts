@@ -60,8 +60,9 @@ async function startLoad(cluster: CliCluster, path: string) {
 test.for([
   { commit: 'b01e947', format: 1 },
   { commit: '565b1ec', format: 2 },
-  // A cluster enters format 3 only with tiered storage.
+  // A cluster enters formats 3 and 4 only with tiered storage.
   { commit: '62c014b', format: 2 },
+  { commit: 'dce781a', format: 2 },
 ])(
   'a cluster of $commit is upgraded node by node under load, and loses nothing',
   { timeout: 600_000 },

@@ -143,6 +143,15 @@ test('requests are not relayed to an earlier release, and no large response wait
   expect(await reasonOf(70e6, false)).toMatch(/has 70000000 bytes/)
 })
 
+test('a relayed rejection never has an empty frame, which breaks Fetch on 0.5.0', async () => {
+  const answerClient = async () => ({ frame: new Uint8Array(), closeReason: 'starting' })
+  for (const isBelowOwnSecurity of [false, true]) {
+    const links = { qualityOf: () => ({ isBelowOwnSecurity }) }
+    const { frame, closeReason } = await serveRelayed(2, {}, { links, answerClient })
+    expect([frame.length, closeReason !== '']).toEqual([1, true])
+  }
+})
+
 test('an unresponsive peer holds at most 256 console requests or 16 MiB, and does not block other peers', async () => {
   const silence = Promise.withResolvers()
   const peers = { relay: (to: number) => (to === 3 ? Promise.resolve(answered) : silence.promise) }

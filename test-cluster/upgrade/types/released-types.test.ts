@@ -9,7 +9,7 @@ import { exceptions } from './exceptions.ts'
 import { describeBreak, entriesOf, PackageComparison, pathOf } from './package-comparison.ts'
 
 /** The first release has no declarations. install/project/released-types.mts lists its types. */
-const commits = ['b01e947', '565b1ec', '62c014b']
+const commits = ['b01e947', '565b1ec', '62c014b', 'dce781a']
 const root = join(import.meta.dirname, '../../..')
 const timeout = 600_000
 const exceptedNames = exceptions.flatMap(({ names }) => names)

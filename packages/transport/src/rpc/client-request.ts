@@ -67,19 +67,34 @@ export const relayTo = async (
     ? closedResponse(`node ${to} runs an earlier release, which has no console`)
     : send()
 
+interface RelayTarget {
+  readonly links: PeerLinks
+  /** Handles the relayed request. */
+  answerClient?(request: ClientRequest): Promise<ClientResponse>
+}
+
+/**
+ * An empty frame makes a node of 0.5.0 or earlier detach its shared empty buffer, after which its
+ * Fetch responses fail. Receivers ignore the frame of a rejection, so it gets one byte.
+ */
+export async function serveRelayed(
+  from: NodeId,
+  relayed: ClientRequest,
+  node: RelayTarget,
+): Promise<ClientResponse> {
+  const result = await respondToRelayed(from, relayed, node)
+  return result.closeReason === '' ? result : { ...result, frame: new Uint8Array(1) }
+}
+
 /**
  * A node that secures its links accepts a relayed principal only from an authenticated peer. Such a
  * node can still have plaintext links: with `node.link.security=accept`, and to controllers without
  * credentials. If no link is secured, any peer can already vote and change the ACLs.
  */
-export async function serveRelayed(
+async function respondToRelayed(
   from: NodeId,
   relayed: ClientRequest,
-  node: {
-    readonly links: PeerLinks
-    /** Handles the relayed request. */
-    answerClient?(request: ClientRequest): Promise<ClientResponse>
-  },
+  node: RelayTarget,
 ): Promise<ClientResponse> {
   const isTrustedLink = node.links.qualityOf?.(from)?.isBelowOwnSecurity === false
   if (!isTrustedLink)
