@@ -90,6 +90,7 @@ test.each([
   [400, 'AuthorizationHeaderMalformed', 'misconfigured', 1, 's3.region'],
   [400, 'KMS.DisabledException', 'misconfigured', 1, 'KMS.DisabledException.*KMS key'],
   [400, 'KMS.ThrottlingException', 'throttled', 3, 'KMS quota'],
+  [499, 'ClientDisconnected', 'unavailable', 3, 'health'],
   [503, 'SlowDown', 'throttled', 3, 'quotas'],
   [500, 'InternalError', 'unavailable', 3, 'HTTP 500'],
 ])('%i %s is reported as %s after %i attempts', async (status, code, reason, attempts, hint) => {

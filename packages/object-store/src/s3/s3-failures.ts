@@ -156,7 +156,13 @@ const rules: readonly Rule[] = [
   [/^408|Timeout|ETIMEDOUT/, 'timeout', 'ifIdempotent', "check the store's health"],
   [/InvalidStorageClass/, 'misconfigured', 'never', `check ${s3Key('storage.class')}`],
   [/^501/, 'misconfigured', 'never', 'use a store that supports conditional writes'],
-  [/^5|IncompleteBody/, 'unavailable', 'ifIdempotent', "check the store's health and free space"],
+  // A MinIO server that is shutting down cancels its requests with 499.
+  [
+    /^5|^499|IncompleteBody/,
+    'unavailable',
+    'ifIdempotent',
+    "check the store's health and free space",
+  ],
   [/^4|EPROTO/, 'misconfigured', 'never', endpointHint],
 ]
 
