@@ -1,4 +1,5 @@
 import { ClusterError, type LeaderEpoch, type Offset } from '@trimaran/common'
+import { compareBatches } from '@trimaran/log/batch-comparison'
 import { type BatchHeader, errorCodes, readBatchHeader } from '@trimaran/protocol'
 import type { ReplicaFetchResult } from '../channels.ts'
 import { truncationOffset } from '../epoch-ends.ts'
@@ -194,10 +195,9 @@ const isOutOfRange = ({ errorCode }: ReplicaFetchResult): boolean =>
   errorCode === errorCodes.OFFSET_MOVED_TO_TIERED_STORAGE
 
 function compare(offset: Offset, ours: BatchHeader, theirs: BatchHeader): Verdict {
-  if (ours.crc === theirs.crc && ours.baseOffset === theirs.baseOffset) return 'same'
-  const isCompacted = (header: BatchHeader): boolean =>
-    header.baseOffset > offset ||
-    header.recordCount <= header.lastOffsetDelta ||
-    header.hasDeleteHorizon
-  return isCompacted(ours) || isCompacted(theirs) ? 'unknown' : 'different'
+  const result = compareBatches(ours, theirs)
+  if (result === 'same') return result
+  // After a gap, the batches may be beyond the range that the logs have in common.
+  const isAtOffset = ours.baseOffset <= offset && theirs.baseOffset <= offset
+  return result === 'different' && isAtOffset ? result : 'unknown'
 }

@@ -18,9 +18,12 @@ import {
   readPage,
   type SegmentEntry,
 } from '../format/manifest.ts'
-import { type BatchMatch, matchBatches } from './match-batches.ts'
+import { matchBatches } from './match-batches.ts'
 
 type SegmentList = Pick<Manifest, 'log' | 'pages' | 'segments'>
+
+/** Unconfirmed if nothing differs, but compaction or a salvage has changed a batch. */
+type BatchMatch = 'same' | 'different' | 'unconfirmed'
 
 const readBytesMax = 1024 * 1024
 
@@ -93,7 +96,7 @@ export async function compareSegment(
       const listed = await readChunkAt(store, manifest, offset)
       if (listed.records instanceof ObjectStoreError) return 'unknown'
       const next = Math.min(end, listed.entry.endOffset)
-      const match = compareBatches(chunk.records, listed.records, offset, next)
+      const match = compareRecords(chunk.records, listed.records, offset, next)
       if (match === 'different') return match
       if (match === 'unconfirmed') result = match
       offset = next
@@ -102,7 +105,7 @@ export async function compareSegment(
   return result
 }
 
-function compareBatches(
+function compareRecords(
   batches: Uint8Array,
   copy: Uint8Array,
   from: Offset,
@@ -113,7 +116,7 @@ function compareBatches(
   for (const { match } of matchBatches(batches, copy, from, to)) {
     // An empty chunk stands for lost records, because compaction leaves at least an empty batch.
     if (match === 'different' || copy.length === 0) return 'different'
-    if (match === 'unconfirmed') result = match
+    if (match !== 'same') result = 'unconfirmed'
   }
   return result
 }
@@ -167,7 +170,7 @@ async function compareChunk(
     if (batches.length === 0) break
     for (const { header, match } of matchBatches(batches, uploaded, offset, to)) {
       if (match === 'same') result.matchedEnd = header.lastOffset + 1
-      else if (match === 'unconfirmed') result.hasUniqueRecords = true
+      else if (match !== 'different') result.hasUniqueRecords = true
       else
         return {
           ...result,

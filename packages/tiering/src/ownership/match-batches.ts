@@ -4,9 +4,8 @@
  * copy. A salvage leaves the same gaps, so they do not prove that the records are obsolete either.
  */
 import type { Offset } from '@trimaran/common'
+import { type BatchComparison, compareBatches } from '@trimaran/log/batch-comparison'
 import { type BatchHeader, batchSizeBytes, readBatchHeader } from '@trimaran/protocol'
-
-export type BatchMatch = 'same' | 'different' | 'unconfirmed'
 
 /** Compares the batches that overlap [from, to) with the copy. Empty ones count only if equal. */
 export function* matchBatches(
@@ -14,14 +13,14 @@ export function* matchBatches(
   copy: Uint8Array,
   from: Offset,
   to: Offset,
-): Generator<{ readonly header: BatchHeader; readonly match: BatchMatch }> {
+): Generator<{ readonly header: BatchHeader; readonly match: BatchComparison }> {
   const copies = headersOf(copy)
   let other = copies.next().value
   for (const header of headersOf(batches)) {
     if (header.baseOffset >= to) return
     if (header.lastOffset < from) continue
     while (other !== undefined && other.lastOffset < header.baseOffset) other = copies.next().value
-    const match = other === undefined ? 'unconfirmed' : matchHeader(header, other)
+    const match = other === undefined ? 'absent' : matchHeader(header, other)
     if (header.recordCount > 0 || match === 'same') yield { header, match }
   }
 }
@@ -31,28 +30,11 @@ function* headersOf(batches: Uint8Array): Generator<BatchHeader, undefined> {
     yield readBatchHeader(batches, position)
 }
 
-const preservedByCompaction = [
-  'baseOffset',
-  'lastOffset',
-  'partitionLeaderEpoch',
-  'producerId',
-  'producerEpoch',
-  'baseSequence',
-  'isControl',
-] as const
-
-const isRewritten = ({ recordCount, lastOffsetDelta, hasDeleteHorizon }: BatchHeader): boolean =>
-  recordCount <= lastOffsetDelta || hasDeleteHorizon
-
 /** `other` is the copy's first batch that does not end before this one. */
-function matchHeader(header: BatchHeader, other: BatchHeader): BatchMatch {
-  if (other.baseOffset === header.baseOffset && other.crc === header.crc) return 'same'
+function matchHeader(header: BatchHeader, other: BatchHeader): BatchComparison {
+  const match = compareBatches(header, other)
   // Compaction pads the end of each leader epoch, so padding from another one skips lost offsets.
-  if (other.recordCount === 0)
-    return other.partitionLeaderEpoch === header.partitionLeaderEpoch ? 'unconfirmed' : 'different'
-  if (other.baseOffset > header.lastOffset) return 'unconfirmed'
-  const mayBeSame =
-    (isRewritten(header) || isRewritten(other)) &&
-    preservedByCompaction.every(field => header[field] === other[field])
-  return mayBeSame ? 'unconfirmed' : 'different'
+  const skipsEpoch =
+    other.recordCount === 0 && other.partitionLeaderEpoch !== header.partitionLeaderEpoch
+  return match === 'absent' && skipsEpoch ? 'different' : match
 }
