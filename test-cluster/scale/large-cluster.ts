@@ -93,6 +93,7 @@ export class LargeCluster {
       logDirState: null,
       replicasOnReplacedDisks: [],
       schemasTopic: '',
+      hasUncompactedDefault: true,
     })
     this.#brokers.set(brokerId, { directoryId, epoch: brokerEpoch, state: 'running' })
     if (former === undefined) this.#hosted.set(brokerId, [])

@@ -21,6 +21,7 @@ import {
   emptyImage,
   type Delta,
   type Image,
+  isCompactingPolicy,
   type MetadataPublisher,
   toTopicPartitions,
 } from '@trimaran/metadata'
@@ -507,6 +508,7 @@ function lifecycleOptions(
       losses: logs.lostPartitions,
       replicasOnReplacedDisks: reporter?.replicasOnReplacedDisks ?? [],
       schemasTopic: config.schemasTopic,
+      hasUncompactedDefault: !isCompactingPolicy(config.properties.get('log.cleanup.policy')),
     },
     logDirState: () => reporter?.state ?? singleDirectory,
     previousBrokerEpoch: logs.previousBrokerEpoch,

@@ -85,6 +85,7 @@ export function registerBroker(
     rack: request.rack,
     logDirs: request.logDirs,
     ...(request.logDirState && { logDirState: request.logDirState }),
+    ...(request.hasUncompactedDefault && { hasUncompactedDefault: true }),
     ...(request.schemasTopic && { schemasTopic: request.schemasTopic }),
   }
   return { records: [record], response: { ...success, brokerEpoch } }

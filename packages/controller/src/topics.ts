@@ -6,6 +6,7 @@ import {
   type Image,
   type MetadataRecord,
   type TopicImage,
+  mayCompactByDefault,
 } from '@trimaran/metadata'
 import { targetReplicas } from './replica-assignment.ts'
 import {
@@ -139,7 +140,9 @@ function createTopic(
   const recordCount = 1 + planned.assignments.length + topic.configs.length
   if (recordCount > recordsLeft) return { records: [], outcome: tooManyRecords }
   const topicId = newTopicId(cluster)
-  const records: MetadataRecord[] = [{ kind: 'topic', topicId, name: topic.name }]
+  // The replay of the topic's own cleanup.policy clears the flag again.
+  const history = mayCompactByDefault(cluster.image) ? {} : ({ isNeverCompacted: true } as const)
+  const records: MetadataRecord[] = [{ kind: 'topic', topicId, name: topic.name, ...history }]
   for (const [partition, replicas] of planned.assignments.entries()) {
     records.push(newPartitionRecord(cluster.image, topicId, partition, replicas))
   }

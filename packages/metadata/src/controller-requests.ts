@@ -216,6 +216,8 @@ export const controllerCalls = {
       replicasOnReplacedDisks: list(22, topicPartitions),
       /** The topic of the broker's schema registry. Empty if it serves none. */
       schemasTopic: text(23),
+      /** The static `log.cleanup.policy` does not compact. False from releases before 0.6.0. */
+      hasUncompactedDefault: bool(30),
     },
     response: { ...outcome, brokerEpoch: int<BrokerEpoch>(3) },
   },

@@ -1,5 +1,6 @@
 import { assert, must, partitionKey, runToCompletion } from '@trimaran/common'
 import type { BrokerId, Offset, Steps, TopicId } from '@trimaran/common'
+import { brokerMayCompact, isCompactingPolicy, mayCompactByDefault } from './compaction-history.ts'
 import { computeLocalChanges } from './local-changes.ts'
 import { configKey, createEditor, isTieredTopic, noConfigs, partitionOf } from './image.ts'
 import type {
@@ -150,7 +151,7 @@ export class Delta {
       case 'brokerChange':
         return this.#changeBroker(record)
       case 'topic':
-        return this.#createTopic(record.topicId, record.name)
+        return this.#createTopic(record)
       case 'removeTopic':
         return this.#removeTopic(record.topicId)
       case 'partition':
@@ -244,6 +245,8 @@ export class Delta {
       fenced: true,
       inControlledShutdown: false,
     })
+    if (brokerMayCompact(this.view, brokerId))
+      this.#clearNeverCompacted(this.view.topicsById.values())
   }
 
   #unregisterBroker(brokerId: BrokerId, brokerEpoch: number): void {
@@ -278,10 +281,19 @@ export class Delta {
     this.#stateChangeLog.broker(broker.id, before, broker)
   }
 
-  #createTopic(topicId: TopicId, name: string): void {
+  #createTopic({
+    topicId,
+    name,
+    isNeverCompacted,
+  }: Extract<MetadataRecord, { kind: 'topic' }>): void {
     assert(!this.#mutableImage.topicsById.has(topicId), `topic id ${topicId} is already in use`)
     assert(!this.#mutableImage.topicsByName.has(name), `topic ${name} already exists`)
-    this.#setTopic({ id: topicId, name, partitions: [] })
+    this.#setTopic({
+      id: topicId,
+      name,
+      partitions: [],
+      ...(isNeverCompacted && { isNeverCompacted }),
+    })
     // A restore reuses topic IDs, and the objects of a live topic must not be deleted.
     this.#mutableImage.deletedTieredTopics.delete(topicId)
   }
@@ -293,6 +305,16 @@ export class Delta {
     this.#changes.topics.add(topic.id)
   }
 
+  /** No partition changes, so the topics are not listed as changed. */
+  #clearNeverCompacted(topics: Iterable<TopicImage>): void {
+    for (const { id, name, partitions } of [...topics].filter(each => each.isNeverCompacted)) {
+      const topic = { id, name, partitions }
+      this.#builders.delete(id)
+      this.#mutableImage.topicsById.set(id, topic)
+      this.#mutableImage.topicsByName.set(name, topic)
+    }
+  }
+
   /** Copies a topic's list of partitions once per delta, however many of them change. */
   #builder(topicId: TopicId): TopicBuilder {
     const existing = this.#builders.get(topicId)
@@ -301,7 +323,7 @@ export class Delta {
       this.#mutableImage.topicsById.get(topicId),
       `topic ${topicId} does not exist`,
     )
-    const copy = { id: topic.id, name: topic.name, partitions: topic.partitions.slice() }
+    const copy = { ...topic, partitions: topic.partitions.slice() }
     this.#setTopic(copy)
     return copy
   }
@@ -396,10 +418,12 @@ export class Delta {
 
   #changeConfig(record: Extract<MetadataRecord, { kind: 'config' }>): void {
     if (record.resourceType === 'topic') {
-      assert(
-        this.#mutableImage.topicsByName.has(record.resourceName),
+      const topic = must(
+        this.#mutableImage.topicsByName.get(record.resourceName),
         `topic ${record.resourceName} does not exist`,
       )
+      if (record.key === 'cleanup.policy' && isCompactingPolicy(record.value))
+        this.#clearNeverCompacted([topic])
     }
     const key = configKey(record.resourceType, record.resourceName)
     const overrides = new Map(this.#mutableImage.configs.get(key) ?? noConfigs)
@@ -408,6 +432,8 @@ export class Delta {
     if (overrides.size === 0) this.#mutableImage.configs.delete(key)
     else this.#mutableImage.configs.set(key, internOverrides(overrides))
     this.#changes.configs.add(key)
+    if (record.key === 'log.cleanup.policy' && mayCompactByDefault(this.view))
+      this.#clearNeverCompacted(this.view.topicsById.values())
   }
 
   #changeDeletion(record: ReplicaDeletionRecord): void {

@@ -45,6 +45,8 @@ export interface BrokerImage {
   readonly logDirState?: LogDirState
   /** The topic of the broker's schema registry. Absent without one, and in earlier releases. */
   readonly schemasTopic?: string
+  /** Set if the broker's static `log.cleanup.policy` is known not to include `compact`. */
+  readonly hasUncompactedDefault?: true
   readonly fenced: boolean
   readonly inControlledShutdown: boolean
 }
@@ -84,6 +86,8 @@ export interface TopicImage {
   readonly name: string
   /** The index is the partition number, without gaps. */
   readonly partitions: readonly PartitionImage[]
+  /** Set if compaction has never been enabled. Absent if it has, or if that is unknown. */
+  readonly isNeverCompacted?: true
 }
 
 export interface ReplicaDeletionImage {

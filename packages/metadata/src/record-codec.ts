@@ -88,10 +88,11 @@ const codecs: Readonly<Record<Kind, Codec>> = {
         securityProtocol: securityProtocols.indexOf(endpoint.securityProtocol),
       })),
     }),
-    ({ logDirState, schemasTopic, ...value }) => ({
+    ({ logDirState, schemasTopic, hasUncompactedDefault, ...value }) => ({
       kind: 'registerBroker',
       ...value,
       ...optional('schemasTopic', schemasTopic || null),
+      ...(hasUncompactedDefault && { hasUncompactedDefault }),
       ...optional('logDirState', logDirState[0] ?? null),
       endpoints: value.endpoints.map(endpoint => ({
         ...endpoint,
@@ -127,7 +128,11 @@ const codecs: Readonly<Record<Kind, Codec>> = {
   topic: codec<'topic', (typeof schemas.topic)['request']>(
     schemas.topic,
     record => record,
-    value => ({ kind: 'topic', ...value }),
+    ({ isNeverCompacted, ...value }) => ({
+      kind: 'topic',
+      ...value,
+      ...(isNeverCompacted && { isNeverCompacted }),
+    }),
   ),
   removeTopic: codec<'removeTopic', (typeof schemas.removeTopic)['request']>(
     schemas.removeTopic,

@@ -64,6 +64,8 @@ export const registerBroker = record(0, 'RegisterBroker', {
   logDirState,
   /** Earlier releases skip this field, and protect the topic only on brokers with a registry. */
   schemasTopic: tagged(1, '0+', string),
+  /** Earlier releases skip this field, which makes the policy unknown. */
+  hasUncompactedDefault: tagged(2, '0+', boolean),
 })
 
 export const unregisterBroker = record(1, 'UnregisterBroker', {
@@ -80,7 +82,12 @@ export const brokerChange = record(17, 'BrokerChange', {
   logDirState,
 })
 
-export const topic = record(2, 'Topic', { topicId: uuid, name: string })
+export const topic = record(2, 'Topic', {
+  topicId: uuid,
+  name: string,
+  /** Earlier releases skip this field, and omit it from their snapshots. It is then unknown. */
+  isNeverCompacted: tagged(0, '0+', boolean),
+})
 
 export const removeTopic = record(9, 'RemoveTopic', { topicId: uuid })
 

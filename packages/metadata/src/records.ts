@@ -23,7 +23,12 @@ export type MetadataRecord =
       readonly brokerEpoch: BrokerEpoch
     }
   | BrokerChangeRecord
-  | { readonly kind: 'topic'; readonly topicId: TopicId; readonly name: string }
+  | {
+      readonly kind: 'topic'
+      readonly topicId: TopicId
+      readonly name: string
+      readonly isNeverCompacted?: true
+    }
   | { readonly kind: 'removeTopic'; readonly topicId: TopicId }
   | PartitionRecord
   | PartitionChangeRecord
@@ -61,6 +66,7 @@ export interface RegisterBrokerRecord {
   readonly logDirs: readonly Uuid[]
   readonly logDirState?: LogDirState
   readonly schemasTopic?: string
+  readonly hasUncompactedDefault?: true
 }
 
 /** A field that is null does not change. A registered broker starts fenced. */

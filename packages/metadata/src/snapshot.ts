@@ -19,9 +19,10 @@ function* brokerRecords(broker: BrokerImage): Iterable<MetadataRecord> {
 }
 
 function* topicRecords(topic: TopicImage): Iterable<MetadataRecord> {
-  yield { kind: 'topic', topicId: topic.id, name: topic.name }
+  const { id: topicId, name, isNeverCompacted } = topic
+  yield { kind: 'topic', topicId, name, ...(isNeverCompacted && { isNeverCompacted }) }
   for (const partition of topic.partitions) {
-    yield { kind: 'partition', topicId: topic.id, ...partition }
+    yield { kind: 'partition', topicId, ...partition }
   }
 }
 

@@ -15,6 +15,7 @@ export async function tieredPartition({
   replicas = [1, 2, 3],
   configs = {},
   properties = {},
+  isNeverCompacted = false,
 } = {}) {
   const bucket = new MemoryObjectStore()
   const calls = ['put', 'putIf', 'get', 'list', 'delete'].map(method => [
@@ -35,7 +36,11 @@ export async function tieredPartition({
       ...properties,
     },
   })
-  tiered.topic = await tiered.cluster.addTopic('orders', [replicas])
+  const { controller, clock } = tiered.cluster
+  const [topic, ...partitions] = controller.topicRecords('orders', [replicas])
+  controller.commit([{ ...topic, isNeverCompacted }, ...partitions])
+  await clock.run(10)
+  tiered.topic = tiered.cluster.topic('orders')
   await tiered.configure({
     'remote.storage.enable': 'true',
     'local.retention.bytes': '0',

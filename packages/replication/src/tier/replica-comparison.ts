@@ -1,12 +1,14 @@
 /**
  * Replicas compact independently, so one may have a value whose tombstone another has removed.
- * Joining their uploads would bring that key back. Neither the metadata nor a copied log shows that
- * a topic was once compacted, so the replicas compare their sizes before the first upload.
+ * Joining their uploads would bring that key back. Unless the metadata shows that a topic was never
+ * compacted, its replicas therefore compare their sizes before the first upload. Followers always
+ * report theirs, because a leader of an earlier release does not know that flag.
  */
 import { type BrokerId, ClusterError, type Offset } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
 import { sizeBetween } from '@trimaran/log/tiering'
 import type { TierContext } from '@trimaran/tiering/context'
+import type { FullDisks } from '../full-disks.ts'
 import type { ReplicaProgress } from '../leader/leader-state.ts'
 import type { Partition } from '../partition.ts'
 
@@ -66,13 +68,15 @@ type Verdict = 'same' | 'mayDiffer' | 'pending'
 export class ReplicaComparison {
   readonly #context: TierContext
   readonly #partition: Partition
+  readonly #fullDisks: FullDisks
   /** A tiered topic is not compacted, so all replicas have the same records from this offset on. */
   readonly #initialEndOffset: Offset
   readonly #startedMs: number
   readonly #verdicts = new Map<BrokerId, Verdict>()
   #hasLoggedWait = false
 
-  constructor(context: TierContext, partition: Partition) {
+  constructor(context: TierContext, partition: Partition, fullDisks: FullDisks) {
+    this.#fullDisks = fullDisks
     this.#context = context
     this.#partition = partition
     this.#initialEndOffset = partition.log.logEndOffset
@@ -81,11 +85,12 @@ export class ReplicaComparison {
 
   /** Returns the offset below which the replicas may differ, or null until that is known. */
   compactedEndOffset(): Offset | null {
-    const { log, leading, remoteOrEmpty } = this.#partition
+    const { log, leading, remoteOrEmpty, topicId } = this.#partition
     // An earlier release may have uploaded only some of the compacted offsets.
     if (remoteOrEmpty.manifestKey !== null) return log.firstDirtyOffset
     if (this.#initialEndOffset <= log.logStartOffset) return 0
     if (log.firstDirtyOffset > log.logStartOffset) return this.#initialEndOffset
+    if (this.#context.image().topicsById.get(topicId)?.isNeverCompacted) return 0
     const verdicts = (leading?.followerProgress ?? []).map(
       follower => this.#verdicts.get(follower.brokerId) ?? this.#compare(follower),
     )
@@ -109,11 +114,12 @@ export class ReplicaComparison {
   }
 
   #shouldWaitFor({ brokerId, logEndOffset }: Readonly<ReplicaProgress>): boolean {
-    const { log, isr, topicName: topic, partition } = this.#partition
+    const { log, isr, replicas, topicName: topic, partition } = this.#partition
     const waitedMs = this.#context.clock.monotonicMs() - this.#startedMs
     const isOnline = logEndOffset >= 0 || isr.includes(brokerId)
     if (waitedMs < (isOnline ? reportTimeoutMs : firstFetchTimeoutMs)) return true
     if (log.sizeBytes <= largeLogBytes || log.diskCapacity.isLow) return false
+    if (replicas.some(id => this.#fullDisks.isFull(id, this.#partition))) return false
     if (!this.#hasLoggedWait)
       this.#context.logEvent('warn', 'the first upload is waiting for a replica', {
         topic,

@@ -72,7 +72,7 @@ export class TieredLeader {
     this.#replication = replication
     this.#context = context
     this.#partition = partition
-    this.#comparison = new ReplicaComparison(context, partition)
+    this.#comparison = new ReplicaComparison(context, partition, replication.fullDisks)
     this.leadership = leadership
     this.backlog = backlog
     this.retention = new TotalRetention(context, partition, leadership, retentionCommits)

@@ -198,6 +198,9 @@ function recordsWithBumpedEpochs(image: Image): MetadataRecord[] {
           leaderEpoch: record.leaderEpoch + recoveryEpochMargin,
           partitionEpoch: record.partitionEpoch + recoveryEpochMargin,
         }
-      : record,
+      : // The lost entries may have enabled compaction, so `isNeverCompacted` is dropped.
+        record.kind === 'topic'
+        ? { kind: 'topic', topicId: record.topicId, name: record.name }
+        : record,
   )
 }
