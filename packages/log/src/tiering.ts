@@ -11,7 +11,7 @@ import { readSnapshot, writeDurableSnapshot } from './producers/snapshots.ts'
 import { type FileRange, quarantineRanges } from './recovery/quarantine-ranges.ts'
 import { countDeletableSegments, removeOldest, type RetentionLimits } from './retention.ts'
 import { abortedInMarkerOrder } from './segment/aborted-lookup.ts'
-import type { ReadTask } from './segment/reading.ts'
+import { readSync, type ReadTask } from './segment/reading.ts'
 import type { AbortedTransaction } from './segment/transaction-index.ts'
 
 const stateOf = (log: PartitionLog): LogState => must(log.fileState, 'the log has no segments')
@@ -81,27 +81,6 @@ export async function sizeBetween(log: PartitionLog, from: Offset, to: Offset): 
   const state = log.fileState
   if (state === null || from >= to) return 0
   return totalBytes(await state.segments.readAsync(() => fileRanges(state, from, to)))
-}
-
-/** Copies the batches in [from, to) to a stray directory, and returns its path. */
-export async function quarantineCopy(log: PartitionLog, from: Offset, to: Offset): Promise<string> {
-  const state = stateOf(log)
-  return state.segments.readAsync(function* () {
-    const ranges = yield* fileRanges(state, from, to)
-    const sizeBytes = totalBytes(ranges)
-    if (state.context.diskCapacity.availableBytesFor('repair') < sizeBytes)
-      throw new ClusterError(
-        'DISK_FAILED',
-        `${log.directory} has records at offsets ${from} to ${to - 1} that were not uploaded. ` +
-          `Free ${sizeBytes} bytes on its disk, so that they can be quarantined. ` +
-          'If the topic was compacted, delete its earlier copies with trimaran strays delete.',
-      )
-    return yield* quarantineRanges(state.segments, ranges, {
-      reason: 'unverified',
-      endOffset: to,
-      sizeBytes,
-    })
-  })
 }
 
 /**
@@ -221,12 +200,14 @@ export async function expiredEndOffset(
 
 /**
  * Deletes the segments that end at or below `offset`. The producer state at the new start is made
- * durable first, because it can no longer be rebuilt from the batches.
+ * durable first, because it can no longer be rebuilt from the batches. Segments that overlap `kept`
+ * are moved to a stray directory instead, which needs no free space.
  */
 export async function deleteSegmentsBelow(
   log: PartitionLog,
   offset: Offset,
   isStillSafe: () => boolean,
+  kept: { readonly baseOffset: Offset; readonly endOffset: Offset } | null = null,
 ): Promise<void> {
   const state = stateOf(log)
   const { segments } = state
@@ -235,13 +216,46 @@ export async function deleteSegmentsBelow(
   if (offset === log.logEndOffset) log.roll()
   if (segments.floorIndex(offset) <= 0) return
   const { baseOffset } = segments.at(segments.floorIndex(offset))
+  // The log does not flush a segment that it no longer has.
+  if (kept !== null) await state.flusher.flush()
+  if (!isUnchanged()) return
   const snapshot = await segments.readAsync(() => segments.snapshotContentAt(baseOffset))
   if (!isUnchanged() || segments.floorIndex(baseOffset) <= 0) return
   failDirectoryOnError(state, () => {
     writeDurableSnapshot(state.context.disk, snapshot)
+    if (kept !== null)
+      quarantineOldest(state, kept.baseOffset, Math.min(kept.endOffset, baseOffset))
     removeOldest(state, segments.floorIndex(baseOffset))
   })
   log.incrementLogStartOffset(baseOffset)
+}
+
+/** Moves the sealed segments that overlap [from, to) to a stray, and deletes the earlier ones. */
+function quarantineOldest(state: LogState, from: Offset, to: Offset): void {
+  const { segments, context, log } = state
+  const count = segments.floorIndex(to - 1) + 1
+  const moved = segments.all.slice(Math.max(0, segments.floorIndex(from)), count)
+  if (from >= to || moved[0] === undefined) return
+  const fromOffset = moved[0].baseOffset
+  const details = {
+    reason: 'unverified',
+    firstOffset: Math.max(fromOffset, state.logStartOffset),
+    endOffset: segments.at(count).baseOffset,
+    sizeBytes: moved.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+  } as const
+  const keptIn = readSync(quarantineRanges(segments, [], details))
+  segments.removeOldest(count, log.config.fileDeleteDelayMs, { directory: keptIn, fromOffset })
+  context.disk.queueDirectorySync(keptIn)
+  context.disk.inOrder(segments.directory)
+  context.disk.queueDirectorySync(segments.directory)
+  context.logEvent('warn', 'records that tiered storage lacks are quarantined', {
+    topic: log.topicName,
+    partition: log.partition,
+    firstOffset: from,
+    endOffset: to,
+    keptIn,
+    hint: 'if the partition has reported data loss, pass this path to trimaran strays restore, and otherwise to trimaran strays delete',
+  })
 }
 
 /**

@@ -454,7 +454,7 @@ export class ReplicaManager {
     const { brokerId, missingPrefixes } = this.#context
     return missingPrefixWarnings(brokerId, missingPrefixes).concat(
       this.#health?.warnings() ?? [],
-      this.tiering?.warnings() ?? [],
+      this.tiering?.warnings(this.#options.logs.strayDirectories()) ?? [],
     )
   }
 

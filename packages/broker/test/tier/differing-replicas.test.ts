@@ -1,5 +1,6 @@
 import { apis, forEachBatch } from '@trimaran/protocol'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
+import { FullDisks } from '../../../replication/src/full-disks.ts'
 import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
 
 const separateUploads = ['0-5', '5-10', '10-15', '15-20']
@@ -7,9 +8,9 @@ const enable = { 'remote.storage.enable': 'true' }
 const keepMost = { 'local.retention.bytes': '2000' }
 
 /** Four segments of five records that were written before the topic is tiered. */
-async function existingTopic() {
+async function existingTopic(options = {}) {
   const configs = { 'remote.storage.enable': 'false', 'local.retention.bytes': '-1' }
-  const tiered = await tieredPartition({ configs })
+  const tiered = await tieredPartition({ configs, ...options })
   await tiered.fill(4)
   return tiered
 }
@@ -48,6 +49,22 @@ async function consumeAll(tiered) {
 
 const rangesOf = async tiered => (await tiered.uploaded()).ranges
 const straysOf = (tiered, brokerId) => [...tiered.cluster.logs.get(brokerId).strayDirectories()]
+const warningsOf = (tiered, brokerId) => tiered.cluster.broker(brokerId).replicas.warnings()
+const offsetsFrom = (from, to) => Array.from({ length: to - from }, (_, index) => from + index)
+
+/** Returns the offsets in the files of each stray. */
+function quarantinedOffsets(tiered, brokerId) {
+  const { disk } = tiered.replica(brokerId).log.fileState.context
+  return straysOf(tiered, brokerId).map(({ path }) => {
+    const offsets = []
+    for (const name of disk
+      .list(path)
+      .filter(each => each.endsWith('.log'))
+      .toSorted())
+      forEachBatch(disk.readFile(`${path}/${name}`), it => void offsets.push(it.baseOffset))
+    return offsets
+  })
+}
 
 // Offset 1 stands for a value, and offset 12 for its tombstone.
 describe('a formerly compacted topic', () => {
@@ -60,21 +77,69 @@ describe('a formerly compacted topic', () => {
     expect(await rangesOf(tiered)).toEqual(['0-20', '20-25', '25-30'])
   })
 
-  test.each([
-    [1, []],
-    [2, []],
-    [3, ['unverified', 'unverified']],
-  ])(
-    'with a cleaner checkpoint only on replica %i, replica 2 quarantines %j',
-    async (brokerId, reasons) => {
+  // The leader may have been salvaged as well as compacted.
+  test.each([1, 2, 3])(
+    'keeps what the upload lacks in one stray, despite a cleaner checkpoint on replica %i',
+    async brokerId => {
       await using tiered = await existingTopic()
-      removeRecords(tiered, 1, [1, 12])
+      removeRecords(tiered, 1, [6, 12])
       tiered.replica(brokerId).log.fileState.firstDirtyOffset = 15
       await tiered.configure({ ...keepMost, ...enable })
       expect(tiered.localStarts).toEqual([20, 20, 20])
-      expect(straysOf(tiered, 2).map(each => each.reason)).toEqual(reasons)
+      expect([1, 2, 3].map(id => quarantinedOffsets(tiered, id))).toEqual([
+        [],
+        [offsetsFrom(5, 15)],
+        [offsetsFrom(5, 15)],
+      ])
     },
   )
+
+  test('quarantines nothing if the upload has every local batch', async () => {
+    await using tiered = await existingTopic()
+    removeRecords(tiered, 1, [1])
+    for (const id of [2, 3]) removeRecords(tiered, id, [1, 12])
+    await tiered.configure({ ...keepMost, ...enable })
+    expect(tiered.localStarts).toEqual([20, 20, 20])
+    expect([1, 2, 3].flatMap(id => [...straysOf(tiered, id), ...warningsOf(tiered, id)])).toEqual(
+      [],
+    )
+  })
+
+  test('is quarantined without free space', async () => {
+    await using tiered = await existingTopic()
+    removeRecords(tiered, 1, [6])
+    await tiered.configure(enable)
+    const space = vi
+      .spyOn(tiered.replica(2).log.diskCapacity, 'availableBytesFor')
+      .mockReturnValue(0)
+    await tiered.configure(keepMost).finally(() => space.mockRestore())
+    expect(quarantinedOffsets(tiered, 2)).toEqual([offsetsFrom(5, 10)])
+  })
+
+  test('is quarantined, but not reported as lost, by a replica that must discard it', async () => {
+    await using tiered = await existingTopic()
+    removeRecords(tiered, 1, [6])
+    await tiered.configure(enable)
+    tiered.cluster.unreachable.add(3)
+    await tiered.append()
+    await tiered.change({ isr: [1, 2] })
+    await tiered.fill(2)
+    expect(tiered.remote.endOffset).toBe(31)
+    await tiered.change({ leader: 3, isr: [3], recovering: true })
+    tiered.cluster.unreachable.clear()
+    await tiered.run(5000)
+    expect(tiered.leader.log.logStartOffset).toBe(31)
+    expect(straysOf(tiered, 3).map(each => each.reason)).toEqual(['unverified'])
+    expect(quarantinedOffsets(tiered, 3)).toEqual([offsetsFrom(5, 10)])
+  })
+
+  test('is quarantined by a removed replica that has more of it', async () => {
+    await using tiered = await existingTopic()
+    removeRecords(tiered, 1, [6])
+    await tiered.configure(enable)
+    await tiered.change({ replicas: [1, 2], isr: [1, 2] })
+    expect(straysOf(tiered, 3).map(each => each.reason)).toEqual(['unverified'])
+  })
 
   test('is read from one copy after a failover to a partly deleted replica', async () => {
     await using tiered = await existingTopic()
@@ -193,6 +258,27 @@ describe('equal replicas are uploaded segment by segment', () => {
     expect(await rangesOf(tiered)).toEqual(ranges)
   })
 
+  test('a large log does not wait for an offline replica while the disk of another is full', async () => {
+    await using tiered = await existingTopic()
+    Object.defineProperty(tiered.leader.log, 'sizeBytes', { value: 2 ** 30 + 1 })
+    tiered.cluster.unreachable.add(3)
+    await tiered.change({ isr: [1, 2] })
+    await tiered.configure(enable)
+    await tiered.run(20_000)
+    expect(tiered.remote).toBeUndefined()
+    const isFull = vi.spyOn(FullDisks.prototype, 'isFull').mockImplementation(id => id === 2)
+    await tiered.run().finally(() => isFull.mockRestore())
+    expect(await rangesOf(tiered)).toEqual(['0-20'])
+  })
+
+  test('without waiting for an offline replica, if the topic was never compacted', async () => {
+    await using tiered = await existingTopic({ isNeverCompacted: true })
+    tiered.cluster.unreachable.add(3)
+    await tiered.change({ isr: [1, 2] })
+    await tiered.configure(enable)
+    expect(await rangesOf(tiered)).toEqual(separateUploads)
+  })
+
   test('after a leader change during a store outage', async () => {
     await using tiered = await existingTopic()
     tiered.intercept = unavailable
@@ -213,12 +299,12 @@ test('local retention quarantines the records that a salvaged leader could not u
   await tiered.configure({ 'remote.log.copy.disable': 'false', 'local.retention.bytes': '0' })
   expect(tiered.localStarts).toEqual([15, 15, 15])
   expect([1, 2, 3].map(brokerId => straysOf(tiered, brokerId).length)).toEqual([0, 0, 1])
-  const [{ path, ...metadata }] = straysOf(tiered, 3)
-  expect(metadata).toMatchObject({ reason: 'unverified', firstOffset: 5, endOffset: 8 })
-  const { disk } = tiered.replica(3).log.fileState.context
-  const offsets = []
-  forEachBatch(disk.readFile(`${path}/${'5'.padStart(20, '0')}.log`), it =>
-    offsets.push(it.baseOffset),
-  )
-  expect(offsets).toEqual([5, 6, 7])
+  const [stray] = straysOf(tiered, 3)
+  expect(stray).toMatchObject({ reason: 'unverified', firstOffset: 5, endOffset: 10 })
+  expect(quarantinedOffsets(tiered, 3)).toEqual([offsetsFrom(5, 10)])
+
+  expect(warningsOf(tiered, 3)).toEqual([expect.stringMatching(/strays restore.*strays delete/)])
+  tiered.replica(3).log.fileState.context.removeDirectory(stray.path)
+  await tiered.run(5000)
+  expect(warningsOf(tiered, 3)).toEqual([])
 })

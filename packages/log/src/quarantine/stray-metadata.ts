@@ -23,8 +23,8 @@ export const draftMetadataFileName = 'stray.json.copying'
  * - `outdated`: the replica was rebuilt, because it had missed deletions by compaction or by
  *   disabling tiered storage.
  * - `unverified`: the replica was rebuilt, because its metadata log had been replaced and its
- *   records could not be compared with the leader's. Or tiered storage lacks the records, and
- *   nothing shows whether compaction removed them.
+ *   records could not be compared with the leader's. Or tiered storage lacks some of the records,
+ *   which compaction or a salvage removed from the uploader's log.
  * - `moved`: the partition was reassigned to other brokers.
  * - `damaged`: the log is corrupt.
  * - `unidentified`: the directory had no readable `partition.metadata`.

@@ -45,7 +45,7 @@ export function* copyRange(
 export function* quarantineRanges(
   { context, log, directory }: Pick<Segments, 'context' | 'directory'> & { log: LogIdentity },
   ranges: readonly FileRange[],
-  details: Pick<StrayMetadata, 'reason' | 'endOffset' | 'sizeBytes'>,
+  details: Pick<StrayMetadata, 'reason' | 'endOffset' | 'sizeBytes'> & { firstOffset?: Offset },
 ): ReadTask<string> {
   const { disk, strayDirectories, clock } = context
   const path = strayDirectories.newPath(log)
@@ -55,7 +55,7 @@ export function* quarantineRanges(
     topicId: log.topicId,
     partition: log.partition,
     setAsideAtMs: clock.wallMs(),
-    firstOffset: ranges[0]?.offset ?? null,
+    firstOffset: details.firstOffset ?? ranges[0]?.offset ?? null,
     highWatermark: null,
     cutToOffset: null,
     restoredAtMs: null,

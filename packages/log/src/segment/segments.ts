@@ -490,12 +490,12 @@ export class Segments implements SegmentOwner {
    * Renames the files of the oldest segments. They are deleted after the delay, so that in-flight
    * reads can finish.
    */
-  removeOldest(count: number, delayMs: number): void {
+  removeOldest(count: number, delayMs: number, quarantine?: QuarantineTarget): void {
     assert(count < this.#list.length, 'cannot remove the active segment')
     this.startMarker.moveTo(this.at(count).baseOffset)
     const paths: string[] = []
     for (const segment of this.#list.slice(0, count)) {
-      this.#renameForRemoval(segment, paths)
+      this.#renameForRemoval(segment, paths, { quarantine })
       this.#list.shift()
     }
     this.context.removeLater(paths, delayMs)

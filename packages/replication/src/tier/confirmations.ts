@@ -13,13 +13,16 @@ import { LocalRewriter } from '@trimaran/tiering/audit/rewriter'
 import type { TierContext } from '@trimaran/tiering/context'
 import type { Confirmation, OffsetRange } from '@trimaran/tiering/deletion/rule'
 import { partitionPrefix } from '@trimaran/tiering/format/keys'
+import { spanOf } from '@trimaran/tiering/ownership/compare-records'
 import { activeTier } from '@trimaran/tiering/ownership/tier-updates'
 import type { Partition } from '../partition.ts'
-import { mayLackLocalRecords, UniqueRecords } from './unique-records.ts'
+import { uniqueRecordsIn } from './unique-records.ts'
 
 export interface RemoteCopy extends Confirmation, OffsetRange {
   /** Why the copy ends before the requested range does. */
   readonly loss: Loss | undefined
+  /** Spans the local records that fall into gaps of the copy. They must be quarantined. */
+  readonly unique: OffsetRange | null
 }
 
 export const lossMarkerOf = (context: TierContext, { topicId, partition }: Partition): string =>
@@ -30,11 +33,9 @@ export class Confirmations {
   readonly verifyOwnership: () => Promise<void>
   readonly #context: TierContext
   readonly #slots: Semaphore
-  readonly #uniqueRecords: UniqueRecords
 
   constructor(context: TierContext, verifyOwnership: () => Promise<void>) {
     this.#context = context
-    this.#uniqueRecords = new UniqueRecords(context)
     this.verifyOwnership = verifyOwnership
     // A confirmation holds as many chunks as an upload, whose limit follows the memory limit.
     this.#slots = new Semaphore(Math.ceil(context.config().uploadsMax / 2))
@@ -54,26 +55,25 @@ export class Confirmations {
     return this.#slots.run(async () => {
       await this.verifyOwnership()
       const startedMs = clock.monotonicMs()
-      let endOffsetMax = Infinity
+      let unique: OffsetRange | null = null
       const options: CheckOptions = {
         rewriter: new LocalRewriter(context, partition.log, this.verifyOwnership),
         onChunkWithGaps: async (key, chunk) => {
-          if (!mayLackLocalRecords(partition, chunk) || endOffsetMax < Infinity) return
-          // Deleting the earlier segments first makes room for a quarantined copy.
-          if (isEnough?.(chunk.baseOffset, Infinity) === true) endOffsetMax = chunk.baseOffset
-          else await this.#uniqueRecords.quarantine(partition, key, chunk)
+          unique = spanOf(unique, await uniqueRecordsIn(context, partition, range, [key, chunk]))
         },
         shouldStop: ({ losses, endOffset }) =>
-          losses.length > 0 ||
-          endOffsetMax < Infinity ||
-          isEnough?.(endOffset, clock.monotonicMs() - startedMs) === true,
+          losses.length > 0 || isEnough?.(endOffset, clock.monotonicMs() - startedMs) === true,
       }
       for (;;) {
         const remote = partition.remoteOrEmpty
+        unique = null
         const result = await checkRemoteLog(store, remote, range, options)
-        const copy = { ...intactRange(result), atMs: clock.monotonicMs(), loss: result.losses[0] }
-        if (endOffsetMax < copy.endOffset)
-          return { ...copy, endOffset: endOffsetMax, loss: undefined }
+        const copy = {
+          ...intactRange(result),
+          atMs: clock.monotonicMs(),
+          loss: result.losses[0],
+          unique,
+        }
         if (copy.loss === undefined) return copy
         // The sweeper may have deleted a manifest or page that was replaced during the check.
         if (copy.loss.kind === 'list' && partition.remote?.sequence !== remote.sequence) continue
@@ -93,7 +93,7 @@ export class Confirmations {
       await waitBeforeLossRetry(this.#context, retries)
       const rest = await this.confirm(partition, { ...range, baseOffset: copy.endOffset })
       retries = rest.endOffset > copy.endOffset ? 0 : retries + 1
-      copy = { ...rest, baseOffset: copy.baseOffset }
+      copy = { ...rest, baseOffset: copy.baseOffset, unique: spanOf(copy.unique, rest.unique) }
     }
     return copy
   }

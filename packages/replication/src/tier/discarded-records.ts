@@ -1,8 +1,10 @@
 import type { Offset } from '@trimaran/common'
+import { deleteSegmentsBelow } from '@trimaran/log/tiering'
 import type { TierContext } from '@trimaran/tiering/context'
 import { isRecent, mayDelete } from '@trimaran/tiering/deletion/rule'
 import type { Partition } from '../partition.ts'
 import type { Confirmations, RemoteCopy } from './confirmations.ts'
+import { noteTieredPrefix } from './disabling.ts'
 
 interface Check {
   readonly version: number
@@ -55,19 +57,49 @@ export class DiscardedRecords {
       void this.#confirm(partition, { version, endOffset, copy: null })
       return null
     }
-    if (allows(check.copy, endOffset)) return offset
-    return allows(check.copy, check.copy.endOffset) ? check.copy.endOffset : baseOffset
+    const { copy } = check
+    // A segment that extends beyond the confirmed records could not be quarantined.
+    const uniqueFrom =
+      copy.unique && copy.unique.endOffset > baseOffset
+        ? Math.max(baseOffset, copy.unique.baseOffset)
+        : Infinity
+    if (allows(copy, endOffset)) return Math.min(offset, uniqueFrom)
+    return allows(copy, copy.endOffset) ? Math.min(copy.endOffset, uniqueFrom) : baseOffset
   }
 
   async #confirm(partition: Partition, check: Check): Promise<void> {
     const range = { baseOffset: partition.log.logStartOffset, endOffset: check.endOffset }
     this.#checks.set(partition, check)
     try {
-      check.copy = await this.#confirmations.confirmWithRetries(partition, range)
+      const copy = await this.#confirmations.confirmWithRetries(partition, range)
+      if (copy.unique !== null) await this.#quarantineUnique(partition, check, copy)
+      check.copy = copy
     } catch (error) {
       this.#checks.delete(partition)
       return this.#onFailure(partition, error)
     }
     if (!this.#context.isStopped()) this.#resume(partition)
+  }
+
+  /** The truncation would also keep these records, but report them as lost. */
+  async #quarantineUnique(partition: Partition, check: Check, copy: RemoteCopy): Promise<void> {
+    const { log } = partition
+    const endOffset = Math.min(check.endOffset, copy.endOffset)
+    const isAllowed = (): boolean => {
+      const { startOffset, endOffset: remoteEnd } = partition.remoteOrEmpty
+      const range = { baseOffset: log.logStartOffset, endOffset }
+      return (
+        !this.#context.isStopped() &&
+        !partition.failure &&
+        log.version === check.version &&
+        remoteEnd >= endOffset &&
+        mayDelete({ kind: 'records', range, startOffset, copy }, this.#context.clock.monotonicMs())
+      )
+    }
+    if (log.isClosed || !isAllowed()) return
+    // Uploaded records are committed, and the log must not start above the high watermark.
+    partition.raiseHighWatermark(Math.max(endOffset, partition.highWatermark))
+    await deleteSegmentsBelow(log, endOffset, isAllowed, copy.unique)
+    noteTieredPrefix(partition)
   }
 }

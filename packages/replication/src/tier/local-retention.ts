@@ -130,7 +130,8 @@ export class LocalRetention {
       } as const
       return log.version === version && mayDelete(deletion, this.#context.clock.monotonicMs())
     }
-    if (this.#isEligible(partition)) await deleteSegmentsBelow(log, endOffset, isAllowed)
+    if (this.#isEligible(partition))
+      await deleteSegmentsBelow(log, endOffset, isAllowed, copy?.unique)
     if (!this.#isEligible(partition)) return
     noteTieredPrefix(partition)
     if (log.logStartOffset > logStartOffset) this.#onDeleted(partition)

@@ -1,7 +1,7 @@
 /**
  * A reassignment copies only the records after the tiered end, so the replica that it removes may
  * have the last copy of earlier ones. Its log stays until the bucket confirms them, and is
- * quarantined if the bucket has lost any.
+ * quarantined if the bucket lacks any.
  */
 import { partitionKey, sleepFor } from '@trimaran/common'
 import type { TierContext } from '@trimaran/tiering/context'
@@ -14,7 +14,7 @@ interface Removal {
   readonly replica: Partition
   /** True if the partition has been assigned to this broker again. */
   readonly isHosted: () => boolean
-  readonly remove: (action: 'delete' | 'moved') => void
+  readonly remove: (action: 'delete' | 'moved' | 'unverified') => void
 }
 
 export function removeWhenConfirmed(
@@ -40,7 +40,7 @@ export function removeWhenConfirmed(
     for (let failures = 0; isPending(); failures++) {
       try {
         const copy = allows(null) ? null : await confirmations.confirmWithRetries(replica, range)
-        if (isPending()) remove(allows(copy) ? 'delete' : 'moved')
+        if (isPending()) remove(!allows(copy) ? 'moved' : copy?.unique ? 'unverified' : 'delete')
         return
       } catch (err) {
         if (!isOperationalError(err)) throw err

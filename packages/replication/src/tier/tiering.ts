@@ -1,4 +1,5 @@
 import { nextRunMs, type Offset, partitionKey, sleepFor, type TopicId } from '@trimaran/common'
+import type { Stray } from '@trimaran/log'
 import { hasTieredPrefix, measureTail } from '@trimaran/log/tiering'
 import {
   deletableOffset,
@@ -37,6 +38,7 @@ import { reportExtent, withdrawExtent } from './replica-comparison.ts'
 import { removeWhenConfirmed } from './replica-removal.ts'
 import { TierReporter } from './status.ts'
 import type { TieredLeaderServices } from './tiered-leader.ts'
+import { uniqueRecordWarnings } from './unique-records.ts'
 import { Uploads } from './uploads.ts'
 
 type Context = Services<'config' | 'missingPrefixes' | 'stalledDirs' | 'table'> &
@@ -328,8 +330,9 @@ export class Tiering {
     return errorBelowLogStart(this.#replication, partition, offset)
   }
 
-  warnings(): string[] {
+  warnings(strays: Iterable<Stray>): string[] {
     return [
+      ...uniqueRecordWarnings(this.context, strays),
       ...shortLogWarnings(this.#replication),
       ...this.#abandonedUploads.warnings(this.#sweeper),
       ...this.recoveredLogs.warnings(),
@@ -338,7 +341,10 @@ export class Tiering {
   }
 
   /** Calls `remove` once it is known whether the bucket has the replica's uploaded records. */
-  removeReplica(replica: Partition, remove: (action: 'delete' | 'moved') => void): void {
+  removeReplica(
+    replica: Partition,
+    remove: (action: 'delete' | 'moved' | 'unverified') => void,
+  ): void {
     const { topicId, partition } = replica
     const isHosted = (): boolean => this.#replication.table.get(topicId, partition) !== undefined
     removeWhenConfirmed(this.context, this.#confirmations, { replica, isHosted, remove })

@@ -40,8 +40,6 @@ export interface ChunkEntry extends Extent {
   readonly objectCrc?: number
   /** Set if compaction or data loss has removed records. Such a chunk is never packed. */
   readonly hasGaps?: true
-  /** Set if the uploader's cleaner checkpoint explains those gaps. */
-  readonly isCompacted?: true
   /** In a packed segment, the byte position at which the producer snapshot follows the chunk. */
   readonly producersPosition?: number
 }
@@ -72,9 +70,7 @@ export interface SegmentEntry extends Extent {
    * Set if the segment is a single object, which saves two PUT requests: its only chunk, followed
    * by the producer snapshot. These fields replace the index.
    */
-  readonly packed?: Required<
-    Omit<ChunkEntry, keyof Extent | 'objectCrc' | 'hasGaps' | 'isCompacted'>
-  >
+  readonly packed?: Required<Omit<ChunkEntry, keyof Extent | 'objectCrc' | 'hasGaps'>>
   /** Transactions that a restore has aborted, in addition to those that the chunks list. */
   readonly aborted?: readonly AbortedRange[]
 }

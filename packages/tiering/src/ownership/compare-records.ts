@@ -8,6 +8,7 @@ import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-stor
 import { offsetAfter, type PartitionLog } from '@trimaran/log'
 import { readForUpload } from '@trimaran/log/tiering'
 import { orLoss } from '../audit/check.ts'
+import type { OffsetRange } from '../deletion/rule.ts'
 import { readChunk } from '../format/chunk.ts'
 import { corruptObject } from '../format/document.ts'
 import { chunkKey } from '../format/keys.ts'
@@ -136,15 +137,44 @@ async function readChunkAt(store: ObjectStore, manifest: SegmentList, offset: Of
   return { entry, records: await orLoss(chunk.then(({ records }) => records)) }
 }
 
-/** True if the log has a batch in [from, to) that is not among the uploaded ones. */
-export async function lacksLocalRecords(
+/**
+ * Returns the range that spans the log's batches in [from, to) that were not uploaded, or null. A
+ * rewritten batch does not count, because a salvage drops only whole batches.
+ */
+export async function findUniqueRecords(
   log: PartitionLog,
   uploaded: Uint8Array,
   from: Offset,
   to: Offset,
-): Promise<boolean> {
-  const { isDifferent, hasUniqueRecords } = await compareChunk(log, uploaded, from, to)
-  return isDifferent || hasUniqueRecords
+): Promise<OffsetRange | null> {
+  let unique: OffsetRange | null = null
+  for await (const matches of matchLog(log, uploaded, from, to))
+    for (const { header, match } of matches)
+      if (match === 'absent' || match === 'different')
+        unique = spanOf(unique, { baseOffset: header.baseOffset, endOffset: header.lastOffset + 1 })
+  return unique
+}
+
+/** Returns the smallest range that covers both. */
+export const spanOf = (a: OffsetRange | null, b: OffsetRange | null): OffsetRange | null =>
+  a && b
+    ? {
+        baseOffset: Math.min(a.baseOffset, b.baseOffset),
+        endOffset: Math.max(a.endOffset, b.endOffset),
+      }
+    : (a ?? b)
+
+/** Yields the matches of each read, so that no batch costs a promise. */
+async function* matchLog(log: PartitionLog, uploaded: Uint8Array, from: Offset, to: Offset) {
+  for (let offset = from; offset < to;) {
+    // A differing batch may extend beyond `to`.
+    const batches = await readForUpload(log, offset, log.logEndOffset, readBytesMax)
+    if (batches === null)
+      throw new ClusterError('DISK_FAILED', `${log.directory} changed during a read.`)
+    if (batches.length === 0) break
+    yield matchBatches(batches, uploaded, offset, to)
+    offset = offsetAfter(batches, offset)
+  }
 }
 
 interface ChunkComparison {
@@ -162,13 +192,8 @@ async function compareChunk(
   to: Offset,
 ): Promise<ChunkComparison> {
   const result: ChunkComparison = { isDifferent: false, hasUniqueRecords: false, matchedEnd: from }
-  for (let offset = from; offset < to;) {
-    // A differing batch may extend beyond `to`.
-    const batches = await readForUpload(log, offset, log.logEndOffset, readBytesMax)
-    if (batches === null)
-      throw new ClusterError('DISK_FAILED', `${log.directory} changed during a read.`)
-    if (batches.length === 0) break
-    for (const { header, match } of matchBatches(batches, uploaded, offset, to)) {
+  for await (const matches of matchLog(log, uploaded, from, to)) {
+    for (const { header, match } of matches) {
       if (match === 'same') result.matchedEnd = header.lastOffset + 1
       else if (match !== 'different') result.hasUniqueRecords = true
       else
@@ -178,7 +203,6 @@ async function compareChunk(
           matchedEnd: Math.min(result.matchedEnd, header.baseOffset),
         }
     }
-    offset = offsetAfter(batches, offset)
   }
   return result
 }

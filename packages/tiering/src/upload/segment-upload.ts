@@ -135,8 +135,7 @@ export class SegmentUpload {
     if (log.version !== version || log.logStartOffset > (this.#isGap ? to : from)) return null
     const chunk = this.#packIfSmall(encodeChunk({ records, aborted }, from, to))
     if (previous !== undefined && !isSameChunk(previous, chunk.entry)) return null
-    const isCompacted = chunk.entry.hasGaps && from < log.firstDirtyOffset
-    this.#chunks[chunkIndex] = isCompacted ? { ...chunk.entry, isCompacted } : chunk.entry
+    this.#chunks[chunkIndex] = chunk.entry
     return chunk
   }
 
