@@ -145,7 +145,7 @@ export class DeletedPrefixes {
     this.#isrRemovals.request({
       topicId: partition.topicId,
       partition: partition.partition,
-      cause: 'missingPrefix',
+      cause: prefix.isTiered ? 'tieredPrefix' : 'missingPrefix',
       plan: () => this.#planTransfer(partition),
       onResult: ({ errorCode, leader }, { successor }) => {
         const nowMs = this.#context.clock.monotonicMs()

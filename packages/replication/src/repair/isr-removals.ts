@@ -36,7 +36,7 @@ export const leaderRemovalPlan = (
 ): RemovalPlan => ({ leaderEpoch, partitionEpoch, isr: isrState.isr, successor })
 
 interface Removal extends PartitionName {
-  readonly cause: 'fault' | 'missingPrefix' | 'diskFull' | 'unverified'
+  readonly cause: 'fault' | 'missingPrefix' | 'tieredPrefix' | 'diskFull' | 'unverified'
   /** Called before each attempt. Returns null to withdraw the removal. */
   readonly plan: () => RemovalPlan | null
   readonly onResult?: (result: Result, plan: RemovalPlan) => void
@@ -109,7 +109,9 @@ export class IsrRemovals {
         .map(id => ({ brokerId: id, brokerEpoch: -1 })),
       recovering: false,
       successor: plan.successor,
-      shrinkReason: { reason, lagMs: null, lagRecords: null } as const,
+      // Local retention shortened this log, so none of the reasons for a failure applies.
+      shrinkReason:
+        cause === 'tieredPrefix' ? null : ({ reason, lagMs: null, lagRecords: null } as const),
     }
   }
 }

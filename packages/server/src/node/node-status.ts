@@ -130,6 +130,8 @@ export interface PartitionStatus {
     readonly logStartOffset: Offset
     readonly logEndOffset: Offset
     readonly sizeBytes: number
+    /** The offset after the last record in tiered storage. Absent if none was uploaded. */
+    readonly tieredEndOffset?: Offset
     /** Set if the log is corrupt or truncated: the minimum number of missing offsets. */
     readonly missingCount?: number
     /**
@@ -271,7 +273,9 @@ function partitionStatuses({ image, broker, logDirs }: StatusSources): readonly 
   for (const topic of image.topicsById.values()) {
     for (const state of topic.partitions) {
       const key = partitionKey(topic.id, state.partition)
-      const local = withMissingRecords(localReplicaStatus(hosted.get(key)), incomplete.get(key))
+      const replica = withMissingRecords(localReplicaStatus(hosted.get(key)), incomplete.get(key))
+      const tieredEndOffset = image.remoteLogs.get(key)?.endOffset
+      const local = replica && tieredEndOffset ? { ...replica, tieredEndOffset } : replica
       const electionBlocker = broker?.replicas.electionBlocker(topic.id, state.partition)
       const logDir = logDirs?.pathOf(topic.id, state.partition)
       const offlineReplicas = state.replicas.filter(id =>
