@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
@@ -36,3 +36,22 @@ test.each([
   expect(await run(copy, tokens)).toBe(true)
   expect(await run(copy, [])).toBe(false)
 })
+
+test(
+  'a mount that assigns new inode numbers is not a copy, but a copy with preserved times is',
+  { tags: 'needs-posix' },
+  async () => {
+    const [original, copy] = ['original', 'copy'].map(each => join(scratch, 'remounted', each))
+    mkdirSync(join(original, 'level'), { recursive: true })
+    writeFileSync(join(original, 'level', 'LOCK'), '')
+    await run(original, [], [])
+    const file = join(original, 'node-location.json')
+    for (let mounts = 0; mounts < 2; mounts++) {
+      const record = JSON.parse(readFileSync(file, 'utf8'))
+      writeFileSync(file, JSON.stringify({ ...record, fileId: `1${record.fileId}` }))
+      expect(await run(original, [])).toBe(false)
+    }
+    cpSync(original, copy, { recursive: true, preserveTimestamps: true })
+    expect(await run(copy, [])).toBe(true)
+  },
+)

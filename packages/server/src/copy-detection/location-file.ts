@@ -27,12 +27,31 @@ export async function readLocation(metadataDirectory: string): Promise<LocationR
   }
 }
 
-/** LevelDB never replaces its lock file. Returns undefined if that cannot be read. */
-export const readFileId = (metadataDirectory: string): Promise<string | undefined> =>
+export type FileIdentity = Pick<LocationRecord, 'fileId' | 'fileChangedMs'>
+
+/** LevelDB never replaces or writes its lock file. The result is empty if that cannot be read. */
+export const readFileIdentity = (metadataDirectory: string): Promise<FileIdentity> =>
   stat(join(metadataDirectory, 'level', 'LOCK')).then(
-    ({ ino, birthtimeMs }) => `${ino} ${Math.floor(birthtimeMs)}`,
-    () => undefined,
+    ({ ino, birthtimeMs, ctimeMs }) => ({
+      fileId: `${ino} ${Math.floor(birthtimeMs)}`,
+      // Windows lets a copy keep this time, and has stable file IDs.
+      fileChangedMs: process.platform === 'win32' ? undefined : ctimeMs,
+    }),
+    () => ({}),
   )
+
+const creationTimeOf = ({ fileId }: FileIdentity): string | undefined => fileId?.split(' ')[1]
+
+/**
+ * Some file systems assign new inode numbers at each mount. The status change time then identifies
+ * the file, because no program can set it on a copy. It is not enough by itself, because `chown`
+ * changes it too.
+ */
+export const isSameFile = (a: FileIdentity, b: FileIdentity): boolean =>
+  a.fileId === b.fileId ||
+  (a.fileChangedMs !== undefined &&
+    a.fileChangedMs === b.fileChangedMs &&
+    creationTimeOf(a) === creationTimeOf(b))
 
 export function writeLocation(metadataDirectory: string, record: LocationRecord): Promise<void> {
   const content = Buffer.from(`${JSON.stringify(record)}\n`)

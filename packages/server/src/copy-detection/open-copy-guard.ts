@@ -14,7 +14,7 @@ import {
   isSameAddress,
   type LocationRecord,
 } from '@trimaran/transport/copy-detection/copy-guard'
-import { readFileId, readLocation, writeLocation } from './location-file.ts'
+import { isSameFile, readFileIdentity, readLocation, writeLocation } from './location-file.ts'
 import type { StartHistory, AddressState } from '@trimaran/transport/copy-detection/messages'
 
 /**
@@ -58,14 +58,14 @@ export async function openCopyGuard(
   const { metadataDirectory, durable } = storage
   if (metadataDirectory === undefined) return null
   const start = { ...options, metadataDirectory, durable }
-  const [{ isMoved = false, ...built }, fileId] = await Promise.all([
+  const [{ isMoved = false, ...built }, identity] = await Promise.all([
     buildLocationRecord(start),
-    readFileId(metadataDirectory),
+    readFileIdentity(metadataDirectory),
   ])
-  let storedFileId = built.fileId ?? fileId
-  const isCopied = storedFileId !== fileId
+  const isCopied = built.fileId !== undefined && !isSameFile(built, identity)
+  let stored = isCopied ? { fileId: built.fileId, fileChangedMs: built.fileChangedMs } : identity
   const write = (record: LocationRecord): Promise<boolean> =>
-    writeLocation(start.metadataDirectory, { ...record, fileId: storedFileId }).then(
+    writeLocation(start.metadataDirectory, { ...record, ...stored }).then(
       () => true,
       (err: unknown) => {
         // A node must start and serve on a full disk.
@@ -104,7 +104,7 @@ export async function openCopyGuard(
           cancelPoll = clock.wakeAt(clock.monotonicMs() + leasePollMs, poll)
           return
         }
-        storedFileId = fileId
+        stored = identity
         writes = writes.then(() => write((written = latest)))
       }
       if (isCopied) poll()
@@ -117,7 +117,7 @@ export async function openCopyGuard(
   }
 }
 
-/** The result has the `fileId` of the previous start. */
+/** The result has the file identity of the previous start. */
 async function buildLocationRecord(start: Start): Promise<LocationRecord & { isMoved?: boolean }> {
   const { config, durable, random, logEvent } = start
   const { nodeAdvertised: address, nodeListener: listener } = config
@@ -144,10 +144,11 @@ async function buildLocationRecord(start: Start): Promise<LocationRecord & { isM
     startId,
   )
   const isMoved = previous !== null && previous.location !== location
+  const identity = { fileId: previous?.fileId, fileChangedMs: previous?.fileChangedMs }
   // Port 0 means a different port at every start.
   if (previous === null || address.port === 0 || !isSameAddress(previous.address, address)) {
     const state = await stateFromMetadata(start, previous, isReadable)
-    return { address, location, state, lineage, peers: [], fileId: previous?.fileId, isMoved }
+    return { address, location, state, lineage, peers: [], ...identity, isMoved }
   }
   // If this node's host or listener has changed, forget each peer's last known start. The nodes may
   // have been restored from backups of different ages, and must not reject each other as stale.
@@ -155,7 +156,7 @@ async function buildLocationRecord(start: Start): Promise<LocationRecord & { isM
     previous.location === location ? peer : { ...peer, lastStart: null },
   )
   const state = previous.state === 'relocated' ? 'relocated' : 'settled'
-  return { address, location, state, lineage, peers, fileId: previous.fileId, isMoved }
+  return { address, location, state, lineage, peers, ...identity, isMoved }
 }
 
 /**

@@ -34,6 +34,8 @@ export interface LocationRecord {
   readonly lineage: StartHistory
   /** Identifies the metadata log's files, and differs for a copy of them. */
   readonly fileId?: string | undefined
+  /** Their status change time, which identifies them if inode numbers are not stable. */
+  readonly fileChangedMs?: number | undefined
   /** Peers whose addresses were confirmed while this node had its current address. */
   readonly peers: readonly KnownPeer[]
 }
