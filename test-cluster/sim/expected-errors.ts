@@ -95,6 +95,7 @@ const ofStoreFaults: ReadonlySet<unknown> = new Set([
   'corrupt',
   'controller',
   'localLog',
+  'incompleteLog',
 ])
 
 const ofSecondQuorum: ReadonlySet<string> = new Set([

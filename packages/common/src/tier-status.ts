@@ -52,7 +52,7 @@ export interface TierFailure {
   readonly operation: string
   /**
    * `unavailable`, `timeout`, `throttled`, `denied`, `misconfigured`, `missing`, `corrupt`,
-   * `notOwner`, `controller` or `localLog`
+   * `notOwner`, `copied`, `controller`, `localLog` or `incompleteLog`
    */
   readonly reason: string
   /** False while a retry may still succeed. */

@@ -29,7 +29,8 @@ export type AffectedPartition = { readonly topicName: string; readonly partition
 /** An operation that is blocked by something other than the object store. */
 export class TierError extends Error {
   override readonly name = 'TierError'
-  readonly reason: 'notOwner' | 'controller'
+  /** `copied`: the cluster started from copied files, and its original has not been seen since. */
+  readonly reason: 'notOwner' | 'copied' | 'controller'
 
   constructor(reason: TierError['reason'], message: string) {
     super(message)
@@ -37,10 +38,13 @@ export class TierError extends Error {
   }
 }
 
+/** The leader's log lacks uploaded records, so another repair would only leave more objects. */
+export class IncompleteLogError extends ClusterError {}
+
 export interface TierProblem {
   readonly operation: TierOperation
   readonly subject: AffectedPartition
-  readonly reason: ObjectStoreFailure | TierError['reason'] | 'localLog'
+  readonly reason: ObjectStoreFailure | TierError['reason'] | 'localLog' | 'incompleteLog'
   readonly message: string
   readonly sinceWallMs: number
   /** False while a retry may still succeed. Only persistent problems affect health. */
@@ -72,7 +76,8 @@ const needsOperator = (operation: TierOperation, reason: TierProblem['reason']):
   operation === 'integrity' ||
   reason === 'denied' ||
   reason === 'misconfigured' ||
-  (operation === 'ownership' && reason === 'notOwner')
+  reason === 'incompleteLog' ||
+  (operation === 'ownership' && (reason === 'notOwner' || reason === 'copied'))
 
 interface TrackedProblem extends TierProblem {
   readonly firstMs: number
@@ -220,6 +225,8 @@ const logFields = ({ operation, subject, reason, message }: TierProblem) => ({
 function classify(error: unknown): Pick<TierProblem, 'reason' | 'message'> {
   if (error instanceof ObjectStoreError || error instanceof TierError) return error
   if (!(error instanceof ClusterError)) throw error
+  if (error instanceof IncompleteLogError)
+    return { reason: 'incompleteLog', message: error.message }
   const isLocal = ['CORRUPT', 'DISK_FAILED', 'DISK_FULL'].includes(error.code)
   return { reason: isLocal ? 'localLog' : 'controller', message: error.message }
 }

@@ -3,6 +3,7 @@ import { newTier } from '@trimaran/metadata'
 import { describe, expect, test } from 'vitest'
 import { readJson } from '../src/format/document.ts'
 import { findNewestManifest } from '../src/format/discovery.ts'
+import { confirmMove, isMoveUnconfirmed } from '../src/ownership/moves.ts'
 import { forkTier, planTakeover, takeOverTiers } from '../src/ownership/takeover.ts'
 import { chooseSource } from '../src/restore/source.ts'
 import { withSourceStore } from '../src/source-store.ts'
@@ -195,21 +196,25 @@ test('a copy deletes nothing of its stopped original until it takes over', async
   expect(restarted.problems).toBe('')
 })
 
-test('a cluster that looks copied at every start reports it, and can resume deletions', async () => {
+test('a moved cluster keeps its tier, and deletes once the move is confirmed', async () => {
   const { world, production } = await start()
-  let cluster = production
-  for (let starts = 0; starts < 2; starts++) {
-    cluster = cluster.restart()
-    for (const { context } of cluster.brokers) context.mayBeClone = context.isCopied = true
-    await cluster.start().world.run(6 * intervalMs)
-    expect(cluster.brokers[0].problems.get('ownership')).toMatch(/suspended.*fork.*take-over/)
-    await forkTier(cluster.context, cluster.tier.id)
-    await cluster.waitForLeases()
-    await takeOver(cluster)
-    await cluster.upload({ startOffset: cluster.log().endOffset })
-    await world.run(2 * twoRoundsMs)
-    expect([world.keys(), cluster.problems]).toEqual([await cluster.liveKeys(), ''])
-  }
+  const moved = production.restart()
+  for (const { context } of moved.brokers) context.mayBeClone = context.isCopied = true
+  const { ownership } = moved.start().brokers[0]
+  // The request waits for the cluster's own check that the original has stopped.
+  const isUnconfirmed = isMoveUnconfirmed(moved.context, ownership)
+  await world.run(6 * intervalMs)
+  expect(await isUnconfirmed).toBe(true)
+  await moved.upload({ startOffset: moved.log().endOffset })
+  await world.run(2 * twoRoundsMs)
+  expect(world.keys()).not.toEqual(await moved.liveKeys())
+  expect(moved.problems).toMatch(/suspended.*confirm-move.*fork/)
+
+  await expect(confirmMove(moved.context, ownership, 'other')).rejects.toThrow('tier ID is now')
+  await confirmMove(moved.context, ownership, production.tier.id)
+  await world.run(2 * twoRoundsMs)
+  expect([world.keys(), moved.problems]).toEqual([await moved.liveKeys(), ''])
+  expect(moved.tier).toMatchObject({ id: production.tier.id, inherited: [] })
 })
 
 test('a copy deletes nothing after its original has returned and stopped again', async () => {
@@ -223,6 +228,8 @@ test('a copy deletes nothing after its original has returned and stopped again',
   const original = production.restart().start()
   await world.run(4 * intervalMs)
   original.isStopped = true
+  const confirmation = confirmMove(copy.context, copy.brokers[0].ownership, copy.tier.id)
+  await expect(confirmation).rejects.toThrow(/another cluster has also used.*take-over/)
   await world.run(120 * intervalMs + twoRoundsMs)
   expect(world.keys()).toEqual(expect.arrayContaining(needed))
 })

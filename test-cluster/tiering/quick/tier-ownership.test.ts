@@ -4,7 +4,7 @@ import { startCluster } from '@trimaran/testkit'
 import { expect, onTestFinished, test } from 'vitest'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 
-test('tier fork and tier take-over need ALTER on the cluster, and have a dry run', async () => {
+test('the tier ownership commands need ALTER on the cluster, and have a dry run', async () => {
   const security = { protocol: 'SASL_PLAINTEXT' }
   const cluster = await startCluster({ nodes: 1, tieredStorage: true, security })
   onTestFinished(() => cluster.stop())
@@ -16,17 +16,18 @@ test('tier fork and tier take-over need ALTER on the cluster, and have a dry run
   }
   const json = async (line: string) => JSON.parse((await tier(`${line} --json`)).stdout)
 
-  for (const name of ['fork', 'take-over'])
+  for (const name of ['confirm-move', 'fork', 'take-over'])
     expect(await tier(`${name} --yes`, 'alice')).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('needs ALTER on the cluster'),
     })
   const { tierId } = await json('fork --dry-run')
   expect((await tier('take-over --yes')).stdout).toContain('already owns')
+  expect((await tier('confirm-move --yes')).stdout).toContain('No move needs')
   const forked = await json('fork --yes')
   expect(forked.tierId).not.toBe(tierId)
   expect((await tier('take-over --dry-run')).stdout).toMatch(
-    new RegExp(`${tierId}/[^]*permanently delete`),
+    new RegExp(`${tierId}/[^]*permanently delete[^]*first waits up to`),
   )
   expect(await json('take-over --yes')).toMatchObject({
     isDone: true,

@@ -122,7 +122,7 @@ describe('a formerly compacted topic', () => {
     await tiered.configure(enable)
     tiered.cluster.unreachable.add(3)
     await tiered.append()
-    await tiered.change({ isr: [1, 2] })
+    await tiered.change({ leader: 1, isr: [1, 2] })
     await tiered.fill(2)
     expect(tiered.remote.endOffset).toBe(31)
     await tiered.change({ leader: 3, isr: [3], recovering: true })

@@ -205,6 +205,11 @@ test('disabling keeps the records of the longest replica, and reports no loss', 
   await followHandover(tiered, () => tiered.change({ leader: 2 }))
   expect(tiered.leader).toMatchObject({ role: 'leader', logStartOffset: 5 })
   expect(tiered.cluster.told.map(({ kind }) => kind)).not.toContain('replica.salvaged')
+  const requests = JSON.stringify(
+    tiered.cluster.controller.log.filter(({ kind }) => kind === 'alterPartition'),
+  )
+  expect(requests).toContain('"successor":1')
+  expect(requests).not.toContain('damaged')
 })
 
 // A comparison would keep them if the topic was once compacted, because replicas then differ.
@@ -490,6 +495,9 @@ test('a leader with fewer records than a lost segment does not keep uploading th
   await tiered.run(30_000)
   expect(keysOf(tiered, /segments\/0+4-.*index/)).toHaveLength(1)
   expect(JSON.stringify(failures(tiered))).toContain('Elect another leader')
+  expect(tiered.manager.tiering.reporter.status().failures).toContainEqual(
+    expect.objectContaining({ reason: 'incompleteLog', isPersistent: true }),
+  )
 })
 
 test('a lost object does not make local retention delete part of the compacted segments', async () => {

@@ -30,6 +30,11 @@ export const tier = commandGroup('tier', 'inspect and manage tiered storage', [
     examples: ['trimaran tier take-over --dry-run'],
     load: async () => (await import('../commands/tier-ownership.ts')).takeOver,
   }),
+  defineCommand('confirm-move', {
+    description: 'resume deletions from the bucket after the cluster has moved to new disks',
+    options: ownershipOptions,
+    load: async () => (await import('../commands/tier-ownership.ts')).confirmMove,
+  }),
   defineCommand('fork', {
     description:
       'give a cloned cluster its own prefix in the bucket; the original keeps the existing data',

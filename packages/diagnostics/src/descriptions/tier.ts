@@ -29,8 +29,10 @@ const reasonTexts = new Map([
   ['missing', 'an object is missing'],
   ['corrupt', 'an object is corrupt'],
   ['notOwner', 'the cluster has not confirmed that it owns its prefix in the bucket'],
+  ['copied', 'the cluster started from copied files, and the move is not confirmed'],
   ['controller', 'requests to the controller fail'],
   ['localLog', 'a local log has a storage error'],
+  ['incompleteLog', "the leader's log cannot replace objects that the bucket has lost"],
 ])
 
 /** Returns a plural noun phrase. */
@@ -55,7 +57,10 @@ export const tierDescribers: Describers<'tier.failing' | 'tier.recovered'> = {
           sentence: `${capitalizeFirst(tierOperationText(facts.operation))} failed on node ${node}`,
           detail: tierReasonText(facts.reason),
           severity: 'warn',
-          next: 'They are retried automatically.',
+          next:
+            facts.reason === 'copied'
+              ? 'Deletions from the bucket are suspended until you confirm the move or fork the tier.'
+              : 'They are retried automatically.',
         },
   'tier.recovered': ({ node, facts }) => ({
     sentence: `${capitalizeFirst(tierOperationText(facts.operation))} no longer fail on node ${node}`,

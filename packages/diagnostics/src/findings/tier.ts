@@ -88,6 +88,10 @@ const fixes = new Map([
   ['corrupt', repairObject],
   ['controller', 'Check that the controller quorum has a leader, and that the node can reach it.'],
   ['localLog', "Check the node's disk. Its log has the error."],
+  [
+    'incompleteLog',
+    'Compaction or a salvage left the leader with fewer records than were uploaded. Restore the objects, or make another replica the leader: put it first with "trimaran reassign", and run "trimaran elect".',
+  ],
 ])
 
 const showStatus = (remedies: Remedies): Remedy => ({
@@ -213,14 +217,41 @@ function uploadLagText(cluster: ClusterState): string | null {
   return `The upload lag is ${formatSize(pendingBytes)} and ${formatDuration(ageMs)}. Local retention keeps these records, so disk usage grows.`
 }
 
+function unconfirmedMove(failure: NodeFailure, cluster: ClusterState, remedies: Remedies): Finding {
+  return {
+    ...describeFailures(failure, cluster, remedies),
+    rule: 'tierFailing',
+    severity: 'warn',
+    label: 'Move unconfirmed',
+    sentence: 'The cluster started from copied files, so deletions from the bucket are suspended.',
+    why: 'If the original still exists, it may need those objects.',
+    note: 'Uploads and local retention continue, but the bucket grows.',
+    remedies: [
+      {
+        text: 'If the cluster has moved, and the original will never start again, confirm that.',
+        command: remedies.clientCommand('tier confirm-move', null),
+      },
+      {
+        text: 'If this cluster is a clone, give it its own prefix in the bucket.',
+        command: remedies.clientCommand('tier fork', null),
+      },
+    ],
+  }
+}
+
 export const tierFailing: HealthRule = (cluster, remedies) => {
   const all = persistentFailures(cluster)
   const hasConflict = all.some(isTierConflict)
+  // Only the ownership check notices a confirmed move at once. Deletions are retried much later.
+  const copied = all.find(each => each.operation === 'ownership' && each.reason === 'copied')
   const failures = all.filter(
-    each => !affectsClients(each) && !(hasConflict && each.reason === 'notOwner'),
+    each =>
+      !affectsClients(each) &&
+      each.reason !== 'copied' &&
+      !(hasConflict && each.reason === 'notOwner'),
   )
   const first = failures.find(({ operation }) => operation === 'upload') ?? failures[0]
-  if (first === undefined) return null
+  if (first === undefined) return copied ? unconfirmedMove(copied, cluster, remedies) : null
   return {
     rule: 'tierFailing',
     severity: 'warn',

@@ -25,7 +25,7 @@ export const alterTier = api({
     /**
      * `fork` makes the cluster write to a new tier, and leaves the objects of its earlier tiers
      * read-only. `takeOver` makes it the owner of the tiers that it uses but does not own, so that
-     * it may delete their objects.
+     * it may delete their objects. `confirmMove` resumes deletions after a start from copied files.
      */
     operation: string,
     /** The `tierId` that a dry run returned. Null requests a dry run. */
@@ -41,6 +41,8 @@ export const alterTier = api({
     location: string,
     /** The cluster's tier after the request. */
     tierId: string,
+    /** In a dry run of `confirmMove`: deletions are suspended until the move is confirmed. */
+    needsConfirmation: tagged(0, '0+', boolean),
     /** The tiers whose ownership `takeOver` transfers to this cluster. */
     targets: array(
       struct({

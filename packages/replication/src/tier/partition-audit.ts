@@ -17,11 +17,12 @@ import {
   readLossMarker,
   writeLossMarker,
 } from '@trimaran/tiering/audit/losses'
-import { IncompleteLogError, ManifestRepair } from '@trimaran/tiering/audit/manifest-repair'
+import { ManifestRepair } from '@trimaran/tiering/audit/manifest-repair'
 import { LocalRewriter } from '@trimaran/tiering/audit/rewriter'
 import type { TierContext } from '@trimaran/tiering/context'
 import { deleteObject, type OffsetRange } from '@trimaran/tiering/deletion/rule'
 import { readManifest } from '@trimaran/tiering/format/manifest'
+import { IncompleteLogError } from '@trimaran/tiering/monitor'
 import type { Leadership } from '@trimaran/tiering/upload/leadership'
 import type { Partition } from '../partition.ts'
 import { lossMarkerOf } from './confirmations.ts'

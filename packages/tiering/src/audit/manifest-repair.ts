@@ -1,4 +1,4 @@
-import { backoffMs, ClusterError, type Offset, partitionKey, sleepFor } from '@trimaran/common'
+import { backoffMs, type Offset, partitionKey, sleepFor } from '@trimaran/common'
 import { nextSealedEndOffset } from '@trimaran/log/tiering'
 import type { RemoteLog } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
@@ -10,6 +10,7 @@ import {
   segmentsPrefix,
 } from '../format/keys.ts'
 import { encodeManifest, type SegmentEntry } from '../format/manifest.ts'
+import { IncompleteLogError } from '../monitor.ts'
 import { isTransientError } from '../operational-error.ts'
 import {
   activeTier,
@@ -26,9 +27,6 @@ import { clipSegment, rebuildSegments } from './rebuild.ts'
 const retriesMax = 10
 const retryFirstMs = 100
 const retryMaxMs = 5_000
-
-/** The leader's log lacks uploaded records, so another attempt would only leave more objects. */
-export class IncompleteLogError extends ClusterError {}
 
 /**
  * Commits one manifest that replaces lost objects, without changing the log's offsets. No other

@@ -22,6 +22,8 @@ interface Marker {
   readonly nonce: string
   /** Stored in the marker, because the two clusters may have different task intervals. */
   readonly lifetimeMs: number
+  /** Set on a copy's marker once another cluster is known to have lost the lease. */
+  readonly isOriginalSeen?: true
 }
 
 /**
@@ -33,7 +35,10 @@ export const ownedTierIds = ({ id, inherited }: Tier): string[] => [
   id,
 ]
 
-/** The lifetime of the marker that a copy writes for its stopped original, which cannot. */
+/**
+ * The lifetime of the marker that a copy writes for its stopped original, which cannot. Only
+ * `trimaran tier confirm-move` or a takeover removes it.
+ */
 export const untilTakeoverMs = Number.MAX_SAFE_INTEGER
 
 export async function writeConflictMarker(
@@ -41,9 +46,14 @@ export async function writeConflictMarker(
   tierId: string,
   lifetimeMs = lifetimeIntervals * context.config().taskIntervalMs,
 ): Promise<void> {
-  // An original that returns must not shorten that marker, because it may stop again.
-  if ((await readConflictMarker(context.store, tierId))?.lifetimeMs === untilTakeoverMs) return
-  const marker: Marker = { nonce: randomUuid(context.random), lifetimeMs }
+  const previous = await readConflictMarker(context.store, tierId)
+  let marker: Marker = { nonce: randomUuid(context.random), lifetimeMs }
+  // An original that returns must not shorten a copy's marker, because it may stop again.
+  if (previous?.lifetimeMs === untilTakeoverMs) {
+    if (lifetimeMs === untilTakeoverMs || previous.isOriginalSeen) return
+    marker = { ...previous, isOriginalSeen: true }
+  } else if (previous !== null && lifetimeMs === untilTakeoverMs)
+    marker = { ...marker, isOriginalSeen: true }
   return context.store.put(conflictKey(tierId), [encodeJson('conflict', marker)])
 }
 
@@ -61,12 +71,19 @@ export function deletionsSuspendedError(
   tierId: string,
   marker: Marker,
 ): TierError {
-  if (marker.lifetimeMs === untilTakeoverMs)
+  if (marker.isOriginalSeen)
     return new TierError(
       'notOwner',
-      'This cluster started from a copy of its disks, and the original may still need ' +
+      'This cluster started from a copy of its disks, and another cluster has also used ' +
         `${store.location}${tierId}/, so deletions there are suspended. Run \`trimaran tier fork\`. ` +
-        'If the original is gone for good, then run `trimaran tier take-over`.',
+        'If the other cluster is gone for good, then run `trimaran tier take-over`.',
+    )
+  if (marker.lifetimeMs === untilTakeoverMs)
+    return new TierError(
+      'copied',
+      'This cluster started from a copy of its disks, and the original may still need ' +
+        `${store.location}${tierId}/, so deletions there are suspended. If the original will never ` +
+        'start again, run `trimaran tier confirm-move`. Otherwise run `trimaran tier fork`.',
     )
   return new TierError(
     'notOwner',

@@ -34,7 +34,7 @@ export interface TakeoverTarget extends OwnerLiveness {
  * Throws if the tier is no longer the one for which the operator confirmed the command. This also
  * keeps a retried request from forking twice.
  */
-function requireTier({ id }: Tier, expectedId: string): void {
+export function requireTier({ id }: Tier, expectedId: string): void {
   if (id === expectedId) return
   const message = `The cluster's tier ID is now ${id}, not ${expectedId}. See: trimaran tier status`
   throw new TierError('controller', message)
