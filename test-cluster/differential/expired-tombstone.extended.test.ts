@@ -13,7 +13,7 @@ import { apache, hasApacheKafka, startApache } from '../support/apache.ts'
 import { OnePartition } from '../support/one-partition.ts'
 
 const directory = scratchDirectory()
-const eventually = { timeout: 180_000, interval: 500 }
+const eventually = { timeout: 90_000, interval: 500 }
 const topic = 'prices'
 const brokerConfigs = { 'log.cleaner.backoff.ms': '200' }
 const topicConfigs = {
@@ -55,24 +55,27 @@ async function startTrimaran(): Promise<string> {
   return cluster.bootstrapServers
 }
 
-/** Returns the values of the key `k` that one replica has from `fetchOffset` on. */
-async function valuesOn({ client }, brokerId, fetchOffset, partitionMaxBytes = 1_000_000) {
+/** Returns the values of the key `k` in one replica. */
+async function valuesOn({ client }, brokerId) {
   const { topicId } = await client.topic(topic)
-  const topics = [
-    { topic, topicId, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes }] },
-  ]
   const broker = await client.broker(brokerId)
-  const { responses } = await broker.request(apis.fetch, { maxWaitMs: 0, minBytes: 0, topics })
-  const [{ errorCode, records }] = responses[0].partitions
-  expect(errorCode).toBe(errorCodes.NONE)
   const values = []
-  let position = 0
-  forEachBatch(records, ({ sizeBytes }) => {
-    const batch = decodeBatch(records.subarray(position, (position += sizeBytes)))
-    for (const { key, value } of batch.records)
-      if (Buffer.from(key).toString() === 'k') values.push(value && Buffer.from(value).toString())
-  })
-  return values
+  for (let fetchOffset = 0; ;) {
+    const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: 1_000_000 }]
+    const request = { maxWaitMs: 0, minBytes: 0, topics: [{ topic, topicId, partitions }] }
+    const { responses } = await broker.request(apis.fetch, request)
+    const [{ errorCode, highWatermark, records }] = responses[0].partitions
+    expect(errorCode).toBe(errorCodes.NONE)
+    if (fetchOffset >= highWatermark) return values
+    expect(records.length).toBeGreaterThan(0)
+    let position = 0
+    forEachBatch(records, ({ sizeBytes, lastOffset }) => {
+      fetchOffset = lastOffset + 1
+      const batch = decodeBatch(records.subarray(position, (position += sizeBytes)))
+      for (const { key, value } of batch.records)
+        if (String(Buffer.from(key)) === 'k') values.push(value && String(Buffer.from(value)))
+    })
+  }
 }
 
 test.for([
@@ -108,20 +111,20 @@ test.for([
       ],
     })
     expect(created.topics[0].errorCode).toBe(errorCodes.NONE)
-    await expect.poll(() => valuesOn(partition, 2, 0), eventually).toEqual([])
+    await expect.poll(() => valuesOn(partition, 2), eventually).toEqual([])
 
     await partition.put(topic, [{ key: 'k', value: 'v' }])
+    await expect.poll(() => valuesOn(partition, 2), eventually).toEqual(['v'])
     await partition.put(topic, [{ key: 'k', value: null }])
-    await expect.poll(() => valuesOn(partition, 1, 0), eventually).toEqual(['v', null])
     const compactFollower = async () => {
       await partition.put(topic, [{ key: 'filler', value: 'rolls the segment' }])
-      return valuesOn(partition, 2, 0)
+      return valuesOn(partition, 2)
     }
     await expect.poll(compactFollower, eventually).toEqual([])
     await partition.configure(topic, { 'cleanup.policy': 'delete' })
 
-    expect(await valuesOn(partition, 1, 0, 1)).toEqual(['v'])
-    expect(await valuesOn(partition, 1, 1)).toEqual([null])
+    // A consumer can read the value here, and pause before the tombstone.
+    expect(await valuesOn(partition, 1)).toEqual(['v', null])
     await partition.move(topic, [2])
     const leader = async () => (await client.metadata([topic])).topics[0].partitions[0].leaderId
     await expect.poll(leader, eventually).toBe(2)

@@ -56,6 +56,8 @@ test('no new code discards local records', () => {
     'replication/src/leader/delete-records.ts',
     // Through replica-removal.ts.
     'replication/src/replica-manager.ts',
+    // Applies the rule, and quarantines the segments that the upload lacks.
+    'replication/src/tier/discarded-records.ts',
     'replication/src/tier/local-retention.ts',
     // The committed log start offset, and a limit from DiscardedRecords.
     'replication/src/tier/tiering.ts',

@@ -50,6 +50,6 @@ test(
 
     expect(await run('tier confirm-move --yes')).toContain('Confirmed the move')
     await expect.poll(chunks, eventually).toEqual([])
-    expect(await run('why')).not.toMatch(/suspended|tiered storage fail/)
+    await expect.poll(() => run('why'), eventually).toContain('The cluster is healthy')
   },
 )
