@@ -27,7 +27,7 @@ export async function readLocation(metadataDirectory: string): Promise<LocationR
   }
 }
 
-export type FileIdentity = Pick<LocationRecord, 'fileId' | 'fileChangedMs'>
+type FileIdentity = Pick<LocationRecord, 'fileId' | 'fileChangedMs'>
 
 /** LevelDB never replaces or writes its lock file. The result is empty if that cannot be read. */
 export const readFileIdentity = (metadataDirectory: string): Promise<FileIdentity> =>
