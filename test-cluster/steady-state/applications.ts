@@ -14,6 +14,7 @@ import { createTopics } from '@trimaran/admin/topics'
 import type { ClusterClient } from '@trimaran/client'
 import { must } from '@trimaran/common'
 import { buildPrograms, type Program } from '../compat/clients/toolchains.ts'
+import type { Settings } from '../support/cli-cluster.ts'
 import { children, isolatedEnvironment } from '../support/run.ts'
 import type { Login } from './cluster.ts'
 import type { Ledger, Write } from './ledger.ts'
@@ -70,20 +71,29 @@ export async function buildApplications(directory: string): Promise<Program[]> {
 }
 
 export async function prepareTopics(admin: ClusterClient, isTiered: boolean): Promise<void> {
-  const tiered = {
-    'remote.storage.enable': 'true',
-    'segment.ms': '30000',
-    'local.retention.ms': '5000',
-  }
+  const tiered = (segmentMs: number): Settings =>
+    isTiered
+      ? {
+          'remote.storage.enable': 'true',
+          'segment.ms': String(segmentMs),
+          'local.retention.ms': '5000',
+        }
+      : {}
   const compacted = {
     'cleanup.policy': 'compact',
     'segment.ms': '5000',
     'min.cleanable.dirty.ratio': '0.01',
   }
+  // If all partitions rolled often, their uploads would take most of the run's CPU time.
+  const configs: Readonly<Record<string, Settings>> = {
+    events: tiered(120_000),
+    transfers: tiered(20_000),
+    [compactedTopic]: compacted,
+  }
   const newTopics = Object.entries(partitionCounts).map(([name, partitions]) => ({
     name,
     partitions,
-    configs: Object.entries(name === compactedTopic ? compacted : isTiered ? tiered : {}),
+    configs: Object.entries(must(configs[name], name)),
   }))
   for (const result of await createTopics(admin, newTopics)) requireSuccess(result)
   const shareConfigs = [

@@ -1,7 +1,15 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 
+/**
+ * A node reports a metadata backup that takes 10 s, and the faults delay a node for longer. The
+ * verdict after recovery shows whether the backup has completed.
+ */
+const provokedError =
+  /"error":"The metadata backup is overdue\..*"msg":"tiered storage keeps failing"/
+
 /** Anything but a record below the error level, so that crash output and warnings count too. */
-const isError = (line: string): boolean => !/^\{"level":[1-4]0,/.test(line)
+const isError = (line: string): boolean =>
+  !/^\{"level":[1-4]0,/.test(line) && !provokedError.test(line)
 
 /**
  * Follows the logs of running nodes. Internal errors are logged at the error level, and each file

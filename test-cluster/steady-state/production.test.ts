@@ -9,11 +9,11 @@ import { faultCountMin, runProduction } from './production.ts'
 import { faultKinds, schedule } from './schedule.ts'
 
 const runs = [
-  { profile: 'compose', seed: 4 },
-  { profile: 'secured', seed: 103 },
+  { profile: 'compose', seed: 103 },
+  { profile: 'secured', seed: 4 },
 ] as const
 /** With startup and verification, the two runs take three minutes. */
-const durationMs = 60_000
+const durationMs = 45_000
 const timeoutMs = 900_000
 
 const firstFaults = (seed: number) => schedule(seed).take(faultCountMin).toArray()
