@@ -48,6 +48,11 @@ export interface ApplicationConfig {
   readonly brokers: readonly string[]
   readonly login: Login | null
   readonly partitions: Readonly<Record<string, number>>
+  /**
+   * The distance between the partitions of consecutive records. It is coprime with the partition
+   * counts, and large enough that a member with a range of partitions never waits long.
+   */
+  readonly stride: number
   readonly groups: readonly Group[]
   /** The pause between sends and between polls. Transactions pause twice as long. */
   readonly intervalMs: number
@@ -122,6 +127,7 @@ export function startApplication(
     brokers: cluster.brokers,
     login: access.login,
     partitions: partitionCounts,
+    stride: 67,
     groups: groups.filter(group => group.members.includes(id)),
     intervalMs: 500,
   }

@@ -27,7 +27,7 @@ function report(event: ApplicationEvent): void {
 }
 
 function newRecord(topic: string, index: number): LoggedRecord {
-  const partition = index % must(config.partitions[topic], topic)
+  const partition = (index * config.stride) % must(config.partitions[topic], topic)
   const value = `${name}-${topic}-${index}`
   return { topic, partition, offset: -1, key: `${name}-${partition}`, value }
 }

@@ -40,7 +40,7 @@ def report(activity, error=None, **fields):
 
 
 def new_record(topic, index):
-    partition = index % CONFIG["partitions"][topic]
+    partition = index * CONFIG["stride"] % CONFIG["partitions"][topic]
     key, value = f"{NAME}-{partition}", f"{NAME}-{topic}-{index}"
     return {"topic": topic, "partition": partition, "offset": -1, "key": key, "value": value}
 
