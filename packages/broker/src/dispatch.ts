@@ -174,7 +174,7 @@ export class Dispatcher<S extends AdminServices> {
   }
 
   /**
-   * An assertion failure in a handler that uses replicated state propagates and terminates the node.
+   * An assertion failure in a handler that uses replicated state propagates and stops the node.
    * Any other error closes only its connection, because a client must not be able to stop a broker.
    */
   #reject(error: unknown, api?: Api): never {

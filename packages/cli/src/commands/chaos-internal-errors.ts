@@ -1,6 +1,6 @@
 /**
  * Finds the internal errors that nodes have during a chaos run. Clients retry, so the history may
- * not show them. The journals survive a kill, but are also polled, because some faults erase a disk.
+ * not show them. The journals survive a kill, but are also polled, because some faults erase them.
  */
 import { describeEvents } from '@trimaran/admin/events'
 import { ClusterClient } from '@trimaran/client'
