@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util'
 import { isBugName } from '../sim/mutations/mutations.ts'
 import { profiles } from './profiles.ts'
 
-export const usage = `Runs a cluster under load and checks it. See test-cluster/steady-state/README.md.
+export const usage = `Tests a cluster under load. See test-cluster/steady-state/README.md.
 
   main.ts --out DIR --profile compose|secured   the production test
     --seed N               selects the faults (random)
