@@ -27,7 +27,7 @@ jobs:
           - old-clients test-server apache-tools streams on-top migration import
           - manual tutorials images zookeeper more-console bench-tests
           - installs releases runtimes
-          - differential
+          - differential expired-tombstone
           - soak
           - steady-state
     steps:
