@@ -27,8 +27,7 @@ export interface VerifiedLogin extends Login {
 export type Call =
   | { readonly kind: 'request'; readonly request: RegistryRequest }
   | { readonly kind: 'clear' }
-  /** With `hasSchemas`, the worker starts reading the topic, as it does for any request. */
-  | { readonly kind: 'status'; readonly hasSchemas: boolean }
+  | { readonly kind: 'status' }
   | LoginCall
 
 /** The result of each kind of call. Any call can also fail with an error response. */

@@ -1,4 +1,4 @@
-/** Binds the schema registry's port. Everything else is loaded after the node has started. */
+/** Binds the schema registry's port. Everything else is loaded when it is first needed. */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { type LogEvent, unexpectedErrorFields } from '@trimaran/common'
@@ -112,8 +112,6 @@ class RegistryServer implements NodeRegistry {
   readonly #monitor = setInterval(() => void this.#check(), monitorIntervalMs).unref()
   #handler: HttpHandler | null = null
   #exceedsMemory = false
-  /** Whether the broker was serving at the previous check. */
-  #wasAdmitted = false
 
   constructor(context: Omit<RegistryContext, 'connections' | 'responder' | 'closed'>) {
     const connections = new ConnectionTable(connectionsMax)
@@ -131,9 +129,7 @@ class RegistryServer implements NodeRegistry {
 
   /**
    * Runs the worker even without requests, so that it records the highest ID and can detect and
-   * repair a loss. Every node does so, because the topic's leader may have no registry. Without
-   * schemas, the worker starts once the node's startup is over, because on a busy host its start
-   * can outlast a serializer's retries.
+   * repair a loss. Every node does so, because the topic's leader may have no registry.
    */
   async #check(): Promise<void> {
     const { host, policy } = this.#context
@@ -141,13 +137,11 @@ class RegistryServer implements NodeRegistry {
     const hasSchemas =
       image !== undefined &&
       (image.topicsByName.has(policy.topic) || tiersWithUnloadedSchemas(image).length > 0)
-    const wasAdmitted = this.#wasAdmitted
-    this.#wasAdmitted = host.node?.hasBeenAdmitted === true
-    if (!hasSchemas && !wasAdmitted) return
+    if (!hasSchemas && this.#handler?.service.thread.isRunning !== true) return
     try {
       const { service } = await this.#load()
       if (!service.isReady) return
-      const status = await service.thread.call({ kind: 'status', hasSchemas })
+      const status = await service.thread.call({ kind: 'status' })
       if ('exceedsMemory' in status) this.#exceedsMemory = status.exceedsMemory
     } catch (error) {
       this.#onError(error)

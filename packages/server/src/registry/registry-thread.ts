@@ -51,6 +51,10 @@ export class RegistryThread {
     })
   }
 
+  get isRunning(): boolean {
+    return this.#worker.isRunning
+  }
+
   /** Resolves to error 50001 if the worker fails, during the restart backoff, and after `close`. */
   call<C extends Call>(call: C): Promise<Result<C['kind']>> {
     return this.#worker.call(call) as Promise<Result<C['kind']>>

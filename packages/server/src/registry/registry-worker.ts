@@ -35,26 +35,15 @@ const self: Caller = {
 const threadBytes = 32 << 20
 /** Even the smallest node accepts about a thousand typical versions. */
 const schemaBytesMin = 10 << 20
-
-/**
- * The first requests also compile code and create the topic, and clients give up on them after a
- * few seconds. A thread cannot raise its priority again, so it lowers it only this long after they
- * began.
- */
 const normalPriorityMs = 30_000
-let priorityTimer: NodeJS.Timeout | undefined
 
-/** Null until the first use, so that an unused registry sends no requests. */
-let registry: Registry | null = null
-
-const openRegistry = (): Registry =>
-  (registry ??= new Registry({
-    client: { bootstrapServers, prefersBootstrap: true, dial: async to => connect(to, self) },
-    topic,
-    memoryBytes: Math.max(budgetBytes - threadBytes, schemaBytesMin),
-    logEvent,
-    onInvalidate: () => send({ kind: 'invalidate' }),
-  }))
+const registry = new Registry({
+  client: { bootstrapServers, prefersBootstrap: true, dial: async to => connect(to, self) },
+  topic,
+  memoryBytes: Math.max(budgetBytes - threadBytes, schemaBytesMin),
+  logEvent,
+  onInvalidate: () => send({ kind: 'invalidate' }),
+})
 
 const tooLarge = errorResponse(42_209, responseTooLargeMessage)
 
@@ -72,16 +61,11 @@ async function logIn({ account, address, mechanisms }: LoginCall): Promise<Resul
 }
 
 async function execute(call: Call): Promise<Result> {
-  if (call.kind !== 'status')
-    priorityTimer ??= setTimeout(lowerThreadPriority, normalPriorityMs).unref()
   try {
-    if (call.kind === 'request') return limitSize(await openRegistry().handle(call.request))
+    if (call.kind === 'request') return limitSize(await registry.handle(call.request))
     if (call.kind === 'login') return await logIn(call)
-    if (call.kind === 'status')
-      return {
-        exceedsMemory: (call.hasSchemas ? openRegistry() : registry)?.exceedsMemory === true,
-      }
-    await openRegistry().clear()
+    if (call.kind === 'status') return { exceedsMemory: registry.exceedsMemory }
+    await registry.clear()
     return null
   } catch (err) {
     logEvent('error', 'schema registry request failed', {
@@ -94,6 +78,9 @@ async function execute(call: Call): Promise<Result> {
   }
 }
 
+// The first requests also compile code and create the topic, and clients give up on them within
+// seconds. A thread cannot raise its priority again, so it lowers it only after they have finished.
+setTimeout(lowerThreadPriority, normalPriorityMs).unref()
 limitWorkerGarbage(budgetBytes)
 parent.on('message', (message: ToWorker) => {
   if (message.kind === 'ping') send({ kind: 'pong' })

@@ -49,20 +49,6 @@ test('nodes that do not lead the topic also load it without a request', async ()
   await expect.poll(() => new Set(calls.mock.contexts).size, { timeout: 30_000 }).toBe(2)
 }, 60_000)
 
-test('the worker starts before the first request, and creates no topic', async () => {
-  using calls = vi.spyOn(RegistryThread.prototype, 'call')
-  vi.useFakeTimers({ toFake: ['setInterval'] })
-  onTestFinished(() => void vi.useRealTimers())
-  await using cluster = await startCluster({ nodes: 1, registry: true })
-  await vi.advanceTimersByTimeAsync(5000)
-  expect(calls).not.toHaveBeenCalled()
-  await vi.advanceTimersByTimeAsync(5000)
-  await expect
-    .poll(() => calls.mock.settledResults[0]?.value, eventually)
-    .toEqual({ exceedsMemory: false })
-  expect(cluster.node(1).broker.image.topicsByName.has(name)).toBe(false)
-}, 60_000)
-
 async function deleteTopic(bootstrapServer: string, nodeId: number, topic: string) {
   return withClient({ bootstrapServer }, async client => {
     const request = {
