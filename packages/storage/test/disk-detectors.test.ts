@@ -1,8 +1,11 @@
+import { Prng } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
+import { SimDisk } from '@trimaran/log/testing'
 import { expect, test } from 'vitest'
 import { HungDiskDetector } from '../src/hung-disk-detector.ts'
 import { SlowDiskDetector } from '../src/write-behind/slow-disk-detector.ts'
+import { WriteBehindDisk } from '../src/write-behind/write-behind-disk.ts'
 
 /** Each iteration of this event loop takes `iterationMs`. */
 function start(iterationMs, isOutOfSpace = () => false) {
@@ -73,4 +76,18 @@ test('a write that waits for free space is neither slow nor hung', () => {
   iterate(1000)
   end()
   expect([kinds, slow.slowWaitMs]).toEqual([[], null])
+})
+
+test('a failed write does not keep waiting', async () => {
+  const { kinds, slow, iterate } = start(10)
+  const disk = new SimDisk({ random: new Prng(1) })
+  disk.makeDirectory('logs')
+  disk.writeFileAtomicAsync = () => Promise.reject(new Error('I/O error'))
+  const { promise: failure, resolve: failed } = Promise.withResolvers()
+  const serving = new WriteBehindDisk({ disk, root: 'logs', failed, watch: slow })
+  serving.startWriteBehind()
+  serving.replaceFile('logs/a', new Uint8Array(1))
+  expect(await failure).toMatchObject({ message: 'I/O error' })
+  iterate(200)
+  expect([kinds, slow.waitMs]).toEqual([[], 0])
 })

@@ -95,7 +95,6 @@ export class SlowDiskDetector {
     return longestMs >= slowMs ? Math.round(longestMs) : null
   }
 
-  /** `end` is not called for an operation that fails. */
   begin(action: string, path: string): ListNode<Operation> {
     this.#waitClock.start()
     const startedMs = this.#clock.monotonicMs()

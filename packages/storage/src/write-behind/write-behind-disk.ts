@@ -547,10 +547,10 @@ export class WriteBehindDisk implements ServingDisk {
       throw error
     } finally {
       if (file !== null) this.#descriptors.callEnded(file)
+      if (watched !== undefined) this.#slowDisk?.end(watched)
       if (operation !== undefined) this.#hungDisk?.end(operation)
       slots.release()
     }
-    if (watched !== undefined) this.#slowDisk?.end(watched)
     if (file !== null) this.release(file)
   }
 
