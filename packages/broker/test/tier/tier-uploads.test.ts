@@ -247,6 +247,8 @@ describe('total retention', () => {
     await tiered.fill(3)
     expect(tiered.leader.logStartOffset).toBe(15)
     expect((await tiered.uploaded()).ranges).toEqual(['15-20', '20-25', '25-30'])
+    const deletions = tiered.cluster.told.filter(({ kind }) => kind === 'segments.deleted')
+    expect(new Set(deletions.map(({ facts }) => facts.reason))).toEqual(new Set(['size']))
   })
 
   test('retention.ms stops at the first segment with a recent record', async () => {
@@ -260,6 +262,16 @@ describe('total retention', () => {
     expect(tiered.leader.logStartOffset).toBe(5)
     const deletions = tiered.cluster.told.filter(({ kind }) => kind === 'segments.deleted')
     expect(deletions).toMatchObject([{ facts: { reason: 'time', records: 5 } }])
+  })
+
+  test('a deletion by retention.ms is not attributed to a nearly reached size limit', async () => {
+    const configs = { 'retention.ms': '-1', 'retention.bytes': String(3 * segmentBytes - 1) }
+    await using tiered = await tieredPartition({ configs })
+    await tiered.fill(2, { timestampMs: 1 })
+    await tiered.fill(1)
+    await tiered.configure({ 'retention.ms': '600000' })
+    const deletions = tiered.cluster.told.filter(({ kind }) => kind === 'segments.deleted')
+    expect(deletions).toMatchObject([{ facts: { reason: 'time', records: 10 } }])
   })
 
   test('expired records leave the disk during an outage (KAFKA-19952)', async () => {

@@ -121,7 +121,7 @@ export class TotalRetention {
       const manifest = await readManifest(store, manifestKey as string)
       const { tiering } = this.#partition.config
       const expiry = this.#expiry()
-      const oldest = await findOldestRetained(store, manifest, expiry)
+      const { oldest, isForSize } = await findOldestRetained(store, manifest, expiry)
       const isUnchanged =
         this.#partition.remoteOrEmpty.sequence === remote.sequence &&
         this.#partition.config.tiering === tiering
@@ -129,7 +129,7 @@ export class TotalRetention {
       const retainedFrom = oldest?.baseOffset ?? remote.endOffset
       const isOutdated = manifest.log.startOffset < startOffset || this.#isInherited
       if (retainedFrom > startOffset) {
-        await this.#advanceTo(retainedFrom)
+        await this.#advanceTo(retainedFrom, isForSize)
         if (oldest !== null) this.#deferRewriteUntilUpload(oldest, expiry)
       } else if (!isOutdated) this.#lastCheck = { startOffset, oldest }
       monitor.clear('retention', this.#partition)
@@ -161,16 +161,18 @@ export class TotalRetention {
     const localEnd = await expiredEndOffset(log, highWatermark, limits)
     const offset = Math.max(localEnd ?? 0, isRemoteLogExpired ? remote.endOffset : 0)
     if (offset <= this.#partition.logStartOffset) return
+    const isForSize = retentionBytes >= 0 && measureTail(log, offset).bytesMin >= retentionBytes
     await this.#controllerRequestSlots.run(async () => {
       const isUnchanged = this.#leadership.isCurrent() && this.#partition.config === config
-      if (isUnchanged && offset > this.#partition.logStartOffset) await this.#advanceTo(offset)
+      if (isUnchanged && offset > this.#partition.logStartOffset)
+        await this.#advanceTo(offset, isForSize)
     })
   }
 
-  async #advanceTo(offset: Offset): Promise<void> {
+  async #advanceTo(offset: Offset, isForSize: boolean): Promise<void> {
     const { brokerId, emit } = this.#context
     const { logStartOffset } = this.#partition
-    const reason = this.#expiry().excessBytes > 0 ? 'size' : 'time'
+    const reason = isForSize ? 'size' : 'time'
     await advanceStartOffset(this.#context, this.#leadership, offset)
     const records = offset - Math.max(logStartOffset, this.#reportedOffset)
     if (records <= 0) return

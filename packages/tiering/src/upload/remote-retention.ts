@@ -17,21 +17,26 @@ export const isExpired = (entry: SegmentEntry, expiry: Expiry): boolean =>
   (expiry.excessBytes > 0 && expiry.excessBytes >= entry.sizeBytes) ||
   entry.retentionTimestampMs < expiry.cutoffWallMs
 
-/** Returns the oldest segment that retention keeps, or null if it keeps none. */
+/**
+ * Returns the oldest segment that retention keeps, or null if it keeps none. `isForSize` is true if
+ * `retention.bytes` alone would delete everything before it.
+ */
 export async function findOldestRetained(
   store: ObjectStore,
   { pages, segments }: SegmentList,
   expiry: Expiry,
-): Promise<SegmentEntry | null> {
+): Promise<{ readonly oldest: SegmentEntry | null; readonly isForSize: boolean }> {
   let { excessBytes } = expiry
   const isRetained = (entry: SegmentEntry): boolean => {
     if (!isExpired(entry, { ...expiry, excessBytes })) return true
     excessBytes -= entry.sizeBytes
     return false
   }
+  const isForSize = (): boolean => expiry.excessBytes > 0 && excessBytes >= 0
   for (const page of pages) {
     const oldest = isRetained(page) ? (await readPage(store, page)).find(isRetained) : undefined
-    if (oldest !== undefined) return oldest
+    if (oldest !== undefined) return { oldest, isForSize: isForSize() }
   }
-  return segments.find(isRetained) ?? null
+  const oldest = segments.find(isRetained) ?? null
+  return { oldest, isForSize: isForSize() }
 }
