@@ -189,7 +189,7 @@ test('a start reports how the previous process ended and which numeric settings 
   life(journal).events.started(new Map(Object.entries({ 'num.partitions': '6', ...secrets })))
   const [first, death, second] = journal.events()
   expect(first.facts.previous).toBe('unknown')
-  expect(death.facts).toEqual({ code: 'TypeError', error: 'broken' })
+  expect(death.facts).toEqual({ code: 'TypeError', error: 'broken', internalError: true })
   expect(second).toMatchObject({ cause: death.id, facts: { previous: 'died' } })
   expect(second.facts.changedSettings).toEqual([{ key: 'num.partitions', from: '3', to: '6' }])
 })
