@@ -6,18 +6,19 @@
 import type {
   About,
   ClusterEvent,
-  ConfigChangeFacts,
   EventId,
   EventKind,
   NewEvent,
   NodeId,
   TopicPartitions,
 } from '@trimaran/common'
-import type { JournalStream } from './file-format.ts'
+import { type JournalStream, metadataOffsetOf } from './file-format.ts'
+import { type NodeConfigs, retentionChange, type RetentionLimit } from './retention-limits.ts'
 
 export interface EventHistory {
   readonly nodeId: NodeId
   readonly time: number
+  readonly configs: () => NodeConfigs
   /** Returns the newest event of a stream that matches the predicate. */
   find(stream: JournalStream, predicate: (event: ClusterEvent) => boolean): ClusterEvent | undefined
 }
@@ -27,10 +28,10 @@ export type Cause = { readonly id: EventId; readonly certainty: ClusterEvent['ce
 /** Deletions within this time of a retention change are attributed to it. */
 const retentionChangeMs = 3_600_000
 /**
- * The topic and broker configs behind each reason for a deletion. `local.retention.*` is not among
- * them, because those records stay in tiered storage.
+ * The config behind each reason for a deletion. `local.retention.*` is not among them, because
+ * those records stay in tiered storage.
  */
-const retentionKeys = { time: /^(log\.)?retention\.ms$/, size: /^(log\.)?retention\.bytes$/ }
+const retentionKeys = { time: 'retention.ms', size: 'retention.bytes' } as const
 
 export function findCause(event: NewEvent, history: EventHistory): Cause {
   const lastNodeEvent = (...kinds: EventKind[]): ClusterEvent | undefined =>
@@ -139,23 +140,28 @@ function changesMinIsr(event: ClusterEvent, about: About, isrChangeKind: EventKi
   return changesConfig(event, about, /^min\.insync\.replicas$/)
 }
 
-function retentionChangeCause(about: About, key: RegExp, history: EventHistory): Cause {
-  const change = history.find('metadata', each => changesConfig(each, about, key))
-  const isRecent = history.time - (change?.time ?? 0) < retentionChangeMs
-  return isRecent &&
-    change?.kind === 'config.changed' &&
-    change.facts.changes?.some(each => key.test(each.key) && shortensRetention(each))
+/** Returns the last change of the topic's effective limit, if it has recently lowered the limit. */
+function retentionChangeCause(
+  about: About,
+  key: RetentionLimit['key'],
+  history: EventHistory,
+): Cause {
+  const limit = { topic: about.topics?.[0]?.name ?? '', key, nodeId: history.nodeId }
+  const effectOf = (event: ClusterEvent) =>
+    event.kind === 'config.changed' &&
+    (event.facts.resource !== 'topic' || hasPartition(event, about))
+      ? retentionChange(event, limit, history.configs())
+      : null
+  const change = history.find('metadata', each => effectOf(each) !== null)
+  if (change === undefined || history.time - change.time >= retentionChangeMs) return null
+  // The limit with which a topic was created has never been higher for that topic.
+  const isCreatedSince = (each: ClusterEvent): boolean =>
+    each.kind === 'topic.created' &&
+    (metadataOffsetOf(each.id) ?? 0) >= (metadataOffsetOf(change.id) ?? 0) &&
+    hasPartition(each, about)
+  return effectOf(change) === 'lowered' && history.find('metadata', isCreatedSince) === undefined
     ? probableCause(change)
     : null
-}
-
-/**
- * The event does not include the default value, so a change from or to the default counts as
- * shortening.
- */
-function shortensRetention({ from, to }: ConfigChangeFacts): boolean {
-  if (Number(to) < 0) return false
-  return from === null || to === null || Number(from) < 0 || Number(to) < Number(from)
 }
 
 const changesConfig = (event: ClusterEvent, about: About, key: RegExp): boolean =>

@@ -110,7 +110,8 @@ export class ClusterNode {
     this.metrics = options.metrics ?? new MetricsRegistry()
     this.journal = options.journal ?? new Journal()
     const ports = { ...options, nodeId: config.nodeId, emit: this.journal.emit }
-    this.journal.begin(ports)
+    const configs = () => ({ image: this.image, staticConfig: config.properties })
+    this.journal.begin({ ...ports, configs })
     this.#failStop = new FailStop(ports, () => this.#haltComponents())
     const { clock, logEvent, emit } = this.#failStop
     this.#events = new NodeEvents(config.nodeId, this.journal, options.links, { clock, emit })

@@ -17,7 +17,7 @@ import {
 } from '@trimaran/journal/file-format'
 import type { JournalStream } from '@trimaran/journal/file-format'
 import { mergeEvents, mergeRuleFor, canAbsorbRepeats } from '@trimaran/journal/merging'
-import { findCause } from '@trimaran/journal/local-causes'
+import { type EventHistory, findCause } from '@trimaran/journal/local-causes'
 import { buildLogLine } from '@trimaran/journal/log-lines'
 import { toClusterEvent, RecentEvents } from './recent-events.ts'
 
@@ -53,6 +53,7 @@ export interface JournalPorts {
   readonly nodeId: NodeId
   readonly clock: Clock
   readonly logEvent: LogEvent
+  readonly configs: EventHistory['configs']
 }
 
 interface MergeWindow {
@@ -256,10 +257,12 @@ export class Journal {
     }
   }
 
-  #buildEvent(newEvent: NewEvent, { nodeId, clock }: JournalPorts): ClusterEvent {
+  #buildEvent(newEvent: NewEvent, { nodeId, clock, configs }: JournalPorts): ClusterEvent {
     const time = Math.floor(clock.wallMs())
     const needsCause = newEvent.cause === undefined && newEvent.continues === undefined
-    const found = needsCause ? findCause(newEvent, { nodeId, time, find: this.find }) : null
+    const found = needsCause
+      ? findCause(newEvent, { nodeId, time, configs, find: this.find })
+      : null
     return {
       v: 1,
       id: `${nodeId}.${this.#incarnation.toString(36)}.${this.#count + 1}`,

@@ -1,11 +1,13 @@
 import { SimClock } from '@trimaran/common/testing/sim-clock'
+import { emptyImage } from '@trimaran/metadata'
 import { Journal } from '../../src/journal/journal.ts'
 
 /** Starts an incarnation of node 1 on the journal. */
 export function begun(journal = new Journal(), clock = new SimClock()) {
   const lines = []
   const logEvent = (level, phrase, fields) => lines.push({ level, phrase, ...fields })
-  journal.begin({ nodeId: 1, clock, logEvent })
+  const configs = () => ({ image: emptyImage, staticConfig: new Map() })
+  journal.begin({ nodeId: 1, clock, logEvent, configs })
   return { journal, clock, lines, emit: journal.emit }
 }
 
