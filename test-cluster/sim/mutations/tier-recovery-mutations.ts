@@ -65,7 +65,7 @@ const restoreMutations = {
   ),
   restoresLatestOffsets: inRecovery(
     'a restore keeps group offsets whose output was not uploaded',
-    tiering('restore/plan-groups')('offset <= stableOffset', 'true'),
+    tiering('restore/plan-groups')('offset > stableOffset', 'false'),
   ),
   reusesSchemaIdsAfterRecovery: inRecovery(
     'a recovered cluster assigns the schema IDs that its lost history had assigned',
