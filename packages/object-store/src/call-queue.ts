@@ -18,6 +18,8 @@ export class CallQueue {
   capacity: number
   timeoutMs: number
   readonly #waiting = new Set<WaitingCall>()
+  /** A subset of `#waiting`. */
+  readonly #urgent = new Set<WaitingCall>()
   readonly #pending = new Set<(reason: 'unavailable', problem: string) => void>()
   #runningWeight = 0
   #isClosed = false
@@ -31,13 +33,13 @@ export class CallQueue {
     return this.#waiting.size > 0
   }
 
-  /** `request` names the call in errors. */
-  run<T>(request: string, work: Work<T>, weight = 1): Promise<T> {
+  /** `request` names the call in errors. An urgent call starts before all other waiting ones. */
+  run<T>(request: string, work: Work<T>, weight = 1, isUrgent = false): Promise<T> {
     const { promise, resolve, reject } = Promise.withResolvers<T>()
     const controller = new AbortController()
     let timer: NodeJS.Timeout | undefined
     const fail = (reason: 'timeout' | 'unavailable', problem: string): void => {
-      this.#waiting.delete(call)
+      this.#dequeue(call)
       reject(new ObjectStoreError(reason, `${request} failed: ${problem}`))
       controller.abort()
     }
@@ -63,6 +65,7 @@ export class CallQueue {
     restartTimer()
     this.#pending.add(fail)
     this.#waiting.add(call)
+    if (isUrgent) this.#urgent.add(call)
     if (this.#isClosed) this.close()
     this.#startWaiting()
     return promise.finally(() => {
@@ -72,11 +75,18 @@ export class CallQueue {
   }
 
   #startWaiting(): void {
-    for (const call of this.#waiting) {
-      if (this.#runningWeight > 0 && this.#runningWeight + call.weight > this.capacity) return
-      this.#waiting.delete(call)
-      call.start()
+    for (const calls of [this.#urgent, this.#waiting]) {
+      for (const call of calls) {
+        if (this.#runningWeight > 0 && this.#runningWeight + call.weight > this.capacity) return
+        this.#dequeue(call)
+        call.start()
+      }
     }
+  }
+
+  #dequeue(call: WaitingCall): void {
+    this.#waiting.delete(call)
+    this.#urgent.delete(call)
   }
 
   /** Rejects pending and future calls. */

@@ -6,6 +6,8 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { MemoryObjectStore } from '@trimaran/common/testing/memory-object-store'
+import { metadataPrefix } from '../../tiering/src/backup/format.ts'
+import { ownerKey } from '../../tiering/src/ownership/owner-object.ts'
 import { openObjectStore } from '../src/open-store.ts'
 import {
   bytesOf,
@@ -41,6 +43,18 @@ test('a large directory is listed in pages, without empty directories', async ()
   expect(await listAll(store, '')).toEqual(keys)
   const grouped = new Set(keys.map(key => key.replace(/[xy]$/, '')))
   expect(await listAll(store, 'a/', { isShallow: true })).toEqual([...grouped])
+})
+
+test('the calls of a metadata backup do not wait for a backlog of uploads', async () => {
+  const uploads = Array.from({ length: 200 }, (_, at) =>
+    store.put(`tier/topics/${at}`, [bytesOf('records')]),
+  )
+  const outcomes = Promise.allSettled(uploads)
+  await store.get(ownerKey('tier'))
+  await store.list(metadataPrefix('tier'))
+  await store.put(`${metadataPrefix('tier')}backup`, [bytesOf('metadata')])
+  expect(fs.readdirSync(join(root, 'tier/topics')).length).toBeLessThan(100)
+  expect(new Set((await outcomes).map(({ status }) => status))).toEqual(new Set(['fulfilled']))
 })
 
 test('a missing root is an error, and is not created', async () => {

@@ -14,6 +14,7 @@ import { syncDirectoryAsyncAt, syncHandle } from '@trimaran/storage/sync-directo
 import { removePath, renamePath, retryWhileBusy } from '@trimaran/runtime/platform/busy-files'
 import { CallQueue } from '../call-queue.ts'
 import { checkKey, checkPrefix } from '../key-check.ts'
+import { isUrgentKey } from '../urgent-keys.ts'
 import { fromFileError, hasCode, unlessMissing } from './file-errors.ts'
 import { keysPerPage, walkKeys } from './walk-keys.ts'
 
@@ -125,7 +126,7 @@ export class DirectoryStore implements ObjectStore {
     if (verb === 'LIST') checkPrefix(key)
     else checkKey(key)
     const request = `${verb} ${this.location}${key}`
-    return this.#calls.run(request, async signal => {
+    const checkedWork = async (signal: AbortSignal): Promise<T> => {
       try {
         // Without the root every object seems to be missing, and it can vanish during the call.
         await this.#requireRoot()
@@ -133,7 +134,8 @@ export class DirectoryStore implements ObjectStore {
       } catch (error) {
         throw fromFileError(request, error)
       }
-    })
+    }
+    return this.#calls.run(request, checkedWork, 1, isUrgentKey(key))
   }
 
   /**

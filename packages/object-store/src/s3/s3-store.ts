@@ -21,6 +21,7 @@ import {
 } from '@trimaran/runtime/threads/supervised-worker'
 import { CallQueue, type Work } from '../call-queue.ts'
 import { checkKey, checkPrefix } from '../key-check.ts'
+import { isUrgentKey } from '../urgent-keys.ts'
 import { bufferLimits } from './buffer-limits.ts'
 import { environmentFor } from './credential-sources.ts'
 import type { Outcome, Notification, Payload, S3Call, S3Request, S3Results } from './s3-messages.ts'
@@ -149,9 +150,10 @@ export class S3Store implements ObjectStore {
       1,
       Math.ceil((runningMax * uploadBytes) / this.#limits.smallUploadBytes),
     )
+    const isUrgent = isUrgentKey(key)
     const outcome = await (uploadBytes >= largeUploadBytesMin
-      ? this.#uploads.run(request, this.#sender(build, this.#uploads), uploadBytes)
-      : this.#calls.run(request, this.#sender(build, this.#config), weight))
+      ? this.#uploads.run(request, this.#sender(build, this.#uploads), uploadBytes, isUrgent)
+      : this.#calls.run(request, this.#sender(build, this.#config), weight, isUrgent))
     if ('result' in outcome) return outcome.result as S3Results[C['kind']]
     throw new ObjectStoreError(outcome.reason, `${request} failed: ${outcome.problem}`)
   }

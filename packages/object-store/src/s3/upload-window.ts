@@ -29,14 +29,14 @@ export class UploadWindow {
     this.#calls = new CallQueue(windowBytesMin, configured.timeoutMs)
   }
 
-  run(request: string, send: Work<Outcome>, sizeBytes: number): Promise<Outcome> {
+  run(request: string, send: Work<Outcome>, sizeBytes: number, isUrgent = false): Promise<Outcome> {
     const measured: Work<Outcome> = async (signal, onProgress) => {
       const startMs = performance.now()
       const outcome = await send(signal, onProgress)
       this.#adapt('result' in outcome ? sizeBytes : 0, performance.now() - startMs)
       return outcome
     }
-    return this.#calls.run(request, measured, sizeBytes)
+    return this.#calls.run(request, measured, sizeBytes, isUrgent)
   }
 
   #adapt(storedBytes: number, elapsedMs: number): void {
