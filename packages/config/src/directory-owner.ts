@@ -4,7 +4,7 @@
  * writes with that user's permissions, and changes owners only through open directories.
  */
 import * as fs from 'node:fs'
-import { dirname, join, relative, resolve } from 'node:path'
+import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { ClusterError } from '@trimaran/common'
 
 export interface Owner {
@@ -16,23 +16,82 @@ export interface Owner {
 export const nearestExisting = (path: string): string =>
   fs.existsSync(path) ? path : nearestExisting(dirname(path))
 
+/** Linux's limit. A longer chain is a loop, on which any later access fails. */
+const linksMax = 40
+
+/**
+ * Resolves the path one component at a time, because `lstat` would follow a link in an intermediate
+ * directory without revealing who controls it. Only the first of the `owners` is reliable, since
+ * that user can change everything after it.
+ */
+function tracePath(path: string): {
+  /** The users other than root who own a component, from the outside in. */
+  readonly owners: readonly Owner[]
+  /** Null if one of those users controls a link on the way. */
+  readonly realPath: string | null
+} {
+  const remaining = (isAbsolute(path) ? path : `${process.cwd()}/${path}`).split('/')
+  const owners: Owner[] = []
+  let current = '/'
+  let hasUserLink = false
+  for (let linkCount = 0; remaining.length > 0 && linkCount <= linksMax;) {
+    const next = join(current, remaining.shift() ?? '')
+    const stats = fs.lstatSync(next, { throwIfNoEntry: false })
+    if (stats !== undefined && stats.uid !== 0) owners.push({ uid: stats.uid, gid: stats.gid })
+    if (stats?.isSymbolicLink() !== true) {
+      current = next
+      continue
+    }
+    linkCount++
+    hasUserLink ||= owners.length > 0
+    const target = fs.readlinkSync(next)
+    remaining.unshift(...target.split('/'))
+    if (isAbsolute(target)) current = '/'
+  }
+  return { owners, realPath: hasUserLink ? null : current }
+}
+
 /**
  * Returns the user other than root who owns the path or, failing that, a directory or link that
- * leads to it. Returns null if there is none, or if this process is not root.
+ * leads to it. Returns null if there is none, or if this process is not root. Another user may have
+ * redirected the path, so act on the result only through `openUnredirected`.
  */
 export function findOwner(path: string): Owner | null {
-  if (process.geteuid?.() !== 0) return null
-  const absolute = resolve(path)
-  const parent = dirname(absolute)
-  const stats = fs.lstatSync(absolute, { throwIfNoEntry: false })
-  if (stats !== undefined && stats.uid !== 0) return { uid: stats.uid, gid: stats.gid }
-  const targetOwner =
-    stats?.isSymbolicLink() === true ? findOwner(resolve(parent, fs.readlinkSync(absolute))) : null
-  return targetOwner ?? (parent === absolute ? null : findOwner(parent))
+  return process.geteuid?.() === 0 ? (tracePath(path).owners.at(-1) ?? null) : null
 }
+
+const redirectionError = (path: string, other: Owner, ownerUid: number): ClusterError =>
+  new ClusterError(
+    'BAD_CONFIG',
+    `root does not access ${path} for user ${ownerUid}, because user ${other.uid} can redirect that path; check its links and owners, or run the command as the node's user`,
+  )
 
 /** Linux resolves a path in here to the open directory, even if that has been renamed. */
 const descriptorsPath = '/proc/self/fd'
+
+/**
+ * Opens a file or directory as root. `isShared` is true if someone besides its owner controls the
+ * path, as for a bind mount in a home directory. Only the descriptor is safe to use then.
+ * @throws ClusterError BAD_CONFIG if that user may have redirected the path
+ */
+export function openUnredirected(
+  path: string,
+  flags = 0,
+): { readonly fd: number; readonly stats: fs.Stats; readonly isShared: boolean } {
+  const fd = fs.openSync(path, fs.constants.O_RDONLY | flags)
+  try {
+    const stats = fs.fstatSync(fd)
+    const { owners, realPath } = tracePath(path)
+    const other = owners.find(({ uid }) => uid !== stats.uid)
+    if (other === undefined) return { fd, stats, isShared: false }
+    if (!fs.existsSync(descriptorsPath) || fs.readlinkSync(`${descriptorsPath}/${fd}`) !== realPath)
+      throw redirectionError(path, other, stats.uid)
+    return { fd, stats, isShared: true }
+  } catch (error) {
+    fs.closeSync(fd)
+    throw error
+  }
+}
 
 function withOpenDirectory(path: string, flags: number, action: (pinned: string) => void): void {
   const fd = fs.openSync(path, fs.constants.O_RDONLY | fs.constants.O_DIRECTORY | flags)
@@ -128,11 +187,18 @@ export interface OwnerSession {
 /**
  * Switches to the owner of the directories until `end` is called, after giving that user any that
  * belong to root. Returns null if no switch is needed.
- * @throws ClusterError BAD_CONFIG if that user cannot access one of them
+ * @throws ClusterError BAD_CONFIG if that user cannot access one of them, or another user could
+ * redirect the writes
  */
 export function actAsOwner(directories: readonly string[]): OwnerSession | null {
-  const owner = directories.map(findOwner).find(each => each !== null)
+  if (process.geteuid?.() !== 0) return null
+  const traces = directories.map(directory => ({ directory, ...tracePath(directory) }))
+  const owner = traces.find(({ owners }) => owners.length > 0)?.owners.at(-1)
   if (owner === undefined) return null
+  for (const { directory, owners } of traces) {
+    const other = owners.find(({ uid }) => uid !== owner.uid)
+    if (other !== undefined) throw redirectionError(directory, other, owner.uid)
+  }
   const existing = directories.map(directory => {
     const found = nearestExisting(resolve(directory))
     if (fs.statSync(found).uid === 0) chownDirectory(directory, owner)
@@ -172,9 +238,9 @@ export async function runInOwnedDirectory<T>(
 ): Promise<T> {
   chownDirectory(directory, owner, { recursive: true })
   const existing = nearestExisting(resolve(directory))
-  const fd = fs.openSync(existing, fs.constants.O_RDONLY | fs.constants.O_DIRECTORY)
+  const { fd, stats, isShared } = openUnredirected(existing, fs.constants.O_DIRECTORY)
   try {
-    if (fs.fstatSync(fd).uid !== owner.uid)
+    if (stats.uid !== owner.uid)
       throw new ClusterError(
         'BAD_CONFIG',
         `the node's user (${owner.uid}) does not own ${existing}; check any links in that path, or run \`chown -R ${owner.uid}\` on the directory`,
@@ -182,7 +248,7 @@ export async function runInOwnedDirectory<T>(
     const restoreRoot = switchUser(owner)
     try {
       const pinned = join(`${descriptorsPath}/${fd}`, relative(existing, directory))
-      return await action(canEnter(existing) ? directory : pinned)
+      return await action(!isShared && canEnter(existing) ? resolve(directory) : pinned)
     } finally {
       restoreRoot()
     }

@@ -2,9 +2,15 @@ import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { actAsOwner, chownDirectory, runInOwnedDirectory } from '../src/directory-owner.ts'
+import {
+  actAsOwner,
+  chownDirectory,
+  findOwner,
+  runInOwnedDirectory,
+} from '../src/directory-owner.ts'
 
 const user = { uid: 1234, gid: 1234 }
+const otherUser = { uid: 1235, gid: 1235 }
 
 /** The user owns `data`. Root owns `data/quorum`, with its contents, and `outside`. */
 function createTree(mode = 0o755) {
@@ -35,7 +41,7 @@ describe('as root', { tags: 'needs-root' }, () => {
     const { at } = createTree()
     fs.symlinkSync(at('outside'), at('data/link'))
     const run = () => runInOwnedDirectory(`${at('data/link')}/`, user, async () => 'done')
-    await expect(run()).rejects.toThrow('does not own')
+    await expect(run()).rejects.toThrow('can redirect')
     fs.chownSync(at('outside'), user.uid, user.gid)
     expect(await run()).toBe('done')
   })
@@ -59,6 +65,39 @@ describe('as root', { tags: 'needs-root' }, () => {
     expect(owners('data/new/file')).toEqual([user.uid])
     expect(() => actAsOwner([at('data')])).toThrow('cannot access that path')
     expect(process.geteuid()).toBe(0)
+  })
+
+  test('a link in an intermediate directory does not make root act as another user', async () => {
+    const { at } = createTree()
+    fs.chownSync(at('outside'), otherUser.uid, otherUser.gid)
+    fs.symlinkSync('..', at('data/link'))
+    const path = at('data/link/outside')
+    const message = `user ${user.uid} can redirect`
+    expect(() => actAsOwner([path])?.end()).toThrow(message)
+    expect(() => actAsOwner([at('outside'), at('data')])?.end()).toThrow(message)
+    await expect(runInOwnedDirectory(path, findOwner(path), async () => {})).rejects.toThrow(
+      message,
+    )
+  })
+
+  test("a directory inside another user's is written through its descriptor", async () => {
+    const { at } = createTree()
+    for (const path of ['data/quorum', 'outside'])
+      fs.chownSync(at(path), otherUser.uid, otherUser.gid)
+    fs.chmodSync(at('data'), 0o777)
+    await runInOwnedDirectory(at('data/quorum'), otherUser, async path => {
+      fs.renameSync(at('data/quorum'), at('data/moved'))
+      fs.symlinkSync(at('outside'), at('data/quorum'))
+      await fs.promises.writeFile(join(path, 'new'), '')
+    })
+    expect(fs.readdirSync(at('outside'))).toEqual(['a'])
+    expect(fs.readdirSync(at('data/moved'))).toContain('new')
+  })
+
+  test("a third user's directory is rejected", async () => {
+    const { at } = createTree()
+    const run = runInOwnedDirectory(at('data'), otherUser, async () => {})
+    await expect(run).rejects.toThrow('does not own')
   })
 
   test('a path that another user can redirect is written as that user', () => {

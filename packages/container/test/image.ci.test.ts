@@ -186,6 +186,17 @@ describe('when started as root, the container', { tags: 'needs-root' }, () => {
     expect(statSync(stored).uid).toBe(containerUser.uid)
   })
 
+  test("does not become the owner of a directory to which another user's link leads", () => {
+    for (const [name, uid] of Object.entries({ redirecting: 1234, foreign: 1235 })) {
+      mkdirSync(join(scratch, name))
+      chownSync(join(scratch, name), uid, uid)
+    }
+    symlinkSync(join(scratch, 'foreign'), join(scratch, 'redirecting/data'))
+    expect(() => takeOwnership([join(scratch, 'redirecting/data')])).toThrow(
+      'user 1234 can redirect',
+    )
+  })
+
   test('does not chown files behind a symbolic link', () => {
     const outside = file('outside/secret', '')
     file('linking/meta.properties', 'version=1')

@@ -10,7 +10,12 @@ import {
   storeSecondaryIds,
   writeIdentity,
 } from '@trimaran/config/data-directory'
-import { actAsOwner, findOwner, type OwnerSession } from '@trimaran/config/directory-owner'
+import {
+  actAsOwner,
+  findOwner,
+  openUnredirected,
+  type OwnerSession,
+} from '@trimaran/config/directory-owner'
 import { formatOffsets } from '@trimaran/log/directory/checkpoints'
 import { cleanShutdownFileName, placementFileName } from '@trimaran/log/directory/file-names'
 import { formatPlacementFile } from '@trimaran/log/placement-file'
@@ -205,9 +210,8 @@ async function forEachConcurrently<T>(
 /** Opens a file in a partition directory as root, unless a link could expose a private file. */
 function openKafkaFile(path: string): { readonly fd: number; readonly mode: number } {
   const kafkaUser = findOwner(dirname(dirname(path)))
-  const fd = fs.openSync(path, 'r')
-  const { uid, mode } = fs.fstatSync(fd)
-  if (kafkaUser === null || uid === kafkaUser.uid) return { fd, mode }
+  const { fd, stats } = openUnredirected(path)
+  if (kafkaUser === null || stats.uid === kafkaUser.uid) return { fd, mode: stats.mode }
   fs.closeSync(fd)
   throw new CliError(
     `${path} does not belong to Kafka's user (${kafkaUser.uid}). Check that it is not a link, and change its owner.`,

@@ -1,8 +1,13 @@
 /** Takes ownership of the container's data directories, and drops root privileges. */
-import { accessSync, constants, existsSync, statSync } from 'node:fs'
+import { accessSync, closeSync, constants, existsSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { CliError } from '@trimaran/common/tool'
-import { chownDirectory, nearestExisting, type Owner } from '@trimaran/config/directory-owner'
+import {
+  chownDirectory,
+  nearestExisting,
+  openUnredirected,
+  type Owner,
+} from '@trimaran/config/directory-owner'
 import type { ConfigNotice } from '@trimaran/config/notices'
 
 /** The image's user, which takes ownership of root-owned directories. */
@@ -13,6 +18,13 @@ const ownerOf = (directory: string): Owner => {
   return { uid, gid }
 }
 
+/** A link in the volume must not decide which user the container becomes. */
+function verifiedOwnerOf(directory: string): Owner {
+  const { fd, stats } = openUnredirected(nearestExisting(directory), constants.O_DIRECTORY)
+  closeSync(fd)
+  return stats.uid === 0 ? containerUser : { uid: stats.uid, gid: stats.gid }
+}
+
 /**
  * Chooses the node's user if the container starts as root: the owner of the data directory, or the
  * image's user if that owner is root. Root-owned directories, such as new volumes, are chowned to
@@ -20,8 +32,7 @@ const ownerOf = (directory: string): Owner => {
  */
 export function takeOwnership(directories: readonly string[]): Owner {
   const [data = '/'] = directories
-  const found = ownerOf(resolve(data))
-  const owner = found.uid === 0 ? containerUser : found
+  const owner = ownerOf(resolve(data)).uid === 0 ? containerUser : verifiedOwnerOf(resolve(data))
   for (const directory of directories) chownIfRootOwned(resolve(directory), owner)
   return owner
 }

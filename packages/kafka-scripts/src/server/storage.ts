@@ -177,10 +177,8 @@ function format(options: ScriptOptions): void {
 
 function formatSecondaries(config: ReturnType<typeof readLogDirs>, nodeId: number): void {
   const [missing] = findSecondaryLogDirs(config).missing
-  const primary = formatOrVerifyDirectory(
-    config.primaryDirectory,
-    { clusterId: null, nodeId },
-    systemRandom(),
+  const primary = writeAsOwner(config.primaryDirectory, () =>
+    formatOrVerifyDirectory(config.primaryDirectory, { clusterId: null, nodeId }, systemRandom()),
   )
   for (const directory of config.directories.filter(each => !isFormatted(each))) {
     // While a previously formatted directory is missing, format no new one: the empty path may be
