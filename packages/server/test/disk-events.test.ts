@@ -78,3 +78,10 @@ test('a disk that was freed at the last moment is reported in time when it fills
   const again = events.find(({ kind, atMs }) => kind === 'disk.low' && atMs > 1.4 * hour)
   expect(again.fullInMs).toBeGreaterThan(14 * minute)
 })
+
+test('the report ends as soon as the data that filled the disk is deleted', () => {
+  const events = eventsOf(atMs => (atMs < 2 * hour ? (atMs / hour) * 400 * GB : 0), 3 * hour)
+  expect(events[0].kind).toBe('disk.low')
+  expect(events.at(-1).kind).toBe('disk.freed')
+  expect(events.at(-1).atMs).toBe(2 * hour)
+})

@@ -30,6 +30,8 @@ export class FillForecast {
   readonly #samples: Sample[] = []
   /** The least free space since the last recovery. */
   #lowestBytes = Infinity
+  /** The free space when the current forecast started. */
+  #startBytes = 0
   #recovery: (Sample & { readonly troughBytes: number }) | null = null
 
   /** `bytes` is the free space above the reserve. */
@@ -39,7 +41,10 @@ export class FillForecast {
     samples.push({ atMs: nowMs, bytes })
     while ((samples[0]?.atMs ?? nowMs) < nowMs - historyMs) samples.shift()
     this.#trackRecovery(nowMs, bytes)
+    // The low points would otherwise keep a forecast alive for a part of the longest window.
+    if (this.#recovery?.atMs === nowMs && bytes > this.#startBytes) this.fullInMs = null
     const wasFilling = this.fullInMs !== null
+    if (!wasFilling) this.#startBytes = bytes
     if (!wasFilling && this.#isWithinCycle(bytes)) return
     // A trend must weaken by half to end, so that the forecast does not flap.
     const factor = extrapolationMax * (wasFilling ? 2 : 1)
