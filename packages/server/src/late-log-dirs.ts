@@ -84,13 +84,19 @@ export function watchLateLogDirs(options: Options): () => Promise<void> {
 const mayBeTransient = (failure: ClusterError): boolean =>
   failure.code === 'DISK_FAILED' && systemCodeOf(failure) !== 'EIO'
 
-/** A hung or exhausted directory would make the shutdown unclean, or delay the next startup. */
+/**
+ * A hung or exhausted directory would make the shutdown unclean, or delay the next startup. One
+ * that has failed since startup would return to service before the operator has repaired it.
+ */
 function canRestart(node: ClusterNode): boolean {
-  const directories = node.statusSources().logDirs?.describe() ?? []
-  return (
-    node.hasBeenAdmitted &&
-    directories.every(({ state }) => state !== 'hung' && state !== 'exhausted')
-  )
+  const { logDirs } = node.statusSources()
+  if (logDirs === null || !node.hasBeenAdmitted) return false
+  const offlineAtStartup = new Set(logDirs.startupFailures.map(({ path }) => path))
+  return logDirs
+    .describe()
+    .every(
+      ({ path, state }) => state === 'online' || state === 'full' || offlineAtStartup.has(path),
+    )
 }
 
 /** Returns the names and sizes of the directory's files, or null if it is not usable. */
