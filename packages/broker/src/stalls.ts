@@ -162,8 +162,8 @@ export class StallDetector {
     const stalled = { partitions: [] as number[], lag: 0, sinceMs: nowMs }
     for (const [index, { offset }] of group.offsets.get(name) ?? []) {
       const hosted = replicas.partition(topicId, index)
-      // Ignore a lag of 1: some applications commit their last record's offset, not the next one.
-      if (hosted === undefined || offset < 0 || hosted.lastStableOffset - offset <= 1) continue
+      if (hosted === undefined || offset < 0) continue
+      if (firstUnreadOffset(offset) >= hosted.lastStableOffset) continue
       const lag = previous?.partitions.get(index)
       if (lag?.committedOffset !== offset || lag.search.topicId !== topicId) {
         partitions.set(index, newLag(hosted, offset, nowMs))
@@ -175,7 +175,8 @@ export class StallDetector {
       if (!search.isCurrent && search.offset < hosted.lastStableOffset) searches.push(search)
       if (!isStalled) continue
       stalled.partitions.push(index)
-      stalled.lag += hosted.lastStableOffset - search.offset
+      const lagFrom = search.offset === firstUnreadOffset(offset) ? offset : search.offset
+      stalled.lag += hosted.lastStableOffset - lagFrom
       stalled.sinceMs = Math.min(stalled.sinceMs, lag.sinceMs)
     }
     const isStalled = stalled.partitions.length > 0
@@ -241,10 +242,13 @@ export class StallDetector {
   }
 }
 
+/** Some applications commit their last record's offset, not the next one. */
+const firstUnreadOffset = (committedOffset: Offset): Offset => committedOffset + 1
+
 function newLag(hosted: HostedPartition, committedOffset: Offset, sinceMs: number): PartitionLag {
   const { topicId, partition, logStartOffset, lastStableOffset: endOffset } = hosted
   // A consumer whose offset is out of range may reset to the end of the log without committing it.
-  const offset = committedOffset < logStartOffset ? endOffset : committedOffset
+  const offset = committedOffset < logStartOffset ? endOffset : firstUnreadOffset(committedOffset)
   const search = { topicId, partition, offset, hasRecord: false, isCurrent: false }
   return { committedOffset, search, sinceMs, endOffset }
 }

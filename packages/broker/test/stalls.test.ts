@@ -62,6 +62,11 @@ const nothingToRead = {
   'several markers': async orders => {
     for (const producerId of [7, 8, 9]) await orders.endTransaction(producerId, true)
   },
+  'an off-by-one commit before a marker': async (orders, committed) => {
+    await orders.beginTransaction(7)
+    await orders.endTransaction(7, true)
+    committed.offset = orders.leader.log.logEndOffset - 2
+  },
   'a truncation': async orders => {
     await append(orders, 5)
     await orders.deleteRecords(6)
