@@ -43,12 +43,29 @@ export interface StalledPartition {
 
 /** Bounds a status response. The limit is per kind, like that of other replica problems. */
 const reportedPartitionsMax = 1000
+/** Bounds an event. Further topics are journaled once the stalls of earlier ones have ended. */
+const journaledTopicsMax = 20
 /** How often stalls are journaled within `request.stalled.after.ms`. */
 const checksPerTimeout = 5
 
 const operations = { fetchStalled: 'fetch', produceStalled: 'produce' } as const
 const keyOf = ({ kind, topic, partition }: StalledPartition): string =>
   `${kind} ${partition} ${topic}`
+
+/** Stalls that are already journaled come first, so that none is reported as ended too early. */
+function selectJournaled(
+  stalls: readonly StalledPartition[],
+  previous: ReadonlyMap<string, StalledPartition>,
+): Map<string, StalledPartition> {
+  const topics = { fetchStalled: new Set<string>(), produceStalled: new Set<string>() }
+  const selected = new Map<string, StalledPartition>()
+  for (const stall of [...stalls.filter(each => previous.has(keyOf(each))), ...stalls]) {
+    const names = topics[stall.kind]
+    if (names.size < journaledTopicsMax) names.add(stall.topic)
+    if (names.has(stall.topic)) selected.set(keyOf(stall), stall)
+  }
+  return selected
+}
 
 const hasFailed = ({ errorCode }: AppendResult): boolean => errorCode !== errorCodes.NONE
 
@@ -108,14 +125,22 @@ export class RequestStalls {
   #check(): void {
     const { clock, emit } = this.#options
     const previous = this.#journaled
-    const current = new Map(this.list().map(stall => [keyOf(stall), stall]))
+    const stalls = this.list()
+    const current = selectJournaled(stalls, previous)
     this.#journaled = current
     for (const { about, operation } of this.#changes(previous, current))
       emit({ kind: 'requests.resumed', about, facts: { operation } })
     for (const { about, operation, oldest } of this.#changes(current, previous)) {
       const { error, offset, timeMs } = oldest
       const facts = { operation, error, stalledMs: Math.round(clock.wallMs() - timeMs) }
-      emit({ kind: 'requests.stalled', about, facts, details: offset < 0 ? {} : { offset } })
+      const omittedPartitions = stalls.filter(
+        each => each.kind === oldest.kind && !current.has(keyOf(each)),
+      ).length
+      const details = {
+        ...(offset >= 0 && { offset }),
+        ...(omittedPartitions > 0 && { omittedPartitions }),
+      }
+      emit({ kind: 'requests.stalled', about, facts, details })
     }
   }
 

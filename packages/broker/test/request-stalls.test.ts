@@ -117,6 +117,24 @@ describe('fetches are stalled', () => {
     ])
   })
 
+  test('and an event names at most 20 topics, whose stalls end before others are named', async () => {
+    const cluster = await start()
+    const stall = { kind: 'fetchStalled', partition: 0, timeMs: 0, offset: 1, error: 'NONE' }
+    const all = Array.from({ length: 1000 }, (_, index) => ({ ...stall, topic: `t${index}` }))
+    for (const stalls of [all, all.toReversed(), all.slice(995), []]) {
+      cluster.broker(1).requestStalls.list = () => stalls
+      await cluster.clock.run(10_000)
+    }
+    const events = cluster.told.filter(({ kind }) => kind.startsWith('requests.'))
+    expect(events.map(({ kind, about }) => [kind, about.topics.length])).toEqual([
+      ['requests.stalled', 20],
+      ['requests.resumed', 20],
+      ['requests.stalled', 5],
+      ['requests.resumed', 5],
+    ])
+    expect(events[0].details).toEqual({ offset: 1, omittedPartitions: 980 })
+  })
+
   test('until that offset is served, whatever other consumers receive', async () => {
     const cluster = await start()
     const repair = breakReads(logOf(cluster), empty)
