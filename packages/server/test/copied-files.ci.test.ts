@@ -1,7 +1,8 @@
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, promises, readFileSync, utimesSync, writeFileSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 import { openCopyGuard } from '../src/copy-detection/open-copy-guard.ts'
@@ -55,3 +56,24 @@ test(
     expect(await run(copy, [])).toBe(true)
   },
 )
+
+test('a copy is detected on a mount whose status change time is the modification time', async () => {
+  const { stat } = promises
+  const spy = vi.spyOn(promises, 'stat').mockImplementation(async (...args) => {
+    const stats = await stat(...args)
+    return Object.assign(stats, { ctimeMs: stats.mtimeMs, birthtimeMs: 0 })
+  })
+  syncBuiltinESMExports()
+  onTestFinished(() => {
+    spy.mockRestore()
+    syncBuiltinESMExports()
+  })
+  const [original, copy] = ['original', 'copy'].map(each => join(scratch, 'no-ctime', each))
+  const lock = join(original, 'level', 'LOCK')
+  mkdirSync(join(original, 'level'), { recursive: true })
+  writeFileSync(lock, '')
+  utimesSync(lock, 1_700_000_000, 1_700_000_000)
+  expect([await run(original, [], []), await run(original, [])]).toEqual([false, false])
+  cpSync(original, copy, { recursive: true, preserveTimestamps: true })
+  expect(await run(copy, [])).toBe(true)
+})

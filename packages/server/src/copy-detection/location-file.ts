@@ -1,4 +1,4 @@
-import { readFile, stat } from 'node:fs/promises'
+import { readFile, stat, utimes } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { HostPort } from '@trimaran/common'
 import { NodeDisk } from '@trimaran/storage/node-disk'
@@ -47,11 +47,30 @@ const creationTimeOf = ({ fileId }: FileIdentity): string | undefined => fileId?
  * the file, because no program can set it on a copy. It is not enough by itself, because `chown`
  * changes it too.
  */
-export const isSameFile = (a: FileIdentity, b: FileIdentity): boolean =>
+export const isSameFile = async (
+  metadataDirectory: string,
+  a: FileIdentity,
+  b: FileIdentity,
+): Promise<boolean> =>
   a.fileId === b.fileId ||
   (a.fileChangedMs !== undefined &&
     a.fileChangedMs === b.fileChangedMs &&
-    creationTimeOf(a) === creationTimeOf(b))
+    creationTimeOf(a) === creationTimeOf(b) &&
+    (await hasOwnChangeTime(join(metadataDirectory, fileName))))
+
+const probeTime = new Date('2000-01-01T00:00:00Z')
+
+/**
+ * Some mounts, such as SSHFS, report the modification time as the status change time, and a copy
+ * can preserve that. If the probe fails, the files count as copied, which only suspends deletions.
+ */
+const hasOwnChangeTime = (path: string): Promise<boolean> =>
+  utimes(path, probeTime, probeTime)
+    .then(() => stat(path))
+    .then(
+      ({ ctimeMs, mtimeMs }) => ctimeMs > mtimeMs,
+      () => false,
+    )
 
 export function writeLocation(metadataDirectory: string, record: LocationRecord): Promise<void> {
   const content = Buffer.from(`${JSON.stringify(record)}\n`)

@@ -62,7 +62,8 @@ export async function openCopyGuard(
     buildLocationRecord(start),
     readFileIdentity(metadataDirectory),
   ])
-  const isCopied = built.fileId !== undefined && !isSameFile(built, identity)
+  const isCopied =
+    built.fileId !== undefined && !(await isSameFile(metadataDirectory, built, identity))
   let stored = isCopied ? { fileId: built.fileId, fileChangedMs: built.fileChangedMs } : identity
   const write = (record: LocationRecord): Promise<boolean> =>
     writeLocation(start.metadataDirectory, { ...record, ...stored }).then(
