@@ -86,7 +86,11 @@ export async function diagnose(
   const { via = null, paused = [], eventsMax: limit = 2000, timeoutMs = nodeTimeoutMs } = options
   const brokers = await registeredBrokers(client)
   const nodeQuery = { nodes: brokers, timeoutMs }
-  const query = { topics: null, includeReplicas: options.includeReplicas === true }
+  const query = {
+    topics: null,
+    includeReplicas: options.includeReplicas === true,
+    includeWarningPartitions: true,
+  }
   const [{ responses: descriptions, securityErrors }, journals] = await Promise.all([
     queryAllNodes(client, connection => describeNode(connection, query), nodeQuery),
     fetchEvents(

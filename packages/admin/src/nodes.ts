@@ -28,6 +28,8 @@ export interface NodeQuery {
   readonly includeReplicas?: boolean
   readonly includeRates?: boolean
   readonly includeClients?: boolean
+  /** Lets warnings name partitions. The result must then not be shown to other users. */
+  readonly includeWarningPartitions?: boolean
 }
 
 export interface NodeDescriptions {
@@ -48,11 +50,13 @@ export async function describeNode(
     includeReplicas = false,
     includeRates = false,
     includeClients = false,
+    includeWarningPartitions = false,
   }: NodeQuery = {},
 ): Promise<NodeDescription | null> {
   if (connection.versionOf(privateApis.describeNode) === null) return null
   const fetchPage = async (cursor: Page['nextCursor']): Promise<Page> => {
-    const request = { topics, range, includeReplicas, includeRates, includeClients, cursor }
+    const includes = { includeReplicas, includeRates, includeClients, includeWarningPartitions }
+    const request = { topics, range, ...includes, cursor }
     const page = await connection.request(privateApis.describeNode, request, 5 * nodeTimeoutMs)
     requireSuccess(page)
     return page

@@ -1,4 +1,5 @@
 import { diagnose } from '../src/diagnosis.ts'
+import { describeNode } from '../src/nodes.ts'
 import { ClusterClient } from '@trimaran/client'
 import { warningWithPartitions } from '@trimaran/common'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -69,6 +70,9 @@ test('a warning names its partitions only to a user who may describe every topic
   const acl = { resourceType: topicType, resourceName: 'orders', principal: 'User:other' }
   const grant = { resourcePatternType: literal, operation: describe, permissionType: allow }
   const broker = await client.anyBroker()
+  // Consoles, also those of 0.5.0, send this request for the sample that all users share.
+  const sample = await describeNode(broker, { topics: null, includeRates: true })
+  expect(sample.node.warnings).toEqual(['A repair is deferred.'])
   await broker.request(apis.createAcls, { creations: [{ ...acl, ...grant, host: '*' }] })
   await expect.poll(why, { timeout: 10_000 }).toBe('A repair is deferred.')
 })

@@ -7,7 +7,7 @@ import { ResponseError } from '@trimaran/admin/client'
 import { describeConfigs, topicResource } from '@trimaran/admin/configs'
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { isAuthorizationErrorCode } from '@trimaran/client/outcome'
-import { type NodeId, redactOverrideWarnings, redactWarningPartitions } from '@trimaran/common'
+import { type NodeId, redactOverrideWarnings } from '@trimaran/common'
 import { isUnderMinIsr } from '@trimaran/diagnostics/partition-health'
 import { aclOperations, apis, errorCodes } from '@trimaran/protocol'
 import type { Points } from './time-series.ts'
@@ -264,10 +264,10 @@ export class AuthorizedView {
     const node = this.seesCluster ? this.#sample.nodes.get(nodeId) : undefined
     if (node === undefined) return null
     const { timeMs, isUnresponsive, disk, traffic, rates } = node
-    // All users share the sample, and this one may not be authorized to describe every topic.
-    const unnamed = redactWarningPartitions(node.facts?.warnings ?? [])
-    const warnings = this.#canDescribeConfigs ? unnamed : redactOverrideWarnings(unnamed)
-    const facts = node.facts && { ...node.facts, warnings }
+    const facts =
+      node.facts === null || this.#canDescribeConfigs
+        ? node.facts
+        : { ...node.facts, warnings: redactOverrideWarnings(node.facts.warnings) }
     return { timeMs, isUnresponsive, facts, disk, traffic, rates: rates.all }
   }
 

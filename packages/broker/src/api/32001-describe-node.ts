@@ -47,7 +47,7 @@ export const describeNode = handler({
       ...failed(request, errorCodes.NONE),
       nodeId: context.nodeId,
       ...(includesNodeDetails && {
-        node: visibleNodeDetails(context),
+        node: visibleNodeDetails(request, context),
         traffic: context.metrics.trafficOf(null, request.includeRates),
       }),
       ...(includesNodeDetails && request.includeClients && describeClients(context)),
@@ -58,7 +58,7 @@ export const describeNode = handler({
   errorResponse: failed,
 })
 
-function visibleNodeDetails(context: AdminContext): Response['node'] {
+function visibleNodeDetails(request: Request, context: AdminContext): Response['node'] {
   const { replicaProblems = [], ...details } = context.inspection.nodeDetails()
   const isVisible = (topic: string): boolean => context.caller.isAllowed('describe', 'topic', topic)
   const visible = replicaProblems.filter(({ topic }) => isVisible(topic))
@@ -69,7 +69,8 @@ function visibleNodeDetails(context: AdminContext): Response['node'] {
   const stalls = [...(context.stalls?.active() ?? [])]
   const hasHiddenStalls = !stalls.every(each => isStallVisible(each, context.caller))
   const canDescribeConfigs = context.caller.isAllowed('describeConfigs', 'cluster')
-  const named = hasHiddenTopics ? redactWarningPartitions(details.warnings) : details.warnings
+  const namesPartitions = request.includeWarningPartitions === true && !hasHiddenTopics
+  const named = namesPartitions ? details.warnings : redactWarningPartitions(details.warnings)
   const warnings = canDescribeConfigs ? named : redactOverrideWarnings(named)
   const status = context.inspection.tier()?.status()
   const tier = status

@@ -274,6 +274,11 @@ export const describeNode = api({
     includeReplicas: boolean,
     includeRates: boolean,
     includeClients: boolean,
+    /**
+     * Lets warnings name partitions. A console must not set it for the sample that all its users
+     * share, and those of earlier releases never do.
+     */
+    includeWarningPartitions: tagged(0, '0+', boolean),
     cursor,
   },
   response: {
