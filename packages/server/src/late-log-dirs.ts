@@ -5,7 +5,7 @@
  */
 import { access, constants, open, readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { ClusterError, LogEvent } from '@trimaran/common'
+import type { ClusterError, LogEvent, NodeId } from '@trimaran/common'
 import { identityFile } from '@trimaran/config/data-directory'
 import { systemCodeOf } from '@trimaran/log'
 import { hasOverdueCall } from '@trimaran/storage/timed-fs'
@@ -20,7 +20,15 @@ const probeIntervalMs = 5_000
 const restartBackoffMs = (restartCount: number): number =>
   Math.min(60_000 * 10 ** (restartCount - 1), 6 * 3_600_000)
 
+/**
+ * Shared storage returns on all nodes at once, and simultaneous restarts would cost the quorum.
+ * Each broker therefore waits this many probes for every broker with a lower ID, which is enough
+ * for that one to restart and rejoin the ISRs.
+ */
+const probesPerTurn = 6
+
 interface Options {
+  readonly nodeId: NodeId
   readonly logDirs: readonly string[]
   readonly logDirTimeoutMs?: number | undefined
   readonly logEvent: LogEvent
@@ -38,19 +46,27 @@ interface Attempts {
   isProbing: boolean
   /** The result of the last probe, or null if it failed. */
   listing: string | null
+  /** The consecutive probes that found the directory unchanged. */
+  passedCount: number
   restartCount: number
   nextRestartMs: number
 }
 
 /** Returns a function that stops watching, and waits for a restart in progress. */
 export function watchLateLogDirs(options: Options): () => Promise<void> {
-  const { logDirs, logDirTimeoutMs = Infinity, logEvent, node, restart } = options
+  const { nodeId, logDirs, logDirTimeoutMs = Infinity, logEvent, node, restart } = options
   const attemptsById = new Map<string, Attempts>()
   let restarting: Promise<void> | null = null
   let isStopped = false
 
   async function check({ id, path }: Directory, current: ClusterNode): Promise<void> {
-    const initial = { isProbing: false, listing: null, restartCount: 0, nextRestartMs: 0 }
+    const initial = {
+      isProbing: false,
+      listing: null,
+      passedCount: 0,
+      restartCount: 0,
+      nextRestartMs: 0,
+    }
     const attempts = attemptsById.get(id) ?? initial
     attemptsById.set(id, attempts)
     if (attempts.isProbing || performance.now() < attempts.nextRestartMs) return
@@ -58,8 +74,11 @@ export function watchLateLogDirs(options: Options): () => Promise<void> {
     attempts.isProbing = true
     attempts.listing = hasOverdueCall(path) ? null : await probe({ id, path }, logDirTimeoutMs)
     attempts.isProbing = false
-    if (attempts.listing === null || attempts.listing !== before) return
-    if (isStopped || restarting !== null || node() !== current || !canRestart(current)) return
+    const isUnchanged = attempts.listing !== null && attempts.listing === before
+    attempts.passedCount = isUnchanged ? attempts.passedCount + 1 : 0
+    if (!isUnchanged || isStopped || restarting !== null || node() !== current) return
+    const turn = [...current.image.brokers.keys()].filter(other => other < nodeId).length
+    if (attempts.passedCount <= turn * probesPerTurn || !canRestart(current)) return
     logEvent('warn', 'restarting the node to bring a log directory online', { path })
     await (restarting = restart())
     restarting = attempts.listing = null
@@ -86,11 +105,14 @@ const mayBeTransient = (failure: ClusterError): boolean =>
 
 /**
  * A hung or exhausted directory would make the shutdown unclean, or delay the next startup. One
- * that has failed since startup would return to service before the operator has repaired it.
+ * that has failed since startup would return to service before the operator has repaired it. While
+ * another node is down, a restart could cost the quorum or take partitions below their minimum ISR.
  */
 function canRestart(node: ClusterNode): boolean {
   const { logDirs } = node.statusSources()
   if (logDirs === null || !node.hasBeenAdmitted) return false
+  if (node.unreachable.some(({ nodeId }) => nodeId !== null)) return false
+  if ([...node.image.brokers.values()].some(({ fenced }) => fenced)) return false
   const offlineAtStartup = new Set(logDirs.startupFailures.map(({ path }) => path))
   return logDirs
     .describe()

@@ -7,32 +7,66 @@ import { watchLateLogDirs } from '../../src/late-log-dirs.ts'
 
 const path = scratchDirectory()
 
-test.each(['offline', 'hung', 'exhausted'])(
-  'a node does not restart for a usable directory while another has become %s',
-  async state => {
-    writeFileSync(join(path, 'meta.properties'), 'directory.id=late\n')
-    const other = { path: 'other', state }
-    const logDirs = {
-      startupFailures: [{ id: 'late', path, failure: new ClusterError('DISK_FAILED', 'missing') }],
-      describe: vi.fn<() => object[]>(() => [other, { path, state: 'offline' }]),
-    }
-    const node = { hasBeenAdmitted: true, statusSources: () => ({ logDirs }) }
-    const restart = vi.fn<() => Promise<void>>(async () => {})
-    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
-    const stop = watchLateLogDirs({ logDirs: [path], logEvent() {}, node: () => node, restart })
-    onTestFinished(() => stop().finally(() => vi.useRealTimers()))
-    const probeUntilCalled = mock =>
-      vi.waitFor(
-        () => {
-          vi.advanceTimersByTime(5_000)
-          expect(mock).toHaveBeenCalled()
-        },
-        { timeout: 20_000 },
-      )
+/** Watches a usable directory of a broker of three, with probes in virtual time. */
+function watch(nodeId) {
+  writeFileSync(join(path, 'meta.properties'), 'directory.id=late\n')
+  const other = { path: 'other', state: 'online' }
+  const logDirs = {
+    startupFailures: [{ id: 'late', path, failure: new ClusterError('DISK_FAILED', 'missing') }],
+    describe: () => [other, { path, state: 'offline' }],
+  }
+  const brokers = new Map([1, 2, 3].map(id => [id, { fenced: false }]))
+  let passedCount = 0
+  const node = {
+    hasBeenAdmitted: true,
+    unreachable: [],
+    statusSources: () => ({ logDirs }),
+    get image() {
+      passedCount++
+      return { brokers }
+    },
+  }
+  const restart = vi.fn<() => Promise<void>>(async () => {})
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+  const options = { nodeId, logDirs: [path], logEvent() {}, node: () => node, restart }
+  const stop = watchLateLogDirs(options)
+  onTestFinished(() => stop().finally(() => vi.useRealTimers()))
+  const probeUntil = condition =>
+    vi.waitUntil(
+      () => {
+        vi.advanceTimersByTime(5_000)
+        return condition()
+      },
+      { timeout: 20_000, interval: 5 },
+    )
+  return {
+    node,
+    other,
+    brokers,
+    restart,
+    untilPassed: count => probeUntil(() => passedCount >= count),
+    untilRestarted: () => probeUntil(() => restart.mock.calls.length > 0),
+  }
+}
 
-    await probeUntilCalled(logDirs.describe)
-    expect(restart).not.toHaveBeenCalled()
-    other.state = 'online'
-    await probeUntilCalled(restart)
-  },
-)
+test.each([
+  ['another directory is offline', ({ other }, is) => (other.state = is ? 'offline' : 'online')],
+  ['another directory is hung', ({ other }, is) => (other.state = is ? 'hung' : 'online')],
+  ['another is exhausted', ({ other }, is) => (other.state = is ? 'exhausted' : 'online')],
+  ['a broker is fenced', ({ brokers }, is) => (brokers.get(2).fenced = is)],
+  ['a voter is unreachable', ({ node }, is) => (node.unreachable = is ? [{ nodeId: 9 }] : [])],
+])('a node does not restart for a usable directory while %s', async (_, set) => {
+  const watched = watch(1)
+  set(watched, true)
+  await watched.untilPassed(4)
+  expect(watched.restart).not.toHaveBeenCalled()
+  set(watched, false)
+  await watched.untilRestarted()
+})
+
+test('a broker leaves those with lower IDs time to restart first', async () => {
+  const watched = watch(3)
+  await watched.untilPassed(10)
+  expect(watched.restart).not.toHaveBeenCalled()
+  await watched.untilRestarted()
+})
