@@ -137,6 +137,15 @@ test('oversized and malformed requests are rejected, and the node keeps running'
   expect(await get('')).toMatchObject({ request: { type: 'version' }, status: 200 })
 })
 
+test.for(['mbean', 'attribute', 'path', 'config'])(
+  'a deeply nested %s is not an internal error',
+  async field => {
+    const body = `{"type":"read","${field}":${'['.repeat(20_000)}${']'.repeat(20_000)}}`
+    const response = await fetch(url, { method: 'POST', body })
+    expect(await response.json()).toMatchObject({ status: 400 })
+  },
+)
+
 test('an exclamation mark escapes a slash', () => {
   expect(pathParts('read/a:b=c!/d!!e/x')).toEqual(['read', 'a:b=c/d!e', 'x'])
   const asked = parsePathRequest('/read/a:b=c!%2Fd/X,Y/z', new URLSearchParams())

@@ -48,6 +48,10 @@ export function parsePathRequest(path: string, query: URLSearchParams): JolokiaR
   }
 }
 
+/** Other values are ignored anyway, and a deeply nested one would overflow the stack. */
+const isEchoed = (value: unknown): boolean =>
+  value === null || [value].flat().every(item => typeof item === 'string')
+
 /** Returns null if the JSON is not a valid request. */
 export function parseJsonRequest(json: unknown, query: URLSearchParams): JolokiaRequest | null {
   if (typeof json !== 'object' || json === null || Array.isArray(json)) return null
@@ -64,9 +68,9 @@ export function parseJsonRequest(json: unknown, query: URLSearchParams): Jolokia
     options: parseOptions({ ...Object.fromEntries(query), ...(isObject && config) }),
     echo: {
       type: type.toLowerCase(),
-      ...(mbean !== undefined && { mbean }),
+      ...(isEchoed(mbean) && { mbean }),
       ...(attribute !== undefined && { attribute }),
-      ...(path !== undefined && { path }),
+      ...(isEchoed(path) && { path }),
     },
   }
 }
