@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { apis, encodeRequest, inVersions } from '@trimaran/protocol'
-import { start } from '@trimaran/test-support/testkit/clusters'
+import { apis, encodeRequest, errorCodes, inVersions } from '@trimaran/protocol'
+import { clientOf, start } from '@trimaran/test-support/testkit/clusters'
 import { expect, test } from 'vitest'
 import { versionsOf } from './support/mutations.ts'
 
@@ -77,3 +77,45 @@ test.for([
     ).toEqual([])
   },
 )
+
+const oversized = 'x'.repeat(40_000)
+const brokerResource = { resourceType: 4, resourceName: '1' }
+
+async function setConfig(cluster, resource, name, value) {
+  const { responses } = await clientOf(cluster, 1).request(apis.incrementalAlterConfigs, 1, {
+    resources: [{ ...resource, configs: [{ name, configOperation: 0, value }] }],
+  })
+  return responses[0]
+}
+
+test('a config that an old version cannot encode fails only its own resource', async () => {
+  const cluster = await start({ nodes: 1 })
+  await cluster.createTopic({ name: 'orders' })
+  const topic = { resourceType: 2, resourceName: 'orders' }
+  const errorsOf = async (version, configurationKeys = null) => {
+    const { results } = await clientOf(cluster, 1).request(apis.describeConfigs, version, {
+      resources: [topic, brokerResource].map(resource => ({ ...resource, configurationKeys })),
+      includeSynonyms: true,
+    })
+    return results.map(({ errorCode }) => errorCode)
+  }
+  const { NONE, UNSUPPORTED_VERSION } = errorCodes
+  const replicas = Array.from({ length: 7000 }, (_, partition) => `${partition}:1`).join()
+  await setConfig(cluster, topic, 'leader.replication.throttled.replicas', replicas)
+  await expect.poll(() => errorsOf(1)).toEqual([UNSUPPORTED_VERSION, NONE])
+  await setConfig(cluster, brokerResource, oversized, 'a')
+  await expect.poll(() => errorsOf(3)).toEqual([UNSUPPORTED_VERSION, UNSUPPORTED_VERSION])
+  expect(await errorsOf(3, ['compression.type'])).toEqual([NONE, NONE])
+  expect(await errorsOf(4)).toEqual([NONE, NONE])
+})
+
+test('an advertised host that an old Metadata version cannot encode is rejected', async () => {
+  const cluster = await start({ nodes: 1 })
+  const listeners = `PLAINTEXT://${oversized}:9092`
+  expect(await setConfig(cluster, brokerResource, 'advertised.listeners', listeners)).toMatchObject(
+    {
+      errorCode: errorCodes.INVALID_REQUEST,
+      errorMessage: expect.stringContaining('exceeds 255 characters'),
+    },
+  )
+})

@@ -5,6 +5,7 @@
  * - A broker describes only itself and the cluster-wide default (the empty name). Any other id is
  *   INVALID_REQUEST. Sensitive values are never returned.
  * - Duplicate resources are returned once. An empty key list selects all keys.
+ * - Before v4, a resource with a name or value of more than 32,767 bytes is UNSUPPORTED_VERSION.
  *
  * Not supported: broker logger and client metrics resources (INVALID_REQUEST).
  */
@@ -14,7 +15,14 @@ import {
   describeTopicConfigs,
   type DescribedConfig,
 } from '@trimaran/metadata'
-import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import {
+  apis,
+  errorCodes,
+  fitsShortString,
+  inVersions,
+  type RequestOf,
+  type ResponseOf,
+} from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
 import { topicNameError } from '../topics.ts'
 import { authorizeConfigResource, resourceTypes } from './alter-configs.ts'
@@ -57,8 +65,22 @@ function describe(resource: Resource, request: Request, context: AdminContext): 
   const configs = found.configs
     .filter(config => keys === null || keys.has(config.name))
     .map(config => toConfigResponse(config, request))
+  const isFlexible = inVersions(apis.describeConfigs.flexible, context.header.apiVersion)
+  const oversized = isFlexible ? undefined : configs.find(config => !fitsOldVersions(config))
+  if (oversized !== undefined) {
+    const message = `The config ${oversized.name.slice(0, quotedLengthMax)} exceeds 32,767 bytes, which requires DescribeConfigs v4. Shorten it, or use a newer client.`
+    return failed(resource, errorCodes.UNSUPPORTED_VERSION, message)
+  }
   return { errorCode: errorCodes.NONE, errorMessage: null, resourceType, resourceName, configs }
 }
+
+const quotedLengthMax = 200
+
+/** Flexible versions and config files can set longer strings than older versions can encode. */
+const fitsOldVersions = (config: ConfigResponse): boolean =>
+  [config, ...config.synonyms].every(
+    ({ name, value }) => fitsShortString(name) && fitsShortString(value ?? ''),
+  )
 
 const failed = (
   { resourceType, resourceName }: Resource,

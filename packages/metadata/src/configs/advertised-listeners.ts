@@ -10,6 +10,8 @@ import { configKey } from '../image.ts'
 export const advertisedListenersKey = 'advertised.listeners'
 
 const listener = /^([\w.-]+):\/\/(?:\[([^\]]+)\]|([^:/]+)):(\d{1,5})$/
+/** The limit of DNS. A far longer name would not even fit in a Metadata response before v9. */
+const hostLengthMax = 255
 
 /** Detects unexpanded shell, Compose or template variables, and Kafka's sample host name. */
 export const isPlaceholder = (host: string): boolean =>
@@ -23,6 +25,8 @@ function parseAdvertised(text: string): ReadonlyMap<string, HostPort> | string {
     const [host, port] = [v6 ?? plain ?? '', Number(digits)]
     if (name === undefined || port < 1 || port > 65_535)
       return `'${item}' is not a listener; write NAME://host:port`
+    if (host.length > hostLengthMax)
+      return `the host name of listener ${name} exceeds ${hostLengthMax} characters`
     if (isWildcardHost(host) || isPlaceholder(host)) return `clients cannot connect to '${host}'`
     if (addresses.has(name.toUpperCase())) return `listener ${name} is given twice`
     addresses.set(name.toUpperCase(), { host, port })
