@@ -7,7 +7,7 @@ const regionPatterns = {
   health: /^trimaran_health_/,
   registry: /^trimaran_schemaregistry_/,
   tiering: /^trimaran_tier_|_brokertopicmetrics_remote/,
-  process: /^(process|nodejs)_|idlepercent$/,
+  process: /^(process|nodejs)_|idlepercent$|_internal_errors_/,
   quotas: /^kafka_server_(produce|fetch|request|\w+erreplication)_|throttletimems$/,
   transactions: /transaction/,
   share: /^kafka_server_share/,
