@@ -53,6 +53,11 @@ export interface ApplicationConfig {
    * counts, and large enough that a member with a range of partitions never waits long.
    */
   readonly stride: number
+  /**
+   * A key is retired after this many records. Otherwise its next record would make any loss look
+   * like compaction.
+   */
+  readonly recordsPerKey: number
   readonly groups: readonly Group[]
   /** The pause between sends and between polls. Transactions pause twice as long. */
   readonly intervalMs: number
@@ -128,6 +133,7 @@ export function startApplication(
     login: access.login,
     partitions: partitionCounts,
     stride: 67,
+    recordsPerKey: 2,
     groups: groups.filter(group => group.members.includes(id)),
     intervalMs: 500,
   }

@@ -3,7 +3,13 @@ import { statSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { requireSuccess } from '@trimaran/admin/client'
-import { requestLogDirMoves } from '@trimaran/admin/log-dir-moves'
+import {
+  locateReplicas,
+  logDirMoveStatus,
+  replicaName,
+  requestLogDirMoves,
+} from '@trimaran/admin/log-dir-moves'
+import { queryLogDirs } from '@trimaran/admin/log-dirs'
 import { alterReassignments, listReassignments } from '@trimaran/admin/reassignments'
 import type { ClusterClient } from '@trimaran/client'
 import { must } from '@trimaran/common'
@@ -78,17 +84,35 @@ async function reassign(target: FaultTarget, fault: FaultOf<'reassignment'>): Pr
     })
   await assign(others)
   await untilReassigned()
-  // Each replica moves to the directory that its partition number selects, unless it is there.
   const mover = deployment.cluster.node(must(others[0], 'another node'))
   const logDirs = deployment.logDirsOf(mover)
+  const { responses } = await queryLogDirs(admin, [mover.nodeId], null)
+  const locations = locateReplicas(responses)
+  // Each replica moves to the next directory, if there is another.
   const logDirMoves = partitions.map(partition => {
-    const to = must(logDirs[partition % logDirs.length], 'a log directory')
-    return { topic, partition, nodeId: mover.nodeId, to }
+    const replica = { topic, partition, nodeId: mover.nodeId }
+    const current = logDirs.indexOf(locations.get(replicaName(replica))?.from ?? '')
+    return { ...replica, to: must(logDirs[(current + 1) % logDirs.length], 'a log directory') }
   })
   await requestLogDirMoves(admin, logDirMoves)
   await assign([nodeId, ...others])
   if (fault.restart !== null) await restart(target, fault.restart)
   await untilReassigned()
+  const findUnfinishedMoves = async (): Promise<string | null> => {
+    const statuses = await logDirMoveStatus(admin, logDirMoves)
+    // A kill can cancel a move that has not reached the disk yet.
+    if (fault.restart?.nodeId === mover.nodeId) {
+      const cancelled = statuses.filter(({ state }) => state === 'elsewhere')
+      await requestLogDirMoves(
+        admin,
+        cancelled.map(each => each.target),
+      )
+    }
+    const unfinished = statuses.filter(({ state }) => state !== 'done')
+    return unfinished.map(each => `${replicaName(each.target)}: ${each.state}`).join('; ') || null
+  }
+  if (logDirs.length > 1)
+    await target.waitFor('the log directory moves', () => findUnfinishedMoves().catch(String))
 }
 
 /** Other processes keep every core busy, and the nodes are throttled as by a cgroup's CPU quota. */

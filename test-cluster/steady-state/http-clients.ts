@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { must } from '@trimaran/common'
 import type { ClusterAccess } from './cluster.ts'
-import { request } from './http.ts'
+import { request, requireCompleteStream } from './http.ts'
 import type { SchemaIds } from './ledger.ts'
 import type { Progress } from './progress.ts'
 
@@ -41,9 +41,9 @@ export class HttpClients {
         this.#repeat(`node-${at + 1} registry`, index => this.#useRegistry(url, at + 1, index)),
       ),
       ...httpUrls.map((url, at) =>
-        this.#repeat(`node-${at + 1} console`, index => {
+        this.#repeat(`node-${at + 1} console`, async index => {
           const query = consoleQueries[(index + 3 * at) % consoleQueries.length]
-          return request(`${url}/api/v1/${query}`, https)
+          requireCompleteStream(await request(`${url}/api/v1/${query}`, https))
         }),
       ),
     ])

@@ -23,3 +23,11 @@ export async function request(
   if (response.statusCode !== 200) throw new Error(`${url}: ${response.statusCode} ${content}`)
   return content
 }
+
+/** A console stream that fails after its first line has status 200, and ends with the error. */
+export function requireCompleteStream(body: string): void {
+  const line = body.trimEnd().split('\n').at(-1) || '{}'
+  const { error, status } = JSON.parse(line) as { error?: unknown; status?: unknown }
+  if (typeof error === 'string' && typeof status === 'number')
+    throw new Error(`the stream ended with ${status} ${error}`)
+}

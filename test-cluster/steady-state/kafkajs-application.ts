@@ -27,9 +27,11 @@ function report(event: ApplicationEvent): void {
 }
 
 function newRecord(topic: string, index: number): LoggedRecord {
-  const partition = (index * config.stride) % must(config.partitions[topic], topic)
+  const partitionCount = must(config.partitions[topic], topic)
+  const partition = (index * config.stride) % partitionCount
+  const generation = Math.floor(index / (partitionCount * config.recordsPerKey))
   const value = `${name}-${topic}-${index}`
-  return { topic, partition, offset: -1, key: `${name}-${partition}`, value }
+  return { topic, partition, offset: -1, key: `${name}-${partition}-${generation}`, value }
 }
 
 /** A send to several partitions can lose records in kafkajs (docs/reference/clients.md). */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Ledger, SchemaIds } from './ledger.ts'
+import { Ledger, offsetRegressions, SchemaIds } from './ledger.ts'
 
 const record = (topic, offset, value) => ({ topic, partition: 0, offset, key: 'k', value })
 const [event, aborted] = [record('events', 0, 'event'), record('events', 1, 'aborted')]
@@ -23,6 +23,11 @@ test.each([
   ['neither a superseded record nor an uncertain transaction', [event, newer], []],
   ['a gap', [debit, credit, newer], ['event (events-0, offset 0) is lost']],
   ['an outdated value of a key', [event, older], ['newer (balances-0, offset 1) is lost']],
+  [
+    'only a later key',
+    [event, { ...newer, key: 'next', offset: 2, value: 'v' }],
+    ['older', 'newer'],
+  ],
   ['a record at another offset', [{ ...event, offset: 5 }, newer], ['has moved']],
   ['a duplicate', [{ ...event, offset: 5 }, event, newer], ['is a duplicate']],
   ['an aborted record', [event, aborted, newer], ['is aborted but readable']],
@@ -52,4 +57,13 @@ test.each([
   ids.observe(1, 'a')
   ids.observe(id, schema)
   expect(ids.violations).toEqual(violations)
+})
+
+test('a committed offset may stay or advance, but not decrease or disappear', () => {
+  const before = new Map(Object.entries({ same: 5, ahead: 5, behind: 5, gone: 0 }))
+  const after = new Map(Object.entries({ same: 5, ahead: 6, behind: 4, added: 1 }))
+  expect(offsetRegressions(before, after)).toEqual([
+    'behind went from 5 to 4',
+    'gone went from 0 to none',
+  ])
 })

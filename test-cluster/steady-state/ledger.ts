@@ -111,3 +111,12 @@ export class SchemaIds {
     }
   }
 }
+
+/** Committed offsets by group and partition. */
+export type CommittedOffsets = ReadonlyMap<string, number>
+
+export function offsetRegressions(before: CommittedOffsets, after: CommittedOffsets): string[] {
+  return [...before]
+    .filter(([name, offset]) => (after.get(name) ?? -1) < offset)
+    .map(([name, offset]) => `${name} went from ${offset} to ${after.get(name) ?? 'none'}`)
+}

@@ -2,6 +2,7 @@
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { fetchGroupOffsets } from '@trimaran/admin/offset-reset'
 import { ClusterClient } from '@trimaran/client'
 import type { Program } from '../compat/clients/toolchains.ts'
 import { readOffsets } from '../support/tiering.ts'
@@ -17,14 +18,26 @@ import type { Bucket } from './bucket.ts'
 import { logPathOf } from './cluster.ts'
 import { type FaultTarget, inject, recoveryTimeoutMs } from './faults.ts'
 import { HttpClients } from './http-clients.ts'
-import { Ledger, type LoggedRecord, SchemaIds } from './ledger.ts'
+import {
+  type CommittedOffsets,
+  Ledger,
+  type LoggedRecord,
+  offsetRegressions,
+  SchemaIds,
+} from './ledger.ts'
 import { LoggedErrors } from './logged-errors.ts'
 import { deploy, type Deployment, type Profile } from './profiles.ts'
 import { Progress } from './progress.ts'
 import { readLog } from './read-logs.ts'
 import { type Check, checkEmpty, writeVerdict } from './report.ts'
 import { type Fault, schedule } from './schedule.ts'
-import { readVerdict, requireVerdict, type Verdict } from './verdicts.ts'
+import {
+  readVerdict,
+  requireVerdict,
+  untilWritesStop,
+  type Verdict,
+  watchStall,
+} from './verdicts.ts'
 
 export interface ProductionOptions {
   readonly profile: Profile
@@ -46,6 +59,10 @@ const outageGraceMs = 10_000
 const recoveryGraceMs = 75_000
 /** The first success after a fault may belong to a request from before it. */
 const resumedSuccessCount = 2
+/** Enough polls for a consumer to reread a few records and commit them. */
+const catchUpSuccessCount = 5
+/** Longer than the session timeout (45 s) and the transaction timeout (60 s) of the clients. */
+const stallGraceMs = 75_000
 
 class ProductionRun implements FaultTarget {
   readonly deployment: Deployment
@@ -59,6 +76,7 @@ class ProductionRun implements FaultTarget {
   readonly #checks: Check[] = []
   readonly #startMs = performance.now()
   #applications: Application[] = []
+  #committedOffsets: CommittedOffsets = new Map()
   #httpRun: Promise<unknown> = Promise.resolve()
 
   constructor(options: ProductionOptions, deployment: Deployment) {
@@ -123,11 +141,14 @@ class ProductionRun implements FaultTarget {
     const acknowledged = (): number =>
       this.#ledger.writes.filter(({ outcome }) => outcome === 'acknowledged').length
     // Responses that were sent before the outage may still be on their way.
-    for (let before = -1; before !== acknowledged(); await sleep(2000)) before = acknowledged()
+    await untilWritesStop(acknowledged, { graceMs: 30_000, intervalMs: 2000 })
     this.#log('writes are blocked')
     await this.#requireVerdict('unhealthy', outageGraceMs)
     // The verdict must not return to healthy while the outage lasts.
-    await this.#requireVerdict('unhealthy', 0)
+    for (const pauseMs of [2000, 4000]) {
+      await sleep(pauseMs)
+      await this.#requireVerdict('unhealthy', 0)
+    }
   }
 
   async #start(): Promise<void> {
@@ -162,19 +183,57 @@ class ProductionRun implements FaultTarget {
     this.#log('all replicas are in sync')
     const mark = this.#progress.mark()
     const writeCount = this.#ledger.writes.length
-    let slowest = ''
-    await this.waitFor('the clients to resume', async () => {
+    const findProblems = (): string[] => {
       const backlogs = groups.flatMap(({ id, topics }) => {
         const unread = this.#ledger.unread(id, topics, writeCount)
         return unread.length === 0 ? [] : `${id} lacks ${unread.length} records, from ${unread[0]}`
       })
-      const problems = [...this.#progress.stuckSince(mark, resumedSuccessCount), ...backlogs]
-      if (problems.length === 0) return null
-      return (slowest = problems.join('; '))
+      return [...this.#progress.stuckSince(mark, resumedSuccessCount), ...backlogs]
+    }
+    const checkStall = watchStall(() => this.#readVerdict(), stallGraceMs)
+    let slowest = ''
+    await this.waitFor('the clients to resume', async () => {
+      const problem = await checkStall(findProblems)
+      slowest = problem ?? slowest
+      return problem
     })
     this.#log(`all clients have resumed; the last to wait: ${slowest}`)
+    await this.#checkCommittedOffsets()
     await this.#requireVerdict('healthy', recoveryGraceMs)
     this.#requireInvariants()
+  }
+
+  /**
+   * A partition's new owner can overwrite a late commit of the previous owner with a lower offset.
+   * It then rereads those records and commits again, so only a regression that lasts is a loss.
+   */
+  async #checkCommittedOffsets(): Promise<void> {
+    const before = this.#committedOffsets
+    let after = await this.#readCommittedOffsets()
+    if (offsetRegressions(before, after).length > 0) {
+      this.#log(`committed offsets: ${offsetRegressions(before, after).join('; ')}`)
+      const mark = this.#progress.mark()
+      await this.waitFor(
+        'further commits',
+        async () => this.#progress.stuckSince(mark, catchUpSuccessCount).join('; ') || null,
+      )
+      after = await this.#readCommittedOffsets()
+      const lost = offsetRegressions(before, after)
+      if (lost.length > 0) throw new Error(`committed offsets are lost: ${lost.join('; ')}`)
+    }
+    this.#committedOffsets = after
+  }
+
+  async #readCommittedOffsets(): Promise<CommittedOffsets> {
+    const offsets = new Map<string, number>()
+    const read = async (): Promise<null> => {
+      for (const { id } of groups.filter(({ protocol }) => protocol !== 'share'))
+        for (const [name, offset] of await fetchGroupOffsets(this.admin, id, 'classic'))
+          offsets.set(`${id} ${name}`, offset)
+      return null
+    }
+    await this.waitFor('the committed offsets', () => read().catch(String))
+    return offsets
   }
 
   #requireVerdict(expected: 'healthy' | 'unhealthy', graceMs: number): Promise<void> {

@@ -48,3 +48,41 @@ export async function requireVerdict(
     await sleep(intervalMs)
   }
 }
+
+/**
+ * Reads the verdict while clients are stuck for longer than `graceMs`. It only classifies a stall
+ * that fails the run anyway, because a client on a busy machine may still resume by itself.
+ */
+export function watchStall(
+  read: ReadVerdict,
+  graceMs: number,
+): (findProblems: () => string[]) => Promise<string | null> {
+  const startMs = performance.now()
+  let falseHealth = ''
+  return async findProblems => {
+    const elapsedMs = performance.now() - startMs
+    if (elapsedMs >= graceMs && falseHealth === '' && findProblems().length > 0) {
+      const { status } = await read()
+      if (status === 'healthy')
+        falseHealth = `false health ${Math.round(elapsedMs / 1000)} s into a stall: `
+    }
+    // The clients may have resumed while the verdict was read.
+    const problems = findProblems()
+    return problems.length === 0 ? null : falseHealth + problems.join('; ')
+  }
+}
+
+/** Resolves when the count is unchanged for one interval. */
+export async function untilWritesStop(
+  countAcknowledged: () => number,
+  { graceMs, intervalMs }: { readonly graceMs: number; readonly intervalMs: number },
+): Promise<void> {
+  const deadlineMs = performance.now() + graceMs
+  for (;;) {
+    const isLate = performance.now() >= deadlineMs
+    const before = countAcknowledged()
+    await sleep(intervalMs)
+    if (countAcknowledged() === before) return
+    if (isLate) throw new Error('writes are still acknowledged without a quorum')
+  }
+}

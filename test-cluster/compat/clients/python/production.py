@@ -41,7 +41,8 @@ def report(activity, error=None, **fields):
 
 def new_record(topic, index):
     partition = index * CONFIG["stride"] % CONFIG["partitions"][topic]
-    key, value = f"{NAME}-{partition}", f"{NAME}-{topic}-{index}"
+    generation = index // (CONFIG["partitions"][topic] * CONFIG["recordsPerKey"])
+    key, value = f"{NAME}-{partition}-{generation}", f"{NAME}-{topic}-{index}"
     return {"topic": topic, "partition": partition, "offset": -1, "key": key, "value": value}
 
 
