@@ -29,7 +29,7 @@ import { currentBoot } from '@trimaran/runtime/platform/boot-id'
 export interface StorageOnDisk extends NodeStorage {
   readonly disk: AsyncDisk
   /** Records the fatal error in the journal and synchronously writes the queued events. */
-  readonly flushOnFatalError: (error: unknown) => void
+  readonly flushOnFatalError: (error: unknown, phase?: 'startup') => void
 }
 
 export interface DiskStorageOptions {
@@ -86,8 +86,8 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
       return {
         identity,
         journal,
-        flushOnFatalError: error => {
-          journal.recordCrash(crashEvent(options.nodeId, error))
+        flushOnFatalError: (error, phase) => {
+          journal.recordCrash(crashEvent(options.nodeId, error, phase))
           files.flushOnFatalError()
         },
         disk: createDisk(dataDirectory, options),

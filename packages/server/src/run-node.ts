@@ -152,7 +152,7 @@ export async function runConfiguredNode(
   const opening = open(config, logger, { die, fatalErrors, stored, ...options }).catch(
     (error: unknown): never => {
       logger.logEvent('fatal', fatalMessage, programmingErrorFields('startup', error))
-      fatalErrors.write(error)
+      fatalErrors.write(error, 'startup')
       logger.flush()
       exit(1)
     },
@@ -244,7 +244,7 @@ const fatalMessage = 'node stops at once'
 
 /** Records a fatal error in the journal. It is a no-op until the journal is open. */
 interface FatalErrorRecorder {
-  write: (error: unknown) => void
+  write: (error: unknown, phase?: 'startup') => void
 }
 
 /** Logs unhandled errors and exits, because the process state can no longer be trusted. */

@@ -9,3 +9,8 @@ test('/status?events omits the values of unrelated configs', () => {
   ]
   expect(healthEvents({ events })).toMatchObject([{ facts: { changes: [changes[1]] } }])
 })
+
+test.each(['node.died', 'node.internalError'])('/status?events omits the error of %s', kind => {
+  const events = () => [{ kind, facts: { code: 'Error', error: 'cannot open /keys' } }]
+  expect(healthEvents({ events })).toMatchObject([{ facts: { code: 'Error', error: null } }])
+})

@@ -7,11 +7,11 @@ import { serveConnection } from '../src/in-process/connections.ts'
 const address = { host: 'localhost', port: 9092 }
 
 /** Sends one request over a worker's connection, to a node that responds with `response`. */
-async function exchange(response) {
+async function exchange(response, node = { hasBeenAdmitted: true, image: { brokers: new Map() } }) {
   const { port1, port2 } = new MessageChannel()
   onTestFinished(() => port1.close())
   const host = {
-    node: { hasBeenAdmitted: true, image: { brokers: new Map() } },
+    node,
     endpoints: [{ ...address, listener: 'CLIENT', securityProtocol: 'PLAINTEXT' }],
     inProcessRequests: { execute: async () => response },
   }
@@ -33,4 +33,12 @@ test.each([
   const expected = { frame: new Uint8Array(frame), closeReason: 'starting' }
   expect(await exchange({ frame, closeReason: 'starting' })).toEqual(expected)
   expect(frame.buffer.detached).toBe(false)
+})
+
+test.each([
+  [null, 'needs a majority of the voters'],
+  [2, 'is still starting'],
+])('a starting node whose quorum leader is %s says that it %s', async (leaderId, text) => {
+  const node = { hasBeenAdmitted: false, raft: { status: { leaderId } } }
+  expect((await exchange(null, node)).closeReason).toContain(text)
 })

@@ -270,3 +270,11 @@ test('a slow disk is reported without its path, and so is its recovery', async (
   })
   expect(lines[0]).toMatchObject({ phrase: 'disk is slow', path: 'payroll-0/0.log' })
 })
+
+test.each([
+  [new Error('the port is in use'), 'startup', undefined],
+  [new TypeError('broken'), 'startup', true],
+  [new Error('broken'), undefined, true],
+])('a crash with %s in phase %s has internalError %s', (error, phase, expected) => {
+  expect(crashEvent(1, error, phase).facts.internalError).toBe(expected)
+})

@@ -18,7 +18,7 @@ export const isHealthEvent = ({ kind }: ClusterEvent): boolean => !irrelevantKin
 function redactEvent(event: ClusterEvent): ClusterEvent {
   const facts: Record<string, unknown> = { ...event.facts, client: undefined }
   if (event.kind === 'node.started') facts['changedSettings'] = null
-  if (event.kind === 'node.internalError') facts['error'] = null
+  if (event.kind === 'node.internalError' || event.kind === 'node.died') facts['error'] = null
   if (event.kind === 'config.changed')
     facts['changes'] = event.facts.changes?.filter(({ key }) => relevantConfigs.test(key)) ?? null
   return { ...event, by: null, facts } as ClusterEvent

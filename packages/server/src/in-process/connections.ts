@@ -124,7 +124,11 @@ function createExchange(
   const { node } = host
   const hasBeenUnfenced = node?.hasBeenAdmitted === true
   if (config.roles.broker && !hasBeenUnfenced) {
-    const reason = `node ${config.nodeId} has started and is waiting for the controller, which needs a majority of the voters. Start the other nodes, or diagnose with "trimaran why --dir ${config.dataDirectory}"`
+    const diagnose = `diagnose with "trimaran why --dir ${config.dataDirectory}"`
+    const reason =
+      node !== null && node.raft.status.leaderId === null
+        ? `node ${config.nodeId} has started and is waiting for the controller, which needs a majority of the voters. Start the other nodes, or ${diagnose}`
+        : `node ${config.nodeId} is still starting and has not joined the cluster yet. Retry shortly, or ${diagnose}`
     return async () => closedResponse(reason)
   }
   if (principal === null) return authenticationExchange(context, remoteAddress, closed)

@@ -7,6 +7,7 @@ import {
   type Offset,
   type EmitEvent,
   isInternalError,
+  isProgrammingError,
 } from '@trimaran/common'
 import type { ChangedSetting, LocalFacts, NewEvent } from '@trimaran/common'
 import { productVersion } from '@trimaran/common/tool'
@@ -179,10 +180,12 @@ const exitKinds: Readonly<Record<string, LocalFacts['node.started']['previous']>
   'node.died': 'died',
 }
 
-export function crashEvent(nodeId: NodeId, err: unknown): NewEvent {
+/** A failed startup reports bad settings and data with plain errors, which are not bugs. */
+export function crashEvent(nodeId: NodeId, err: unknown, phase?: 'startup'): NewEvent {
   const isError = err instanceof Error
   const code = err instanceof ClusterError ? err.code : isError ? err.name : 'Error'
-  const mark = isInternalError(err) && { internalError: true as const }
+  const isBug = phase === 'startup' ? isProgrammingError(err) : isInternalError(err)
+  const mark = isBug && { internalError: true as const }
   const facts = { code, error: errorMessageOf(err), ...mark }
   return { kind: 'node.died', about: { nodes: [nodeId] }, facts, details: { err } }
 }
