@@ -1,11 +1,12 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 
 /**
- * A node reports a metadata backup that takes 10 s, and the faults delay a node for longer. The
- * verdict after recovery shows whether the backup has completed.
+ * A node reports a metadata backup that takes 10 s, and the faults delay a node for longer. It
+ * also reports uploads that an outage of the controller blocks. The verdict after recovery shows
+ * whether both have completed.
  */
 const provokedError =
-  /"error":"The metadata backup is overdue\..*"msg":"tiered storage keeps failing"/
+  /("error":"The metadata backup is overdue\.|"reason":"controller",).*"msg":"tiered storage keeps failing"/
 
 /** Anything but a record below the error level, so that crash output and warnings count too. */
 const isError = (line: string): boolean =>
