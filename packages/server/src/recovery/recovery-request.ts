@@ -43,7 +43,8 @@ async function writeAtomically(path: string, value: Request | RecoveryResult): P
 
 /** Reads and removes the file. If two processes race, one gets null. */
 async function consumeFile<T>(path: string): Promise<T | null> {
-  const taken = `${path}.${crypto.randomUUID()}`
+  // A slow startup polls before its first election, and must not load Web Crypto for this name.
+  const taken = `${path}.${Math.random().toString(36).slice(2)}`
   try {
     await renamePath(path, taken)
     return JSON.parse(await readFile(taken, 'utf8')) as T
