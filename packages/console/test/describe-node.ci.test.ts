@@ -181,7 +181,11 @@ test('a node lists its 2,000 busiest clients, with truncated IDs', () => {
     caller: { isAllowed: () => true },
     clock: { monotonicMs: () => 0 },
     image: () => ({ topicsByName: new Map(), deletions: new Map() }),
-    inspection: { nodeDetails: () => ({}), connections: () => connections, tier: () => undefined },
+    inspection: {
+      nodeDetails: () => ({ warnings: [] }),
+      connections: () => connections,
+      tier: () => undefined,
+    },
     metrics: { trafficOf: () => null },
   }
   const { clients, omittedClientCount } = handler.handle(
