@@ -41,7 +41,9 @@ describe('trimaran dump-log on a running node', { timeout: timeoutMs }, () => {
   test('reads the metadata log, which the node has locked', async () => {
     const metadata = await dump('--metadata')
     expect(metadata).toMatch(/epoch \d+ {2}leaderChange \{"leaderId":1,/)
-    expect(metadata).toMatch(/epoch \d+ {2}topic \{"topicId":"[^"]{22}","name":"dumped"\}/)
+    expect(metadata).toMatch(
+      /epoch \d+ {2}topic \{"topicId":"[^"]{22}","name":"dumped","isNeverCompacted":true\}/,
+    )
   })
 
   test.skipIf(!hasApacheKafka)("prints the same lines as Apache's tool", async () => {

@@ -18,7 +18,7 @@ import { type NodeConfigs, retentionChange, type RetentionLimit } from './retent
 export interface EventHistory {
   readonly nodeId: NodeId
   readonly time: number
-  readonly configs: () => NodeConfigs
+  readonly configs: (() => NodeConfigs) | undefined
   /** Returns the newest event of a stream that matches the predicate. */
   find(stream: JournalStream, predicate: (event: ClusterEvent) => boolean): ClusterEvent | undefined
 }
@@ -146,11 +146,13 @@ function retentionChangeCause(
   key: RetentionLimit['key'],
   history: EventHistory,
 ): Cause {
+  const { configs } = history
+  if (configs === undefined) return null
   const limit = { topic: about.topics?.[0]?.name ?? '', key, nodeId: history.nodeId }
   const effectOf = (event: ClusterEvent) =>
     event.kind === 'config.changed' &&
     (event.facts.resource !== 'topic' || hasPartition(event, about))
-      ? retentionChange(event, limit, history.configs())
+      ? retentionChange(event, limit, configs())
       : null
   const change = history.find('metadata', each => effectOf(each) !== null)
   if (change === undefined || history.time - change.time >= retentionChangeMs) return null

@@ -141,9 +141,13 @@ describe('scripts for nodes', () => {
   })
 
   test('--no-initial-controllers is recorded in the directory', async () => {
-    writeFileSync(join(home, 'joins.properties'), `node.id=5\nlog.dirs=${join(home, 'data-5')}\n`)
-    await script('kafka-storage.sh', 'format', '-t', 'A'.repeat(22), '-c', 'joins.properties', '-N')
-    const recorded = readFileSync(join(home, 'data-5', 'format-arguments'), 'utf8')
+    writeFileSync(
+      join(home, 'joins.properties'),
+      `node.id=5\nlog.dirs=${join(home, 'data-joins')}\n`,
+    )
+    const format = ['format', '-t', 'A'.repeat(22), '-c', 'joins.properties', '-N']
+    expect(await script('kafka-storage.sh', ...format)).toMatchObject({ code: 0, stderr: '' })
+    const recorded = readFileSync(join(home, 'data-joins', 'format-arguments'), 'utf8')
     expect(recorded).toBe('--no-initial-controllers\n')
   })
 

@@ -53,7 +53,8 @@ export interface JournalPorts {
   readonly nodeId: NodeId
   readonly clock: Clock
   readonly logEvent: LogEvent
-  readonly configs: EventHistory['configs']
+  /** Without these, no deletion is attributed to a config change. */
+  readonly configs?: EventHistory['configs']
 }
 
 interface MergeWindow {

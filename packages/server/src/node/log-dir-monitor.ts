@@ -70,10 +70,16 @@ function sizesOfPool(datasets: readonly DiskSpace['sizes'][]): DiskSpace['sizes'
 
 const unknownSizes = { totalBytes: -1, usableBytes: -1, reserveBytes: -1 }
 
+export interface StartupFailure {
+  readonly id: string
+  readonly path: string
+  readonly failure: ClusterError
+}
+
 /** Reports on the directories of a node that has several. It reads only memory. */
 export class LogDirMonitor {
   /** The directories that have been offline since startup. */
-  readonly startupFailures: readonly { id: string; path: string; failure: ClusterError }[]
+  readonly startupFailures: readonly StartupFailure[]
   readonly #options: Options
 
   constructor(options: Options) {

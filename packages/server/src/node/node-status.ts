@@ -27,7 +27,7 @@ import type { RaftDriver, RaftStatus } from '@trimaran/raft'
 import { explainCorruptLeader, leaderlessLines } from '../diagnostics.lazy.ts'
 import { type Wait, unmetConditionText } from '../readiness/unmet-conditions.ts'
 import type { UnreachablePeer } from '@trimaran/transport/rpc/peer-links'
-import type { LogDirMonitor, LogDirStatus } from './log-dir-monitor.ts'
+import type { LogDirMonitor, LogDirStatus, StartupFailure } from './log-dir-monitor.ts'
 import type { NodeConfig } from './node-options.ts'
 
 /** What a node reports on /status, for the CLI and for tests. An absent ID is −1. */
@@ -165,10 +165,11 @@ const corruptionWarningsMax = 10
 export interface StatusSources {
   readonly nowMs: number
   readonly diskState: DiskState
-  readonly logDirs: Pick<
-    LogDirMonitor,
-    'describe' | 'pathOf' | 'replicasInFullDirs' | 'startupFailures' | 'warnings'
-  > | null
+  readonly logDirs:
+    | (Pick<LogDirMonitor, 'describe' | 'pathOf' | 'replicasInFullDirs' | 'warnings'> & {
+        readonly startupFailures: readonly StartupFailure[]
+      })
+    | null
   readonly unreachable: readonly UnreachablePeer[]
   /** The unmet readiness conditions. */
   readonly waits: readonly Wait[]
