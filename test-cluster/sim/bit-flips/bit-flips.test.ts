@@ -265,31 +265,39 @@ test('the seeds cover every kind of file', () => {
   expect(flippedKinds).toEqual(new Set(['.log', ...kinds]))
 })
 
-test('a read error during recovery affects one replica, which is rebuilt', async () => {
-  using cluster = new FlipCluster(1)
-  await cluster.run(90_000, async () => {
-    const [victim, producer] = [cluster.node(victimId), new Producer(cluster, new Prng(1))]
-    await cluster.start()
-    await producer.start()
-    await producer.fill()
-    victim.crash('process')
-    const { logs: disk } = victim.disks
-    const { fault } = disk
-    disk.fault = (operation, path) => {
-      if (operation !== 'read' || !/delete-0\/.*\.log$/.test(path)) return null
-      throw new ClusterError('DISK_FAILED', `read ${path}: EIO`, { cause: { code: 'EIO' } })
-    }
-    victim.start()
-    disk.fault = fault
-    await cluster.startNode(victim)
-    await cluster.settle(names)
-    const strays = disk.list('logs').filter(name => name.endsWith('-stray'))
-    expect(strays).toEqual([expect.stringContaining('delete-0.')])
-    expect(await consume(cluster, names[0], 1e6, victimId)).toEqual(
-      producer.committed.get(names[0]),
-    )
-  })
-})
+test.for([
+  { isPersistent: true, outcome: 'rebuilt if the error persists' },
+  { isPersistent: false, outcome: 'reopened if the error has ended' },
+])(
+  'a read error during recovery affects one replica, which is $outcome',
+  async ({ isPersistent }) => {
+    using cluster = new FlipCluster(1)
+    await cluster.run(90_000, async () => {
+      const [victim, producer] = [cluster.node(victimId), new Producer(cluster, new Prng(1))]
+      await cluster.start()
+      await producer.start()
+      await producer.fill()
+      victim.crash('process')
+      const { logs: disk } = victim.disks
+      const { fault } = disk
+      const strays = () => disk.list('logs').filter(name => name.endsWith('-stray'))
+      disk.fault = (operation, path) => {
+        if (operation !== 'read' || !/delete-0\/.*\.log$/.test(path)) return null
+        // The rebuilt log has the same path, but not the bad sector.
+        if (strays().length > 0) return null
+        throw new ClusterError('DISK_FAILED', `read ${path}: EIO`, { cause: { code: 'EIO' } })
+      }
+      victim.start()
+      if (!isPersistent) disk.fault = fault
+      await cluster.startNode(victim)
+      await cluster.settle(names)
+      expect(strays()).toEqual(isPersistent ? [expect.stringContaining('delete-0.')] : [])
+      expect(await consume(cluster, names[0], 1e6, victimId)).toEqual(
+        producer.committed.get(names[0]),
+      )
+    })
+  },
+)
 
 test('a replica whose directory is inaccessible at startup is rebuilt', async () => {
   using cluster = new FlipCluster(1)
