@@ -291,7 +291,7 @@ test.for([
       if (!isPersistent) disk.fault = fault
       await cluster.startNode(victim)
       await cluster.settle(names)
-      expect(strays()).toEqual(isPersistent ? [expect.stringContaining('delete-0.')] : [])
+      expect(strays().map(name => name.split('.')[0])).toEqual(isPersistent ? ['delete-0'] : [])
       expect(await consume(cluster, names[0], 1e6, victimId)).toEqual(
         producer.committed.get(names[0]),
       )
