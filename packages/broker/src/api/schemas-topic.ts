@@ -48,8 +48,15 @@ export function protectedSchemasTopics(context: AdminContext): Set<string> {
   return new Set(names.filter(name => topicsByName.get(name)?.partitions.length === 1))
 }
 
-/** MirrorMaker 2 puts `SOURCE->TARGET|CONNECTOR` into its client IDs. */
-const isMirrorMaker = (clientId: string | null): boolean => /->[^|]*\|/.test(clientId ?? '')
+/**
+ * MirrorMaker 2 puts `SOURCE->TARGET|CONNECTOR` into its client IDs. A regular expression would
+ * take quadratic time on an ID with many arrows.
+ */
+function isMirrorMaker(clientId: string | null): boolean {
+  const id = clientId ?? ''
+  const arrow = id.indexOf('->')
+  return arrow >= 0 && id.includes('|', arrow)
+}
 
 /**
  * Decides how a protected topic appears in the list of all topics. Cleanup code deletes whatever is
