@@ -7,8 +7,8 @@ import type { Clock } from '@trimaran/common'
 const tickMs = 50
 
 /**
- * A clock that stands still while the event loop is late. The completion of I/O is seen only on the
- * event loop, so wall time would blame the disk for a lack of CPU time, a pause or a long task.
+ * A clock that excludes event loop delays. The completion of I/O is seen only on the event loop,
+ * so wall time would blame the disk for a lack of CPU time, a pause or a long task.
  */
 export class ResponsiveClock {
   readonly #clock: Clock

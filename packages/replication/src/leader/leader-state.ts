@@ -182,7 +182,7 @@ export class LeaderState {
     return this.#logEndOffset
   }
   /**
-   * The ELR is complete only if the high watermark stands still. Adding replicas therefore count
+   * The ELR is complete only if the high watermark does not advance. Adding replicas thus count
    * while there may be an ELR: the controller may have completed the reassignment in a change whose
    * metadata has not arrived, or may run release 0.5 or earlier, which always counts them.
    */
