@@ -39,7 +39,7 @@ const longFiles = [
 function sortKey({ moduleId }: TestSpecification): string {
   const rank = longFiles.findIndex(part => moduleId.includes(part))
   if (rank !== -1) return `0${rank}`
-  return `1${/\/test-cluster\/([^/]+)/.exec(moduleId)?.[1] ?? ''}`
+  return `1${/\/test-cluster\/[^/]+\/([^/]+)/.exec(moduleId)?.[1] ?? ''}`
 }
 
 class LongFilesFirst extends BaseSequencer {

@@ -28,7 +28,7 @@ jobs:
           cd "$(mktemp -d)"
           npm install "$GITHUB_WORKSPACE/release/trimaran-${GITHUB_REF_NAME#v}.tgz"
           node_modules/.bin/trimaran --version
-          cp "$GITHUB_WORKSPACE/test-cluster/install/project/round-trip.mjs" .
+          cp "$GITHUB_WORKSPACE/test-cluster/release/install/project/round-trip.mjs" .
           test "$(node round-trip.mjs)" = '2 records'
       - uses: actions/upload-artifact@v4
         with:

@@ -179,7 +179,7 @@ test('the product reports the version of its manifest', () => {
 test.each([
   ['packages/log/test/a.test.ts', '../../raft/test/support.ts', 1],
   ['packages/log/test/a.test.ts', '../../../test-cluster/support/run.ts', 1],
-  ['test-cluster/chaos/a.test.ts', '../../test-support/src/ports.ts', 1],
+  ['test-cluster/faults/chaos/a.test.ts', '../../../test-support/src/ports.ts', 1],
   ['test-support/src/a.ts', '../../packages/log/test/helper.ts', 1],
   ['packages/log/test/tier/a.test.ts', '../support.ts', 0],
 ])('%s importing %s has %i problems', (path, specifier, count) => {

@@ -43,14 +43,16 @@ test('the nightly workflow runs every extended test that a hosted runner can run
   expect(select('extended', [...listed, ...excluded])).toEqual(stagesOf('extended'))
 })
 
-test.each(['leader-kill', 'test-cluster/chaos/', '.\\test-cluster\\chaos', 'test-cluster/ch*/*'])(
-  '%s selects only files of the tier, in their usual stage',
-  name => {
-    expect(select('test', [name])).toMatchObject([
-      { name: 'smoke', files: ['test-cluster/chaos/leader-kill.smoke.test.ts'] },
-    ])
-  },
-)
+test.each([
+  'leader-kill',
+  'test-cluster/faults/chaos/',
+  '.\\test-cluster\\faults\\chaos',
+  'test-cluster/*/ch*/*',
+])('%s selects only files of the tier, in their usual stage', name => {
+  expect(select('test', [name])).toMatchObject([
+    { name: 'smoke', files: ['test-cluster/faults/chaos/leader-kill.smoke.test.ts'] },
+  ])
+})
 
 test('every alias selects something', () => {
   for (const [tier, names] of Object.entries(aliases))
@@ -80,8 +82,8 @@ describe('retries', () => {
   test('deterministic, safety and security tests are never retried', () => {
     const files = listTestFiles({
       include: [
-        'test-cluster/{sim,checkers,chaos,hostile,upgrade,recipes,full-disk,groups,tiering}/**/*',
-        'test-cluster/{security,compat/security}/**/*',
+        'test-cluster/*/{sim,checkers,chaos,hostile,upgrade,recipes,full-disk,groups,tiering}/**/*',
+        'test-cluster/*/{security,compat/security}/**/*',
       ],
     })
     files.push(...allFiles.filter(file => purePackages.test(file)))
@@ -148,8 +150,8 @@ test('no test of the first tier needs root, because CI would never run it', () =
 })
 
 test.each([
-  'test-cluster/{upgrade,security,hostile,incidents,full-disk,broker}/*',
-  'test-cluster/recipes/{backup,only-copy,quorum,take-back}.*',
+  'test-cluster/*/{upgrade,security,hostile,incidents,full-disk,broker}/*',
+  'test-cluster/faults/recipes/{backup,only-copy,quorum,take-back}.*',
   'packages/*/test/**/*',
 ])('CI runs the safety and security tests %s', pattern => {
   const files = listTestFiles({ include: [pattern] })

@@ -46,7 +46,7 @@ function seedOfSources(): number {
   return 10_000 + (status === 0 ? Number.parseInt(stdout.slice(0, 6), 16) : 0)
 }
 
-const sim = (...args: string[]) => ['node', 'test-cluster/sim/main.ts', ...args] as const
+const sim = (...args: string[]) => ['node', 'test-cluster/simulation/sim/main.ts', ...args] as const
 
 const anyFile = /./
 export const purePackages =
@@ -221,18 +221,18 @@ export const stages: readonly (CommandStage | TestStage)[] = [
     tier: 'extended',
     name: 'differential',
     about: 'the same faults on Trimaran and Apache Kafka: lost records and availability',
-    command: ['node', 'test-cluster/differential/main.ts'],
+    command: ['node', 'test-cluster/faults/differential/main.ts'],
   },
   {
     tier: 'extended',
     name: 'soak',
     about: 'simulator seeds and production runs in turns for 30 minutes',
-    command: ['node', 'test-cluster/steady-state/main.ts', '--soak', '--for', '30m'],
+    command: ['node', 'test-cluster/faults/steady-state/main.ts', '--soak', '--for', '30m'],
   },
   {
     tier: 'extended',
     name: 'bench',
     about: 'the benchmark, without Kafka or an earlier release',
-    command: ['node', 'test-cluster/bench/main.ts'],
+    command: ['node', 'test-cluster/performance/bench/main.ts'],
   },
 ]

@@ -1,4 +1,4 @@
-/** Single cases. `test-cluster/sim/access/` tries every api, and random ACLs. */
+/** Single cases. `test-cluster/simulation/sim/access/` tries every api, and random ACLs. */
 import { uuidFromBytes } from '@trimaran/common'
 import {
   aclOperations,

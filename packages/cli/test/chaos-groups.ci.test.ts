@@ -14,8 +14,8 @@ const path = join(scratchDirectory(), 'history.jsonl')
 test('the groups of a chaos load consume everything, pass the checks and are cleaned up', async () => {
   const topic = 'chaos-test'
   await cluster.createTopic({ name: topic, partitions: 2 })
-  // Classic groups take seconds to rebalance. test-cluster/chaos/group-types.extended.test.ts
-  // covers all three types.
+  // Classic groups take seconds to rebalance.
+  // test-cluster/faults/chaos/group-types.extended.test.ts covers all three types.
   const groups = (await prepareGroups(client, topic)).filter(type => type !== 'classic')
   const file = new HistoryFile(path)
   const load = new Load({

@@ -1,6 +1,6 @@
 /**
- * The files of `cluster secrets` and `cluster up --secure`. test-cluster/security/ starts such
- * clusters.
+ * The files of `cluster secrets` and `cluster up --secure`. test-cluster/features/security/ starts
+ * such clusters.
  */
 import { X509Certificate } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'

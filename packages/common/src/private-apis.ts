@@ -18,7 +18,10 @@ export const privateApis = [
 ] as const
 export type PrivateApi = (typeof privateApis)[number]
 
-/** test-cluster/runtimes/ runs on each of these. Add a version only when those tests pass on it. */
+/**
+ * test-cluster/release/runtimes/ runs on each of these. Add a version only when those tests pass on
+ * it.
+ */
 export const testedNodeMajors: readonly number[] = [22, 24, 26]
 
 /**

@@ -3,7 +3,10 @@ import { memoryBudgets, memoryLimitKey } from '@trimaran/runtime/memory-budgets'
 import type { ConfigNotice } from './notices.ts'
 
 const MiB = 1024 * 1024
-/** The smallest memory limit with which a node has sustained full load (test-cluster/bounds). */
+/**
+ * The smallest memory limit with which a node has sustained full load
+ * (test-cluster/performance/bounds).
+ */
 const limitBytesMin = 192 * MiB
 
 /**

@@ -1,6 +1,6 @@
 /**
- * How Kafka's scripts start Java, with a stand-in for it. test-cluster/on-top runs the real
- * programs.
+ * How Kafka's scripts start Java, with a stand-in for it. test-cluster/compatibility/on-top runs
+ * the real programs.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'

@@ -6,7 +6,8 @@ import { expect, test } from 'vitest'
 import { openPkcs12 } from '../src/pkcs12.ts'
 import { createCertificateAuthority } from '../src/test-certificates.ts'
 
-// test-cluster/compat/apache-tls.extended.test.ts has the stores that keytool and OpenSSL write.
+// test-cluster/compatibility/compat/apache-tls.extended.test.ts has the stores that keytool and
+// OpenSSL write.
 
 const own = createCertificateAuthority()
 const password = 'pässword'

@@ -16,7 +16,8 @@ const duke = derOf([
   ['O', 'a/b'],
 ])
 
-// test-cluster/compat/apache-tls.extended.test.ts compares names and rules like these with Java.
+// test-cluster/compatibility/compat/apache-tls.extended.test.ts compares names and rules like these
+// with Java.
 test.each([
   [
     [

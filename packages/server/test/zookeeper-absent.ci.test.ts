@@ -11,7 +11,7 @@ import { KafkaClient } from '@trimaran/test-support/server/kafka-client'
 import { anyPorts, killNodes, NodeProcess } from '@trimaran/test-support/server/node-process'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 
-/** A real ZooKeeper is in test-cluster/compat/zookeeper. */
+/** A real ZooKeeper is in test-cluster/compatibility/compat/zookeeper. */
 
 const scratch = scratchDirectory()
 const host = '127.0.0.1'

@@ -1,4 +1,6 @@
-/** Writes the directories of a stopped Kafka node. test-cluster/import/ uses a real Kafka. */
+/**
+ * Writes the directories of a stopped Kafka node. test-cluster/features/import/ uses a real Kafka.
+ */
 import { createHash } from 'node:crypto'
 import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'

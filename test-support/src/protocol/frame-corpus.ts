@@ -1,4 +1,7 @@
-/** Valid and malformed compressed batches. test-cluster/runtimes/ checks them on each runtime. */
+/**
+ * Valid and malformed compressed batches. test-cluster/release/runtimes/ checks them on each
+ * runtime.
+ */
 import zlib from 'node:zlib'
 import { compressFrameSync } from 'lz4-napi'
 import { type Compression, encodeBatch } from '@trimaran/protocol'

@@ -1,6 +1,7 @@
 /**
  * `node find-violation.ts FIRST LAST` runs these seeds and prints the first violated invariant, if
- * any. The mutation tests run it on mutated sources (test-cluster/sim/mutations/raft-seeds.ts).
+ * any. The mutation tests run it on mutated sources
+ * (test-cluster/simulation/sim/mutations/raft-seeds.ts).
  */
 import { AssertionError } from '@trimaran/common'
 import { Violation } from '../../src/testing/quorum-checker.ts'

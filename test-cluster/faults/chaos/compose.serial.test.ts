@@ -1,0 +1,103 @@
+/**
+ * The three steps of the README, with the compose file of the repository's root and without an
+ * option that names the cluster. It runs alone, because other tests could discover its containers.
+ */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { apiOf } from '@trimaran/test-support/console/console-api'
+import { expectQuickStartConsole } from '../../features/console/support/quick-start.ts'
+import { buildTimeoutMs, ComposeCluster, docker, hasDocker } from '../../support/docker.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
+
+const composePort = await allocatePorts()
+const timeout = 120_000
+
+describe.skipIf(!hasDocker)('docker-compose up', { timeout }, () => {
+  const cluster = new ComposeCluster(composePort, { file: 'docker-compose.yml' })
+  const scratch = mkdtempSync(join(tmpdir(), 'trimaran-compose-'))
+  beforeAll(async () => {
+    await cluster.down('-v')
+    await cluster.build()
+    await cluster.compose('up', '-d')
+  }, buildTimeoutMs)
+  afterAll(async () => {
+    rmSync(scratch, { recursive: true, force: true })
+    await cluster.down('-v', '--timeout', '1')
+  }, timeout)
+
+  async function trimaran(line: string, input = ''): Promise<string> {
+    const { code, stdout, stderr } = await cluster.trimaran(line.split(' '), {
+      input,
+      timeoutMs: timeout,
+    })
+    expect(code, `${line}:\n${stdout}${stderr}`).toBe(0)
+    return stdout
+  }
+
+  test('right after up -d the CLI finds the nodes on their ports, and it works inside a container too', async () => {
+    await trimaran('topics create orders --partitions 6 --replication-factor 3')
+    await trimaran('produce orders --partition 4', 'a\nb\nc\n')
+    const consume = 'trimaran consume orders --from-beginning --exit-at-end'
+    expect(await docker('exec', 'trimaran-1', ...consume.split(' '))).toBe('a\nb\nc')
+  })
+
+  test('the console is published on loopback, and trimaran console prints a link that logs in', async () => {
+    const { url, link } = JSON.parse(await trimaran('console --json'))
+    expect(await docker('port', 'trimaran-1', '8080')).toBe(`127.0.0.1:${new URL(url).port}`)
+    const stranger = apiOf(url, null)
+    const proxied = { headers: { 'x-forwarded-for': '192.0.2.1' } }
+    expect(await stranger.ask('session', undefined, proxied)).toMatchObject({
+      ceiling: ['describe'],
+    })
+    const { token } = await stranger.ask('login', { code: link.split('#code=')[1] })
+    expect(await apiOf(url, token).ask('groups')).toMatchObject({ silent: [] })
+    expect(await (await fetch(url)).text()).toContain('<html')
+  })
+
+  test('the Kafka ports are published on loopback', async () => {
+    for (const id of cluster.nodeIds)
+      expect(await docker('port', cluster.containerOf(id), '9092')).toMatch(/^127\.0\.0\.1:\d+$/)
+  })
+
+  test('a new user produces and browses records in the console without a login', async () => {
+    const { url } = JSON.parse(await trimaran('console --json'))
+    expect(await apiOf(url, null).ask('session')).toMatchObject({ ceiling: null })
+    await expectQuickStartConsole(url)
+  })
+
+  test('the nodes log human-readable text', async () => {
+    expect(await docker('logs', 'trimaran-1')).toMatch(/^[\d:.]+ INFO +node started /m)
+  })
+
+  test('cluster kill --leader-of kills the container that leads the records, and none is lost', async () => {
+    const killed = await trimaran('cluster kill --leader-of orders')
+    const [, id = ''] = /^Killed node (\d), the leader of orders-4 \(3 records\)/.exec(killed) ?? []
+    expect(killed).toMatch(/Node \d is the new leader and has 3 records/)
+    expect(await cluster.health(Number(id))).toMatch(/^exited/)
+    expect(await trimaran('cluster status')).toMatch(new RegExp(`^ +${id} +down `, 'm'))
+    expect(await trimaran('consume orders --from-beginning --exit-at-end')).toBe('a\nb\nc\n')
+  })
+
+  test('chaos run kills leaders, loses nothing, and leaves the cluster healthy', async () => {
+    const output = await trimaran(`chaos run --duration 5 --history ${join(scratch, 'run.jsonl')}`)
+    expect(output).toMatch(/^Cluster +3 containers of the compose project "trimaran-test"/)
+    expect(output).toMatch(/kill node \d, the leader of/)
+    expect(output).toContain('Every promise was kept. Nothing was lost.')
+    const lines = output.split('\n').filter(line => !line.includes(scratch))
+    expect(lines.filter(line => line.length > 80)).toEqual([])
+    await expect
+      .poll(async () => (await cluster.trimaran(['cluster', 'status', '--check'])).code, {
+        timeout: 30_000,
+      })
+      .toBe(0)
+    expect(await trimaran('topics list --exclude-internal')).toBe('orders\n')
+  })
+
+  test('the CLI needs no option while node 1 is dead', async () => {
+    expect(await trimaran('cluster kill 1')).toBe('Node 1 is down.\n')
+    await trimaran('produce orders --partition 4', 'd\n')
+    expect(await trimaran('consume orders --from-beginning --exit-at-end')).toBe('a\nb\nc\nd\n')
+  })
+})

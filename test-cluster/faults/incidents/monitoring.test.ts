@@ -1,0 +1,85 @@
+import { readFileSync } from 'node:fs'
+import { ruleNames } from '@trimaran/diagnostics/findings'
+import { healthEvents } from '@trimaran/server/health/health-events'
+import { healthMetricsText } from '@trimaran/server/health/health-metrics'
+import { serveHttp } from '@trimaran/server/http/http-server'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { command } from '@trimaran/test-support/cli/in-process-cli'
+import { start } from '@trimaran/test-support/testkit/clusters'
+
+vi.setConfig({ testTimeout: 60_000 })
+
+const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8')
+
+async function httpOf(cluster): Promise<string> {
+  const server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => cluster.node(1))
+  onTestFinished(() => server.close())
+  return `http://127.0.0.1:${server.port}`
+}
+
+test('each rule has an alert, and each alert uses a series that a node exports', async () => {
+  const metrics = await (await fetch(`${await httpOf(await start({ nodes: 1 }))}/metrics`)).text()
+  const series = metrics.match(/^\w\S+/gm)
+  const known = new Set([...series, ...series.map(each => each.split('{')[0])])
+  const expressions = read('deploy/prometheus/alerts.yml').match(/(?<=expr: ).*(\n {10}.*)*/g)
+  const selectors = expressions.flatMap(each => each.match(/trimaran_\w+(\{.*?\})?/g) ?? each)
+  expect(selectors.filter(each => !known.has(each))).toEqual([])
+  const withoutSelector = ruleNames.filter(
+    rule => !selectors.includes(`trimaran_health_condition{rule="${rule}"}`),
+  )
+  expect(withoutSelector).toEqual(['cutOff', 'unanswered'])
+  expect(expressions).toContainEqual(expect.stringMatching(/^up == 0/))
+})
+
+test('the manual lists the rules in their order', () => {
+  const [, table] = read('docs/operate/monitoring.md').split(/^## .*/m)
+  expect(table.match(/(?<=^\| `)\w+/gm)).toEqual(ruleNames)
+})
+
+test('a scrape parses the journal only after it has changed', async () => {
+  const cluster = await start({ nodes: 1 })
+  const node = cluster.node(1)
+  const events = vi.spyOn(node.journal, 'events')
+  expect(healthMetricsText(node)).toBe(healthMetricsText(node))
+  expect(events).toHaveBeenCalledTimes(1)
+  await cluster.createTopic({ name: 'orders' })
+  healthMetricsText(node)
+  expect(events).toHaveBeenCalledTimes(2)
+})
+
+test('/status?events omits the events for a proxied request', async () => {
+  const url = `${await httpOf(await start({ nodes: 1 }))}/status?events`
+  const statusWith = async headers => (await fetch(url, { headers })).json()
+  expect((await statusWith({})).events.length).toBeGreaterThan(0)
+  expect(await statusWith({ 'x-forwarded-for': '192.0.2.1' })).not.toHaveProperty('events')
+})
+
+test('missing permissions make the verdict unknown, and reveal no names', async () => {
+  const users = { nobody: { acls: [] }, monitor: { acls: [{ cluster: true, allow: 'describe' }] } }
+  const cluster = await start({ nodes: 1, security: { protocol: 'SASL_PLAINTEXT', users } })
+  await cluster.createTopic({ name: 'payroll' })
+  const { broker, journal } = cluster.node(1)
+  expect(JSON.stringify(journal.events())).toContain('User:')
+  expect(JSON.stringify(healthEvents(journal))).not.toContain('User:')
+  vi.spyOn(broker.replicas, 'incompleteReplicas').mockReturnValue([
+    { topicName: 'payroll', partition: 0 },
+  ])
+  for (const user of Object.keys(users)) {
+    const properties = cluster.credentials(user).properties.match(/.*=.*/g)
+    const flags = [
+      '--json',
+      '--check',
+      '-b',
+      cluster.bootstrapServers,
+      ...properties.flatMap(each => ['-X', each]),
+    ]
+    for (const verb of [['why'], ['cluster', 'status']]) {
+      const { stdout, stderr, code } = await command([...verb, ...flags])
+      expect([code, stderr]).toEqual([0, ''])
+      const { verdict, health = verdict } = JSON.parse(stdout)
+      expect(health.status).toBe('unknown')
+      expect(health.unchecked[0]).toContain('needs DESCRIBE')
+      expect(stdout).not.toContain('payroll')
+    }
+  }
+})

@@ -1,0 +1,153 @@
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { findRelease } from './builds.ts'
+import { workloads } from './workloads.ts'
+
+export class UsageError extends Error {
+  override readonly name = 'UsageError'
+}
+
+export const usage = `Builds the package and benchmarks it over the Kafka protocol. Requires Linux and Go.
+
+  npm run bench -- [options]
+
+  --only NAME,…        Run these workloads. The default is all except those marked *.
+  --kafka              Compare with Apache Kafka. Requires Java, and Maven, KAFKA_HOME or
+                       TRIMARAN_APACHE_KAFKA.
+  --release COMMIT|DIR Compare with the build of a commit, which is cached, or of a checkout.
+  --rounds N,NAME=N,…  Set the number of rounds for all workloads, or for one.
+  --smoke              Run one short round without a warm-up, to test the setup.
+  --json               Print every sample as JSON instead of the table.
+  --samples FILE       Save the results after each workload, and keep the previous file as
+                       FILE.old. Without --only and --smoke, the default is
+                       test-cluster/performance/bench/samples.json.
+  --again NAME,…       Repeat these workloads and update the saved results.
+  --pages              Publish the saved results in docs/reference/benchmarks.md and README.md.
+  --readme             Run with --kafka, and then publish.
+  --disks              Run the benchmark of multiple log directories instead.
+  --hung-follower      Measure acks=1 latency while a follower's disk hangs instead.
+  --registry           Run the benchmark of the schema registry instead.
+  --scrub              Run the benchmark of the scrubber and trimaran verify instead.
+  --tiering            Run the benchmark of tiered storage instead; see --tiering --help.
+  --ratios             Run the scalability benchmark instead; see --ratios --help.
+
+Workloads:
+${workloads.map(({ name, title, isOptional }) => `  ${name.padEnd(18)} ${isOptional ? '*' : ' '} ${title}`).join('\n')}
+
+Exits with code 1 if a measured workload fails or misses a target, and 2 on a usage error.
+`
+
+const replacedWorkloads = new Map([
+  ['awaited', ['replicated-sync']],
+  ['security', ['tls']],
+  ['single-node', ['sync', 'compression']],
+  ['sustained', ['replicated-produce']],
+  ['throughput', ['replicated-produce', 'replicated-consume']],
+])
+const movedToChecks = ['endurance', 'hostile', 'mistaken-fences', 'quotas']
+const removedWorkloads = [
+  'console',
+  'fsync',
+  'groups',
+  'idle',
+  'mixed',
+  'secured-start',
+  'silent-partition',
+  'simulator',
+  'topics',
+  'transactions',
+  'trickle',
+]
+
+type Warn = (text: string) => void
+
+function resolveName(name: string, warn: Warn): string[] {
+  if (workloads.some(workload => workload.name === name)) return [name]
+  const replacements = replacedWorkloads.get(name)
+  if (replacements !== undefined) warn(`"${name}" was replaced by ${replacements.join(' and ')}.`)
+  else if (movedToChecks.includes(name))
+    warn(`"${name}" is now a test: npm run test:extended -- more-bench`)
+  else if (removedWorkloads.includes(name)) warn(`"${name}" was removed and is skipped.`)
+  else throw new UsageError(`Unknown workload "${name}".`)
+  return replacements ?? []
+}
+
+/** Returns the rounds by workload name. The key of the value for all workloads is null. */
+function parseRounds(text: string | undefined, warn: Warn): Map<string | null, number> {
+  const rounds = new Map<string | null, number>()
+  for (const part of text?.split(',') ?? []) {
+    const [, name, count] = /^(?:([^=]+)=)?(\d+)$/.exec(part.trim()) ?? []
+    if (!(Number(count) >= 1))
+      throw new UsageError(`Invalid --rounds value "${part}": expected N or NAME=N, with N ≥ 1.`)
+    for (const key of name === undefined ? [null] : resolveName(name, warn))
+      rounds.set(key, Number(count))
+  }
+  return rounds
+}
+
+function parseFlags(args: string[]) {
+  const [text, flag] = [{ type: 'string' }, { type: 'boolean', default: false }] as const
+  const list = { type: 'string', multiple: true } as const
+  const options = {
+    only: list,
+    again: list,
+    samples: text,
+    rounds: text,
+    release: text,
+    kafka: flag,
+    smoke: flag,
+    json: flag,
+    readme: flag,
+    pages: flag,
+    help: { ...flag, short: 'h' },
+    beside: text,
+    'beside-control': text,
+    'beside-name': text,
+    'perf-test': text,
+    loads: text,
+  }
+  try {
+    return parseArgs({ args, options }).values
+  } catch (error) {
+    throw new UsageError((error as Error).message, { cause: error })
+  }
+}
+
+export type Options = ReturnType<typeof parseOptions>
+
+export function parseOptions(args: string[], warn: Warn) {
+  const flags = parseFlags(args)
+  const { only, again, readme, pages, smoke } = flags
+  if (only && (readme || again))
+    throw new UsageError('--only cannot be combined with --readme or --again.')
+  if (pages && (readme || only || again || flags.release !== undefined))
+    throw new UsageError('--pages cannot be combined with --readme, --only, --again or --release.')
+  if (smoke && (readme || pages)) throw new UsageError('A --smoke run cannot be published.')
+  for (const name of ['beside-control', 'beside-name', 'perf-test', 'loads'] as const)
+    if (flags[name] !== undefined) warn(`--${name} is deprecated and has no effect.`)
+  if (flags.beside !== undefined)
+    warn('--beside is deprecated. Its addresses are ignored, and it starts Kafka as --kafka does.')
+  const release = flags.release === undefined ? null : findRelease(flags.release)
+  if (flags.release !== undefined && release === null)
+    throw new UsageError(
+      `Invalid --release value "${flags.release}": expected a Trimaran checkout or a commit. ` +
+        'In a shallow clone, run git fetch --unshallow.',
+    )
+  const names = (only ?? again)
+    ?.flatMap(list => list.split(','))
+    .flatMap(name => resolveName(name, warn))
+  const isSavedByDefault = again !== undefined || (only === undefined && !smoke)
+  return {
+    workloads: workloads.filter(({ name, isOptional }) => names?.includes(name) ?? !isOptional),
+    rounds: parseRounds(flags.rounds, warn),
+    samples: flags.samples ?? (isSavedByDefault ? join(import.meta.dirname, 'samples.json') : null),
+    release,
+    hasKafka: flags.kafka || readme || flags.beside !== undefined,
+    isSmoke: smoke,
+    isRepeat: again !== undefined,
+    isMeasuring: !pages,
+    isPublishing: readme || pages,
+    json: flags.json,
+    help: flags.help,
+  }
+}

@@ -1,0 +1,175 @@
+/** Owns the builds, the clusters and the temporary directory of a run. */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { clientSecurityOf } from '@trimaran/client'
+import { must } from '@trimaran/common'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
+import { allocatePorts } from '@trimaran/test-support/ports'
+import { runOk } from '../../support/run.ts'
+import { measureBackgroundCores } from './background-load.ts'
+import {
+  buildPackage,
+  buildRelease,
+  buildTimeoutMs,
+  cacheDirectory,
+  type Release,
+  root,
+} from './builds.ts'
+import { seedTopic, untilHealthy } from './client.ts'
+import { type Cluster, TrimaranCluster } from './cluster.ts'
+import { installKafka, KafkaCluster, type KafkaInstallation } from './kafka.ts'
+import { cpuTimeMs, sum } from './processes.ts'
+import { type Side, sides } from './results.ts'
+
+export type Topology = 'single' | 'tls' | 'replicated'
+
+const portsPerSide = 10
+/** The clusters are idle if they use no more than this much CPU time in one interval. */
+const idle = { cpuMs: 20, intervalMs: 100, timeoutMs: 1_000 }
+
+export class Testbed {
+  readonly directory: string
+  /** The directory of each Trimaran side's built package. */
+  readonly packages = new Map<Side, string>()
+  kafka: KafkaInstallation | null = null
+  readonly #clusters = new Map<Side, Cluster>()
+  #topology: Topology | null = null
+  #port = 0
+  #loadProgram: Promise<string> | undefined
+  #tls: ReturnType<typeof createTlsConfig> | undefined
+
+  constructor(directory: string) {
+    this.directory = directory
+  }
+
+  async prepare(release: Release | null, hasKafka: boolean): Promise<void> {
+    this.#port = await allocatePorts()
+    this.packages.set('current', await buildPackage(root))
+    if (release !== null) this.packages.set('release', await buildRelease(release))
+    if (hasKafka) this.kafka = await installKafka(this.directory, this.#port)
+  }
+
+  get sides(): Side[] {
+    return sides.filter(side => (side === 'kafka' ? this.kafka !== null : this.packages.has(side)))
+  }
+
+  get caFile(): string {
+    return join(this.directory, 'ca.pem')
+  }
+
+  /** Builds the franz-go client on first use, so that the other workloads do not need Go. */
+  loadProgram(): Promise<string> {
+    // Go skips linking if the output file is up to date.
+    const program = join(cacheDirectory, 'bench-load')
+    const options = {
+      cwd: join(root, 'test-cluster/compatibility/compat/clients/go'),
+      timeoutMs: buildTimeoutMs,
+    }
+    this.#loadProgram ??= runOk(
+      'go',
+      ['build', '-buildvcs=false', '-o', program, './load'],
+      options,
+    ).then(() => program)
+    return this.#loadProgram
+  }
+
+  cluster(side: Side): Cluster {
+    return must(this.#clusters.get(side), `the cluster of ${side}`)
+  }
+
+  /** Replaces the side's cluster with one that is not launched yet. */
+  async create(side: Side, topology: Topology): Promise<Cluster> {
+    await this.stop(side)
+    const tls = topology === 'tls' ? await (this.#tls ??= createTlsConfig(this.caFile)) : undefined
+    const options = {
+      nodes: topology === 'replicated' ? 3 : 1,
+      port: this.#port + sides.indexOf(side) * portsPerSide,
+      parent: this.directory,
+      settings: tls?.settings ?? {},
+    }
+    const built = this.packages.get(side)
+    const cluster =
+      built === undefined
+        ? new KafkaCluster(must(this.kafka, 'Kafka'), options, tls?.security)
+        : new TrimaranCluster({ ...options, main: join(built, 'bin/trimaran') }, tls?.security)
+    this.#clusters.set(side, cluster)
+    return cluster
+  }
+
+  /**
+   * Starts a cluster on every side. Returns true if it reuses those of the previous workload,
+   * which have already compiled much of their code.
+   */
+  async use(topology: Topology): Promise<boolean> {
+    if (this.#topology === topology) return true
+    await this.stopAll()
+    for (const side of this.sides) {
+      const cluster = await this.create(side, topology)
+      await cluster.launch()
+      await untilHealthy(cluster.addresses)
+    }
+    this.#topology = topology
+    return false
+  }
+
+  /** Leaves no cluster running. Node writes its compile cache on a clean exit at the latest. */
+  async fillCompileCaches(): Promise<void> {
+    await this.stopAll()
+    for (const side of this.packages.keys()) {
+      const cluster = await this.create(side, 'replicated')
+      await cluster.launch()
+      await seedTopic(cluster.addresses, { name: 'first' })
+      if (cluster instanceof TrimaranCluster) await cluster.command('down')
+      await this.stop(side)
+    }
+  }
+
+  get #pids(): number[] {
+    return [...this.#clusters.values()].flatMap(cluster => cluster.pids)
+  }
+
+  backgroundCores(): Promise<number> {
+    return measureBackgroundCores(this.#pids)
+  }
+
+  /** Keeps one side's garbage collection and compilation out of the next side's round. */
+  async untilIdle(): Promise<void> {
+    const pids = this.#pids
+    for (let waitedMs = 0; waitedMs < idle.timeoutMs; waitedMs += idle.intervalMs) {
+      const beforeMs = sum(pids.map(cpuTimeMs))
+      await sleep(idle.intervalMs)
+      if (sum(pids.map(cpuTimeMs)) - beforeMs <= idle.cpuMs) return
+    }
+  }
+
+  async stop(side: Side): Promise<void> {
+    const cluster = this.#clusters.get(side)
+    this.#clusters.delete(side)
+    this.#topology = null
+    await cluster?.stop()
+  }
+
+  async stopAll(): Promise<void> {
+    await Promise.all(sides.map(side => this.stop(side)))
+  }
+}
+
+/** Returns the settings that enable TLS on the client listener, and those for its clients. */
+async function createTlsConfig(caFile: string) {
+  const authority = createCertificateAuthority()
+  const hosts = ['localhost', '127.0.0.1']
+  const { key, certificate } = issueCertificate(authority, { subject: 'node', hosts })
+  const keyStore = join(caFile, '../node.pem')
+  writeFileSync(keyStore, key + certificate)
+  writeFileSync(caFile, authority.certificate)
+  const trust = { 'ssl.truststore.type': 'PEM', 'ssl.truststore.location': caFile }
+  const settings = {
+    'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT',
+    'ssl.keystore.type': 'PEM',
+    'ssl.keystore.location': keyStore,
+    ...trust,
+  }
+  const properties = new Map(Object.entries({ 'security.protocol': 'SSL', ...trust }))
+  return { settings, security: await clientSecurityOf(properties) }
+}

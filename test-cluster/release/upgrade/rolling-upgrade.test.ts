@@ -1,0 +1,182 @@
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { judge } from '@trimaran/chaos/history'
+import { HistoryFile, readHistory } from '@trimaran/chaos/history-file'
+import { Load } from '@trimaran/chaos/load/load'
+import { logCleanerSettings, topicsWithCompaction } from '@trimaran/chaos/load/topics'
+import { transactionSettings } from '@trimaran/chaos/load/transaction-writer'
+import { nodeDirectory } from '@trimaran/local-cluster/processes/state'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
+import { ClusterClient } from 'trimaran/client'
+import { expect, onTestFinished, test } from 'vitest'
+import { startGroupWorkload } from '../../faults/chaos/group-workload.ts'
+import { kept } from '../../faults/chaos/numbers.ts'
+import { CliCluster } from '../../support/cli-cluster.ts'
+import { allocatePorts } from '@trimaran/test-support/ports'
+import { measured, until } from '../../support/run.ts'
+import { MixedCluster, type Version } from './mixed-cluster.ts'
+import { hasRelease, unpackRelease } from './release.ts'
+
+const release = 'b01e947'
+/** The number of records to acknowledge between upgrade steps. */
+const recordsPerState = 300
+
+/**
+ * Starts plain and transactional producers with acks=all and a consumer, on plain and compacted
+ * topics.
+ */
+async function startLoad(cluster: CliCluster, path: string) {
+  const topics = topicsWithCompaction('load', 3, {})
+  for (const { name, partitions, configs } of topics)
+    await cluster.createTopic(name, partitions, configs)
+  const file = new HistoryFile(path)
+  const load = new Load({
+    bootstrapServers: cluster.bootstrapServers,
+    topics,
+    file,
+    producers: 1,
+    consumers: 1,
+    acks: -1,
+    recordsPerSecond: 200,
+    transactions: true,
+    seed: 1,
+  })
+  onTestFinished(() => load.close())
+  load.start()
+  return {
+    async goesOn(): Promise<void> {
+      const goal = load.counters.acknowledgedCount + recordsPerState
+      await until('more records are acknowledged', () => load.counters.acknowledgedCount >= goal)
+    },
+    async finish() {
+      expect(await load.finish()).toEqual([])
+      file.close()
+      return judge(await readHistory(path), { countLeaderAcks: true })
+    },
+  }
+}
+
+test.for([
+  { commit: 'b01e947', format: 1 },
+  { commit: '565b1ec', format: 2 },
+  // A cluster enters formats 3 and 4 only with tiered storage.
+  { commit: '62c014b', format: 2 },
+  { commit: 'dce781a', format: 2 },
+])(
+  'a cluster of $commit is upgraded node by node under load, and loses nothing',
+  { timeout: 600_000 },
+  async ({ commit, format }, { skip }) => {
+    skip(!hasRelease(commit))
+    const scratch = mkdtempSync(join(tmpdir(), 'trimaran-upgrade-'))
+    onTestFinished(() => rmSync(scratch, { recursive: true, force: true }))
+    const oldMain = await unpackRelease(commit, scratch)
+    const settings = { ...logCleanerSettings, ...transactionSettings }
+    const cluster = new CliCluster({ port: await allocatePorts(), settings })
+    onTestFinished(() => cluster.destroy())
+    await cluster.launch(oldMain)
+    const mixed = new MixedCluster(cluster, oldMain, format)
+    expect(cluster.nodeIds.map(node => mixed.versionOf(node))).toEqual(['old', 'old', 'old'])
+    const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
+    onTestFinished(() => client.close())
+    const load = await startLoad(cluster, join(scratch, 'history.jsonl'))
+    const group = await startGroupWorkload(cluster, client, 'upgraded')
+    await load.goesOn()
+
+    const serveUnder = async (version: Version, topic: string): Promise<void> => {
+      await mixed.letLead(version)
+      // The leader writes metadata that the other version has to read.
+      await cluster.createTopic(`by-${version}-${topic}`, 3, { 'retention.ms': '-1' })
+      await load.goesOn()
+      await mixed.expectOldFormat()
+    }
+    await mixed.restartAs('new', 1)
+    await serveUnder('new', 'minority')
+    await serveUnder('old', 'majority')
+    // Upgrade the old leader last. Two new nodes might pass leadership back and forth forever.
+    const last = await cluster.controllerId()
+    await mixed.restartAs('new', last === 2 ? 3 : 2)
+    await serveUnder('old', 'minority')
+    await serveUnder('new', 'majority')
+    await mixed.restartAs('new', last === 2 ? 2 : 3)
+    await expect.poll(() => mixed.formatVersions(), { timeout: 30_000 }).toEqual([2, 2, 2])
+    // A node also starts on what was written in the new format.
+    await mixed.restartAs('new', await cluster.controllerId())
+    expect(await mixed.formatVersions()).toEqual([2, 2, 2])
+    await load.goesOn()
+
+    const [verdict, groupVerdict] = await Promise.all([load.finish(), group.finish()])
+    expect(verdict).toMatchObject({ kept: true, lost: 0, evidence: [], doubts: [] })
+    expect(verdict.transactions.committed).toBeGreaterThan(10)
+    expect(groupVerdict).toBe(kept)
+    mixed.expectNoneDied()
+    for (const { partitions, warnings, strays } of await cluster.statuses()) {
+      expect(partitions.filter(({ topic }) => topic.startsWith('by-'))).toHaveLength(4 * 3)
+      expect(warnings).toEqual([])
+      expect(strays.filter(({ isLoss }) => isLoss)).toEqual([])
+    }
+    measured(
+      `upgrade: ${verdict.records.acknowledged} records, ${verdict.transactions.committed} commits`,
+    )
+    // Fails if a node does not shut down cleanly or has logged an error.
+    await cluster.down()
+  },
+)
+
+test.skipIf(!hasRelease(release))(
+  `the links of a cluster of ${release} go from plaintext through accept to require under load`,
+  { timeout: 600_000 },
+  async () => {
+    const scratch = mkdtempSync(join(tmpdir(), 'trimaran-upgrade-'))
+    onTestFinished(() => rmSync(scratch, { recursive: true, force: true }))
+    const oldMain = await unpackRelease(release, scratch)
+    const cluster = new CliCluster({
+      port: await allocatePorts(),
+      settings: { ...logCleanerSettings, ...transactionSettings },
+    })
+    onTestFinished(() => cluster.destroy())
+    await cluster.launch(oldMain)
+    const mixed = new MixedCluster(cluster, oldMain)
+    const load = await startLoad(cluster, join(scratch, 'history.jsonl'))
+    const fileOf = (node: number): string =>
+      join(nodeDirectory(cluster.directory, node), 'server.properties')
+    const restartWith = async (node: number, ...lines: string[]): Promise<void> => {
+      appendFileSync(fileOf(node), `${lines.join('\n')}\n`)
+      await mixed.restartAs('new', node)
+      await load.goesOn()
+    }
+    const authority = createCertificateAuthority()
+    writeFileSync(join(scratch, 'ca.pem'), authority.certificate)
+    for (const node of cluster.nodeIds) {
+      const { key, certificate } = issueCertificate(authority, { subject: `node-${node}` })
+      writeFileSync(join(scratch, `${node}.pem`), key + certificate)
+      await restartWith(
+        node,
+        'node.link.security=accept',
+        'ssl.keystore.type=PEM',
+        `ssl.keystore.location=${join(scratch, `${node}.pem`)}`,
+        'ssl.truststore.type=PEM',
+        `ssl.truststore.location=${join(scratch, 'ca.pem')}`,
+      )
+      const status = await cluster.command('status')
+      expect(status).toContain('node.link.security=accept lets anyone act as a node')
+      expect(status.includes('The link to node 3 is in plaintext')).toBe(node < 3)
+    }
+    for (const node of cluster.nodeIds) await restartWith(node, 'node.link.security=require')
+    for (const { warnings } of await cluster.statuses()) expect(warnings).toEqual([])
+    expect(await load.finish()).toMatchObject({ kept: true, lost: 0, evidence: [], doubts: [] })
+    mixed.expectNoneDied()
+
+    // A node that has lost its settings stays out, and the others name it.
+    await cluster.one('stop', 3)
+    appendFileSync(fileOf(3), 'node.link.security=none\n')
+    const restarted = cluster.one('restart', 3).catch(() => {})
+    await until('cluster status names the refusal', async () =>
+      /node 3 at .* is unreachable from node 1: .*links are not secured/.test(
+        await cluster.command('status').catch(String),
+      ),
+    )
+    await cluster.one('kill', 3)
+    await restarted
+  },
+)
