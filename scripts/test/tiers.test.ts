@@ -132,7 +132,7 @@ test.each([
   ['failures', [], 1, '7 passed, 1 failed, 0 skipped'],
   ['skipped', [], 0, '7 passed, 0 failed, 1 skipped'],
   ['skipped', ['--fail-on-skip'], 1, '7 passed, 1 failed, 1 skipped'],
-  ['needRoot', ['--fail-on-skip'], 0, '7 passed, 0 failed, 1 skipped'],
+  ['acceptedSkips', ['--fail-on-skip'], 0, '7 passed, 0 failed, 1 skipped'],
 ])('with %s in a shared tally and the flags %j, a run exits with %i', (list, flags, code, line) => {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-tally-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))

@@ -6,7 +6,7 @@
  *     [--tally FILE] [--fail-on-skip] [--only commands|tests] [--notice TEXT]
  *
  * With --tally, the summary includes earlier runs that used the same file. --fail-on-skip
- * accepts only the skips of tests that need root.
+ * accepts only the skips of tests that need root or the release fixtures.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'

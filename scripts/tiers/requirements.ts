@@ -3,8 +3,16 @@ import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
-/** The only reason for a skip that CI accepts. */
-export const needsRoot = 'needs-root'
+const isRoot = process.getuid?.() === 0
+const hasReleaseFixtures = Boolean(process.env['TRIMARAN_RELEASED'])
+
+/** CI accepts a skip only for what a hosted runner cannot provide. Returns null for any other. */
+export function acceptedSkipReason(tags: readonly string[]): string | null {
+  if (tags.includes('needs-root') && !isRoot) return 'needs root'
+  if (tags.includes('needs-release-fixtures') && !hasReleaseFixtures)
+    return 'needs the release fixtures of TRIMARAN_RELEASED'
+  return null
+}
 
 /** Windows requires administrator rights or Developer Mode. Wine ignores the call. */
 function canCreateSymlinks(): boolean {
@@ -23,7 +31,8 @@ function canCreateSymlinks(): boolean {
 
 export function requirementTags(): { name: string; skip?: true }[] {
   const isMet = {
-    [needsRoot]: process.getuid?.() === 0,
+    'needs-root': isRoot,
+    'needs-release-fixtures': hasReleaseFixtures,
     'needs-linux': process.platform === 'linux',
     'needs-posix': process.platform !== 'win32',
     'needs-symlinks': canCreateSymlinks(),

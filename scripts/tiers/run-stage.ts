@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { type ExtraReport, extraReportVariable } from './extra-report.ts'
 import { root, type TestRun, testRunVariable } from './projects.ts'
-import { needsRoot } from './requirements.ts'
+import { acceptedSkipReason } from './requirements.ts'
 import type { SelectedStage, SelectedTests } from './selection.ts'
 import { type CommandStage, projectOf } from './stages.ts'
 import type { Tally } from './tally.ts'
@@ -138,6 +138,12 @@ function runTests(stage: SelectedTests, tally: Tally): void {
   }
 }
 
+function countSkip(name: string, tags: readonly string[], tally: Tally): void {
+  const reason = acceptedSkipReason(tags)
+  if (reason === null) tally.skipped.push(name)
+  else tally.acceptedSkips.push(`${name} (${reason})`)
+}
+
 function count(report: VitestReport, tally: Tally): void {
   tally.passed += report.numPassedTests
   for (const file of report.testResults) {
@@ -145,9 +151,8 @@ function count(report: VitestReport, tally: Tally): void {
     for (const test of file.assertionResults) {
       const message = (test.failureMessages ?? []).join('\n')
       const text = `${path}: ${test.fullName}${firstLines(message)}`
-      const skipped = test.tags.includes(needsRoot) ? tally.needRoot : tally.skipped
       if (test.status === 'failed') tally.failures.push(text)
-      else if (test.status !== 'passed') skipped.push(`${path}: ${test.fullName}`)
+      else if (test.status !== 'passed') countSkip(`${path}: ${test.fullName}`, test.tags, tally)
       else if (message !== '') tally.flaky.push(text)
     }
     if (

@@ -2,8 +2,8 @@
 export interface Tally {
   passed: number
   readonly skipped: string[]
-  /** Skipped tests that declare that they need root. They are not in `skipped`. */
-  readonly needRoot: string[]
+  /** Tests that lack root or the release fixtures, with the reason. They are not in `skipped`. */
+  readonly acceptedSkips: string[]
   readonly files: { readonly name: string; readonly ms: number }[]
   /** Repeated in the summary, because an early failure is hard to find in the output. */
   readonly failures: string[]
@@ -18,7 +18,7 @@ export interface Tally {
 export const emptyTally = (): Tally => ({
   passed: 0,
   skipped: [],
-  needRoot: [],
+  acceptedSkips: [],
   files: [],
   failures: [],
   flaky: [],
@@ -36,7 +36,7 @@ function durationText(ms: number): string {
 }
 
 export function summaryText(tally: Tally): string {
-  const { passed, skipped, needRoot, files, failures, flaky, nearTimeout, stages } = tally
+  const { passed, skipped, acceptedSkips, files, failures, flaky, nearTimeout, stages } = tally
   const row = (mark: string, name: string, ms: number): string =>
     `${mark} ${name.padEnd(20)}${durationText(ms).padStart(12)}`
   const totalMs = stages.reduce((sum, { ms }) => sum + ms, 0)
@@ -50,13 +50,13 @@ export function summaryText(tally: Tally): string {
     ...list('Slowest files:', ' ', slowest),
     ...list('Used more than half of the timeout:', '!', nearTimeout),
     ...list('Passed on retry:', '!', flaky),
-    ...list('Skipped because they need root:', '-', needRoot),
+    ...list('Skipped, as expected on this machine:', '-', acceptedSkips),
     ...list('Skipped:', '-', skipped),
     ...list('Failed:', '✗', failures),
     ...stages.map(({ name, ms, ok }) => row(ok ? '✓' : '✗', name, ms)),
     row(' ', 'total', totalMs),
     '',
     ...tally.notices,
-    `${passed} passed, ${failures.length} failed, ${skipped.length + needRoot.length} skipped`,
+    `${passed} passed, ${failures.length} failed, ${skipped.length + acceptedSkips.length} skipped`,
   ].join('\n')
 }
