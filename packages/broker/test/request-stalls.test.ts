@@ -4,7 +4,7 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { partitionsOf, shareCluster } from './support/share-cluster.ts'
 import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
-import { tieredPartition, unavailable } from './support/tiered-partition.ts'
+import { tieredPartition, unavailable } from '@trimaran/test-support/replication/tiered-partition'
 
 const never = () => new Promise(() => {})
 const empty = async () => ({ records: emptyBytes, abortedTransactions: null })

@@ -1,7 +1,7 @@
 import { encodeBatch } from '@trimaran/protocol'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { StallDetector } from '../src/stalls.ts'
-import { tieredPartition, unavailable } from './support/tiered-partition.ts'
+import { tieredPartition, unavailable } from '@trimaran/test-support/replication/tiered-partition'
 
 const timeoutMs = 4000
 

@@ -9,7 +9,7 @@ import { judge, type Chapter, type Row, type Verdict } from './row.ts'
 
 /** Chapters run concurrently, so the first rows may be slowed by the others. */
 const timeout = 300_000
-const page = join(import.meta.dirname, './RESULTS.md')
+const page = join(import.meta.dirname, 'RESULTS.md')
 /**
  * This many chapters run at once. Scripts mostly start processes, and two cores cannot start more.
  */

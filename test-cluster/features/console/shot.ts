@@ -1,8 +1,7 @@
 /**
  * Takes screenshots (light, dark and 390 px) of the sample cluster or of a running console.
  *
- * node test-cluster/features/console/shot.ts FOLDER [--link LINK] [--kill NODE] '#/topics'
- * '#/groups'
+ *   node test-cluster/features/console/shot.ts FOLDER [--link LINK] [--kill NODE] '#/topics' …
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'

@@ -40,7 +40,7 @@ const deletionMutations = {
     row: null,
     rule: 'trimaran verify does not read the objects of tiered topics',
     edits: [replication('audits')('if (partition.config.tiering === undefined) return', 'return')],
-    test: testIn('broker/test/tier/tier-lost-objects.heavy.test.ts')(
+    test: testIn('replication/test/tier/lost-objects.heavy.test.ts')(
       'a loss is reported across a failover, until the records are deleted',
     ),
     isBeyondSeeds: true,

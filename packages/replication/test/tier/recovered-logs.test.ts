@@ -2,7 +2,7 @@ import { ObjectStoreError } from '@trimaran/common/object-store'
 import { hasFailedComparison } from '@trimaran/log/tiering'
 import { newTier, recoveryEpochMargin } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
+import { tieredPartition, unavailable } from '@trimaran/test-support/replication/tiered-partition'
 
 const options = {
   replicas: [1, 2],

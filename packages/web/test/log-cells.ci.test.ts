@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { findDivergence } from '../../../packages/console/src/topics/divergence.ts'
-import { buildCells, buildSpans } from '../../../packages/web/src/topics/log-cells.ts'
-import { partitionSummaryText } from '../../../packages/web/src/topics/log-labels.ts'
+import { findDivergence } from '../../console/src/topics/divergence.ts'
+import { buildCells, buildSpans } from '../src/topics/log-cells.ts'
+import { partitionSummaryText } from '../src/topics/log-labels.ts'
 
 /** A log is given as the start of each epoch, and its end. */
 const log = (starts: Record<number, number>, logEndOffset: number, more = {}) => ({

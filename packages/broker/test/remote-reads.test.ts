@@ -2,9 +2,9 @@ import { sleepFor } from '@trimaran/common'
 import { shareGroupStateTopic } from '@trimaran/metadata'
 import { apis, errorCodes, forEachBatch } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
-import { groupId, partitionsOf, rangesOf, ShareCluster } from '../support/share-cluster.ts'
+import { groupId, partitionsOf, rangesOf, ShareCluster } from './support/share-cluster.ts'
 import { batchOf } from '@trimaran/test-support/broker/test-cluster'
-import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
+import { tieredPartition, unavailable } from '@trimaran/test-support/replication/tiered-partition'
 
 const range = (from: number, to: number) => Array.from({ length: to - from }, (_, at) => from + at)
 

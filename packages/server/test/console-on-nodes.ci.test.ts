@@ -1,7 +1,7 @@
-import { startCluster } from '@trimaran/testkit'
+import { startCluster } from '../../testkit/src/index.ts'
 import { apis, decodeResponse, encodeRequest, errorCodes, responseReader } from '@trimaran/protocol'
-import { LazyConsole } from '@trimaran/server/console/lazy-console'
-import { serveHttp } from '@trimaran/server/http/http-server'
+import { LazyConsole } from '../src/console/lazy-console.ts'
+import { serveHttp } from '../src/http/http-server.ts'
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
 import { apiOf } from '@trimaran/test-support/console/console-api'
 

@@ -1,6 +1,6 @@
 import { newTier } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
+import { tieredPartition, unavailable } from '@trimaran/test-support/replication/tiered-partition'
 
 const producer = { producerId: 9, producerEpoch: 0, baseSequence: 0 }
 

@@ -1,6 +1,6 @@
 /** Listener settings that the name of an authentication method does not show. */
 import { createCertificateAuthority } from '@trimaran/security/test-certificates'
-import { checkExposure } from '@trimaran/server/exposure/check'
+import { checkExposure } from '../../server/src/exposure/check.ts'
 import { afterEach, expect, test, vi } from 'vitest'
 import { closePeers } from '@trimaran/test-support/transport/peers'
 import {

@@ -1,4 +1,4 @@
-import { ClusterClient } from '@trimaran/client'
+import { ClusterClient } from '../../client/src/index.ts'
 import { apis } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
 import { start, until } from '@trimaran/test-support/testkit/clusters'

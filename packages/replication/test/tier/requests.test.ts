@@ -1,6 +1,6 @@
 import { sleepFor } from '@trimaran/common'
 import { expect, test } from 'vitest'
-import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
+import { tieredPartition, unavailable } from '@trimaran/test-support/replication/tiered-partition'
 
 const properties = { 'remote.log.chunk.bytes': '4096' }
 

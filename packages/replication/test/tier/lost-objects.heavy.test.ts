@@ -1,7 +1,7 @@
 import { errorCodes } from '@trimaran/protocol'
 import { encodeManifest, readManifest } from '@trimaran/tiering/format/manifest'
 import { describe, expect, test } from 'vitest'
-import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
+import { tieredPartition, unavailable } from '@trimaran/test-support/replication/tiered-partition'
 
 const upTo = count => Array.from({ length: count }, (_, offset) => offset)
 const keepLocal = { 'local.retention.bytes': '-1' }

@@ -1,7 +1,7 @@
 import { apis, forEachBatch } from '@trimaran/protocol'
 import { describe, expect, test, vi } from 'vitest'
-import { FullDisks } from '../../../replication/src/full-disks.ts'
-import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
+import { FullDisks } from '../../src/full-disks.ts'
+import { tieredPartition, unavailable } from '@trimaran/test-support/replication/tiered-partition'
 
 const separateUploads = ['0-5', '5-10', '10-15', '15-20']
 const enable = { 'remote.storage.enable': 'true' }

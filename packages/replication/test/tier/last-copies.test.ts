@@ -1,7 +1,7 @@
 import { ClusterError } from '@trimaran/common'
 import { newTier } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
+import { tieredPartition, unavailable } from '@trimaran/test-support/replication/tiered-partition'
 
 const upTo = count => Array.from({ length: count }, (_, offset) => offset)
 

@@ -2,7 +2,7 @@ import { ClusterError } from '@trimaran/common'
 import { remoteEpochsMax } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
-import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
+import { tieredPartition, unavailable } from '@trimaran/test-support/replication/tiered-partition'
 
 const upTo = count => Array.from({ length: count }, (_, offset) => offset)
 const segmentBytes = 5 * 170

@@ -1,9 +1,12 @@
 /** Tools keep working while TLS or SASL fails at one broker only. */
-import { diagnose } from '@trimaran/admin/diagnosis'
-import { queryAllNodes } from '@trimaran/admin/query-all-nodes'
+import { diagnose } from '../src/diagnosis.ts'
+import { queryAllNodes } from '../src/query-all-nodes.ts'
 import { ClusterClient } from '@trimaran/client'
 import { errorCodes } from '@trimaran/protocol'
-import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
+import {
+  createCertificateAuthority,
+  issueCertificate,
+} from '../../security/src/test-certificates.ts'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { standInBroker } from '@trimaran/test-support/client/stand-in-broker'
 

@@ -2,11 +2,15 @@ import { partitionKey } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import { MemoryObjectStore } from '@trimaran/common/testing/memory-object-store'
 import { encodeBatch, encodeMarkerBatch, readBatchHeader } from '@trimaran/protocol'
-import { readChunk } from '@trimaran/tiering/format/chunk'
-import { chunkKey } from '@trimaran/tiering/format/keys'
-import { readIndex, readManifest, segmentsOf } from '@trimaran/tiering/format/manifest'
+import { readChunk } from '../../../packages/tiering/src/format/chunk.ts'
+import { chunkKey } from '../../../packages/tiering/src/format/keys.ts'
+import {
+  readIndex,
+  readManifest,
+  segmentsOf,
+} from '../../../packages/tiering/src/format/manifest.ts'
 import { vi } from 'vitest'
-import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
+import { TestCluster } from '../broker/test-cluster.ts'
 
 export const unavailable = () => Promise.reject(new ObjectStoreError('unavailable', 'no route'))
 
