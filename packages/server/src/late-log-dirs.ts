@@ -46,7 +46,7 @@ interface Attempts {
   isProbing: boolean
   /** The result of the last probe, or null if it failed. */
   listing: string | null
-  /** The consecutive probes that found the directory unchanged. */
+  /** The consecutive probes that found the directory unchanged and a restart safe. */
   passedCount: number
   restartCount: number
   nextRestartMs: number
@@ -78,7 +78,9 @@ export function watchLateLogDirs(options: Options): () => Promise<void> {
     attempts.passedCount = isUnchanged ? attempts.passedCount + 1 : 0
     if (!isUnchanged || isStopped || restarting !== null || node() !== current) return
     const turn = [...current.image.brokers.keys()].filter(other => other < nodeId).length
-    if (attempts.passedCount <= turn * probesPerTurn || !canRestart(current)) return
+    // Otherwise all turns would pass while a node is down, and end together when it returns.
+    if (!canRestart(current)) attempts.passedCount = 0
+    if (attempts.passedCount <= turn * probesPerTurn) return
     logEvent('warn', 'restarting the node to bring a log directory online', { path })
     await (restarting = restart())
     restarting = attempts.listing = null

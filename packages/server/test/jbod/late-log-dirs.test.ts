@@ -22,8 +22,9 @@ function watch(nodeId) {
     unreachable: [],
     statusSources: () => ({ logDirs }),
     get image() {
-      passedCount++
-      return { brokers }
+      // The watcher counts the brokers once after each probe that passes.
+      const keys = () => (passedCount++, brokers.keys())
+      return { brokers: { keys, values: () => brokers.values() } }
     },
   }
   const restart = vi.fn<() => Promise<void>>(async () => {})
@@ -61,6 +62,16 @@ test.each([
   await watched.untilPassed(4)
   expect(watched.restart).not.toHaveBeenCalled()
   set(watched, false)
+  await watched.untilRestarted()
+})
+
+test('the turns start again when a node that was down returns', async () => {
+  const watched = watch(3)
+  watched.brokers.get(1).fenced = true
+  await watched.untilPassed(15)
+  watched.brokers.get(1).fenced = false
+  await watched.untilPassed(25)
+  expect(watched.restart).not.toHaveBeenCalled()
   await watched.untilRestarted()
 })
 
