@@ -557,17 +557,10 @@ export class ClusterNode {
     } else this.#rpc.receive(from, envelope)
   }
 
-  /**
-   * Handles a lost connection to a peer. Fails pending requests to it, then notifies Raft, and
-   * finally the controller, which fences the broker.
-   */
   #onPeerDisconnected(nodeId: NodeId, isRefused = false): void {
     this.#events.onPeerDown(nodeId, isRefused)
     this.#disconnectedPeers.add(nodeId)
     this.#peerMonitor.onPeerDisconnected(nodeId, isRefused)
-    this.#rpc.onPeerDown(nodeId)
-    this.raft.peerDisconnected(nodeId)
-    this.controller?.peerDisconnected(nodeId)
     if (this.#isMajorityDown()) this.#transfer.abort()
   }
 

@@ -78,6 +78,20 @@ test.each([{ 'broker.session.timeout.ms': '9000' }, { 'silence.detection.enable'
   },
 )
 
+test.each([
+  [{ 'broker.session.timeout.ms': '30000' }, 1],
+  [{ 'silence.detection.enable': 'false' }, 0],
+  [{ 'silence.detection.enable': 'false', 'disconnect.detection.enable': 'true' }, 1],
+  [{ 'disconnect.detection.enable': 'false' }, 0],
+])('with %o a killed broker is fenced %i times within half a second', async (settings, count) => {
+  const { nodes, follower, fences } = await cluster(settings)
+  nodes.kill(follower)
+  await nodes.run(500)
+  expect(fences).toHaveLength(count)
+  await nodes.run(9000)
+  expect(fences).toMatchObject([{ node: follower }])
+})
+
 test('a configured fetch timeout determines how long voters wait for their leader', async () => {
   const settings = { 'controller.quorum.fetch.timeout.ms': '4000' }
   const { nodes, leader, leaderNow, fences, cut } = await cluster(settings)

@@ -177,29 +177,69 @@ test('a healthy cluster sends no lease requests, and an idle partition acknowled
 })
 
 test.each([
-  [true, 450],
-  [false, 10_500],
+  { afterMs: 0, withinMs: 10_500 },
+  { afterMs: 10_000, withinMs: 700 },
 ])(
-  'acks=1 continues after quorum loss (connections refused: %s) within %i ms',
-  async (isRefused, withinMs) => {
-    const { nodes, leader, next, third, load } = await start()
+  'acks=1 that starts $afterMs ms after a quorum loss is acknowledged within $withinMs ms',
+  async ({ afterMs, withinMs }) => {
+    const { nodes, next, third, load } = await start()
     nodes.kill(next, third)
-    for (const id of [next, third]) nodes.receiver(leader).gone(id, isRefused)
+    await nodes.run(afterMs)
     expect(Math.max(...(await load(withinMs)))).toBeLessThan(withinMs)
     expect(Math.max(...(await load(2000)))).toBeLessThan(20)
   },
 )
 
-test.each([
-  { replicas: 1 },
-  { size: 1 },
-  { overrides: { 'silence.detection.enable': 'false' } },
-  { overrides: { 'broker.session.timeout.ms': '9000' } },
-])('with %j, acks=1 needs only the local write', async options => {
-  const { leader, drop, load } = await start(options)
+const longSession = { 'broker.session.timeout.ms': '30000' }
+const kafkaDetection = { 'silence.detection.enable': 'false' }
+
+/** Breaks the leader's links for `forMs`. A firewall refuses the redial, and an outage does not. */
+async function disconnect({ nodes, leader, next, third, drop, load }, forMs, isRefused) {
+  const ends = [next, third].flatMap(id => [
+    [leader, id],
+    [id, leader],
+  ])
   drop(isolating(leader))
-  expect(Math.max(...(await load(3000)))).toBeLessThan(20)
+  for (const [at, peer] of ends) nodes.receiver(at).gone(peer, isRefused)
+  await load(forMs)
+  drop(nothing)
+  for (const [at, peer] of ends) nodes.receiver(at).reachable(peer)
+  await load(3000)
+}
+
+test.each(
+  [
+    { overrides: {}, forMs: 8500 },
+    { overrides: longSession, forMs: 29_000 },
+    { overrides: kafkaDetection, forMs: 8000 },
+  ].flatMap(options => [true, false].map(leadsQuorum => ({ ...options, leadsQuorum }))),
+)('a firewall that rejects a leader within its session loses no record: %j', async options => {
+  const cluster = await start(options)
+  await cluster.load(500)
+  await disconnect(cluster, options.forMs, true)
+  expect(cluster.lost()).toEqual([])
+  expect(cluster.truncations.filter(facts => facts.acknowledgedRecords > 0)).toEqual([])
 })
+
+test.each([false, true])(
+  'a leader keeps its partitions in an outage within a configured session (controller: %s)',
+  async leadsQuorum => {
+    const cluster = await start({ leadsQuorum, overrides: longSession })
+    const { leaderEpoch } = cluster.replica(cluster.third)
+    await disconnect(cluster, 13_000, false)
+    expect(cluster.replica(cluster.third).leaderEpoch).toBe(leaderEpoch)
+    expect(cluster.lost()).toEqual([])
+  },
+)
+
+test.each([{ replicas: 1 }, { size: 1 }, { overrides: kafkaDetection }])(
+  'with %j, acks=1 needs only the local write',
+  async options => {
+    const { leader, drop, load } = await start(options)
+    drop(isolating(leader))
+    expect(Math.max(...(await load(3000)))).toBeLessThan(20)
+  },
+)
 
 test('acks=1 ignores min.insync.replicas, but needs the lease while the ELR has a candidate', async () => {
   const { nodes, leader, next, drop, load } = await start({ leadsQuorum: true, replicas: 2 })

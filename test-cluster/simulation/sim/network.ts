@@ -505,12 +505,12 @@ export class SimLinks implements PeerLinks {
     if (!peer.isKnown || peer.dialing !== null) return
     const { world } = this.#network
     const { owner } = this.#host
-    const failed = (): void => {
+    const failed = (isRefused: boolean): void => {
       if (peer.dialing !== dial) return
       peer.dialing = null
       dial.isOver = true
       if (dial.end !== null) this.#network.close(dial.end)
-      this.#judge(peer)
+      this.#judge(peer, isRefused)
       this.#redial(peer)
     }
     const answered = (end: End): void => {
@@ -523,15 +523,15 @@ export class SimLinks implements PeerLinks {
       from: this.#host,
       to: peer.nodeId,
       answered,
-      refused: failed,
+      refused: () => failed(true),
       end: null,
       isOver: false,
     }
     peer.dialing = dial
     world.after(goneAfterUs, owner, () => {
-      if (peer.dialing === dial) this.#judge(peer)
+      if (peer.dialing === dial) this.#judge(peer, false)
     })
-    world.after(dialTimeoutUs, owner, failed)
+    world.after(dialTimeoutUs, owner, () => failed(false))
     this.#network.dial(dial)
   }
 
@@ -544,11 +544,11 @@ export class SimLinks implements PeerLinks {
     peer.cancelRedial = world.after(waitUs, this.#host.owner, () => this.#dial(peer))
   }
 
-  #judge(peer: Peer): void {
+  #judge(peer: Peer, isRefused: boolean): void {
     if (!peer.suspect || peer.ends.length > 0) return
     peer.suspect = false
     this.#network.counts.gone++
-    this.#receiver?.gone(peer.nodeId)
+    this.#receiver?.gone(peer.nodeId, isRefused)
   }
 
   #peer(nodeId: NodeId): Peer {

@@ -269,6 +269,7 @@ export function withNarrowLinks(swarm: Swarm): Swarm {
  */
 export function withoutTimeouts(swarm: Swarm): Swarm {
   const properties = new Map(swarm.properties)
+  properties.delete('silence.detection.enable')
   properties.delete('broker.session.timeout.ms')
   properties.delete('controller.quorum.fetch.timeout.ms')
   properties.delete('broker.heartbeat.interval.ms')
@@ -298,6 +299,8 @@ function drawCluster(random: Prng, nodeCount: number): Swarm {
   const fsyncs = random.chance(1, 3)
   const properties = new Map<string, string>([
     ['broker.session.timeout.ms', String(sessionTimeoutMs)],
+    // A third of the clusters use Kafka's failure detection, which needs no leader lease.
+    ['silence.detection.enable', String(sessionTimeoutMs !== 600)],
     ['broker.heartbeat.interval.ms', String(Math.floor(sessionTimeoutMs / random.pick([3, 5])))],
     ['controller.quorum.election.timeout.ms', String(electionTimeoutMs)],
     ['controller.quorum.fetch.timeout.ms', String(fetchTimeoutMs)],

@@ -29,8 +29,10 @@ export const labNodes = 3
  */
 export const labSettings = {
   'test.faults': 'true',
-  // A fixed session timeout disables fast failure detection. An isolated leader then keeps
-  // acknowledging acks=1 writes, as in Kafka, which the lessons demonstrate.
+  // Without fast failure detection, an isolated leader keeps acknowledging acks=1 writes, as in
+  // Kafka, which the lessons demonstrate. Killed nodes still fail over at once.
+  'silence.detection.enable': 'false',
+  'disconnect.detection.enable': 'true',
   'broker.session.timeout.ms': '3000',
   'leader.imbalance.check.interval.seconds': '30',
   'offsets.topic.num.partitions': '3',

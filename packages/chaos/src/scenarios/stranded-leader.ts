@@ -14,7 +14,7 @@ export const strandedLeader: Scenario = {
     'all nodes but one leader are paused; it continues alone and is killed as the others resume',
   needs: ['kill', 'pause'],
   // With fast failure detection, an isolated leader does not acknowledge acks=1 writes.
-  settings: { 'silence.detection.enable': 'false' },
+  settings: { 'silence.detection.enable': 'false', 'disconnect.detection.enable': 'true' },
   async round({ nemesis, random, partitions, wait }) {
     const leader = await nemesis.leader(random.between(0, partitions - 1))
     const others = nemesis.nodes.filter(node => node !== leader)

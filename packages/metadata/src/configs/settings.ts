@@ -25,6 +25,7 @@ console.read.only | boolean | false | R |  | If true, the console allows no chan
 console.schema.dir | string | null | R |  | Directory with the Avro schemas and Protobuf descriptor sets that the console uses to decode records.
 console.schema.registry.url | password | null | R |  | URL of the schema registry that the console uses to decode records. It may include a user name and password.
 console.user | string | null | R |  | In a cluster without SASL and ACLs, only this user may open the console.
+disconnect.detection.enable | boolean | null | R |  | Whether the controller fences a broker as soon as its connections break. By default, this follows silence.detection.enable, and an explicit broker.session.timeout.ms limits it to refused connections.
 disk.reserve.bytes | long | -1 | R | >=-1 | Produce requests are rejected while the log volume has less free space than this; -1 derives it from the volume's size.
 http.allowed.hosts | list |  | R |  | Additional host names that http.listener accepts, and origins whose pages may send it requests.
 http.listener | string | null | R |  | The host:port for the console, /healthz, /metrics and /status. They are disabled if this is not set.

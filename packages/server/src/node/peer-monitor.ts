@@ -22,6 +22,16 @@ const detectorReplacesTimeout = (timeoutKey: string, settings: Settings): boolea
 export const fencesUnresponsive = (settings: Settings): boolean =>
   detectorReplacesTimeout('broker.session.timeout.ms', settings)
 
+/**
+ * Whether the controller fences a broker whose link broke, before its session expires. An explicit
+ * session timeout must cover outages, so only a refused connection shortens it.
+ */
+function fencesDisconnected(settings: Settings, isRefused: boolean): boolean {
+  if (settings.isSet('disconnect.detection.enable'))
+    return settings.boolean('disconnect.detection.enable')
+  return isRefused ? settings.boolean('silence.detection.enable') : fencesUnresponsive(settings)
+}
+
 interface Node {
   readonly raft: RaftDriver
   readonly controller: Controller | null
@@ -46,6 +56,7 @@ export class PeerMonitor {
   readonly #ports: Ports
   readonly #node: Node
   readonly #rpc: PeerRpc
+  readonly #settings: Settings
   readonly #triggersElections: boolean
   readonly #fencesBrokers: boolean
   #watched: ReadonlySet<NodeId> = new Set()
@@ -58,18 +69,20 @@ export class PeerMonitor {
       settings,
     )
     this.#fencesBrokers = fencesUnresponsive(settings)
+    this.#settings = settings
     this.#options = options
     this.#ports = ports
     this.#node = node
     this.#rpc = rpc
+    const protectsLeaders = settings.boolean('silence.detection.enable')
     this.lease = new QuorumLease({
       ...ports,
       nodeId: options.config.nodeId,
       node,
+      sessionTimeoutMs: settings.number('broker.session.timeout.ms'),
       // A lease is needed if the active controller uses fast fencing. It is also needed if this
       // node's own settings enable it, because the next controller may be configured the same way.
-      isFastFencingEnabled: () =>
-        this.#fencesBrokers || node.broker?.usesFastFailureDetection === true,
+      isFastFencingEnabled: () => protectsLeaders || node.broker?.usesFastFailureDetection === true,
       requestView: voter => rpc.request(voter, 'describeQuorum', { isLocal: true }, probeTimeoutMs),
     })
   }
@@ -82,9 +95,14 @@ export class PeerMonitor {
     else if (this.#detector.deadlineMs === Infinity) this.#check()
   }
 
+  /** Fails pending requests to the peer, then notifies Raft, and finally the controller. */
   onPeerDisconnected(nodeId: NodeId, isRefused: boolean): void {
-    if (isRefused) this.lease.peerStopped(nodeId)
+    this.lease.peerDisconnected(nodeId)
     this.#detector.markDisconnected(nodeId)
+    this.#rpc.onPeerDown(nodeId)
+    this.#node.raft.peerDisconnected(nodeId)
+    if (fencesDisconnected(this.#settings, isRefused))
+      this.#node.controller?.peerDisconnected(nodeId)
   }
 
   #check(): void {

@@ -13,12 +13,10 @@ const retryIntervalMs = 250
  */
 const leaseMs = suspicionTimeoutMinMs - retryIntervalMs
 const renewAfterMs = leaseMs / 2
-/**
- * After this many retries without a controller, the quorum counts as lost. They take ten seconds:
- * Kafka's broker session timeout, plus a second to reconnect. Counting retries instead of time
- * keeps a pause of this process from looking like a lost quorum.
- */
-const retriesUntilQuorumLoss = 10_000 / retryIntervalMs
+/** The quorum counts as lost after a session timeout without a controller, plus this long. */
+const reconnectMs = 1_000
+/** Responses to older rounds are ignored. */
+const roundsMax = 40
 /** An unresponsive voter gets at most a quarter of the requests that `PeerRpc` allows per peer. */
 const pendingPerVoterMax = 1024
 
@@ -27,6 +25,7 @@ export interface QuorumLeaseOptions {
   readonly clock: Clock
   readonly logEvent: LogEvent
   readonly node: { readonly raft: RaftDriver; readonly image: Image }
+  readonly sessionTimeoutMs: number
   readonly isFastFencingEnabled: () => boolean
   readonly requestView: (voter: NodeId) => Promise<QuorumView>
 }
@@ -49,12 +48,17 @@ export class QuorumLease implements LeaderLease {
   readonly #options: QuorumLeaseOptions
   readonly #listeners = new Set<() => void>()
   readonly #pendingByVoter = new Map<NodeId, number>()
-  /** Nodes whose port refuses connections: the network works, and the process is not running. */
-  readonly #stopped = new Set<NodeId>()
+  readonly #disconnectedAtMs = new Map<NodeId, number>()
   #rounds: Round[] = []
   #confirmedMs = -Infinity
   #requestedMs = -Infinity
   #retriesWithoutController = 0
+  #controllerReachedMs = -Infinity
+  /**
+   * The lease is waived without a quorum, because no other leader can be elected. Kafka's partition
+   * leaders also keep serving in that case.
+   */
+  #isWaived = false
   #cancelRetry: (() => void) | null = null
 
   constructor(options: QuorumLeaseOptions) {
@@ -101,12 +105,12 @@ export class QuorumLease implements LeaderLease {
     this.#confirm()
   }
 
-  peerStopped(nodeId: NodeId): void {
-    this.#stopped.add(nodeId)
+  peerDisconnected(nodeId: NodeId): void {
+    this.#disconnectedAtMs.set(nodeId, this.#options.clock.monotonicMs())
   }
 
   peerActive(nodeId: NodeId): void {
-    this.#stopped.delete(nodeId)
+    this.#disconnectedAtMs.delete(nodeId)
   }
 
   /** This node's response in a round. A voter that has lost its leader reports none. */
@@ -127,17 +131,25 @@ export class QuorumLease implements LeaderLease {
   }
 
   #isConfirmedSince(sinceMs: number): boolean {
-    return this.#confirmedMs >= sinceMs || this.#isQuorumLost()
+    return this.#confirmedMs >= sinceMs || this.#isWaived
   }
 
   /**
-   * The lease is waived without a quorum, because no other leader can be elected. Kafka's partition
-   * leaders also keep serving in that case.
+   * A refused connection is no proof of a lost quorum, because a firewall refuses connections too,
+   * while the other nodes replace this leader. So the whole session timeout must pass.
    */
   #isQuorumLost(): boolean {
-    if (this.#retriesWithoutController >= retriesUntilQuorumLoss) return true
+    const { clock, sessionTimeoutMs } = this.#options
+    const timeoutMs = sessionTimeoutMs + reconnectMs
+    // Counting retries instead of time keeps a pause of this process from looking like an outage.
+    if (this.#retriesWithoutController * retryIntervalMs >= timeoutMs) return true
+    // Rounds run only on demand, so the outage may have begun long before the first one.
+    const sinceMs = clock.monotonicMs() - timeoutMs
     const voters = this.#voters
-    return voters.filter(({ nodeId }) => this.#stopped.has(nodeId)).length >= voters.length / 2
+    const disconnected = voters.filter(
+      ({ nodeId }) => (this.#disconnectedAtMs.get(nodeId) ?? Infinity) <= sinceMs,
+    )
+    return this.#controllerReachedMs <= sinceMs && disconnected.length >= voters.length / 2
   }
 
   #renewIfRequested(): void {
@@ -152,7 +164,7 @@ export class QuorumLease implements LeaderLease {
       voters: this.#voters.map(voter => voter.nodeId),
       views: new Map([[nodeId, localView]]),
     }
-    this.#rounds = [...this.#rounds.slice(-retriesUntilQuorumLoss), round]
+    this.#rounds = [...this.#rounds.slice(-roundsMax), round]
     this.#cancelRetry = clock.wakeAt(round.sentMs + retryIntervalMs, () => this.#retry())
     for (const voter of round.voters) if (voter !== nodeId) void this.#query(voter, round)
   }
@@ -160,13 +172,15 @@ export class QuorumLease implements LeaderLease {
   #retry(): void {
     this.#cancelRetry = null
     if (!this.isRequired) return
-    if (++this.#retriesWithoutController === retriesUntilQuorumLoss) {
+    this.#retriesWithoutController++
+    if (!this.#isWaived && this.#isQuorumLost()) {
+      this.#isWaived = true
       this.#options.logEvent('warn', 'serving without a leader lease', {
         hint: 'no controller is reachable; if this node is partitioned, acks=1 records can be lost',
       })
     }
     this.#startRound()
-    if (this.#isQuorumLost()) this.#notify()
+    if (this.#isWaived) this.#notify()
   }
 
   async #query(voter: NodeId, round: Round): Promise<void> {
@@ -200,8 +214,9 @@ export class QuorumLease implements LeaderLease {
   }
 
   #onControllerReached(): void {
-    if (this.#retriesWithoutController >= retriesUntilQuorumLoss)
-      this.#options.logEvent('info', 'leader lease is required again')
+    if (this.#isWaived) this.#options.logEvent('info', 'leader lease is required again')
+    this.#isWaived = false
+    this.#controllerReachedMs = this.#options.clock.monotonicMs()
     this.#retriesWithoutController = 0
   }
 

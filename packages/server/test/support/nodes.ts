@@ -112,7 +112,7 @@ export class Nodes {
       this.#receivers.delete(nodeId)
     }
     for (const nodeId of nodeIds)
-      for (const receiver of this.#receivers.values()) receiver.gone(nodeId)
+      for (const receiver of this.#receivers.values()) receiver.gone(nodeId, true)
   }
 
   status(nodeId) {

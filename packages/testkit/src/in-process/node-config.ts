@@ -63,6 +63,8 @@ export function nodeConfig(
       // Disable fast failure detection. Nodes here become unresponsive only through injected
       // faults, and tests expect Kafka's session timeouts to apply.
       'silence.detection.enable': 'false',
+      // Only a stopped node breaks its connections here, so its failover need not wait.
+      'disconnect.detection.enable': 'true',
       ...(options.registry === true && {
         'schema.registry.listener': `${usesTls(protocol) ? 'https' : 'http'}://${loopbackHost}:0`,
       }),
