@@ -184,7 +184,7 @@ export class CliCluster extends ProcessCluster {
   /** Returns the status of the responsive node with the most recent metadata. */
   async newestStatus(): Promise<NodeStatus> {
     const [newest] = await this.statuses()
-    if (newest === undefined) throw new Error('no node answers')
+    if (newest === undefined) throw new Error('no node responds')
     return newest
   }
 

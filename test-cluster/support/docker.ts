@@ -26,23 +26,23 @@ const composeTimeoutMs = 10 * 60_000
 export const buildTimeoutMs = composeTimeoutMs + 60_000
 const healthyTimeoutMs = 60_000
 
-const answers = (command: string, ...args: readonly string[]): boolean =>
+const succeeds = (command: string, ...args: readonly string[]): boolean =>
   spawnSync(command, args, { stdio: 'ignore', timeout: 20_000 }).status === 0
 
 /** The old program and the new subcommand read the same files. */
-const composeCommand: readonly string[] | null = answers('docker-compose', 'version')
+const composeCommand: readonly string[] | null = succeeds('docker-compose', 'version')
   ? ['docker-compose']
-  : answers('docker', 'compose', 'version')
+  : succeeds('docker', 'compose', 'version')
     ? ['docker', 'compose']
     : null
 
-const hasDockerEngine = answers('docker', 'info')
+const hasDockerEngine = succeeds('docker', 'info')
 /** In CI a missing engine is a failure, because these tests would then run nowhere. */
 export const hasDocker =
   (hasDockerEngine && composeCommand !== null) || process.env['CI'] !== undefined
 if (!hasDocker) {
   process.stdout.write(
-    `skipped: containers; ${hasDockerEngine ? 'neither docker-compose nor docker compose' : 'no container engine'} answers here\n`,
+    `skipped: containers; ${hasDockerEngine ? 'neither docker-compose nor docker compose' : 'no container engine'} responds here\n`,
   )
 }
 

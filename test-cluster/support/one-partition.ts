@@ -52,7 +52,7 @@ export class OnePartition implements AsyncDisposable {
       const topicData = [{ name: topic, topicId, partitionData }]
       const request = { transactionalId: null, acks: -1, timeoutMs: 5000, topicData }
       const response = await leader.request(apis.produce, request)
-      const result = must(response.responses[0]?.partitionResponses[0], 'an answer')
+      const result = must(response.responses[0]?.partitionResponses[0], 'a response')
       return { errorCode: result.errorCode, value: result.baseOffset }
     })
   }
@@ -86,7 +86,7 @@ export class OnePartition implements AsyncDisposable {
     await this.#until(async () => {
       const request = { resources: [resource], validateOnly: false }
       const response = await this.client.request(apis.incrementalAlterConfigs, request)
-      return { errorCode: must(response.responses[0], 'an answer').errorCode, value: undefined }
+      return { errorCode: must(response.responses[0], 'a response').errorCode, value: undefined }
     })
   }
 
@@ -95,7 +95,7 @@ export class OnePartition implements AsyncDisposable {
     await this.#until(async () => {
       const request = { topics: [{ name: null, topicId }], topicNames: [topic], timeoutMs: 5000 }
       const response = await this.client.request(apis.deleteTopics, request)
-      const { errorCode } = must(response.responses[0], 'an answer')
+      const { errorCode } = must(response.responses[0], 'a response')
       const isGone = errorCode === errorCodes.UNKNOWN_TOPIC_ID
       return { errorCode: isGone ? errorCodes.NONE : errorCode, value: undefined }
     })
@@ -141,7 +141,7 @@ export class OnePartition implements AsyncDisposable {
         memberId: '',
         topics: [{ name: topic, topicId, partitions: [partition] }],
       })
-      const { errorCode } = must(response.topics[0]?.partitions[0], 'an answer')
+      const { errorCode } = must(response.topics[0]?.partitions[0], 'a response')
       return { errorCode, value: undefined }
     })
   }

@@ -125,18 +125,18 @@ export class TransactionProbe {
   ): Promise<T & { readonly error: string }> {
     let error = 'none'
     const final = async () => {
-      const response = must(await this.client.retry(attempt), 'an answer')
+      const response = must(await this.client.retry(attempt), 'a response')
       error = errorInfo(response.errorCode).name
       return passingError.test(error) ? null : { ...response, error }
     }
-    return until('a request has its final answer', final, failoverTimeoutMs).catch(
+    return until('a request has its final response', final, failoverTimeoutMs).catch(
       (cause: Error) => {
-        throw new Error(`${cause.message} The last answer was ${error}.`, { cause })
+        throw new Error(`${cause.message} The last response was ${error}.`, { cause })
       },
     )
   }
 
-  /** Asks once for the coordinator of a transactional id or of a group. */
+  /** Makes one request for the coordinator of a transactional id or of a group. */
   async findCoordinator(key: string, kind: keyof typeof keyTypes = 'transaction') {
     const request = { key, keyType: keyTypes[kind], coordinatorKeys: [key] }
     const { coordinators } = await this.client.request(apis.findCoordinator, request)

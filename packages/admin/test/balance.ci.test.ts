@@ -22,8 +22,8 @@ const json = async (line: string) => JSON.parse((await run(`${line} --json`)).st
 const column = async (key: string) => (await json('cluster status')).nodes.map(node => node[key])
 const movingCount = async () => (await listReassignments(client, null)).size
 const rates = async () => (await run('configs describe broker 1')).stdout
-const refused = (text: string) => ({ code: 1, stderr: expect.stringContaining(text) })
-const patience = { timeout: 20_000 }
+const rejected = (text: string) => ({ code: 1, stderr: expect.stringContaining(text) })
+const waitOptions = { timeout: 20_000 }
 
 const records = Array.from({ length: 2000 }, (_, at) => `${at}:${'x'.repeat(200)}`)
 await cluster.createTopic({ name: 'orders', partitions: 10 })
@@ -35,7 +35,7 @@ await cluster.addNode()
 async function killedWhileMoving(line: string, signal: NodeJS.Signals) {
   const { child, ended } = startTrimaran([...line.split(' '), '--throttle', '100', '-b', first])
   onTestFinished(() => void child.kill())
-  await expect.poll(movingCount, patience).toBeGreaterThan(0)
+  await expect.poll(movingCount, waitOptions).toBeGreaterThan(0)
   child.kill(signal)
   return ended
 }
@@ -60,25 +60,25 @@ test('a rebalance that was killed is finished by the next, which removes the thr
 }, 40_000)
 
 test('a removal that cannot succeed is rejected before anything changes', async () => {
-  expect(await run('cluster remove 3 4 5')).toMatchObject(refused('--reduce-replication-factor'))
+  expect(await run('cluster remove 3 4 5')).toMatchObject(rejected('--reduce-replication-factor'))
   const shrinking = await run('cluster remove 3 4 5 --fewer-copies --dry-run')
   expect(shrinking.stdout).toContain('The replication factor drops for 15 partitions (')
   expect(await run('cluster remove 3 4 5 --reduce-replication-factor --dry-run')).toMatchObject({
     code: 0,
     stdout: expect.stringContaining('The replication factor drops for 15 partitions ('),
   })
-  expect(await run('cluster remove 1 2 3')).toMatchObject(refused('quorum add'))
+  expect(await run('cluster remove 1 2 3')).toMatchObject(rejected('quorum add'))
   await run('topics create single --replica-assignment 5')
   await cluster.stop(5)
-  expect(await run('cluster remove 5')).toMatchObject(refused('only data may be on node 5'))
-  expect(await run('cluster remove 4')).toMatchObject(refused('Node 5 is down'))
-  expect(await run('rebalance')).toMatchObject(refused('Node 5 is down'))
+  expect(await run('cluster remove 5')).toMatchObject(rejected('only data may be on node 5'))
+  expect(await run('cluster remove 4')).toMatchObject(rejected('Node 5 is down'))
+  expect(await run('rebalance')).toMatchObject(rejected('Node 5 is down'))
   const status = await run('cluster status --check')
   expect(status).toMatchObject({ code: 4, stdout: expect.stringContaining('OFFLINE: 1 of 16') })
   expect(status.stdout).toMatch(/5 +down .*single-0 has no leader: it is waiting for node 5/s)
   expect(await column('isCordoned')).not.toContain(true)
   await cluster.restart(5)
-  await expect.poll(async () => (await run('cluster status --check')).code, patience).toBe(0)
+  await expect.poll(async () => (await run('cluster status --check')).code, waitOptions).toBe(0)
 }, 40_000)
 
 test('a draining node gets no new partitions until the removal is cancelled', async () => {
@@ -89,7 +89,7 @@ test('a draining node gets no new partitions until the removal is cancelled', as
   const { partitions } = await client.topic('late')
   expect(partitions.flatMap(each => each.replicaNodes)).not.toContain(4)
   expect(await run('topics create wide --replication-factor 5')).toMatchObject(
-    refused('4 broker(s) are registered and not cordoned'),
+    rejected('4 broker(s) are registered and not cordoned'),
   )
   await run('cluster remove 4 --cancel')
   expect(await movingCount()).toBe(0)
@@ -136,7 +136,7 @@ test('without a local cluster, the environment variable selects the brokers', as
 test('the status is available without a quorum', async () => {
   await Promise.all([cluster.kill(2), cluster.kill(3)])
   await expect
-    .poll(async () => (await run('cluster status')).stdout, patience)
+    .poll(async () => (await run('cluster status')).stdout, waitOptions)
     .toContain('NO QUORUM: 1 of 3 voters is responding')
 }, 40_000)
 
@@ -150,7 +150,7 @@ test('in a secured cluster, a user who does not see every topic cannot drain a n
     writeFileSync(file, secured.credentials(user).properties)
     return command(`${line} -b ${secured.bootstrapServers} --command-config ${file}`)
   }
-  expect(await as('operator', 'cluster remove 2')).toMatchObject(refused('hidden'))
+  expect(await as('operator', 'cluster remove 2')).toMatchObject(rejected('hidden'))
   expect((await as('admin', 'cluster remove 2')).stdout).toContain('1 partition moved')
   expect((await as('admin', 'cluster status')).stdout).toMatch(/2 +running, cordoned .* 0 +0/)
 }, 40_000)

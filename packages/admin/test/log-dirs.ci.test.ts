@@ -11,7 +11,7 @@ const cluster = await startCluster({ nodes: 1, logDirs: 3 })
 afterAll(() => cluster.stop())
 const [first] = cluster.brokers
 const [a, b, c] = cluster.logDirs.paths(1)
-const patience = { timeout: 20_000 }
+const waitOptions = { timeout: 20_000 }
 
 const run = (line: string, input = '') => command(`${line} --bootstrap-server ${first}`, input)
 async function ok(line: string, input = '') {
@@ -79,7 +79,7 @@ test.each(['reassign --cancel orders', 'rebalance --cancel', `rebalance --cancel
 test('a move completes once its throttle is raised', async () => {
   await ok(`${reassign} ${b} --log-dir-throttle 1 --no-wait`)
   await ok('reassign --log-dir-throttle 100000000')
-  await expect.poll(moves, patience).toEqual([])
+  await expect.poll(moves, waitOptions).toEqual([])
   await ok(`${reassign} ${b} --verify`)
   expect(await isThrottled()).toBe(false)
   expect(await ok(`${script([b])} --verify`)).toContain('orders-0-1 completed successfully.')
@@ -141,7 +141,7 @@ test('a new replica is created in the directory that the plan names', async () =
 
 test('a cancelled decommission keeps a cordon by path, even if the node is down', async () => {
   const remove = 'cluster remove 2 --drain-only --reduce-replication-factor'
-  const states = () => expect.poll(async () => (await column('state', 2)).join(), patience)
+  const states = () => expect.poll(async () => (await column('state', 2)).join(), waitOptions)
   await ok(`configs alter broker 2 --set cordoned.log.dirs=${cluster.logDirs.paths(2)[1]}`)
   await ok(remove)
   await ok(remove)

@@ -137,13 +137,13 @@ test.for([
       name,
       partitionData: [{ index: 0, records: batchOf(['a']) }],
     }))
-    const asked = as('alice').ask(apis.produce, 9, {
+    const pending = as('alice').request(apis.produce, 9, {
       transactionalId: null,
       acks,
       timeoutMs: 1000,
       topicData,
     })
-    const outcome = await asked.then(
+    const outcome = await pending.then(
       ({ responses }) => responses.map(each => [each.name, each.partitionResponses[0].errorCode]),
       (error: unknown) => error,
     )
@@ -159,7 +159,7 @@ test('a queued produce cannot reach a topic whose id was unknown when it was aut
   const topicData = [
     { topicId: records[0].topicId, partitionData: [{ index: 0, records: batchOf(['a']) }] },
   ]
-  const asked = alice.call(apis.produce, 13, {
+  const pendingRequest = alice.call(apis.produce, 13, {
     transactionalId: null,
     acks: 1,
     timeoutMs: 1000,
@@ -168,7 +168,7 @@ test('a queued produce cannot reach a topic whose id was unknown when it was aut
   cluster.controller.commit(records)
   await cluster.clock.run(10)
   pending.resolve()
-  expect((await asked).responses[0].partitionResponses[0].errorCode).toBe(
+  expect((await pendingRequest).responses[0].partitionResponses[0].errorCode).toBe(
     errorCodes.UNKNOWN_TOPIC_ID,
   )
 })

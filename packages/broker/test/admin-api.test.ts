@@ -27,7 +27,7 @@ const createTopics = (
 ) => client.call(apis.createTopics, 7, { topics, timeoutMs, validateOnly })
 const deleteTopics = (topics: { name: string | null; topicId: string }[], timeoutMs = 1000) =>
   client.call(apis.deleteTopics, 6, { topics, timeoutMs })
-const asker = {
+const requester = {
   principal: 'User:ANONYMOUS',
   clientId: 'test',
   host: '127.0.0.1',
@@ -56,9 +56,10 @@ test('a request about thousands of partitions goes to the controller in parts', 
   const { controller } = cluster
   const sizes: number[] = []
   const request = controller.request.bind(controller)
-  controller.request = (kind, asked, timeoutMs) => {
-    if ('topics' in asked && Array.isArray(asked.topics)) sizes.push(asked.topics.length)
-    return request(kind, asked, timeoutMs)
+  controller.request = (kind, requested, timeoutMs) => {
+    if ('topics' in requested && Array.isArray(requested.topics))
+      sizes.push(requested.topics.length)
+    return request(kind, requested, timeoutMs)
   }
   const topics = Array.from({ length: 95 }, (_, at) => newTopic(`t${at}`, 20))
   const created = await createTopics(
@@ -93,9 +94,9 @@ test('no further part is sent after the request has timed out', async () => {
 test('when the controller is lost in the middle, the finished parts are reported, and the rest is not tried', async () => {
   const { controller } = cluster
   const request = controller.request.bind(controller)
-  let asked = 0
+  let requested = 0
   controller.request = (kind, body, timeoutMs) => {
-    if (++asked === 2) return Promise.reject(new ClusterError('RPC_TIMEOUT', 'nobody there'))
+    if (++requested === 2) return Promise.reject(new ClusterError('RPC_TIMEOUT', 'nobody there'))
     return request(kind, body, timeoutMs)
   }
   const response = await createTopics(
@@ -106,7 +107,7 @@ test('when the controller is lost in the middle, the finished parts are reported
   expect(codes).toEqual(
     Array.from({ length: 75 }, (_, at) => (at < 25 ? 0 : errorCodes.REQUEST_TIMED_OUT)),
   )
-  expect(asked).toBe(2)
+  expect(requested).toBe(2)
 })
 
 test('duplicates and the cluster metadata topic are rejected, and the rest is created', async () => {
@@ -235,7 +236,7 @@ test('DescribeConfigs returns the value, source and synonyms of topic configs', 
   expect(config?.documentation).not.toBe('')
 })
 
-test('DescribeConfigs lists every key when none is named, without synonyms unless asked', async () => {
+test('DescribeConfigs lists every key when none is named, without synonyms unless requested', async () => {
   await cluster.addTopic('orders', [[1]])
   const response = await client.call(apis.describeConfigs, 1, {
     resources: [
@@ -392,7 +393,7 @@ test('elections are forwarded to the controller and grouped by topic', async () 
   expect(cluster.controller.log.findLast(({ kind }) => kind === 'electLeaders')?.request).toEqual({
     kind: 'unclean',
     partitions: null,
-    asker,
+    asker: requester,
   })
   expect((await elect(7, null)).errorCode).toBe(errorCodes.INVALID_REQUEST)
 })
@@ -423,7 +424,7 @@ test('a reassignment is forwarded to the controller, and this broker lists it af
   ).toEqual({
     allowReplicationFactorChange: false,
     partitions: [{ topic: 'a', partition: 1, replicas: [1] }],
-    asker,
+    asker: requester,
   })
   const listed = await client.call(apis.listPartitionReassignments, 0, {
     timeoutMs: 1000,
@@ -450,11 +451,11 @@ test('a reassignment rejects a duplicate partition and applies the others', asyn
     ['a', 1, [1]],
     ['b', 0, [1]],
   ])
-  const told = response.responses.map(({ name, partitions }) => [
+  const reported = response.responses.map(({ name, partitions }) => [
     name,
     ...partitions.map(each => `${each.partitionIndex} ${each.errorCode}`),
   ])
-  expect(told).toEqual([
+  expect(reported).toEqual([
     ['a', '1 0', `0 ${errorCodes.INVALID_REQUEST}`, `0 ${errorCodes.INVALID_REQUEST}`],
     ['b', `0 ${errorCodes.UNKNOWN_TOPIC_OR_PARTITION}`],
   ])
@@ -478,8 +479,8 @@ test('a large reassignment is sent in parts, and the loss of the controller in b
     partitionIndex,
     replicas: [1],
   }))
-  const asked = { timeoutMs: 1000, topics: [{ name: 'wide', partitions }] }
-  const response = await client.call(apis.alterPartitionReassignments, 0, asked)
+  const requested = { timeoutMs: 1000, topics: [{ name: 'wide', partitions }] }
+  const response = await client.call(apis.alterPartitionReassignments, 0, requested)
   expect(sizes).toEqual([partitionsPerForwardMax, 1])
   expect(response.errorCode).toBe(errorCodes.NONE)
   expect(
@@ -493,11 +494,11 @@ test('a large reassignment is sent in parts, and the loss of the controller in b
   ])
   sizes.length = 0
   lostAt = 1
-  const nothing = await client.call(apis.alterPartitionReassignments, 0, asked)
+  const nothing = await client.call(apis.alterPartitionReassignments, 0, requested)
   expect(nothing).toMatchObject({ errorCode: errorCodes.REQUEST_TIMED_OUT, responses: [] })
 })
 
-test('an item that a request repeats is answered once', async () => {
+test('an item that a request repeats appears once in the response', async () => {
   const many = <T>(item: T): T[] => Array.from({ length: 5000 }, () => item)
   const quorum = await client.call(apis.describeQuorum, 2, {
     topics: many({

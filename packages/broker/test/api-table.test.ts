@@ -104,13 +104,13 @@ for (const [apiKey, [advertisedMin, max]] of kafka) {
   for (let version = min; version <= max; version++) {
     for (const elements of [0, 1] as const) {
       const size = elements === 0 ? 'smallest' : 'smallest non-empty'
-      test(`${api.name} v${version} answers the ${size} request`, async () => {
+      test(`${api.name} v${version} responds to the ${size} request`, async () => {
         const request = minimalRequest(api, version, elements)
         if (apiKey === apis.produce.key) request['acks'] = 1
-        const answered = cluster.client().raw(requestFrame(api, version, request as never, 9))
+        const pending = cluster.client().raw(requestFrame(api, version, request as never, 9))
         await flushMicrotasks()
         await cluster.clock.run(1000)
-        const response = await answered
+        const response = await pending
         expect(response).not.toBeNull()
         expect(readResponse(api, version, response ?? [], 9)).toBeDefined()
       })
@@ -126,11 +126,11 @@ test('ApiVersions v3 keeps the name of the client and rejects a malformed one', 
   })
   expect(client.connection.clientSoftware).toEqual({ name: 'kafkajs', version: '2.2.4' })
   for (const name of ['', 'a b', '-a', 'a\r\nb', '{}', 'x'.repeat(1000)]) {
-    const refused = await client.call(apis.apiVersions, 4, {
+    const rejected = await client.call(apis.apiVersions, 4, {
       clientSoftwareName: name,
       clientSoftwareVersion: '1',
     })
-    expect(refused.errorCode).toBe(errorCodes.INVALID_REQUEST)
+    expect(rejected.errorCode).toBe(errorCodes.INVALID_REQUEST)
   }
 })
 

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 /** The events that name a client. All others are about partitions and leaders. */
-const told = (cluster: TestCluster): unknown[] =>
+const emitted = (cluster: TestCluster): unknown[] =>
   cluster.events.filter(({ fields }) => 'client' in ((fields ?? {}) as object))
 
 test('a change of the cluster is logged with the client that made it', async () => {
@@ -19,7 +19,7 @@ test('a change of the cluster is logged with the client that made it', async () 
   }
   const creation = { topics: [topic], timeoutMs: 1000 }
   await client.call(apis.createTopics, 7, { ...creation, validateOnly: true })
-  expect(told(cluster)).toEqual([])
+  expect(emitted(cluster)).toEqual([])
   await client.call(apis.createTopics, 7, { ...creation, validateOnly: false })
   // The topic exists already, so nothing changes.
   await client.call(apis.createTopics, 7, { ...creation, validateOnly: false })
@@ -37,7 +37,7 @@ test('a change of the cluster is logged with the client that made it', async () 
   }
   await client.call(apis.deleteTopics, 5, { topicNames: ['orders'], timeoutMs: 1000 })
   const setting = { name: 'retention.ms', operation: 'set' }
-  expect(told(cluster)).toEqual([
+  expect(emitted(cluster)).toEqual([
     { phrase: 'topics created', fields: { names: ['orders'], ...who } },
     {
       phrase: 'settings changed',

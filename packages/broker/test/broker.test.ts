@@ -65,14 +65,14 @@ test('a topic that cannot be created is not requested again forevery Metadata re
       replicationFactor: -1,
     })),
   })
-  const ask = () => cluster.client().call(apis.metadata, 1, { topics: [{ name: 'fresh' }] })
+  const request = () => cluster.client().call(apis.metadata, 1, { topics: [{ name: 'fresh' }] })
   for (let at = 0; at < 10; at++) {
-    await ask()
+    await request()
     await cluster.clock.run(20)
   }
   expect(cluster.controller.count('createTopics')).toBe(1)
   await cluster.clock.run(100)
-  await ask()
+  await request()
   await cluster.clock.run(0)
   expect(cluster.controller.count('createTopics')).toBe(2)
 })
@@ -80,18 +80,18 @@ test('a topic that cannot be created is not requested again forevery Metadata re
 test('a bug in a handler closes the connection, and an assertion failure propagates to the node', async () => {
   await using cluster = await TestCluster.start()
   allowInternalErrors(/a bug|another/)
-  const ask = () => cluster.client().call(apis.unregisterBroker, 0, { brokerId: 1 })
+  const request = () => cluster.client().call(apis.unregisterBroker, 0, { brokerId: 1 })
   for (const error of [new TypeError('a bug'), new RangeError('another')]) {
     cluster.controller.overrides.unregisterBroker = () => {
       throw error
     }
-    await expect(ask()).rejects.toBeInstanceOf(CloseConnection)
+    await expect(request()).rejects.toBeInstanceOf(CloseConnection)
   }
   expect(cluster.events.filter(event => event.phrase === 'request failed')).toHaveLength(2)
   cluster.controller.overrides.unregisterBroker = () => {
     throw new AssertionError('an invariant')
   }
-  await expect(ask()).rejects.toBeInstanceOf(AssertionError)
+  await expect(request()).rejects.toBeInstanceOf(AssertionError)
   delete cluster.controller.overrides.unregisterBroker
 })
 

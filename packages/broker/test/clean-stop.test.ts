@@ -20,7 +20,7 @@ const open = (): LogDirectory =>
     configFor: () => defaultLogConfig,
   })
 
-const silence = (): Promise<never> => new Promise(() => {})
+const neverResolves = (): Promise<never> => new Promise(() => {})
 
 const brokerOn = (logs: LogDirectory, controller: ControllerChannel): Broker =>
   new Broker({
@@ -35,7 +35,7 @@ const brokerOn = (logs: LogDirectory, controller: ControllerChannel): Broker =>
     ports: { clock, random: new Prng(2), hashing: createHashing(new Prng(2)), logEvent: () => {} },
     logs,
     controller,
-    peers: { fetch: silence, addOrVerify: silence, writeMarkers: silence },
+    peers: { fetch: neverResolves, addOrVerify: neverResolves, writeMarkers: neverResolves },
     onFatal: () => {},
   })
 

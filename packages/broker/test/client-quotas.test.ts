@@ -27,21 +27,21 @@ const smallRequest = (client: TestClient) =>
   client.call(apis.listOffsets, 4, { replicaId: -1, topics: [] })
 
 /** Advances the clock until the response arrives. */
-async function answered<T>(cluster: TestCluster, response: Promise<T>): Promise<T> {
-  let isAnswered = false
-  void response.finally(() => (isAnswered = true))
+async function awaitResponse<T>(cluster: TestCluster, response: Promise<T>): Promise<T> {
+  let hasResponse = false
+  void response.finally(() => (hasResponse = true))
   await cluster.clock.run(0)
-  for (let ms = 0; ms < 1000; ms++) if (!isAnswered) await cluster.clock.run(1)
+  for (let ms = 0; ms < 1000; ms++) if (!hasResponse) await cluster.clock.run(1)
   return response
 }
 
 const produce = (cluster: TestCluster, client: TestClient, bytes: number) =>
-  answered(cluster, client.produce('orders', records(bytes)))
+  awaitResponse(cluster, client.produce('orders', records(bytes)))
 
 async function fetch(cluster: TestCluster, client: TestClient, fetchOffset: number) {
   const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: 1e7 }]
   const request = { maxWaitMs: 0, minBytes: 1, topics: [{ topic: 'orders', partitions }] }
-  const response = await answered(
+  const response = await awaitResponse(
     cluster,
     client.call(apis.fetch, 11, { ...request, replicaId: -1, maxBytes: 1e7 }),
   )
@@ -56,12 +56,12 @@ async function bytesPerSecond(
   cluster: TestCluster,
   client: TestClient,
   honours: boolean,
-  ask: () => Promise<{ bytes: number; throttleTimeMs: number }>,
+  request: () => Promise<{ bytes: number; throttleTimeMs: number }>,
 ): Promise<number> {
   const endMs = cluster.clock.monotonicMs() + 10_000
   let total = 0
   while (cluster.clock.monotonicMs() < endMs && total < 30 * rate) {
-    const { bytes, throttleTimeMs } = await ask()
+    const { bytes, throttleTimeMs } = await request()
     total += bytes
     if (honours && throttleTimeMs > 0) await cluster.clock.run(throttleTimeMs + 20)
     await cluster.clock.run(mutedMs(client))
@@ -76,9 +76,9 @@ describe.each([
   test('produces its burst, and then within 3 % of its quota', async () => {
     await using cluster = await clusterWith({ clientId: 'test' }, { producer_byte_rate: rate })
     const client = cluster.client()
-    const ask = async () => ({ ...(await produce(cluster, client, 9000)), bytes: 9100 })
+    const request = async () => ({ ...(await produce(cluster, client, 9000)), bytes: 9100 })
     for (const expected of [2, 1]) {
-      const got = await bytesPerSecond(cluster, client, honours, ask)
+      const got = await bytesPerSecond(cluster, client, honours, request)
       expect(Math.abs(got / rate - expected)).toBeLessThan(0.03)
     }
   })
@@ -87,18 +87,18 @@ describe.each([
     await using cluster = await clusterWith({ user: null }, { consumer_byte_rate: rate })
     const client = cluster.client()
     const batch = records(4000)
-    await answered(
+    await awaitResponse(
       cluster,
       Promise.all(Array.from({ length: 800 }, () => client.produce('orders', batch.slice()))),
     )
     let offset = 0
-    const ask = async () => {
+    const request = async () => {
       const response = await fetch(cluster, client, offset)
       offset += response.bytes / batch.length
       return response
     }
     for (const expected of [2, 1]) {
-      const got = await bytesPerSecond(cluster, client, honours, ask)
+      const got = await bytesPerSecond(cluster, client, honours, request)
       expect(Math.abs(got / rate - expected)).toBeLessThan(0.03)
     }
   })
@@ -115,7 +115,7 @@ test('an idle client may burst ten seconds of its quota, however long it was idl
   }
 })
 
-test('a throttled request is answered immediately, and the mute ends with the throttle time', async () => {
+test('a throttled request gets a response immediately, and the mute ends with the throttle time', async () => {
   await using cluster = await clusterWith({ clientId: 'test' }, { producer_byte_rate: 1000 })
   const client = cluster.client()
   const startMs = cluster.clock.monotonicMs()
@@ -136,7 +136,7 @@ test('a produce with acks=0 mutes its connection without a response, and other c
   const [producer, other] = [cluster.client(), cluster.client()]
   const topicData = [{ name: 'orders', partitionData: [{ index: 0, records: records(15_000) }] }]
   const request = { transactionalId: null, acks: 0, timeoutMs: 1000, topicData }
-  expect(await answered(cluster, producer.ask(apis.produce, 9, request))).toBeNull()
+  expect(await awaitResponse(cluster, producer.request(apis.produce, 9, request))).toBeNull()
   expect(mutedMs(producer)).toBeGreaterThan(4500)
   expect([(await smallRequest(other)).throttleTimeMs, mutedMs(other)]).toEqual([0, 0])
 })
@@ -238,7 +238,7 @@ test.each([
       { name: 'a', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] },
     ]
     const request = { topics, timeoutMs: 1000, validateOnly: false }
-    const response = await answered(cluster, client.call(apis.createTopics, version, request))
+    const response = await awaitResponse(cluster, client.call(apis.createTopics, version, request))
     expect(named).toEqual({ user: 'ANONYMOUS', clientId: 'test', isStrict })
     expect(response.throttleTimeMs).toBeGreaterThan(58_000)
   },

@@ -43,13 +43,13 @@ const fetchOf = (
   ...more,
 })
 
-async function ask(request: FetchRequest, by = client) {
+async function send(request: FetchRequest, by = client) {
   const { errorCode, sessionId, responses } = await by.call(apis.fetch, 11, request)
   const partitions = responses.flatMap(response => response.partitions)
   return {
     errorCode,
     sessionId,
-    told: partitions.map(
+    returned: partitions.map(
       each => `${each.partitionIndex}:${each.records?.length === 0 ? 'none' : 'records'}`,
     ),
     partitions,
@@ -66,46 +66,46 @@ const inSession = (sessionId: number, sessionEpoch: number): Partial<FetchReques
 
 test('in a session, requests and responses list only the partitions that changed', async () => {
   await produce(0)
-  const first = await ask(fetchOf({ 0: 0, 1: 0, 2: 0 }, inSession(0, 0)))
-  expect(first.told).toEqual(['0:records', '1:none', '2:none'])
+  const first = await send(fetchOf({ 0: 0, 1: 0, 2: 0 }, inSession(0, 0)))
+  expect(first.returned).toEqual(['0:records', '1:none', '2:none'])
   const { sessionId } = first
   expect(sessionId).toBeGreaterThan(0)
-  expect((await ask(fetchOf({ 0: 1 }, inSession(sessionId, 1)))).told).toEqual([])
+  expect((await send(fetchOf({ 0: 1 }, inSession(sessionId, 1)))).returned).toEqual([])
   await produce(2)
-  expect((await ask(fetchOf({}, inSession(sessionId, 2)))).told).toEqual(['2:records'])
+  expect((await send(fetchOf({}, inSession(sessionId, 2)))).returned).toEqual(['2:records'])
   const forgottenTopicsData = [{ topic: 'orders', topicId: '', partitions: [2] }]
   await produce(1)
-  const last = await ask(fetchOf({}, { ...inSession(sessionId, 3), forgottenTopicsData }))
-  expect(last.told).toEqual(['1:records'])
+  const last = await send(fetchOf({}, { ...inSession(sessionId, 3), forgottenTopicsData }))
+  expect(last.returned).toEqual(['1:records'])
   expect(last.sessionId).toBe(sessionId)
 })
 
 test('a session reports an error in every response, and once more when it clears', async () => {
-  const { sessionId } = await ask(fetchOf({ 0: 0 }, inSession(0, 0)))
+  const { sessionId } = await send(fetchOf({ 0: 0 }, inSession(0, 0)))
   const bad = fetchOf({ 0: 99 }, inSession(sessionId, 1))
-  expect((await ask(bad)).partitions[0]?.errorCode).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
-  const again = await ask(fetchOf({}, inSession(sessionId, 2)))
+  expect((await send(bad)).partitions[0]?.errorCode).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
+  const again = await send(fetchOf({}, inSession(sessionId, 2)))
   expect(again.partitions[0]?.errorCode).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
-  const good = await ask(fetchOf({ 0: 0 }, inSession(sessionId, 3)))
+  const good = await send(fetchOf({ 0: 0 }, inSession(sessionId, 3)))
   expect(good.partitions[0]).toMatchObject({ errorCode: errorCodes.NONE, highWatermark: 0 })
-  expect((await ask(fetchOf({}, inSession(sessionId, 4)))).told).toEqual([])
+  expect((await send(fetchOf({}, inSession(sessionId, 4)))).returned).toEqual([])
 })
 
 test('an out-of-order request is rejected without closing the session, and a closed session is not found', async () => {
-  const { sessionId } = await ask(fetchOf({ 0: 0 }, inSession(0, 0)))
+  const { sessionId } = await send(fetchOf({ 0: 0 }, inSession(0, 0)))
   const codeOf = async (id: number, epoch: number): Promise<number> =>
-    (await ask(fetchOf({}, inSession(id, epoch)))).errorCode
+    (await send(fetchOf({}, inSession(id, epoch)))).errorCode
   expect(await codeOf(sessionId, 7)).toBe(errorCodes.INVALID_FETCH_SESSION_EPOCH)
   expect(await codeOf(sessionId, 1)).toBe(0)
-  const closing = await ask(fetchOf({ 0: 0 }, inSession(sessionId, -1)))
-  expect(closing).toMatchObject({ errorCode: errorCodes.NONE, sessionId: 0, told: ['0:none'] })
+  const closing = await send(fetchOf({ 0: 0 }, inSession(sessionId, -1)))
+  expect(closing).toMatchObject({ errorCode: errorCodes.NONE, sessionId: 0, returned: ['0:none'] })
   expect(await codeOf(sessionId, 2)).toBe(errorCodes.FETCH_SESSION_ID_NOT_FOUND)
 })
 
 test('a client that begins a session with each fetch holds one, and the number of sessions is limited', async () => {
   const sessions = new Set<number>()
   for (let at = 0; at < 5; at++) {
-    sessions.add((await ask(fetchOf({ 0: 0 }, inSession(0, 0)))).sessionId)
+    sessions.add((await send(fetchOf({ 0: 0 }, inSession(0, 0)))).sessionId)
   }
   expect(sessions.size).toBe(5)
   await using few = await TestCluster.start({
@@ -113,11 +113,11 @@ test('a client that begins a session with each fetch holds one, and the number o
   })
   await few.addTopic('orders', [[1]])
   const begin = async (by: TestClient) =>
-    (await ask(fetchOf({ 0: 0 }, inSession(0, 0)), by)).sessionId
+    (await send(fetchOf({ 0: 0 }, inSession(0, 0)), by)).sessionId
   const [one, other] = [few.client(1), few.client(1)]
   const held = await begin(one)
   expect(await begin(one)).not.toBe(0)
-  expect((await ask(fetchOf({}, inSession(held, 1)), one)).errorCode).not.toBe(0)
+  expect((await send(fetchOf({}, inSession(held, 1)), one)).errorCode).not.toBe(0)
   expect(await begin(other)).toBe(0)
   await few.clock.run(121_000)
   expect(await begin(other)).not.toBe(0)
@@ -148,7 +148,7 @@ test('a consumer that sends its rack is redirected to a replica there that has t
   await racked.addTopic('orders', [[1, 2, 3]])
   const leader = racked.client(1)
   const sentTo = async (rackId: string, fetchOffset = 0): Promise<number | undefined> => {
-    const { partitions } = await ask(fetchOf({ 0: fetchOffset }, { rackId }), leader)
+    const { partitions } = await send(fetchOf({ 0: fetchOffset }, { rackId }), leader)
     return partitions[0]?.preferredReadReplica
   }
   await racked.clock.run(1000)
@@ -163,6 +163,6 @@ test('a consumer that sends its rack is redirected to a replica there that has t
   await using plain = await TestCluster.start({ brokerCount: 2, racks: ['a', 'b'] })
   await plain.addTopic('orders', [[1, 2]])
   await plain.clock.run(1000)
-  const { partitions } = await ask(fetchOf({ 0: 0 }, { rackId: 'b' }), plain.client(1))
+  const { partitions } = await send(fetchOf({ 0: 0 }, { rackId: 'b' }), plain.client(1))
   expect(partitions[0]?.preferredReadReplica).toBe(-1)
 })

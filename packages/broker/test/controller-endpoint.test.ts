@@ -73,7 +73,7 @@ const kafka = [
   [81, 0, 0],
 ]
 
-test('the controller listener advertises what a controller of Kafka does, and answers every version of it', async () => {
+test('the controller listener advertises what a controller of Kafka does, and responds to every version of it', async () => {
   expect(endpoint.advertised.map(api => [api.apiKey, api.minVersion, api.maxVersion])).toEqual(
     kafka,
   )
@@ -82,33 +82,33 @@ test('the controller listener advertises what a controller of Kafka does, and an
     for (let version = minVersion; version <= maxVersion; version++) {
       for (const elements of [0, 1] as const) {
         const request = minimalRequest(api, version, elements)
-        const answered = tool.raw(requestFrame(api, version, request as never, 9))
+        const pending = tool.raw(requestFrame(api, version, request as never, 9))
         await flushMicrotasks()
         await cluster.clock.run(1000)
-        expect(readResponse(api, version, (await answered) ?? [], 9)).toBeDefined()
+        expect(readResponse(api, version, (await pending) ?? [], 9)).toBeDefined()
       }
     }
   }
 })
 
 test('controllers are described on their own listener, brokers on theirs', async () => {
-  const ask = (client: TestClient, endpointType: number) =>
+  const request = (client: TestClient, endpointType: number) =>
     client.call(apis.describeCluster, 1, {
       includeClusterAuthorizedOperations: false,
       endpointType,
     })
-  expect(await ask(tool, 2)).toMatchObject({
+  expect(await request(tool, 2)).toMatchObject({
     errorCode: errorCodes.NONE,
     endpointType: 2,
     controllerId: 7,
     brokers: voters.map(({ nodeId, host, port }) => ({ brokerId: nodeId, host, port })),
   })
   const mismatched = { errorCode: errorCodes.MISMATCHED_ENDPOINT_TYPE, brokers: [] }
-  expect(await ask(tool, 1)).toMatchObject(mismatched)
-  expect(await ask(cluster.client(), 2)).toMatchObject(mismatched)
-  expect(await ask(cluster.client(), 1)).toMatchObject({ errorCode: errorCodes.NONE })
+  expect(await request(tool, 1)).toMatchObject(mismatched)
+  expect(await request(cluster.client(), 2)).toMatchObject(mismatched)
+  expect(await request(cluster.client(), 1)).toMatchObject({ errorCode: errorCodes.NONE })
   for (const client of [tool, cluster.client()])
-    expect((await ask(client, 3)).errorCode).toBe(errorCodes.UNSUPPORTED_ENDPOINT_TYPE)
+    expect((await request(client, 3)).errorCode).toBe(errorCodes.UNSUPPORTED_ENDPOINT_TYPE)
   const oldest = await tool.call(apis.describeCluster, 0, {
     includeClusterAuthorizedOperations: false,
   })

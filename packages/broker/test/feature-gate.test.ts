@@ -5,7 +5,7 @@ import { withFeatureGate } from '../src/api/feature-gate.ts'
 
 const { NONE, UNSUPPORTED_VERSION } = errorCodes
 
-function ask(
+function probe(
   api,
   { formatVersion = 2, off = [], servesConsumerProtocol = true },
   shape = errorCode => ({ errorCode }),
@@ -26,7 +26,7 @@ function ask(
 
 const rejectedKeys = (situation): number[] =>
   Object.values(apis)
-    .filter(api => ask(api, situation).errorCode === UNSUPPORTED_VERSION)
+    .filter(api => probe(api, situation).errorCode === UNSUPPORTED_VERSION)
     .map(({ key }) => key)
 
 const consumerKeys = [68, 69]
@@ -41,9 +41,9 @@ test('a disabled feature rejects its own APIs and no others', () => {
 })
 
 test('the error explains how to enable the feature, also for each described group', () => {
-  expect(ask(apis.shareFetch, { formatVersion: 1 }).errorMessage).toContain('run this release')
+  expect(probe(apis.shareFetch, { formatVersion: 1 }).errorMessage).toContain('run this release')
   expect(
-    ask(apis.shareGroupDescribe, { off: ['share.version'] }, errorCode => ({
+    probe(apis.shareGroupDescribe, { off: ['share.version'] }, errorCode => ({
       groups: [{ errorCode }],
     })),
   ).toEqual({

@@ -23,8 +23,8 @@ test.each([
   ['that backlog while memory is low', { stored: [9, 0], min: 7, max: 100, grant: 9 }, true],
   ['no backlog while memory is low', { stored: [2, 0], min: 50, max: 100, grant: 9 }, false],
 ])(
-  'a fetch with a large minBytes that finds %s (%j) is answered immediately: %s',
-  async (_what, { stored, min, max, grant = max }, isAnswered) => {
+  'a fetch with a large minBytes that finds %s (%j) gets a response immediately: %s',
+  async (_what, { stored, min, max, grant = max }, hasResponse) => {
     await using cluster = await TestCluster.start()
     await cluster.addTopic(
       'orders',
@@ -53,7 +53,7 @@ test.each([
     }
     const fetched = watch(client.call(apis.fetch, 4, request))
     await cluster.clock.run(499)
-    expect(fetched.value !== undefined).toBe(isAnswered)
+    expect(fetched.value !== undefined).toBe(hasResponse)
     await cluster.clock.run(1)
     expect(fetched.value?.responses[0]?.partitions[0]?.records).toHaveLength(2 * batchBytes)
   },

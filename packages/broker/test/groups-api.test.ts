@@ -46,9 +46,9 @@ test('the first FindCoordinator creates __consumer_offsets once, as configured, 
   const cluster = await TestCluster.start({ properties })
   const consumer = new GroupClient(cluster, cluster.client(1, 'OUTSIDE'))
   const request = { keyType: 0, coordinatorKeys: ['g', 'h'] }
-  const asked = [1, 2].map(() => cluster.client().call(apis.findCoordinator, 4, request))
+  const pending = [1, 2].map(() => cluster.client().call(apis.findCoordinator, 4, request))
   await cluster.clock.run(10)
-  for (const { coordinators } of await Promise.all(asked)) {
+  for (const { coordinators } of await Promise.all(pending)) {
     expect(coordinators.map(each => [each.key, each.errorCode, each.nodeId])).toEqual([
       ['g', errorCodes.NONE, 1],
       ['h', errorCodes.NONE, 1],
@@ -68,7 +68,7 @@ test('the first FindCoordinator creates __consumer_offsets once, as configured, 
   expect(found.coordinators[0]).toMatchObject({ nodeId: 1, host: 'outside1', port: 19_092 })
 })
 
-test.each(versions(0, 3))('FindCoordinator v%i answers one key', async version => {
+test.each(versions(0, 3))('FindCoordinator v%i handles one key', async version => {
   const { cluster } = await started()
   const found = await cluster.client().call(apis.findCoordinator, version, { key: 'g', keyType: 0 })
   expect(found).toMatchObject({ errorCode: errorCodes.NONE, nodeId: 1, host: 'host1', port: 9092 })
@@ -76,10 +76,10 @@ test.each(versions(0, 3))('FindCoordinator v%i answers one key', async version =
 
 test('unknown coordinator types get a non-retriable error', async () => {
   const { cluster } = await started()
-  const ask = async (keyType: number) =>
+  const request = async (keyType: number) =>
     (await cluster.client().call(apis.findCoordinator, 6, { keyType, coordinatorKeys: ['k'] }))
       .coordinators[0]
-  expect((await ask(2))?.errorCode).toBe(errorCodes.INVALID_REQUEST)
+  expect((await request(2))?.errorCode).toBe(errorCodes.INVALID_REQUEST)
 })
 
 test('with too few brokers for the replication factor there is no coordinator, until there are enough', async () => {
@@ -166,8 +166,8 @@ test('SyncGroup v5 must name the protocol', async () => {
   const { consumer } = await started()
   const joined = await consumer.join(9)
   const request = { groupId: 'g', generationId: 1, memberId: joined.memberId, assignments: [] }
-  const refused = await consumer.call(apis.syncGroup, 5, request)
-  expect(refused.errorCode).toBe(errorCodes.INCONSISTENT_GROUP_PROTOCOL)
+  const rejected = await consumer.call(apis.syncGroup, 5, request)
+  expect(rejected.errorCode).toBe(errorCodes.INCONSISTENT_GROUP_PROTOCOL)
 })
 
 test.each(versions(0, 2))(
@@ -213,7 +213,7 @@ test('a commit with a generation for an unknown group is GROUP_ID_NOT_FOUND from
   expect(await code(9)).toBe(errorCodes.GROUP_ID_NOT_FOUND)
 })
 
-test.each(versions(1, 7))('OffsetFetch v%i answers one group', async version => {
+test.each(versions(1, 7))('OffsetFetch v%i handles one group', async version => {
   const { consumer } = await started()
   await consumer.commit(9, 11)
   const topics = [{ name: 'orders', partitionIndexes: [0, 5] }]
@@ -235,11 +235,11 @@ test.each(versions(1, 7))('OffsetFetch v%i answers one group', async version => 
   expect(all.topics.map(topic => topic.name)).toEqual(['orders'])
 })
 
-test.each(versions(8, 10))('OffsetFetch v%i answers several groups', async version => {
+test.each(versions(8, 10))('OffsetFetch v%i handles several groups', async version => {
   const { cluster, consumer } = await started()
   await consumer.commit(9, 11)
   const topicId = cluster.topic('orders').id
-  const asked = (
+  const pending = (
     topics: { name: string; topicId: string; partitionIndexes: number[] }[] | null,
     groupId = 'g',
   ) => ({
@@ -249,10 +249,10 @@ test.each(versions(8, 10))('OffsetFetch v%i answers several groups', async versi
     topics,
   })
   const groups = [
-    asked([{ name: 'orders', topicId, partitionIndexes: [0] }]),
-    asked([{ name: 'never', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partitionIndexes: [3] }]),
-    asked(null),
-    asked(null, 'nobody'),
+    pending([{ name: 'orders', topicId, partitionIndexes: [0] }]),
+    pending([{ name: 'never', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partitionIndexes: [3] }]),
+    pending(null),
+    pending(null, 'nobody'),
   ]
   const fetched = await consumer.call(apis.offsetFetch, version, { groups, requireStable: true })
   expect(fetched.groups.map(group => group.errorCode)).toEqual([0, 0, 0, 0])

@@ -38,13 +38,13 @@ test('a partition is reported by its leader, and its log by every replica', () =
     ['orders 0', 100],
     ['orders 1', 100],
   ])
-  const told = (name: string) => valuesIn(text, name)
-  expect(told('kafka_topic_partition_current_offset')).toEqual([['orders 0', 10]])
-  expect(told('kafka_topic_partition_oldest_offset')).toEqual([['orders 0', 3]])
-  expect(told('kafka_topic_partition_leader_is_preferred')).toEqual([['orders 0', 1]])
-  expect(told('kafka_cluster_partition_underreplicated')).toEqual([['orders 0', 1]])
-  expect(told('kafka_cluster_partition_underminisr')).toEqual([['orders 0', 0]])
-  expect(told('kafka_cluster_partition_atminisr')).toEqual([['orders 0', 1]])
+  const reported = (name: string) => valuesIn(text, name)
+  expect(reported('kafka_topic_partition_current_offset')).toEqual([['orders 0', 10]])
+  expect(reported('kafka_topic_partition_oldest_offset')).toEqual([['orders 0', 3]])
+  expect(reported('kafka_topic_partition_leader_is_preferred')).toEqual([['orders 0', 1]])
+  expect(reported('kafka_cluster_partition_underreplicated')).toEqual([['orders 0', 1]])
+  expect(reported('kafka_cluster_partition_underminisr')).toEqual([['orders 0', 0]])
+  expect(reported('kafka_cluster_partition_atminisr')).toEqual([['orders 0', 1]])
 })
 
 test('ten thousand partitions are added up by topic, and those of too many topics all together', () => {

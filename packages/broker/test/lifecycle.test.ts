@@ -107,9 +107,9 @@ test('without a controller a broker retries with backoff, at least every two sec
   controller.failure = new ClusterError('NOT_CONTROLLER', 'election under way')
   lifecycle.start()
   await clock.run(20_000)
-  const asked = controller.count('registerBroker')
-  expect(asked).toBeGreaterThan(10)
-  expect(asked).toBeLessThan(60)
+  const requestCount = controller.count('registerBroker')
+  expect(requestCount).toBeGreaterThan(10)
+  expect(requestCount).toBeLessThan(60)
   controller.failure = null
   await clock.run(2000)
   expect(lifecycle.state).toBe('running')
@@ -198,7 +198,7 @@ test('a broker reports its metadata offset immediately during the controlled shu
   const { brokerEpoch } = await controller.request('registerBroker', other)
   await clock.run(100)
   const change = { kind: 'brokerChange', brokerId: 2, brokerEpoch } as const
-  const toldAfter = async (
+  const reportedAfter = async (
     flags: Readonly<Record<'fenced' | 'inControlledShutdown', boolean | null>>,
   ): Promise<number[]> => {
     const before = controller.log.length
@@ -208,21 +208,21 @@ test('a broker reports its metadata offset immediately during the controlled shu
       .slice(before)
       .map(({ request }) => (request as { metadataOffset: number }).metadataOffset)
   }
-  expect(await toldAfter({ fenced: false, inControlledShutdown: false })).toEqual([])
-  expect(await toldAfter({ fenced: null, inControlledShutdown: true })).toEqual([
+  expect(await reportedAfter({ fenced: false, inControlledShutdown: false })).toEqual([])
+  expect(await reportedAfter({ fenced: null, inControlledShutdown: true })).toEqual([
     controller.image.endOffset,
   ])
-  expect(await toldAfter({ fenced: true, inControlledShutdown: null })).toEqual([])
+  expect(await reportedAfter({ fenced: true, inControlledShutdown: null })).toEqual([])
 })
 
 test('a heartbeat whose response is lost is retried before the session expires', async () => {
   const { clock, controller, lifecycle } = given()
   const request = controller.request.bind(controller) as ControllerChannel['request']
   let isLossy = false
-  let asked = 0
+  let requestCount = 0
   controller.request = (kind, body, timeoutMs = 30_000) => {
     if (kind !== 'heartbeat' || !isLossy) return request(kind, body)
-    asked++
+    requestCount++
     return new Promise((_resolve, reject) => {
       const lost = new ClusterError('RPC_TIMEOUT', 'simulated')
       clock.wakeAt(clock.monotonicMs() + timeoutMs, () => reject(lost))
@@ -233,5 +233,5 @@ test('a heartbeat whose response is lost is retried before the session expires',
   isLossy = true
   // The session lasts 9 s after the last successful heartbeat.
   await clock.run(8_500)
-  expect(asked).toBeGreaterThan(1)
+  expect(requestCount).toBeGreaterThan(1)
 })

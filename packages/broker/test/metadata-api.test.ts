@@ -56,7 +56,7 @@ test('the controller is a live broker, and fenced ones are not shown', async () 
   expect(healthy.controllerId).toBe(3)
 })
 
-test('the empty array asks for all topics in v0 and for none later, null for all', async () => {
+test('the empty array requests all topics in v0 and for none later, null for all', async () => {
   await cluster.addTopic('orders')
   await cluster.addTopic('payments')
   const client = cluster.client()
@@ -77,8 +77,8 @@ test('a topic is found by its id from v12 on, and rejected by it before', async 
   })
   const asJava = { ...byId, topics: [{ name: '', topicId: topic.id }] }
   expect((await client.call(apis.metadata, 12, asJava)).topics).toEqual(found.topics)
-  const refused = await client.call(apis.metadata, 10, byId)
-  expect(refused.topics[0]?.errorCode).toBe(errorCodes.INVALID_REQUEST)
+  const rejected = await client.call(apis.metadata, 10, byId)
+  expect(rejected.topics[0]?.errorCode).toBe(errorCodes.INVALID_REQUEST)
   const unknown = await client.call(apis.metadata, 12, {
     topics: [{ name: null, topicId: 'nosuchtopicAAAAAAAAAAA' }],
     allowAutoTopicCreation: true,
@@ -125,21 +125,21 @@ test('a partition without a leader is LEADER_NOT_AVAILABLE', async () => {
 })
 
 test('an unknown topic is created once however many clients request it, and appears in their responses', async () => {
-  const ask = { topics: [{ name: 'fresh', topicId: zeroUuid }], allowAutoTopicCreation: true }
+  const request = { topics: [{ name: 'fresh', topicId: zeroUuid }], allowAutoTopicCreation: true }
   const first = await Promise.all(
-    [1, 2, 3].map(() => cluster.client(1).call(apis.metadata, 8, ask)),
+    [1, 2, 3].map(() => cluster.client(1).call(apis.metadata, 8, request)),
   )
   expect(first.map(response => response.topics[0]?.errorCode)).toEqual(
     Array.from({ length: 3 }, () => errorCodes.NONE),
   )
   expect(cluster.controller.count('createTopics')).toBe(1)
-  const second = await cluster.client(2).call(apis.metadata, 12, ask)
+  const second = await cluster.client(2).call(apis.metadata, 12, request)
   expect(second.topics[0]).toMatchObject({ errorCode: errorCodes.NONE, name: 'fresh' })
 })
 
 test('from version 9 a topic is unknown to the request that creates it', async () => {
-  const ask = { topics: [{ name: 'fresh', topicId: zeroUuid }], allowAutoTopicCreation: true }
-  const { topics } = await cluster.client().call(apis.metadata, 9, ask)
+  const request = { topics: [{ name: 'fresh', topicId: zeroUuid }], allowAutoTopicCreation: true }
+  const { topics } = await cluster.client().call(apis.metadata, 9, request)
   expect(topics[0]?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   await cluster.clock.run(10)
   expect(cluster.topic('fresh').partitions).toHaveLength(1)
@@ -148,9 +148,9 @@ test('from version 9 a topic is unknown to the request that creates it', async (
 test.each([
   ['INVALID_REPLICATION_FACTOR', 'LEADER_NOT_AVAILABLE'],
   ['INVALID_TOPIC_EXCEPTION', 'UNKNOWN_TOPIC_OR_PARTITION'],
-])('a topic that the controller rejects with %s is %s immediately', async (refusal, error) => {
+])('a topic that the controller rejects with %s is %s immediately', async (rejection, error) => {
   cluster.controller.overrides.createTopics = () => ({
-    topics: [{ errorCode: errorCodes[refusal] }],
+    topics: [{ errorCode: errorCodes[rejection] }],
   })
   const { topics } = await cluster.client().call(apis.metadata, 1, { topics: [{ name: 'fresh' }] })
   expect(topics[0]?.errorCode).toBe(errorCodes[error])
@@ -158,10 +158,10 @@ test.each([
 
 test('a slow topic creation is LEADER_NOT_AVAILABLE after a second, and immediately from then on', async () => {
   cluster.controller.overrides.createTopics = () => new Promise(() => {})
-  const ask = () => cluster.client().call(apis.metadata, 1, { topics: [{ name: 'fresh' }] })
-  const first = ask()
+  const request = () => cluster.client().call(apis.metadata, 1, { topics: [{ name: 'fresh' }] })
+  const first = request()
   await cluster.clock.run(1000)
-  for (const { topics } of [await first, await ask()])
+  for (const { topics } of [await first, await request()])
     expect(topics[0]?.errorCode).toBe(errorCodes.LEADER_NOT_AVAILABLE)
 })
 
@@ -174,17 +174,21 @@ test('an auto-created topic gets the num.partitions of the broker that received 
 
 test('nothing is created if the client or the broker disallows it, or the name is invalid', async () => {
   const client = cluster.client()
-  const asked = (name: string, allowAutoTopicCreation: boolean) =>
+  const requested = (name: string, allowAutoTopicCreation: boolean) =>
     client.call(apis.metadata, 12, {
       topics: [{ name, topicId: zeroUuid }],
       allowAutoTopicCreation,
     })
-  expect((await asked('fresh', false)).topics[0]?.errorCode).toBe(
+  expect((await requested('fresh', false)).topics[0]?.errorCode).toBe(
     errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
   )
   for (const name of ['a/b', '..', 'x'.repeat(250), '']) {
-    expect((await asked(name, true)).topics[0]?.errorCode).toBe(errorCodes.INVALID_TOPIC_EXCEPTION)
-    expect((await asked(name, false)).topics[0]?.errorCode).toBe(errorCodes.INVALID_TOPIC_EXCEPTION)
+    expect((await requested(name, true)).topics[0]?.errorCode).toBe(
+      errorCodes.INVALID_TOPIC_EXCEPTION,
+    )
+    expect((await requested(name, false)).topics[0]?.errorCode).toBe(
+      errorCodes.INVALID_TOPIC_EXCEPTION,
+    )
   }
   await using closed = await TestCluster.start({
     properties: { 'auto.create.topics.enable': 'false' },
@@ -228,20 +232,20 @@ const topicOperations = 3576
 test('authorized operations are reported on request', async () => {
   await cluster.addTopic('orders')
   const client = cluster.client()
-  const asked = {
+  const request = {
     ...everything,
     includeClusterAuthorizedOperations: true,
     includeTopicAuthorizedOperations: true,
   }
-  const told = await client.call(apis.metadata, 9, asked)
-  expect(told.clusterAuthorizedOperations).toBe(clusterOperations)
-  expect(told.topics[0]?.topicAuthorizedOperations).toBe(topicOperations)
-  const silent = await client.call(apis.metadata, 9, everything)
-  expect(silent.clusterAuthorizedOperations).toBe(operationsNotRequested)
-  expect(silent.topics[0]?.topicAuthorizedOperations).toBe(operationsNotRequested)
+  const reported = await client.call(apis.metadata, 9, request)
+  expect(reported.clusterAuthorizedOperations).toBe(clusterOperations)
+  expect(reported.topics[0]?.topicAuthorizedOperations).toBe(topicOperations)
+  const withoutCreation = await client.call(apis.metadata, 9, everything)
+  expect(withoutCreation.clusterAuthorizedOperations).toBe(operationsNotRequested)
+  expect(withoutCreation.topics[0]?.topicAuthorizedOperations).toBe(operationsNotRequested)
 })
 
-test('a topic named many times is answered once', async () => {
+test('a topic named many times appears once in the response', async () => {
   await cluster.addTopic('orders')
   const topics = Array.from({ length: 1000 }, () => ({ name: 'orders', topicId: zeroUuid }))
   const response = await cluster
@@ -356,10 +360,10 @@ test('ListPartitionReassignments lists only ongoing reassignments', async () => 
   ]
   const all = await listReassignments(null)
   expect(all.topics).toEqual(moving)
-  const asked = [
+  const requested = [
     { name: 'a', partitionIndexes: [0, 1, 7] },
     { name: 'nope', partitionIndexes: [0] },
   ]
-  const some = await listReassignments(asked)
+  const some = await listReassignments(requested)
   expect(some.topics).toEqual(moving)
 })

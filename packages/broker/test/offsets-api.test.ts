@@ -76,30 +76,34 @@ test('each unknown partition gets an error, and one that is named twice is rejec
 test('the end of a leader epoch is reported, after a check of the epoch that the client knows', async () => {
   cluster.changePartition(topic, 0, { leader: -1 })
   cluster.changePartition(topic, 0, { leader: 1 })
-  const ask = async (leaderEpoch: number, currentLeaderEpoch = -1, partition = 0) => {
+  const request = async (leaderEpoch: number, currentLeaderEpoch = -1, partition = 0) => {
     const response = await client.call(apis.offsetForLeaderEpoch, 4, {
       topics: [{ topic: 'orders', partitions: [{ partition, currentLeaderEpoch, leaderEpoch }] }],
     })
     return response.topics[0]?.partitions[0]
   }
-  expect(await ask(0)).toMatchObject({ errorCode: errorCodes.NONE, leaderEpoch: 0, endOffset: 3 })
-  expect(await ask(2_147_483_647)).toMatchObject({
+  expect(await request(0)).toMatchObject({
+    errorCode: errorCodes.NONE,
+    leaderEpoch: 0,
+    endOffset: 3,
+  })
+  expect(await request(2_147_483_647)).toMatchObject({
     errorCode: errorCodes.NONE,
     leaderEpoch: -1,
     endOffset: -1,
   })
-  expect((await ask(0, 0))?.errorCode).toBe(errorCodes.FENCED_LEADER_EPOCH)
-  expect((await ask(0, 9))?.errorCode).toBe(errorCodes.UNKNOWN_LEADER_EPOCH)
-  expect((await ask(0, -1, 5))?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+  expect((await request(0, 0))?.errorCode).toBe(errorCodes.FENCED_LEADER_EPOCH)
+  expect((await request(0, 9))?.errorCode).toBe(errorCodes.UNKNOWN_LEADER_EPOCH)
+  expect((await request(0, -1, 5))?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
 })
 
 async function remove(offset: number, name = 'orders') {
-  const answered = client.call(apis.deleteRecords, 2, {
+  const pending = client.call(apis.deleteRecords, 2, {
     topics: [{ name, partitions: [{ partitionIndex: 0, offset }] }],
     timeoutMs: 1000,
   })
   await cluster.clock.run(1500)
-  return (await answered).topics[0]?.partitions[0]
+  return (await pending).topics[0]?.partitions[0]
 }
 
 test('DeleteRecords moves the log start and rejects invalid requests', async () => {
@@ -133,7 +137,7 @@ test('DeleteRecords rejects a topic that only compacts, but not one that also de
   })
 })
 
-test('DescribeLogDirs shows replicas with their sizes, all or those asked for', async () => {
+test('DescribeLogDirs shows replicas with their sizes, all or the requested ones', async () => {
   await cluster.addTopic('payments', [[1], [1]])
   const all = await client.call(apis.describeLogDirs, 5, { topics: null })
   expect(all.results).toHaveLength(1)
@@ -158,17 +162,17 @@ test('DescribeLogDirs shows replicas with their sizes, all or those asked for', 
 })
 
 test('producer ids are handed out with epoch 0, and a transactional id needs its coordinator', async () => {
-  const ask = (transactionalId: string | null) =>
+  const request = (transactionalId: string | null) =>
     client.call(apis.initProducerId, 4, {
       transactionalId,
       transactionTimeoutMs: 1000,
       producerId: 5,
       producerEpoch: 3,
     })
-  const first = await ask(null)
-  const second = await ask(null)
+  const first = await request(null)
+  const second = await request(null)
   expect(first).toMatchObject({ errorCode: errorCodes.NONE, producerEpoch: 0 })
   expect(second.producerId).not.toBe(first.producerId)
-  expect((await ask('')).errorCode).toBe(errorCodes.INVALID_REQUEST)
-  expect((await ask('t')).errorCode).toBe(errorCodes.NOT_COORDINATOR)
+  expect((await request('')).errorCode).toBe(errorCodes.INVALID_REQUEST)
+  expect((await request('t')).errorCode).toBe(errorCodes.NOT_COORDINATOR)
 })

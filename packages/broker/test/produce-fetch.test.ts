@@ -113,16 +113,16 @@ test('a request can be garbage-collected while its response waits for the follow
   cluster.unreachable.add(2)
   cluster.unreachable.add(3)
   await cluster.clock.run(10)
-  let answered = false
+  let responded = false
   const request = (() => {
     const frame = Uint8Array.from(
       requestFrame(apis.produce, 9, produceOf(batchOf(['a']), { acks: -1 }), 1),
     )
-    void client.raw(frame).then(() => (answered = true))
+    void client.raw(frame).then(() => (responded = true))
     return new WeakRef(frame.buffer)
   })()
   await collectGarbage()
-  expect(answered).toBe(false)
+  expect(responded).toBe(false)
   expect(request.deref()).toBeUndefined()
 })
 
@@ -169,8 +169,12 @@ test('requests of one connection are appended in their order although none waits
 })
 
 test('acks 0 has no response, and an error closes the connection', async () => {
-  expect(await client.ask(apis.produce, 9, produceOf(batchOf(['a']), { acks: 0 }))).toBeNull()
-  const failing = client.ask(apis.produce, 9, produceOf(batchOf(['a']), { acks: 0, name: 'nope' }))
+  expect(await client.request(apis.produce, 9, produceOf(batchOf(['a']), { acks: 0 }))).toBeNull()
+  const failing = client.request(
+    apis.produce,
+    9,
+    produceOf(batchOf(['a']), { acks: 0, name: 'nope' }),
+  )
   await expect(failing).rejects.toBeInstanceOf(CloseConnection)
 })
 
@@ -188,7 +192,7 @@ const corrupt = (): Uint8Array => {
 }
 const transactional = (): Uint8Array =>
   batchOf(['a'], { isTransactional: true, producerId: 1, producerEpoch: 0, baseSequence: 0 })
-const refusals: readonly (readonly [string, () => ProduceRequest, number])[] = [
+const rejections: readonly (readonly [string, () => ProduceRequest, number])[] = [
   ['no records', () => produceOf(null), errorCodes.INVALID_RECORD],
   ['an empty record set', () => produceOf(new Uint8Array(0)), errorCodes.INVALID_RECORD],
   ['a wrong checksum', () => produceOf(corrupt()), errorCodes.CORRUPT_MESSAGE],
@@ -234,7 +238,7 @@ const refusals: readonly (readonly [string, () => ProduceRequest, number])[] = [
     errorCodes.INVALID_PRODUCER_ID_MAPPING,
   ],
 ]
-for (const [what, request, errorCode] of refusals) {
+for (const [what, request, errorCode] of rejections) {
   test(`${what} is rejected and nothing is appended`, async () => {
     const response = await client.call(apis.produce, 9, request())
     expect(firstProduced(response)).toMatchObject({ errorCode, baseOffset: -1 })
@@ -370,7 +374,7 @@ test('acks=all is rejected while too few replicas are in sync', async () => {
   expect(firstProduced(response)?.errorCode).toBe(errorCodes.NOT_ENOUGH_REPLICAS)
 })
 
-test('a fetch waits for data and is answered as soon as there is some', async () => {
+test('a fetch waits for data and gets a response as soon as there is some', async () => {
   let done = false
   const waiting = consume({ maxWaitMs: 30_000 }).then(response => {
     done = true
@@ -395,7 +399,7 @@ test('a fetch without data gets an empty response after maxWaitMs', async () => 
   })
 })
 
-test('closing a connection releases its parked fetch', async () => {
+test('closing a connection releases its delayed fetch', async () => {
   const waiting = consume({ maxWaitMs: 300_000 })
   await flushMicrotasks()
   client.connection.close()
@@ -425,11 +429,11 @@ test('the first batch is returned in full, however small the limit', async () =>
 test('fetch.max.bytes caps the size of a response', async () => {
   await using small = await TestCluster.start({ properties: { 'fetch.max.bytes': '5000' } })
   const bulk = await small.addTopic('orders', [[1]])
-  const asking = small.client()
+  const requester = small.client()
   for (let at = 0; at < 10; at++) {
-    await asking.call(apis.produce, 9, produceOf(batchOf(['x'.repeat(1000)])))
+    await requester.call(apis.produce, 9, produceOf(batchOf(['x'.repeat(1000)])))
   }
-  const response = await asking.call(apis.fetch, 12, fetchOf({ maxBytes: 1 << 30 }))
+  const response = await requester.call(apis.fetch, 12, fetchOf({ maxBytes: 1 << 30 }))
   expect(bulk.name).toBe('orders')
   expect(valuesIn(firstFetched(response)?.records).length).toBeLessThan(5)
 })
@@ -437,15 +441,15 @@ test('fetch.max.bytes caps the size of a response', async () => {
 test('no response is large enough for its read to block other clients (bound: records in responses)', async () => {
   await using large = await TestCluster.start({})
   await large.addTopic('orders', [[1]])
-  const asking = large.client()
+  const requester = large.client()
   for (let at = 0; at < 6; at++)
-    await asking.call(apis.produce, 9, produceOf(batchOf(['x'.repeat(900_000)])))
+    await requester.call(apis.produce, 9, produceOf(batchOf(['x'.repeat(900_000)])))
   const wanted = { maxBytes: 1_000_000_000, partitionMaxBytes: 1_000_000_000 }
-  const first = firstFetched(await asking.call(apis.fetch, 12, fetchOf(wanted)))
+  const first = firstFetched(await requester.call(apis.fetch, 12, fetchOf(wanted)))
   expect(first?.records?.length).toBeLessThanOrEqual(4 * 1024 * 1024)
   expect(valuesIn(first?.records).length).toBe(4)
   const rest = firstFetched(
-    await asking.call(apis.fetch, 12, fetchOf({ ...wanted, fetchOffset: 4 })),
+    await requester.call(apis.fetch, 12, fetchOf({ ...wanted, fetchOffset: 4 })),
   )
   expect(valuesIn(rest?.records).length).toBe(2)
 })
@@ -453,11 +457,11 @@ test('no response is large enough for its read to block other clients (bound: re
 test('a small response does not retain a large buffer while it waits for its client', async () => {
   await using small = await TestCluster.start({})
   await small.addTopic('orders', [[1]])
-  const asking = small.client()
+  const requester = small.client()
   for (let at = 0; at < 30; at++)
-    await asking.call(apis.produce, 9, produceOf(batchOf(['x'.repeat(5000)])))
+    await requester.call(apis.produce, 9, produceOf(batchOf(['x'.repeat(5000)])))
   const request = fetchOf({ fetchOffset: 7, maxBytes: 1, partitionMaxBytes: 1 })
-  const parts = await asking.raw(requestFrame(apis.fetch, 12, request, 99))
+  const parts = await requester.raw(requestFrame(apis.fetch, 12, request, 99))
   const records = parts?.find(part => part.length > 5000)
   expect(records?.buffer.byteLength).toBeLessThan(20_000)
 })

@@ -21,7 +21,7 @@ async function leader() {
   const send = (batches, { acks = 1, transactionalId = null, index = 0 } = {}) => {
     const partitionData = batches.map(records => ({ index, records }))
     const topicData = [{ name: 'orders', partitionData }]
-    return client.ask(apis.produce, 9, { transactionalId, acks, timeoutMs: 1000, topicData })
+    return client.request(apis.produce, 9, { transactionalId, acks, timeoutMs: 1000, topicData })
   }
   const finish = async (index = 0, elapsedMs = 0) => {
     threads.finish(index, elapsedMs)
@@ -63,9 +63,9 @@ test('the produces of a connection are validated in parallel and appended in ord
 test('each batch of a job gets its own result, and corrected or recompressed batches are stored', async () => {
   const { cluster, send, finish, stored } = await leader()
   cluster.setTopicConfig('orders', 'compression.type', 'zstd')
-  const damaged = packed('-')
-  damaged[damaged.length - 1] ^= 1
-  const sent = send([packed('a', { maxTimestampMs: 5 }), damaged, packed('b'), batchOf(['c'])])
+  const corrupted = packed('-')
+  corrupted[corrupted.length - 1] ^= 1
+  const sent = send([packed('a', { maxTimestampMs: 5 }), corrupted, packed('b'), batchOf(['c'])])
   await finish()
   expect(await codesOf(sent)).toEqual([NONE, errorCodes.CORRUPT_MESSAGE, NONE, NONE])
   expect(

@@ -68,16 +68,16 @@ test.each([
 ])('a replica that is ready %s is waited for before it is made a voter', async (_, at, outcome) => {
   const { controller } = cluster
   const request = controller.request.bind(controller)
-  let asked = 0
+  let requestCount = 0
   controller.request = (kind, body, timeoutMs) => {
-    if (kind !== 'addRaftVoter' || ++asked >= at) return request(kind, body, timeoutMs)
+    if (kind !== 'addRaftVoter' || ++requestCount >= at) return request(kind, body, timeoutMs)
     const notYet = { errorCode: errorCodes.REQUEST_TIMED_OUT, errorMessage: 'start it first' }
     return Promise.resolve(notYet as never)
   }
   const response = addVoter([{ name: 'CONTROLLER', host: 'b', port: 2 }])
   await cluster.clock.run(600)
   expect((await response).errorCode).toBe(outcome)
-  expect(asked).toBe(Math.min(at, 6))
+  expect(requestCount).toBe(Math.min(at, 6))
 })
 
 test('a voter without a reachable address is rejected', async () => {

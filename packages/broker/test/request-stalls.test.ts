@@ -111,7 +111,7 @@ describe('fetches are stalled', () => {
     repair()
     await repeat(cluster, 3, () => fetch(cluster, [at(1)]))
     const about = { nodes: [1], topics: [{ name: 'orders', partitions: [[0, 0]] }] }
-    expect(cluster.told.filter(({ kind }) => kind.startsWith('requests.'))).toMatchObject([
+    expect(cluster.emitted.filter(({ kind }) => kind.startsWith('requests.'))).toMatchObject([
       { kind: 'requests.stalled', about, facts: { operation: 'fetch', error: 'NONE' } },
       { kind: 'requests.resumed', about, facts: { operation: 'fetch' } },
     ])
@@ -125,7 +125,7 @@ describe('fetches are stalled', () => {
       cluster.broker(1).requestStalls.list = () => stalls
       await cluster.clock.run(10_000)
     }
-    const events = cluster.told.filter(({ kind }) => kind.startsWith('requests.'))
+    const events = cluster.emitted.filter(({ kind }) => kind.startsWith('requests.'))
     expect(events.map(({ kind, about }) => [kind, about.topics.length])).toEqual([
       ['requests.stalled', 20],
       ['requests.resumed', 20],

@@ -85,17 +85,17 @@ function connect({ sessionMaxMs = 0, brokerId = 1 } = {}) {
     sasl: new SaslSession(listener, connection),
   })
   /** Advances the clock only if the response is delayed. */
-  const answered = async <T>(answer: Promise<T>): Promise<T> => {
+  const awaitResponse = async <T>(response: Promise<T>): Promise<T> => {
     let isSettled = false
-    void answer.catch(() => {}).then(() => (isSettled = true))
+    void response.catch(() => {}).then(() => (isSettled = true))
     await clock.run(0)
     if (!isSettled) await clock.run(100)
-    return answer
+    return response
   }
   const handshake = (mechanism: string, version = 1) =>
-    answered(client.call(apis.saslHandshake, version, { mechanism }))
+    awaitResponse(client.call(apis.saslHandshake, version, { mechanism }))
   const send = (message: string | Uint8Array, version = 2) =>
-    answered(client.call(apis.saslAuthenticate, version, { authBytes: Buffer.from(message) }))
+    awaitResponse(client.call(apis.saslAuthenticate, version, { authBytes: Buffer.from(message) }))
   const logIn = async (mechanism: string, message: string | Uint8Array, version = 2) => {
     await handshake(mechanism)
     return send(message, version)
@@ -113,7 +113,7 @@ function connect({ sessionMaxMs = 0, brokerId = 1 } = {}) {
     return { ...(await send(final.message)), ...final, serverFirst: textOf(first.authBytes) }
   }
   const metadata = () => client.call(apis.metadata, 1, { topics: [] })
-  const raw = (message: string) => answered(client.raw(Buffer.from(message))).then(concatBytes)
+  const raw = (message: string) => awaitResponse(client.raw(Buffer.from(message))).then(concatBytes)
   return { client, connection, reports, handshake, send, logIn, scram, metadata, raw }
 }
 
@@ -136,7 +136,7 @@ test('a connection without a principal and without SASL is served nothing', asyn
   await expect(client.call(apis.metadata, 1, { topics: [] })).rejects.toThrow('not authenticated')
 })
 
-test('a listener without SASL answers both requests with ILLEGAL_SASL_STATE', async () => {
+test('a listener without SASL rejects both requests with ILLEGAL_SASL_STATE', async () => {
   const client = cluster.client()
   expect((await client.call(apis.saslHandshake, 1, { mechanism: 'PLAIN' })).errorCode).toBe(34)
   expect(
@@ -144,7 +144,7 @@ test('a listener without SASL answers both requests with ILLEGAL_SASL_STATE', as
   ).toBe(34)
 })
 
-test('an unknown mechanism is answered with the enabled ones, and ends the connection', async () => {
+test('an unknown mechanism gets a list of the enabled ones, and ends the connection', async () => {
   const { handshake, connection, metadata } = connect()
   expect(await handshake('GSSAPI')).toEqual({ errorCode: 33, mechanisms: Object.keys(exchanges) })
   expect(connection.sasl.hasFailed).toBe(true)

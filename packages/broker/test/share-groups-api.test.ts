@@ -40,7 +40,7 @@ async function joined(brokerCount: number, properties = {}) {
       rackId: null,
       subscribedTopicNames: ['jobs'],
     })
-  const answer = await beat(0)
+  const response = await beat(0)
   /** Reads and writes as the partition's leader does. */
   const write = async (partition: number, change) => {
     const { persister } = cluster.broker(partition + 1).shareState
@@ -62,7 +62,7 @@ async function joined(brokerCount: number, properties = {}) {
     jobs,
     client,
     beat,
-    answer,
+    wait: response,
     write,
     offsets,
     [Symbol.asyncDispose]: () => cluster.stop(),
@@ -73,7 +73,7 @@ test.each([1, 2, 4])(
   'the first join on %i brokers creates the state topic, and returns all partitions',
   async count => {
     await using group = await joined(count)
-    expect(group.answer.assignment.topicPartitions[0].partitions).toHaveLength(count)
+    expect(group.wait.assignment.topicPartitions[0].partitions).toHaveLength(count)
     expect(group.cluster.topic(shareGroupStateTopic).partitions[0].replicas).toHaveLength(
       Math.min(count, 3),
     )
@@ -93,7 +93,7 @@ test.each([1, 2, 4])(
 
 test('a replication factor that is given is not lowered, and the log names its key', async () => {
   await using group = await joined(1, { 'share.coordinator.state.topic.replication.factor': '3' })
-  expect(group.answer).toMatchObject({ errorCode: NONE, assignment: { topicPartitions: [] } })
+  expect(group.wait).toMatchObject({ errorCode: NONE, assignment: { topicPartitions: [] } })
   const { fields } = group.cluster.events.find(
     ({ phrase }) => phrase === 'topic not created automatically',
   )

@@ -36,18 +36,18 @@ function persisterWithCalls() {
         batches: [],
       })
       .then(({ errorCode }) => codes.push(errorCode))
-  const answer = async (errorCode: number | null) => {
+  const respond = async (errorCode: number | null) => {
     const { operations, resolve } = calls.at(-1)
     resolve(errorCode === null ? null : operations.map(() => shareStateError(errorCode)))
     await clock.run(250)
   }
   const sent = () =>
     calls.map(({ to, operations }) => `${operations.map(each => each.startOffset)} to ${to}`)
-  return { clock, state, image, persister, codes, write, answer, sent }
+  return { clock, state, image, persister, codes, write, wait: respond, sent }
 }
 
 test('share partitions share a call, and the second write of one waits for its first, wherever that must go', async () => {
-  const { clock, state, codes, write, answer, sent } = persisterWithCalls()
+  const { clock, state, codes, write, wait: response, sent } = persisterWithCalls()
   write(10)
   write(11)
   write(20, 1)
@@ -59,28 +59,28 @@ test('share partitions share a call, and the second write of one waits for its f
     NONE,
     errorCodes.FENCED_STATE_EPOCH,
   ])
-    await answer(errorCode)
+    await response(errorCode)
   expect(sent()).toEqual(['10,20 to 1', '10,20 to 2', '10,20 to 2', '11 to 2'])
   expect(codes).toEqual([NONE, NONE, errorCodes.FENCED_STATE_EPOCH])
 })
 
 test('a write that has timed out is not sent again', async () => {
-  const { clock, codes, write, answer, sent } = persisterWithCalls()
+  const { clock, codes, write, wait: response, sent } = persisterWithCalls()
   write(10)
   await clock.run(5000)
   expect(codes).toEqual([COORDINATOR_NOT_AVAILABLE])
-  await answer(errorCodes.NOT_COORDINATOR)
+  await response(errorCodes.NOT_COORDINATOR)
   expect([sent(), codes]).toEqual([['10 to 1'], [COORDINATOR_NOT_AVAILABLE]])
 })
 
 test('a topic is unknown only when this broker has seen it deleted', async () => {
-  const { clock, image, codes, write, answer } = persisterWithCalls()
+  const { clock, image, codes, write, wait: response } = persisterWithCalls()
   write(10)
   await clock.run(1)
-  await answer(UNKNOWN_TOPIC_OR_PARTITION)
+  await response(UNKNOWN_TOPIC_OR_PARTITION)
   expect(codes).toEqual([])
   image.topicsById.clear()
-  await answer(UNKNOWN_TOPIC_OR_PARTITION)
+  await response(UNKNOWN_TOPIC_OR_PARTITION)
   expect(codes).toEqual([UNKNOWN_TOPIC_OR_PARTITION])
 })
 

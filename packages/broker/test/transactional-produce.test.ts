@@ -43,20 +43,20 @@ async function leader(properties: Record<string, string> = {}) {
   const orders = await cluster.addTopic('orders', [[1], [1]])
   const { transactions, replicas } = cluster.broker(1)
   const client = cluster.client()
-  const asked: (AddPartitionsRequest & { resolve(codes: number[]): void })[] = []
+  const requests: (AddPartitionsRequest & { resolve(codes: number[]): void })[] = []
   transactions.addPartitions = request =>
-    new Promise(resolve => asked.push({ ...request, resolve }))
-  const answer = (...codes: number[]): Promise<void> => {
-    must(asked.shift(), 'the coordinator was asked').resolve(codes)
+    new Promise(resolve => requests.push({ ...request, resolve }))
+  const respond = (...codes: number[]): Promise<void> => {
+    must(requests.shift(), 'the coordinator was called').resolve(codes)
     return flushMicrotasks()
   }
   const send = async (version: number, ...batches: Uint8Array[]) => {
     const { responses } = await client.call(apis.produce, version, requestOf(...batches))
     return responses[0]?.partitionResponses.map(({ errorCode }) => errorCode)
   }
-  const sendAnswered = async (version: number, batch: Uint8Array, code: number = NONE) => {
+  const sendAndRespond = async (version: number, batch: Uint8Array, code: number = NONE) => {
     const sent = send(version, batch)
-    await answer(code)
+    await respond(code)
     return (await sent)?.[0]
   }
   const abort = {
@@ -69,7 +69,17 @@ async function leader(properties: Record<string, string> = {}) {
   const mark = (marker: Partial<TransactionMarker> = {}) =>
     replicas.markers.append(orders.id, 0, { ...abort, ...marker })
   const hosted = must(replicas.partition(orders.id, 0), 'partition 0')
-  return { cluster, orders, client, asked, answer, send, sendAnswered, mark, hosted }
+  return {
+    cluster,
+    orders,
+    client,
+    requests,
+    respond,
+    send,
+    sendAnswered: sendAndRespond,
+    mark,
+    hosted,
+  }
 }
 
 test.each([
@@ -78,15 +88,17 @@ test.each([
 ])(
   'Produce v%i verifies all partitions in one call, and not again while the transaction is open',
   async (version, verifyOnly) => {
-    const { asked, answer, send, hosted } = await leader()
+    const { requests, respond: response, send, hosted } = await leader()
     const sent = send(version, inTransaction(), inTransaction())
     const partitions = [0, 1].map(partition => ({ topic: 'orders', partition }))
-    expect(asked).toMatchObject([{ transactionalId: 't', producerId: 1, verifyOnly, partitions }])
+    expect(requests).toMatchObject([
+      { transactionalId: 't', producerId: 1, verifyOnly, partitions },
+    ])
     expect(hosted.logEndOffset).toBe(0)
-    await answer(NONE, errorCodes.TRANSACTION_ABORTABLE)
+    await response(NONE, errorCodes.TRANSACTION_ABORTABLE)
     expect(await sent).toEqual([NONE, errorCodes.TRANSACTION_ABORTABLE])
     void send(version, inTransaction({ baseSequence: 1 }))
-    expect([asked, hosted.logEndOffset, hosted.lastStableOffset]).toEqual([[], 2, 0])
+    expect([requests, hosted.logEndOffset, hosted.lastStableOffset]).toEqual([[], 2, 0])
   },
 )
 
@@ -99,19 +111,24 @@ test.each([
   ['COORDINATOR_LOAD_IN_PROGRESS', 12, 'NOT_ENOUGH_REPLICAS'],
   ['NOT_COORDINATOR', 7, 'NOT_ENOUGH_REPLICAS'],
   ['UNKNOWN_SERVER_ERROR', 12, 'NOT_ENOUGH_REPLICAS'],
-] as const)('%s of the coordinator reaches a client of v%i as %s', async (given, version, told) => {
-  const { sendAnswered, hosted } = await leader()
-  expect(await sendAnswered(version, inTransaction(), errorCodes[given])).toBe(errorCodes[told])
-  expect(hosted.logEndOffset).toBe(0)
-})
+] as const)(
+  '%s of the coordinator reaches a client of v%i as %s',
+  async (given, version, reported) => {
+    const { sendAnswered: sendAndRespond, hosted } = await leader()
+    expect(await sendAndRespond(version, inTransaction(), errorCodes[given])).toBe(
+      errorCodes[reported],
+    )
+    expect(hosted.logEndOffset).toBe(0)
+  },
+)
 
 test('later produces of the connection wait behind a verification, and those of other connections do not', async () => {
-  const { cluster, client, answer, send, hosted } = await leader()
+  const { cluster, client, respond: response, send, hosted } = await leader()
   const sent = [0, 1, 2, 3, 4].map(baseSequence => send(12, inTransaction({ baseSequence })))
   const plain = client.produce('orders', batchOf(['behind']))
   void cluster.client().produce('orders', batchOf(['beside']))
   expect(hosted.logEndOffset).toBe(1)
-  await answer(NONE)
+  await response(NONE)
   expect((await Promise.all(sent)).flat()).toEqual([NONE, NONE, NONE, NONE, NONE])
   expect((await plain).responses[0]?.partitionResponses[0]?.baseOffset).toBe(6)
   void client.produce('orders', batchOf(['at once']))
@@ -119,22 +136,22 @@ test('later produces of the connection wait behind a verification, and those of 
 })
 
 test('a request buffer is freed after the append, and acks 0 is verified like the others', async () => {
-  const { client, answer, hosted } = await leader()
+  const { client, respond: response, hosted } = await leader()
   const request = { ...requestOf(inTransaction({}, 'x'.repeat(10_000))), acks: 0 }
   const frame = markOwned(Uint8Array.from(requestFrame(apis.produce, 9, request)))
   const sent = client.raw(frame)
   await flushMicrotasks()
   expect([frame.length > 0, hosted.logEndOffset]).toEqual([true, 0])
-  await answer(NONE)
+  await response(NONE)
   expect([await sent, frame.length, hosted.logEndOffset]).toEqual([null, 0, 1])
 })
 
 test('transactional batches whose connection closes while they wait are dropped', async () => {
-  const { client, asked, answer, send, hosted } = await leader()
+  const { client, requests, respond: response, send, hosted } = await leader()
   for (const baseSequence of [0, 1]) void send(9, inTransaction({ baseSequence }))
   client.connection.close()
-  await answer(NONE)
-  expect([asked, hosted.logEndOffset]).toEqual([[], 0])
+  await response(NONE)
+  expect([requests, hosted.logEndOffset]).toEqual([[], 0])
 })
 
 test.each([
@@ -144,47 +161,47 @@ test.each([
   [12, { producerEpoch: 1, transactionVersion: 2 }, 'INVALID_PRODUCER_EPOCH'],
 ] as const)(
   'a batch of v%i that its marker %j overtakes is %s (KAFKA-14884)',
-  async (version, marker, told) => {
-    const { answer, send, mark, hosted } = await leader()
+  async (version, marker, reported) => {
+    const { respond: response, send, mark, hosted } = await leader()
     const sent = send(version, inTransaction())
     await mark(marker)
-    await answer(NONE)
-    expect([await sent, ...hosted.openTransactions()]).toEqual([[errorCodes[told]]])
+    await response(NONE)
+    expect([await sent, ...hosted.openTransactions()]).toEqual([[errorCodes[reported]]])
   },
 )
 
 test('under version 2 the next transaction may be sent before the marker of the last one has come', async () => {
-  const { answer, send, sendAnswered, mark, hosted } = await leader()
-  await sendAnswered(12, inTransaction())
+  const { respond: response, send, sendAnswered: sendAndRespond, mark, hosted } = await leader()
+  await sendAndRespond(12, inTransaction())
   const sent = send(12, inTransaction({ producerEpoch: 1 }))
   await mark({ producerEpoch: 1, transactionVersion: 2, isCommit: true })
-  await answer(NONE)
+  await response(NONE)
   expect([await sent, hosted.lastStableOffset, hosted.logEndOffset]).toEqual([[NONE], 2, 3])
 })
 
 test('a verification does not count in another leader epoch, and the client may try again', async () => {
-  const { cluster, orders, answer, send, sendAnswered } = await leader()
+  const { cluster, orders, respond: response, send, sendAnswered: sendAndRespond } = await leader()
   const sent = send(9, inTransaction())
   for (const next of [-1, 1]) cluster.changePartition(orders, 0, { leader: next })
   await flushMicrotasks()
-  await answer(NONE)
+  await response(NONE)
   expect(await sent).toEqual([NOT_ENOUGH_REPLICAS])
-  expect(await sendAnswered(9, inTransaction())).toBe(NONE)
+  expect(await sendAndRespond(9, inTransaction())).toBe(NONE)
 })
 
 test('after a failed verification the next batch does not get in first (KAFKA-14920)', async () => {
-  const { client, send, sendAnswered } = await leader()
+  const { client, send, sendAnswered: sendAndRespond } = await leader()
   await client.produce('orders', batchOf(['old']))
   const [first, second] = [inTransaction({ baseSequence: 7 }), inTransaction({ baseSequence: 8 })]
-  expect(await sendAnswered(9, first, errorCodes.NOT_COORDINATOR)).toBe(NOT_ENOUGH_REPLICAS)
-  expect(await sendAnswered(9, second)).toBe(OUT_OF_ORDER_SEQUENCE_NUMBER)
-  expect(await sendAnswered(9, first)).toBe(NONE)
+  expect(await sendAndRespond(9, first, errorCodes.NOT_COORDINATOR)).toBe(NOT_ENOUGH_REPLICAS)
+  expect(await sendAndRespond(9, second)).toBe(OUT_OF_ORDER_SEQUENCE_NUMBER)
+  expect(await sendAndRespond(9, first)).toBe(NONE)
   expect(await send(9, second)).toEqual([NONE])
 })
 
 test('under version 2 a producer begins at 0 (KAFKA-15591)', async () => {
-  const { sendAnswered } = await leader()
-  expect(await sendAnswered(12, inTransaction({ baseSequence: 1 }))).toBe(
+  const { sendAnswered: sendAndRespond } = await leader()
+  expect(await sendAndRespond(12, inTransaction({ baseSequence: 1 }))).toBe(
     OUT_OF_ORDER_SEQUENCE_NUMBER,
   )
 })
@@ -192,12 +209,12 @@ test('under version 2 a producer begins at 0 (KAFKA-15591)', async () => {
 test.each(['nothing', 'a marker'])(
   'under version 1 sequences continue in a topic that was recreated and has %s',
   async content => {
-    const { send, sendAnswered, mark } = await leader()
+    const { send, sendAnswered: sendAndRespond, mark } = await leader()
     if (content === 'a marker') await mark()
     const [first, second] = [inTransaction({ baseSequence: 7 }), inTransaction({ baseSequence: 8 })]
-    expect(await sendAnswered(9, first, errorCodes.NOT_COORDINATOR)).toBe(NOT_ENOUGH_REPLICAS)
-    expect(await sendAnswered(9, second)).toBe(OUT_OF_ORDER_SEQUENCE_NUMBER)
-    expect(await sendAnswered(9, first)).toBe(NONE)
+    expect(await sendAndRespond(9, first, errorCodes.NOT_COORDINATOR)).toBe(NOT_ENOUGH_REPLICAS)
+    expect(await sendAndRespond(9, second)).toBe(OUT_OF_ORDER_SEQUENCE_NUMBER)
+    expect(await sendAndRespond(9, first)).toBe(NONE)
     expect(await send(9, second)).toEqual([NONE])
   },
 )
@@ -216,8 +233,8 @@ test('first sequences are forgotten after their time, and when there are too man
 })
 
 test('a duplicate gets its offset and a fenced batch its error, without the coordinator (KAFKA-19690)', async () => {
-  const { send, sendAnswered, mark, hosted } = await leader()
-  await sendAnswered(9, inTransaction())
+  const { send, sendAnswered: sendAndRespond, mark, hosted } = await leader()
+  await sendAndRespond(9, inTransaction())
   await mark({ isCommit: true })
   expect(await send(9, inTransaction())).toEqual([NONE])
   await mark({ producerEpoch: 1 })
@@ -227,35 +244,39 @@ test('a duplicate gets its offset and a fenced batch its error, without the coor
 
 test('a request with two producers is rejected', async () => {
   const { send } = await leader()
-  const refused = errorCodes.INVALID_PRODUCER_ID_MAPPING
+  const rejected = errorCodes.INVALID_PRODUCER_ID_MAPPING
   for (const other of [{ producerId: 2 }, { producerEpoch: 1 }])
-    expect(await send(12, inTransaction(), inTransaction(other))).toEqual([refused, refused])
+    expect(await send(12, inTransaction(), inTransaction(other))).toEqual([rejected, rejected])
 })
 
-test('without verification the coordinator is still asked to add partitions, and before an open transaction is aborted', async () => {
-  const { send, sendAnswered, hosted } = await leader({
+test('without verification the coordinator still gets a request to add partitions, and before an open transaction is aborted', async () => {
+  const {
+    send,
+    sendAnswered: sendAndRespond,
+    hosted,
+  } = await leader({
     'transaction.partition.verification.enable': 'false',
   })
   expect(await send(9, inTransaction())).toEqual([NONE])
   const newer = inTransaction({ producerEpoch: 1 })
-  expect(await sendAnswered(9, newer, errorCodes.PRODUCER_FENCED)).toBe(INVALID_PRODUCER_EPOCH)
+  expect(await sendAndRespond(9, newer, errorCodes.PRODUCER_FENCED)).toBe(INVALID_PRODUCER_EPOCH)
   expect(hosted.lastStableOffset).toBe(0)
-  expect(await sendAnswered(9, newer)).toBe(NONE)
+  expect(await sendAndRespond(9, newer)).toBe(NONE)
   expect(hosted.lastStableOffset).toBe(2)
-  expect(await sendAnswered(12, inTransaction({ producerId: 2 }))).toBe(NONE)
+  expect(await sendAndRespond(12, inTransaction({ producerId: 2 }))).toBe(NONE)
 })
 
 test('a batch that the topic recompresses stays in its transaction', async () => {
-  const { cluster, sendAnswered, hosted } = await leader()
+  const { cluster, sendAnswered: sendAndRespond, hosted } = await leader()
   cluster.setTopicConfig('orders', 'compression.type', 'gzip')
   await flushMicrotasks()
-  await sendAnswered(12, inTransaction())
+  await sendAndRespond(12, inTransaction())
   expect([hosted.lastStableOffset, hosted.highWatermark]).toEqual([0, 1])
 })
 
 test('a read_committed fetch in a session waits for the marker, and then lists the aborted transaction', async () => {
-  const { cluster, client, sendAnswered, mark } = await leader()
-  await sendAnswered(12, inTransaction())
+  const { cluster, client, sendAnswered: sendAndRespond, mark } = await leader()
+  await sendAndRespond(12, inTransaction())
   const fetch = { minBytes: 1, maxBytes: 1000, isolationLevel: 1 }
   const topics = [
     { topic: 'orders', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }] },

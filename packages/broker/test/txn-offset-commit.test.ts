@@ -48,7 +48,7 @@ async function started(properties: Record<string, string> = {}) {
         topics,
         requireStable,
       })
-      const { errorCode, committedOffset } = must(response.topics[0]?.partitions[0], 'an answer')
+      const { errorCode, committedOffset } = must(response.topics[0]?.partitions[0], 'a response')
       return errorCode === errorCodes.UNSTABLE_OFFSET_COMMIT ? 'unstable' : committedOffset
     },
     async failOver(afterMs = 1000): Promise<void> {

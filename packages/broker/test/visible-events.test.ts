@@ -38,9 +38,9 @@ test.each([
   ['node.internalError', {}, 'error', 'alter cluster'],
 ])('of %s about %j the fact %s needs %s', (kind, about, fact, right) => {
   const rights = ['describe cluster', 'describe topic a', 'describe group g']
-  const event = { kind, about, facts: { [fact]: 'told' } }
+  const event = { kind, about, facts: { [fact]: 'value' } }
   expect(seenWith(rights, event).facts[fact]).toBeNull()
-  expect(seenWith([...rights, right], event).facts[fact]).toBe('told')
+  expect(seenWith([...rights, right], event).facts[fact]).toBe('value')
 })
 
 test('an event keeps only the visible topics, and loses its totals and its requester', () => {

@@ -135,14 +135,14 @@ test('concurrent writes may be stored in any order', () => {
 })
 
 test('only a leader of an older epoch may report an earlier end of a partition', () => {
-  const told = { process: 'admin', partition }
+  const reported = { process: 'admin', partition }
   const history = story()
   history.endOffsets.push(
-    { ...told, leaderEpoch: 3, offset: 9, invokedAt: 1, endedAt: 2 },
-    { ...told, leaderEpoch: 2, offset: 7, invokedAt: 3, endedAt: 4 },
+    { ...reported, leaderEpoch: 3, offset: 9, invokedAt: 1, endedAt: 2 },
+    { ...reported, leaderEpoch: 2, offset: 7, invokedAt: 3, endedAt: 4 },
   )
   expect(found(endOffsetRegressions, history)).toEqual([])
-  history.endOffsets.push({ ...told, leaderEpoch: 4, offset: 8, invokedAt: 5, endedAt: 6 })
+  history.endOffsets.push({ ...reported, leaderEpoch: 4, offset: 8, invokedAt: 5, endedAt: 6 })
   expect(found(endOffsetRegressions, history)[0]).toContain('P6')
 })
 

@@ -35,13 +35,13 @@ test('a missing record is lost only at or above the offset of a deletion', () =>
 test('a deletion of all records extends to the offset in its response, or to any offset without a response', () => {
   const acked = deletion(4, -1, { type: 'ok', lowWatermark: 1 })
   expect(anomalies([...three, ...acked, poll(6, [2, 13]), readToEnd])).toEqual(['lost-write 1'])
-  const unanswered = deletion(4, -1, null)
-  expect(anomalies([...three, ...unanswered, poll(6, [2, 13]), readToEnd])).toEqual([])
+  const withoutResponse = deletion(4, -1, null)
+  expect(anomalies([...three, ...withoutResponse, poll(6, [2, 13]), readToEnd])).toEqual([])
 })
 
 test('a rejected deletion deletes nothing, but one without a response may have', () => {
-  const refused = deletion(4, 2, { type: 'fail' })
-  expect(anomalies([...three, ...refused, poll(6, [2, 13]), readToEnd])).toHaveLength(2)
+  const rejected = deletion(4, 2, { type: 'fail' })
+  expect(anomalies([...three, ...rejected, poll(6, [2, 13]), readToEnd])).toHaveLength(2)
   const unknown = deletion(4, 2, { type: 'info' })
   expect(anomalies([...three, ...unknown, poll(6, [2, 13]), readToEnd])).toEqual([])
 })

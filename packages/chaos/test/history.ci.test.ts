@@ -137,7 +137,7 @@ test('a history file is read back completely, except for a truncated last line',
   file.recordFault('kill', 1, true)
   file.recordAcknowledged(op, 7)
   const lost = file.beginSend({ ...at, values: [3], acks: -1, atMostOnce: true })
-  file.recordUnknown(lost, 'no answer')
+  file.recordUnknown(lost, 'no response')
   file.recordPoll({ ...at, stream: 'x', invokedAt: 1, records: [{ offset: 7, value: 1 }] })
   file.recordFinalRead(partition, 'reader')
   file.close()

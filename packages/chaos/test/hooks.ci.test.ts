@@ -14,7 +14,7 @@ import { RemoteTarget } from '../src/targets/remote-target.ts'
 import { Nemesis } from '../src/nemesis.ts'
 
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-hooks-'))
-const told = join(scratch, 'told')
+const callLog = join(scratch, 'calls')
 let cluster: Cluster
 let target: RemoteTarget
 
@@ -27,7 +27,7 @@ beforeAll(async () => {
   target = await open(
     {
       bootstrapServers: cluster.bootstrapServers,
-      commands: { kill: `echo kill {} >> ${told}`, start: `echo heal {} >> ${told}` },
+      commands: { kill: `echo kill {} >> ${callLog}`, start: `echo heal {} >> ${callLog}` },
     },
     ['struck'],
   )
@@ -53,7 +53,7 @@ test('commands get the node id, and their failure is reported', async () => {
   expect([...target.supportedFaults]).toEqual(['kill'])
   await target.applyAction('kill', 2)
   await target.applyAction('start', 2)
-  expect(readFileSync(told, 'utf8')).toBe('kill 2\nheal 2\n')
+  expect(readFileSync(callLog, 'utf8')).toBe('kill 2\nheal 2\n')
   await expect(target.applyAction('pause', 2)).rejects.toThrow('no command for pause')
   const hooks = (kill: string) => ({
     bootstrapServers: cluster.bootstrapServers,
@@ -68,7 +68,7 @@ test('commands get the node id, and their failure is reported', async () => {
 test('a hooks file lists its faults, and is called with action and node', async () => {
   const file = join(scratch, "it's hooks.sh")
   const write = (can: string): void =>
-    writeFileSync(file, `#!/bin/sh\n[ "$1" = can ] && echo ${can} || echo "$@" >> ${told}\n`, {
+    writeFileSync(file, `#!/bin/sh\n[ "$1" = can ] && echo ${can} || echo "$@" >> ${callLog}\n`, {
       mode: 0o755,
     })
   write('unplug kill')
@@ -76,11 +76,11 @@ test('a hooks file lists its faults, and is called with action and node', async 
   const commands = await loadHookCommands(file)
   const hooked = await open({ bootstrapServers, commands }, ['struck'])
   expect([...hooked.supportedFaults]).toEqual(['unplug', 'kill'])
-  writeFileSync(told, '')
+  writeFileSync(callLog, '')
   await hooked.applyAction('unplug', 3)
   await hooked.applyAction('reconnect', 3)
   await hooked.applyAction('start', 1)
-  expect(readFileSync(told, 'utf8')).toBe('unplug 3\nreconnect 3\nstart 1\n')
+  expect(readFileSync(callLog, 'utf8')).toBe('unplug 3\nreconnect 3\nstart 1\n')
   await hooked.close()
   write('dance')
   await expect(loadHookCommands(file)).rejects.toThrow('printed "dance"')

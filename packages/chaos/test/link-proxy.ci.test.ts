@@ -66,14 +66,14 @@ async function ends(onAccept: (socket: Socket) => void = () => {}): Promise<Ends
 }
 
 /** Returns both ends of an established connection. */
-async function joined(): Promise<Ends & { readonly told: Heard; readonly there: Heard }> {
+async function joined(): Promise<Ends & { readonly here: Heard; readonly there: Heard }> {
   const both = await ends()
-  const told = await both.dial()
-  told.socket.write('a')
+  const here = await both.dial()
+  here.socket.write('a')
   await expect.poll(() => both.accepted.length).toBe(1)
   const there = listenTo(both.accepted[0] as Socket)
   await expect.poll(there.bytes).toBe(1)
-  return { ...both, told, there }
+  return { ...both, here, there }
 }
 
 const echo = (socket: Socket): void => void socket.pipe(socket)
@@ -92,25 +92,25 @@ test('data, FIN and RST pass in both directions', async () => {
 })
 
 test('a partition blocks data, FIN and RST, and delivers them when it heals', async () => {
-  const { dial, accepted, proxy, told, there } = await joined()
+  const { dial, accepted, proxy, here, there } = await joined()
   proxy.forward.isBlocked = true
   proxy.backward.isBlocked = true
-  told.socket.write('bcd')
+  here.socket.write('bcd')
   const late = await dial()
   accepted[0]?.write('news')
   accepted[0]?.end()
   await sleep(moment)
-  expect(told.bytes()).toBe(0)
+  expect(here.bytes()).toBe(0)
   expect(there.bytes()).toBe(1)
-  expect(told.events).toEqual([])
+  expect(here.events).toEqual([])
   // The target does not see a connection that was opened during the partition.
   expect(accepted).toHaveLength(1)
   expect(late.events).toEqual([])
   proxy.forward.isBlocked = false
   proxy.backward.isBlocked = false
-  await expect.poll(told.bytes).toBe(4)
+  await expect.poll(here.bytes).toBe(4)
   await expect.poll(there.bytes).toBe(4)
-  await expect.poll(() => told.events).toEqual(['end'])
+  await expect.poll(() => here.events).toEqual(['end'])
   await expect.poll(() => accepted.length).toBe(2)
 })
 
@@ -129,71 +129,71 @@ test('a connection opened during a partition is closed with the proxy, and may b
 
 test('a process exit during a partition is detected only when the link heals', async () => {
   const { dial, accepted, proxy } = await ends(echo)
-  const told = await dial()
-  told.socket.write('a')
-  await expect.poll(told.bytes).toBe(1)
+  const here = await dial()
+  here.socket.write('a')
+  await expect.poll(here.bytes).toBe(1)
   proxy.backward.isBlocked = true
   accepted[0]?.resetAndDestroy()
   await sleep(moment)
-  expect(told.events).toEqual([])
+  expect(here.events).toEqual([])
   proxy.backward.isBlocked = false
-  await expect.poll(() => told.events).toContain('close')
+  await expect.poll(() => here.events).toContain('close')
 })
 
 test('a single direction can be blocked', async () => {
-  const { accepted, proxy, told, there } = await joined()
+  const { accepted, proxy, here, there } = await joined()
   proxy.backward.isBlocked = true
-  told.socket.write('b')
+  here.socket.write('b')
   accepted[0]?.write('c')
   await expect.poll(there.bytes).toBe(2)
   await sleep(moment)
-  expect(told.bytes()).toBe(0)
+  expect(here.bytes()).toBe(0)
 })
 
 test('a partition applies backpressure to the sender instead of buffering in memory', async () => {
   const { dial, proxy } = await ends(echo)
-  const told = await dial()
-  told.socket.write('a')
-  await expect.poll(told.bytes).toBe(1)
+  const here = await dial()
+  here.socket.write('a')
+  await expect.poll(here.bytes).toBe(1)
   proxy.forward.isBlocked = true
   const before = process.memoryUsage().arrayBuffers
   const chunk = Buffer.alloc(1024 * 1024)
-  for (let sent = 0; sent < 64; sent++) told.socket.write(chunk)
+  for (let sent = 0; sent < 64; sent++) here.socket.write(chunk)
   await sleep(moment)
   // The kernel's buffers have taken some of the data. Most of it still waits at the sender.
-  expect(told.socket.writableLength).toBeGreaterThan(32 * 1024 * 1024)
+  expect(here.socket.writableLength).toBeGreaterThan(32 * 1024 * 1024)
   expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(16 * 1024 * 1024)
   proxy.forward.isBlocked = false
-  await expect.poll(told.bytes, { timeout: 10_000 }).toBe(64 * chunk.length + 1)
+  await expect.poll(here.bytes, { timeout: 10_000 }).toBe(64 * chunk.length + 1)
 })
 
 // Retried because the throughput bound is in wall-clock time.
 test('a delay applies to every byte without reducing throughput', { retry: 1 }, async () => {
   const { dial, proxy } = await ends(echo)
   proxy.delayMs = 100
-  const told = await dial()
+  const here = await dial()
   const startMs = performance.now()
-  told.socket.write(Buffer.alloc(2_000_000))
-  await expect.poll(told.bytes).toBeGreaterThan(0)
+  here.socket.write(Buffer.alloc(2_000_000))
+  await expect.poll(here.bytes).toBeGreaterThan(0)
   expect(performance.now() - startMs).toBeGreaterThan(190)
-  await expect.poll(told.bytes, { timeout: 5000 }).toBe(2_000_000)
+  await expect.poll(here.bytes, { timeout: 5000 }).toBe(2_000_000)
   // If every piece of 64 KiB waited for the one before it, two megabytes would take six seconds.
   expect(performance.now() - startMs).toBeLessThan(3000)
 })
 
 test('after the delay is lowered, new data does not overtake overdue data', async () => {
-  const { proxy, told, there } = await joined()
+  const { proxy, here, there } = await joined()
   let received = ''
   there.socket.on('data', chunk => (received += String(chunk)))
   // A fake timer stays overdue, as a real one does while the event loop is busy.
   vi.useFakeTimers({ toFake: ['setTimeout'] })
   closing.push(() => vi.useRealTimers())
   proxy.delayMs = 20
-  told.socket.write('b')
+  here.socket.write('b')
   while (vi.getTimerCount() === 0) await sleep(1)
   await sleep(moment)
   proxy.delayMs = 0
-  told.socket.write('c')
+  here.socket.write('c')
   await sleep(moment)
   vi.runAllTimers()
   vi.useRealTimers()
@@ -204,8 +204,8 @@ test('after the delay is lowered, new data does not overtake overdue data', asyn
 test('a connection to a target that is not listening fails', async () => {
   const { dial, server } = await ends()
   server.close()
-  const told = await dial()
-  await expect.poll(() => told.events).toContain('close')
+  const here = await dial()
+  await expect.poll(() => here.events).toContain('close')
 })
 
 test('node faults block the correct directions of the correct links', async () => {

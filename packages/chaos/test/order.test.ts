@@ -98,10 +98,10 @@ test('nonmonotonic-send: only acknowledged sends of one process to one partition
 
 test('nonmonotonic-send: a retry may be stored again after a later batch that was deleted', () => {
   const retried = (endedAt: number, logStart: number) => {
-    const told = story().send([1], 9, { endedAt }).send([2], 4)
+    const reported = story().send([1], 9, { endedAt }).send([2], 4)
     const seen = { process: 'consumer', leaderEpoch: 0, invokedAt: 5, endedAt: 6 }
-    told.logStarts.push({ ...seen, partition: 'orders/0', offset: logStart })
-    return names(sendsOutOfOrder, told)
+    reported.logStarts.push({ ...seen, partition: 'orders/0', offset: logStart })
+    return names(sendsOutOfOrder, reported)
   }
   expect(retried(Infinity, 5)).toEqual([])
   expect(retried(Infinity, 4)).toEqual(['nonmonotonic-send'])

@@ -123,8 +123,8 @@ test('lag is an upper bound without commits, and offsets are reset by time, by n
   await reading.ended
 })
 
-test('a user at a terminal is asked before records may be lost', async () => {
-  const answer = async (text: string): Promise<boolean> => {
+test('a user at a terminal must confirm before records may be lost', async () => {
+  const respond = async (text: string): Promise<boolean> => {
     const input = Object.assign(new PassThrough(), { isTTY: true })
     input.end(`${text}\n`)
     return confirm('Lose them?', {
@@ -132,8 +132,8 @@ test('a user at a terminal is asked before records may be lost', async () => {
       output: new Writable({ write: (_, __, done) => done() }),
     })
   }
-  expect(await answer('yes')).toBe(true)
-  expect(await answer('y')).toBe(false)
+  expect(await respond('yes')).toBe(true)
+  expect(await respond('y')).toBe(false)
   expect(await confirm('Lose them?', { input: new PassThrough(), output: process.stderr })).toBe(
     true,
   )

@@ -13,7 +13,7 @@ import { startTrimaran, type Outcome, type Running } from '@trimaran/test-suppor
 const port = await allocatePorts()
 
 vi.setConfig({ testTimeout: 120_000 })
-const patience = { timeout: 60_000 }
+const waitOptions = { timeout: 60_000 }
 const cwd = scratchDirectory()
 
 const start = (line: string, input = ''): Running => startTrimaran(line.split(' '), { cwd, input })
@@ -75,9 +75,9 @@ test('a partition that cannot fail over is reported, and then has no leader to k
 
 test('chaos run uses the local cluster, and restores it after a Ctrl-C that npm forwards', async () => {
   const running = start('chaos run --rate 100')
-  await expect.poll(running.output, patience).toMatch(/kill node \d/)
+  await expect.poll(running.output, waitOptions).toMatch(/kill node \d/)
   running.child.kill('SIGINT')
-  await expect.poll(running.output, { ...patience, interval: 5 }).toContain('Interrupted')
+  await expect.poll(running.output, { ...waitOptions, interval: 5 }).toContain('Interrupted')
   running.child.kill('SIGINT')
   const { code, stdout } = await running.ended
   expect(stdout).toMatch(/^Cluster +3 processes of "cluster up" in \.trimaran\/cluster\n/)
@@ -98,16 +98,16 @@ test('a run without options kills the leader three times at least', async () => 
 
 test('a run that is terminated immediately still restarts the node that it killed', async () => {
   const running = start('chaos run --rate 100')
-  await expect.poll(running.output, { ...patience, interval: 5 }).toMatch(/kill node \d/)
+  await expect.poll(running.output, { ...waitOptions, interval: 5 }).toMatch(/kill node \d/)
   running.child.kill('SIGINT')
   running.child.kill('SIGTERM')
   expect(await running.ended).toMatchObject({ code: 130 })
-  await expect.poll(states, patience).toEqual(whole)
+  await expect.poll(states, waitOptions).toEqual(whole)
 })
 
 test('a run with only --scenario uses a temporary cluster for 60 s, and suggests --here', async () => {
   const running = start('chaos run --scenario leader-kill --rate 100')
-  await expect.poll(running.output, patience).toContain('leader-kill for 60 s')
+  await expect.poll(running.output, waitOptions).toContain('leader-kill for 60 s')
   running.child.kill('SIGINT')
   expect((await running.ended).stdout).toMatch(/^Cluster +temporary, [^]*Use --here to test/)
 })
@@ -116,7 +116,7 @@ test('where no cluster runs, chaos run starts a temporary one and says so', asyn
   const empty = join(cwd, 'empty')
   mkdirSync(empty)
   const running = startTrimaran(['chaos', 'run'], { cwd: empty })
-  await expect.poll(running.output, patience).toContain('Scenario')
+  await expect.poll(running.output, waitOptions).toContain('Scenario')
   running.child.kill('SIGINT')
   expect((await running.ended).stdout).toMatch(/temporary, [^]*No cluster was found running/)
 })

@@ -54,9 +54,9 @@ test('stopping nodes warns of the impact, and status and health report it', asyn
   const first = await cluster('stop', '1')
   expect(first).toMatchObject({ code: 0, stdout: 'Node 1 is down.\n' })
   expect(first.stderr).toContain('below min.insync.replicas: writes are rejected')
-  const refusing = await cluster('status', '--check')
-  expect(refusing.code).toBe(4)
-  expect(refusing.stdout).toMatch(/^WRITES REFUSED: \d of 2 partitions \(logs-\d/)
+  const rejecting = await cluster('status', '--check')
+  expect(rejecting.code).toBe(4)
+  expect(rejecting.stdout).toMatch(/^WRITES REFUSED: \d of 2 partitions \(logs-\d/)
 
   const second = await cluster('stop', '2')
   expect(second.stderr).toContain('leaves 1 of 3 voters: no topic, config or leader can change')
@@ -103,9 +103,9 @@ test('a rolling restart covers all nodes, and is rejected while a node is down',
   const { nodes } = JSON.parse((await cluster('status', '--json')).stdout)
   expect(nodes).toMatchObject(Array(3).fill({ isReady: true, leaderOf: 1 }))
   await cluster('kill', '2')
-  const refused = await cluster('restart', '--rolling')
-  expect(refused.code).toBe(1)
-  expect(refused.stderr).toContain('trimaran cluster restart 2')
+  const rejected = await cluster('restart', '--rolling')
+  expect(rejected.code).toBe(1)
+  expect(rejected.stderr).toContain('trimaran cluster restart 2')
 }, 90_000)
 
 test('an invalid config file is rejected before the node is stopped', async () => {

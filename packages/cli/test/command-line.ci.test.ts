@@ -33,7 +33,7 @@ afterEach(() => {
 })
 
 const listed = { code: 0, stdout: expect.stringContaining('orders') }
-const refused = (text: string) => ({ code: 2, stderr: expect.stringContaining(text) })
+const rejected = (text: string) => ({ code: 2, stderr: expect.stringContaining(text) })
 
 test('the top-level help fits 80 × 24 with the prompt, and lists every command', async () => {
   const { code, stdout } = await command('--help')
@@ -54,8 +54,8 @@ test.each([
 })
 
 test('a leading option that the command does not support is rejected', async () => {
-  expect(await command(`-b ${live} cluster down`)).toMatchObject(refused("unknown option '-b'"))
-  expect(await command(`-b ${live} topcs list`)).toMatchObject(refused('Did you mean'))
+  expect(await command(`-b ${live} cluster down`)).toMatchObject(rejected("unknown option '-b'"))
+  expect(await command(`-b ${live} topcs list`)).toMatchObject(rejected('Did you mean'))
 })
 
 test('brokers list shows the brokers of the selected cluster', async () => {
@@ -110,8 +110,8 @@ describe('contexts', () => {
       contexts: { b: { bootstrapServer: live } },
       current: null,
     })
-    expect(await command('topics ls --context a')).toMatchObject(refused('Available contexts: b.'))
-    expect(await command('contexts use toString')).toMatchObject(refused('no context "toString"'))
+    expect(await command('topics ls --context a')).toMatchObject(rejected('Available contexts: b.'))
+    expect(await command('contexts use toString')).toMatchObject(rejected('no context "toString"'))
   })
 
   test('an option overrides a variable, which overrides the current context', async () => {
@@ -124,7 +124,7 @@ describe('contexts', () => {
     expect((await command('topics ls')).stderr).toContain(dead)
     expect(await command('topics ls --context live')).toMatchObject(listed)
     expect(await command(`topics ls --context live -b ${live}`)).toMatchObject(
-      refused('Specify only one of'),
+      rejected('Specify only one of'),
     )
   })
 
@@ -143,11 +143,11 @@ describe('contexts', () => {
     writeFileSync(file, `\uFEFF${JSON.stringify({ contexts: { secure } })}\r\n`, 'utf16le')
     await command('contexts use secure')
     expect(await command('topics ls')).toMatchObject(
-      refused('has the key "tls", which this release'),
+      rejected('has the key "tls", which this release'),
     )
     expect(JSON.parse(readFileSync(file, 'utf8')).contexts).toEqual({ secure })
     writeFileSync(file, '{')
-    expect(await command(`contexts create a -b ${live}`)).toMatchObject(refused(file))
+    expect(await command(`contexts create a -b ${live}`)).toMatchObject(rejected(file))
     expect(readFileSync(file, 'utf8')).toBe('{')
     expect(await command(`topics ls -b ${live}`)).toMatchObject(listed)
   })
@@ -157,7 +157,7 @@ describe('a local cluster', () => {
   test('--dir of a stopped cluster never falls back on another', async () => {
     vi.stubEnv('TRIMARAN_BOOTSTRAP_SERVER', live)
     const outcome = await command(`topics delete orders --dir ${scratch}`)
-    expect(outcome).toMatchObject(refused(`No cluster is running in ${scratch}`))
+    expect(outcome).toMatchObject(rejected(`No cluster is running in ${scratch}`))
   })
 
   test('git ignores a directory that was made for a cluster, and no other', () => {

@@ -64,8 +64,8 @@ test('a client that has connected once retries through a brief outage', async ()
   await client.metadata([])
   await alone.kill(1)
   const later = client.metadata([])
-  const refused = new ClusterClient({ bootstrapServers: alone.bootstrapServers }).metadata([])
-  await expect(refused).rejects.toThrow(/No broker can be reached/)
+  const rejected = new ClusterClient({ bootstrapServers: alone.bootstrapServers }).metadata([])
+  await expect(rejected).rejects.toThrow(/No broker can be reached/)
   await alone.restart(1)
   expect((await later).brokers).toHaveLength(1)
   await client.close()
@@ -142,9 +142,9 @@ test('with a key separator, blank lines are skipped', async () => {
 test('acks=0 sends everything before exiting', { timeout: 60_000 }, async () => {
   const line = 'x'.repeat(1000)
   const lineCount = 20_000
-  await trimaran('topics create unanswered --partitions 1')
-  await trimaran('produce unanswered --acks 0', `${line}\n`.repeat(lineCount))
-  const consume = `consume unanswered --from-beginning -n ${lineCount}`
+  await trimaran('topics create unacknowledged --partitions 1')
+  await trimaran('produce unacknowledged --acks 0', `${line}\n`.repeat(lineCount))
+  const consume = `consume unacknowledged --from-beginning -n ${lineCount}`
   const { stdout } = await trimaran(`${consume} --timeout-ms 20000`)
   expect(stdout.length).toBe(lineCount * (line.length + 1))
 })
@@ -251,8 +251,8 @@ test('quorum voters are removed and added, and a rejected change reports the rea
   const { directoryId } = replicas.find((each: { readonly id: number }) => each.id === id)
   const left = [1, 2, 3].filter(each => each !== id)
   const wrong = '--directory-id AAAAAAAAAAAAAAAAAAAAAQ'
-  const refused = await trimaran(`quorum remove --id ${id} ${wrong}`)
-  expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('VOTER_NOT_FOUND') })
+  const rejected = await trimaran(`quorum remove --id ${id} ${wrong}`)
+  expect(rejected).toMatchObject({ code: 1, stderr: expect.stringContaining('VOTER_NOT_FOUND') })
   const removed = await trimaran(`quorum remove --id ${id} --json`)
   expect(JSON.parse(removed.stdout)).toEqual({ id, directoryId, voters: left })
   const again = await trimaran(`quorum remove --id ${id}`)

@@ -20,7 +20,7 @@ function connect(cluster, security = undefined) {
   return client
 }
 
-async function told(cluster, nodeId, kind) {
+async function waitForEvent(cluster, nodeId, kind) {
   const find = () =>
     cluster
       .node(nodeId)
@@ -33,7 +33,7 @@ async function told(cluster, nodeId, kind) {
 test("surviving nodes report a killed node, and the stopped cluster's files report the same", async () => {
   const cluster = await start({ directory, inMemory: false })
   await cluster.kill(3)
-  const gone = await told(cluster, 1, 'peer.gone')
+  const gone = await waitForEvent(cluster, 1, 'peer.gone')
   const live = await describeEvents(connect(cluster))
   expect(live).toMatchObject({
     reportingNodes: [1, 2],
@@ -43,8 +43,8 @@ test("surviving nodes report a killed node, and the stopped cluster's files repo
   })
   expect(live.events).toContainEqual(gone)
   await cluster.restart(3)
-  expect((await told(cluster, 1, 'peer.back')).cause).toBe(gone.id)
-  expect((await told(cluster, 3, 'node.started')).facts.previous).toBe('killed')
+  expect((await waitForEvent(cluster, 1, 'peer.back')).cause).toBe(gone.id)
+  expect((await waitForEvent(cluster, 3, 'node.started')).facts.previous).toBe('killed')
   await cluster.stop()
   const first = join(directory, readdirSync(directory).sort()[0])
   const stored = await readJournal(first)
@@ -67,15 +67,15 @@ test('rejected writes are counted in one event, which ends when writes are accep
   await cluster.restart(follower)
   await until(() => cluster.explain().partitions[0].isr.length === 3)
   await cluster.clock.advance(1000)
-  const resumed = await told(cluster, leader, 'writes.resumed')
-  expect(resumed.cause).toBe((await told(cluster, leader, 'isr.expanded')).id)
+  const resumed = await waitForEvent(cluster, leader, 'writes.resumed')
+  expect(resumed.cause).toBe((await waitForEvent(cluster, leader, 'isr.expanded')).id)
   expect(resumed.facts.reason).toBe('enoughInSync')
   const events = cluster.node(leader).journal.events()
   expect(events.filter(({ kind }) => kind === 'writes.refused')).toMatchObject([
     {
       about: { topics: [{ name: 'audit', partitions: [[0, 0]] }] },
       facts: { reason: 'tooFewInSync', inSync: 2, required: 3 },
-      cause: (await told(cluster, leader, 'isr.shrunk')).id,
+      cause: (await waitForEvent(cluster, leader, 'isr.shrunk')).id,
       cost: { refusedRequests: 3 },
     },
   ])
@@ -101,7 +101,7 @@ test('a stalled group and a long-open transaction are each reported once', async
   ])
   await member.commit('orders', { 0: 2 })
   await cluster.clock.advance(100)
-  const resumed = await told(cluster, 1, 'group.resumed')
+  const resumed = await waitForEvent(cluster, 1, 'group.resumed')
   expect(resumed).toMatchObject({ cause: stalls.find(({ about }) => about.group).id })
 })
 

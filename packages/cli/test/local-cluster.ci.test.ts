@@ -74,9 +74,9 @@ test('a restarted cluster keeps its settings until they are changed', async () =
 test('settings that prevent startup are not saved', async () => {
   await up('-o', 'num.io.threads=5')
   await cluster('down')
-  const refused = await cluster('up', '-d', '-o', 'num.io.threads=none')
-  expect(refused.code).toBe(1)
-  expect(refused.stderr).toContain('num.io.threads')
+  const rejected = await cluster('up', '-d', '-o', 'num.io.threads=none')
+  expect(rejected.code).toBe(1)
+  expect(rejected.stderr).toContain('num.io.threads')
   await up()
   expect(settingOf('num.io.threads')).toBe('5')
 })

@@ -83,10 +83,10 @@ test('a plan is generated, executed and verified; one that waits for a dead brok
   const waiting = startTrimaran(['reassign', ...one], {
     environment: { TRIMARAN_BOOTSTRAP_SERVER: cluster.bootstrapServers },
   })
-  let told = ''
-  waiting.child.stderr?.on('data', chunk => (told += String(chunk)))
+  let output = ''
+  waiting.child.stderr?.on('data', chunk => (output += String(chunk)))
   await vi.waitFor(
-    () => expect(told).toBe('1 partition is waiting for node 3, which is down.\n'),
+    () => expect(output).toBe('1 partition is waiting for node 3, which is down.\n'),
     10_000,
   )
   waiting.child.kill('SIGINT')

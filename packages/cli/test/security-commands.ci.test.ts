@@ -14,7 +14,7 @@ describe('acls', () => {
   test('check names the rule that decides', async () => {
     await run('acls allow ann read,write --topic orders-* --group billing')
     await run('acls deny * write --topic orders-audit')
-    const answers = [
+    const responses = [
       ['ann describe --topic orders-1', 0, '"allow User:ann read on topic orders-*"'],
       ['ann write --topic orders-audit', 1, '"deny User:* write on topic orders-audit"'],
       ['ann read --group billing', 0, '"allow User:ann read on group billing"'],
@@ -22,9 +22,9 @@ describe('acls', () => {
       ['ann read --topic other', 1, 'allow.everyone.if.no.acl.found is false'],
       ['root alter --cluster', 0, 'super.users'],
     ]
-    for (const [question, code, rule] of answers) {
-      const answer = await run(`acls check ${question}`)
-      expect(answer).toMatchObject({ code, stdout: expect.stringContaining(rule), stderr: '' })
+    for (const [question, code, rule] of responses) {
+      const outcome = await run(`acls check ${question}`)
+      expect(outcome).toMatchObject({ code, stdout: expect.stringContaining(rule), stderr: '' })
     }
   })
 

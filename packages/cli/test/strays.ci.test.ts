@@ -60,7 +60,7 @@ let stamp = 0
  * Writes a stray folder with one segment. Without a reason it has no `stray.json`, as in earlier
  * releases.
  */
-function setAside(directory: string, name: string, batches: Uint8Array[], note = {}): string {
+function quarantine(directory: string, name: string, batches: Uint8Array[], note = {}): string {
   const { firstOffset = 0, reason } = note
   let endOffset = firstOffset
   for (const bytes of batches) {
@@ -111,8 +111,8 @@ test('truncated tails from two nodes are restored once, after newer records', as
   const name = await topicWith('moved-on', 'a=1 b=2 x=9 d=4')
   const [one, two] = [dataDirectory(), dataDirectory()]
   const cut = { reason: 'cut', firstOffset: 2 }
-  const folder = setAside(one, name, [batch('a=1 a=1'), batch('d=4 e=5')], cut)
-  setAside(two, name, [batch('a=1 a=1')], cut)
+  const folder = quarantine(one, name, [batch('a=1 a=1'), batch('d=4 e=5')], cut)
+  quarantine(two, name, [batch('a=1 a=1')], cut)
   const dry = await restore(one, two, '--dry-run')
   expect(dry.stdout).toMatch(/moved-on +0 +2 +3 +1\n[^]*new offsets/)
   expect(await contentOf('moved-on')).toBe('a=1 b=2 x=9 d=4')
@@ -128,7 +128,7 @@ test('restore reports the tails that it skips, which may hold acknowledged recor
   const name = await topicWith('lagging', 'a=1')
   const data = dataDirectory()
   const tail = { reason: 'tail', firstOffset: 1, setAsideAtMs: Date.UTC(2026, 0, 1, 12) }
-  const folder = setAside(data, name, [batch('b=2 c=3'), batch('d=4')], tail)
+  const folder = quarantine(data, name, [batch('b=2 c=3'), batch('d=4')], tail)
   const skipped = await restore(data)
   expect(skipped.code).toBe(0)
   expect(skipped.stderr).toContain('Skipped 3 records in 1 directory')
@@ -137,7 +137,10 @@ test('restore reports the tails that it skips, which may hold acknowledged recor
   expect(await contentOf('lagging')).toBe('a=1')
 
   // The warning also appears with --json, and when other folders are restored.
-  setAside(data, await topicWith('lossy', 'a=1'), [batch('b=2')], { reason: 'cut', firstOffset: 1 })
+  quarantine(data, await topicWith('lossy', 'a=1'), [batch('b=2')], {
+    reason: 'cut',
+    firstOffset: 1,
+  })
   const mixed = await restore(data, '--json')
   expect(JSON.parse(mixed.stdout)).toHaveLength(1)
   expect(mixed.stderr).toBe(skipped.stderr)
@@ -151,11 +154,11 @@ test('aborted transactions are skipped, and open ones keep their folder until ex
   const name = await topicWith('txn', 'a=1')
   const data = dataDirectory()
   // The follower truncated twice, and the markers are in the folder of the first truncation.
-  setAside(data, name, [marker(1, true), marker(2, false), batch('open=1', 2)], {
+  quarantine(data, name, [marker(1, true), marker(2, false), batch('open=1', 2)], {
     reason: 'tail',
     firstOffset: 3,
   })
-  setAside(data, name, [batch('yes=1', 1), batch('no=1', 2)], { reason: 'cut', firstOffset: 1 })
+  quarantine(data, name, [batch('yes=1', 1), batch('no=1', 2)], { reason: 'cut', firstOffset: 1 })
   const first = await restore(data)
   expect(first).toMatchObject({ code: 4, stdout: expect.stringContaining('1 record of aborted') })
   expect(await contentOf('txn')).toBe('a=1 yes=1')
@@ -168,7 +171,7 @@ test('in a compacted topic no old value overwrites a newer one', async () => {
     'cleanup.policy': 'compact',
   })
   const batches = [batch('a=1 b=1 c=1 gone=1'), batch('a=2 c=2 d=1 d=')]
-  const folder = setAside(dataDirectory(), name, batches, { reason: 'cut', firstOffset: 3 })
+  const folder = quarantine(dataDirectory(), name, batches, { reason: 'cut', firstOffset: 3 })
   for (let run = 0; run < 2; run++) await restore(folder)
   expect(await contentOf('table')).toBe('a=0 b=0 gone=0 b=new c=2 gone= a=2 d=')
 })
@@ -176,7 +179,7 @@ test('in a compacted topic no old value overwrites a newer one', async () => {
 test.each(['outdated', 'unverified'])('an %s log is restored only by its path', async reason => {
   const name = await topicWith(reason, 'a=1', { 'cleanup.policy': 'compact' })
   const data = dataDirectory()
-  const folder = setAside(data, name, [batch('deleted=1')], { reason, firstOffset: 1 })
+  const folder = quarantine(data, name, [batch('deleted=1')], { reason, firstOffset: 1 })
   const { stderr } = await restore(data, '--all')
   expect(stderr.includes(folder)).toBe(reason === 'unverified')
   expect(await contentOf(reason)).toBe('a=1')
@@ -186,8 +189,8 @@ test.each(['outdated', 'unverified'])('an %s log is restored only by its path', 
 
 test('an unknown topic is created, and internal topics are skipped', async () => {
   const data = dataDirectory()
-  setAside(data, `lost-1.${otherId}`, [batch('a=1 b=2')], { reason: 'unknownTopic' })
-  setAside(data, `__consumer_offsets-3.${otherId}`, [batch('a=1')], { reason: 'unknownTopic' })
+  quarantine(data, `lost-1.${otherId}`, [batch('a=1 b=2')], { reason: 'unknownTopic' })
+  quarantine(data, `__consumer_offsets-3.${otherId}`, [batch('a=1')], { reason: 'unknownTopic' })
   const { code, stdout, stderr } = await restore(data)
   expect(stdout).toContain('lost is created with 2 partitions')
   expect([code, stderr]).toEqual([4, expect.stringContaining('trimaran groups reset')])
@@ -203,7 +206,7 @@ test('a corrupt folder without stray.json or a topic id restores intact batches,
     timeoutMs: 5000,
   })
   const data = dataDirectory()
-  const folder = setAside(
+  const folder = quarantine(
     data,
     'rotten-0.unknown',
     ['a=1', 'b=2', 'c=3', 'd=4'].map(each => batch(each)),
@@ -224,7 +227,7 @@ test('a corrupt folder without stray.json or a topic id restores intact batches,
 test('records that retention would delete again keep their folder', async () => {
   const name = await topicWith('short', 'a=1', { 'retention.ms': '1' })
   const data = dataDirectory()
-  setAside(data, name, [batch('b=2')], { reason: 'cut', firstOffset: 1 })
+  quarantine(data, name, [batch('b=2')], { reason: 'cut', firstOffset: 1 })
   expect(await restore(data)).toMatchObject({
     code: 4,
     stdout: expect.stringContaining('Retention will soon'),
@@ -234,7 +237,7 @@ test('records that retention would delete again keep their folder', async () => 
 test('the folders of another cluster are not written to the default one', async () => {
   const data = dataDirectory()
   writeFileSync(join(data, 'meta.properties'), 'cluster.id=another\n')
-  setAside(data, `foreign-0.${otherId}`, [batch('a=1')], { reason: 'cut' })
+  quarantine(data, `foreign-0.${otherId}`, [batch('a=1')], { reason: 'cut' })
   const nodes = [{ id: 1, port: Number(cluster.bootstrapServers.split(':')[1]) }]
   const local = dataDirectory()
   writeFileSync(join(local, 'cluster.json'), JSON.stringify({ clusterId: 'another', nodes }))
@@ -247,7 +250,7 @@ test('the folders of another cluster are not written to the default one', async 
 test('delete removes only the specified folders', async () => {
   const data = dataDirectory()
   const [one, two] = ['one', 'two'].map(topic =>
-    setAside(data, `${topic}-0.${otherId}`, [batch('a=1')], { reason: 'cut' }),
+    quarantine(data, `${topic}-0.${otherId}`, [batch('a=1')], { reason: 'cut' }),
   )
   expect((await trimaran('strays', 'delete', data)).code).toBe(2)
   await trimaran('strays', 'delete', data, '--all', '--dry-run')
@@ -261,7 +264,7 @@ test.each([false, true])(
   async isCompacted => {
     const texts = Array.from({ length: 200 }, (_, at) => `k${at % 70}=${at % 90}`)
     const data = dataDirectory()
-    setAside(data, `many-0.${otherId}`, [batch(texts.join(' '))])
+    quarantine(data, `many-0.${otherId}`, [batch(texts.join(' '))])
     const copies = groupQuarantinedLogs((await findStrays([data], {})).directories)
     const lackingWith = async (recordsPerPass: number): Promise<string[]> => {
       const [verdict] = await compareWithPartition(copies, {
@@ -286,7 +289,7 @@ test.each([false, true])(
 test('a folder that occupied the name of a new partition is restored only by name', async () => {
   const name = await topicWith('occupied', 'a=1')
   const data = dataDirectory()
-  const folder = setAside(data, name, [batch('b=2')], { reason: 'replaced', endOffset: 0 })
+  const folder = quarantine(data, name, [batch('b=2')], { reason: 'replaced', endOffset: 0 })
   expect((await trimaran('strays', 'list', data)).stdout).toMatch(/occupied +0 +- /)
   expect(await restore(data, '--all')).toMatchObject({
     code: 4,

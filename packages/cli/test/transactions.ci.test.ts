@@ -227,8 +227,8 @@ describe("Kafka's scripts", { timeout }, () => {
       `${log} --formatter org.apache.kafka.tools.consumer.TransactionLogMessageFormatter`,
     )
     expect(stdout).toMatch(/"transactionalId":"perf".*"topic":"orders"/)
-    const refused = await run(`${perfTest} --producer-props transactional.id=perf acks=1`)
-    expect(refused.stderr).toContain('transactions need idempotence and acks -1')
+    const rejected = await run(`${perfTest} --producer-props transactional.id=perf acks=1`)
+    expect(rejected.stderr).toContain('transactions need idempotence and acks -1')
   })
 
   test('kafka-producer-perf-test aborts its transaction at Ctrl-C', async () => {

@@ -8,7 +8,7 @@ import { joinGroup } from '@trimaran/test-support/testkit/group-member'
 import { closedPort, scratchDirectory } from '@trimaran/test-support/cli/fixtures'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 
-const patience = { timeout: 15_000 }
+const waitOptions = { timeout: 15_000 }
 const directory = scratchDirectory()
 
 async function up(options = {}) {
@@ -21,7 +21,7 @@ test('it explains a topic, a partition, a node or one event, and --check reports
   const { cluster, why } = await up()
   await cluster.createTopic({ name: 'orders', partitions: 3 })
   await cluster.createTopic({ name: 'orders-1' })
-  await expect.poll(async () => (await why('--check')).code, patience).toBe(0)
+  await expect.poll(async () => (await why('--check')).code, waitOptions).toBe(0)
   expect((await why()).stdout).toMatch(
     /^The cluster is healthy\. It can tolerate the failure of any one node\.\n/,
   )
@@ -30,7 +30,7 @@ test('it explains a topic, a partition, a node or one event, and --check reports
   const led = [0, 1, 2].find(partition => cluster.leaderOf('orders', partition) === victim)
   await cluster.stop(victim)
   await expect
-    .poll(async () => (await why()).stdout, patience)
+    .poll(async () => (await why()).stdout, waitOptions)
     .toContain(`Node ${victim} was shut down.`)
   expect((await why('--check')).code).toBe(4)
   const { stdout } = await why(`orders:${led}`)
@@ -41,12 +41,12 @@ test('it explains a topic, a partition, a node or one event, and --check reports
 
   const { incidents } = JSON.parse((await why('--json')).stdout)
   const moved = incidents[0].steps.find(({ event }) => event.kind === 'partition.leader')
-  const told = (await why('--event', moved.event.id)).stdout
-  expect(told).toMatch(new RegExp(`^Because +Node ${victim} was shut down`, 'm'))
-  expect(told).toMatch(/^Lost +Nothing committed\./m)
+  const reported = (await why('--event', moved.event.id)).stdout
+  expect(reported).toMatch(new RegExp(`^Because +Node ${victim} was shut down`, 'm'))
+  expect(reported).toMatch(/^Lost +Nothing committed\./m)
 
   await cluster.restart(victim)
-  await expect.poll(async () => (await why('--check')).code, patience).toBe(0)
+  await expect.poll(async () => (await why('--check')).code, waitOptions).toBe(0)
   expect((await why('--since', '2099-01-01')).stdout).toContain(
     'The journal has no event in that period.',
   )

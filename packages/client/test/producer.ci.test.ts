@@ -106,20 +106,20 @@ test('a partitioned leader is not queried for metadata', async () => {
 
 test('a closed client opens no connection, even for an operation in progress', async () => {
   const sockets: Socket[] = []
-  const silent = createServer(socket => sockets.push(socket.resume())).listen(0, '127.0.0.1')
-  await expect.poll(() => silent.listening).toBe(true)
-  const { port } = silent.address() as AddressInfo
+  const unresponsive = createServer(socket => sockets.push(socket.resume())).listen(0, '127.0.0.1')
+  await expect.poll(() => unresponsive.listening).toBe(true)
+  const { port } = unresponsive.address() as AddressInfo
   const client = new ClusterClient({
     bootstrapServers: `127.0.0.1:${port}`,
     queryTimeoutMs: 100,
     retryTimeoutMs: 5000,
   })
   // The client retries this error, as it would during a brief outage.
-  const asking = client.retry(async () => {
+  const pending = client.retry(async () => {
     await client.anyBroker().catch(() => {})
     throw new ConnectionError('not yet')
   })
-  const failed = asking.catch((error: unknown) => (error as Error).message)
+  const failed = pending.catch((error: unknown) => (error as Error).message)
   await expect.poll(() => sockets.length).toBeGreaterThan(0)
   await client.close()
   expect(await failed).toContain('closed')
@@ -127,7 +127,7 @@ test('a closed client opens no connection, even for an operation in progress', a
   await sleep(300)
   expect(sockets).toHaveLength(before)
   await expect.poll(() => sockets.every(socket => socket.readableEnded)).toBe(true)
-  silent.close()
+  unresponsive.close()
 }, 4000)
 
 test('a producer that is waiting for replicas reports the delay and the ISR', async () => {

@@ -40,14 +40,14 @@ test('deleted records are skipped, unless their offset was requested explicitly'
     topics: [{ name: 'orders', partitions }],
     timeoutMs: 1000,
   })
-  const told: string[] = []
-  const tell = (position: { readonly nextOffset: number }, to: number): void => {
-    told.push(`${position.nextOffset} to ${to}`)
+  const emitted: string[] = []
+  const emit = (position: { readonly nextOffset: number }, to: number): void => {
+    emitted.push(`${position.nextOffset} to ${to}`)
   }
   const positionAt = (nextOffset: number) => [
     { topic: 'orders', partition: 0, nextOffset, highWatermark: -1 },
   ]
-  const reader = new PartitionReader(client, { readCommitted: false, whenGone: { to: -1, tell } })
+  const reader = new PartitionReader(client, { readCommitted: false, whenGone: { to: -1, emit } })
   reader.assign(positionAt(0))
   const seen: string[] = []
   while (seen.length < 1) {
@@ -56,8 +56,8 @@ test('deleted records are skipped, unless their offset was requested explicitly'
   expect(seen).toEqual(['c'])
   // A reader has an offset beyond the end of the log after a topic was deleted and created again.
   reader.assign(positionAt(100))
-  while (told.length < 2) await reader.poll()
-  expect(told).toEqual(['0 to 2', '100 to 3'])
+  while (emitted.length < 2) await reader.poll()
+  expect(emitted).toEqual(['0 to 2', '100 to 3'])
   const strict = new PartitionReader(client, { readCommitted: false })
   strict.assign(positionAt(0))
   await expect(strict.poll()).rejects.toThrow('Offset 0 of orders-0 is out of range')

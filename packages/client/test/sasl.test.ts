@@ -106,9 +106,9 @@ describe('OAUTHBEARER', () => {
   )
 
   async function provider(reply: (count: number) => [number, object], tls?: object) {
-    const asked: string[] = []
+    const requests: string[] = []
     const serve: RequestListener = async (request, response) => {
-      const count = asked.push(
+      const count = requests.push(
         `${atob(request.headers.authorization.slice(6))} ${await text(request)}`,
       )
       const [status, body] = reply(count)
@@ -118,13 +118,13 @@ describe('OAUTHBEARER', () => {
     await new Promise<void>(settle => server.listen(0, '127.0.0.1', settle))
     onTestFinished(() => void server.close())
     const { port } = server.address() as AddressInfo
-    return { url: `${tls ? 'https' : 'http'}://127.0.0.1:${port}/token`, asked }
+    return { url: `${tls ? 'https' : 'http'}://127.0.0.1:${port}/token`, requests }
   }
 
   test('all connections share one token, which is refreshed in time and survives a provider outage', async () => {
     vi.useFakeTimers({ toFake: ['Date'] })
     onTestFinished(() => void vi.useRealTimers())
-    const { url, asked } = await provider(count =>
+    const { url, requests } = await provider(count =>
       count <= 2 ? [200, { access_token: `t${count}`, expires_in: 100 }] : [401, {}],
     )
     const login = await bearerOf({ [urlKey]: url, 'sasl.jaas.config': secret })
@@ -135,7 +135,7 @@ describe('OAUTHBEARER', () => {
       first,
       first,
     ])
-    expect(asked).toEqual(['app:marked+word grant_type=client_credentials&scope=a+b'])
+    expect(requests).toEqual(['app:marked+word grant_type=client_credentials&scope=a+b'])
     expect([await after(19), await after(90)]).toEqual(Array(2).fill(first.replace('t1', 't2')))
     await expect(after(11)).rejects.toThrow('rejected the token request (HTTP 401)')
   })
@@ -143,7 +143,7 @@ describe('OAUTHBEARER', () => {
   test("the provider's certificate is verified, and librdkafka's keys are read", async () => {
     const authority = createCertificateAuthority()
     const { key, certificate } = issueCertificate(authority, { subject: 'a', hosts: ['127.0.0.1'] })
-    const { url, asked } = await provider(() => [200, { access_token: 't' }], {
+    const { url, requests } = await provider(() => [200, { access_token: 't' }], {
       key,
       cert: certificate,
     })
@@ -157,7 +157,7 @@ describe('OAUTHBEARER', () => {
     )
     const trusting = await bearerOf({ ...keys, 'https.ca.pem': authority.certificate })
     expect(await firstMessage(trusting)).toContain('Bearer t')
-    expect(asked).toEqual(['a:b grant_type=client_credentials'])
+    expect(requests).toEqual(['a:b grant_type=client_credentials'])
   })
 
   test.each([
@@ -169,10 +169,10 @@ describe('OAUTHBEARER', () => {
     [302, {}, /HTTP 302/],
     [200, { id_token: 'marked+word' }, /has no access_token/],
   ])('a response with status %d is not retried', async (status, body, line) => {
-    const { url, asked } = await provider(() => [status, body])
+    const { url, requests } = await provider(() => [status, body])
     const login = await bearerOf({ [urlKey]: `${url}?marked+word`, 'sasl.jaas.config': secret })
     const { message } = await oauthBearer(login).catch(error => error)
-    expect([message, asked.length]).toEqual([expect.stringMatching(line), 1])
+    expect([message, requests.length]).toEqual([expect.stringMatching(line), 1])
     expect(message).not.toContain('marked')
   })
 

@@ -18,12 +18,12 @@ const tls = { context: trust }
 const plain = { mechanism: 'PLAIN', username: 'alice', password: 'marked-word' } as const
 const question = { topics: [], allowAutoTopicCreation: false }
 
-const ask = ({ bootstrapServers }: { bootstrapServers: string }, security?: ClientSecurity) =>
+const request = ({ bootstrapServers }: { bootstrapServers: string }, security?: ClientSecurity) =>
   withClient({ bootstrapServer: bootstrapServers, security }, client => client.metadata([]))
 
 /** A client that retried would do so for 30 s, and the test would time out. */
-async function failureOf(...args: Parameters<typeof ask>): Promise<string> {
-  const { message } = await ask(...args).then(
+async function failureOf(...args: Parameters<typeof request>): Promise<string> {
+  const { message } = await request(...args).then(
     () => new Error('served'),
     error => error,
   )
@@ -56,7 +56,7 @@ describe('TLS', () => {
 
   test('without host name verification, the CA is still verified', async () => {
     const security = { tls: { context: trust, verifies: 'authority' } } as const
-    await ask(await standInBroker({}, certified({ hosts: ['kafka-1'] })), security)
+    await request(await standInBroker({}, certified({ hosts: ['kafka-1'] })), security)
     const foreign = await standInBroker({}, certified({}, stranger))
     expect(await failureOf(foreign, security)).toMatch('is not trusted')
   })
@@ -66,7 +66,7 @@ describe('TLS', () => {
     async maxVersion => {
       const options = { ...certified(), ...trust, requestCert: true, maxVersion }
       const broker = await standInBroker({}, options)
-      await ask(broker, { tls: { context: { ...trust, ...certified() } } })
+      await request(broker, { tls: { context: { ...trust, ...certified() } } })
       for (const own of [{}, certified({}, stranger)]) {
         const security = { tls: { context: { ...trust, ...own } } }
         expect(await failureOf(broker, security)).toMatch(/certificate.*ssl\.keystore\.location/)
@@ -116,12 +116,12 @@ describe('a security protocol mismatch', () => {
   })
 
   test('is reported for a listener without SASL, while a broken connection is retried', async () => {
-    let asked = 0
+    let requestCount = 0
     const broker = await standInBroker({
-      Metadata: (_, socket) => (asked++ === 0 && socket.destroy(), {}),
+      Metadata: (_, socket) => (requestCount++ === 0 && socket.destroy(), {}),
       SaslHandshake: () => ({ errorCode: errorCodes.ILLEGAL_SASL_STATE, mechanisms: [] }),
     })
-    expect((await ask(broker)).brokers).toHaveLength(1)
+    expect((await request(broker)).brokers).toHaveLength(1)
     expect(await failureOf(broker, { sasl: plain })).toMatch('does not use SASL')
   })
 

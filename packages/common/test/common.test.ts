@@ -11,7 +11,7 @@ import {
   zeroUuid,
 } from '../src/index.ts'
 
-test('parked responses settle once, in offset order, when the high watermark passes them', () => {
+test('delayed responses settle once, in offset order, when the high watermark passes them', () => {
   const settled: string[] = []
   const waiters = new OffsetWaiters<string>((value, outcome) => settled.push(`${value} ${outcome}`))
   waiters.add(7, 'c')
@@ -27,7 +27,7 @@ test('parked responses settle once, in offset order, when the high watermark pas
   expect(waiters.count).toBe(0)
 })
 
-test('a response parked while others settle waits for its own offset', () => {
+test('a response delayed while others settle waits for its own offset', () => {
   const settled: string[] = []
   const waiters: OffsetWaiters<string> = new OffsetWaiters(value => {
     settled.push(value)

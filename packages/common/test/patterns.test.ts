@@ -107,11 +107,11 @@ const texts = ['', 'a', 'A', 'aa', 'aA', 'a-', '-', '0', ']', '{', 'a{01}', '_',
 
 // Kafka has RE2/J, of which re2js is a port.
 test('random text is rejected or matches exactly as in re2js', () => {
-  const outcomeOf = (matching: () => string[], refusal: typeof Error) => {
+  const outcomeOf = (matching: () => string[], rejection: typeof Error) => {
     try {
       return matching()
     } catch (error) {
-      return error instanceof refusal ? 'refused' : error
+      return error instanceof rejection ? 'rejected' : error
     }
   }
   const sources = fc.string({ unit: fc.constantFrom(...pieces), maxLength: 6 })

@@ -477,8 +477,8 @@ test('a JMX configuration gets a notice about where the same MBeans are served',
   const notices = (overrides: Record<string, string>, environment: Record<string, string>) =>
     loadConfig({ overrides, environment }).notices
   expect(notices({}, { JMX_PORT: ' ', KAFKA_HEAP_OPTS: '-Xmx1g' })).toEqual([])
-  const asked = { JMX_PORT: '9999', KAFKA_JMX_OPTS: '-Dcom.sun.management.jmxremote' }
-  const [unserved, ...others] = notices({}, asked)
+  const request = { JMX_PORT: '9999', KAFKA_JMX_OPTS: '-Dcom.sun.management.jmxremote' }
+  const [unserved, ...others] = notices({}, request)
   expect(others).toEqual([])
   expect(unserved?.message).toContain('JMX is not supported')
   expect(unserved?.fields['ignored']).toEqual(['JMX_PORT', 'KAFKA_JMX_OPTS'])

@@ -156,11 +156,11 @@ test('any input either parses or throws BAD_CONFIG', () => {
   const pieces =
     'SCRAM-SHA-256=[|]|name=a|name=|salt=AA|saltedpassword=|storedkey=|iterations=|,|"|\\|;| |\n|=|:|*|--add-scram |ALLOW User:a |READ |Topic:'
   const texts = fc.array(fc.constantFrom(...pieces.split('|')), { maxLength: 12 })
-  const isReadOrRefused = fc.property(texts, parts => {
+  const isReadOrRejected = fc.property(texts, parts => {
     const text = parts.join('')
     rejectionOf(() => parseCredentials('x', text))
     rejectionOf(() => parseInitialAcls(text))
     expect(extractAddScramValues(text).filter(value => !text.includes(value))).toEqual([])
   })
-  fc.assert(isReadOrRefused, { ...seeded, numRuns: 2000 })
+  fc.assert(isReadOrRejected, { ...seeded, numRuns: 2000 })
 })

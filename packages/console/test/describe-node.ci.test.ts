@@ -73,12 +73,12 @@ test('a node reports its state, its clients and its replicas', async () => {
 
 test('a user gets only what they are authorized to describe', async () => {
   const broker = await (await clientOf('shop')).anyBroker()
-  const told = await describeNode(broker, {
+  const reported = await describeNode(broker, {
     topics: null,
     includeReplicas: true,
     includeClients: true,
   })
-  expect(told).toMatchObject({
+  expect(reported).toMatchObject({
     node: null,
     traffic: null,
     clients: [],
@@ -115,8 +115,11 @@ test('a node that is not ready is shown with what it is waiting for', async () =
   const client = await clientOf()
   const sampler = createSampler({ client, signal: ended.signal })
   const sight = await loadAuthorizedView({ client, shared: () => sampler })
-  const told = sight.node(1)
-  sight.node = () => ({ ...told, facts: { ...told.facts, waitsFor: ['its vote in the quorum'] } })
+  const reported = sight.node(1)
+  sight.node = () => ({
+    ...reported,
+    facts: { ...reported.facts, waitsFor: ['its vote in the quorum'] },
+  })
   expect(buildNodeRows(sight)).toMatchObject([
     { state: { text: 'Not ready' }, warnings: ['Waiting for its vote in the quorum.'] },
   ])

@@ -40,7 +40,7 @@ test('a query and a body give the same input', () => {
 
 test('any JSON in a field is accepted, or rejected with a message that names the field', () => {
   const keys = fc.constantFrom('name', 'offset', 'isAll', 'order', 'topics', 'settings', 'toString')
-  const isTold = (key: string, value: unknown) => {
+  const isReported = (key: string, value: unknown) => {
     try {
       return fields.read({ name: 'a', offset: 0, [key]: value }, '') !== undefined
     } catch (error) {
@@ -51,7 +51,7 @@ test('any JSON in a field is accepted, or rejected with a message that names the
     fc.property(
       keys,
       fc.jsonValue({ maxDepth: 2 }),
-      (key, value) => void expect(isTold(key, value)).toBe(true),
+      (key, value) => void expect(isReported(key, value)).toBe(true),
     ),
     { seed: 38 },
   )

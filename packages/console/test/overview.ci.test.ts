@@ -17,12 +17,12 @@ beforeAll(async () => {
 afterAll(() => cluster.stop())
 
 const open = () => testConsole({ bootstrapServers: cluster.bootstrapServers })
-const patiently = { timeout: 20_000, interval: 100 }
+const waitOptions = { timeout: 20_000, interval: 100 }
 
 test('a name is found by any part of it, and the closest comes first', async () => {
   const { api } = await open()
   const found = async (search: string) =>
-    (await api.ask('names', { search })).names.map(({ kind, name }) => `${kind} ${name}`)
+    (await api.request('names', { search })).names.map(({ kind, name }) => `${kind} ${name}`)
   expect(await found('ORD')).toEqual(['topic orders', 'topic orders.eu', 'topic my-orders'])
   expect(await found('node 2')).toEqual(['node 2'])
   expect(await found('.*')).toEqual([])
@@ -31,17 +31,17 @@ test('a name is found by any part of it, and the closest comes first', async () 
 test('scripts get the events by kind, subject and time, in pages', async () => {
   const { api } = await open()
   const names = ({ events }) => events.map(({ about }) => about.topics[0].name)
-  const created = await api.ask('events?kind=topic')
+  const created = await api.request('events?kind=topic')
   expect(names(created)).toEqual(['my-orders', 'orders.eu', 'orders', 'strict'])
   expect(created).toMatchObject({ tellers: [1, 2, 3], silent: [], isCut: false })
   expect(created.events[0]).toMatchObject({ v: 1, kind: 'topic.created', cause: null })
-  expect(names(await api.ask('events?kind=topic.created&offset=1&limit=2'))).toEqual([
+  expect(names(await api.request('events?kind=topic.created&offset=1&limit=2'))).toEqual([
     'orders.eu',
     'orders',
   ])
-  expect(names(await api.ask('events?kind=topic&topic=strict'))).toEqual(['strict'])
-  expect(await api.ask('events?kind=top')).toMatchObject({ total: 0 })
-  expect(await api.ask(`events?sinceMs=${Date.now() + 60_000}`)).toMatchObject({ total: 0 })
+  expect(names(await api.request('events?kind=topic&topic=strict'))).toEqual(['strict'])
+  expect(await api.request('events?kind=top')).toMatchObject({ total: 0 })
+  expect(await api.request(`events?sinceMs=${Date.now() + 60_000}`)).toMatchObject({ total: 0 })
 })
 
 test.each([
@@ -49,24 +49,27 @@ test.each([
   ['events?partition=1', 'A partition requires a topic.'],
 ])('%s is rejected', async (path, error) => {
   const { api } = await open()
-  expect(await api.ask(path)).toEqual({ status: 400, error })
+  expect(await api.request(path)).toEqual({ status: 400, error })
 })
 
 test('after a kill, Overview lists the least healthy topic first, and Why opens on the current incident', async () => {
   const { api } = await open()
   await cluster.kill(3)
   await expect
-    .poll(async () => (await api.ask('overview')).topics.rows[0].name, patiently)
+    .poll(async () => (await api.request('overview')).topics.rows[0].name, waitOptions)
     .toBe('strict')
   await expect
-    .poll(async () => (await api.ask('verdict')).chain[0]?.sentence, patiently)
+    .poll(async () => (await api.request('verdict')).chain[0]?.sentence, waitOptions)
     .toMatch(/^Node 3/)
   await expect
-    .poll(async () => (await api.ask('overview')).nodes.map(({ state }) => state.health), patiently)
+    .poll(
+      async () => (await api.request('overview')).nodes.map(({ state }) => state.health),
+      waitOptions,
+    )
     .toEqual(['up', 'up', 'down'])
   await cluster.createTopic({ name: 'later', replicationFactor: 1 })
-  const { verdict } = await api.ask('overview')
-  const why = await api.ask('why')
+  const { verdict } = await api.request('overview')
+  const why = await api.request('why')
   expect(why.incidents[0].title).toContain('later')
   expect(why).toMatchObject({
     incident: { id: verdict.incidentId },
@@ -74,7 +77,7 @@ test('after a kill, Overview lists the least healthy topic first, and Why opens 
     isEventMissing: false,
   })
   // The node failure is not about this topic, but its lane shows it and it can be selected.
-  const clicked = await api.ask('why', { topic: 'later', event: verdict.incidentId })
+  const clicked = await api.request('why', { topic: 'later', event: verdict.incidentId })
   expect(clicked).toMatchObject({ incident: { id: verdict.incidentId }, incidentCount: 1 })
-  expect(await api.ask('why?event=m0.99')).toMatchObject({ isEventMissing: true })
+  expect(await api.request('why?event=m0.99')).toMatchObject({ isEventMissing: true })
 })

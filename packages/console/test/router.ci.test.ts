@@ -81,29 +81,31 @@ async function start(options = {}) {
 test('a list comes in pages of at most 500 rows, and 64-bit numbers keep their digits', async () => {
   const { api } = await start()
   const last = { rows: ['9223372036854775808'], total: 3, offset: 2 }
-  expect(await api.ask('numbers?offset=2')).toEqual(last)
-  expect(await api.ask('numbers', { offset: 2 })).toEqual(last)
-  expect((await api.ask('numbers?limit=501')).error).toBe('limit must be an integer from 1 to 500.')
-  expect((await api.ask('numbers?page=1')).error).toBe(
+  expect(await api.request('numbers?offset=2')).toEqual(last)
+  expect(await api.request('numbers', { offset: 2 })).toEqual(last)
+  expect((await api.request('numbers?limit=501')).error).toBe(
+    'limit must be an integer from 1 to 500.',
+  )
+  expect((await api.request('numbers?page=1')).error).toBe(
     'Unknown field page. Valid fields: offset, limit.',
   )
-  expect(await api.ask('/api/test/a%2Fb/echo')).toEqual({ name: 'a/b' })
-  expect((await api.ask('/api/test/%/echo')).status).toBe(400)
-  expect((await api.ask('constructor')).status).toBe(404)
+  expect(await api.request('/api/test/a%2Fb/echo')).toEqual({ name: 'a/b' })
+  expect((await api.request('/api/test/%/echo')).status).toBe(400)
+  expect((await api.request('constructor')).status).toBe(404)
 })
 
 test('an error message names the missing ACL, and hides the details of internal errors', async () => {
   const { api, seen } = await start()
-  expect(await api.ask('denied')).toEqual({
+  expect(await api.request('denied')).toEqual({
     status: 403,
     error: 'Not authorized: this requires READ on topic orders.',
     missing: 'READ on topic orders',
   })
-  expect(await api.ask('away')).toMatchObject({
+  expect(await api.request('away')).toMatchObject({
     status: 503,
     error: expect.stringContaining('No broker'),
   })
-  expect(JSON.stringify(await api.ask('broken'))).not.toContain('secret')
+  expect(JSON.stringify(await api.request('broken'))).not.toContain('secret')
   expect(seen.mistakes).toEqual(['/api/v1/broken'])
   expect((await api.send('failing')).status).toBe(404)
   expect(await api.lines('failing', { isLate: true })).toEqual([
@@ -123,9 +125,9 @@ test('an action requires a login, a JSON POST, and the confirmation name', async
     /^You must log in to do this\. Open the link/,
   )
   expect((await api.run('drop', input, 'its')).status).toBe(409)
-  expect((await api.ask('actions/drop?name=a')).status).toBe(405)
+  expect((await api.request('actions/drop?name=a')).status).toBe(405)
   const asForm = { headers: { 'content-type': 'text/plain' } }
-  expect((await api.ask('actions/drop', { input, confirm: "it's" }, asForm)).status).toBe(415)
+  expect((await api.request('actions/drop', { input, confirm: "it's" }, asForm)).status).toBe(415)
   expect(seen.runs).toEqual([])
   expect(await api.run('drop', input, "it's")).toEqual({ sentence: 'Gone: 1.' })
 })
@@ -142,9 +144,9 @@ test('streams are limited to 16 in total and fewer per kind, and a disconnect ca
   const page = new AbortController()
   const open = (path: string) => api.send(path, undefined, { signal: page.signal })
   const responses = await Promise.all(['search', 'search'].map(open))
-  expect((await api.ask('search')).error).toMatch(/already running 2 searches/)
+  expect((await api.request('search')).error).toMatch(/already running 2 searches/)
   responses.push(...(await Promise.all(Array.from({ length: 14 }, () => open('endless')))))
-  expect((await api.ask('endless')).error).toMatch(/already running 16 streams/)
+  expect((await api.request('endless')).error).toMatch(/already running 16 streams/)
   expect(responses.every(response => response.ok)).toBe(true)
   page.abort()
   await expect.poll(() => seen.ended).toBe(16)
@@ -170,26 +172,26 @@ test('the console allows 128 concurrent requests, and still responds to the heal
   for (let count = 0; count < 128; count++)
     api.send('waiting', undefined, { signal: pages.signal }).catch(() => {})
   await expect.poll(() => seen.waiting).toBe(128)
-  expect((await api.ask('numbers')).error).toMatch(/too many concurrent requests/)
+  expect((await api.request('numbers')).error).toMatch(/too many concurrent requests/)
   expect((await api.send('/api/health')).status).toBe(200)
   pages.abort()
-  await expect.poll(() => api.ask('numbers')).toMatchObject({ total: 3 })
+  await expect.poll(() => api.request('numbers')).toMatchObject({ total: 3 })
 })
 
 test('a logout ends the streams of its session', async () => {
   const { stranger, url, link } = await start()
-  const { token } = await stranger.ask('login', { code: link().split('#code=')[1] })
+  const { token } = await stranger.request('login', { code: link().split('#code=')[1] })
   const user = apiOf(url, token)
   const response = await user.send('endless')
-  await user.ask('logout', {})
+  await user.request('logout', {})
   expect(await response.text()).toMatch(/Your session has ended[^\n]*\n$/)
-  expect((await user.ask('numbers')).status).toBe(401)
+  expect((await user.request('numbers')).status).toBe(401)
 })
 
 async function statusOf(url: string, headers: object, method = 'GET') {
-  const asked = request(url, { headers, method, agent: false }).end()
-  const [response] = await once(asked, 'response')
-  asked.destroy()
+  const pending = request(url, { headers, method, agent: false }).end()
+  const [response] = await once(pending, 'response')
+  pending.destroy()
   return response.statusCode
 }
 

@@ -40,11 +40,11 @@ test('the leader of an old epoch is not shown as the quorum leader', () => {
     quorum: { role, epoch, leaderId, followers, voters, highWatermark: 9, logEndOffset: 9 },
   })
   const fetched = nodeId => [{ nodeId, logEndOffset: 9, fetchedAgoMs: 100 }]
-  const told = new Map([
+  const reported = new Map([
     [1, facts('leader', 1, 1, fetched(3))],
     [2, facts('leader', 2, 2, fetched(3))],
   ])
-  expect(summarizeQuorum(told, null, 0)).toMatchObject({
+  expect(summarizeQuorum(reported, null, 0)).toMatchObject({
     leaderId: 2,
     voters: [
       { role: 'leader', isWithLeader: false },

@@ -6,7 +6,7 @@ import { afterAll, expect, test } from 'vitest'
 
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-cub-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
-const twoBrokers = '#!/bin/sh\necho "$2" >asked\necho "a (id: 1"; echo "b (id: 2"\n'
+const twoBrokers = '#!/bin/sh\necho "$2" >requested\necho "a (id: 1"; echo "b (id: 2"\n'
 writeFileSync(join(scratch, 'kafka-broker-api-versions'), twoBrokers, { mode: 0o755 })
 writeFileSync(join(scratch, 'client.properties'), 'bootstrap.servers = kafka:29092\r\n')
 
@@ -26,7 +26,7 @@ test.each([
   '-s SASL_SSL -c client.properties 2 5',
 ])('cub kafka-ready %s queries that broker', line => {
   expect(cub(`kafka-ready ${line}`).status).toBe(0)
-  expect(readFileSync(join(scratch, 'asked'), 'utf8')).toBe('kafka:29092\n')
+  expect(readFileSync(join(scratch, 'requested'), 'utf8')).toBe('kafka:29092\n')
 })
 
 test.each([

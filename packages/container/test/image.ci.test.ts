@@ -213,10 +213,10 @@ test.each([
 ])('without write permission (%s, in a pod: %s), a node suggests a fix', (code, isPod, says) => {
   // Tests may run as root, which can write everywhere, so simulate the error that another user
   // gets.
-  const refuse = () => {
+  const reject = () => {
     throw Object.assign(new Error(code), { code })
   }
-  expect(() => requireWriteAccess([join(scratch, 'data')], refuse, isPod)).toThrow(says)
+  expect(() => requireWriteAccess([join(scratch, 'data')], reject, isPod)).toThrow(says)
 })
 
 describe('TLS keystores', () => {

@@ -56,14 +56,14 @@ test.each([
   const id = cluster.image.topicsByName.get('orders')?.id ?? ''
   const item = { ...asCreated, topicId: topicId ?? id, partition, newIsr: [] }
   const request = { brokerId: 1, brokerEpoch: cluster.epoch(1), partitions: [item] }
-  const { partitions } = await cluster.ask('alterPartition', request)
+  const { partitions } = await cluster.request('alterPartition', request)
   expect(nameOf(partitions[0]?.errorCode ?? -2)).toBe(error)
 })
 
 test('a request from a previous incarnation of the leader changes nothing', async () => {
   const cluster = await orders()
   const request = { brokerId: 1, brokerEpoch: cluster.epoch(1) - 1, partitions: [] }
-  const response = await cluster.ask('alterPartition', request)
+  const response = await cluster.request('alterPartition', request)
   expect(nameOf(response.errorCode)).toBe('STALE_BROKER_EPOCH')
 })
 
@@ -77,7 +77,7 @@ test('a partition named twice in a request is changed once', async () => {
     newIsr: [1, 2].map(brokerId => ({ brokerId, brokerEpoch: -1 })),
   }
   const request = { brokerId: 1, brokerEpoch: cluster.epoch(1), partitions: [item, item] }
-  const { partitions } = await cluster.ask('alterPartition', request)
+  const { partitions } = await cluster.request('alterPartition', request)
   expect(partitions.map(each => nameOf(each.errorCode))).toEqual(['NONE', 'INVALID_REQUEST'])
   expect(cluster.partition('orders', 0).partitionEpoch).toBe(1)
 })
@@ -273,7 +273,7 @@ test('an empty disk that replaced the last complete replica leads only if no rep
   await cluster.report(2)
   expect(cluster.describe('orders')).toBe('-1/1 last 1 recovering')
   const partitions = [{ topic: 'orders', partition: 0 }]
-  await cluster.ask('electLeaders', { kind: 'unclean', partitions })
+  await cluster.request('electLeaders', { kind: 'unclean', partitions })
   expect(cluster.describe('orders')).toBe('2/2 recovering')
   await cluster.report(2, nothing)
   expect(cluster.describe('quiet')).toBe('1/1 recovering')
@@ -297,7 +297,7 @@ test('an unclean election picks the best live replica', async () => {
   await cluster.report(3, { isCorrupt: true })
   expect(cluster.describe('orders')).toBe('-1/1 last 1')
   const partitions = [{ topic: 'orders', partition: 0 }]
-  await cluster.ask('electLeaders', { kind: 'unclean', partitions })
+  await cluster.request('electLeaders', { kind: 'unclean', partitions })
   expect(cluster.describe('orders')).toBe('2/2 recovering')
 })
 
@@ -335,7 +335,7 @@ test('an unregistered broker is never elected again', async () => {
   await cluster.report(2, { logEndOffset: 200 })
   expect(cluster.describe('orders')).toBe('2/2 last 1')
   cluster.kill(1)
-  await cluster.ask('unregisterBroker', { brokerId: 1 })
+  await cluster.request('unregisterBroker', { brokerId: 1 })
   expect(cluster.describe('orders')).toBe('2/2')
   expect(await cluster.alterIsr('orders', [])).toBe('NONE')
   expect(cluster.describe('orders')).toBe('-1/2 last 2')

@@ -12,7 +12,7 @@ test('a broker registers fenced, its epoch being the offset of its registration'
 test('a broker from another cluster is rejected', async () => {
   const cluster = await TestCluster.of([])
   const request = cluster.registration(1, { clusterId: 'other' })
-  const response = await cluster.ask('registerBroker', request)
+  const response = await cluster.request('registerBroker', request)
   expect(nameOf(response.errorCode)).toBe('INCONSISTENT_CLUSTER_ID')
   expect(cluster.image.brokers.size).toBe(0)
 })
@@ -20,34 +20,34 @@ test('a broker from another cluster is rejected', async () => {
 test('the same incarnation that registers again keeps its epoch', async () => {
   const cluster = await TestCluster.of([])
   const request = cluster.registration(1)
-  const first = await cluster.ask('registerBroker', request)
+  const first = await cluster.request('registerBroker', request)
   const end = cluster.log.nextOffset
-  expect(await cluster.ask('registerBroker', request)).toEqual(first)
+  expect(await cluster.request('registerBroker', request)).toEqual(first)
   expect(cluster.log.nextOffset).toBe(end)
 })
 
 test('a duplicate broker id is rejected until the first broker is unresponsive or disconnected', async () => {
   const cluster = await TestCluster.of([1, 2])
   const before = cluster.epoch(1)
-  const refused = await cluster.ask('registerBroker', cluster.twinOf(1))
-  expect(nameOf(refused.errorCode)).toBe('DUPLICATE_BROKER_REGISTRATION')
+  const rejected = await cluster.request('registerBroker', cluster.twinOf(1))
+  expect(nameOf(rejected.errorCode)).toBe('DUPLICATE_BROKER_REGISTRATION')
   cluster.clock.advance(8_000)
   await cluster.beat(2)
   cluster.clock.advance(1_000)
   cluster.commit()
-  const silent = await cluster.ask('registerBroker', cluster.twinOf(1))
-  expect(silent.errorCode).toBe(0)
-  expect(silent.brokerEpoch).toBeGreaterThan(before)
+  const unresponsive = await cluster.request('registerBroker', cluster.twinOf(1))
+  expect(unresponsive.errorCode).toBe(0)
+  expect(unresponsive.brokerEpoch).toBeGreaterThan(before)
   cluster.kill(2)
-  const gone = await cluster.ask('registerBroker', cluster.twinOf(2))
+  const gone = await cluster.request('registerBroker', cluster.twinOf(2))
   expect(gone.errorCode).toBe(0)
 })
 
 test('a duplicate broker id is rejected even if the running broker is fenced', async () => {
   const cluster = await TestCluster.of([])
   await cluster.register(1)
-  const refused = await cluster.ask('registerBroker', cluster.twinOf(1))
-  expect(nameOf(refused.errorCode)).toBe('DUPLICATE_BROKER_REGISTRATION')
+  const rejected = await cluster.request('registerBroker', cluster.twinOf(1))
+  expect(nameOf(rejected.errorCode)).toBe('DUPLICATE_BROKER_REGISTRATION')
 })
 
 test('a broker that restarts on its own data directory does not wait for its previous session', async () => {
@@ -66,10 +66,10 @@ test('after all nodes crash, brokers do not wait for the sessions granted to the
   const cluster = await TestCluster.withOrders([1, 2])
   const next = cluster.successor()
   await next.beat(2)
-  const restarted = await next.ask('registerBroker', next.twinOf(1))
+  const restarted = await next.request('registerBroker', next.twinOf(1))
   expect(restarted.errorCode).toBe(0)
   expect(next.describe('orders')).toBe('2/2')
-  const alive = await next.ask('registerBroker', next.twinOf(2))
+  const alive = await next.request('registerBroker', next.twinOf(2))
   expect(nameOf(alive.errorCode)).toBe('DUPLICATE_BROKER_REGISTRATION')
 })
 
@@ -98,7 +98,7 @@ test.each([
   ['STALE_BROKER_EPOCH', 1, 0],
 ] as const)('a heartbeat returns %s', async (error, brokerId, brokerEpoch) => {
   const cluster = await TestCluster.of([1])
-  const response = await cluster.ask('heartbeat', {
+  const response = await cluster.request('heartbeat', {
     brokerId,
     brokerEpoch,
     metadataOffset: 100,
@@ -238,11 +238,11 @@ test('a fenced broker may stop at once', async () => {
 test('an unregistered broker is forgotten', async () => {
   const cluster = await TestCluster.withOrders([1, 2])
   await cluster.topic('solo', [[1]])
-  expect(await cluster.ask('unregisterBroker', { brokerId: 1 })).toMatchObject({ errorCode: 0 })
+  expect(await cluster.request('unregisterBroker', { brokerId: 1 })).toMatchObject({ errorCode: 0 })
   expect(cluster.image.brokers.has(1)).toBe(false)
   expect(cluster.describe('orders')).toBe('2/2')
   expect(cluster.describe('solo')).toBe('-1/1 last 1')
-  const again = await cluster.ask('unregisterBroker', { brokerId: 1 })
+  const again = await cluster.request('unregisterBroker', { brokerId: 1 })
   expect(nameOf(again.errorCode)).toBe('BROKER_ID_NOT_REGISTERED')
   await cluster.start(1)
   await cluster.report(1)
@@ -252,12 +252,15 @@ test('an unregistered broker is forgotten', async () => {
 test('producer ids are allocated in blocks, and never twice', async () => {
   const cluster = await TestCluster.of([1])
   const brokerEpoch = cluster.epoch(1)
-  const ask = () => cluster.ask('allocateProducerIds', { brokerId: 1, brokerEpoch })
-  expect(await ask()).toMatchObject({ errorCode: 0, firstProducerId: 0, count: 1000 })
-  expect(await ask()).toMatchObject({ firstProducerId: 1000, count: 1000 })
+  const request = () => cluster.request('allocateProducerIds', { brokerId: 1, brokerEpoch })
+  expect(await request()).toMatchObject({ errorCode: 0, firstProducerId: 0, count: 1000 })
+  expect(await request()).toMatchObject({ firstProducerId: 1000, count: 1000 })
   const next = cluster.successor()
-  const response = await next.ask('allocateProducerIds', { brokerId: 1, brokerEpoch })
+  const response = await next.request('allocateProducerIds', { brokerId: 1, brokerEpoch })
   expect(response.firstProducerId).toBe(2000)
-  const stale = await next.ask('allocateProducerIds', { brokerId: 1, brokerEpoch: brokerEpoch - 1 })
+  const stale = await next.request('allocateProducerIds', {
+    brokerId: 1,
+    brokerEpoch: brokerEpoch - 1,
+  })
   expect(nameOf(stale.errorCode)).toBe('STALE_BROKER_EPOCH')
 })

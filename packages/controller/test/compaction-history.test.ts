@@ -14,7 +14,7 @@ async function start(configs = {}) {
 async function alter(cluster, resourceType, resourceName, name, value) {
   const changes = [{ name, value, operation: value === null ? 'delete' : 'set' }]
   const resources = [{ resourceType, resourceName, changes }]
-  const response = await cluster.ask('alterConfigs', { validateOnly: false, resources })
+  const response = await cluster.request('alterConfigs', { validateOnly: false, resources })
   expect(response.resources[0].errorCode).toBe(0)
 }
 

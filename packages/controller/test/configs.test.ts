@@ -24,7 +24,7 @@ async function alter(
   resources: readonly Resource[],
   validateOnly = false,
 ): Promise<readonly string[]> {
-  const response = await cluster.ask('alterConfigs', { resources, validateOnly })
+  const response = await cluster.request('alterConfigs', { resources, validateOnly })
   return response.resources.map(each => nameOf(each.errorCode))
 }
 
@@ -147,7 +147,7 @@ test.each([
   const endpoints = [{ listener: 'SSL', host: 'h', port: 9094, securityProtocol: 'SSL' }]
   await cluster.start(3, { endpoints })
   const request = { resources: [resource('broker:3', update)], validateOnly: false }
-  const { resources } = await cluster.ask('alterConfigs', request)
+  const { resources } = await cluster.request('alterConfigs', request)
   expect(resources[0]?.errorMessage).toMatch(
     /Cannot update these configs dynamically: .* would not be enforced; .* restart the node$/,
   )

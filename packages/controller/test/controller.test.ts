@@ -16,7 +16,7 @@ const create = ({ controller }: TestCluster) => controller.request('createTopics
 const codeOf = async (response: Promise<unknown>): Promise<string> => {
   try {
     await response
-    return 'answered'
+    return 'responded'
   } catch (error) {
     return error instanceof ClusterError ? error.code : String(error)
   }
@@ -61,7 +61,7 @@ test('a response without records is immediate if everything is committed', async
   expect(await isSettled(response)).toBe(true)
 })
 
-test('losing leadership fails what is parked and forgets what was pending', async () => {
+test('losing leadership fails what is delayed and forgets what was pending', async () => {
   const cluster = await TestCluster.of([1])
   const { endOffset } = cluster.image
   const response = create(cluster)
@@ -72,7 +72,7 @@ test('losing leadership fails what is parked and forgets what was pending', asyn
   cluster.log.entries.pop()
   cluster.log.nextOffset = endOffset
   cluster.controller.activate(2, cluster.image)
-  expect(await cluster.ask('createTopics', createOrders)).toMatchObject({
+  expect(await cluster.request('createTopics', createOrders)).toMatchObject({
     topics: [{ errorCode: 0 }],
   })
 })
@@ -200,9 +200,9 @@ test('a fenced broker loses its leaderships before it leaves other ISRs', async 
 test('a controlled shutdown transfers leadership in steps, and the broker is notified at the end', async () => {
   const cluster = await largeCluster()
   cluster.log.appended = []
-  const asked = cluster.beat(1, { wantShutDown: true })
+  const pending = cluster.beat(1, { wantShutDown: true })
   expect(recordsByTurn(cluster)).toEqual([partitionsPerStepMax, partitionsPerStepMax, 401])
-  expect(await asked).toMatchObject({ isFenced: false, shouldShutDown: false })
+  expect(await pending).toMatchObject({ isFenced: false, shouldShutDown: false })
   expect(cluster.image.brokers.get(1)).toMatchObject({ inControlledShutdown: true, fenced: false })
   await cluster.beat(2)
   await cluster.beat(1, { wantShutDown: true })
@@ -271,7 +271,7 @@ test('an unfinished change for a broker does not affect its next incarnation', a
 
 test('the controller passes on the description of the quorum', async () => {
   const cluster = await TestCluster.of([])
-  expect(await cluster.ask('describeQuorum', {})).toMatchObject({ errorCode: 0, leaderId: 1 })
+  expect(await cluster.request('describeQuorum', {})).toMatchObject({ errorCode: 0, leaderId: 1 })
 })
 
 const voter = { nodeId: 4, directoryId: 'AAAAAAAAAAAAAAAAAAAAAQ' }
@@ -295,17 +295,17 @@ test('a voter change responds on commit, or immediately if requested', async () 
       },
     },
   })
-  let answered = false
+  let responded = false
   const { controller } = cluster
-  void controller.request('addRaftVoter', adding).then(() => (answered = true))
+  void controller.request('addRaftVoter', adding).then(() => (responded = true))
   await Promise.resolve()
-  expect(answered).toBe(false)
+  expect(responded).toBe(false)
   const early = controller.request('addRaftVoter', { ...adding, waitsForCommit: false })
   expect(await early).toEqual({ errorCode: 0, errorMessage: null })
   controller.committed({ ...cluster.image, endOffset })
   await Promise.resolve()
   await Promise.resolve()
-  expect(answered).toBe(true)
+  expect(responded).toBe(true)
   void controller.request('removeRaftVoter', { ...voter, clusterId: 'cluster' }).catch(() => {})
   const unheard = { nodeId: 3, directoryId: 'AAAAAAAAAAAAAAAAAAAAAA', clusterId: null }
   void controller.request('removeRaftVoter', unheard).catch(() => {})
@@ -335,8 +335,8 @@ test('a rejected voter change responds immediately with a Kafka error code', asy
     ['lastVoter', errorCodes.INVALID_REQUEST],
     ['noMajority', errorCodes.REQUEST_TIMED_OUT],
   ])
-  for (const [refusal, errorCode] of codes) {
-    const cluster = await TestCluster.of([], { config: { changeVoters: () => refusal } })
+  for (const [rejection, errorCode] of codes) {
+    const cluster = await TestCluster.of([], { config: { changeVoters: () => rejection } })
     const response = await cluster.controller.request('addRaftVoter', adding)
     expect(response).toEqual({ errorCode, errorMessage: expect.stringMatching(/\.$/) as unknown })
   }
@@ -346,7 +346,7 @@ test('an invalid change of voters does not reach the quorum', async () => {
   const cluster = await TestCluster.of([], {
     config: {
       changeVoters: () => {
-        throw new Error('asked')
+        throw new Error('called')
       },
     },
   })
@@ -366,7 +366,7 @@ test('metrics count brokers, topics and partitions', async () => {
   ])
   await cluster.topic('gone', [[1, 3]])
   cluster.kill(3)
-  await cluster.ask('deleteTopics', { topics: [{ name: 'gone', topicId: null }] })
+  await cluster.request('deleteTopics', { topics: [{ name: 'gone', topicId: null }] })
   await cluster.topic('alone', [[2]])
   cluster.kill(2)
   expect(cluster.controller.metrics).toEqual({

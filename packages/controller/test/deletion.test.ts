@@ -8,10 +8,10 @@ const deletions = (cluster: TestCluster): string[] =>
     .toSorted()
 
 const remove = (cluster: TestCluster, name: string) =>
-  cluster.ask('deleteTopics', { topics: [{ name, topicId: null }] })
+  cluster.request('deleteTopics', { topics: [{ name, topicId: null }] })
 
 const acknowledge = (cluster: TestCluster, brokerId: number, topicId: string) =>
-  cluster.ask('replicasDeleted', {
+  cluster.request('replicasDeleted', {
     brokerId,
     brokerEpoch: cluster.epoch(brokerId),
     topicIds: [topicId],
@@ -93,7 +93,7 @@ test('an acknowledgement from a previous incarnation is ignored', async () => {
   const brokerEpoch = cluster.epoch(1)
   cluster.kill(1)
   await cluster.start(1)
-  const stale = await cluster.ask('replicasDeleted', {
+  const stale = await cluster.request('replicasDeleted', {
     brokerId: 1,
     brokerEpoch,
     topicIds: [topicId],
@@ -109,7 +109,7 @@ test('an unregistered broker is not waited for', async () => {
   await remove(cluster, 'orders')
   await acknowledge(cluster, 1, topicId)
   cluster.kill(2)
-  await cluster.ask('unregisterBroker', { brokerId: 2 })
+  await cluster.request('unregisterBroker', { brokerId: 2 })
   expect(deletions(cluster)).toEqual([])
   await remove(cluster, 'payments')
   expect(deletions(cluster)).toEqual(['payments@1 started', 'payments@2 successful'])
@@ -132,7 +132,7 @@ test.each([
   ['INVALID_REQUEST', { name: 'orders', topicId: zeroUuid }],
 ])('deleting a topic returns %s: %j', async (error, topic) => {
   const cluster = await TestCluster.withOrders([1])
-  const { topics } = await cluster.ask('deleteTopics', { topics: [topic] })
+  const { topics } = await cluster.request('deleteTopics', { topics: [topic] })
   expect(topics.map(each => nameOf(each.errorCode))).toEqual([error])
   expect(cluster.image.topicsById.size).toBe(1)
 })
@@ -141,14 +141,14 @@ test('a topic is deleted by its id; named twice it is not', async () => {
   const cluster = await TestCluster.of([1])
   const topicId = await cluster.topic('orders', [[1]])
   const byId = { name: null, topicId }
-  const twice = await cluster.ask('deleteTopics', {
+  const twice = await cluster.request('deleteTopics', {
     topics: [byId, { name: 'orders', topicId: null }],
   })
   expect(twice.topics.map(each => nameOf(each.errorCode))).toEqual([
     'INVALID_REQUEST',
     'INVALID_REQUEST',
   ])
-  const { topics } = await cluster.ask('deleteTopics', { topics: [byId] })
+  const { topics } = await cluster.request('deleteTopics', { topics: [byId] })
   expect(topics).toMatchObject([{ errorCode: 0, name: 'orders', topicId }])
 })
 

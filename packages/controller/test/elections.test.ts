@@ -1,20 +1,20 @@
 import { expect, test } from 'vitest'
 import { nameOf, TestCluster } from '@trimaran/test-support/controller/harness'
 
-type Asked = readonly { readonly topic: string; readonly partition: number }[] | null
+type Requested = readonly { readonly topic: string; readonly partition: number }[] | null
 
 async function elect(
   cluster: TestCluster,
   kind: 'preferred' | 'unclean',
-  partitions: Asked,
+  partitions: Requested,
 ): Promise<readonly string[]> {
-  const response = await cluster.ask('electLeaders', { kind, partitions })
+  const response = await cluster.request('electLeaders', { kind, partitions })
   return response.partitions.map(
     each => `${each.topic}-${each.partition} ${nameOf(each.errorCode)}`,
   )
 }
 
-const asked = (topic: string, partition = 0): Asked => [{ topic, partition }]
+const requested = (topic: string, partition = 0): Requested => [{ topic, partition }]
 
 /**
  * Broker 2 leads `orders`, although the preferred leader, broker 1, is back in sync. The only
@@ -32,9 +32,9 @@ async function shaken(): Promise<TestCluster> {
 
 test('the preferred leader is elected on request', async () => {
   const cluster = await shaken()
-  expect(await elect(cluster, 'preferred', asked('orders'))).toEqual(['orders-0 NONE'])
+  expect(await elect(cluster, 'preferred', requested('orders'))).toEqual(['orders-0 NONE'])
   expect(cluster.describe('orders')).toBe('1/2,1')
-  expect(await elect(cluster, 'preferred', asked('orders'))).toEqual([
+  expect(await elect(cluster, 'preferred', requested('orders'))).toEqual([
     'orders-0 ELECTION_NOT_NEEDED',
   ])
 })
@@ -49,11 +49,11 @@ test('a request that names no partitions covers all that need an election', asyn
 })
 
 test.each([
-  ['preferred', asked('none'), 'none-0 UNKNOWN_TOPIC_OR_PARTITION'],
-  ['preferred', asked('orders', 7), 'orders-7 UNKNOWN_TOPIC_OR_PARTITION'],
-  ['preferred', asked('alone'), 'alone-0 PREFERRED_LEADER_NOT_AVAILABLE'],
-  ['unclean', asked('orders'), 'orders-0 ELECTION_NOT_NEEDED'],
-  ['unclean', asked('alone'), 'alone-0 ELIGIBLE_LEADERS_NOT_AVAILABLE'],
+  ['preferred', requested('none'), 'none-0 UNKNOWN_TOPIC_OR_PARTITION'],
+  ['preferred', requested('orders', 7), 'orders-7 UNKNOWN_TOPIC_OR_PARTITION'],
+  ['preferred', requested('alone'), 'alone-0 PREFERRED_LEADER_NOT_AVAILABLE'],
+  ['unclean', requested('orders'), 'orders-0 ELECTION_NOT_NEEDED'],
+  ['unclean', requested('alone'), 'alone-0 ELIGIBLE_LEADERS_NOT_AVAILABLE'],
 ] as const)('%s election of %j returns %s', async (kind, partitions, wanted) => {
   expect(await elect(await shaken(), kind, partitions)).toEqual([wanted])
 })
@@ -62,7 +62,7 @@ test('an unclean election takes a live replica, and is reported as unclean', asy
   const cluster = await TestCluster.withOrders([1, 2])
   cluster.kill(2, 1)
   await cluster.start(2)
-  expect(await elect(cluster, 'unclean', asked('orders'))).toEqual(['orders-0 NONE'])
+  expect(await elect(cluster, 'unclean', requested('orders'))).toEqual(['orders-0 NONE'])
   expect(cluster.describe('orders')).toBe('2/2 recovering')
 })
 

@@ -3,7 +3,7 @@ import { EventDeriver } from '@trimaran/journal/derive'
 import { MetadataLoader } from '@trimaran/metadata'
 import { TestCluster } from '@trimaran/test-support/controller/harness'
 
-const asker = { principal: 'User:ops', clientId: 'deploy', host: '10.0.0.7', isImplicit: false }
+const requester = { principal: 'User:ops', clientId: 'deploy', host: '10.0.0.7', isImplicit: false }
 const client = { id: 'deploy', host: '10.0.0.7' }
 
 /** Returns the events that `action` leads to. */
@@ -238,7 +238,7 @@ test('partitions that lose different nodes are in different events', async () =>
     shrinkReason: null,
   }))
   const events = await during(cluster, () =>
-    cluster.ask('alterPartition', { ...member(1), partitions }),
+    cluster.request('alterPartition', { ...member(1), partitions }),
   )
   const losses = events.flatMap(({ kind, facts, about }) =>
     kind === 'isr.shrunk' ? `${facts.removed} of ${about.topics[0].partitions}` : [],
@@ -264,14 +264,14 @@ test('low disk space is reported at each halving and when full, without delaying
 })
 
 test.each([
-  [asker, undefined],
+  [requester, undefined],
   [null, true],
 ])('a preferred election is automatic only without a requester', async (origin, isAutomatic) => {
   const cluster = await TestCluster.withOrders([1, 2])
   const partitions = [{ topic: 'orders', partition: 0, replicas: [2, 1] }]
-  await cluster.ask('alterPartitionReassignments', { partitions })
+  await cluster.request('alterPartitionReassignments', { partitions })
   const [event] = await during(cluster, () =>
-    cluster.ask('electLeaders', { kind: 'preferred', partitions: null, asker: origin }),
+    cluster.request('electLeaders', { kind: 'preferred', partitions: null, asker: origin }),
   )
   expect([event.kind, event.facts.isAutomatic]).toEqual(['election.requested', isAutomatic])
 })
@@ -283,7 +283,7 @@ test('an offline partition lists the nodes it waits for, and an unclean election
   expect(offline.facts).toMatchObject({ waitsFor: [1], rule: 'eligibleReplicasDown' })
   await cluster.report(2)
   const events = await during(cluster, () =>
-    cluster.ask('electLeaders', { kind: 'unclean', partitions: null, asker }),
+    cluster.request('electLeaders', { kind: 'unclean', partitions: null, asker: requester }),
   )
   expect(story(cluster, events).slice(0, 3)).toEqual([
     'election.requested',
@@ -309,7 +309,7 @@ test('the election of an out-of-sync replica with the longest log is a recovery 
 const set = (resourceType, resourceName, name, value) => ({
   validateOnly: false,
   resources: [{ resourceType, resourceName, changes: [{ name, operation: 'set', value }] }],
-  asker,
+  asker: requester,
 })
 
 test('a config change is reported with its values and client, and causes the election that it allows', async () => {
@@ -319,7 +319,7 @@ test('a config change is reported with its values and client, and causes the ele
   await cluster.report(2)
   const key = 'unclean.leader.election.enable'
   const events = await during(cluster, () =>
-    cluster.ask('alterConfigs', set('topic', 'orders', key, 'true')),
+    cluster.request('alterConfigs', set('topic', 'orders', key, 'true')),
   )
   expect(story(cluster, events).slice(0, 2)).toEqual([
     'config.changed',
@@ -361,13 +361,16 @@ test('the lifecycle of a topic shows the four partition states and the seven rep
   const events = await during(cluster, async () => {
     const topicId = await cluster.topic('orders', [[1, 2]], { 'retention.ms': '5' })
     const more = [{ name: 'orders', count: 3, assignments: null }]
-    await cluster.ask('createPartitions', { validateOnly: false, topics: more })
+    await cluster.request('createPartitions', { validateOnly: false, topics: more })
     cluster.kill(2)
-    await cluster.ask('deleteTopics', { topics: [{ name: 'orders', topicId: null }], asker })
+    await cluster.request('deleteTopics', {
+      topics: [{ name: 'orders', topicId: null }],
+      asker: requester,
+    })
     await cluster.beat(2)
     for (const brokerId of [1, 2]) {
       const brokerEpoch = cluster.epoch(brokerId)
-      await cluster.ask('replicasDeleted', { brokerId, brokerEpoch, topicIds: [topicId] })
+      await cluster.request('replicasDeleted', { brokerId, brokerEpoch, topicIds: [topicId] })
     }
   })
   const states = name => new Set(events.flatMap(({ facts }) => facts[name] ?? [])).size
@@ -407,10 +410,14 @@ test('no password and no key of a user reaches an event, and a list names only i
   const entries = [{ entity, changes: [{ key: 'producer_byte_rate', value: '100' }] }]
   const secret = 'listener.name.ssl.ssl.keystore.password'
   const events = await during(cluster, async () => {
-    await cluster.ask('alterConfigs', set('broker', '1', secret, 'hunter2'))
-    await cluster.ask('alterScramCredentials', { deletions: [], upsertions: [user], asker })
-    await cluster.ask('createAcls', { acls: [long, ...acls], asker })
-    await cluster.ask('alterClientQuotas', { validateOnly: false, entries, asker })
+    await cluster.request('alterConfigs', set('broker', '1', secret, 'hunter2'))
+    await cluster.request('alterScramCredentials', {
+      deletions: [],
+      upsertions: [user],
+      asker: requester,
+    })
+    await cluster.request('createAcls', { acls: [long, ...acls], asker: requester })
+    await cluster.request('alterClientQuotas', { validateOnly: false, entries, asker: requester })
   })
   expect(events.map(({ by }) => by)).toEqual(Array(4).fill('User:ops'))
   expect(events.map(({ facts: { client: _, ...facts } }) => facts)).toEqual([

@@ -37,14 +37,14 @@ const resource = (resourceName, values) => ({
 })
 const alter = async (cluster, groupId, values) =>
   (
-    await cluster.ask('alterConfigs', {
+    await cluster.request('alterConfigs', {
       validateOnly: false,
       resources: [resource(groupId, values)],
     })
   ).resources[0]
 
 const update = (cluster, levels, { allowsDowngrade = true, validateOnly = false } = {}) =>
-  cluster.ask('updateFeatures', {
+  cluster.request('updateFeatures', {
     validateOnly,
     updates: levels.map(([name, level]) => ({ name, level, allowsDowngrade })),
   })
@@ -119,7 +119,7 @@ describe('group configs', () => {
       `${at}`.padEnd(idLength, 'g'),
     )
     const values = { 'share.delivery.count.limit': '3' }
-    const { resources } = await cluster.ask('alterConfigs', {
+    const { resources } = await cluster.request('alterConfigs', {
       validateOnly: false,
       resources: ids.map(id => resource(id, values)),
     })

@@ -177,12 +177,12 @@ async function happen(cluster: TestCluster, random: Prng): Promise<void> {
       const partitionCount = random.between(1, 3)
       const replicationFactor = random.between(1, 3)
       const wanted = { name, partitionCount, replicationFactor, assignments: [], configs }
-      await cluster.ask('createTopics', { validateOnly: false, topics: [wanted] })
+      await cluster.request('createTopics', { validateOnly: false, topics: [wanted] })
       return
     }
     case 7:
       if (random.chance(1, 3))
-        await cluster.ask('deleteTopics', { topics: [{ name, topicId: null }] })
+        await cluster.request('deleteTopics', { topics: [{ name, topicId: null }] })
       return
     case 8:
     case 9:
@@ -196,7 +196,7 @@ async function happen(cluster: TestCluster, random: Prng): Promise<void> {
     case 11: {
       const topicIds = [...cluster.image.deletions.values()].map(each => each.topicId)
       if (broker === undefined) return
-      await cluster.ask('replicasDeleted', { brokerId, brokerEpoch: broker.epoch, topicIds })
+      await cluster.request('replicasDeleted', { brokerId, brokerEpoch: broker.epoch, topicIds })
       return
     }
     case 12:
@@ -206,7 +206,7 @@ async function happen(cluster: TestCluster, random: Prng): Promise<void> {
       return cluster.commit()
     case 14: {
       const count = (topic?.partitions.length ?? 0) + 1
-      await cluster.ask('createPartitions', {
+      await cluster.request('createPartitions', {
         validateOnly: false,
         topics: [{ name, count: Math.min(count, 3), assignments: null }],
       })
@@ -220,7 +220,7 @@ async function happen(cluster: TestCluster, random: Prng): Promise<void> {
       return
     }
     default:
-      await cluster.ask('electLeaders', {
+      await cluster.request('electLeaders', {
         kind: random.chance(1, 4) ? 'unclean' : 'preferred',
         partitions: null,
       })
@@ -233,8 +233,9 @@ async function happenRarely(cluster: TestCluster, random: Prng, name: string): P
     ? [set('min.insync.replicas', `${random.between(1, 3)}`)]
     : [set('unclean.leader.election.enable', random.chance(1, 3) ? 'true' : 'false')]
   const resource = { resourceType: 'topic' as const, resourceName: name, changes }
-  await cluster.ask('alterConfigs', { validateOnly: false, resources: [resource] })
-  if (random.chance(1, 4)) await cluster.ask('unregisterBroker', { brokerId: random.between(1, 4) })
+  await cluster.request('alterConfigs', { validateOnly: false, resources: [resource] })
+  if (random.chance(1, 4))
+    await cluster.request('unregisterBroker', { brokerId: random.between(1, 4) })
 }
 
 test('whatever happens, the rules hold after every entry, and every node has the same image', async () => {

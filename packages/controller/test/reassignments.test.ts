@@ -72,14 +72,14 @@ test.each([
 
 test('an unknown or duplicate partition is rejected', async () => {
   const cluster = await orders()
-  const asked = [
+  const requested = [
     { topic: 'nothing', partition: 0, replicas: [1] },
     { topic: 'orders', partition: 7, replicas: [1] },
     { topic: 'orders', partition: 0, replicas: [4] },
     { topic: 'orders', partition: 0, replicas: null },
   ]
-  const request = { allowReplicationFactorChange: true, partitions: asked }
-  const { partitions } = await cluster.ask('alterPartitionReassignments', request)
+  const request = { allowReplicationFactorChange: true, partitions: requested }
+  const { partitions } = await cluster.request('alterPartitionReassignments', request)
   expect(
     partitions.map(each => `${each.topic}-${each.partition} ${nameOf(each.errorCode)}`),
   ).toEqual([
@@ -114,7 +114,7 @@ test('cancelling while a new replica leads makes an original one the leader agai
   const cluster = await orders()
   await cluster.reassign('orders', [4, 5])
   await cluster.alterIsr('orders', [1, 2, 3, 4])
-  await cluster.ask('electLeaders', { kind: 'preferred', partitions: null })
+  await cluster.request('electLeaders', { kind: 'preferred', partitions: null })
   expect(cluster.describe('orders')).toBe('4/1,2,3,4')
   await cluster.reassign('orders', null)
   expect(cluster.describeReplicas('orders')).toBe('1,2,3 1/1,2,3')
@@ -132,7 +132,7 @@ test('only new replicas are in sync: going back would be unclean', async () => {
     { name: 'unclean.leader.election.enable', operation: 'set' as const, value: 'true' },
   ]
   const resource = { resourceType: 'topic' as const, resourceName: 'orders', changes }
-  await cluster.ask('alterConfigs', { validateOnly: false, resources: [resource] })
+  await cluster.request('alterConfigs', { validateOnly: false, resources: [resource] })
   expect(await cluster.reassign('orders', null)).toBe('NONE')
   expect(cluster.describeReplicas('orders')).toBe('1,2,3 2/2 recovering')
 })
@@ -223,12 +223,12 @@ test('a topic that is deleted during a reassignment is deleted from old and new 
   const cluster = await orders()
   await cluster.reassign('orders', [4])
   const topicId = must(cluster.image.topicsByName.get('orders'), 'orders').id
-  await cluster.ask('deleteTopics', { topics: [{ name: 'orders', topicId: null }] })
+  await cluster.request('deleteTopics', { topics: [{ name: 'orders', topicId: null }] })
   const brokerIds = [...cluster.image.deletions.values()].map(each => each.brokerId)
   expect(brokerIds.toSorted()).toEqual([1, 2, 3, 4])
   for (const brokerId of brokerIds) {
     const request = { brokerId, brokerEpoch: cluster.epoch(brokerId), topicIds: [topicId] }
-    await cluster.ask('replicasDeleted', request)
+    await cluster.request('replicasDeleted', request)
   }
   expect(cluster.image.deletions.size).toBe(0)
 })
@@ -251,7 +251,7 @@ test('a partition that is added during a reassignment gets the target replicatio
   const cluster = await orders()
   await cluster.reassign('orders', [1, 4, 5])
   const topics = [{ name: 'orders', count: 2, assignments: null }]
-  await cluster.ask('createPartitions', { validateOnly: false, topics })
+  await cluster.request('createPartitions', { validateOnly: false, topics })
   expect(cluster.partition('orders', 1).replicas).toHaveLength(3)
 })
 

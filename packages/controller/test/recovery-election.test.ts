@@ -6,7 +6,7 @@ import { TestCluster } from '@trimaran/test-support/controller/harness'
 
 const partitions = [{ topic: 'orders', partition: 0 }]
 const electUncleanly = async (cluster: TestCluster) =>
-  (await cluster.ask('electLeaders', { kind: 'unclean', partitions })).partitions[0]?.errorCode
+  (await cluster.request('electLeaders', { kind: 'unclean', partitions })).partitions[0]?.errorCode
 
 /** A log of 100 offsets with a gap of ten at offset 40. */
 const holed = (needsUncleanElection: boolean): Partial<ReplicaReport> => ({
@@ -151,12 +151,12 @@ test('an unclean election starts a new epoch for a corrupt leader that is the on
     logEndOffset: 100,
     ...holed(true),
   } as ReplicaReport
-  await cluster.ask('reportReplicas', {
+  await cluster.request('reportReplicas', {
     brokerId: 1,
     brokerEpoch: cluster.epoch(1),
     partitions: [copy],
   })
-  await cluster.ask('electLeaders', { kind: 'unclean', partitions: null })
+  await cluster.request('electLeaders', { kind: 'unclean', partitions: null })
   expect(cluster.partition('orders', 0)).toMatchObject({
     leader: 1,
     leaderEpoch: leaderEpoch + 1,

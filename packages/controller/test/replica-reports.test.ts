@@ -14,6 +14,6 @@ test('the reports on an offline partition are discarded with its topic', async (
   const storedReport = () => spy.mock.contexts.at(-1).reportedLog(image, id, partitions[0], 1)
   expect(storedReport()).toMatchObject({ logEndOffset: 50 })
 
-  await cluster.ask('deleteTopics', { topics: [{ name: 'orders', topicId: null }] })
+  await cluster.request('deleteTopics', { topics: [{ name: 'orders', topicId: null }] })
   expect(storedReport()).toBeNull()
 })

@@ -82,7 +82,7 @@ test('no security record is written while a node cannot read it', async () => {
   }
   cluster.log.appended = []
   for (const [kind, request] of Object.entries(requests)) {
-    expect((await cluster.ask(kind, request)).errorCode).toBe(errorCodes.UNSUPPORTED_VERSION)
+    expect((await cluster.request(kind, request)).errorCode).toBe(errorCodes.UNSUPPORTED_VERSION)
   }
   expect(cluster.log.appended).toEqual([])
 })
@@ -91,15 +91,15 @@ describe('ACLs', () => {
   test('the ACLs of a request are one entry, however many they are (KAFKA-14214)', async () => {
     const cluster = await start()
     const before = cluster.log.entries.length
-    await cluster.ask('createAcls', { acls: times(600, at => acl(`t${at}`)) })
+    await cluster.request('createAcls', { acls: times(600, at => acl(`t${at}`)) })
     expect([cluster.image.acls.size, cluster.log.entries.length]).toEqual([600, before + 1])
-    await cluster.ask('deleteAcls', { filters: [filter()] })
+    await cluster.request('deleteAcls', { filters: [filter()] })
     expect([cluster.image.acls.size, cluster.log.entries.length]).toEqual([0, before + 2])
   })
 
   test('an equal ACL is a success without a record, and an invalid one does not hinder the others', async () => {
     const cluster = await start()
-    await cluster.ask('createAcls', { acls: [acl('a')] })
+    await cluster.request('createAcls', { acls: [acl('a')] })
     const invalid = [
       acl(''),
       acl('x'.repeat(1025)),
@@ -110,7 +110,7 @@ describe('ACLs', () => {
       acl('a', { permissionType: 1 }),
       acl('a', { principal: 'alice' }),
     ]
-    const response = await cluster.ask('createAcls', {
+    const response = await cluster.request('createAcls', {
       acls: [acl('a'), acl('b'), acl('b'), ...invalid],
     })
     expect(codesOf(response)).toEqual([NONE, NONE, NONE, ...invalid.map(() => INVALID_REQUEST)])
@@ -136,7 +136,7 @@ describe('ACLs', () => {
       operation: 2,
       permissionType: 2,
     }
-    await cluster.ask('createAcls', {
+    await cluster.request('createAcls', {
       acls: [
         acl('*'),
         acl('foobar'),
@@ -145,7 +145,7 @@ describe('ACLs', () => {
         acl('g', other),
       ],
     })
-    const { results } = await cluster.ask('deleteAcls', {
+    const { results } = await cluster.request('deleteAcls', {
       filters: [filter(fields), filter(fields), filter({ operation: 99 })],
     })
     const removed = results.map(({ acls }) => acls.map(each => each.resourceName).toSorted())
@@ -156,11 +156,11 @@ describe('ACLs', () => {
 
   test('a deletion that would take too long or match too many ACLs removes nothing', async () => {
     const cluster = await start()
-    await cluster.ask('createAcls', { acls: times(500, at => acl(`t${at}`)) })
-    const scans = await cluster.ask('deleteAcls', {
+    await cluster.request('createAcls', { acls: times(500, at => acl(`t${at}`)) })
+    const scans = await cluster.request('deleteAcls', {
       filters: times(4001, () => filter({ resourceTypeFilter: 3 })),
     })
-    const matches = await cluster.ask('deleteAcls', { filters: times(21, () => filter()) })
+    const matches = await cluster.request('deleteAcls', { filters: times(21, () => filter()) })
     expect([scans.errorCode, matches.errorCode, cluster.image.acls.size]).toEqual([
       POLICY_VIOLATION,
       INVALID_REQUEST,
@@ -189,20 +189,20 @@ test('a request that would exceed the limit is rejected entirely (bound: ACLs)',
   ]
   for (const [name, kind, request] of requests) {
     pretendSize(cluster, name, 99_999)
-    expect((await cluster.ask(kind, request)).errorCode).toBe(POLICY_VIOLATION)
-    expect((await cluster.ask(kind, request)).errorCode).toBe(NONE)
+    expect((await cluster.request(kind, request)).errorCode).toBe(POLICY_VIOLATION)
+    expect((await cluster.request(kind, request)).errorCode).toBe(NONE)
   }
-  const many = await cluster.ask('createAcls', { acls: times(10_001, () => acl('a')) })
+  const many = await cluster.request('createAcls', { acls: times(10_001, () => acl('a')) })
   expect(many.errorCode).toBe(POLICY_VIOLATION)
 })
 
 test('each user of a request gets one result, with the codes of Kafka', async () => {
   const cluster = await start()
-  await cluster.ask('alterScramCredentials', {
+  await cluster.request('alterScramCredentials', {
     deletions: [],
     upsertions: [credential('old'), credential('both')],
   })
-  const { results } = await cluster.ask('alterScramCredentials', {
+  const { results } = await cluster.request('alterScramCredentials', {
     deletions: ['old', 'missing', 'both'].map(name => ({ name, mechanism: 1 })),
     upsertions: [
       credential('both'),
@@ -235,7 +235,7 @@ describe('quotas', () => {
   test('are set, checked only, left alone and removed', async () => {
     const cluster = await start()
     const alter = (changes, validateOnly = false) =>
-      cluster.ask('alterClientQuotas', {
+      cluster.request('alterClientQuotas', {
         validateOnly,
         entries: [quota({ user: 'a', 'client-id': null }, changes)],
       })
@@ -255,7 +255,7 @@ describe('quotas', () => {
     const entries = [1, 0].map(rate =>
       quota({ user: `u${rate}`, 'client-id': 'web' }, { producer_byte_rate: rate }),
     )
-    const { results } = await cluster.ask('alterClientQuotas', { validateOnly: false, entries })
+    const { results } = await cluster.request('alterClientQuotas', { validateOnly: false, entries })
     const orders = results.map(({ entity }) => entity.map(each => each.entityType).join())
     expect(orders).toEqual(['client-id,user', 'client-id,user'])
   })
@@ -277,21 +277,21 @@ describe('quotas', () => {
       quota({ ip: '10.0.0.1' }, rate),
       quota({ ip: '10.0.0.1' }, rate),
     ]
-    const response = await cluster.ask('alterClientQuotas', { validateOnly: false, entries })
+    const response = await cluster.request('alterClientQuotas', { validateOnly: false, entries })
     expect(codesOf(response)).toEqual(entries.slice(1).map(() => INVALID_REQUEST))
     expect(cluster.image.clientQuotas.size).toBe(0)
     const valid = ['10.0.0.255', '::1', '::ffff:1.2.3.4', '1:2:3:4:5:6:7:8', null].map(ip =>
       quota({ ip }, rate),
     )
     expect(
-      codesOf(await cluster.ask('alterClientQuotas', { validateOnly: false, entries: valid })),
+      codesOf(await cluster.request('alterClientQuotas', { validateOnly: false, entries: valid })),
     ).toEqual([0, 0, 0, 0, 0])
   })
 })
 
 describe('delegation tokens', () => {
   const change = async (cluster, kind, principal, periodMs) => {
-    const { errorCode, times: now } = await cluster.ask(`${kind}DelegationToken`, {
+    const { errorCode, times: now } = await cluster.request(`${kind}DelegationToken`, {
       tokenId: 't',
       principal,
       periodMs,
@@ -301,9 +301,9 @@ describe('delegation tokens', () => {
 
   test('are renewed by owner and renewers within their lifetime, and not after their expiry', async () => {
     const cluster = await start()
-    const created = await cluster.ask('createDelegationToken', token('t'))
+    const created = await cluster.request('createDelegationToken', token('t'))
     await cluster.clock.run(1000)
-    expect(await cluster.ask('createDelegationToken', token('t'))).toEqual(created)
+    expect(await cluster.request('createDelegationToken', token('t'))).toEqual(created)
     expect(await change(cluster, 'renew', 'User:eve', 1)).toBe(
       errorCodes.DELEGATION_TOKEN_OWNER_MISMATCH,
     )
@@ -329,8 +329,8 @@ describe('delegation tokens', () => {
     const cluster = await start({
       staticBrokerConfig: new Map([['delegation.token.expiry.check.interval.ms', '4000']]),
     })
-    await cluster.ask('createDelegationToken', token('short'))
-    await cluster.ask(
+    await cluster.request('createDelegationToken', token('short'))
+    await cluster.request(
       'createDelegationToken',
       token('long', { lifetimeMs: hourMs, periodMs: hourMs }),
     )
@@ -346,7 +346,7 @@ describe('delegation tokens', () => {
   test('one requester cannot use up the tokens of all (bound: delegation tokens)', async () => {
     const cluster = await start()
     const create = async (...given) =>
-      (await cluster.ask('createDelegationToken', token(...given))).errorCode
+      (await cluster.request('createDelegationToken', token(...given))).errorCode
     const delegationTokens = PersistentMap.from(times(1000, at => [`t${at}`, token(`t${at}`)]))
     cluster.controller.committed({ ...cluster.image, delegationTokens })
     expect(await create('more')).toBe(POLICY_VIOLATION)
@@ -377,14 +377,14 @@ describe('initial users and ACLs', () => {
 
   test('do not come back after they were deleted', async () => {
     const cluster = await start({ initialSecurity })
-    await cluster.ask('deleteAcls', { filters: [filter()] })
-    await cluster.ask('alterScramCredentials', {
+    await cluster.request('deleteAcls', { filters: [filter()] })
+    await cluster.request('alterScramCredentials', {
       deletions: [{ name: 'admin', mechanism: 1 }],
       upsertions: [],
     })
     const next = new TestCluster({ after: cluster, config: { initialSecurity } })
     next.activate()
-    await next.ask('recordInitialSecurity', initialSecurity)
+    await next.request('recordInitialSecurity', initialSecurity)
     expect([next.image.scramCredentials.size, next.image.acls.size]).toEqual([0, 0])
   })
 
@@ -392,7 +392,10 @@ describe('initial users and ACLs', () => {
     expect((await start({ initialSecurity })).image.scramDecoyKey).toHaveLength(32)
     const cluster = await start()
     const add = async (name: string) => {
-      await cluster.ask('alterScramCredentials', { deletions: [], upsertions: [credential(name)] })
+      await cluster.request('alterScramCredentials', {
+        deletions: [],
+        upsertions: [credential(name)],
+      })
       return cluster.image.scramDecoyKey
     }
     const first = await add('a')
@@ -402,11 +405,11 @@ describe('initial users and ACLs', () => {
 
   test('leave a credential alone that the cluster has already', async () => {
     const cluster = await start()
-    await cluster.ask('alterScramCredentials', {
+    await cluster.request('alterScramCredentials', {
       deletions: [],
       upsertions: [credential('admin', { iterations: 8192 })],
     })
-    await cluster.ask('recordInitialSecurity', {
+    await cluster.request('recordInitialSecurity', {
       credentials: [credential('admin'), credential('shop')],
       acls: [],
     })

@@ -27,7 +27,7 @@ const start = (settings = {}, versions = [3, 3]) =>
 
 async function call(cluster, kind, { brokerId = 1, ...request } = {}) {
   const brokerEpoch = cluster.epoch(brokerId)
-  return nameOf((await cluster.ask(kind, { brokerId, brokerEpoch, ...request })).errorCode)
+  return nameOf((await cluster.request(kind, { brokerId, brokerEpoch, ...request })).errorCode)
 }
 
 /** Sends a request in the notation of the recorded Kafka responses. */
@@ -38,7 +38,7 @@ async function run(cluster, line, validateOnly = false) {
     return { name: key, value, operation: value === null ? 'delete' : 'set' }
   })
   const [resourceType, resourceName] = verb === 'alter' ? ['topic', name] : ['broker', '']
-  const { topics, resources } = await cluster.ask(
+  const { topics, resources } = await cluster.request(
     verb === 'create' ? 'createTopics' : 'alterConfigs',
     {
       validateOnly,
@@ -150,9 +150,9 @@ describe('configs', () => {
     await update({ state: 'adopting' })
     const changes = [{ name: 'remote.storage.enable', operation: 'set', value: 'true' }]
     const resources = [{ resourceType: 'topic', resourceName: 'plain', changes }]
-    const enable = async asker =>
-      (await cluster.ask('alterConfigs', { validateOnly: true, resources, asker })).resources[0]
-        .errorMessage
+    const enable = async requester =>
+      (await cluster.request('alterConfigs', { validateOnly: true, resources, asker: requester }))
+        .resources[0].errorMessage
     expect(await enable({ principal: 'User:admin', clientId: 'test' })).toContain(
       'recovering tiered data',
     )
@@ -278,7 +278,7 @@ test.each([false, true])(
     const { cluster, topicId } = await withTieredTopic()
     await cluster.topic('plain', [[1]])
     if (isDisabled) await run(cluster, disable)
-    await cluster.ask('deleteTopics', {
+    await cluster.request('deleteTopics', {
       topics: ['orders', 'plain'].map(name => ({ name, topicId: null })),
     })
     const image = decodeSnapshot(encodeSnapshot(cluster.image), 100)
@@ -362,7 +362,7 @@ test.each([
   await update({ state })
   const { name, partitions } = cluster.image.topicsById.get(log(1).topicId)
   const topics = [{ name, count: partitions.length + 1, assignments: null }]
-  await cluster.ask('createPartitions', { validateOnly: false, topics })
+  await cluster.request('createPartitions', { validateOnly: false, topics })
   expect(cluster.image.topicsByName.get(name).partitions.at(-1).leaderEpoch).toBe(epoch)
 })
 
@@ -382,7 +382,7 @@ test('a partition that is added during an adoption starts in the highest epoch o
   const restored = { tierId: cluster.image.tier.id, records: encodeRecords([]), topics: [extended] }
   await call(cluster, 'restoreMetadata', restored)
   const topics = [{ name, count: partitionCount + 1, assignments: null }]
-  await cluster.ask('createPartitions', { validateOnly: false, topics })
+  await cluster.request('createPartitions', { validateOnly: false, topics })
   expect(cluster.image.topicsByName.get(name).partitions[partitionCount].leaderEpoch).toBe(30_000)
 })
 
@@ -390,7 +390,7 @@ test('an adoption does not bring back a deleted topic when it adds partitions', 
   const { cluster, log, update } = await withTieredTopic()
   await update({ state: 'adopting' })
   const { id: topicId, name } = cluster.image.topicsById.get(log(1).topicId)
-  await cluster.ask('deleteTopics', { topics: [{ name, topicId: null }] })
+  await cluster.request('deleteTopics', { topics: [{ name, topicId: null }] })
   const topics = [
     { topicId, name, partitionCount: 2, replicationFactor: 1, leaderEpoch: 0, configs: [] },
   ]

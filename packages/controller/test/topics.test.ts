@@ -22,14 +22,14 @@ async function create(
   topics: readonly NewTopic[],
   validateOnly = false,
 ): Promise<readonly string[]> {
-  const response = await cluster.ask('createTopics', { topics, validateOnly })
+  const response = await cluster.request('createTopics', { topics, validateOnly })
   return response.topics.map(each => nameOf(each.errorCode))
 }
 
 test('a topic is created in one entry: the topic, its partitions, its configs', async () => {
   const cluster = await TestCluster.of([1, 2, 3])
   const entries = cluster.log.entries.length
-  const { topics } = await cluster.ask('createTopics', {
+  const { topics } = await cluster.request('createTopics', {
     validateOnly: false,
     topics: [
       newTopic('orders', {
@@ -122,7 +122,7 @@ test.each<[string, NewTopic]>([
   const cluster = await TestCluster.of([1, 2, 3])
   await create(cluster, [newTopic('a.b')])
   const end = cluster.log.nextOffset
-  const { topics } = await cluster.ask('createTopics', { validateOnly: false, topics: [topic] })
+  const { topics } = await cluster.request('createTopics', { validateOnly: false, topics: [topic] })
   expect(topics.map(each => nameOf(each.errorCode))).toEqual([error])
   expect(topics[0]?.errorMessage === null).toBe(error === 'NONE')
   expect(cluster.log.nextOffset === end).toBe(error !== 'NONE')
@@ -146,7 +146,7 @@ test('topics of one request succeed or fail independently', async () => {
 test('the name of a deleted topic no longer collides', async () => {
   const cluster = await TestCluster.of([1, 2, 3])
   await create(cluster, [newTopic('a.b')])
-  await cluster.ask('deleteTopics', { topics: [{ name: 'a.b', topicId: null }] })
+  await cluster.request('deleteTopics', { topics: [{ name: 'a.b', topicId: null }] })
   expect(await create(cluster, [newTopic('a_b')])).toEqual(['NONE'])
 })
 
@@ -183,7 +183,10 @@ test.each<[string, More]>([
 ])('adding partitions returns %s: %j', async (error, request) => {
   const cluster = await TestCluster.of([1, 2, 3])
   await cluster.topic('orders', [[1, 2]])
-  const response = await cluster.ask('createPartitions', { validateOnly: false, topics: [request] })
+  const response = await cluster.request('createPartitions', {
+    validateOnly: false,
+    topics: [request],
+  })
   expect(response.topics.map(each => nameOf(each.errorCode))).toEqual([error])
   const partitions = cluster.image.topicsByName.get('orders')?.partitions ?? []
   expect(partitions).toHaveLength(error === 'NONE' ? request.count : 1)
@@ -194,9 +197,9 @@ test('new partitions go where the topic has few', async () => {
   const cluster = await TestCluster.of([1, 2, 3])
   await cluster.topic('orders', [[1], [1], [2]])
   const topics = [{ name: 'orders', count: 6, assignments: null }]
-  await cluster.ask('createPartitions', { validateOnly: true, topics })
+  await cluster.request('createPartitions', { validateOnly: true, topics })
   expect(cluster.image.topicsByName.get('orders')?.partitions).toHaveLength(3)
-  await cluster.ask('createPartitions', { validateOnly: false, topics })
+  await cluster.request('createPartitions', { validateOnly: false, topics })
   const leaders = cluster.image.topicsByName.get('orders')?.partitions.map(each => each.leader)
   expect(leaders?.toSorted()).toEqual([1, 1, 2, 2, 3, 3])
 })
@@ -205,7 +208,7 @@ test('a topic named twice for more partitions gets none', async () => {
   const cluster = await TestCluster.of([1, 2, 3])
   await cluster.topic('orders', [[1]])
   const topic = { name: 'orders', count: 6, assignments: null }
-  const { topics } = await cluster.ask('createPartitions', {
+  const { topics } = await cluster.request('createPartitions', {
     validateOnly: false,
     topics: [topic, topic],
   })

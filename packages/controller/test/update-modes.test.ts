@@ -16,7 +16,7 @@ const kafkaModes = new Map(
 
 async function accepts(cluster, resourceName, name, value) {
   const changes = [{ name, operation: value === null ? 'delete' : 'set', value }]
-  const { resources } = await cluster.ask('alterConfigs', {
+  const { resources } = await cluster.request('alterConfigs', {
     resources: [{ resourceType: 'broker', resourceName, changes }],
     validateOnly: true,
   })

@@ -104,14 +104,14 @@ test('members that do not return after a failover lose their sessions', async ()
   expect(world.groupState).toBe('Empty')
 })
 
-test('after a failover between generation and assignment, the members are asked to rejoin', async () => {
+test('after a failover between generation and assignment, the members are instructed to rejoin', async () => {
   const world = await new World({ nodes: 2, config: { initialRebalanceDelayMs: 100 } }).start()
   const first = await joinWithId(world)
   const second = await joinWithId(world)
   const { generationId } = await world.wait(first.joined)
-  const parked = world.sendSync({ generationId, memberId: second.memberId })
+  const delayed = world.sendSync({ generationId, memberId: second.memberId })
   world.elect(1)
-  expect(await world.wait(parked)).toMatchObject({ errorCode: errorCodes.NOT_COORDINATOR })
+  expect(await world.wait(delayed)).toMatchObject({ errorCode: errorCodes.NOT_COORDINATOR })
   await world.clock.run(200)
   expect(await world.heartbeat({ generationId, memberId: first.memberId })).toBe(
     errorCodes.REBALANCE_IN_PROGRESS,
@@ -293,9 +293,9 @@ test('a deletion that waits for a stalled commit leaves no request without a res
   void world.coordinator.commitOffsets(committing(1))
   const deleted = world.coordinator.deleteGroup('g')
   const joined = world.sendJoin()
-  const answers = await world.wait(Promise.all([deleted, joined]), 6000)
+  const responses = await world.wait(Promise.all([deleted, joined]), 6000)
   const unavailable = { errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE }
-  expect(answers).toMatchObject([unavailable, unavailable])
+  expect(responses).toMatchObject([unavailable, unavailable])
   expect(await world.wait(world.coordinator.deleteGroup('g'), 10)).toEqual(unavailable)
   world.log.faults.delayMs = () => 0
   world.log.replicate()

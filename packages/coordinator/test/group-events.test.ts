@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { joinedPair, stableGroup, World } from './world.ts'
 
-const lastOf = (world, kind) => world.told.findLast(each => each.kind === kind)
-const idOf = (world, event) => `0.0.${world.told.indexOf(event) + 1}`
+const lastOf = (world, kind) => world.emitted.findLast(each => each.kind === kind)
+const idOf = (world, event) => `0.0.${world.emitted.indexOf(event) + 1}`
 
 test('a rebalance event has the member that left, its reason, and how long the others paused', async () => {
   const world = await new World().start()
@@ -26,7 +26,7 @@ test('a rebalance event has the member that left, its reason, and how long the o
   })
   expect(rebalanced.facts.clientReason).toBe('tired'.padEnd(255, '.'))
   expect(rebalanced.cost.pauseMs).toBeGreaterThanOrEqual(700)
-  expect(world.told.filter(({ kind }) => kind === 'group.rebalanced')).toHaveLength(2)
+  expect(world.emitted.filter(({ kind }) => kind === 'group.rebalanced')).toHaveLength(2)
 })
 
 test('a group whose members become unresponsive ends up empty, and its event lists the removed ones', async () => {
@@ -44,7 +44,7 @@ test('a new coordinator reports the group, and the rebalance that it has to fini
   const { world } = await joinedPair()
   world.elect(0)
   await world.clock.run(100)
-  const [moved, rebalancing] = world.told.slice(-2)
+  const [moved, rebalancing] = world.emitted.slice(-2)
   expect(moved).toMatchObject({ kind: 'group.moved', facts: { members: 2, partition: 0 } })
   expect(rebalancing).toMatchObject({
     cause: idOf(world, moved),

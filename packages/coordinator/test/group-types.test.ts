@@ -208,13 +208,13 @@ test('a queued commit for a topic that is recreated does not apply to the new to
 })
 
 test.each([
-  ['refuses', { refuse: () => errorCodes.NOT_ENOUGH_REPLICAS }],
+  ['rejects', { reject: () => errorCodes.NOT_ENOUGH_REPLICAS }],
   ['stalls', { delayMs: () => null }],
 ])(
   'while the log %s, a member that sends heartbeats stays, and an unresponsive one is removed afterwards',
   async (_, faults) => {
     const world = await start()
-    const [member] = [await world.joined('a'), await world.joined('silent')]
+    const [member] = [await world.joined('a'), await world.joined('unresponsive')]
     const healthy = { ...world.log.faults }
     Object.assign(world.log.faults, faults)
     for (let round = 0; round < 4; round++) {
@@ -232,10 +232,10 @@ test('a member is not fenced for a late revocation if the log rejected its ackno
   const world = await start()
   const [first, second] = [await world.joined('a'), await world.joined('b')]
   await first.beat()
-  world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
+  world.log.faults.reject = () => errorCodes.NOT_ENOUGH_REPLICAS
   await keepAlive(world, first, 40_000)
   await second.beat()
-  world.log.faults.refuse = () => NONE
+  world.log.faults.reject = () => NONE
   await world.clock.run(2000)
   expect((await first.beat()).errorCode).toBe(NONE)
 })

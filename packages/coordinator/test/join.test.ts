@@ -253,7 +253,7 @@ test('the number of pending member ids is bounded', async () => {
   })
 })
 
-test('a new member that is parked for five minutes must start over', async () => {
+test('a new member that is delayed for five minutes must start over', async () => {
   const slow = { sessionTimeoutMs: 1_800_000, rebalanceTimeoutMs: 1_800_000 }
   await stableGroup(world, 1, slow)
   const { joined } = await joinWithId(world, slow)
@@ -264,13 +264,13 @@ test('a new member that is parked for five minutes must start over', async () =>
 
 test('no member sees a generation that the log rejected', async () => {
   const { memberId } = await world.join()
-  world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
-  const refused = await world.join({ memberId })
-  expect(refused).toMatchObject({
+  world.log.faults.reject = () => errorCodes.NOT_ENOUGH_REPLICAS
+  const rejected = await world.join({ memberId })
+  expect(rejected).toMatchObject({
     errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE,
     generationId: -1,
   })
-  world.log.faults.refuse = () => errorCodes.NONE
+  world.log.faults.reject = () => errorCodes.NONE
   const joined = await world.join({ memberId })
   expect(joined).toMatchObject({ errorCode: errorCodes.NONE, generationId: 1 })
 })

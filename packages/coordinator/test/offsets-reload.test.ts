@@ -53,7 +53,7 @@ function expected(log: Log) {
   })
 }
 
-function answers({ coordinator }: World) {
+function observe({ coordinator }: World) {
   return groupIds.map(groupId => {
     const topics = [{ name: 'orders', partitions }]
     const [committed, stable] = [false, true].map(
@@ -98,7 +98,7 @@ async function loadedFrom(batches: readonly Uint8Array[]) {
   const world = new World()
   for (const bytes of batches) world.log.put(bytes.slice())
   world.log.replicate()
-  return answers(await world.start())
+  return observe(await world.start())
 }
 
 /** Sends one request without waiting for its response. The offset is unique to the step. */
@@ -135,7 +135,7 @@ test(`live offsets equal those of a reload, compacted or not (T7, ${seeds} seeds
     const config = { offsetsRetentionMs: 400, offsetsRetentionCheckIntervalMs: 170 }
     const world = await new World({ config }).start()
     const producers = [1, 2, 3].map(producerId => ({ producerId, producerEpoch: 0 }))
-    world.log.faults.refuse = () =>
+    world.log.faults.reject = () =>
       random.chance(1, 20) ? errorCodes.NOT_ENOUGH_REPLICAS : errorCodes.NONE
     for (let round = 0; round < 12; round++) {
       world.log.faults.delayMs = () => random.between(0, 6)
@@ -150,7 +150,7 @@ test(`live offsets equal those of a reload, compacted or not (T7, ${seeds} seeds
       const wanted = expected(log)
       const cleaned = compacted(log, random)
       const where = `seed ${seed}, round ${round}`
-      expect(answers(world), `live, ${where}`).toEqual(wanted)
+      expect(observe(world), `live, ${where}`).toEqual(wanted)
       expect(await loadedFrom(log.map(({ bytes }) => bytes)), `loaded, ${where}`).toEqual(wanted)
       expect(await loadedFrom(cleaned), `compacted, ${where}`).toEqual(wanted)
       seen.unstable += wanted.flatMap(group => group.offsets).filter(each => each.isUnstable).length

@@ -181,7 +181,7 @@ test('a stalled commit times out, and takes effect if it is committed later', as
 })
 
 test('with too few replicas the coordinator is not available, and nothing is stored', async () => {
-  world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
+  world.log.faults.reject = () => errorCodes.NOT_ENOUGH_REPLICAS
   expect(await world.commit(1)).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
   expect(allOffsets()).toEqual([])
 })
@@ -267,10 +267,10 @@ test('OffsetDelete rejects unknown groups, and non-empty groups of another type'
 test('the offsets of a deleted topic are removed from all groups, even if the log rejects that at first', async () => {
   await world.commit(1)
   await world.commit(2, { groupId: 'h' })
-  world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
+  world.log.faults.reject = () => errorCodes.NOT_ENOUGH_REPLICAS
   world.coordinator.topicDeleted(deletedOrders)
   await world.clock.run(10)
-  world.log.faults.refuse = () => errorCodes.NONE
+  world.log.faults.reject = () => errorCodes.NONE
   await world.clock.run(2000)
   expect([allOffsets(), allOffsets('h')]).toEqual([[], []])
   expect(world.coordinator.listGroups({ statesFilter: [], typesFilter: [] }).groups).toEqual([])
@@ -301,12 +301,12 @@ async function eightDays(memberId: string, generationId: number): Promise<void> 
   }
 }
 
-const patient = { sessionTimeoutMs: 1_800_000 * 4, rebalanceTimeoutMs: 100 * dayMs }
-const patientWorld = () => new World({ config: { maxSessionTimeoutMs: 1_800_000 * 4 } }).start()
+const longSession = { sessionTimeoutMs: 1_800_000 * 4, rebalanceTimeoutMs: 100 * dayMs }
+const longSessionWorld = () => new World({ config: { maxSessionTimeoutMs: 1_800_000 * 4 } }).start()
 
 test('offsets of a stable group do not expire while it subscribes to the topic; others do', async () => {
-  world = await patientWorld()
-  const { memberId, generationId } = await stableGroup(world, 1, patient)
+  world = await longSessionWorld()
+  const { memberId, generationId } = await stableGroup(world, 1, longSession)
   const partitions = [{ partition: 0, offset: 9, leaderEpoch: 0, metadata: '' }]
   const topics = ['orders', 'old'].map(name => ({ name, partitions }))
   await world.commit(0, { generationId, memberId, topics })
@@ -315,9 +315,9 @@ test('offsets of a stable group do not expire while it subscribes to the topic; 
 })
 
 test('nothing expires during a rebalance or while the subscriptions cannot be decoded', async () => {
-  world = await patientWorld()
+  world = await longSessionWorld()
   const connect = {
-    ...patient,
+    ...longSession,
     protocolType: 'connect',
     protocols: [{ name: 'range', metadata: text('?') }],
   }
@@ -333,8 +333,8 @@ test('nothing expires during a rebalance or while the subscriptions cannot be de
 })
 
 test('offset retention starts when the group became empty, even after a failover', async () => {
-  world = await patientWorld()
-  const { memberId, generationId } = await stableGroup(world, 1, patient)
+  world = await longSessionWorld()
+  const { memberId, generationId } = await stableGroup(world, 1, longSession)
   await world.commit(5, { generationId, memberId })
   await eightDays(memberId, generationId)
   await world.leave([{ memberId }])

@@ -252,7 +252,7 @@ async function life(
     if (isHealed || !faults.chance(1, 40)) return faults.between(0, 20)
     return faults.chance(1, 2) ? null : faults.between(100, 7000)
   }
-  world.log.faults.refuse = () =>
+  world.log.faults.reject = () =>
     !isHealed && faults.chance(1, 60) ? errorCodes.NOT_ENOUGH_REPLICAS : errorCodes.NONE
   await world.start()
   const history = new History()
@@ -325,11 +325,11 @@ function checkReplay(world: World, history: History, stored: StoredGroups): void
   const folded = [...stored.get('g').offsets].flatMap(([, partitions]) =>
     [...partitions].map(([partition, { offset }]) => `${partition}:${offset}`),
   )
-  const told = live.topics.flatMap(topic =>
+  const reported = live.topics.flatMap(topic =>
     topic.partitions.map(({ partition, offset }) => `${partition}:${offset}`),
   )
-  if (folded.sort().join() !== told.sort().join())
-    history.wrong.push(`G9: ${told.join()} is not ${folded.join()}`)
+  if (folded.sort().join() !== reported.sort().join())
+    history.wrong.push(`G9: ${reported.join()} is not ${folded.join()}`)
   const members = (stored.get('g').metadata?.members ?? []).map(
     ({ memberId, assignment }) => `${memberId} ${assignment.join()}`,
   )

@@ -119,18 +119,18 @@ test('a stalled write of many keys rejects their requests, keeps their deadlines
 function writePipelined(key: string, ...words: string[]): void {
   const errorCode = shard.writePipelined(key, words)
   if (errorCode !== NONE) note(errorCode)
-  else answer(key, words.join().toUpperCase())
+  else respond(key, words.join().toUpperCase())
 }
 
-const answer = (key: string, what: string) =>
+const respond = (key: string, what: string) =>
   shard.whenCommitted(key, { onComplete: code => note(code || what), onTimeout: note })
 const batchSizes = () => log.batches.map(({ baseOffset, endOffset }) => endOffset - baseOffset)
 
 test('a pipelined write is replayed immediately, and every response for its key waits for its commit', async () => {
   log.faults.delayMs = () => 5
   writePipelined('a', 'one')
-  answer('a', 'read of a')
-  answer('b', 'read of b')
+  respond('a', 'read of a')
+  respond('b', 'read of b')
   await log.clock.run(2)
   writePipelined('a', 'two')
   await log.clock.run(4)
@@ -156,9 +156,9 @@ test('a write that holds its key comes behind the shared batch that it was decid
 })
 
 test('a pipelined write that the log rejects changes nothing (KAFKA-20845)', async () => {
-  log.faults.refuse = () => NOT_ENOUGH_REPLICAS
+  log.faults.reject = () => NOT_ENOUGH_REPLICAS
   writePipelined('a', 'one', 'two')
-  log.faults.refuse = () => NONE
+  log.faults.reject = () => NONE
   writePipelined('a', 'three')
   writePipelined('a', 'x'.repeat(600_000), 'y'.repeat(600_000))
   await log.clock.run(1)
@@ -166,8 +166,8 @@ test('a pipelined write that the log rejects changes nothing (KAFKA-20845)', asy
 })
 
 test('a shared batch that the log rejects closes the shard, and no later decision is written', async () => {
-  const refusals = [NONE, NOT_ENOUGH_REPLICAS]
-  log.faults.refuse = () => refusals.shift() ?? NONE
+  const rejections = [NONE, NOT_ENOUGH_REPLICAS]
+  log.faults.reject = () => rejections.shift() ?? NONE
   writePipelined('a', 'one')
   writePipelined('a', 'two')
   shard.write('b', ['three'], { onComplete: note })
@@ -198,10 +198,10 @@ test('while a pipelined write is stalled, requests fail and nothing more is writ
   log.faults.delayMs = () => 6000
   writePipelined('a', 'one')
   await log.clock.run(5500)
-  answer('a', 'read')
+  respond('a', 'read')
   writePipelined('b', 'two')
   await log.clock.run(1000)
-  answer('a', 'later read')
+  respond('a', 'later read')
   const unavailable = COORDINATOR_NOT_AVAILABLE
   expect(trace).toEqual(['one', unavailable, unavailable, unavailable, 'ONE', 'later read'])
 })
@@ -219,8 +219,8 @@ test('split records are accepted together or not at all', async () => {
     MESSAGE_TOO_LARGE,
   )
   expect(trace).toEqual([])
-  const refusals = [NONE, NOT_ENOUGH_REPLICAS]
-  log.faults.refuse = () => refusals.shift() ?? NONE
+  const rejections = [NONE, NOT_ENOUGH_REPLICAS]
+  log.faults.reject = () => rejections.shift() ?? NONE
   shard.writePipelined('a', [large, large, large], () => true)
   await log.clock.run(1)
   expect([batchSizes(), trace.at(-1)]).toEqual([[1], 'lost'])

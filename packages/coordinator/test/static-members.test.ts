@@ -92,15 +92,15 @@ test('a static member that comes back while the group completes brings about a n
   const first = world.sendJoin({ groupInstanceId: 'one' })
   const second = world.sendJoin({ groupInstanceId: 'two' })
   const [leader, follower] = await world.wait(Promise.all([first, second]))
-  const parked = world.sendSync({ memberId: follower.memberId, groupInstanceId: 'two' })
+  const delayed = world.sendSync({ memberId: follower.memberId, groupInstanceId: 'two' })
   const back = world.sendJoin({ groupInstanceId: 'two' })
-  expect(await world.wait(parked)).toMatchObject({ errorCode: errorCodes.FENCED_INSTANCE_ID })
+  expect(await world.wait(delayed)).toMatchObject({ errorCode: errorCodes.FENCED_INSTANCE_ID })
   const again = world.sendJoin({ groupInstanceId: 'one', memberId: leader.memberId })
   const responses = await world.wait(Promise.all([back, again]))
   expect(responses.map(response => response.generationId)).toEqual([2, 2])
 })
 
-test('two clients with one instance id: the later one wins, the parked one is fenced', async () => {
+test('two clients with one instance id: the later one wins, the delayed one is fenced', async () => {
   const world = await new World({ config: { initialRebalanceDelayMs: 1000 } }).start()
   const first = world.sendJoin({ groupInstanceId: 'one' })
   const second = world.sendJoin({ groupInstanceId: 'one' })
@@ -135,9 +135,9 @@ test('static members that are away stay in the group until their sessions expire
 test('a replacement that the log rejects leaves the old member in place', async () => {
   const world = await pairWorld()
   const { two } = await staticPair(world)
-  world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
-  const refused = await world.join({ groupInstanceId: 'two' })
-  expect(refused.errorCode).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
+  world.log.faults.reject = () => errorCodes.NOT_ENOUGH_REPLICAS
+  const rejected = await world.join({ groupInstanceId: 'two' })
+  expect(rejected.errorCode).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
   expect(await world.heartbeat({ generationId: 1, memberId: two, groupInstanceId: 'two' })).toBe(
     errorCodes.NONE,
   )

@@ -22,8 +22,10 @@ const end = async (...marker: Parameters<typeof marking>) =>
 function fetched({ requireStable = true, groupId = 'g', partition = 0 } = {}) {
   const topics = [{ name: 'orders', partitions: [partition] }]
   const response = world.coordinator.fetchOffsets({ groupId, topics, requireStable })
-  const answer = response.topics[0]?.partitions[0]
-  return answer?.errorCode === errorCodes.UNSTABLE_OFFSET_COMMIT ? 'unstable' : answer?.offset
+  const fetchedPartition = response.topics[0]?.partitions[0]
+  return fetchedPartition?.errorCode === errorCodes.UNSTABLE_OFFSET_COMMIT
+    ? 'unstable'
+    : fetchedPartition?.offset
 }
 
 async function reload(): Promise<void> {
@@ -39,10 +41,10 @@ test.each([
   async (isCommit, offset) => {
     await world.commit(5)
     expect(await stage(7)).toBe(NONE)
-    const answers = () => [fetched(), fetched({ requireStable: false }), fetched({ partition: 1 })]
-    expect(answers()).toEqual(['unstable', 5, -1])
+    const fetchAll = () => [fetched(), fetched({ requireStable: false }), fetched({ partition: 1 })]
+    expect(fetchAll()).toEqual(['unstable', 5, -1])
     await reload()
-    expect(answers()).toEqual(['unstable', 5, -1])
+    expect(fetchAll()).toEqual(['unstable', 5, -1])
     expect(await end(isCommit)).toBe(NONE)
     expect(fetched()).toBe(offset)
   },
@@ -106,9 +108,9 @@ test('a marker is acknowledged when its offsets can be fetched, however long tha
 
 test('a marker that is rejected, lost, or sent during a load leaves the offsets pending', async () => {
   await stage(7)
-  world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
+  world.log.faults.reject = () => errorCodes.NOT_ENOUGH_REPLICAS
   expect(await end(true)).toBe(errorCodes.NOT_ENOUGH_REPLICAS)
-  world.log.faults.refuse = () => NONE
+  world.log.faults.reject = () => NONE
   const cutOff = world.coordinator.writeMarker(0, marking(true))
   world.elect(0, { keepTo: 0 })
   expect(await end(true)).toBe(NOT_LEADER_OR_FOLLOWER)

@@ -31,13 +31,13 @@ interface Faults {
   /** Replication of a batch takes this long. With null it hangs until `replicate`. */
   delayMs: () => number | null
   /** A Kafka error code to reject an append with, or NONE to accept it. */
-  refuse: () => number
+  reject: () => number
 }
 
 /** One partition of `__consumer_offsets`, replicated to all nodes and led by one. */
 export class SimLog {
   readonly clock: SimClock
-  readonly faults: Faults = { delayMs: () => 0, refuse: () => errorCodes.NONE }
+  readonly faults: Faults = { delayMs: () => 0, reject: () => errorCodes.NONE }
   batches: { baseOffset: number; endOffset: number; bytes: Uint8Array }[] = []
   waiting: { baseOffset: number; endOffset: number; settle: (outcome: AppendOutcome) => void }[] =
     []
@@ -118,7 +118,7 @@ export class SimLog {
   #append(node: number, epoch: number, batch: Uint8Array): AppendOutcomeOrPromise {
     if (this.leader !== node || this.epoch !== epoch) return { kind: 'unknown' }
     const errorCode =
-      batch.length > messageBytesMax ? errorCodes.MESSAGE_TOO_LARGE : this.faults.refuse()
+      batch.length > messageBytesMax ? errorCodes.MESSAGE_TOO_LARGE : this.faults.reject()
     if (errorCode !== errorCodes.NONE) return { kind: 'rejected', errorCode }
     this.#abortOlderEpoch(batch)
     const baseOffset = this.endOffset()
@@ -219,7 +219,7 @@ export class World {
   readonly topics = new SimTopics()
   readonly log: SimLog
   readonly coordinators: GroupCoordinator[]
-  readonly told = []
+  readonly emitted = []
   readonly events: { readonly level: string; readonly phrase: string; readonly fields: unknown }[] =
     []
   leader = 0
@@ -248,7 +248,7 @@ export class World {
           },
           log: this.log.of(node),
           logEvent,
-          emit: event => `0.0.${this.told.push(event)}`,
+          emit: event => `0.0.${this.emitted.push(event)}`,
         }),
     )
   }
@@ -320,7 +320,7 @@ export class World {
     await flushMicrotasks()
     for (let leftMs = maxMs; outcome === undefined && leftMs > 0; leftMs -= 5)
       await this.clock.run(5)
-    return must(outcome, 'an answer in time').value
+    return must(outcome, 'a response in time').value
   }
 }
 

@@ -39,7 +39,7 @@ interface Case extends Partial<LeaderlessPartition> {
 
 const cases: readonly Case[] = [
   {
-    it: 'the only copy is damaged',
+    it: 'the only copy is corrupt',
     replicas: [1],
     lastKnownElr: [1],
     liveBrokers: [1],
@@ -202,7 +202,7 @@ test.each(cases)('$it', ({ it: _, state, why, means, ...what }) => {
 })
 
 test('handles the smaller /status of 0.1.0, and does not explain a partition that has a leader', () => {
-  const told = {
+  const reported = {
     ...orders({ isr: [1, 2] }),
     topicId: uuidFromBytes(new Uint8Array(16)),
     leader: -1,
@@ -218,12 +218,12 @@ test('handles the smaller /status of 0.1.0, and does not explain a partition tha
       replicaReports: [],
       bootstrapServers: 'a:1',
     })
-  expect(explain(told)).toMatchObject({
+  expect(explain(reported)).toMatchObject({
     state: 'waitsForWhole',
     why: 'orders-0 has no leader: it is waiting for one of nodes 1 and 2, which have all of its records.',
     choice: null,
   })
-  expect(explain({ ...told, leader: 1 })).toBe(null)
+  expect(explain({ ...reported, leader: 1 })).toBe(null)
 })
 
 test('the suggested command includes the bootstrap servers, quoted for the shell', () => {

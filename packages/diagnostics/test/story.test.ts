@@ -13,10 +13,10 @@ import { fencing, hour, journal, of, second, titles, viewOf } from './support/ev
 
 describe('the event history', () => {
   test('offsets and causes take precedence over clocks, and the newest version of an event wins', () => {
-    const tell = journal()
-    const first = tell('m', 5000, 'topic.created', of('orders'))
-    const next = tell('m', 1000, 'topic.deleted', of('orders'))
-    const effect = tell(2, 0, 'writes.refused', of('orders'), {}, { cause: next.id })
+    const emit = journal()
+    const first = emit('m', 5000, 'topic.created', of('orders'))
+    const next = emit('m', 1000, 'topic.deleted', of('orders'))
+    const effect = emit(2, 0, 'writes.refused', of('orders'), {}, { cause: next.id })
     const longer = { ...effect, lastTime: 9, cost: { refusedRequests: 7 } }
     expect(
       mergeJournals([longer, effect, next, first, next]).filter(each => each !== first),
@@ -25,11 +25,11 @@ describe('the event history', () => {
   })
 
   test('a node that died of a full disk is one tree, with what the survivors saw', () => {
-    const tell = journal()
+    const emit = journal()
     const events = [
-      tell('m', 0, 'disk.reported', 2, { state: 'full', usableBytes: 31e6, waitMs: null }),
-      tell(3, 566 * second, 'peer.gone', 2, { isRefused: true }),
-      ...fencing(tell, 2, 566 * second, { about: of('clicks', 0, 9999) }),
+      emit('m', 0, 'disk.reported', 2, { state: 'full', usableBytes: 31e6, waitMs: null }),
+      emit(3, 566 * second, 'peer.gone', 2, { isRefused: true }),
+      ...fencing(emit, 2, 566 * second, { about: of('clicks', 0, 9999) }),
     ]
     expect(renderIncidents(events)).toMatchInlineSnapshot(`
       "00:00:00  the disk of node 2 is full                                  31 MB free
@@ -45,33 +45,33 @@ describe('the event history', () => {
   })
 
   test('the peers that an isolated node cannot reach are not reported as down', () => {
-    const tell = journal()
-    const others = fencing(tell, 2, 0, { reason: 'sessionTimeout' })
-    const own = [1, 3].map(peer => tell(2, 9 * second, 'peer.gone', peer, { isRefused: false }))
+    const emit = journal()
+    const others = fencing(emit, 2, 0, { reason: 'sessionTimeout' })
+    const own = [1, 3].map(peer => emit(2, 9 * second, 'peer.gone', peer, { isRefused: false }))
     expect(titles(others)).toEqual(['Node 2 stopped responding'])
     expect(titles([...others, ...own])).toEqual(['Node 2 is isolated from the other nodes'])
-    const pause = tell(2, 20 * second, 'node.paused', 2, {}, { cost: { pauseMs: 19 * second } })
+    const pause = emit(2, 20 * second, 'node.paused', 2, {}, { cost: { pauseMs: 19 * second } })
     expect(titles([...others, pause])).toEqual(['Node 2 was paused for 19 s'])
   })
 
   test('a quorum leader that was unresponsive only until the election is not down forever', () => {
-    const tell = journal()
-    const lost = tell('m', 0, 'node.lost', 2, { reason: 'silent' })
+    const emit = journal()
+    const lost = emit('m', 0, 'node.lost', 2, { reason: 'silent' })
     const facts = { leader: 1, epoch: 2, former: 2, reason: 'silent', votes: [1, 3] }
-    const events = [lost, tell('m', 2 * second, 'quorum.leader', 1, facts, { cause: lost.id })]
+    const events = [lost, emit('m', 2 * second, 'quorum.leader', 1, facts, { cause: lost.id })]
     const isOngoingAt = nowMs => buildIncidents(new EventHistory(events, { nowMs }))[0].isOngoing
     expect([isOngoingAt(5 * second), isOngoingAt(hour)]).toEqual([true, false])
-    expect(titles([...events, ...fencing(tell, 2, hour)])).toEqual([
+    expect(titles([...events, ...fencing(emit, 2, hour)])).toEqual([
       'Node 2 stopped responding',
       'Node 2 crashed or was killed',
     ])
   })
 
   test('an unnoticed restart is a new absence, not the end of an earlier pause', () => {
-    const tell = journal()
-    const pause = tell(2, 2 * second, 'node.paused', 2, {}, { cost: { pauseMs: 2 * second } })
-    const registered = tell('m', hour / 2, 'broker.registered', 2, { previous: 'unclean' })
-    const fenced = tell(
+    const emit = journal()
+    const pause = emit(2, 2 * second, 'node.paused', 2, {}, { cost: { pauseMs: 2 * second } })
+    const registered = emit('m', hour / 2, 'broker.registered', 2, { previous: 'unclean' })
+    const fenced = emit(
       'm',
       hour / 2,
       'broker.fenced',
@@ -86,22 +86,22 @@ describe('the event history', () => {
   })
 
   test('a write delayed by a process pause is not reported as a slow disk', () => {
-    const tell = journal()
-    const slow = waitMs => tell(2, 20 * second, 'disk.slow', 2, { waitMs })
-    const pause = tell(2, 20 * second, 'node.paused', 2, {}, { cost: { pauseMs: 9 * second } })
+    const emit = journal()
+    const slow = waitMs => emit(2, 20 * second, 'disk.slow', 2, { waitMs })
+    const pause = emit(2, 20 * second, 'node.paused', 2, {}, { cost: { pauseMs: 9 * second } })
     expect(titles([pause, slow(9800)])).toEqual(['Node 2 was paused for 9 s'])
     expect(titles([pause, slow(15_000)])).toContain('The disk of node 2 is slow')
   })
 
   test('an incident lasts until the last replica is back, and the next absence is a new one', () => {
-    const tell = journal()
-    const events = fencing(tell, 2, 0, { about: of('orders', 0, 1) })
-    const back = tell('m', 60 * second, 'broker.unfenced', 2, { awayMs: 60 * second })
+    const emit = journal()
+    const events = fencing(emit, 2, 0, { about: of('orders', 0, 1) })
+    const back = emit('m', 60 * second, 'broker.unfenced', 2, { awayMs: 60 * second })
     const joined = (partition, time) =>
-      tell('m', time, 'isr.expanded', of('orders', partition), { added: [2] }, { cause: back.id })
+      emit('m', time, 'isr.expanded', of('orders', partition), { added: [2] }, { cause: back.id })
     events.push(back, joined(0, 61 * second))
     expect(buildIncidents(events).map(each => each.isOngoing)).toEqual([true])
-    events.push(joined(1, 62 * second), ...fencing(tell, 2, hour))
+    events.push(joined(1, 62 * second), ...fencing(emit, 2, hour))
     expect(buildIncidents(events).map(each => each.isOngoing)).toEqual([false, true])
     expect(buildIncidents(events, { sinceMs: 2 * hour })).toHaveLength(1)
     expect(buildTimelineLanes(events).find(({ name }) => name === 'Node 2').spans).toMatchObject([
@@ -111,25 +111,25 @@ describe('the event history', () => {
   })
 
   test('10,000 effects of one kind are four rows, which include the requested event', () => {
-    const tell = journal()
-    const events = fencing(tell, 2, 0)
+    const emit = journal()
+    const events = fencing(emit, 2, 0)
     const facts = { type: 'classic', members: 1, partition: 0 }
     for (let n = 0; n < 10_000; n++)
-      events.push(tell(1, 60, 'group.moved', { group: `g${n}` }, facts, { cause: events[2].id }))
+      events.push(emit(1, 60, 'group.moved', { group: `g${n}` }, facts, { cause: events[2].id }))
     const story = new EventHistory(events)
     expect(renderIncidents(story)).toContain('and 9,996 more like it')
     expect(renderIncidents(story, { event: events.at(-1).id })).toContain('group g9999 has')
   })
 
   test('a short retention is reported only if it was lowered after creation', () => {
-    const tell = journal()
-    const created = tell('m', hour, 'topic.created', of('orders'), {
+    const emit = journal()
+    const created = emit('m', hour, 'topic.created', of('orders'), {
       partitions: 1,
       replicationFactor: 3,
     })
     const changes = [{ key: 'retention.ms', from: null, to: '1000', isSecret: false }]
-    const set = tell('m', hour, 'config.changed', of('orders'), { resource: 'topic', changes })
-    const deleted = tell(
+    const set = emit('m', hour, 'config.changed', of('orders'), { resource: 'topic', changes })
+    const deleted = emit(
       1,
       hour,
       'segments.deleted',
@@ -139,7 +139,7 @@ describe('the event history', () => {
     )
     const ruleOf = (...events) =>
       evaluateRunningCluster(viewOf(), [created, ...events, deleted]).rule
-    const back = tell('m', hour + 1, 'config.changed', of('orders'), set.facts)
+    const back = emit('m', hour + 1, 'config.changed', of('orders'), set.facts)
     expect([ruleOf(set), ruleOf({ ...set, cause: created.id }), ruleOf(set, back)]).toEqual([
       'retention',
       'well',
@@ -148,9 +148,9 @@ describe('the event history', () => {
   })
 
   test('an event from a newer release is described by its kind', () => {
-    const tell = journal()
+    const emit = journal()
     for (const kind of ['share.expired', 'constructor', 'partition.leader'])
-      expect(describeEvent(tell(2, 0, kind, {})).sentence).toBe(`Node 2 reported ${kind}`)
+      expect(describeEvent(emit(2, 0, kind, {})).sentence).toBe(`Node 2 reported ${kind}`)
   })
 
   test('causes precede their effects for any order, clock skew and cause links', () => {
@@ -176,9 +176,11 @@ describe('the event history', () => {
     )
     fc.assert(
       fc.property(rows, drawn => {
-        const tell = journal()
+        const emit = journal()
         const events = drawn
-          .map(([teller, time, [kind, facts], subject]) => tell(teller, time, kind, subject, facts))
+          .map(([emitter, time, [kind, facts], subject]) =>
+            emit(emitter, time, kind, subject, facts),
+          )
           .map((event, at, all) => ({ ...event, cause: all[drawn[at][4]]?.id ?? null }))
         const story = new EventHistory(events)
         const places = new Map(story.events.map(({ id }, at) => [id, at]))
@@ -371,9 +373,9 @@ describe('the verdict', () => {
   })
 
   test('a later truncation that is folded into an acks=1 loss does not hide it', () => {
-    const tell = journal()
+    const emit = journal()
     const cut = facts =>
-      tell(1, hour, 'log.truncated', of('orders'), { reason: 'diverged', records: 9, ...facts })
+      emit(1, hour, 'log.truncated', of('orders'), { reason: 'diverged', records: 9, ...facts })
     const folded = mergeEvents(cut({ acknowledgedRecords: 7 }), cut({}), true)
     expect(evaluateRunningCluster(viewOf(), [folded]).sentence).toContain('up to 7 records')
   })
@@ -443,10 +445,10 @@ describe('the verdict', () => {
   })
 
   test('a disk-full estimate expires, and an old slow-disk report is ignored', () => {
-    const tell = journal()
+    const emit = journal()
     const events = [
-      tell('m', 0, 'disk.reported', 3, { state: 'slow', waitMs: 2000 }),
-      tell(2, hour, 'disk.low', 2, { usableBytes: 1e9, fullInMs: 600 * second }),
+      emit('m', 0, 'disk.reported', 3, { state: 'slow', waitMs: 2000 }),
+      emit(2, hour, 'disk.low', 2, { usableBytes: 1e9, fullInMs: 600 * second }),
     ]
     expect(evaluateRunningCluster(viewOf({ nowMs: hour + 60 * second }), events)).toMatchObject({
       sentence: 'At this rate, the disk of node 2 will be full in about 9 min.',
@@ -474,9 +476,9 @@ describe('the verdict', () => {
   })
 
   test('a single crashed node is reported with its error and no safety claim, unless it was shutting down', () => {
-    const tell = journal()
-    const stopping = tell(1, 0, 'node.stopping', 1)
-    const died = tell(1, 10, 'node.died', 1, { code: 'DISK', error: 'fsync failed' })
+    const emit = journal()
+    const stopping = emit(1, 0, 'node.stopping', 1)
+    const died = emit(1, 10, 'node.died', 1, { code: 'DISK', error: 'fsync failed' })
     expect(evaluateStoppedCluster([died])).toMatchObject({
       why: 'Node 1 exited with an error: fsync failed.',
       safe: null,
@@ -485,14 +487,14 @@ describe('the verdict', () => {
   })
 
   test('a shutdown of the whole cluster is not reported as the problem', () => {
-    const tell = journal()
-    const stops = (...nodes) => nodes.map(node => tell(node, hour + node, 'node.stopping', node))
-    expect(evaluateStoppedCluster([...fencing(tell, 2, 0), ...stops(1, 3)])).toMatchObject({
+    const emit = journal()
+    const stops = (...nodes) => nodes.map(node => emit(node, hour + node, 'node.stopping', node))
+    expect(evaluateStoppedCluster([...fencing(emit, 2, 0), ...stops(1, 3)])).toMatchObject({
       why: 'Node 2 crashed or was killed.',
       atMs: hour + 1,
     })
     expect(evaluateStoppedCluster(stops(1, 2, 3)).rule).toBe('well')
-    expect(evaluateStoppedCluster([tell(1, hour, 'peer.gone', 2, { isRefused: true })]).rule).toBe(
+    expect(evaluateStoppedCluster([emit(1, hour, 'peer.gone', 2, { isRefused: true })]).rule).toBe(
       'well',
     )
   })

@@ -33,8 +33,8 @@ test('the verdict excuses only the new replicas of a reassignment, even without 
 })
 
 test('the verdict offers quorum recovery last, and only without a majority', () => {
-  const last = silent =>
-    evaluateRunningCluster(viewOf({ silent, hasLeader: false }), []).remedies.at(-1)
+  const last = unresponsive =>
+    evaluateRunningCluster(viewOf({ silent: unresponsive, hasLeader: false }), []).remedies.at(-1)
   expect(last([2, 3]).text).toContain('quorum recover')
   expect(last([2]).text).not.toContain('quorum recover')
 })

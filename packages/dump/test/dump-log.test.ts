@@ -33,7 +33,7 @@ async function items(paths: string | readonly string[], options: DumpLogOptions 
 }
 
 function stored(bytes: Uint8Array): string {
-  const directory = join(scratch, 'damaged-0')
+  const directory = join(scratch, 'corrupt-0')
   mkdirSync(directory, { recursive: true })
   writeFileSync(join(directory, `${first}.log`), bytes)
   return join(directory, `${first}.log`)

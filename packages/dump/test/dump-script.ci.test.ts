@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dumpLogScript, type DumpLogScriptOptions } from '@trimaran/dump'
-import { readAnswers, testdata } from './support/apache-dumps.ts'
+import { readResults, testdata } from './support/apache-dumps.ts'
 import { Kept } from './support/dump-streams.ts'
 
 /** Converts `--max-bytes 600 --deep-iteration` to the options that the script passes on. */
@@ -25,7 +25,7 @@ const home = process.cwd()
 beforeAll(() => process.chdir(testdata))
 afterAll(() => process.chdir(home))
 
-test.each(readAnswers())(
+test.each(readResults())(
   'the output equals that of Kafka: $command',
   async ({ command, ...response }) => {
     // Apache's tool prints the SCRAM salt and keys.

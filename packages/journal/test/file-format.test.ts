@@ -52,9 +52,9 @@ test('a hole in a file costs only the lines that it touches', () => {
       const lines = all.map(serializeEvent)
       const whole = lines.join('')
       const from = at % (whole.length + 1)
-      const damaged = `${whole.slice(0, from)}${'\0'.repeat(length)}${whole.slice(from + length)}`
-      const intact = damaged.split('\n').filter(line => lines.includes(`${line}\n`))
-      expect(parseLines(damaged)).toEqual(intact.map(line => JSON.parse(line)))
+      const corrupted = `${whole.slice(0, from)}${'\0'.repeat(length)}${whole.slice(from + length)}`
+      const intact = corrupted.split('\n').filter(line => lines.includes(`${line}\n`))
+      expect(parseLines(corrupted)).toEqual(intact.map(line => JSON.parse(line)))
     }),
     seeded,
   )

@@ -12,11 +12,11 @@ test('adjacent partitions merge into one range, in any order and with duplicates
 
 test('ranges hold exactly the partitions that they were made of', () => {
   const numbers = fc.integer({ min: 0, max: 30 })
-  const property = fc.property(fc.array(numbers), numbers, (partitions, asked) => {
+  const property = fc.property(fc.array(numbers), numbers, (partitions, requested) => {
     const about = { topics: [{ name: 'orders', partitions: toPartitionRanges(partitions) }] }
     expect(countInRanges(about.topics[0].partitions)).toBe(new Set(partitions).size)
-    expect(isAboutPartition(about, 'orders', asked)).toBe(partitions.includes(asked))
-    expect(isAboutPartition(about, 'clicks', asked)).toBe(false)
+    expect(isAboutPartition(about, 'orders', requested)).toBe(partitions.includes(requested))
+    expect(isAboutPartition(about, 'clicks', requested)).toBe(false)
   })
   fc.assert(property, { seed: 1 })
 })

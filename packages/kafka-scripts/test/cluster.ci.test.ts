@@ -88,16 +88,18 @@ test('the cluster id and brokers are listed', async () => {
 test('scripts can connect to controllers instead of brokers', async () => {
   const status = await ok('kafka-metadata-quorum.sh describe --status')
   const [, place = ''] = /CONTROLLER:\/\/([^"]+)"/.exec(status) ?? []
-  const ask = async (name: string, ...args: readonly string[]): Promise<string> =>
+  const request = async (name: string, ...args: readonly string[]): Promise<string> =>
     (await kafkaScript(name, [...args, '--bootstrap-controller', place])).stdout
-  expect(await ask('kafka-metadata-quorum.sh', 'describe', '--status')).toContain('LeaderId: ')
-  expect(await ask('kafka-cluster.sh', 'cluster-id')).toBe(await ok('kafka-cluster.sh cluster-id'))
-  const lines = (await ask('kafka-cluster.sh', 'list-endpoints')).trimEnd().split('\n')
+  expect(await request('kafka-metadata-quorum.sh', 'describe', '--status')).toContain('LeaderId: ')
+  expect(await request('kafka-cluster.sh', 'cluster-id')).toBe(
+    await ok('kafka-cluster.sh cluster-id'),
+  )
+  const lines = (await request('kafka-cluster.sh', 'list-endpoints')).trimEnd().split('\n')
   expect(lines[0]).toBe('ID         HOST      PORT       RACK       ENDPOINT_TYPE  ')
   expect(lines.slice(1).map(line => line.trimEnd().split(/ +/).at(-1))).toEqual(
     cluster.nodeIds.map(() => 'controller'),
   )
-  expect(await ask('kafka-reassign-partitions.sh', '--list')).toContain('No partition reassign')
+  expect(await request('kafka-reassign-partitions.sh', '--list')).toContain('No partition reassign')
   const topics = ['--describe', '--entity-type', 'topics', '--bootstrap-controller', place]
   const { code, stderr } = await kafkaScript('kafka-configs.sh', topics)
   expect([code, stderr]).toEqual([
@@ -218,8 +220,8 @@ test('records before an offset are deleted', async () => {
       'partition: nosuch-0\terror: org.apache.kafka.common.errors.UnknownTopicOrPartitionException: This server does not host this topic-partition.\n',
   )
   const twice = file('twice.json', { partitions: [partitions[0], partitions[0]] })
-  const refused = await run(`kafka-delete-records.sh --offset-json-file ${twice}`)
-  expect(refused.stderr).toContain('contains duplicate topic partitions: orders-0')
+  const rejected = await run(`kafka-delete-records.sh --offset-json-file ${twice}`)
+  expect(rejected.stderr).toContain('contains duplicate topic partitions: orders-0')
 })
 
 test('an application of Kafka Streams is reset, and its internal topics are deleted', async () => {

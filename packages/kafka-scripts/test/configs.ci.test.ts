@@ -66,9 +66,9 @@ test('an unknown entity is reported, and nothing is set', async () => {
     stdout: "The topic 'nosuch' doesn't exist and doesn't have dynamic config.\n",
   })
   expect((await configs('--describe --broker 9')).stdout).toContain("The broker '9' doesn't exist")
-  const refused = await configs('--alter --topic nosuch --add-config retention.ms=1')
-  expect(refused).toMatchObject({ code: 1, stdout: '' })
-  expect(refused.stderr).toContain("Exception: The topic 'nosuch' does not exist.")
+  const rejected = await configs('--alter --topic nosuch --add-config retention.ms=1')
+  expect(rejected).toMatchObject({ code: 1, stdout: '' })
+  expect(rejected.stderr).toContain("Exception: The topic 'nosuch' does not exist.")
 })
 
 test.each([

@@ -149,7 +149,7 @@ describe('kafka-console-producer and kafka-console-consumer', () => {
     })
   })
 
-  test('the consumer exits with 1 on a record that cannot be formatted, unless told to skip it', async () => {
+  test('the consumer exits with 1 on a record that cannot be formatted, unless configured to skip it', async () => {
     await produce(['--topic', 'texts'], '12345678\nshort\n')
     const long = 'value.deserializer=org.apache.kafka.common.serialization.LongDeserializer'
     const how = ['--topic', 'texts', '--from-beginning', '--property', long, '--max-messages', '2']

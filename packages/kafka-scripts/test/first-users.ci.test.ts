@@ -13,8 +13,8 @@ test('users from format, from start and from the settings are recorded, and no p
   const listeners = 'listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0'
   writeFileSync(file, `log.dirs=${data}\n${listeners}\ninitial.scram.credentials=${user('ann')}\n`)
   const format = ['format', '-c', file, '-t', '4L6g3nShT-eMCtK--X86sw', '--add-scram']
-  const refused = await kafkaScript('kafka-storage', [...format, 'SCRAM-SHA-512=[password=MARK]'])
-  expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining("'name' is missing") })
+  const rejected = await kafkaScript('kafka-storage', [...format, 'SCRAM-SHA-512=[password=MARK]'])
+  expect(rejected).toMatchObject({ code: 1, stderr: expect.stringContaining("'name' is missing") })
   expect((await kafkaScript('kafka-storage', [...format, user('bob')])).code).toBe(0)
   expect(statSync(join(data, 'initial-scram-credentials')).mode & 0o077).toBe(0)
 
@@ -34,7 +34,7 @@ test('users from format, from start and from the settings are recorded, and no p
   const stored = readdirSync(data, { recursive: true, withFileTypes: true })
     .filter(entry => entry.isFile() && statSync(join(entry.parentPath, entry.name)).size < 1e6)
     .map(entry => readFileSync(join(entry.parentPath, entry.name), 'latin1'))
-  expect([refused.stderr, stdout, stderr, ...stored].filter(text => text.includes('MARK'))).toEqual(
-    [],
-  )
+  expect(
+    [rejected.stderr, stdout, stderr, ...stored].filter(text => text.includes('MARK')),
+  ).toEqual([])
 }, 90_000)

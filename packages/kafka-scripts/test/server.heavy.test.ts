@@ -10,7 +10,7 @@ import { trimaran, type Outcome } from '@trimaran/test-support/cli/local-cli'
 
 const firstPort = await allocatePorts()
 
-/** Kafka's own folder, as a tutorial finds it after unpacking: bin and config. */
+/** Kafka's own folder, as a tutorial finds it after extraction: bin and config. */
 const home = mkdtempSync(join(tmpdir(), 'trimaran-home-'))
 const nodeIds = [0, 1, 2]
 const portOf = (id: number): number => firstPort + id

@@ -2,11 +2,11 @@ import { expect, test } from 'vitest'
 import { BacklogThrottle } from '../src/backlog-throttle.ts'
 
 function pacing() {
-  const state = { nowMs: 0, share: 0, asked: 0 }
+  const state = { nowMs: 0, share: 0, requested: 0 }
   const pace = new BacklogThrottle(
     () => state.nowMs,
     () => {
-      state.asked++
+      state.requested++
       return state.share
     },
   )
@@ -67,5 +67,5 @@ test('many concurrent queries adjust the delay only once', () => {
   expect(after(20)).toBe(1)
   for (let at = 0; at < 100; at++) expect(after(0)).toBe(1)
   expect(after(19)).toBe(1)
-  expect(state.asked).toBe(1)
+  expect(state.requested).toBe(1)
 })

@@ -135,7 +135,7 @@ function slowAtFirst() {
   return { monotonicMs: () => Math.max(0, performance.now() - startMs) }
 }
 
-test('a muted client has its answer, holds little memory, is not idle, and is served afterwards, also behind its FIN', async () => {
+test('a muted client has its response, holds little memory, is not idle, and is served afterwards, also behind its FIN', async () => {
   let isMuted = true
   let handledCount = 0
   const { dial, listener } = await listening(

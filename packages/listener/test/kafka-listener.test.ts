@@ -330,29 +330,29 @@ test('a client that half-closes and reads nothing times out', async () => {
   await vi.waitFor(() => expect(listener.connectionCount).toBe(0), 5_000)
 })
 
-test('a reset while a request is parked notifies the handler once (K20)', async () => {
-  let told = 0
-  let parked: () => void = () => {}
-  const isParked = new Promise<void>(resolve => (parked = resolve))
+test('a reset while a request is delayed notifies the handler once (K20)', async () => {
+  let notifications = 0
+  let onDelayed: () => void = () => {}
+  const isDelayed = new Promise<void>(resolve => (onDelayed = resolve))
   const closed = Promise.withResolvers<void>()
   const { dial, listener } = await listening(connection => {
     connection.onClose(() => {
-      told++
+      notifications++
       closed.resolve()
     })
-    parked()
+    onDelayed()
     return new Promise(() => {})
   })
   const client = dial()
   client.send(text('long poll'))
-  await isParked
+  await isDelayed
   client.socket.resetAndDestroy()
   await closed.promise
-  expect(told).toBe(1)
+  expect(notifications).toBe(1)
   expect(listener.connectionCount).toBe(0)
 })
 
-test('a reset is detected while a request waits behind a parked one of the same API (K20)', async () => {
+test('a reset is detected while a request waits behind a delayed one of the same API (K20)', async () => {
   const closed = Promise.withResolvers<void>()
   const { dial, listener } = await listening(connection => {
     connection.onClose(() => closed.resolve())
@@ -439,14 +439,14 @@ test('an idle connection is closed after connections.max.idle.ms, but not one aw
 
 test('a stopping listener completes in-flight requests and accepts no more', async () => {
   let finish: () => void = () => {}
-  const asked = Promise.withResolvers<void>()
+  const pending = Promise.withResolvers<void>()
   const { dial, listener } = await listening((_connection, frame) => {
-    asked.resolve()
+    pending.resolve()
     return new Promise(resolve => (finish = () => resolve([framed(frame)])))
   })
   const client = dial()
   client.send(text('last'))
-  await asked.promise
+  await pending.promise
   const closed = listener.close()
   client.send(text('late'))
   finish()

@@ -31,7 +31,7 @@ async function shared(properties = {}) {
   return { ports, listener, log, node, client: () => new Client(port) }
 }
 
-const answersPing = (session: ClientHttp2Session): Promise<boolean> =>
+const respondsToPing = (session: ClientHttp2Session): Promise<boolean> =>
   new Promise(resolve => session.ping(error => resolve(error === null)))
 
 async function drip(client: Client, bytes: Uint8Array): Promise<void> {
@@ -68,7 +68,7 @@ test('a half-closed inter-node connection is closed', async () => {
 test('a connection of neither protocol is logged once and closed, without affecting nodes', async () => {
   const { client, node, log } = await shared()
   const link = await node()
-  expect(await answersPing(link)).toBe(true)
+  expect(await respondsToPing(link)).toBe(true)
   const tls = Buffer.from([0x16, 3, 1, 2, 0, 1, 0, 1, 0xfc, 3, 3])
   const noise = Buffer.from('\u007fnoise and more of it', 'latin1')
   for (const bytes of [tls, Buffer.from('GET / HTTP/1.1\r\n\r\n'), noise]) {
@@ -85,7 +85,7 @@ test('a connection of neither protocol is logged once and closed, without affect
     expect.objectContaining({ reason: 'an HTTP request on a Kafka listener' }),
     expect.objectContaining({ reason: expect.stringMatching(/^a request of \d+ bytes; /) }),
   ])
-  expect(await answersPing(link)).toBe(true)
+  expect(await respondsToPing(link)).toBe(true)
 })
 
 test('a preface followed by garbage closes only that connection', async () => {
@@ -94,7 +94,7 @@ test('a preface followed by garbage closes only that connection', async () => {
   const hostile = client()
   hostile.send(Buffer.concat([http2Greeting, Buffer.alloc(100, 0xff)]))
   await hostile.ended
-  expect(await answersPing(link)).toBe(true)
+  expect(await respondsToPing(link)).toBe(true)
 })
 
 test('max.connections applies to clients on this port, and never to nodes (bound: connections)', async () => {
@@ -107,15 +107,15 @@ test('max.connections applies to clients on this port, and never to nodes (bound
   await second.ended
   expect(second.received).toHaveLength(0)
   expect(listener.rejectedCount).toBe(1)
-  expect(await answersPing(await node())).toBe(true)
+  expect(await respondsToPing(await node())).toBe(true)
 })
 
 test('excess idle connections are classified as clients, and can send requests later', async () => {
   const { client, listener } = await shared()
-  const silent = Array.from({ length: 260 }, client)
+  const idle = Array.from({ length: 260 }, client)
   await expect.poll(() => listener.connectionCount).toBe(4)
-  for (const one of silent) one.send(text('late'))
-  for (const one of silent) expect(await one.receive(8)).toEqual(text('late'))
+  for (const one of idle) one.send(text('late'))
+  for (const one of idle) expect(await one.receive(8)).toEqual(text('late'))
 })
 
 test('a connection that closes without sending anything leaks nothing', async () => {
@@ -129,7 +129,7 @@ test('a connection that closes without sending anything leaks nothing', async ()
 test('a connection that its peer has forgotten does not outlive the port', async () => {
   const { ports, node } = await shared()
   const session = await node()
-  expect(await answersPing(session)).toBe(true)
+  expect(await respondsToPing(session)).toBe(true)
   ports.close()
   await expect.poll(() => session.destroyed, { timeout: 5000 }).toBe(true)
 })

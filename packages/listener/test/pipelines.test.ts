@@ -22,11 +22,11 @@ test('produce requests are handled without waiting for earlier responses, at mos
   const client = dial()
   const count = 10_000
   client.send(Buffer.concat(Array.from({ length: count }, () => produce)))
-  let answered = 0
-  while (answered < count) {
+  let responseCount = 0
+  while (responseCount < count) {
     while (responses.length > 0) {
       responses.shift()?.()
-      answered++
+      responseCount++
     }
     await nextTurn()
   }
@@ -55,7 +55,7 @@ test('pipelining clients share a small limit beyond five requests each, and all 
   responses.pop()?.()
   await modest.receive(6)
   const pump = setInterval(() => {
-    for (const answer of responses.splice(0)) answer()
+    for (const respond of responses.splice(0)) respond()
   }, 1)
   await Promise.all(clients.map(client => client.receive(count * 6)))
   clearInterval(pump)
@@ -72,7 +72,7 @@ test('a closed connection releases its share of the in-flight requests', async (
   await expect.poll(() => responses.length).toBe(21)
   first.socket.resetAndDestroy()
   await new Promise(resolve => setTimeout(resolve, 50))
-  for (const answer of responses.splice(0)) answer()
+  for (const respond of responses.splice(0)) respond()
   dial().send(run)
   await expect.poll(() => responses.length).toBe(21)
 })
@@ -106,64 +106,71 @@ describe('a backlogged client', () => {
     const client = dial()
     client.send(Buffer.concat(Array.from({ length: 100 * atOnce }, () => produce)))
     while (handled < atOnce) await settle()
-    const answerAll = (): Promise<number> => {
-      for (const answer of responses.splice(0)) answer()
+    const respondToAll = (): Promise<number> => {
+      for (const respond of responses.splice(0)) respond()
       return settle()
     }
-    return { listener, dial, client, settle, answerAll, pass: (ms: number) => (nowMs += ms) }
+    return {
+      listener,
+      dial,
+      client,
+      settle,
+      answerAll: respondToAll,
+      pass: (ms: number) => (nowMs += ms),
+    }
   }
 
   test('is not delayed while the node has capacity', async () => {
-    const { answerAll, pass } = await flooded(0.4)
+    const { answerAll: respondToAll, pass } = await flooded(0.4)
     let before = atOnce
     for (let round = 0; round < 5; round++) {
       pass(200)
-      const after = await answerAll()
+      const after = await respondToAll()
       expect(after).toBeGreaterThanOrEqual(before + 5)
       before = after
     }
   })
 
   test('may send a burst, and is then delayed between requests while the node is busy', async () => {
-    const { listener, answerAll, settle, pass } = await flooded(0.9)
+    const { listener, answerAll: respondToAll, settle, pass } = await flooded(0.9)
     pass(200)
-    const inBurst = await answerAll()
+    const inBurst = await respondToAll()
     expect(inBurst).toBeGreaterThanOrEqual(atOnce + 5)
     pass(100)
-    const underWay = await answerAll()
+    const underWay = await respondToAll()
     expect(underWay).toBeGreaterThan(inBurst)
     expect(listener.backlogDelayMs).toBe(1)
     // The requests in flight are done, and the next ones wait.
-    expect(await answerAll()).toBe(underWay)
+    expect(await respondToAll()).toBe(underWay)
     vi.advanceTimersByTime(1)
     // The client gets its own five requests, and none of those that all clients share.
     expect(await settle()).toBe(underWay + 5)
   })
 
   test('is delayed at a lower load while other clients are active', async () => {
-    const { listener, answerAll, settle, pass, dial } = await flooded(0.3)
+    const { listener, answerAll: respondToAll, settle, pass, dial } = await flooded(0.3)
     pass(300)
-    await answerAll()
+    await respondToAll()
     expect(listener.backlogDelayMs).toBe(0)
     const before = await settle()
     dial().send(produce)
     while ((await settle()) === before);
     pass(100)
-    await answerAll()
+    await respondToAll()
     expect(listener.backlogDelayMs).toBe(1)
   })
 
   test('delays no other client, and can disconnect at any time', async () => {
-    const { listener, answerAll, settle, pass, dial, client } = await flooded(0.9)
+    const { listener, answerAll: respondToAll, settle, pass, dial, client } = await flooded(0.9)
     const listenersTimers = vi.getTimerCount()
     pass(300)
-    await answerAll()
-    const before = await answerAll()
+    await respondToAll()
+    const before = await respondToAll()
     expect(vi.getTimerCount()).toBe(listenersTimers + 1)
     const modest = dial()
     modest.send(Buffer.concat([produce, produce]))
     while ((await settle()) < before + 2);
-    await answerAll()
+    await respondToAll()
     await modest.receive(2 * produce.length)
     client.socket.resetAndDestroy()
     while (listener.connectionCount > 1) await settle()

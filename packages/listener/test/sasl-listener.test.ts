@@ -71,39 +71,44 @@ const produce = request(apis.produce, 3, {
 const producedCount = () => node.broker.metrics.forApi(0, 'Produce').requests.value
 
 /** Sends all in one packet, and returns the frames that come until the node closes. */
-async function answersTo(frames: Buffer[], { ends = false, to = port } = {}): Promise<Buffer[]> {
+async function responsesTo(frames: Buffer[], { ends = false, to = port } = {}): Promise<Buffer[]> {
   const client = new Client(to)
   client.send(Buffer.concat(frames))
   if (ends) client.socket.end()
   await client.ended
   const reader = new FrameReader()
   reader.add(Buffer.from(client.received))
-  const answers = []
-  for (let frame = reader.next(); frame !== null; frame = reader.next()) answers.push(frame)
-  return answers
+  const responses = []
+  for (let frame = reader.next(); frame !== null; frame = reader.next()) responses.push(frame)
+  return responses
 }
 const errorOf = (frame: Buffer) =>
   decodeResponse(apis.saslAuthenticate, 1, responseReader(frame)).body.errorCode
 
 test('a Produce is handled only after successful authentication', async () => {
-  expect(await answersTo([produce])).toHaveLength(0)
-  expect(await answersTo([handshake, produce])).toHaveLength(1)
-  const [, refusal, ...more] = await answersTo([handshake, authenticate('\0a\0y'), asA, produce])
-  expect([errorOf(refusal), more, producedCount()]).toEqual([58, [], 0])
-  expect(await answersTo([asA, produce], { ends: true })).toHaveLength(3)
+  expect(await responsesTo([produce])).toHaveLength(0)
+  expect(await responsesTo([handshake, produce])).toHaveLength(1)
+  const [, rejection, ...more] = await responsesTo([
+    handshake,
+    authenticate('\0a\0y'),
+    asA,
+    produce,
+  ])
+  expect([errorOf(rejection), more, producedCount()]).toEqual([58, [], 0])
+  expect(await responsesTo([asA, produce], { ends: true })).toHaveLength(3)
   expect(producedCount()).toBe(1)
 })
 
 test('a re-authentication waits for earlier requests, and later requests wait for it to succeed', async () => {
   const before = producedCount()
-  expect(await answersTo([asA, produce, asA, produce], { ends: true })).toHaveLength(6)
-  const answers = await answersTo([asA, produce, handshake, authenticate('\0b\0y'), produce])
-  expect([answers.length, errorOf(answers[4]), producedCount() - before]).toEqual([5, 58, 3])
+  expect(await responsesTo([asA, produce, asA, produce], { ends: true })).toHaveLength(6)
+  const responses = await responsesTo([asA, produce, handshake, authenticate('\0b\0y'), produce])
+  expect([responses.length, errorOf(responses[4]), producedCount() - before]).toEqual([5, 58, 3])
 })
 
 test('raw messages follow SaslHandshake v0, and an invalid one closes the connection without a response', async () => {
   const old = request(apis.saslHandshake, 0, { mechanism: 'PLAIN' })
-  expect(await answersTo([old, text('\0a\0y'), produce])).toHaveLength(1)
+  expect(await responsesTo([old, text('\0a\0y'), produce])).toHaveLength(1)
   const client = new Client(port)
   client.send(Buffer.concat([old, text('\0a\0x')]))
   const sizeBytes = (await client.receive(4)).readInt32BE(0)
@@ -116,7 +121,7 @@ test('the controller listener has SASL too', async () => {
     includeClusterAuthorizedOperations: false,
     endpointType: 2,
   })
-  expect(await answersTo([describe], { to })).toHaveLength(0)
+  expect(await responsesTo([describe], { to })).toHaveLength(0)
   const client = new KafkaClient(to)
   const send = async (message: string) =>
     Buffer.from(
@@ -137,7 +142,7 @@ test('a 600 KiB frame closes a connection before authentication, but not after (
   const large = framed(
     Buffer.concat([request(apis.apiVersions, 0).subarray(4), Buffer.alloc(600 * 1024)]),
   )
-  expect(await answersTo([large])).toHaveLength(0)
+  expect(await responsesTo([large])).toHaveLength(0)
   const client = new Client(port)
   client.send(asA)
   await client.receive(50)
@@ -157,7 +162,7 @@ test('unauthenticated clients stalled in large frames hold a separate 8 MiB, and
   )
   expect(host.listener.sasl.usedBytes).toBeLessThanOrEqual(8 * 1024 * 1024)
   expect(host.listener.requestBytes).toBe(0)
-  expect(await answersTo([asA, produce], { ends: true })).toHaveLength(3)
+  expect(await responsesTo([asA, produce], { ends: true })).toHaveLength(3)
   for (const { socket } of stalled) socket.destroy()
   await expect.poll(() => host.listener.sasl.usedBytes).toBe(0)
 })
@@ -184,13 +189,13 @@ test('a connection that does not authenticate is closed after 10 s, even if it k
       clock: { monotonicMs: () => nowMs },
     },
   )
-  const [silent, talking] = [dial(), dial()]
+  const [idle, talking] = [dial(), dial()]
   await expect.poll(() => listener.connectionCount).toBe(2)
   nowMs = 10_000
   talking.send(text('a'))
   await talking.receive(5)
   nowMs = 10_100
-  await Promise.all([silent.ended, talking.ended])
+  await Promise.all([idle.ended, talking.ended])
 })
 
 test('authentications are counted, and failures log one line without client input', async () => {
@@ -206,10 +211,10 @@ test('authentications are counted, and failures log one line without client inpu
   ]
   await Promise.all(
     Array.from({ length: 30 }, (_, at) =>
-      answersTo([handshake, authenticate(`\0invented${at}\0x`)]),
+      responsesTo([handshake, authenticate(`\0invented${at}\0x`)]),
     ),
   )
-  await answersTo([asA], { ends: true })
+  await responsesTo([asA], { ends: true })
   expect([
     countOf('failed_authentication_total') - failed,
     countOf('successful_authentication_total') - succeeded,
@@ -224,7 +229,7 @@ test('a new connection waits while the node loads a metadata snapshot', async ()
   const { acceptedCount } = host.listener
   node.raft.beginSnapshotLoad()
   onTestFinished(() => node.raft.endSnapshotLoad())
-  const responses = answersTo([asA], { ends: true })
+  const responses = responsesTo([asA], { ends: true })
   await sleep(200)
   expect(host.listener.acceptedCount).toBe(acceptedCount)
   node.raft.endSnapshotLoad()

@@ -34,7 +34,7 @@ test.each(['TLSv1.2', 'TLSv1.3'])(
     for (const settings of [required, requested]) {
       const { whoIs, lines, listener } = await tlsListening(settings)
       for (const [kind, own] of Object.entries(bad))
-        expect([kind, await whoIs({ ...own, maxVersion })]).toEqual([kind, 'refused'])
+        expect([kind, await whoIs({ ...own, maxVersion })]).toEqual([kind, 'rejected'])
       await expect.poll(() => listener.connectionCount).toBe(0)
       expect(lines).toMatchObject([
         {
@@ -49,7 +49,7 @@ test.each(['TLSv1.2', 'TLSv1.3'])(
 
 test('a client without a required certificate is rejected and logged', async () => {
   const { whoIs, lines } = await tlsListening(required)
-  expect([await whoIs(), await whoIs(alice)]).toEqual(['refused', 'User:CN=alice,O=Shop'])
+  expect([await whoIs(), await whoIs(alice)]).toEqual(['rejected', 'User:CN=alice,O=Shop'])
   expect(lines).toMatchObject([
     { hint: 'ssl.client.auth is required: configure a key store on the client' },
   ])
@@ -63,11 +63,11 @@ test('as in Java, a trust store may hold an intermediate authority alone, or the
   const [ofIssuer, ofBob] = [await trusting(issuer), await trusting(bob)]
   expect([await ofIssuer.whoIs(showing(bob)), await ofIssuer.whoIs(alice)]).toEqual([
     'User:CN=bob',
-    'refused',
+    'rejected',
   ])
   expect([await ofBob.whoIs(showing(bob)), await ofBob.whoIs(showing(eve))]).toEqual([
     'User:CN=bob',
-    'refused',
+    'rejected',
   ])
 })
 
@@ -76,7 +76,7 @@ test('without private APIs, concurrent clients get their own principals and bad 
   onTestFinished(() => void vi.unstubAllEnvs())
   const { whoIs, listener } = await tlsListening(required)
   const rejected = [undefined, ...Object.values(bad)]
-  expect(await Promise.all(rejected.map(own => whoIs(own)))).toEqual(rejected.map(() => 'refused'))
+  expect(await Promise.all(rejected.map(own => whoIs(own)))).toEqual(rejected.map(() => 'rejected'))
   await expect.poll(() => listener.connectionCount).toBe(0)
   expect(await Promise.all([whoIs(alice), whoIs(certificateOf('bob'))])).toEqual([
     'User:CN=alice,O=Shop',
@@ -88,19 +88,19 @@ test('without private APIs, concurrent clients get their own principals and bad 
     'ssl.truststore.certificates': issuer.certificate,
   })
   expect(await withoutRoot.whoIs(showing(issueCertificate(issuer, { subject: 'bob' })))).toBe(
-    'refused',
+    'rejected',
   )
 })
 
 test('a resumed session has the principal of the first one', async () => {
-  const { dialTls, ask } = await tlsListening(requested)
+  const { dialTls, request } = await tlsListening(requested)
   for (const [own, principal] of [
     [{}, 'User:ANONYMOUS'],
     [alice, 'User:CN=alice,O=Shop'],
   ]) {
     const [session] = await once(dialTls(own).socket, 'session')
     const again = dialTls({ session })
-    expect([await ask(again), again.socket.isSessionReused()]).toEqual([principal, true])
+    expect([await request(again), again.socket.isSessionReused()]).toEqual([principal, true])
   }
 })
 
@@ -108,7 +108,7 @@ test('a name that only looks like that of the administrator does not map to it',
   const rules = { 'ssl.principal.mapping.rules': 'RULE:^CN=([a-z]+),O=Shop$/$1/' }
   const { whoIs, lines } = await tlsListening({ ...required, ...rules })
   expect(await whoIs(alice)).toBe('User:alice')
-  expect(await whoIs(certificateOf('admin,O=Shop'))).toBe('refused')
+  expect(await whoIs(certificateOf('admin,O=Shop'))).toBe('rejected')
   expect(
     await whoIs(
       certificateOf([
@@ -117,7 +117,7 @@ test('a name that only looks like that of the administrator does not map to it',
         ['O', 'Shop'],
       ]),
     ),
-  ).toBe('refused')
+  ).toBe('rejected')
   expect(lines).toMatchObject([{ subject: String.raw`CN=admin\,O\=Shop` }])
 })
 
@@ -128,15 +128,15 @@ test('on SASL_SSL only the prefixed key requests a certificate, which does not r
     { 'listener.name.out.ssl.client.auth': 'required' },
     { protocol },
   )
-  expect([await whoIs(), await whoIs(alice)]).toEqual(['refused', 'null'])
+  expect([await whoIs(), await whoIs(alice)]).toEqual(['rejected', 'null'])
 })
 
 test('only the enabled versions and cipher suites are negotiated', async () => {
   const old = { minVersion: 'TLSv1', maxVersion: 'TLSv1.1', ciphers: 'DEFAULT@SECLEVEL=0' }
   const listed = await tlsListening({ 'ssl.enabled.protocols': 'TLSv1.2,TLSv1.1,TLSv1' })
   expect([await listed.whoIs(old), await listed.whoIs({ minVersion: 'TLSv1.3' })]).toEqual([
-    'refused',
-    'refused',
+    'rejected',
+    'rejected',
   ])
   expect(await listed.whoIs()).toBe('User:ANONYMOUS')
   const one = await tlsListening({ 'ssl.cipher.suites': 'TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384' })
@@ -146,9 +146,9 @@ test('only the enabled versions and cipher suites are negotiated', async () => {
 })
 
 test('renegotiation is rejected', async () => {
-  const { dialTls, ask } = await tlsListening()
+  const { dialTls, request } = await tlsListening()
   const client = dialTls({ maxVersion: 'TLSv1.2' })
-  await ask(client)
+  await request(client)
   client.socket.renegotiate({}, () => {})
   expect((await once(client.socket, 'error'))[0].message).toMatch(/no renegotiation/)
 })
@@ -158,11 +158,11 @@ test.each(['', 'tls-parent'])(
   async disabled => {
     vi.stubEnv('TRIMARAN_DISABLE_PRIVATE_APIS', disabled)
     onTestFinished(() => void vi.unstubAllEnvs())
-    const { dial, ask, lines } = await tlsListening()
+    const { dial, request, lines } = await tlsListening()
     const probe = dial()
     probe.socket.end()
     await probe.ended
-    for (let count = 0; count < 3; count++) expect(await ask(dial())).toBe('refused')
+    for (let count = 0; count < 3; count++) expect(await request(dial())).toBe('rejected')
     expect(lines).toMatchObject([
       { phrase: 'rejected a plaintext client on a TLS listener', listener: 'OUT' },
     ])
@@ -182,11 +182,11 @@ test('a handshake holds a connection slot from accept until its timeout, even if
     {},
     { maxConnections: 2, handshakeMaxMs: 400 },
   )
-  const [silent, slow] = [dial(), dial()]
+  const [idle, slow] = [dial(), dial()]
   slow.send(Buffer.from([0x16, 3, 1, 0x10, 0]))
   const trickle = setInterval(() => slow.send(Buffer.from([1])), 20)
-  expect(await whoIs()).toBe('refused')
-  await Promise.all([silent.ended, slow.ended]).finally(() => clearInterval(trickle))
+  expect(await whoIs()).toBe('rejected')
+  await Promise.all([idle.ended, slow.ended]).finally(() => clearInterval(trickle))
   await expect.poll(() => listener.connectionCount).toBe(0)
   expect(await whoIs()).toBe('User:ANONYMOUS')
   expect(lines).toMatchObject([{ phrase: 'TLS handshake timed out' }])
@@ -194,10 +194,10 @@ test('a handshake holds a connection slot from accept until its timeout, even if
 
 test('a stopping listener aborts handshakes in progress', async () => {
   const { dial, listener } = await tlsListening()
-  const silent = dial()
+  const idle = dial()
   await expect.poll(() => listener.connectionCount).toBe(1)
   await listener.close()
-  await silent.ended
+  await idle.ended
 })
 
 test('requests sent before FIN still get responses', async () => {

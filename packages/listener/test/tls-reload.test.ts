@@ -19,7 +19,7 @@ import { authority, showing, tlsListening } from './support/tls-listening.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'trimaran-reload-'))
 afterAll(() => rmSync(directory, { recursive: true }))
-const patiently = { timeout: 10_000, interval: 20 }
+const waitOptions = { timeout: 10_000, interval: 20 }
 
 const inDays = days => new Date(Date.now() + days * 86_400_000)
 const expired = { notBefore: inDays(-9), notAfter: inDays(-1) }
@@ -31,7 +31,7 @@ async function place(name, text) {
   const link = process.platform === 'win32' ? renameSync : symlinkSync
   link(join(target, 'store'), join(target, 'link'))
   // Windows cannot replace the file while the listener reads it.
-  await vi.waitFor(() => renameSync(join(target, 'link'), path), patiently)
+  await vi.waitFor(() => renameSync(join(target, 'link'), path), waitOptions)
   return path
 }
 
@@ -55,9 +55,9 @@ async function shownAt(port) {
 test('new connections use a changed file, existing ones stay open, and a bad file keeps the old certificate', async () => {
   const [first, second] = [storeOf(), storeOf({ hosts: ['127.0.0.1', 'more'] })]
   const settings = { 'listener.name.out.ssl.keystore.location': await place('watched', first.text) }
-  const { port, lines, dialTls, ask } = await tlsListening(settings, { pollIntervalMs: 10 })
+  const { port, lines, dialTls, request } = await tlsListening(settings, { pollIntervalMs: 10 })
   const old = dialTls()
-  await ask(old)
+  await request(old)
   const bad = [
     [second.text.slice(0, -40), /truncated/],
     [storeOf(expired).text, /expired at/],
@@ -66,12 +66,12 @@ test('new connections use a changed file, existing ones stay open, and a bad fil
   ]
   for (const [text, problem] of bad) {
     await place('watched', text)
-    await expect.poll(() => lines.at(-1)?.problem, patiently).toMatch(problem)
+    await expect.poll(() => lines.at(-1)?.problem, waitOptions).toMatch(problem)
     expect(await shownAt(port)).toBe(first.certificate)
   }
   await place('watched', second.text)
-  await expect.poll(() => shownAt(port), patiently).toBe(second.certificate)
-  expect(await ask(old)).toBe('User:ANONYMOUS')
+  await expect.poll(() => shownAt(port), waitOptions).toBe(second.certificate)
+  expect(await request(old)).toBe('User:ANONYMOUS')
   expect(lines.filter(({ problem }) => problem)).toHaveLength(bad.length)
 })
 
@@ -87,8 +87,8 @@ test('certificates of a CA removed from the trust store are rejected, even on a 
   const [session] = await once(dialTls(own).socket, 'session')
   expect(await whoIs({ ...own, session })).toBe('User:CN=old')
   await place('trusted', authority.certificate)
-  await expect.poll(() => lines.at(-1)?.phrase, patiently).toBe('TLS stores reloaded')
-  expect(await whoIs({ ...own, session })).toBe('refused')
+  await expect.poll(() => lines.at(-1)?.phrase, waitOptions).toBe('TLS stores reloaded')
+  expect(await whoIs({ ...own, session })).toBe('rejected')
 })
 
 test('a listener with an expired certificate still authenticates clients and reloads stores', async () => {
@@ -101,14 +101,14 @@ test('a listener with an expired certificate still authenticates clients and rel
   const { tls, whoIs } = await tlsListening(settings, { pollIntervalMs: 10 })
   const own = showing(issueCertificate(former, { subject: 'old' }))
   const unverifying = { ...own, rejectUnauthorized: false }
-  expect(await whoIs(own)).toBe('refused')
-  expect(await whoIs({ rejectUnauthorized: false })).toBe('refused')
+  expect(await whoIs(own)).toBe('rejected')
+  expect(await whoIs({ rejectUnauthorized: false })).toBe('rejected')
   expect(await whoIs(unverifying)).toBe('User:CN=old')
   await place('revoked', authority.certificate)
-  await expect.poll(() => whoIs(unverifying), patiently).toBe('refused')
+  await expect.poll(() => whoIs(unverifying), waitOptions).toBe('rejected')
   expect(tls.warnings()).toHaveLength(1)
   await place('expired', storeOf().text)
-  await expect.poll(() => tls.warnings(), patiently).toEqual([])
+  await expect.poll(() => tls.warnings(), waitOptions).toEqual([])
 })
 
 test('a certificate that expires while the listener runs is reported', async () => {
@@ -133,7 +133,7 @@ test('the JVM trust store applies to client certificates unless the listener has
   const client = showing(issueCertificate(company, { subject: 'app' }))
   const principalWith = async (settings, more) => (await tlsListening(settings, more)).whoIs(client)
   expect(await principalWith({ ...required, ...unset }, options)).toBe('User:CN=app')
-  expect(await principalWith(required, options)).toBe('refused')
+  expect(await principalWith(required, options)).toBe('rejected')
   const missing = jvm(join(directory, 'missing'))
   expect(await principalWith(unset, missing)).toBe('User:ANONYMOUS')
   await expect(principalWith({ ...required, ...unset }, missing)).rejects.toThrow('does not exist')
@@ -220,7 +220,7 @@ test("a client updates one broker's stores, which the broker validates first wit
   ).toMatch(/ssl.allow.dn.changes/)
   expect(await alter({ 'keystore.location': location }, '2')).toMatch(/Unexpected broker id/)
   expect(await alter({ 'keystore.location': location, 'key.password': 'marked' })).toBe('done')
-  await expect.poll(() => shownAt(port), patiently).toBe(second.certificate)
+  await expect.poll(() => shownAt(port), waitOptions).toBe(second.certificate)
   await place('dynamic', third.text)
   expect(await alter({ 'keystore.location': location })).toBe('done')
   expect(await shownAt(port)).toBe(third.certificate)
@@ -232,7 +232,7 @@ test("a client updates one broker's stores, which the broker validates first wit
   expect(JSON.stringify(described)).toContain('listener.name.ssl.ssl.key.password')
   expect(JSON.stringify([described, log, node.status()])).not.toContain('marked')
   expect(await alter({ 'keystore.location': null })).toBe('done')
-  await expect.poll(() => shownAt(port), patiently).toBe(first.certificate)
+  await expect.poll(() => shownAt(port), waitOptions).toBe(first.certificate)
 })
 
 test('a dynamic TLS restriction, which the listener would not enforce, is rejected and not stored', async () => {
@@ -264,7 +264,7 @@ test("the inter-node port serves clients with the controller listener's protocol
     'ssl.keystore.location': await place('of-controller', storeOf().text),
     'ssl.truststore.certificates': authority.certificate,
   }
-  const ask = client =>
+  const request = client =>
     client.request(apis.apiVersions, 0, {}).then(
       ({ errorCode }) => errorCode,
       () => 'closed',
@@ -274,15 +274,16 @@ test("the inter-node port serves clients with the controller listener's protocol
     listeners: 'SSL://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
     'listener.security.protocol.map': 'CONTROLLER:SSL',
   })
-  expect([await ask(named.clientAt(named.nodes)), await ask(new KafkaClient(named.nodes))]).toEqual(
-    [0, 'closed'],
-  )
+  expect([
+    await request(named.clientAt(named.nodes)),
+    await request(new KafkaClient(named.nodes)),
+  ]).toEqual([0, 'closed'])
   const unnamed = await startNode({
     ...keys,
     listeners: 'SSL://127.0.0.1:0',
     'node.listener': '127.0.0.1:0',
   })
-  expect(await ask(new KafkaClient(unnamed.nodes))).toBe('closed')
+  expect(await request(new KafkaClient(unnamed.nodes))).toBe('closed')
 })
 
 test('a dynamic key store comes from a config provider, within its allowed paths', async () => {
@@ -326,6 +327,6 @@ test('a dynamic key store comes from a config provider, within its allowed paths
   }
   expect((await alter(directory)).errorMessage).toContain('outside allowed.paths')
   expect(await alter(allowed)).toMatchObject({ errorCode: errorCodes.NONE })
-  await expect.poll(() => shownAt(port), patiently).toBe(second.certificate)
+  await expect.poll(() => shownAt(port), waitOptions).toBe(second.certificate)
   expect(JSON.stringify([log, ...node.image.configs.get('broker:1')])).not.toContain('PRIVATE KEY')
 })

@@ -3,8 +3,8 @@ import { expect, test } from 'vitest'
 import { fatalMessage } from '../src/processes/node-log.ts'
 
 test.each([
-  ['{"level":60,"msg":"node stops at once","err":{"message":"no room"}}\n', 'no room'],
-  ['10:00:00.000 FATAL node stops at once: no room\n    at write (disk.ts:1:1)\n', 'no room'],
+  ['{"level":60,"msg":"node stops at once","err":{"message":"no space"}}\n', 'no space'],
+  ['10:00:00.000 FATAL node stops at once: no space\n    at write (disk.ts:1:1)\n', 'no space'],
   ['10:00:00.000 FATAL fault injected: power loss\n', 'fault injected: power loss'],
   ['error: log.format is wrong\n', 'log.format is wrong'],
   ['10:00:00.000 FATAL earlier\n10:00:01.000 INFO  node stopped\n', null],

@@ -152,8 +152,8 @@ test('a full key table ends a pass inside a batch, and the next pass resumes the
 })
 
 test('a load of more keys than the table has slots for takes one pass, which also supersedes what was compacted before', () => {
-  const roomy = { ...config, segmentBytes: 100_000 }
-  const bench = new Bench({ config: roomy, compactionKeyBytesMax: 2_500 })
+  const largeSegments = { ...config, segmentBytes: 100_000 }
+  const bench = new Bench({ config: largeSegments, compactionKeyBytesMax: 2_500 })
   appendAndRoll(bench, [put('deleted', '1'), put('updated', '1'), put('kept', '1')])
   compact(bench)
   const load = Array.from({ length: 400 }, (_, number) => put(`k${number}`, '1'))
@@ -186,8 +186,8 @@ test('a load that will not fit is read twice only up to an eighth of the table',
 })
 
 test('keys that all repeat take several passes, and only the newest of each stays', () => {
-  const roomy = { ...config, segmentBytes: 100_000 }
-  const bench = new Bench({ config: roomy, compactionKeyBytesMax: 2_500 })
+  const largeSegments = { ...config, segmentBytes: 100_000 }
+  const bench = new Bench({ config: largeSegments, compactionKeyBytesMax: 2_500 })
   const keys = Array.from({ length: 400 }, (_, number) => `k${number}`)
   for (const value of ['1', '2'])
     append(

@@ -49,16 +49,16 @@ test.each([0, 1, 2, 7, 8])('any flipped bit in batch %i fails the read', async n
   const segmentBase = number - (number % 3)
   const path = bench.path(segmentBase * recordsPerBatch)
   const sizeBytes = batchSizeBytes(bench.disk.content(path), 0)
-  const damagedAt = number * recordsPerBatch
+  const corruptAt = number * recordsPerBatch
   const unnoticed: string[] = []
   for (let byte = 0; byte < sizeBytes; byte++) {
     for (let bit = 0; bit < 8; bit++) {
       const turned = ((number - segmentBase) * sizeBytes + byte) * 8 + bit
       bench.disk.flipBit(path, turned)
       // The second reader starts inside the batch, with a limit that fits more than one.
-      const isTold =
-        readOn(bench, 0, 1) === damagedAt && readOn(bench, damagedAt + 2, 10_000) === damagedAt + 2
-      if (!isTold) unnoticed.push(`byte ${byte}, bit ${bit}`)
+      const isReported =
+        readOn(bench, 0, 1) === corruptAt && readOn(bench, corruptAt + 2, 10_000) === corruptAt + 2
+      if (!isReported) unnoticed.push(`byte ${byte}, bit ${bit}`)
       bench.disk.flipBit(path, turned)
     }
   }

@@ -20,8 +20,8 @@ test('a header scan skips over a marker with a flipped bit, but does not return 
   const whole = encodeMarkerBatch(abort, 0)
   expect(problemOf(whole, read)).toBeNull()
   for (let at = BATCH_OVERHEAD; at < whole.length; at++) {
-    const damaged = whole.map((byte, place) => (place === at ? byte ^ 1 : byte))
-    expect(problemOf(damaged, () => true)).toBeNull()
-    expect(() => problemOf(damaged, read)).toThrow('checksum mismatch')
+    const corrupted = whole.map((byte, place) => (place === at ? byte ^ 1 : byte))
+    expect(problemOf(corrupted, () => true)).toBeNull()
+    expect(() => problemOf(corrupted, read)).toThrow('checksum mismatch')
   }
 })

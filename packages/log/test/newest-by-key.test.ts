@@ -51,18 +51,18 @@ test('a table of repeated keys takes ten times the keys in the same memory, and 
   table.enableBloomFilter()
   const count = (10 * bytesMax) / 25
   let offset = 0
-  let refused = 0
+  let rejected = 0
   for (let number = 0; number < count; number++) {
-    if (!table.set(...keyOf(number), offset++)) refused++
+    if (!table.set(...keyOf(number), offset++)) rejected++
   }
   for (let number = 0; number < count; number += 100) {
-    if (!table.set(...keyOf(number), offset++)) refused++
+    if (!table.set(...keyOf(number), offset++)) rejected++
   }
   let wrong = 0
   for (let number = 0; number < count; number++) {
     if (table.isSuperseded(...keyOf(number), number) !== (number % 100 === 0)) wrong++
   }
-  expect({ refused, wrong }).toEqual({ refused: 0, wrong: 0 })
+  expect({ rejected, wrong }).toEqual({ rejected: 0, wrong: 0 })
   expect(table.sizeBytes).toBeLessThanOrEqual(bytesMax)
 })
 

@@ -59,7 +59,7 @@ test('a read begins with the batch that holds the offset and ends before the bou
   expect(() => bench.read(13)).toThrow('read offset out of range')
 })
 
-test('a read returns a first batch larger than the limit only when asked to', () => {
+test('a read returns a first batch larger than the limit only on request', () => {
   const bench = new Bench()
   bench.append({ valueBytes: 500 })
   expect(bench.read(0, { maxBytes: 100 })).toHaveLength(0)
@@ -249,7 +249,7 @@ test('a follower accepts complete batches in order and rejects everything else',
   expect(bench.log.appendAsFollower(good)).toEqual({ firstOffset: 0, endOffset: 2 })
   const flipped = batch({ baseOffset: 2, leaderEpoch: 3 })
   flipped[70] = (flipped[70] ?? 0) ^ 1
-  const refused = [
+  const invalid = [
     ['checksum mismatch', flipped],
     ['offset out of order', batch({ baseOffset: 1, leaderEpoch: 3 })],
     ['leader epoch 2 after 3', batch({ baseOffset: 2, leaderEpoch: 2 })],
@@ -257,7 +257,7 @@ test('a follower accepts complete batches in order and rejects everything else',
     ['incomplete batch header', new Uint8Array(30)],
     ['offset out of order', Buffer.concat([batch({ baseOffset: 2, leaderEpoch: 3 }), good])],
   ] as const
-  for (const [why, records] of refused) {
+  for (const [why, records] of invalid) {
     expect(() => bench.log.appendAsFollower(records)).toThrow(
       expect.objectContaining({ code: 'CORRUPT', message: expect.stringContaining(why) }),
     )
@@ -429,6 +429,6 @@ test('a read returns the valid batches before a corrupt one, and the next read f
     expect(() => bench.read(2, limits)).toThrow('checksum mismatch')
   }
   expect(offsetsIn(bench.read(3))).toEqual([3])
-  const told = bench.events.filter(({ phrase }) => phrase === 'corrupt records cannot be served')
-  expect(told).toHaveLength(1)
+  const emitted = bench.events.filter(({ phrase }) => phrase === 'corrupt records cannot be served')
+  expect(emitted).toHaveLength(1)
 })

@@ -285,9 +285,9 @@ test('a snapshot round-trips, and one flipped bit is detected', () => {
     epochsCrc: 0xabcdef01,
   })
   for (let bit = 0; bit < bytes.length * 8; bit++) {
-    const damaged = bytes.slice()
-    damaged[bit >>> 3] = (damaged[bit >>> 3] ?? 0) ^ (1 << (bit & 7))
-    if (decodeProducerSnapshot(damaged) !== null) throw new Error(`bit ${bit} went unnoticed`)
+    const corrupted = bytes.slice()
+    corrupted[bit >>> 3] = (corrupted[bit >>> 3] ?? 0) ^ (1 << (bit & 7))
+    if (decodeProducerSnapshot(corrupted) !== null) throw new Error(`bit ${bit} went unnoticed`)
   }
   for (let length = 0; length < bytes.length; length++) {
     expect(decodeProducerSnapshot(bytes.subarray(0, length))).toBe(null)

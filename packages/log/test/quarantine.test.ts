@@ -34,7 +34,7 @@ async function passMinute({ clock }: Bench): Promise<void> {
 const straysOf = (bench: Bench) => [...bench.directory.strayDirectories()]
 const foldersOf = ({ disk }: Bench) => disk.list('data').filter(name => name.endsWith('-stray'))
 
-const offsetsAside = (bench: Bench): number[] =>
+const quarantinedOffsets = (bench: Bench): number[] =>
   straysOf(bench).flatMap(({ path }) =>
     bench.disk
       .list(path)
@@ -51,7 +51,7 @@ test('a truncation copies the tail of one segment, moves the later ones, and wri
   expect(appends()).toBe(2)
   await bench.restart('lose-all')
   expect(bench.log.logEndOffset).toBe(3)
-  expect(offsetsAside(bench)).toEqual([3, 4, 5, 6, 7, 8, 9])
+  expect(quarantinedOffsets(bench)).toEqual([3, 4, 5, 6, 7, 8, 9])
   const note = { reason: 'cut', topic: 'orders', topicId, partition: 0, sizeBytes: 700 }
   expect(straysOf(bench)).toMatchObject([
     { ...note, firstOffset: 3, endOffset: 10, highWatermark: 8 },
@@ -70,7 +70,9 @@ test.each([0, 3, 5, 7, null])(
         bench.open()
         await flushMicrotasks()
         const inLog = headersIn(bench.readAll()).map(({ baseOffset }) => baseOffset)
-        expect(new Set([...inLog, ...offsetsAside(bench)]).size, `${mode} at ${stopAt}`).toBe(10)
+        expect(new Set([...inLog, ...quarantinedOffsets(bench)]).size, `${mode} at ${stopAt}`).toBe(
+          10,
+        )
       }
     }
   },
@@ -80,7 +82,7 @@ test('segments that were never synced are durable before they are renamed', asyn
   const bench = tenBatches()
   await cut(bench, { toOffset: null })
   bench.kill('lose-all')
-  expect(offsetsAside(bench)).toHaveLength(10)
+  expect(quarantinedOffsets(bench)).toHaveLength(10)
 })
 
 test('a disk that fills up during the copy leaves the log intact', async () => {
@@ -99,7 +101,7 @@ test('a disk that fills up during the copy leaves the log intact', async () => {
 test("records below the leader's log start are not kept", async () => {
   const bench = tenBatches()
   await cut(bench, { toOffset: null, leaderLogStartOffset: 6, highWatermark: 6 })
-  expect(offsetsAside(bench)).toEqual([5, 6, 7, 8, 9])
+  expect(quarantinedOffsets(bench)).toEqual([5, 6, 7, 8, 9])
   expect(straysOf(bench)).toMatchObject([{ reason: 'tail', firstOffset: 6 }])
   const behind = tenBatches()
   await cut(behind, { toOffset: null, leaderLogStartOffset: 10 })

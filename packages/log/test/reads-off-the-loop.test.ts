@@ -220,8 +220,8 @@ test('a log that cannot be opened leaves no index that is written later', async 
   const { bench, disk } = await filled({ indexBytesMax: 1000, config: { indexIntervalBytes: 1 } })
   bench.appendMany(10, { valueBytes: 50 })
   bench.checkpointHighWatermark(60)
-  const damaged = disk.content(bench.path(56)).map((byte, at) => (at === 100 ? byte ^ 1 : byte))
-  disk.writeFileAtomic(bench.path(56), damaged)
+  const corrupted = disk.content(bench.path(56)).map((byte, at) => (at === 100 ? byte ^ 1 : byte))
+  disk.writeFileAtomic(bench.path(56), corrupted)
   bench.kill('process')
   expect(bench.directory.log(topicId, 0)).toBeUndefined()
   const written: string[] = []

@@ -54,9 +54,9 @@ test('corruption below the high watermark followed by valid batches is not trunc
   bench.disk.flipBit(bench.path(5), (200 + 70) * 8)
   bench.kill('process')
   expect(bench.directory.log(topicId, 0)).toBe(undefined)
-  const [damaged] = bench.directory.corruptLogs()
-  expect(damaged).toMatchObject({ topicName, partition: 0, error: { code: 'CORRUPT' } })
-  expect(damaged?.error.message).toContain('offset 7')
+  const [corrupted] = bench.directory.corruptLogs()
+  expect(corrupted).toMatchObject({ topicName, partition: 0, error: { code: 'CORRUPT' } })
+  expect(corrupted?.error.message).toContain('offset 7')
   const create = () => bench.log
   expect(create).toThrow(errorWith('CORRUPT'))
   expect(bench.disk.content(bench.path(5)).length).toBe(500)
@@ -69,16 +69,16 @@ test('corruption below the high watermark followed by valid batches is not trunc
 test('corruption found by a read is reported to the listener, and the open log can be quarantined', () => {
   const bench = tenBatches()
   bench.kill('process')
-  const told: unknown[] = []
-  bench.directory.onCorruption((...damage) => told.push(damage))
+  const emitted: unknown[] = []
+  bench.directory.onCorruption((...corruption) => emitted.push(corruption))
   bench.disk.flipBit(bench.path(5), (200 + 70) * 8)
   const read = (): unknown => bench.log.read(7, { maxBytes: 1e6, endOffset: 10, minOneBatch: true })
   for (const at of [1, 2]) {
     expect(read).toThrow(errorWith('CORRUPT'))
-    expect(told.length).toBe(at)
+    expect(emitted.length).toBe(at)
   }
   const error = errorWith('CORRUPT')
-  expect(told.at(-1)).toEqual([topicId, 0, error])
+  expect(emitted.at(-1)).toEqual([topicId, 0, error])
   bench.directory.quarantine(topicId, 0)
   expect(bench.directory.log(topicId, 0)).toBe(undefined)
   expect(bench.disk.list('data')).toContain(`orders-0.${topicId}-stray`)
@@ -208,7 +208,7 @@ function eventfulLog(): Bench {
   return bench
 }
 
-const damages: [string, (content: Uint8Array, prng: Prng) => Uint8Array][] = [
+const corruptions: [string, (content: Uint8Array, prng: Prng) => Uint8Array][] = [
   ['emptied', () => new Uint8Array(0)],
   ['cut in half', content => content.subarray(0, content.length >>> 1)],
   ['cut by an entry', content => content.subarray(0, Math.max(0, content.length - 12))],
@@ -238,14 +238,14 @@ for (const kind of cacheKinds) {
     })
     await original.directory.close({ brokerEpoch: 1 })
     const prng = new Prng(3)
-    let damagedCount = 0
+    let corruptCount = 0
     for (const isClean of [true, false]) {
-      for (const [what, change] of [...damages, ['deleted', null] as const]) {
+      for (const [what, change] of [...corruptions, ['deleted', null] as const]) {
         const disk = before.clone(new Prng(1))
         if (!isClean) disk.removeFile('data/.kafka_cleanshutdown')
         for (const name of disk.list(original.logDirectory)) {
           if (!name.endsWith(kind)) continue
-          damagedCount++
+          corruptCount++
           const path = `${original.logDirectory}/${name}`
           if (change === null) disk.removeFile(path)
           else disk.corruptFile(path, content => change(content, prng))
@@ -255,7 +255,7 @@ for (const kind of cacheKinds) {
         expect({ what, ...visible(bench) }).toEqual({ what, ...expected })
       }
     }
-    expect(damagedCount).toBeGreaterThan(10)
+    expect(corruptCount).toBeGreaterThan(10)
   })
 }
 
@@ -265,7 +265,7 @@ const checkpointFiles = [
   'log-start-offset-checkpoint',
   '.kafka_cleanshutdown',
 ]
-const checkpointDamages: [string, string][] = [
+const checkpointCorruptions: [string, string][] = [
   ['empty', ''],
   ['garbage', '\u0000\u0001nonsense'],
   ['a wrong count', '0\n7\norders 0 3\n'],
@@ -278,7 +278,7 @@ for (const name of checkpointFiles) {
   test(`a corrupt ${name} does not prevent the log from opening intact`, async () => {
     const original = tenBatches()
     await original.directory.close({ brokerEpoch: 1 })
-    for (const [what, text] of checkpointDamages) {
+    for (const [what, text] of checkpointCorruptions) {
       const disk = original.disk.clone(new Prng(1))
       disk.writeFileAtomic(`data/${name}`, Buffer.from(text))
       const bench = new Bench({ disk })

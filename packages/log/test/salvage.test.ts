@@ -17,7 +17,7 @@ function offsetsOf(bench: Bench): number[] {
   return offsets
 }
 
-const asideBytes = ({ directory, disk }: Bench): number =>
+const quarantinedBytes = ({ directory, disk }: Bench): number =>
   [...directory.strayDirectories()]
     .flatMap(({ path }) =>
       disk
@@ -75,7 +75,7 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
         bench.log.logStartOffset,
       )
       expect(offsetsOf(bench)).toEqual(left)
-      expect(asideBytes(bench)).toBe(badBytes)
+      expect(quarantinedBytes(bench)).toBe(badBytes)
       expect(bench.append({}, leaderEpoch)).toBe(20)
       for (const stopAgain of Object.values(stops).toReversed()) {
         await stopAgain(bench)
@@ -144,7 +144,7 @@ test('what recovery truncates after a power loss is quarantined if it contains v
   zero(bench, 10, 150, 250)
   bench.open()
   expect(bench.log.logEndOffset).toBe(11)
-  expect(asideBytes(bench)).toBe(900)
+  expect(quarantinedBytes(bench)).toBe(900)
   await goOn(bench)
   expect(bench.append({}, leaderEpoch)).toBe(20)
 })
@@ -158,7 +158,7 @@ test('a log that is quarantined during its salvage stays quarantined', async () 
   bench.directory.quarantine(topicId, 0)
   expect(await salvaged).toBe(false)
   expect(bench.directory).toMatchObject({ failed: null })
-  expect(asideBytes(bench)).toBe(1750)
+  expect(quarantinedBytes(bench)).toBe(1750)
 })
 
 test('a salvage that a crash interrupts loses no valid batch', async () => {
@@ -169,7 +169,7 @@ test('a salvage that a crash interrupts loses no valid batch', async () => {
   for (const mode of ['process', 'lose-all', 'subset'] as const) {
     for (let stopAt = 0, isDead = true; isDead; stopAt++) {
       const bench = new Bench({ disk: original.disk.clone() })
-      must(bench.directory.corruptLog(topicId, 0), 'the log is damaged')
+      must(bench.directory.corruptLog(topicId, 0), 'the log is corrupt')
       isDead = await crashAt(bench.disk, { stopAt, mode }, () => goOn(bench))
       bench.open()
       await goOn(bench)

@@ -57,9 +57,11 @@ describe('checking records', () => {
       [1, 2],
       [7, 8],
     ])
-    const silent = { reportsCorruption: false }
-    expect(await badOffsets(bench, { ...silent, includesActiveSegment: false })).toEqual([[1, 2]])
-    expect(await badOffsets(bench, { ...silent, fromOffset: 2, toOffset: 7 })).toEqual([])
+    const unreported = { reportsCorruption: false }
+    expect(await badOffsets(bench, { ...unreported, includesActiveSegment: false })).toEqual([
+      [1, 2],
+    ])
+    expect(await badOffsets(bench, { ...unreported, fromOffset: 2, toOffset: 7 })).toEqual([])
     expect(reports).toEqual([errorWith('CORRUPT')])
   })
 

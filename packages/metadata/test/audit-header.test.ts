@@ -9,8 +9,8 @@ test('a stamp comes back from its record, whatever text a client has put into it
   const text = fc.string({ unit: 'binary' })
   fc.assert(
     fc.property(text, clientId => {
-      const asker = { principal: 'User:a', clientId, host: '::1', isImplicit: false }
-      const records = [{ kind: 'noOp', stamp: { ...stamp, asker } }]
+      const requester = { principal: 'User:a', clientId, host: '::1', isImplicit: false }
+      const records = [{ kind: 'noOp', stamp: { ...stamp, asker: requester } }]
       expect(decodeRecords(encodeRecords(records))).toEqual(records)
     }),
     { seed: 38 },

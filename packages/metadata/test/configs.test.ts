@@ -189,8 +189,8 @@ test('values are described in their normal form, however they were typed', () =>
     typed.map(([name, text]) => config('topic:orders', name, text)),
   )
   const all = describeTopicConfigs(image, new Map(), 'orders', 1)
-  const told = typed.map(([name]) => all.find(each => each.name === name)?.value)
-  expect(told).toEqual(typed.map(([, , value]) => value))
+  const reported = typed.map(([name]) => all.find(each => each.name === name)?.value)
+  expect(reported).toEqual(typed.map(([, , value]) => value))
 })
 
 test('a broker key has the value with the highest precedence, or else its default', () => {

@@ -22,7 +22,7 @@ test('a persistent map does what a Map does, whatever the order of changes', () 
       for (let change = random.between(0, 40); change > 0; change--) {
         const key = random.chance(1, 8) ? random.pick(colliding) : `key-${random.between(0, 300)}`
         if (random.chance(2, 5)) {
-          assert(editor.delete(key) === model.delete(key), 'delete tells whether it was there')
+          assert(editor.delete(key) === model.delete(key), 'delete reports whether it was there')
         } else {
           const value = random.between(0, 3)
           editor.set(key, value)

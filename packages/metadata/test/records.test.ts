@@ -117,11 +117,11 @@ test('any corruption of an entry is reported as CORRUPT', () => {
   }
   expect(() => decodeRecords(Buffer.concat([entry, Buffer.of(0)]))).toThrow(ClusterError)
   for (let round = 0; round < 2_000; round++) {
-    const damaged = Buffer.from(entry)
+    const corrupted = Buffer.from(entry)
     for (let bytes = random.between(1, 4); bytes > 0; bytes--) {
-      damaged[random.between(0, damaged.length - 1)] = random.between(0, 255)
+      corrupted[random.between(0, corrupted.length - 1)] = random.between(0, 255)
     }
-    expect(['NONE', 'CORRUPT']).toContain(codeOf(damaged))
+    expect(['NONE', 'CORRUPT']).toContain(codeOf(corrupted))
     expect(['NONE', 'CORRUPT']).toContain(codeOf(random.bytes(random.between(0, 60))))
   }
 })

@@ -88,9 +88,9 @@ test('a path takes only legal transitions, and throws if there is none', () => {
   expect(() => deletionPath('deletionStarted', 'nonExistent')).toThrow('illegal transition')
 })
 
-function told(base: Image, records: readonly MetadataRecord[]): string[] {
+function emitted(base: Image, records: readonly MetadataRecord[]): string[] {
   const lines: string[] = []
-  const tell = (hop: Transition): void => {
+  const emit = (hop: Transition): void => {
     switch (hop.kind) {
       case 'partition':
         lines.push(`${hop.topicName}-${hop.partition} ${hop.from}>${hop.to}`)
@@ -102,7 +102,7 @@ function told(base: Image, records: readonly MetadataRecord[]): string[] {
         lines.push(`*@${hop.brokerId} ${hop.from}>${hop.to}`)
     }
   }
-  const delta = new Delta(base, tell)
+  const delta = new Delta(base, emit)
   for (const record of records) delta.replay(record)
   return lines
 }
@@ -112,7 +112,7 @@ const cluster = imageOf(ordersOnThreeBrokers)
 test('a created partition passes through New, replicas on dead brokers end up Offline', () => {
   const base = imageOf(threeBrokers.slice(0, 4))
   expect(
-    told(base, [
+    emitted(base, [
       { kind: 'topic', topicId: orders, name: 'orders' },
       partition(orders, 0, { isr: [1, 2] }),
     ]),
@@ -134,18 +134,20 @@ test('a partition may wait in New for its first leader', () => {
     partition(orders, 0, { isr: [], leader: -1, replicas: [1] }),
   ] as const
   const base = imageOf(threeBrokers)
-  expect(told(base, created)).toEqual(['orders-0 nonExistent>new', 'orders-0@1 nonExistent>new'])
+  expect(emitted(base, created)).toEqual(['orders-0 nonExistent>new', 'orders-0@1 nonExistent>new'])
   const image = imageOf([...threeBrokers, ...created])
   expect(partitionStateOf(image.topicsById.get(orders)?.partitions[0])).toBe('new')
   expect(replicaStateOf(image, orders, 0, 1)).toBe('new')
   expect(
-    told(image, [{ kind: 'partitionChange', topicId: orders, partition: 0, leader: 1, isr: [1] }]),
+    emitted(image, [
+      { kind: 'partitionChange', topicId: orders, partition: 0, leader: 1, isr: [1] },
+    ]),
   ).toEqual(['orders-0 new>online', 'orders-0@1 new>online'])
 })
 
 test('a broker that goes takes its replicas offline; elections are reported, with or without a new state', () => {
   expect(
-    told(cluster, [
+    emitted(cluster, [
       { ...unfenced(1, 1), fenced: true },
       { kind: 'partitionChange', topicId: orders, partition: 0, isr: [2, 3], leader: 2 },
       { kind: 'partitionChange', topicId: orders, partition: 1, isr: [2, 3] },
@@ -161,7 +163,7 @@ test('a broker that goes takes its replicas offline; elections are reported, wit
 })
 
 test('a removed topic walks through Offline to its end, its replicas to Deletion Started', () => {
-  const lines = told(cluster, [{ kind: 'removeTopic', topicId: orders }, deletion('started')])
+  const lines = emitted(cluster, [{ kind: 'removeTopic', topicId: orders }, deletion('started')])
   expect(lines.filter(line => line.startsWith('orders-0 '))).toEqual([
     'orders-0 online>offline',
     'orders-0 offline>nonExistent',

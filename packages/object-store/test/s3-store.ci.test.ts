@@ -218,8 +218,8 @@ test('transfers outlast both timeouts while they make progress', { timeout: 60_0
   let startMs = Infinity
   // Socket buffers can hold 36 MB, and no client sees the progress of draining them.
   const endpoint = await slowLink(() => performance.now() < startMs + 3500)
-  const impatient = open({ attemptTimeoutMs: 3000, timeoutMs: 3000, endpoint })
-  await vi.waitFor(() => putAll(impatient, ['a']), 20_000)
+  const withShortTimeout = open({ attemptTimeoutMs: 3000, timeoutMs: 3000, endpoint })
+  await vi.waitFor(() => putAll(withShortTimeout, ['a']), 20_000)
   mock.faults = [
     async response => {
       response.writeHead(200, { etag: 'x', 'content-length': 35 })
@@ -227,9 +227,9 @@ test('transfers outlast both timeouts while they make progress', { timeout: 60_0
       response.end()
     },
   ]
-  expect(textOf(await impatient.get('a'))).toHaveLength(35)
+  expect(textOf(await withShortTimeout.get('a'))).toHaveLength(35)
   startMs = performance.now()
-  await impatient.put('slow', [new Uint8Array(48 * 2 ** 20)])
+  await withShortTimeout.put('slow', [new Uint8Array(48 * 2 ** 20)])
   expect(performance.now() - startMs).toBeGreaterThan(3000)
   expect(mock.requests.filter(({ url }) => url.includes('/slow'))).toHaveLength(1)
 })
@@ -289,8 +289,8 @@ test('a conditional PUT whose response is lost fails instead of reporting a conf
 })
 
 test('stalled requests are aborted, and a PUT that completes after its timeout is intact', async () => {
-  const impatient = open({ attemptTimeoutMs: 150 })
-  await vi.waitFor(() => putAll(impatient, ['a']), 20_000)
+  const withShortTimeout = open({ attemptTimeoutMs: 150 })
+  await vi.waitFor(() => putAll(withShortTimeout, ['a']), 20_000)
   const held = []
   mock.faults = repeat(9, (response, serve) => {
     if (response.req.method === 'PUT') held.push(serve)
@@ -298,7 +298,11 @@ test('stalled requests are aborted, and a PUT that completes after its timeout i
   })
   mock.requests = []
   const large = randomBytes(300_000)
-  const calls = [putAll(impatient, ['late']), impatient.get('a'), impatient.put('large', [large])]
+  const calls = [
+    putAll(withShortTimeout, ['late']),
+    withShortTimeout.get('a'),
+    withShortTimeout.put('large', [large]),
+  ]
   for (const { reason } of await Promise.allSettled(calls))
     expect(reason).toMatchObject({ reason: 'timeout' })
   await expect.poll(() => mock.requests.every(({ socket }) => socket.destroyed)).toBe(true)
@@ -306,7 +310,7 @@ test('stalled requests are aborted, and a PUT that completes after its timeout i
   for (const serve of held) await serve()
   expect(textOf(await store.get('late'))).toBe('late')
   // The checksum probe timed out too, and must not fail later uploads.
-  await vi.waitFor(() => impatient.put('large', [large]), 20_000)
+  await vi.waitFor(() => withShortTimeout.put('large', [large]), 20_000)
 })
 
 test('requests resume when a credentials file appears or is rotated (Redpanda 8386)', async () => {

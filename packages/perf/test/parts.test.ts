@@ -122,7 +122,7 @@ const batchOf = (baseOffset: number, count: number, valueBytes: number): Uint8Ar
     })),
   })
 
-function answer(version: number, correlationId: number, cutOffBytes: number): Buffer {
+function respond(version: number, correlationId: number, cutOffBytes: number): Buffer {
   const records = Buffer.concat([batchOf(10, 3, 100), batchOf(13, 1, 3000), batchOf(14, 9, 50)])
   const topicId = Buffer.alloc(16, 9).toString('base64url')
   const partition = {
@@ -170,9 +170,9 @@ test.each([12, 13, 16, 18])(
   'Fetch responses of version %i are parsed from arbitrary chunks',
   version => {
     const whole = Buffer.concat([
-      answer(version, 1, 0),
-      answer(version, 2, 5),
-      answer(version, 3, batchOf(14, 9, 50).length - 5),
+      respond(version, 1, 0),
+      respond(version, 2, 5),
+      respond(version, 3, batchOf(14, 9, 50).length - 5),
     ])
     const seenIn = (pieces: (at: number) => number): string[] => {
       const seen: string[] = []
@@ -221,15 +221,15 @@ test.each([12, 13, 16, 18])(
 )
 
 test('a batch is reported when its last byte has arrived', () => {
-  const bytes = answer(13, 1, 0)
-  const toldAt: number[] = []
+  const bytes = respond(13, 1, 0)
+  const reportedAt: number[] = []
   let pushed = 0
   const nothing = (): void => {}
   const parser = new FetchParser(13, {
     onPartition: nothing,
     onError: nothing,
     onEnd: nothing,
-    onBatch: () => toldAt.push(pushed),
+    onBatch: () => reportedAt.push(pushed),
   })
   for (; pushed < bytes.length; parser.push(bytes.subarray(pushed - 1, pushed), 1)) pushed++
   const recordsAt = bytes.indexOf(batchOf(10, 3, 100))
@@ -238,7 +238,7 @@ test('a batch is reported when its last byte has arrived', () => {
     batch => (end += batch.length),
   )
   expect(recordsAt).toBeGreaterThan(0)
-  expect(toldAt).toEqual(ends)
+  expect(reportedAt).toEqual(ends)
 })
 
 test('frames are reassembled from arbitrary chunks', () => {

@@ -67,9 +67,9 @@ test.for([
   ['ALTER_CONFIGS implies DESCRIBE_CONFIGS', ['allow alterConfigs a'], 'describeConfigs a', true],
   ['a DENY of READ leaves DESCRIBE', ['allow all a', 'deny read a'], 'describe a', true],
   ['a DENY of DESCRIBE leaves READ', ['allow read a', 'deny describe a'], 'read a', true],
-] as const)('%s', ([, acls, asked, isAllowed]) => {
-  expect(authorizerOf(acls).decide(question(asked)).isAllowed).toBe(isAllowed)
-  expect(authorizerOf(acls.toReversed()).decide(question(asked)).isAllowed).toBe(isAllowed)
+] as const)('%s', ([, acls, requested, isAllowed]) => {
+  expect(authorizerOf(acls).decide(question(requested)).isAllowed).toBe(isAllowed)
+  expect(authorizerOf(acls.toReversed()).decide(question(requested)).isAllowed).toBe(isAllowed)
 })
 
 test('ALL allows every operation (KAFKA-13697)', () => {

@@ -228,12 +228,14 @@ describe('invalid batches', () => {
       const bytes = encodeBatch({ records, compression })
       const thrown: unknown[] = []
       for (let round = 0; round < 400; round++) {
-        const damaged = Uint8Array.from(bytes.subarray(0, prng.between(40, bytes.length)))
+        const corrupted = Uint8Array.from(bytes.subarray(0, prng.between(40, bytes.length)))
         for (let hit = prng.between(0, 4); hit > 0; hit--) {
-          damaged[prng.between(12, damaged.length - 1)] = prng.pick([0, 1, 0x7f, 0x80, 0xfe, 0xff])
+          corrupted[prng.between(12, corrupted.length - 1)] = prng.pick([
+            0, 1, 0x7f, 0x80, 0xfe, 0xff,
+          ])
         }
         try {
-          decodeBatch(damaged)
+          decodeBatch(corrupted)
         } catch (error) {
           thrown.push(error)
         }

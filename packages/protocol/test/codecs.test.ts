@@ -88,11 +88,13 @@ describe('every version of every message', () => {
       const prng = new Prng(version, 2)
       const bytes = encode(codec, anyStruct(prng, fields, version))
       for (let round = 0; round < 25; round++) {
-        const damaged = Uint8Array.from(bytes)
-        for (let hit = prng.between(1, 3); hit > 0 && damaged.length > 0; hit--) {
-          damaged[prng.between(0, damaged.length - 1)] = prng.pick([0, 1, 0x7f, 0x80, 0xfe, 0xff])
+        const corrupted = Uint8Array.from(bytes)
+        for (let hit = prng.between(1, 3); hit > 0 && corrupted.length > 0; hit--) {
+          corrupted[prng.between(0, corrupted.length - 1)] = prng.pick([
+            0, 1, 0x7f, 0x80, 0xfe, 0xff,
+          ])
         }
-        const outcome = outcomeOf(() => codec.decode(new Reader(damaged)))
+        const outcome = outcomeOf(() => codec.decode(new Reader(corrupted)))
         if (outcome !== 'decoded' && outcome !== 'ProtocolError') wrong.push(`${name}: ${outcome}`)
       }
     }

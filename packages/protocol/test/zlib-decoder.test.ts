@@ -10,9 +10,9 @@ const MiB = 1024 * 1024
 const contentOf = (sizeBytes: number, seed = 0) => Buffer.alloc(sizeBytes, `order ${seed} of tea, `)
 
 /** Returns a digest of the content, or the class of the error. */
-function outcomeOf(unpack: () => Uint8Array): string {
+function outcomeOf(decode: () => Uint8Array): string {
   try {
-    const content = unpack()
+    const content = decode()
     return `${content.length} ${zlib.crc32(content)}`
   } catch (error) {
     return error.constructor.name

@@ -17,15 +17,15 @@ function watched(options = {}) {
   const untold = (nodeId = lab.leaders()[0]) =>
     trailingControlChanges(lab.state(nodeId), watches.get(nodeId).election)
   lab.run(1000)
-  const founding = untold()
+  const bootstrapping = untold()
   lab.propose(1, 'a')
   lab.run(100)
-  return { lab, untold, founding, resignations }
+  return { lab, untold, bootstrapping, resignations }
 }
 
 test('the first leader bootstraps the quorum, and a proposal leaves no change unreported', () => {
-  const { founding, untold } = watched({ knowsDirectories: false })
-  expect(founding).toMatchObject([
+  const { bootstrapping, untold } = watched({ knowsDirectories: false })
+  expect(bootstrapping).toMatchObject([
     { leader: 1, epoch: 1, isFirst: true, election: { former: null, lostAtMs: null } },
   ])
   expect(untold()).toEqual([])

@@ -11,7 +11,7 @@ import { SimClock } from '@trimaran/common/testing/sim-clock'
 interface Rig {
   readonly clock: SimClock
   readonly disk: DurableLog
-  readonly told: string[]
+  readonly notifications: string[]
   readonly sent: { to: number; message: Message }[]
   readonly roles: unknown[]
   driver: RaftDriver
@@ -26,35 +26,35 @@ function rig(
     voters?: readonly number[]
     disk?: DurableLog
     store?: (disk: DurableLog) => QuorumStore
-    onTold?: (rig: Rig, line: string) => void
+    onNotification?: (rig: Rig, line: string) => void
     committedBytesPerIteration?: number
     loadBacklogBytesMax?: number
   } = {},
 ): Rig {
-  const { voters = [1], disk = new DurableLog(), onTold = () => {} } = options
+  const { voters = [1], disk = new DurableLog(), onNotification = () => {} } = options
   const instant: QuorumStore = {
     write(write, done) {
       disk.apply(write)
       done()
     },
   }
-  const tell = (line: string): void => {
-    made.told.push(line)
-    onTold(made, line)
+  const notify = (line: string): void => {
+    made.notifications.push(line)
+    onNotification(made, line)
   }
   const listener: RaftListener = {
     committed: (entries, endOffset) => {
       const texts = entries.map(({ offset, payload }) => `${offset}=${decode(payload)}`)
-      tell(['committed', ...texts, `end=${endOffset}`].join(' '))
+      notify(['committed', ...texts, `end=${endOffset}`].join(' '))
     },
-    snapshotLoaded: snapshot => tell(`snapshot ${decode(snapshot.state)}`),
-    leading: epoch => tell(`leading ${epoch}`),
-    truncated: ({ leader, from, to }) => tell(`truncated from ${from} to ${to} for ${leader}`),
-    resigned: epoch => tell(`resigned ${epoch}`),
-    leaderChanged: (epoch, leaderId) => tell(`leader ${leaderId} of ${epoch}`),
+    snapshotLoaded: snapshot => notify(`snapshot ${decode(snapshot.state)}`),
+    leading: epoch => notify(`leading ${epoch}`),
+    truncated: ({ leader, from, to }) => notify(`truncated from ${from} to ${to} for ${leader}`),
+    resigned: epoch => notify(`resigned ${epoch}`),
+    leaderChanged: (epoch, leaderId) => notify(`leader ${leaderId} of ${epoch}`),
   }
   const clock = new SimClock()
-  const made: Rig = { clock, disk, told: [], sent: [], roles: [], driver: null as never }
+  const made: Rig = { clock, disk, notifications: [], sent: [], roles: [], driver: null as never }
   made.driver = new RaftDriver({
     config: {
       nodeId: 1,
@@ -112,7 +112,7 @@ function lead({ clock, sent, driver }: Rig): void {
 }
 
 test('a quorum of one leads at once and commits what it is given', () => {
-  const { clock, told, driver } = rig()
+  const { clock, notifications, driver } = rig()
   expect(driver.propose([encode('early')])).toBeNull()
   clock.advance(150)
   expect(driver.propose([encode('a'), encode('b')])).toEqual({
@@ -120,7 +120,7 @@ test('a quorum of one leads at once and commits what it is given', () => {
     baseOffset: 2,
     endOffset: 4,
   })
-  expect(told).toEqual([
+  expect(notifications).toEqual([
     'leader null of 1',
     'leader 1 of 1',
     'committed end=2',
@@ -131,15 +131,15 @@ test('a quorum of one leads at once and commits what it is given', () => {
 
 test('a large commit reaches the listener in bounded parts, and no notice overtakes it', () => {
   const perTurn = 2 * (entryOverheadBytes + 1)
-  const { clock, told, driver } = rig({ committedBytesPerIteration: perTurn })
+  const { clock, notifications, driver } = rig({ committedBytesPerIteration: perTurn })
   clock.advance(150)
-  const before = told.length
+  const before = notifications.length
   driver.propose(['a', 'b', 'c', 'd', 'e'].map(encode))
   driver.propose([encode('f')])
   expect(driver.status.highWatermark).toBe(8)
-  expect(told.slice(before)).toEqual(['committed 2=a 3=b end=4'])
+  expect(notifications.slice(before)).toEqual(['committed 2=a 3=b end=4'])
   clock.advance(10)
-  expect(told.slice(before)).toEqual([
+  expect(notifications.slice(before)).toEqual([
     'committed 2=a 3=b end=4',
     'committed 4=c 5=d end=6',
     'committed 6=e end=7',
@@ -148,25 +148,25 @@ test('a large commit reaches the listener in bounded parts, and no notice overta
 })
 
 test('a stopped driver drops its deferred notices', () => {
-  const { clock, told, driver } = rig({ committedBytesPerIteration: 1 })
+  const { clock, notifications, driver } = rig({ committedBytesPerIteration: 1 })
   clock.advance(150)
   driver.propose(['a', 'b', 'c'].map(encode))
-  const before = told.length
+  const before = notifications.length
   driver.stop()
   clock.advance(10)
-  expect(told).toHaveLength(before)
+  expect(notifications).toHaveLength(before)
 })
 
 test('a listener that proposes from a callback gets every notice once and in order', () => {
-  const { clock, told, driver } = rig({
-    onTold: (made, line) => {
+  const { clock, notifications, driver } = rig({
+    onNotification: (made, line) => {
       if (line === 'leading 1') made.driver.propose([encode('x')])
       if (line.includes('=x')) made.driver.propose([encode('y')])
     },
   })
   clock.advance(150)
   driver.propose([encode('z')])
-  expect(told.slice(2)).toEqual([
+  expect(notifications.slice(2)).toEqual([
     'committed end=2',
     'leading 1',
     'committed 2=x end=3',
@@ -183,14 +183,14 @@ test('after a restart the listener gets the snapshot first, and the entries afte
   first.driver.propose([encode('b')])
   first.driver.stop()
   const second = rig({ disk: first.disk })
-  expect(second.told).toEqual(['snapshot state after a'])
+  expect(second.notifications).toEqual(['snapshot state after a'])
   expect(second.driver.status).toMatchObject({
     logStartOffset: 3,
     logEndOffset: 4,
     highWatermark: 3,
   })
   second.clock.advance(150)
-  expect(second.told.slice(1)).toEqual([
+  expect(second.notifications.slice(1)).toEqual([
     'leader null of 2',
     'leader 1 of 2',
     'committed 3=b end=5',
@@ -212,7 +212,7 @@ test('a message that relies on a write leaves only when that write is durable, i
     }),
   })
   const { driver, sent } = made
-  const ask = (epoch: number): void =>
+  const request = (epoch: number): void =>
     driver.receive(2, {
       kind: 'voteRequest',
       epoch,
@@ -221,9 +221,9 @@ test('a message that relies on a write leaves only when that write is durable, i
       lastEpoch: 0,
       endOffset: 1,
     })
-  ask(3)
-  ask(3)
-  ask(4)
+  request(3)
+  request(3)
+  request(4)
   expect(sent).toEqual([])
   waiting.shift()?.()
   expect(sent).toEqual([])
@@ -272,7 +272,7 @@ test('a stopped driver calls neither its ports nor its listener', () => {
   made.clock.advance(10_000)
   made.driver.receive(2, { kind: 'beginQuorumEpoch', epoch: 5 })
   expect(made.driver.propose([encode('a')])).toBeNull()
-  expect(made.told).toEqual([])
+  expect(made.notifications).toEqual([])
   expect(made.sent).toEqual([])
 })
 
@@ -315,7 +315,7 @@ test('a log that does not start where its snapshot ends is rejected', () => {
 })
 
 test('a follower reports which uncommitted entries it truncates, and for which leader', () => {
-  const { driver, sent, told } = rig({ voters: [1, 2, 3] })
+  const { driver, sent, notifications } = rig({ voters: [1, 2, 3] })
   const fromLeader = (leaderId, epoch, response) => {
     const signed = { epoch, history: '', isReceiverKnownVoter: true }
     driver.receive(leaderId, { ...signed, kind: 'beginQuorumEpoch' })
@@ -334,7 +334,7 @@ test('a follower reports which uncommitted entries it truncates, and for which l
   const entries = ['a', 'b'].map(text => ({ epoch: 1, kind: 'data', payload: encode(text) }))
   fromLeader(2, 1, { outcome: 'entries', entries })
   fromLeader(3, 2, { outcome: 'diverging', hint: { epoch: 0, endOffset: 1 } })
-  expect(told).toContain('truncated from 3 to 1 for 3')
+  expect(notifications).toContain('truncated from 3 to 1 for 3')
 })
 
 test('a follower has caught up when it has all that its leader has committed, and not at the first entry of that epoch', () => {
@@ -369,14 +369,15 @@ test('a node has not caught up while its listener waits for a part of the commit
   first.driver.propose(['a', 'b', 'c'].map(encode))
   first.driver.stop()
   const seen = []
-  const onTold = ({ driver }, line) => line.includes('=c') && seen.push(driver.status.hasCaughtUp)
-  const { clock, driver } = rig({ disk: first.disk, committedBytesPerIteration: 1, onTold })
+  const onNotification = ({ driver }, line) =>
+    line.includes('=c') && seen.push(driver.status.hasCaughtUp)
+  const { clock, driver } = rig({ disk: first.disk, committedBytesPerIteration: 1, onNotification })
   clock.advance(150)
   expect([...seen, driver.status.hasCaughtUp]).toEqual([false, true])
 })
 
 test('entries fetched during a snapshot load are bounded, and delivered in order afterwards', () => {
-  const { clock, driver, sent, told } = rig({
+  const { clock, driver, sent, notifications } = rig({
     voters: [1, 2, 3],
     loadBacklogBytesMax: 2 * entryOverheadBytes,
   })
@@ -398,13 +399,17 @@ test('entries fetched during a snapshot load are bounded, and delivered in order
     clock.advance(100)
   }
   driver.receive(2, { ...header, kind: 'beginQuorumEpoch' })
-  told.length = 0
+  notifications.length = 0
   driver.beginSnapshotLoad()
   for (const text of 'abcc') receiveEntry(text)
-  expect([told, driver.status.logEndOffset]).toEqual([[], 3])
+  expect([notifications, driver.status.logEndOffset]).toEqual([[], 3])
   driver.endSnapshotLoad()
   receiveEntry('c')
-  expect(told).toEqual(['committed 1=a end=2', 'committed 2=b end=3', 'committed 3=c end=4'])
+  expect(notifications).toEqual([
+    'committed 1=a end=2',
+    'committed 2=b end=3',
+    'committed 3=c end=4',
+  ])
 })
 
 test.for([

@@ -60,7 +60,7 @@ class Cluster {
         },
       },
       store,
-      listener: silentListener(() => {
+      listener: noopListener(() => {
         this.leading = { nodeId, atMs: this.clock.nowMs }
       }),
     })
@@ -93,7 +93,7 @@ class Cluster {
   }
 }
 
-function silentListener(leading: () => void): RaftListener {
+function noopListener(leading: () => void): RaftListener {
   return {
     committed: () => {},
     snapshotLoaded: () => {},

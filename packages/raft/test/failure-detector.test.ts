@@ -8,7 +8,7 @@ import { FailureDetector } from '../src/failure-detector.ts'
 class Watcher {
   detector = new FailureDetector()
   nowMs = 0
-  silent = new Set()
+  unresponsive = new Set()
   probed = []
   suspected = []
 
@@ -28,23 +28,23 @@ class Watcher {
       }
       if (this.nowMs % 500 !== 0) continue
       for (const id of this.peers)
-        if (!this.silent.has(id)) this.detector.recordContact(id, this.nowMs)
+        if (!this.unresponsive.has(id)) this.detector.recordContact(id, this.nowMs)
     }
   }
 
   hush(ids, forMs) {
-    this.silent = new Set(ids)
+    this.unresponsive = new Set(ids)
     this.run(forMs - 5)
-    this.silent.clear()
+    this.unresponsive.clear()
     this.run(5)
   }
 
   /**
    * Returns how long the peer must be unresponsive to be suspected, rounded up to the next check.
    */
-  patienceFor(id) {
+  timeoutFor(id) {
     const fromMs = this.nowMs
-    this.silent = new Set([id])
+    this.unresponsive = new Set([id])
     while (!this.detector.suspects.has(id) && this.nowMs - fromMs < 60_000) this.run(5)
     return this.nowMs - fromMs
   }
@@ -58,7 +58,7 @@ test('healthy peers are neither probed nor suspected', () => {
 
 test('an unresponsive peer is probed once, suspected after 1.5 s, and cleared by its next message', () => {
   const node = new Watcher(2, 3)
-  expect(node.patienceFor(2)).toBe(1500)
+  expect(node.timeoutFor(2)).toBe(1500)
   node.run(5000)
   expect([node.probed, node.suspected]).toEqual([[2], [2]])
   expect([...node.detector.suspects]).toEqual([[2, { lastContactMs: 2000, timeoutMs: 1500 }]])
@@ -70,7 +70,7 @@ test.each([0, 800, 1100])(
   'a process that pauses %i ms into a gap suspects nobody because of it',
   intoMs => {
     const node = new Watcher(2)
-    node.silent.add(2)
+    node.unresponsive.add(2)
     node.run(intoMs)
     node.nowMs += 3_600_000
     node.run(150)
@@ -81,16 +81,16 @@ test.each([0, 800, 1100])(
 )
 
 test('a slow connection temporarily gets a timeout of twice its longest gap', () => {
-  const patienceAfter = (calmMs, id) => {
+  const timeoutAfter = (calmMs, id) => {
     const node = new Watcher(2, 3)
     node.hush([2], 1000)
     node.hush([2], 1500)
     node.run(calmMs)
-    return node.patienceFor(id)
+    return node.timeoutFor(id)
   }
-  expect(patienceAfter(0, 2)).toBe(2000)
-  expect(patienceAfter(0, 3)).toBe(1500)
-  expect(patienceAfter(60_000, 2)).toBe(1500)
+  expect(timeoutAfter(0, 2)).toBe(2000)
+  expect(timeoutAfter(0, 3)).toBe(1500)
+  expect(timeoutAfter(60_000, 2)).toBe(1500)
 })
 
 test('a peer that pauses repeatedly is suspected only twice', () => {
@@ -110,7 +110,7 @@ test('outages, broken connections and a single outlier do not slow the next fail
     node.detector.markDisconnected(2)
     node.hush([2], 4000)
   }
-  expect(node.patienceFor(2)).toBe(1500)
+  expect(node.timeoutFor(2)).toBe(1500)
 })
 
 test('frequent pauses of the local process raise the timeout for all peers', () => {
@@ -119,12 +119,12 @@ test('frequent pauses of the local process raise the timeout for all peers', () 
     node.nowMs += 2500
     node.run(2000)
   }
-  expect(node.patienceFor(2)).toBeGreaterThan(3000)
+  expect(node.timeoutFor(2)).toBeGreaterThan(3000)
 })
 
 test('a node that has lost most of its peers suspects none, even while they return one by one', () => {
   const node = new Watcher(2, 3)
-  node.silent = new Set([2, 3])
+  node.unresponsive = new Set([2, 3])
   node.run(2500)
   node.hush([3], 1500)
   expect(node.suspected).toEqual([])
@@ -138,7 +138,7 @@ test('two of four peers that become unresponsive are both suspected', () => {
 
 test('an unwatched peer is not suspected, and no check is due without peers', () => {
   const node = new Watcher(2)
-  node.patienceFor(2)
+  node.timeoutFor(2)
   node.peers.clear()
   node.run(1000)
   expect([node.detector.suspects.size, node.detector.deadlineMs]).toEqual([0, Infinity])

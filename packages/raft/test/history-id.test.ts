@@ -19,9 +19,9 @@ const recoveredLater = historyIdAfterRecovery(first, '20260402T000000000Z_a', {
 })
 
 test.each([
-  ['the first founding over the second', first, second],
-  ['a founding of format 1 over any other', legacyHistoryId, first],
-  ['a recovery over a later founding', recovered, second],
+  ['the first bootstrap over the second', first, second],
+  ['a bootstrap of format 1 over any other', legacyHistoryId, first],
+  ['a recovery over a later bootstrap', recovered, second],
   ['the later of two recoveries', recoveredLater, recovered],
 ])('prevails: %s', (_, winner, loser) => {
   expect([takesPrecedence(winner, loser), takesPrecedence(loser, winner)]).toEqual([true, false])

@@ -94,9 +94,9 @@ export class Lab {
    * Requests a voter change from a leader, as an operator would. Returns null if it has started.
    */
   changeVoters(nodeId: NodeId, change: VoterChange): VoterChangeError | null {
-    const refusal = this.node(nodeId).raft.validateVoterChange(change, this.nowMs)
-    if (refusal === null) this.step(nodeId, { kind: 'changeVoters', change })
-    return refusal
+    const rejection = this.node(nodeId).raft.validateVoterChange(change, this.nowMs)
+    if (rejection === null) this.step(nodeId, { kind: 'changeVoters', change })
+    return rejection
   }
 
   add(leaderId: NodeId, nodeId: NodeId): VoterChangeError | null {
@@ -297,7 +297,7 @@ function drawMessage(m: Message): string {
     case 'voteRequest':
       return `${head}${m.preVote ? ' pre' : ''} end=${m.endOffset}@${m.lastEpoch}`
     case 'voteResponse':
-      return `${head}${m.preVote ? ' pre' : ''} ${m.granted ? 'granted' : 'refused'} leader=${m.leaderId}`
+      return `${head}${m.preVote ? ' pre' : ''} ${m.granted ? 'granted' : 'rejected'} leader=${m.leaderId}`
     case 'history':
       return `${head} leader=${m.leaderId}`
     case 'beginQuorumEpoch':

@@ -255,8 +255,8 @@ test('a rejected vote includes the leader’s address, which a former voter may 
   const history = lab.state(2).history
   lab.deliver({ from: 3, to: 2, message: { kind: 'voteRequest', history, ...request } })
   const { host, port } = lab.state(1).voters.current[0]
-  const refusal = { kind: 'voteResponse', leaderId: 1, leaderAddress: { host, port } }
-  expect(lab.mail).toMatchObject([{ to: 3, message: refusal }])
+  const rejection = { kind: 'voteResponse', leaderId: 1, leaderAddress: { host, port } }
+  expect(lab.mail).toMatchObject([{ to: 3, message: rejection }])
 })
 
 /** Node 2 has committed entries a and b, and then receives a response that would truncate them. */
@@ -298,13 +298,13 @@ test('a follower withdraws instead of truncating committed entries', () => {
 })
 
 test('a follower withdraws if its leader’s snapshot conflicts with its committed entries', () => {
-  const asideAt = (epoch: number) =>
+  const abstainsAt = (epoch: number) =>
     deliverDivergence('the awaited fetch', {
       outcome: 'snapshot',
       hint: { epoch, endOffset: 3 },
     }).state(2).withdrawal
-  expect(asideAt(2)).toMatchObject({ cause: 'committedEntriesLost', peer: 1 })
-  expect(asideAt(1)).toBeNull()
+  expect(abstainsAt(2)).toMatchObject({ cause: 'committedEntriesLost', peer: 1 })
+  expect(abstainsAt(1)).toBeNull()
 })
 
 test('a node withdraws if its epoch has a second leader, as after voters were restored from backups', () => {
@@ -351,8 +351,8 @@ test('a follower that lags behind the log’s start gets the snapshot in chunks,
   expect(chunks.length).toBeGreaterThan(3)
   expect(lab.drawLog(3)).toBe('[5] 1:d')
   expect(lab.node(3).disk.snapshot?.state).toEqual(new Uint8Array(120).fill(7))
-  const told = lab.node(3).notices.map(notice => notice.kind)
-  expect(told.slice(-2)).toEqual(['snapshotLoaded', 'committed'])
+  const reported = lab.node(3).notices.map(notice => notice.kind)
+  expect(reported.slice(-2)).toEqual(['snapshotLoaded', 'committed'])
   // The voter set came with it: the follower can win an election.
   expect(lab.state(3).voters.current.map(voter => voter.nodeId)).toEqual([1, 2, 3])
 })
@@ -460,7 +460,7 @@ test('a leader without a majority resigns after one and a half fetch timeouts, a
   expect(lab.drawLog(1)).not.toContain('too late')
 })
 
-test('a message of a newer epoch deposes a leader, which responds to its parked fetches', () => {
+test('a message of a newer epoch deposes a leader, which responds to its delayed fetches', () => {
   const lab = quietCluster()
   lab.deliver({ from: 3, to: 1, message: { kind: 'beginQuorumEpoch', epoch: 9 } })
   expect(lab.state(1).leaderId).toBe(3)

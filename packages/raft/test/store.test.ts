@@ -13,7 +13,7 @@ const make = async () => {
   })
   const write: SimulatedStore['write'] = (content, done) => {
     store.write(content, done)
-    // The simulated disk works as soon as it is asked.
+    // The simulated disk works as soon as it is called.
     void Promise.resolve().then(() => {
       while (clock.step());
     })

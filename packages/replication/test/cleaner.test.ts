@@ -3,7 +3,7 @@ import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import { Cleaner } from '../src/maintenance/cleaner.ts'
 
-const room = { availableBytesFor: () => Infinity }
+const freeSpace = { availableBytesFor: () => Infinity }
 
 test('the cleaner takes its next step, and begins its next pass, only when the disk has done the last', async () => {
   const clock = new SimClock()
@@ -19,7 +19,7 @@ test('the cleaner takes its next step, and begins its next pass, only when the d
   const table = [
     {
       image: { isr: [1], replicas: [1] },
-      log: { diskCapacity: room, prepareCompaction: () => null, startCompaction: () => pass },
+      log: { diskCapacity: freeSpace, prepareCompaction: () => null, startCompaction: () => pass },
     },
   ]
   const context = {
@@ -39,7 +39,11 @@ test('the cleaner takes its next step, and begins its next pass, only when the d
 test('the cleaner keeps to log.cleaner.io.max.bytes.per.second, and notices when that is raised', async () => {
   const clock = new SimClock()
   const pass = { processedBytes: 0, stepAsync: async () => (pass.processedBytes += 1000) < 100_000 }
-  const log = { diskCapacity: room, prepareCompaction: () => null, startCompaction: () => pass }
+  const log = {
+    diskCapacity: freeSpace,
+    prepareCompaction: () => null,
+    startCompaction: () => pass,
+  }
   const rates = { cleaner: 500 }
   const context = {
     clock,

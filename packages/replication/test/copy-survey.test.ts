@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { limitPolls } from '../src/repair/copy-survey.ts'
 
-test('the polls of thousands of damaged replicas are limited per peer', async () => {
+test('the polls of thousands of corrupt replicas are limited per peer', async () => {
   const response = Promise.withResolvers()
   const sent = { 2: 0, 3: 0 }
   const peers = limitPolls({

@@ -10,12 +10,12 @@ import {
 
 const rot = new ClusterError('CORRUPT', 'simulated: checksum mismatch')
 
-interface AskedBy {
+interface RequestedBy {
   readonly brokerId: BrokerId
 }
 
-const findDamage = (cluster: Cluster, at: BrokerId): void =>
-  cluster.node(at).reportDamage(topicId, 0, rot)
+const findCorruption = (cluster: Cluster, at: BrokerId): void =>
+  cluster.node(at).reportCorruption(topicId, 0, rot)
 
 async function withRecords(count: number): Promise<Cluster> {
   const cluster = await startedCluster()
@@ -26,7 +26,7 @@ async function withRecords(count: number): Promise<Cluster> {
 
 test('a corrupt leader transfers leadership, is rebuilt and rejoins the ISR', async () => {
   const cluster = await withRecords(3)
-  findDamage(cluster, 1)
+  findCorruption(cluster, 1)
   await cluster.clock.run(1_000)
   expect(cluster.replica(2)).toMatchObject({
     role: 'leader',
@@ -41,7 +41,7 @@ test('a corrupt leader continues while no other replica is in sync, and transfer
   const cluster = await withRecords(3)
   for (const id of [2, 3]) cluster.controller.fence(id)
   await cluster.clock.run(100)
-  findDamage(cluster, 1)
+  findCorruption(cluster, 1)
   await cluster.clock.run(10_000)
   expect(cluster.replica(1)).toMatchObject({ role: 'leader', isr: [1] })
   expect(cluster.controller.log.filter(({ kind }) => kind === 'alterPartition')).toEqual([])
@@ -63,8 +63,8 @@ test('a corrupt leader that is alone in the ISR transfers leadership to an ELR m
   const cluster = await withRecords(3)
   cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr: [1], elr: [2] })
   cluster.controller.fence(2)
-  cluster.controller.failure = new ClusterError('NOT_CONTROLLER', 'only asked')
-  findDamage(cluster, 1)
+  cluster.controller.failure = new ClusterError('NOT_CONTROLLER', 'request recorded')
+  findCorruption(cluster, 1)
   await cluster.clock.run(1_000)
   const givesUp = () =>
     cluster.controller.log.filter(
@@ -82,7 +82,7 @@ test('a corrupt follower of an idle partition leaves the ISR immediately, and is
   // The rebuild does not complete until `resolve` is called.
   const { promise, resolve } = Promise.withResolvers<void>()
   cluster.tamper = (response, to) => (to === 3 ? promise.then(() => response) : response)
-  findDamage(cluster, 3)
+  findCorruption(cluster, 3)
   await cluster.clock.run(1)
   expect(cluster.replica(1)?.isr).toEqual([1, 2])
   expect(cluster.node(3).retired('stray')).toBe(1)
@@ -96,7 +96,7 @@ test('a corrupt follower of an idle partition leaves the ISR immediately, and is
 test('a corrupt follower retries until a controller responds, and keeps its log until then', async () => {
   const cluster = await withRecords(3)
   cluster.controller.failure = new ClusterError('NOT_CONTROLLER', 'nobody yet')
-  findDamage(cluster, 3)
+  findCorruption(cluster, 3)
   await cluster.clock.run(10_000)
   expect(cluster.node(3).retired('stray')).toBe(0)
   cluster.controller.failure = null
@@ -109,11 +109,13 @@ test('an ELR member keeps a corrupt log until the controller has removed it from
   cluster.node(3).isCutOff = true
   cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr: [1, 2], elr: [3] })
   cluster.controller.failure = new ClusterError('NOT_CONTROLLER', 'nobody yet')
-  findDamage(cluster, 3)
+  findCorruption(cluster, 3)
   await cluster.clock.run(10_000)
   expect(cluster.node(3).retired('stray')).toBe(0)
-  const asked = cluster.controller.log.filter(({ request }) => (request as AskedBy).brokerId === 3)
-  expect(asked.at(-1)).toMatchObject({
+  const requests = cluster.controller.log.filter(
+    ({ request }) => (request as RequestedBy).brokerId === 3,
+  )
+  expect(requests.at(-1)).toMatchObject({
     request: { partitions: [{ newIsr: [{ brokerId: 1 }, { brokerId: 2 }] }] },
   })
   cluster.commit({ kind: 'partitionChange', topicId, partition: 0, elr: [] })
@@ -127,7 +129,7 @@ test('a corrupt follower outside the ISR and the ELR keeps fetching until it joi
   cluster.controller.fence(3)
   await cluster.clock.run(1_000)
   expect(manager.partition(topicId, 0)?.isr).toEqual([1, 2])
-  findDamage(cluster, 3)
+  findCorruption(cluster, 3)
   void cluster.append(1)
   await cluster.clock.run(1_000)
   // The leader may be about to take replica 3 into the ISR, where one with an empty log could be
@@ -142,7 +144,7 @@ test('a corrupt follower outside the ISR and the ELR keeps fetching until it joi
 
 test('a corrupt follower that is elected leads until another one is in sync', async () => {
   const cluster = await withRecords(3)
-  findDamage(cluster, 3)
+  findCorruption(cluster, 3)
   cluster.elect(3)
   await cluster.clock.run(1_000)
   const leader = cluster.controller.image.topicsById.get(topicId)?.partitions[0]?.leader as BrokerId
@@ -153,16 +155,16 @@ test('a corrupt follower that is elected leads until another one is in sync', as
 
 test('a replica that is corrupt again after a rebuild waits an hour, since more rebuilds would fill the disk', async () => {
   const cluster = await withRecords(3)
-  findDamage(cluster, 1)
+  findCorruption(cluster, 1)
   await cluster.clock.run(1_000)
-  findDamage(cluster, 1)
-  findDamage(cluster, 2)
+  findCorruption(cluster, 1)
+  findCorruption(cluster, 2)
   await cluster.clock.run(60_000)
   expect(cluster.node(1).retired('stray')).toBe(1)
   expect(cluster.node(2).retired('stray')).toBe(1)
   await cluster.clock.run(3_600_000)
   expect(cluster.replica(3)).toMatchObject({ role: 'leader' })
-  findDamage(cluster, 1)
+  findCorruption(cluster, 1)
   void cluster.append(3, { acks: 1 })
   await cluster.clock.run(60_000)
   expect(cluster.node(1).retired('stray')).toBe(2)

@@ -137,7 +137,7 @@ test('a prefix that every replica lacks is reported once as lost', async () => {
   erase(cluster, [2, 2, 2])
   await cluster.clock.run(2_000)
   expect(await cluster.appendWithin(600, 1)).toBe(errorCodes.NONE)
-  expect(cluster.node(1).told).toMatchObject([
+  expect(cluster.node(1).emitted).toMatchObject([
     { kind: 'replica.salvaged', cost: { lostRecords: 2 } },
   ])
   expect([straysOf(cluster), warningsOf(cluster)]).toEqual([[], []])

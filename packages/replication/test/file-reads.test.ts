@@ -46,7 +46,7 @@ function offsetsOf(result: FetchResult | undefined): number[] {
   return offsets
 }
 
-test('two fetches from far behind read at a time, while others are answered', async () => {
+test('two fetches from far behind read at a time, while others are served', async () => {
   const cluster = await withRecords(10)
   const ends = moveToFile(cluster.log(1), 5)
   cluster.log(1).isCold = offset => offset < 3
@@ -60,7 +60,7 @@ test('two fetches from far behind read at a time, while others are answered', as
   expect(behind.map(({ value }) => offsetsOf(value)[0])).toEqual([0, 1, 2, 3])
 })
 
-test('a read that fails is answered with a storage error', async () => {
+test('a read that fails responds with a storage error', async () => {
   const cluster = await withRecords(1)
   moveToFile(cluster.log(1), 5)
   cluster.log(1).fetchAsync = () => Promise.reject(new ClusterError('DISK_FAILED', 'for once'))
@@ -94,7 +94,7 @@ test('a fetch of many partitions reads only as many as fit into its response', a
 test.each([
   ['gives records', 256, { records: 1, maxBytes: 1e6, fails: false }],
   ['fails', 256, { records: 1, maxBytes: 1e6, fails: true }],
-  ['nearly fills the answer', 2, { records: 10_000, maxBytes: 400_000, fails: false }],
+  ['nearly fills the response', 2, { records: 10_000, maxBytes: 400_000, fails: false }],
 ])(
   'a fetch that names a partition 5,000 times, which %s, reads %i times',
   async (_, count, how) => {
@@ -107,7 +107,7 @@ test.each([
     log.fetchAsync = (...args) => {
       readCount++
       return how.fails
-        ? Promise.reject(new ClusterError('CORRUPT', 'damaged'))
+        ? Promise.reject(new ClusterError('CORRUPT', 'corrupt'))
         : fetchAsync(...args)
     }
     const part = { topicId, partition: 0, currentLeaderEpoch: -1, lastFetchedEpoch: -1 }
@@ -139,8 +139,8 @@ test('a follower gets records from a file once they are read, and its fetch does
   await cluster.clock.run(600)
   expect(ends).toHaveLength(2)
   expect(cluster.replica(2)?.logEndOffset).toBe(0)
-  const answered = cluster.fetches.filter(({ response }) => response !== null)
-  expect(answered.length, 'the fetch of each follower has ended at its deadline').toBe(2)
+  const responded = cluster.fetches.filter(({ response }) => response !== null)
+  expect(responded.length, 'the fetch of each follower has ended at its deadline').toBe(2)
   await endAll(cluster, ends)
   for (const nodeId of [2, 3]) expect(cluster.replica(nodeId)?.logEndOffset).toBe(1)
 })
@@ -198,9 +198,9 @@ test('a timestamp lookup fails if the broker lost leadership during the read', a
   const cluster = await withRecords(3)
   const { promise: reading, resolve: end } = Promise.withResolvers<null>()
   cluster.log(1).offsetForTimestampAsync = () => reading
-  const asked = { topicId, partition: 0, currentLeaderEpoch: 0, timestamp: 1 }
+  const request = { topicId, partition: 0, currentLeaderEpoch: 0, timestamp: 1 }
   const { reads } = cluster.node(1).manager
-  const found = reads.listOffsetAsync({ ...asked, isolation: 'readUncommitted' })
+  const found = reads.listOffsetAsync({ ...request, isolation: 'readUncommitted' })
   cluster.elect(2)
   await cluster.clock.run(10)
   cluster.elect(1)

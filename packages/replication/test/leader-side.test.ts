@@ -10,7 +10,7 @@ import {
   watch,
 } from '@trimaran/test-support/replication/replica-cluster'
 
-test('a produce to two partitions is answered only when both are committed', async () => {
+test('a produce to two partitions gets a response only when both are committed', async () => {
   const cluster = new Cluster()
   await cluster.start([2, 3].map(follower => [1, follower]))
   const endWrites = cluster.node(3).disk.hold('writes')
@@ -84,7 +84,7 @@ test('a checkpointed high watermark beyond the end of the log is lowered to that
   expect(cluster.replica(1)).toMatchObject({ logEndOffset: 0, highWatermark: 0 })
 })
 
-test('a parked DeleteRecords fails when the leadership ends', async () => {
+test('a delayed DeleteRecords fails when the leadership ends', async () => {
   const cluster = await startedCluster()
   void cluster.append(1)
   await cluster.clock.run(100)

@@ -73,7 +73,7 @@ function fetched(
   )
 }
 
-const answer = (
+const respond = (
   isr: readonly number[],
   partitionEpoch = 11,
   errorCode: number = errorCodes.NONE,
@@ -84,7 +84,7 @@ const answer = (
   isr,
 })
 
-const rejected = answer([], -1, errorCodes.INELIGIBLE_REPLICA)
+const rejected = respond([], -1, errorCodes.INELIGIBLE_REPLICA)
 
 /** Returns a leader whose followers have both fetched at the end of its log. */
 function caughtUp(setup?: Setup): LeaderState {
@@ -182,7 +182,7 @@ test('a replica that is unresponsive for the lag time is removed, and counts unt
     shrinkReason: { reason: 'lagging', lagMs: 30_001, lagRecords: 10 },
   })
   expect(leader.takeProposal()).toBeNull()
-  expect(leader.onResponse(proposal!, answer([1, 2]), true, 200 + lagTimeMaxMs)).toBe('committed')
+  expect(leader.onResponse(proposal!, respond([1, 2]), true, 200 + lagTimeMaxMs)).toBe('committed')
   expect(leader.highWatermark).toBe(20)
   expect(leader.partitionEpoch).toBe(11)
 })
@@ -238,7 +238,7 @@ test('a replica that catches up joins the ISR only after the controller agrees, 
   fetched(leader, 2, 12, 1)
   expect(leader.highWatermark).toBe(10)
   const proposal = leader.takeProposal()!
-  expect(leader.onResponse(proposal, answer([1, 2, 3]), true, 2)).toBe('committed')
+  expect(leader.onResponse(proposal, respond([1, 2, 3]), true, 2)).toBe('committed')
   expect(leader.isrState).toEqual({ kind: 'committed', isr: new Set([1, 2, 3]) })
   fetched(leader, 3, 12, 3)
   expect(leader.highWatermark).toBe(12)
@@ -248,7 +248,7 @@ test('a replica that loses its log on its way into the ISR leaves it again immed
   const leader = caughtUp({ image: { isr: [1, 2] } })
   const joining = leader.takeProposal()!
   fetched(leader, 3, 0, 1)
-  expect(leader.onResponse(joining, answer([1, 2, 3]), true, 2)).toBe('committed')
+  expect(leader.onResponse(joining, respond([1, 2, 3]), true, 2)).toBe('committed')
   expect(leader.takeProposal()?.newIsr.map(({ brokerId }) => brokerId)).toEqual([1, 2])
 })
 
@@ -256,7 +256,7 @@ test('a replica that has left the ISR comes back only with a fetch that was sent
   const leader = leaderOf({ image: { isr: [1, 2, 3] } })
   fetched(leader, 2, 10, 0, 10)
   fetched(leader, 3, 10, 0, 10)
-  // Replica 3 has asked for this itself, since it is about to lose its log. The leader believes it
+  // Replica 3 has requested this itself, since it is about to lose its log. The leader believes it
   // in sync.
   leader.onMetadata(image({ isr: [1, 2], partitionEpoch: 11 }), 1)
   leader.tick(2)
@@ -271,7 +271,7 @@ test('a replica that has left the ELR joins only with a later fetch', () => {
   const fenced = new Set([3])
   const leader = leaderOf({ image: { isr: [1, 2], elr: [3] }, fenced })
   fetched(leader, 3, 10, 0, 10)
-  // The log of replica 3 is corrupt. It has asked to leave the ELR, and is then rebuilt.
+  // The log of replica 3 is corrupt. It has requested to leave the ELR, and is then rebuilt.
   leader.onMetadata(image({ isr: [1, 2], partitionEpoch: 11 }), 1)
   fenced.clear()
   leader.tick(2)
@@ -403,7 +403,7 @@ test.each([
   const leader = leaderOf({ image: { isr: [1, 2] } })
   fetched(leader, 3, 10)
   const proposal = leader.takeProposal()!
-  expect(leader.onResponse(proposal, answer([], -1, errorCodes[name]), true, 1)).toBe('retry')
+  expect(leader.onResponse(proposal, respond([], -1, errorCodes[name]), true, 1)).toBe('retry')
   expect(leader.isrState.kind).toBe('pendingExpand')
 })
 
@@ -413,14 +413,14 @@ test('metadata before the response settles the change, and the response is stale
   const proposal = leader.takeProposal()!
   leader.onMetadata(image({ isr: [1, 2, 3], partitionEpoch: 11 }), 1)
   expect(leader.isrState).toEqual({ kind: 'committed', isr: new Set([1, 2, 3]) })
-  expect(leader.onResponse(proposal, answer([1, 2]), true, 2)).toBe('stale')
+  expect(leader.onResponse(proposal, respond([1, 2]), true, 2)).toBe('stale')
   expect(leader.isrState.isr).toEqual(new Set([1, 2, 3]))
 })
 
 test('the response before the metadata settles the change, and the same metadata changes nothing (B11)', () => {
   const leader = leaderOf({ image: { isr: [1, 2] } })
   fetched(leader, 3, 10)
-  leader.onResponse(leader.takeProposal()!, answer([1, 2, 3]), true, 1)
+  leader.onResponse(leader.takeProposal()!, respond([1, 2, 3]), true, 1)
   leader.onMetadata(image({ isr: [1, 2], partitionEpoch: 10 }), 2)
   expect(leader.isrState.isr).toEqual(new Set([1, 2, 3]))
   leader.onMetadata(image({ isr: [1, 2, 3], partitionEpoch: 11 }), 3)

@@ -20,7 +20,7 @@ const removalOfTopic = ({ controller }: Cluster): MetadataRecord[] => [
 
 // Produce
 
-test('acks all is answered when the in-sync replicas have it, acks 1 immediately', async () => {
+test('acks all gets a response when the in-sync replicas have it, acks 1 immediately', async () => {
   const cluster = await startedCluster()
   const all = watch(cluster.append(1))
   const one = watch(cluster.append(1, { acks: 1 }))
@@ -58,31 +58,31 @@ test('acks all is rejected before the append while the ISR is too small', async 
 test('a waiting produce fails as soon as the ISR becomes too small', async () => {
   const cluster = await startedCluster()
   await cluster.cutOff(2, 3)
-  const parked = watch(cluster.append(1, { timeoutMs: 30_000 }))
+  const delayed = watch(cluster.append(1, { timeoutMs: 30_000 }))
   await cluster.clock.run(10)
   cluster.controller.fence(2)
   await cluster.clock.run(1)
-  expect(parked.value).toBeUndefined()
+  expect(delayed.value).toBeUndefined()
   cluster.controller.fence(3)
   await cluster.clock.run(1)
-  expect(parked.value).toMatchObject({
+  expect(delayed.value).toMatchObject({
     errorCode: errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
     baseOffset: 0,
   })
 })
 
-test('at the deadline a parked produce is answered with a timeout', async () => {
+test('at the deadline a delayed produce fails with a timeout', async () => {
   const cluster = await startedCluster()
   await cluster.cutOff(2)
-  const parked = watch(cluster.append(1, { timeoutMs: 700 }))
+  const delayed = watch(cluster.append(1, { timeoutMs: 700 }))
   await cluster.clock.run(699)
-  expect(parked.value).toBeUndefined()
+  expect(delayed.value).toBeUndefined()
   await cluster.clock.run(1)
-  expect(parked.value).toMatchObject({ errorCode: errorCodes.REQUEST_TIMED_OUT })
+  expect(delayed.value).toMatchObject({ errorCode: errorCodes.REQUEST_TIMED_OUT })
   expect(cluster.node(1).manager.status().parkedProduces).toBe(0)
 })
 
-test('a leader that lost its leadership fails all parked requests', async () => {
+test('a leader that lost its leadership fails all delayed requests', async () => {
   const cluster = await startedCluster()
   await cluster.cutOff(2)
   const produce = watch(cluster.append(1))
@@ -162,9 +162,9 @@ test('a leader whose log failed resigns, however often it has to retry', async (
   })
   expect(cluster.node(1).phrases).toContain('rebuilding corrupt replica')
   expect(await cluster.appendWithin(10, 2)).toBe(errorCodes.NONE)
-  const asked = cluster.controller.log.length
+  const requestCount = cluster.controller.log.length
   await cluster.clock.run(20_000)
-  expect(cluster.controller.log.length).toBe(asked)
+  expect(cluster.controller.log.length).toBe(requestCount)
 })
 
 // Followers
@@ -236,12 +236,12 @@ test('one corrupt partition does not keep a fetcher from the others (B18)', asyn
   log.appendAsFollower = () => {
     throw new ClusterError('CORRUPT', 'simulated')
   }
-  const damaged = watch(cluster.append(1, { timeoutMs: 60_000 }))
+  const corrupted = watch(cluster.append(1, { timeoutMs: 60_000 }))
   expect(await cluster.appendWithin(5, 1, { partition: 1 })).toBe(errorCodes.NONE)
-  expect(damaged.value).toBeUndefined()
+  expect(corrupted.value).toBeUndefined()
   log.appendAsFollower = append
   await cluster.clock.run(3_000)
-  expect(damaged.value).toMatchObject({ errorCode: errorCodes.NONE })
+  expect(corrupted.value).toMatchObject({ errorCode: errorCodes.NONE })
 })
 
 test('records that were fetched for an earlier position are not appended again', async () => {
@@ -257,13 +257,13 @@ test('records that were fetched for an earlier position are not appended again',
 test('a rejection that arrives after the next election does not end the fetching of its partition (B17)', async () => {
   const cluster = await clusterWithRecord()
   await cluster.clock.run(2 * highWatermarkLingerMs)
-  // Broker 1 is elected again and rejects the parked fetch of broker 2, which has the old epoch.
+  // Broker 1 is elected again and rejects the delayed fetch of broker 2, which has the old epoch.
   // That response is delayed.
   const slow = Promise.withResolvers<void>()
-  let refusals = 0
+  let rejections = 0
   cluster.tamper = async (response, to) => {
     if (to === 2 && response.partitions.some(({ errorCode }) => errorCode !== errorCodes.NONE)) {
-      refusals++
+      rejections++
       await slow.promise
     }
     return response
@@ -272,7 +272,7 @@ test('a rejection that arrives after the next election does not end the fetching
   cluster.node(2).held = news
   cluster.elect(1)
   await cluster.clock.run(600)
-  expect(refusals).toBe(1)
+  expect(rejections).toBe(1)
   for (const deliver of news) deliver()
   await cluster.clock.run(10)
   slow.resolve()
@@ -409,7 +409,7 @@ test('a broker reports its replica of a leaderless partition immediately, and re
   void cluster.append(1, { records: 3 })
   await cluster.clock.run(10)
   cluster.controller.log.length = 0
-  const isTold = (): unknown[] =>
+  const isReported = (): unknown[] =>
     cluster.controller.log.flatMap(({ kind, request }) =>
       kind === 'reportReplicas' && (request as { brokerId: number }).brokerId === 2
         ? [request]
@@ -425,13 +425,13 @@ test('a broker reports its replica of a leaderless partition immediately, and re
     logStartOffset: 0,
     logEndOffset: 3,
   }
-  expect(isTold()).toMatchObject([{ partitions: [{ ...report, isCorrupt: false }] }])
+  expect(isReported()).toMatchObject([{ partitions: [{ ...report, isCorrupt: false }] }])
   // The report is repeated, because a new controller would not have it.
   await cluster.clock.run(2_100)
-  expect(isTold()).toHaveLength(3)
+  expect(isReported()).toHaveLength(3)
   cluster.elect(3)
   await cluster.clock.run(5_000)
-  expect(isTold()).toHaveLength(3)
+  expect(isReported()).toHaveLength(3)
 })
 
 test('a replica report includes the start offsets of its leader epochs', async () => {
@@ -455,10 +455,10 @@ test('a deleted topic is removed from the disk, and confirmed even if the contro
   const cluster = await clusterWithRecord()
   cluster.controller.log.length = 0
   cluster.controller.failure = new ClusterError('NOT_CONTROLLER', 'simulated')
-  const parked = watch(cluster.read(1, 1, { maxWaitMs: 60_000 }))
+  const delayed = watch(cluster.read(1, 1, { maxWaitMs: 60_000 }))
   cluster.commit(...removalOfTopic(cluster))
   await cluster.clock.run(50)
-  expect(parked.value).toMatchObject({ errorCode: errorCodes.UNKNOWN_TOPIC_ID })
+  expect(delayed.value).toMatchObject({ errorCode: errorCodes.UNKNOWN_TOPIC_ID })
   expect(cluster.replica(1)).toBeUndefined()
   for (const node of cluster.nodes) expect(node.retired('delete')).toBe(1)
   cluster.controller.log.length = 0
@@ -493,7 +493,7 @@ test('high watermarks are checkpointed periodically and on shutdown', async () =
   expect(logs.highWatermark('orders', 0)).toBe(2)
 })
 
-test('a shutdown completes all parked requests', async () => {
+test('a shutdown completes all delayed requests', async () => {
   const cluster = await startedCluster()
   await cluster.cutOff(2)
   const produce = watch(cluster.append(1))

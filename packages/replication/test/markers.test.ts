@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { startedCluster } from '@trimaran/test-support/replication/replica-cluster'
 import { mark, transactionalPart } from './support/transactional-partition.ts'
 
-test('a marker is appended immediately, and answered when it is committed, however long that takes', async () => {
+test('a marker is appended immediately, and acknowledged when it is committed, however long that takes', async () => {
   const cluster = await startedCluster()
   await cluster.cutOff(3)
   const marked = await mark(cluster)

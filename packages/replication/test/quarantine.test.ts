@@ -41,7 +41,7 @@ test.each([0, 1])(
       const segment = `${stray.path}/${String(keeps).padStart(20, '0')}.log`
       expect(disk.content(segment)).toHaveLength(stray.sizeBytes)
       expect(phrases).toContain('committed records are lost')
-      expect(cluster.node(id).told).toMatchObject([
+      expect(cluster.node(id).emitted).toMatchObject([
         {
           kind: 'log.truncated',
           facts: { leader: 2, from: 3, to: keeps },
@@ -72,7 +72,7 @@ test('the tail truncated after a failover is kept, and is not a loss', async () 
   await cluster.clock.run(1_000)
   expect(straysOf(cluster, 1)).toMatchObject([{ reason: 'tail', firstOffset: 3, endOffset: 4 }])
   expect(cluster.node(1).phrases).not.toContain('committed records are lost')
-  expect(cluster.node(1).told.map(({ facts, cost }) => [facts.records, cost])).toEqual([[1, {}]])
+  expect(cluster.node(1).emitted.map(({ facts, cost }) => [facts.records, cost])).toEqual([[1, {}]])
 })
 
 test('a follower does not truncate until it has space for the quarantine copy', async () => {

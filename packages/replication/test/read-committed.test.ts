@@ -66,7 +66,7 @@ test('only the leader reports what retention has deleted, and by which limit', a
   for (let count = 0; count < 3; count++) await cluster.appendWithin(100, 1)
   for (const id of [2, 1]) cluster.node(id).manager.applyRetention()
   await cluster.clock.run(100)
-  expect([...cluster.node(1).told, ...cluster.node(2).told]).toMatchObject([
+  expect([...cluster.node(1).emitted, ...cluster.node(2).emitted]).toMatchObject([
     { kind: 'segments.deleted', facts: { reason: 'size', segments: 2, records: 2 } },
   ])
 })
@@ -75,10 +75,10 @@ test('offsets are looked up below the last stable offset only', async () => {
   const cluster = await startedCluster()
   await cluster.appendWithin(10, 1)
   await cluster.appendWithin(10, 1, transactionalPart())
-  const asked = { topicId, partition: 0, currentLeaderEpoch: -1, ...committed }
+  const request = { topicId, partition: 0, currentLeaderEpoch: -1, ...committed }
   const latestLargestAndByTime = () =>
     [-1, -3, 5000].map(
-      timestamp => cluster.node(1).manager.reads.listOffset({ ...asked, timestamp }).offset,
+      timestamp => cluster.node(1).manager.reads.listOffset({ ...request, timestamp }).offset,
     )
   expect(latestLargestAndByTime()).toEqual([1, -1, -1])
   await mark(cluster, { isCommit: true })

@@ -12,7 +12,7 @@ import {
   watch,
 } from '@trimaran/test-support/replication/replica-cluster'
 
-const asked = {
+const request = {
   topicId,
   partition: 0,
   currentLeaderEpoch: -1,
@@ -34,17 +34,17 @@ test('a consumer sees nothing at or above the high watermark, and gets it as soo
 
 test('a fetch waits for minBytes, but no longer than maxWaitMs', async () => {
   const cluster = await startedCluster()
-  const askedFor = batchOf(1).length + 1
-  const read = watch(cluster.read(1, 0, { maxWaitMs: 300, minBytes: askedFor }))
+  const requestedBytes = batchOf(1).length + 1
+  const read = watch(cluster.read(1, 0, { maxWaitMs: 300, minBytes: requestedBytes }))
   void cluster.append(1)
   await cluster.clock.run(299)
   expect(read.value).toBeUndefined()
   await cluster.clock.run(1)
-  expect(read.value?.records.length).toBe(askedFor - 1)
-  const second = watch(cluster.read(1, 0, { maxWaitMs: 300, minBytes: askedFor }))
+  expect(read.value?.records.length).toBe(requestedBytes - 1)
+  const second = watch(cluster.read(1, 0, { maxWaitMs: 300, minBytes: requestedBytes }))
   void cluster.append(1)
   await cluster.clock.run(2)
-  expect(second.value?.records.length).toBe(2 * (askedFor - 1))
+  expect(second.value?.records.length).toBe(2 * (requestedBytes - 1))
 })
 
 test('a follower with a backlog does not wait for replica.fetch.min.bytes', async () => {
@@ -76,7 +76,7 @@ test('a follower that is far behind catches up in responses that each fit one tr
   expect(Math.max(...sizes)).toBeLessThanOrEqual(960 * 1024)
 })
 
-test('a fetch whose connection closes is parked no more', async () => {
+test('a fetch whose connection closes is no longer delayed', async () => {
   const cluster = await startedCluster()
   let close = () => {}
   const waiting = {
@@ -86,7 +86,7 @@ test('a fetch whose connection closes is parked no more', async () => {
       return () => {}
     },
   }
-  const part = { ...asked, fetchOffset: 0, lastFetchedEpoch: -1, maxBytes: 1 }
+  const part = { ...request, fetchOffset: 0, lastFetchedEpoch: -1, maxBytes: 1 }
   const limits = { maxWaitMs: 1e6, minBytes: 1, maxBytes: 1, allowFollower: false }
   void cluster
     .node(1)
@@ -134,10 +134,10 @@ test('a request with another leader epoch is fenced or must retry (P9)', async (
   })
   const { manager } = cluster.node(1)
   expect(
-    manager.reads.listOffset({ ...asked, timestamp: -1, currentLeaderEpoch: 0 }).errorCode,
+    manager.reads.listOffset({ ...request, timestamp: -1, currentLeaderEpoch: 0 }).errorCode,
   ).toBe(errorCodes.FENCED_LEADER_EPOCH)
   expect(
-    manager.reads.offsetForLeaderEpoch({ ...asked, currentLeaderEpoch: 2, leaderEpoch: 0 })
+    manager.reads.offsetForLeaderEpoch({ ...request, currentLeaderEpoch: 2, leaderEpoch: 0 })
       .errorCode,
   ).toBe(errorCodes.UNKNOWN_LEADER_EPOCH)
 })
@@ -147,7 +147,7 @@ test('a new leader returns no end offset before its high watermark has reached i
   cluster.node(1).isCutOff = true
   void cluster.append(1)
   const { manager } = cluster.node(3)
-  const offsetAt = (timestamp: number) => manager.reads.listOffset({ ...asked, timestamp })
+  const offsetAt = (timestamp: number) => manager.reads.listOffset({ ...request, timestamp })
   cluster.node(1).isCutOff = false
   await cluster.clock.run(1)
   // Broker 3 has the second record, but does not know yet that it is committed.
@@ -170,7 +170,7 @@ test('the end of an epoch is known even when it left no record', async () => {
   cluster.elect(1)
   const { manager } = cluster.node(1)
   const endOf = (leaderEpoch: number) =>
-    manager.reads.offsetForLeaderEpoch({ ...asked, leaderEpoch })
+    manager.reads.offsetForLeaderEpoch({ ...request, leaderEpoch })
   expect(endOf(0)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: 0, endOffset: 1 })
   expect(endOf(1)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: 0, endOffset: 1 })
   expect(endOf(2)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: 2, endOffset: 1 })
@@ -185,12 +185,12 @@ test('a leader whose log was emptied before its election knows where earlier epo
   must(logs.log(topicId, 0), 'node 3 has the log').truncateFullyAndStartAt(1)
   cluster.elect(3)
   const endOf = (leaderEpoch: number) =>
-    manager.reads.offsetForLeaderEpoch({ ...asked, leaderEpoch })
+    manager.reads.offsetForLeaderEpoch({ ...request, leaderEpoch })
   expect(endOf(0)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: 0, endOffset: 1 })
   expect(endOf(1)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: 1, endOffset: 1 })
   expect(endOf(2)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: 2, endOffset: 1 })
   expect(endOf(3)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: -1, endOffset: -1 })
-  const earliest = { ...asked, timestamp: -2 }
+  const earliest = { ...request, timestamp: -2 }
   expect(manager.reads.listOffset(earliest)).toMatchObject({ offset: 1, leaderEpoch: 2 })
   expect(await cluster.read(3, 1, { lastFetchedEpoch: 0 })).toMatchObject({
     errorCode: errorCodes.NONE,

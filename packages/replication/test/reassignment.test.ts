@@ -39,7 +39,7 @@ test('a removed replica stops following and deletes its log, and the leader cont
   expect(cluster.fetches.slice(before).map(({ from }) => from)).not.toContain(3)
 })
 
-test('a leader that is removed fails all parked requests, and the new one serves them', async () => {
+test('a leader that is removed fails all delayed requests, and the new one serves them', async () => {
   const cluster = await startedCluster()
   const produce = watch(cluster.append(1))
   const fetch = watch(cluster.read(1, 0, { maxWaitMs: 60_000 }))

@@ -14,7 +14,7 @@ class Rig {
   readonly bench = new Bench({ config: { segmentBytes: 4_100_000 } })
   readonly reports: unknown[] = []
   isStalled = false
-  isDamaged = false
+  isCorrupt = false
   onHealthChange = (): void => {}
   scrubber!: Scrubber
 
@@ -37,7 +37,7 @@ class Rig {
       bulkReads: { acquire: async () => {} },
       partition: () => ({ isr: [1], highWatermark: 100 }),
       onHealthChange: (listener: () => void) => void (this.onHealthChange = listener),
-      incompleteReplicas: () => (this.isDamaged ? [{ topicId, partition: 0 }] : []),
+      incompleteReplicas: () => (this.isCorrupt ? [{ topicId, partition: 0 }] : []),
     }
     this.scrubber = new Scrubber(
       {
@@ -214,14 +214,14 @@ describe('the scrubber', () => {
   })
 
   it.each(['full', 'exhausted', 'stalled'] as const)(
-    'checks a replica after a restart if it was damaged while its disk was %s',
+    'checks a replica after a restart if it was corrupt while its disk was %s',
     async state => {
       const rig = new Rig({ isEnabled: false })
       await rig.run(1)
       if (state === 'stalled') rig.isStalled = true
       else rig.diskCapacity.state = state
       rig.bench.disk.flipBit(rig.bench.path(), 8_000_000)
-      rig.isDamaged = true
+      rig.isCorrupt = true
       rig.onHealthChange()
       await rig.run(5)
       expect(rig.bench.disk.exists(checkpointPath)).toBe(state === 'full')

@@ -80,9 +80,13 @@ function commonPrefix(one: readonly number[], other: readonly number[]): number 
 function truncate(follower: ModelLog, leader: ModelLog): { truncatedTo: number; rounds: number } {
   const core = new FollowerState(1, 9)
   for (let rounds = 0; rounds <= 8; rounds++) {
-    const asked = core.nextFetch(follower)
-    const left = findDivergingEpoch(asked.fetchOffset, asked.lastFetchedEpoch, inEpoch(9, leader))
-    const isOutside = left === 'unknown' || (!left && asked.fetchOffset > leader.logEndOffset)
+    const requested = core.nextFetch(follower)
+    const left = findDivergingEpoch(
+      requested.fetchOffset,
+      requested.lastFetchedEpoch,
+      inEpoch(9, leader),
+    )
+    const isOutside = left === 'unknown' || (!left && requested.fetchOffset > leader.logEndOffset)
     const result: ReplicaFetchResult = {
       topicId: 't',
       partition: 0,
@@ -93,7 +97,7 @@ function truncate(follower: ModelLog, leader: ModelLog): { truncatedTo: number; 
       diverging: left === 'unknown' ? null : left,
       records: emptyBytes,
     }
-    const action = core.decide(asked, result, follower)
+    const action = core.decide(requested, result, follower)
     if (action.kind === 'append') return { truncatedTo: follower.logEndOffset, rounds }
     if (action.kind === 'restart') follower.records = []
     else if (action.kind === 'truncate')
@@ -138,7 +142,7 @@ test('a follower never truncates to its high watermark: records that the leader 
 test('a response for another position or epoch is discarded (B17)', () => {
   const log = withWriters([1, 1])
   const core = new FollowerState(1, 9)
-  const asked = core.nextFetch(log)
+  const requested = core.nextFetch(log)
   const result: ReplicaFetchResult = {
     topicId: 't',
     partition: 0,
@@ -149,10 +153,10 @@ test('a response for another position or epoch is discarded (B17)', () => {
     diverging: { epoch: 0, endOffset: 0 },
     records: emptyBytes,
   }
-  expect(core.decide({ ...asked, fetchOffset: 1 }, result, log).kind).toBe('discard')
-  expect(core.decide({ ...asked, currentLeaderEpoch: 8 }, result, log).kind).toBe('discard')
-  expect(core.decide(asked, { ...result, leaderEpoch: 8 }, log).kind).toBe('discard')
-  expect(core.decide(asked, result, log).kind).not.toBe('discard')
+  expect(core.decide({ ...requested, fetchOffset: 1 }, result, log).kind).toBe('discard')
+  expect(core.decide({ ...requested, currentLeaderEpoch: 8 }, result, log).kind).toBe('discard')
+  expect(core.decide(requested, { ...result, leaderEpoch: 8 }, log).kind).toBe('discard')
+  expect(core.decide(requested, result, log).kind).not.toBe('discard')
 })
 
 test('a follower knows the high watermark as far as its log reaches, and never forgets it', () => {
@@ -170,7 +174,7 @@ test('a response from another leader epoch truncates nothing, whatever its offse
     latestEpoch: 5,
     endOffsetForEpoch: (epoch: number) => ({ epoch, endOffset: 10 }),
   }
-  const answer = (leaderEpoch: number) =>
+  const respond = (leaderEpoch: number) =>
     follower.decide(
       follower.nextFetch(log),
       {
@@ -185,7 +189,7 @@ test('a response from another leader epoch truncates nothing, whatever its offse
       },
       log,
     )
-  expect(answer(4).kind).toBe('error')
-  expect(answer(-1).kind).toBe('error')
-  expect(answer(5)).toEqual({ kind: 'restart', atOffset: 3 })
+  expect(respond(4).kind).toBe('error')
+  expect(respond(-1).kind).toBe('error')
+  expect(respond(5)).toEqual({ kind: 'restart', atOffset: 3 })
 })

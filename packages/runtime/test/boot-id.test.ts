@@ -46,7 +46,7 @@ test('on Windows, a reboot changes the ID even if the counter or the clock repea
   expect(await idOf(2)).not.toBe(id)
 })
 
-test('there is no boot ID if volumes cannot be told apart', async () => {
+test('there is no boot ID if volumes cannot be distinguished', async () => {
   expect(await bootOn('win32', counter(1), { dev: 0 })).toBeNull()
 })
 

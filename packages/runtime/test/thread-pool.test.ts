@@ -7,7 +7,7 @@ import { threadCountMax } from '../../config/src/thread-count.ts'
 import { FailStop } from '../../server/src/node/fail-stop.ts'
 import { ThreadDemand } from '../src/threads/demand.ts'
 import { ThreadPool } from '../src/threads/thread-pool.ts'
-import { Refusal, reverse } from './support/test-jobs.ts'
+import { Rejection, reverse } from './support/test-jobs.ts'
 
 const onLoop = 0
 const parcel = (data = '', ...bytes) => ({ data, bytes })
@@ -74,7 +74,7 @@ describe('the pool', () => {
     ])
     expect(sizes).toEqual([5])
     expect(first.value.bytes).toEqual([Uint8Array.of(2, 1), Uint8Array.of()])
-    expect(failed.reason).toBeInstanceOf(Refusal)
+    expect(failed.reason).toBeInstanceOf(Rejection)
     expect(last.value.bytes).toEqual([Uint8Array.of(9, 8, 7)])
     expect(last.value.data).not.toBe(onLoop)
   })

@@ -65,10 +65,10 @@ test('a formatted name can be parsed back, so distinct subjects have distinct na
 test('a corrupt certificate yields a name or a RangeError', () => {
   const changes = fc.array(fc.tuple(fc.nat(200), fc.nat(255)), { minLength: 1, maxLength: 4 })
   const property = fc.property(changes, fc.nat(4 * duke.length), (bytes, length) => {
-    const damaged = Buffer.from(duke)
-    for (const [at, byte] of bytes) damaged[at] = byte
+    const corrupted = Buffer.from(duke)
+    for (const [at, byte] of bytes) corrupted[at] = byte
     try {
-      return typeof readSubjectName(damaged.subarray(0, length)) === 'string'
+      return typeof readSubjectName(corrupted.subarray(0, length)) === 'string'
     } catch (error) {
       return error instanceof RangeError
     }

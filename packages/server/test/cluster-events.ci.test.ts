@@ -9,7 +9,7 @@ const replicated = (cluster, nodeId) =>
     .journal.events()
     .filter(({ id }) => id.startsWith('m'))
 
-async function told(cluster, nodeId, fits) {
+async function waitForEvent(cluster, nodeId, fits) {
   await until(() => replicated(cluster, nodeId).some(fits))
   return replicated(cluster, nodeId).find(fits)
 }
@@ -20,7 +20,7 @@ test('both survivors of a killed controller report the same events, starting wit
   const former = cluster.node(1).raft.status.leaderId
   const survivors = [1, 2, 3].filter(id => id !== former)
   await cluster.kill(former)
-  for (const id of survivors) await told(cluster, id, ({ kind }) => kind === 'isr.shrunk')
+  for (const id of survivors) await waitForEvent(cluster, id, ({ kind }) => kind === 'isr.shrunk')
   const [events, others] = survivors.map(id => replicated(cluster, id))
   expect(others).toEqual(events)
   const lost = events.find(({ kind }) => kind === 'node.lost')
@@ -46,10 +46,12 @@ test('every node attributes a change to its client, whichever node received the 
   const resources = [{ resourceType: 2, resourceName: 'orders', configs }]
   await client.request(apis.incrementalAlterConfigs, { resources, validateOnly: false })
   await client.request(apis.metadata, { topics: [{ name: 'typo' }], allowAutoTopicCreation: true })
-  const asked = { by: 'User:ANONYMOUS', facts: { client: { id: 'deploy', host: '127.0.0.1' } } }
+  const request = { by: 'User:ANONYMOUS', facts: { client: { id: 'deploy', host: '127.0.0.1' } } }
   for (const id of [1, 2, 3]) {
-    expect(await told(cluster, id, ({ kind }) => kind === 'config.changed')).toMatchObject(asked)
-    expect(await told(cluster, id, ({ facts }) => facts.isAutomatic)).toMatchObject(asked)
+    expect(await waitForEvent(cluster, id, ({ kind }) => kind === 'config.changed')).toMatchObject(
+      request,
+    )
+    expect(await waitForEvent(cluster, id, ({ facts }) => facts.isAutomatic)).toMatchObject(request)
   }
 })
 
@@ -60,6 +62,6 @@ test('a stopping controller records why it resigned, and its successor cites the
   await cluster.stop(former)
   const resigned = journal.events().find(({ kind }) => kind === 'controller.resigned')
   expect(resigned.facts.reason).toBe('stopping')
-  const next = await told(cluster, (former % 3) + 1, ({ facts }) => facts.former === former)
+  const next = await waitForEvent(cluster, (former % 3) + 1, ({ facts }) => facts.former === former)
   expect(next.facts.reason).toBe('handedOver')
 })

@@ -14,7 +14,10 @@ async function compacting(limitMiB = 0) {
   const alter = async (resourceType, resourceName, name, value) => {
     const changes = [{ name, operation: value === null ? 'delete' : 'set', value }]
     const resources = [{ resourceType, resourceName, changes }]
-    const response = await nodes.ask(1, 'alterConfigs', { validateOnly: false, resources })
+    const response = await nodes.callController(1, 'alterConfigs', {
+      validateOnly: false,
+      resources,
+    })
     expect(response.resources[0].errorCode).toBe(0)
   }
   await nodes.createTopic(1, 'prices')

@@ -95,7 +95,7 @@ test('the key is readable only by its owner, survives a restart, and is replaced
   expect(await ensureConsoleKey(directory)).toBe(key)
 })
 
-const answered = { frame: new Uint8Array(1), closeReason: '' }
+const response = { frame: new Uint8Array(1), closeReason: '' }
 const accept = { ...secret, 'node.link.security': 'accept' }
 
 test.each([
@@ -114,10 +114,10 @@ test.each([
     const [receiver, sender] = await Promise.all([node(1, own), node(2, ofPeer)])
     expect(await dial(sender, receiver)).toBe('linked')
     const { links } = receiver
-    expect(await serveRelayed(2, {}, { links, answerClient: async () => answered })).toMatchObject({
+    expect(await serveRelayed(2, {}, { links, answerClient: async () => response })).toMatchObject({
       closeReason,
     })
-    expect(await relayTo(1, sender.links, async () => answered)).toBe(answered)
+    expect(await relayTo(1, sender.links, async () => response)).toBe(response)
   },
 )
 
@@ -126,10 +126,10 @@ test('requests are not relayed to an earlier release, and no large response wait
     qualityOf: () => quality,
     transfer: () => ({ isUnfinished }),
   })
-  const old = await relayTo(2, links({ relaysClients: false }), async () => answered)
+  const old = await relayTo(2, links({ relaysClients: false }), async () => response)
   expect(old.closeReason).toBe('node 2 runs an earlier release, which has no console')
   const reasonOf = async (length: number, isBusy: boolean) => {
-    const answerClient = async () => ({ ...answered, frame: { length } })
+    const answerClient = async () => ({ ...response, frame: { length } })
     return (
       await serveRelayed(
         2,
@@ -153,15 +153,17 @@ test('a relayed rejection never has an empty frame, which breaks Fetch on 0.5.0'
 })
 
 test('an unresponsive peer holds at most 256 console requests or 16 MiB, and does not block other peers', async () => {
-  const silence = Promise.withResolvers()
-  const peers = { relay: (to: number) => (to === 3 ? Promise.resolve(answered) : silence.promise) }
+  const noResponse = Promise.withResolvers()
+  const peers = {
+    relay: (to: number) => (to === 3 ? Promise.resolve(response) : noResponse.promise),
+  }
   const inner = new InProcessRequests(null, null)
   const relay = (to: number, length = 1) => inner.relay(peers, to, { frame: { length } })
   const waiting = [...Array.from({ length: 256 }, () => relay(2)), relay(4, 16 << 20)]
   expect((await relay(2)).closeReason).toBe('node 2 has not responded to the last 256 requests')
   expect((await relay(4)).closeReason).toMatch(/^node 4 has not responded/)
-  expect(await relay(3)).toBe(answered)
-  silence.reject(new Error('the link broke'))
+  expect(await relay(3)).toBe(response)
+  noResponse.reject(new Error('the link broke'))
   await Promise.all(waiting)
   expect((await relay(2)).closeReason).toBe('the link broke')
 })

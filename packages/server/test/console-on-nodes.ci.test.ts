@@ -17,7 +17,7 @@ const [open, secured] = await Promise.all([
 afterAll(() => Promise.all([open.stop(), secured.stop()]))
 
 async function logIn(url: string, body: object) {
-  const { token, error } = await apiOf(url, null).ask('login', body)
+  const { token, error } = await apiOf(url, null).request('login', body)
   if (token === undefined) throw new Error(error)
   return apiOf(url, token)
 }
@@ -27,7 +27,7 @@ const codeOf = (link: string) => ({ code: link.split('#code=')[1] })
 describe('an open cluster', () => {
   test('an anonymous user can view, and the login link allows changes', async () => {
     const stranger = apiOf(open.consoleUrl, null)
-    expect(await stranger.ask('session')).toMatchObject({
+    expect(await stranger.request('session')).toMatchObject({
       nodeId: 1,
       isLoggedIn: false,
       login: 'link',
@@ -36,14 +36,14 @@ describe('an open cluster', () => {
     expect((await stranger.run('set-user', input)).missing).toBe('ALTER on the cluster')
     const user = await logIn(open.consoleUrl, codeOf(open.consoleLink()))
     expect(await user.run('set-user', input)).toHaveProperty('sentence')
-    expect(JSON.stringify(await stranger.ask('users'))).toContain('carol')
+    expect(JSON.stringify(await stranger.request('users'))).toContain('carol')
   })
 
   test('other nodes are queried over inter-node links, so a partitioned node is reported as unresponsive', async () => {
     const stranger = apiOf(open.consoleUrl, null)
-    expect(await stranger.ask('groups')).toMatchObject({ silent: [] })
+    expect(await stranger.request('groups')).toMatchObject({ silent: [] })
     open.partition([1], [2])
-    expect(await stranger.ask('groups')).toMatchObject({ silent: [2] })
+    expect(await stranger.request('groups')).toMatchObject({ silent: [2] })
     open.heal()
   })
 
@@ -53,7 +53,7 @@ describe('an open cluster', () => {
     await open.kill(1)
     await open.restart(1)
     // The first request may reuse a keep-alive connection to the killed node.
-    const error = async () => (await apiOf(url, null).ask('groups')).error
+    const error = async () => (await apiOf(url, null).request('groups')).error
     await expect
       .poll(error, { timeout: 20_000 })
       .toMatch(/node 1 has started and is waiting for the controller/)
@@ -78,7 +78,7 @@ describe('a secured cluster', () => {
   test('a console user logs in as a Kafka user and has its permissions', async () => {
     const url = secured.consoleUrl
     expect(secured.consoleLink()).toBe(`${url}/`)
-    expect((await apiOf(url, null).ask('groups')).status).toBe(401)
+    expect((await apiOf(url, null).request('groups')).status).toBe(401)
     expect(await (await fetch(`${url}/api/health`)).text()).toBe('healthy')
     await expect(logIn(url, { user: 'bob', password: 'wrong' })).rejects.toThrow(
       /Incorrect username or password/,
@@ -87,12 +87,12 @@ describe('a secured cluster', () => {
       await logIn(url, passwordOf('bob')),
       await logIn(url, passwordOf('admin')),
     ]
-    expect(await bob.ask('session')).toMatchObject({ principal: 'User:bob', ceiling: null })
-    expect(await bob.ask('users')).toMatchObject({
+    expect(await bob.request('session')).toMatchObject({ principal: 'User:bob', ceiling: null })
+    expect(await bob.request('users')).toMatchObject({
       status: 403,
       missing: 'DESCRIBE on the cluster',
     })
-    expect(JSON.stringify(await admin.ask('users'))).toContain('alice')
+    expect(JSON.stringify(await admin.request('users'))).toContain('alice')
   })
 
   /** Lets node 1 relay a request to node 2, and returns the response or why there is none. */
@@ -109,10 +109,10 @@ describe('a secured cluster', () => {
       registryTopic: null,
       ...who,
     }
-    const answer = await secured.node(1).relay(2, request, 5000)
+    const response = await secured.node(1).relay(2, request, 5000)
     return (
-      answer.closeReason ||
-      decodeResponse(api, version, responseReader(Buffer.from(answer.frame).subarray(4))).body
+      response.closeReason ||
+      decodeResponse(api, version, responseReader(Buffer.from(response.frame).subarray(4))).body
     )
   }
 
@@ -121,13 +121,13 @@ describe('a secured cluster', () => {
       { name: 'relayed', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] },
     ]
     const create = async (who: object) => {
-      const told = await relay(
+      const reported = await relay(
         apis.createTopics,
         5,
         { topics, timeoutMs: 5000, validateOnly: true },
         who,
       )
-      return told.topics?.[0].errorCode ?? told
+      return reported.topics?.[0].errorCode ?? reported
     }
     const admin = { principal: 'User:admin' }
     const denied = errorCodes.TOPIC_AUTHORIZATION_FAILED
@@ -192,8 +192,8 @@ test('the worker starts on the first visit and exits when idle or on failure, an
   const user = await logIn(url, { user: 'a', password: 'b' })
   await expect.poll(() => lines).toEqual(['console started', 'console stopped because it is idle'])
   process.once('worker', worker => void worker.terminate())
-  expect((await user.ask('session')).error).toMatch(/The node itself is not affected/)
+  expect((await user.request('session')).error).toMatch(/The node itself is not affected/)
   await expect
-    .poll(() => user.ask('session'), { timeout: 20_000 })
+    .poll(() => user.request('session'), { timeout: 20_000 })
     .toMatchObject({ isLoggedIn: true })
 })

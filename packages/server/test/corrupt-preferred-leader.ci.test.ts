@@ -14,7 +14,10 @@ test('a corrupt preferred leader is elected only after its repair, by any contro
   async function expectNoElection() {
     await nodes.until(() => nodes.partition().isr.length === 3)
     const { leaderEpoch } = nodes.partition()
-    const response = await nodes.ask(2, 'electLeaders', { kind: 'preferred', partitions: null })
+    const response = await nodes.callController(2, 'electLeaders', {
+      kind: 'preferred',
+      partitions: null,
+    })
     expect(response.partitions).toMatchObject([
       {
         errorCode: errorCodes.PREFERRED_LEADER_NOT_AVAILABLE,
@@ -52,7 +55,7 @@ test('the rebalance returns to a repaired leader without waiting for an hour', a
 async function allowRepair(nodes) {
   const changes = [{ name: 'min.insync.replicas', operation: 'set', value: '2' }]
   const resources = [{ resourceType: 'topic', resourceName: 'orders', changes }]
-  await nodes.ask(2, 'alterConfigs', { validateOnly: false, resources })
+  await nodes.callController(2, 'alterConfigs', { validateOnly: false, resources })
   await nodes.until(() => nodes.leader === 1, 30_000)
 }
 
@@ -61,7 +64,8 @@ test('electing a corrupt leader of an earlier release again and again stalls no 
   const nodes = await BadDisks.start(3, {}, { 'min.insync.replicas': '3' })
   // Before 0.6.0, a broker does not report its corrupt replicas, and a controller ignores them.
   nodes.node(1).broker.replicas.damagedReplicas = () => []
-  const electPreferred = () => nodes.ask(2, 'electLeaders', { kind: 'preferred', partitions: null })
+  const electPreferred = () =>
+    nodes.callController(2, 'electLeaders', { kind: 'preferred', partitions: null })
   await electPreferred()
   expect(nodes.leader).toBe(1)
   nodes.disk(1).flipBit(nodes.file(2), 65 * 8)

@@ -9,13 +9,13 @@ const mebibyte = 1024 ** 2
 function watched(totalMebibytes, more = {}) {
   const volume = { totalBytes: totalMebibytes * mebibyte, usableBytes: totalMebibytes * mebibyte }
   const phrases = []
-  const told = []
+  const emitted = []
   const metrics = new MetricsRegistry()
   const space = new DiskSpace({
     volume: async () => ({ ...volume }),
     clock: new SimClock(),
     metrics,
-    emit: emitToLog((_level, phrase) => phrases.push(phrase), told),
+    emit: emitToLog((_level, phrase) => phrases.push(phrase), emitted),
     nodeId: 1,
     reserveBytes: -1,
     ...more,
@@ -25,7 +25,7 @@ function watched(totalMebibytes, more = {}) {
     await space.check()
     return space.state
   }
-  return { space, phrases, told, metrics, stateAt }
+  return { space, phrases, emitted, metrics, stateAt }
 }
 
 test('the reserve grows with the volume, and a large disk that is 99% full still accepts writes', async () => {
@@ -87,9 +87,9 @@ test('a volume that reports no size is not treated as full', async () => {
 })
 
 test('a hung disk gets only one free space check', async () => {
-  let asked = 0
-  const { space } = watched(200, { volume: () => new Promise(() => asked++) })
+  let requestCount = 0
+  const { space } = watched(200, { volume: () => new Promise(() => requestCount++) })
   void space.check()
   await space.check()
-  expect(asked).toBe(1)
+  expect(requestCount).toBe(1)
 })

@@ -221,12 +221,12 @@ test('other paths are not handled as faults, however odd they are', async () => 
   const { port } = new URL(url)
   const get = (path: string): Promise<number | undefined> =>
     new Promise((settle, fail) => {
-      const asking = request({ port, host: '127.0.0.1', path }, response => {
+      const pending = request({ port, host: '127.0.0.1', path }, response => {
         response.resume()
         settle(response.statusCode)
       })
-      asking.once('error', fail)
-      asking.end()
+      pending.once('error', fail)
+      pending.end()
     })
   for (const path of ['//', '///faults/', '/\\x', '/%zz', '//[']) {
     expect([404, 503]).toContain(await get(path))

@@ -76,7 +76,10 @@ async function createTopic(name, replicas, configs = {}) {
     assignments: [{ partition: 0, brokerIds: replicas }],
     configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
   }
-  const { topics } = await nodes.ask(1, 'createTopics', { validateOnly: false, topics: [topic] })
+  const { topics } = await nodes.callController(1, 'createTopics', {
+    validateOnly: false,
+    topics: [topic],
+  })
   expect(topics[0].errorMessage).toBeNull()
 }
 
@@ -108,7 +111,7 @@ async function produce({ topic = 'orders', acks = -1, key = null, version = 9 } 
     .partitionResponses[0]
 }
 
-async function produceUntilRefused(options = {}) {
+async function produceUntilRejected(options = {}) {
   for (let count = 0; count < 1000; count++) {
     const response = await produce(options)
     if (response.errorCode !== errorCodes.NONE) return { ...response, count }
@@ -133,7 +136,7 @@ test('three disks that fill together reject producers, commit all they accepted,
   // Without fast failure detection, acks=1 lets the leader run ahead and fill its disk first.
   await cluster(3, {}, { 'silence.detection.enable': 'false' })
   await createTopic('other', [2, 3, 1])
-  const { errorCode, errorMessage, count } = await produceUntilRefused({ acks: 1 })
+  const { errorCode, errorMessage, count } = await produceUntilRejected({ acks: 1 })
   expect(errorCode).toBe(errorCodes.KAFKA_STORAGE_ERROR)
   expect(errorMessage).toMatch(/^The disk of node 1 is full/)
   expect((await produce({ version: 3 })).errorCode).toBe(errorCodes.NOT_LEADER_OR_FOLLOWER)
@@ -147,7 +150,7 @@ test('three disks that fill together reject producers, commit all they accepted,
   expect(await commit()).toBe(errorCodes.NONE)
   expect((await produce({ topic: 'other' })).errorCode).toBe(errorCodes.KAFKA_STORAGE_ERROR)
 
-  await nodes.ask(1, 'deleteTopics', { topics: [{ name: 'orders', topicId: null }] })
+  await nodes.callController(1, 'deleteTopics', { topics: [{ name: 'orders', topicId: null }] })
   await nodes.run(2500)
   expect((await produce({ topic: 'other' })).errorCode).toBe(errorCodes.NONE)
   expect(nodes.status(1).warnings).toEqual([])
@@ -160,7 +163,7 @@ test('three disks that fill together reject producers, commit all they accepted,
 
 test('after a crash of three full nodes the ISR forms again, so that everything can be read', async () => {
   await cluster(3)
-  const { count } = await produceUntilRefused()
+  const { count } = await produceUntilRejected()
   nodes.kill(1, 2, 3)
   for (const nodeId of [1, 2, 3]) {
     diskOf(nodeId).crash('process')
@@ -203,7 +206,7 @@ test('a leader with free space accepts nothing that its required followers are t
   await cluster(3, {}, { 'silence.detection.enable': 'false' })
   for (const nodeId of [2, 3]) await leaveFree(nodeId, reserveBytes * 2)
   await nodes.run(1000)
-  const { errorMessage, count } = await produceUntilRefused({ acks: 1 })
+  const { errorMessage, count } = await produceUntilRejected({ acks: 1 })
   expect(errorMessage).toMatch(/^The disk of node [23], a replica, is full/)
   await nodes.run(3000)
   expect(imageOf().isr).toHaveLength(3)
@@ -229,14 +232,14 @@ test('a write to a completely full disk waits, and is acknowledged once there is
 
 test('retention by size frees a disk that is smaller than one segment of the topic', async () => {
   await cluster(1, { 'retention.bytes': String(capacityBytes / 4) })
-  await produceUntilRefused()
+  await produceUntilRejected()
   await nodes.run(3000)
   expect((await produce()).errorCode).toBe(errorCodes.NONE)
 })
 
 test('DeleteRecords frees the active segment too', async () => {
   await cluster(1)
-  await produceUntilRefused()
+  await produceUntilRejected()
   const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, offset: -1 }] }]
   await request(1, apis.deleteRecords, 1, { topics, timeoutMs: 1000 })
   await nodes.run(3000)

@@ -34,7 +34,7 @@ async function grownWithOrders() {
     await nodes.run(1000)
     const { directoryId } = nodes.machine(nodeId)
     const voter = { clusterId: null, nodeId, directoryId, host: `node${nodeId}`, port: 9093 }
-    await nodes.ask(1, 'addRaftVoter', { ...voter, waitsForCommit: true })
+    await nodes.callController(1, 'addRaftVoter', { ...voter, waitsForCommit: true })
   }
   await nodes.createTopic(1, 'orders', 3)
 }
@@ -53,7 +53,7 @@ describe('a backup from before voters were added', () => {
     nodes.kill(1)
     await nodes.run(1500)
     if (isRemoved)
-      await nodes.ask(2, 'removeRaftVoter', {
+      await nodes.callController(2, 'removeRaftVoter', {
         clusterId: null,
         nodeId: 1,
         directoryId: machine.directoryId,
@@ -108,7 +108,7 @@ function recoverFrom(nodeId) {
   )
 }
 
-function askMetadata(nodeId) {
+function requestMetadata(nodeId) {
   const header = { correlationId: 1, clientId: 'test' }
   const body = { topics: [{ name: 'orders' }], allowAutoTopicCreation: false }
   const frame = concatBytes(encodeRequest(apis.metadata, 4, header, body)).subarray(4)
@@ -116,7 +116,7 @@ function askMetadata(nodeId) {
     .get(nodeId)
     .handle(new ClosableConnectionContext(1, 'PLAINTEXT', '127.0.0.1'), frame)
     .then(
-      () => 'answered',
+      () => 'responded',
       error => error.message,
     )
 }
@@ -139,7 +139,7 @@ function oneClusterWith(...topics) {
   return voters.map(() => ({ topics, warnings: [], history, voters, state: 'RUNNING' }))
 }
 
-describe('founding', () => {
+describe('bootstrap', () => {
   test('two voters that have lost their disks do not bootstrap a quorum separate from the third', async () => {
     await threeWithOrders()
     const { history } = nodes.status(1).quorum
@@ -215,8 +215,8 @@ describe('founding', () => {
   })
 
   test.each([
-    ['a majority of new voters founds', [2, 3], all, {}],
-    ['a new sole voter founds', [1], [1], { foundingDelayMs: 500 }],
+    ['a majority of new voters bootstraps', [2, 3], all, {}],
+    ['a new sole voter bootstraps', [1], [1], { foundingDelayMs: 500 }],
   ])('%s a quorum only after the name of node 1 is looked up', async (_, ids, voters, more) => {
     for (const id of ids) nodes.start(id, voters, more)
     for (let passedMs = 0; passedMs < 8000; passedMs += 100) {
@@ -270,8 +270,8 @@ describe('two histories', () => {
     await nodes.run(5000)
     expect(all.map(id => nodes.topicsOn(id))).toEqual([['written-alone'], ['orders'], ['orders']])
     expect(warningsOf(1)).toContain('Node 1 has withdrawn from the quorum and keeps its data')
-    expect(await askMetadata(1)).toBe('the node has withdrawn from the quorum')
-    expect(await askMetadata(2)).toBe('answered')
+    expect(await requestMetadata(1)).toBe('the node has withdrawn from the quorum')
+    expect(await requestMetadata(2)).toBe('responded')
     expect(warningsOf(2) + warningsOf(3)).toContain(
       'Node 1 is in a quorum that was bootstrapped separately',
     )
@@ -310,15 +310,15 @@ describe('two histories', () => {
 
   test('a request from another history is rejected', async () => {
     await threeWithOrders()
-    const answers = []
+    const responses = []
     nodes.onTheWay = (_from, to, frame) => {
-      if (to === 9) answers.push(decodeEnvelope(frame))
+      if (to === 9) responses.push(decodeEnvelope(frame))
       return frame
     }
     const request = { kind: 'request', id: 7, call: 'describeQuorum', body: {}, history: 'other' }
     nodes.receiver(leaders()[0]).frame(9, concatBytes(encodeEnvelope(request)))
     await nodes.run(50)
-    expect(answers).toMatchObject([
+    expect(responses).toMatchObject([
       { kind: 'failure', failure: { id: 7, message: expect.stringContaining('not other') } },
     ])
   })
@@ -527,13 +527,13 @@ describe('a starting broker', () => {
     await threeWithOrders()
     nodes.kill(1, 2, 3)
     nodes.start(1, all)
-    const early = askMetadata(1)
+    const early = requestMetadata(1)
     await nodes.run(2100)
     expect(await early).toBe('the broker has not loaded the metadata yet')
     nodes.start(2, all)
-    const held = askMetadata(1)
+    const held = requestMetadata(1)
     await nodes.run(1900)
-    expect(await held).toBe('answered')
+    expect(await held).toBe('responded')
   })
 
   test('reports no existing topic as unknown on the controller listener either', async () => {
@@ -545,12 +545,12 @@ describe('a starting broker', () => {
     const frame = concatBytes(
       encodeRequest(apis.describeConfigs, 1, header, { resources }),
     ).subarray(4)
-    const ask = () =>
+    const request = () =>
       node.handle(new ClosableConnectionContext(1, 'CONTROLLER', '127.0.0.1'), frame)
-    await expect(ask()).rejects.toThrow('has not loaded the metadata yet')
+    await expect(request()).rejects.toThrow('has not loaded the metadata yet')
     nodes.start(2, all)
     await nodes.run(1500)
-    expect(await ask()).not.toBeNull()
+    expect(await request()).not.toBeNull()
   })
 })
 

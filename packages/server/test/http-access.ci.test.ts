@@ -37,14 +37,14 @@ function statusOf(
     httpVersion = '1.1',
   } = {},
 ) {
-  const asked = {
+  const requested = {
     url,
     method,
     headers: { host: 'localhost:8080', ...headers },
     httpVersion,
     socket: { remoteAddress: from, localAddress: to, localPort: 8080 },
   }
-  return authorizeRequest(asked, access, bound).rejection?.status ?? 200
+  return authorizeRequest(requested, access, bound).rejection?.status ?? 200
 }
 const stranger = { from: '::ffff:192.0.2.7', bound: '::' }
 
@@ -176,47 +176,49 @@ async function serve(access, faults = null) {
   const node = {
     raft: { status },
     unreachable,
-    status: () => ({ warnings: ['hidden-topic-0 is damaged'] }),
+    status: () => ({ warnings: ['hidden-topic-0 is corrupt'] }),
     statusSources: () => ({ logDirs: { warnings: ['Log directory /hidden-path is offline'] } }),
   }
   const server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => node, faults, access)
   onTestFinished(() => server.close())
-  const ask = async (path, headers = {}, method = 'GET') => {
+  const send = async (path, headers = {}, method = 'GET') => {
     const [response] = await once(
       request({ host: '127.0.0.1', port: server.port, path, headers, method, agent: false }).end(),
       'response',
     )
     return `${response.statusCode} ${JSON.stringify(response.headers)} ${(await response.toArray()).join('')}`
   }
-  return { ask, port: server.port }
+  return { request: send, port: server.port }
 }
 
 test('the health endpoint of a secured node reveals no topic or host to unauthenticated clients', async () => {
-  const { ask } = await serve(secured)
+  const { request: send } = await serve(secured)
   const proxied = { 'x-forwarded-for': '192.0.2.7' }
-  expect(await ask('/healthz?verbose', proxied)).toMatch(
+  expect(await send('/healthz?verbose', proxied)).toMatch(
     /^503 (?!.*hidden).* this node has withdrawn from the quorum\n$/s,
   )
-  expect(await ask('/status', proxied)).toMatch(/^401 .*"www-authenticate":"Bearer".*http.token/)
-  expect(await ask('/healthz', { ...proxied, ...bearer })).toMatch(
+  expect(await send('/status', proxied)).toMatch(/^401 .*"www-authenticate":"Bearer".*http.token/)
+  expect(await send('/healthz', { ...proxied, ...bearer })).toMatch(
     /hidden-topic.*hidden-host.*hidden-path/s,
   )
 })
 
 test('neither a cross-site page nor a proxy can inject faults', async () => {
   let count = 0
-  const { ask } = await serve(open, (_request, response) => Boolean(response.end(String(++count))))
+  const { request: send } = await serve(open, (_request, response) =>
+    Boolean(response.end(String(++count))),
+  )
   for (const headers of [
     { origin: 'https://other.example.org' },
     { host: 'other.example.org' },
     { forwarded: 'for=192.0.2.7' },
   ])
-    expect(await ask('/faults/slow-disk', headers, 'POST')).toMatch(/^4(03|21) /)
-  expect(await ask('/faults/slow-disk', {}, 'POST')).toMatch(/^200 .* 1$/)
+    expect(await send('/faults/slow-disk', headers, 'POST')).toMatch(/^4(03|21) /)
+  expect(await send('/faults/slow-disk', {}, 'POST')).toMatch(/^200 .* 1$/)
 })
 
 test('/livez responds however many connections are idle (bound: connections to the HTTP port)', async () => {
-  const { ask, port } = await serve(open)
+  const { request: send, port } = await serve(open)
   let closedCount = 0
   for (let count = 0; count < 300; count++) {
     const socket = connect(port, '127.0.0.1')
@@ -227,6 +229,6 @@ test('/livez responds however many connections are idle (bound: connections to t
     if (count % 2 === 0) socket.write('GET /livez HTTP/1.1\r\n')
     await once(socket, 'connect')
   }
-  expect(await ask('/livez')).toMatch(/^200 /)
+  expect(await send('/livez')).toMatch(/^200 /)
   await expect.poll(() => closedCount).toBeGreaterThanOrEqual(301 - 256)
 })

@@ -52,7 +52,7 @@ test('an idle cluster sends few messages, and its timers fire together', async (
   // Two quorum followers get a fetch response twice a second, and there are six replica fetchers.
   expect(countsOf(sent)).toEqual({ quorum: 160, heartbeat: 20, replicaFetch: 12 })
   expect(looks[0]).toHaveBeenCalledTimes(4)
-  // Each second has two expirations of parked fetches, one of them on the tick, and two checks of
+  // Each second has two expirations of delayed fetches, one of them on the tick, and two checks of
   // each failure detector.
   expect(instants.size / 20).toBeLessThan(8)
 })

@@ -63,7 +63,7 @@ test('the default HTTP address follows the listeners, and an explicit one does n
   })
 })
 
-test('a narrowed HTTP port still answers health checks on loopback', async () => {
+test('a narrowed HTTP port still serves health checks on loopback', async () => {
   const server = await serveHttp({ host: '::1', extraHost: '127.0.0.1', port: 0 }, () => null)
   onTestFinished(() => server.close())
   for (const each of ['[::1]', '127.0.0.1'])

@@ -148,8 +148,8 @@ test.for(['mbean', 'attribute', 'path', 'config'])(
 
 test('an exclamation mark escapes a slash', () => {
   expect(pathParts('read/a:b=c!/d!!e/x')).toEqual(['read', 'a:b=c/d!e', 'x'])
-  const asked = parsePathRequest('/read/a:b=c!%2Fd/X,Y/z', new URLSearchParams())
-  expect(asked).toMatchObject({ mbean: 'a:b=c/d', attributes: ['X', 'Y'], path: ['z'] })
+  const request = parsePathRequest('/read/a:b=c!%2Fd/X,Y/z', new URLSearchParams())
+  expect(request).toMatchObject({ mbean: 'a:b=c/d', attributes: ['X', 'Y'], path: ['z'] })
   const query = new URLSearchParams('p=/read/a:b=c&includeRequest=false')
   expect(parsePathRequest('/', query)).toMatchObject({ type: 'read', mbean: 'a:b=c' })
 })
@@ -161,11 +161,11 @@ test('patterns that scan too many beans are rejected', () => {
       registry.counter(bean('kafka.x', 'T', family), { at: String(at) })
   const source = { domain: null, common: [], beans: () => registryBeans(registry) }
   const table = new BeanTable([source])
-  const ask = (path: string): number =>
+  const request = (path: string): number =>
     executeRequest(parsePathRequest(path, new URLSearchParams()), table, 0)['status'] as number
-  expect(ask('/search/kafka.x:*')).toBe(500)
-  expect(ask('/search/kafka.x:name=A,*')).toBe(200)
-  const statuses = Array.from({ length: 12 }, () => ask('/search/kafka.x:at=1,*'))
+  expect(request('/search/kafka.x:*')).toBe(500)
+  expect(request('/search/kafka.x:name=A,*')).toBe(200)
+  const statuses = Array.from({ length: 12 }, () => request('/search/kafka.x:at=1,*'))
   expect(statuses.at(0)).toBe(200)
   expect(statuses.at(-1)).toBe(500)
 })

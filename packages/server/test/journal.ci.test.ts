@@ -79,7 +79,7 @@ const setting = key => ({
   about: { topics: [{ name: 'a' }] },
   facts: { resource: 'topic', changes: [{ key, from: '9', to: '3' }] },
 })
-const refused = (fullNode = null) => ({
+const rejected = (fullNode = null) => ({
   kind: 'writes.refused',
   about: about('a', 0),
   facts: { fullNode },
@@ -89,7 +89,7 @@ const ofA = { about: about('a', 0) }
 test.each([
   [
     'the smaller ISR',
-    refused(),
+    rejected(),
     [
       ['isr.shrunk', ofA],
       ['config.changed', setting('retention.ms')],
@@ -98,17 +98,17 @@ test.each([
   ],
   [
     'a higher minimum',
-    refused(),
+    rejected(),
     [
       ['isr.shrunk', ofA],
       ['config.changed', setting('min.insync.replicas')],
     ],
     'm1.0',
   ],
-  ['nothing about another partition', refused(), [['isr.shrunk', { about: about('a', 1) }]], null],
+  ['nothing about another partition', rejected(), [['isr.shrunk', { about: about('a', 1) }]], null],
   [
     "a follower's full disk",
-    refused(2),
+    rejected(2),
     [
       ['disk.reported', { about: { nodes: [2] } }],
       ['disk.reported', { about: { nodes: [3] } }],

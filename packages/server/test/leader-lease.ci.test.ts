@@ -21,7 +21,7 @@ async function start({ leadsQuorum = false, replicas = 3, size = 3, overrides = 
   const shape = { partitionCount: -1, replicationFactor: -1, assignments }
   const configs = [{ name: 'min.insync.replicas', value: '2' }]
   const topics = ['orders', '__consumer_offsets'].map(name => ({ name, ...shape, configs }))
-  await nodes.ask(1, 'createTopics', { validateOnly: false, topics })
+  await nodes.callController(1, 'createTopics', { validateOnly: false, topics })
   const client = id => new TestClient(nodes.running.get(id))
   const replica = id =>
     [...nodes.running.get(id).broker.partitions()].find(each => each.topicName === 'orders')

@@ -29,9 +29,9 @@ interface CallNode {
 test('a profile covers the requested seconds, comes in chunks, and shows the work of the process', async () => {
   const port = await serve('127.0.0.1')
   const startMs = performance.now()
-  const asked = fetch(`http://127.0.0.1:${port}/profile?seconds=1`)
+  const pending = fetch(`http://127.0.0.1:${port}/profile?seconds=1`)
   const spinning = setInterval(() => spinForProfile(performance.now() + 20), 25)
-  const response = await asked
+  const response = await pending
   clearInterval(spinning)
   expect(response.status).toBe(200)
   expect(performance.now() - startMs).toBeGreaterThanOrEqual(1000)

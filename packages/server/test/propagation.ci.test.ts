@@ -6,8 +6,8 @@ import { decodeEnvelope, encodeEnvelope } from '../../transport/src/rpc/envelope
 import { Nodes } from './support/nodes.ts'
 
 /**
- * Starts three nodes. `asked` receives the client requests, and `other` is the node that is neither
- * `asked` nor the controller.
+ * Starts three nodes. `queried` receives the client requests, and `other` is the node that is
+ * neither `queried` nor the controller.
  */
 async function threeNodes(onTheWay = (_from, _to, frame) => frame) {
   const nodes = new Nodes()
@@ -15,14 +15,14 @@ async function threeNodes(onTheWay = (_from, _to, frame) => frame) {
   for (const nodeId of [1, 2, 3]) nodes.start(nodeId, [1, 2, 3])
   await nodes.run(4000)
   const { leaderId } = nodes.running.get(1).raft.status
-  const [asked, other] = [1, 2, 3].filter(nodeId => nodeId !== leaderId)
-  const client = new TestClient(nodes.running.get(asked))
+  const [queried, other] = [1, 2, 3].filter(nodeId => nodeId !== leaderId)
+  const client = new TestClient(nodes.running.get(queried))
   /** Returns the response time. */
   const call = async (api, version, request) => {
     const startMs = nodes.clock.monotonicMs()
-    let isAnswered = false
-    void client.call(api, version, request).then(() => (isAnswered = true))
-    while (!isAnswered) await nodes.run(5)
+    let hasResponse = false
+    void client.call(api, version, request).then(() => (hasResponse = true))
+    while (!hasResponse) await nodes.run(5)
     return nodes.clock.monotonicMs() - startMs
   }
   const create = name => {

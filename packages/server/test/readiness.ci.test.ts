@@ -34,7 +34,10 @@ async function withoutNode3() {
   await nodes.run(2000)
   const assignments = [{ partition: 0, brokerIds: [3, 1, 2] }]
   const topic = { name: 'orders', partitionCount: -1, replicationFactor: -1, configs: [] }
-  await nodes.ask(1, 'createTopics', { validateOnly: false, topics: [{ ...topic, assignments }] })
+  await nodes.callController(1, 'createTopics', {
+    validateOnly: false,
+    topics: [{ ...topic, assignments }],
+  })
   nodes.kill(3)
   await nodes.run(2000)
   return nodes
@@ -122,14 +125,14 @@ test('/readyz shows progress to anyone, and names only to authorized clients', a
   const access = { ...unsecuredAccess, isSecured: true }
   const server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => node, null, access)
   onTestFinished(() => server.close())
-  const ask = async headers => {
+  const request = async headers => {
     const response = await fetch(`http://127.0.0.1:${server.port}/readyz`, { headers })
     return `${response.status} ${await response.text()}`
   }
   const text =
     '503 waits for free space on its full disk, and 1 of 4 replicas to get in sync, 70 records behind'
-  expect(await ask()).toBe(`${text}: orders-0\n`)
-  expect(await ask({ 'x-forwarded-for': '192.0.2.1' })).toBe(`${text}\n`)
+  expect(await request()).toBe(`${text}: orders-0\n`)
+  expect(await request({ 'x-forwarded-for': '192.0.2.1' })).toBe(`${text}\n`)
   node.waits = []
-  expect(await ask()).toBe('200 ok\n')
+  expect(await request()).toBe('200 ok\n')
 })

@@ -15,16 +15,16 @@ const kinds = Object.keys(faults)
 
 const rebuilt = nodes => nodes.lines('rebuilding corrupt replica').map(line => line.nodeId)
 const warnings = nodes => nodes.ids.flatMap(id => nodes.status(id).warnings).join()
-const damaged = nodes =>
+const corrupted = nodes =>
   nodes.ids.filter(id => nodes.node(id).broker.replicas.incompleteReplicas().length > 0)
 const untilRepaired = nodes =>
   nodes.until(
-    () => damaged(nodes).length === 0 && nodes.partition().isr.length === nodes.ids.length,
+    () => corrupted(nodes).length === 0 && nodes.partition().isr.length === nodes.ids.length,
   )
 
 async function elect(nodes, kind) {
   const request = { kind, partitions: [{ topic: 'orders', partition: 0 }] }
-  return (await nodes.ask(1, 'electLeaders', request)).partitions[0].errorCode
+  return (await nodes.callController(1, 'electLeaders', request)).partitions[0].errorCode
 }
 
 async function reassign(nodes, replicas) {
@@ -54,7 +54,7 @@ test('a leader that is corrupt again after its rebuild fails over, and is report
   await nodes.run(3_000)
   expect(nodes.leader).not.toBe(1)
   expect(rebuilt(nodes)).toEqual([1])
-  expect(damaged(nodes)).toEqual([1])
+  expect(corrupted(nodes)).toEqual([1])
   expect(warnings(nodes)).toContain('rebuilt within the last hour')
 
   expect(await elect(nodes, 'preferred')).toBe(errorCodes.PREFERRED_LEADER_NOT_AVAILABLE)
@@ -160,15 +160,15 @@ test('the only replica is healthy again once its corrupt records are deleted', a
   faults.corrupt(nodes, 1, 2)
   expect(await nodes.consume(1_000)).toBe(2)
   await nodes.run(40_000)
-  expect(damaged(nodes)).toEqual([1])
+  expect(corrupted(nodes)).toEqual([1])
   const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, offset: 3 }] }]
   await nodes.settle(nodes.client(1).request(apis.deleteRecords, 2, { topics, timeoutMs: 1_000 }))
   await nodes.run(5_000)
-  expect(damaged(nodes)).toEqual([])
+  expect(corrupted(nodes)).toEqual([])
   expect(nodes.status(1).warnings).toEqual([])
 })
 
-test('an unclean election keeps the records that a less damaged replica has', async () => {
+test('an unclean election keeps the records that a less corrupt replica has', async () => {
   const nodes = await BadDisks.start()
   for (const id of nodes.ids) faults.corrupt(nodes, id, 2)
   faults.corrupt(nodes, 1, 4)
@@ -182,7 +182,7 @@ test('an unclean election keeps the records that a less damaged replica has', as
   ])
 })
 
-test('an unclean election keeps the records that only another damaged replica has', async () => {
+test('an unclean election keeps the records that only another corrupt replica has', async () => {
   const nodes = await BadDisks.start(2, { 'min.insync.replicas': '1' })
   const badOffsets = { 1: [1, 2], 2: [2, 3] }
   for (const id of nodes.ids) for (const offset of badOffsets[id]) faults.corrupt(nodes, id, offset)
@@ -225,7 +225,7 @@ test('a replica whose repair is deferred is still reported after a restart', asy
   expect(await nodes.consume()).toBe(recordCount)
   await nodes.restart(leader, () => {})
   await nodes.run(2_000)
-  expect(damaged(nodes)).toEqual([leader])
+  expect(corrupted(nodes)).toEqual([leader])
 })
 
 test('new corruption causes a failover, although none could help before', async () => {

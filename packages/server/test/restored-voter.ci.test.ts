@@ -28,11 +28,11 @@ test.each(['before', 'after'])(
       await nodes.run(1000)
       const { directoryId } = nodes.machine(nodeId)
       const voter = { clusterId: null, nodeId, directoryId, host: `node${nodeId}`, port: 9093 }
-      await nodes.ask(1, 'addRaftVoter', { ...voter, waitsForCommit: true })
+      await nodes.callController(1, 'addRaftVoter', { ...voter, waitsForCommit: true })
     }
     await produce('original')
     const partitions = [{ topic: 'events', partition: 0, replicas: [1, 2, 3] }]
-    await nodes.ask(1, 'alterPartitionReassignments', {
+    await nodes.callController(1, 'alterPartitionReassignments', {
       allowReplicationFactorChange: true,
       partitions,
     })
@@ -349,7 +349,7 @@ function compact(nodes, id, endOffset) {
 async function setMinIsr(nodes, count) {
   const changes = [{ name: 'min.insync.replicas', operation: 'set', value: String(count) }]
   const resources = [{ resourceType: 'topic', resourceName: 'events', changes }]
-  const response = await nodes.ask(1, 'alterConfigs', { validateOnly: false, resources })
+  const response = await nodes.callController(1, 'alterConfigs', { validateOnly: false, resources })
   expect(response.resources[0].errorCode).toBe(0)
 }
 

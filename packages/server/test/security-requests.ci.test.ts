@@ -7,7 +7,7 @@ import { loadConfig } from '../../config/src/server-config.ts'
 import { offerInitialSecurity } from '../src/node/initial-security.ts'
 import { decodeEnvelope, encodeEnvelope } from '../../transport/src/rpc/envelope.ts'
 import { Nodes } from './support/nodes.ts'
-import { securityAnswers } from './support/security-requests.ts'
+import { securityResponses } from './support/security-requests.ts'
 
 const secured = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
@@ -26,24 +26,24 @@ async function start(
     nodes.start(nodeId, nodeIds, { properties, controllerListenerName: 'CONTROLLER' })
   await nodes.run(3000)
   const { leaderId } = nodes.running.get(1).raft.status
-  const [asked = leaderId, other] = nodeIds.filter(nodeId => nodeId !== leaderId)
+  const [queried = leaderId, other] = nodeIds.filter(nodeId => nodeId !== leaderId)
   const call = async (as, api, version, request, more = {}) => {
     const connection = Object.assign(new TestConnection(), {
       securityProtocol: 'SASL_SSL',
       principal: `User:${as}`,
       ...more,
     })
-    const response = new TestClient(nodes.running.get(asked), connection).call(
+    const response = new TestClient(nodes.running.get(queried), connection).call(
       api,
       version,
       request,
     )
-    let isAnswered = false
-    void response.finally(() => (isAnswered = true))
-    while (!isAnswered) await nodes.run(5)
+    let hasResponse = false
+    void response.finally(() => (hasResponse = true))
+    while (!hasResponse) await nodes.run(5)
     return response
   }
-  return { nodes, leaderId, asked, other, call }
+  return { nodes, leaderId, queried, other, call }
 }
 
 const creations = [
@@ -65,12 +65,14 @@ const newToken = { renewers: [], maxLifetimeMs: -1 }
 
 test('ACL, quota, user and token requests get the same responses as from Kafka 4.3.1', async () => {
   const { nodes, call } = await start([1, 2, 3])
-  const kafka = readFileSync(`${import.meta.dirname}/security-answers.txt`, 'utf8')
+  const kafka = readFileSync(`${import.meta.dirname}/security-responses.txt`, 'utf8')
     // Kafka throws at ANY or MATCH in a new ACL, and forgets the names in a denied request for
     // users.
     .replaceAll('errorCode:-1', 'errorCode:42')
     .replace('user:,', 'user:a,')
-  expect(await securityAnswers(call, () => nodes.clock.wallMs())).toEqual(kafka.trim().split('\n'))
+  expect(await securityResponses(call, () => nodes.clock.wallMs())).toEqual(
+    kafka.trim().split('\n'),
+  )
   expect(
     nodes.logged.find(({ phrase }) => phrase.startsWith('ACL matches no client')),
   ).toMatchObject({
@@ -180,12 +182,12 @@ test('delegation tokens require an authenticated client and the secret key', asy
 })
 
 test('the users of a node that is not the first controller are recorded, and only once', async () => {
-  const { nodes, asked, other, call } = await start([1, 2, 3])
+  const { nodes, queried, other, call } = await start([1, 2, 3])
   const { initialSecurity } = loadConfig({ addScram: ['SCRAM-SHA-256=[name=alice,password=x]'] })
   const offer = async () => {
     const lines = []
     void offerInitialSecurity(
-      nodes.running.get(asked),
+      nodes.running.get(queried),
       initialSecurity,
       (_level, _phrase, fields) => lines.push(fields),
     )

@@ -103,7 +103,7 @@ test('long polls that wake together complete as memory allows, and all eventuall
   await nodes.run(1_000)
   await nodes.createTopic(1, 'busy')
   const budget = new ResponseBudget(8 * MiB)
-  const answered = []
+  const responded = []
   for (let id = 0; id < 100; id++) {
     const recordRoom = new FetchReservation(budget)
     const from = {
@@ -116,18 +116,18 @@ test('long polls that wake together complete as memory allows, and all eventuall
       recordRoom,
     }
     const frame = frameOf(apis.fetch, 4, fetchOf('busy', 0)).subarray(4)
-    void node.handle(from, frame).then(() => answered.push(recordRoom))
+    void node.handle(from, frame).then(() => responded.push(recordRoom))
   }
   await nodes.run(20)
   expect(budget.usedBytes, 'a long poll holds nothing').toBe(0)
   const { port } = await listening((from, frame) => node.handle(from, frame))
   const produced = new KafkaClient(port).produce('busy', 0, 'x'.repeat(512 * KiB), 0)
-  while (answered.length === 0) await nodes.run(5)
+  while (responded.length === 0) await nodes.run(5)
   await nodes.run(50)
   expect(await produced).toMatchObject({ errorCode: 0 })
-  expect(answered).toHaveLength(14)
+  expect(responded).toHaveLength(14)
   for (let read = 0; read < 100; read++) {
-    answered[read].keep(0)
+    responded[read].keep(0)
     await nodes.run(10)
     expect(budget.usedBytes).toBeLessThan(8 * MiB)
   }

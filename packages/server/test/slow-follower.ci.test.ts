@@ -29,7 +29,7 @@ async function start(brokerIds, { hasSecondDisk = false } = {}) {
   await nodes.run(3000)
   const assignments = partitions.map(partition => ({ partition, brokerIds }))
   const shape = { partitionCount: -1, replicationFactor: -1, assignments, configs: [] }
-  await nodes.ask(1, 'createTopics', {
+  await nodes.callController(1, 'createTopics', {
     validateOnly: false,
     topics: [{ name: 'orders', ...shape }],
   })

@@ -10,14 +10,14 @@ test('/healthz lists unreachable peers, and a serving node still responds with 2
   const node = { raft: { status }, broker: null, unreachable, statusSources: () => ({}) }
   const server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => node)
   onTestFinished(() => server.close())
-  const ask = async path => {
+  const request = async path => {
     const response = await fetch(`http://127.0.0.1:${server.port}${path}`)
     return [response.status, await response.text(), response.headers.get('trimaran-unreachable')]
   }
-  expect(await ask('/healthz')).toEqual([200, 'ok\n', text])
-  expect(await ask('/healthz?verbose')).toEqual([200, `ok\n${text}\n`, text])
+  expect(await request('/healthz')).toEqual([200, 'ok\n', text])
+  expect(await request('/healthz?verbose')).toEqual([200, `ok\n${text}\n`, text])
   status.leaderId = null
-  expect(await ask('/healthz')).toEqual([503, `no quorum leader is known\n${text}\n`, text])
+  expect(await request('/healthz')).toEqual([503, `no quorum leader is known\n${text}\n`, text])
 })
 
 test('nodes that cannot reach the same peer for the same reason share a line', () => {

@@ -17,8 +17,8 @@ const scratch = scratchDirectory()
 const host = '127.0.0.1'
 afterEach(killNodes)
 
-async function serve(answer: (socket: Socket) => void): Promise<number> {
-  const server = createServer(socket => answer(socket.on('error', () => {}))).listen(0, host)
+async function serve(respond: (socket: Socket) => void): Promise<number> {
+  const server = createServer(socket => respond(socket.on('error', () => {}))).listen(0, host)
   onTestFinished(() => void server.close())
   await once(server, 'listening')
   return (server.address() as AddressInfo).port
@@ -52,8 +52,8 @@ test.each([
   ['enforces SASL', replying(frame(header(-124))), 'denied', 'requires authentication'],
   ['is read-only', replying(frame(header(-119))), 'present', 'error -119'],
   ['hangs up', (socket: Socket) => socket.resume().end(), 'expected', 'closed'],
-])('a server that %s is reported, and nothing is thrown', async (_, answer, zookeeper, words) => {
-  const ensemble = new Ensemble({ servers: [{ host, port: await serve(answer) }], chroot: '' })
+])('a server that %s is reported, and nothing is thrown', async (_, response, zookeeper, words) => {
+  const ensemble = new Ensemble({ servers: [{ host, port: await serve(response) }], chroot: '' })
   expect(await ensemble.updateRoster(() => ({}))).toEqual({
     unavailable: { zookeeper, reason: expect.stringContaining(words) },
   })
@@ -67,8 +67,8 @@ test.each([
     (socket: Socket) => socket.resume().end(Buffer.of(21, 3, 3, 0, 2, 2, 70)),
     { KAFKA_ZOOKEEPER_PROTOCOL: 'SASL_SSL' },
   ],
-])('a new broker never starts alone if ZooKeeper requires %s', async (_, answer, environment) => {
-  const overrides = { 'zookeeper.connect': `${host}:${await serve(answer)}` }
+])('a new broker never starts alone if ZooKeeper requires %s', async (_, response, environment) => {
+  const overrides = { 'zookeeper.connect': `${host}:${await serve(response)}` }
   const { discovery } = loadConfig({ overrides, environment })
   const { unavailable } = await new Ensemble(discovery.ensemble).updateRoster(() => ({}))
   expect(unavailable.zookeeper).toBe('denied')

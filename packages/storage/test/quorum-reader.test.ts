@@ -55,7 +55,7 @@ test('the log can be read while its store is open, and the store keeps working',
 })
 
 test('corrupt and missing entries are reported, and the others are read', async () => {
-  const { directory, store } = await filled('damaged')
+  const { directory, store } = await filled('corrupt')
   await store.close()
   const db = new Level<string, Buffer>(join(directory, 'level'), { valueEncoding: 'buffer' })
   await db.put('e0000000000000005', Buffer.from('no entry at all, but long enough'))

@@ -228,11 +228,12 @@ test('a snapshot of several chunks is read back intact, and a corrupt one is det
 test('an abandoned store reports no further write as durable', async () => {
   const directory = newDirectory()
   const store = await open(directory)
-  let told = 0
-  for (let offset = 0; offset < 10; offset++) store.write(append(offset, 'x'), () => told++)
+  let notifications = 0
+  for (let offset = 0; offset < 10; offset++)
+    store.write(append(offset, 'x'), () => notifications++)
   await store.abandon()
-  store.write(append(10, 'late'), () => told++)
-  expect(told).toBe(0)
+  store.write(append(10, 'late'), () => notifications++)
+  expect(notifications).toBe(0)
   const again = await open(directory)
   expect(again.durable.entries.length).toBeLessThanOrEqual(10)
   await again.close()

@@ -26,13 +26,13 @@ function slowDisk(seed: number) {
   const disk = new SimDisk({ random, afterSync: wait, afterWork: wait })
   const failures: unknown[] = []
   const late = new WriteBehindDisk({ disk, root, failed: error => failures.push(error) })
-  const answerOne = async (): Promise<boolean> => {
+  const completeOne = async (): Promise<boolean> => {
     const [next] = waiting.splice(random.between(0, Math.max(0, waiting.length - 1)), 1)
     next?.()
     await new Promise(resolve => setImmediate(resolve))
     return waiting.length > 0
   }
-  return { random, disk, late, failures, answerOne, waiting }
+  return { random, disk, late, failures, answerOne: completeOne, waiting }
 }
 
 function contentOf(disk: DiskCalls): Record<string, string> {
@@ -107,7 +107,7 @@ describe('a write-behind disk', () => {
   test.each(Array.from({ length: 60 }, (_, seed) => seed))(
     'makes changes visible immediately, and eventually writes them all (seed %i)',
     async seed => {
-      const { random, disk, late, failures, answerOne } = slowDisk(seed)
+      const { random, disk, late, failures, answerOne: completeOne } = slowDisk(seed)
       const plain = new SimDisk({ random: new Prng(seed) })
       const disks = [late, writeThrough(plain)]
       for (const directory of directories) for (const each of disks) each.makeDirectory(directory)
@@ -126,11 +126,11 @@ describe('a write-behind disk', () => {
           const read = late.readFileAsync(path)
           reads.push(read.then(bytes => expect(Buffer.from(bytes).toString()).toBe(text)))
         }
-        if (random.between(0, 1) === 0) await answerOne()
+        if (random.between(0, 1) === 0) await completeOne()
       }
       let isSettled = false
       void late.settled().then(() => (isSettled = true))
-      while (!isSettled) await answerOne()
+      while (!isSettled) await completeOne()
       await Promise.all(reads)
       expect(failures).toEqual([])
       expect(disk.offEventLoop(() => contentOf(disk))).toEqual(contentOf(plain))
@@ -139,7 +139,7 @@ describe('a write-behind disk', () => {
 
   test('a process that dies leaves each directory as it was a moment earlier', async () => {
     for (let seed = 0; seed < 40; seed++) {
-      const { random, disk, late, answerOne } = slowDisk(seed)
+      const { random, disk, late, answerOne: completeOne } = slowDisk(seed)
       for (const directory of directories) late.makeDirectory(directory)
       late.startWriteBehind()
       const open = new Map<string, ServingFile[]>()
@@ -156,7 +156,7 @@ describe('a write-behind disk', () => {
       for (let steps = 0; steps < 60; steps++) {
         note()
         disk.offEventLoop(() => step(random, [late], open, note))
-        if (random.between(0, 1) === 0) await answerOne()
+        if (random.between(0, 1) === 0) await completeOne()
       }
       note()
       disk.crash('process')
@@ -180,7 +180,7 @@ describe('a write-behind disk', () => {
   })
 
   test('appends during a write join the next write, and are reported as written after it', async () => {
-    const { disk, late, waiting, answerOne } = slowDisk(1)
+    const { disk, late, waiting, answerOne: completeOne } = slowDisk(1)
     late.makeDirectory(root)
     late.startWriteBehind()
     const file = late.open(`${root}/a-0`, { create: true })
@@ -195,7 +195,7 @@ describe('a write-behind disk', () => {
     void written?.then(() => (isWritten = true))
     while (waiting.length > 0) {
       expect(isWritten).toBe(false)
-      await answerOne()
+      await completeOne()
     }
     expect(isWritten).toBe(true)
     expect(file.written).toBeNull()
@@ -203,7 +203,7 @@ describe('a write-behind disk', () => {
   })
 
   test('after a failure nothing is reported as written, and nothing more is done', async () => {
-    const { disk, late, failures, answerOne } = slowDisk(2)
+    const { disk, late, failures, answerOne: completeOne } = slowDisk(2)
     late.makeDirectory(root)
     late.startWriteBehind()
     const file = late.open(`${root}/a`, { create: true })
@@ -212,7 +212,7 @@ describe('a write-behind disk', () => {
     let isWritten = false
     void file.written?.then(() => (isWritten = true))
     late.replaceFile(`${root}/a`, Buffer.from('y'))
-    while (await answerOne());
+    while (await completeOne());
     expect(failures).toMatchObject([{ code: 'DISK_FULL' }])
     expect(isWritten).toBe(false)
     expect(disk.content(`${root}/a`)).toHaveLength(0)
@@ -236,7 +236,7 @@ describe('checkpoints on a write-behind disk', () => {
 
   test('new logs are listed durably before their first write, and share the syncs', async () => {
     for (const writtenCount of [1, 2, 20, 40]) {
-      const { disk, late, answerOne } = slowDisk(writtenCount)
+      const { disk, late, answerOne: completeOne } = slowDisk(writtenCount)
       const clock = new SimClock()
       const logs = open(late, clock)
       logs.trackFirstWrites()
@@ -251,7 +251,7 @@ describe('checkpoints on a write-behind disk', () => {
       for (const log of all) log.appendAsLeader(encodeBatch({ records }), 0)
       const written = () => all.filter(log => log.writtenEndOffset > 0)
       while (written().length < writtenCount) {
-        await answerOne()
+        await completeOne()
         clock.advance(0)
       }
       expect(syncs.mock.calls.length).toBeLessThanOrEqual(2)
@@ -269,7 +269,7 @@ describe('checkpoints on a write-behind disk', () => {
 
   test('a new log does not reach the disk while a checkpoint still refers to the previous log of that name', async () => {
     for (let seed = 0; seed < 10; seed++) {
-      const { disk, late, answerOne } = slowDisk(seed)
+      const { disk, late, answerOne: completeOne } = slowDisk(seed)
       const logs = open(late)
       logs.create({ ...identity, config }).appendAsLeader(encodeBatch({ records }), 0)
       logs.checkpointHighWatermarks([{ ...identity, offset: 1 }])
@@ -281,7 +281,7 @@ describe('checkpoints on a write-behind disk', () => {
       logs.checkpointHighWatermarks([])
       const log = logs.create({ ...identity, config })
       log.appendAsLeader(encodeBatch({ records }), 0)
-      while (log.writtenEndOffset === 0) await answerOne()
+      while (log.writtenEndOffset === 0) await completeOne()
       disk.crash('process')
       expect(open(writeThrough(disk)).highWatermark('a', 0)).toBe(0)
     }
@@ -291,7 +291,7 @@ describe('checkpoints on a write-behind disk', () => {
     'a directory that %s removes is not reported missing after a kill',
     async remove => {
       for (let seed = 0; seed < 10; seed++) {
-        const { disk, late, answerOne } = slowDisk(seed)
+        const { disk, late, answerOne: completeOne } = slowDisk(seed)
         const logs = open(late)
         logs.create({ ...identity, config }).appendAsLeader(encodeBatch({ records }), 0)
         const inventory = late.open('logs/.trimaran_logs')
@@ -299,7 +299,7 @@ describe('checkpoints on a write-behind disk', () => {
         // This keeps the inventory busy, so that its entry is written late.
         for (let count = 0; count < 20; count++) inventory.queueSync()
         logs[remove](identity.topicId, 0)
-        while (disk.exists('logs/a-0')) await answerOne()
+        while (disk.exists('logs/a-0')) await completeOne()
         disk.crash('process')
         expect([...open(writeThrough(disk)).losses()]).toEqual([])
       }
@@ -308,12 +308,12 @@ describe('checkpoints on a write-behind disk', () => {
 
   test('a log that is reset reports its new start only once that would survive a kill', async () => {
     for (let seed = 0; seed < 10; seed++) {
-      const { disk, late, answerOne } = slowDisk(seed)
+      const { disk, late, answerOne: completeOne } = slowDisk(seed)
       const log = open(late).create({ ...identity, config })
       log.appendAsLeader(encodeBatch({ records }), 0)
       late.startWriteBehind()
       log.truncateFullyAndStartAt(42)
-      while (log.writtenEndOffset < 42) await answerOne()
+      while (log.writtenEndOffset < 42) await completeOne()
       disk.crash('process')
       expect(open(writeThrough(disk)).log(identity.topicId, 0).logEndOffset).toBe(42)
     }
@@ -321,7 +321,7 @@ describe('checkpoints on a write-behind disk', () => {
 
   test('none reaches the disk before the compaction that it vouches for', async () => {
     for (let seed = 0; seed < 10; seed++) {
-      const { disk, late, answerOne } = slowDisk(seed)
+      const { disk, late, answerOne: completeOne } = slowDisk(seed)
       const logs = open(late)
       late.startWriteBehind()
       const log = logs.create({ ...identity, config })
@@ -330,7 +330,7 @@ describe('checkpoints on a write-behind disk', () => {
       const pass = must(log.startCompaction(3, 2), 'there is something to compact')
       while (pass.step());
       logs.checkpointRecoveryPoints()
-      while (!disk.exists(`${root}/cleaner-offset-checkpoint`)) await answerOne()
+      while (!disk.exists(`${root}/cleaner-offset-checkpoint`)) await completeOne()
       // Recovery treats a short segment below the checkpoint as compacted, not as truncated.
       disk.crash('process')
       const recovered = open(writeThrough(disk)).log(identity.topicId, 0)
@@ -349,7 +349,7 @@ test('nothing keeps the unfinished work of a failed disk in memory', async () =>
 })
 
 test("a file's modification time is read after the rename that gives it its name", async () => {
-  const { disk, late, answerOne } = slowDisk(1)
+  const { disk, late, answerOne: completeOne } = slowDisk(1)
   late.makeDirectory('logs/a-0')
   late.replaceFile('logs/a-0/old.log', new Uint8Array(1))
   Object.assign(disk, {
@@ -359,7 +359,7 @@ test("a file's modification time is read after the rename that gives it its name
   late.replaceFile('logs/a-0/earlier.log', new Uint8Array(1))
   late.rename('logs/a-0/old.log', 'logs/a-0/new.log')
   const modifiedAtMs = late.modifiedAtMsAsync('logs/a-0/new.log')
-  while (await answerOne());
+  while (await completeOne());
   expect(await modifiedAtMs).toBe(7)
 })
 
@@ -368,7 +368,7 @@ test('a kill while a quarantined log is recreated is not a loss of synced record
   const identity = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', topicName: 'a', partition: 0, config }
   const batch = () => encodeBatch({ records: [{ key: null, value: null, timestampMs: 1 }] })
   for (let seed = 1; seed <= 30; seed++) {
-    const { disk, late, random, answerOne } = slowDisk(seed)
+    const { disk, late, random, answerOne: completeOne } = slowDisk(seed)
     const clock = new SimClock()
     const options = { directory: root, clock, random, logEvent: () => {}, configFor: () => config }
     const logs = LogDirectory.open({ ...options, disk: late })
@@ -377,11 +377,11 @@ test('a kill while a quarantined log is recreated is not a loss of synced record
     const log = logs.create(identity)
     for (let count = 0; count < 2; count++) log.appendAsLeader(batch(), 0)
     void log.flush().then(() => logs.checkpointRecoveryPoints())
-    while (await answerOne());
+    while (await completeOne());
     logs.quarantine(identity.topicId, 0)
-    while (await answerOne());
+    while (await completeOne());
     logs.create(identity).appendAsLeader(batch(), 1)
-    while (await answerOne()) {
+    while (await completeOne()) {
       const restarted = LogDirectory.open({ ...options, disk: writeThrough(disk.clone()) })
       expect([...restarted.losses()].filter(loss => !loss.isUnsyncedTailLoss)).toEqual([])
     }

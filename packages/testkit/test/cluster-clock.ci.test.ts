@@ -51,16 +51,16 @@ test('the session of a paused broker expires when the clock is advanced', async 
   const cluster = await start({ config: { 'broker.session.timeout.ms': '60000' } })
   await cluster.createTopic({ name: 'orders', partitions: 3 })
   const controller = cluster.controller() as NodeId
-  const [silent = 0] = others(controller)
+  const [unresponsive = 0] = others(controller)
   const isFenced = (): boolean | undefined =>
-    cluster.node(controller).image.brokers.get(silent)?.fenced
-  cluster.pause(silent)
+    cluster.node(controller).image.brokers.get(unresponsive)?.fenced
+  cluster.pause(unresponsive)
   await cluster.clock.advance(50_000)
   expect(isFenced()).toBe(false)
   await cluster.clock.advance(15_000)
   await until(() => isFenced() === true)
   expect(cluster.controller()).toBe(controller)
-  cluster.resume(silent)
+  cluster.resume(unresponsive)
   await until(() => isFenced() === false)
 })
 

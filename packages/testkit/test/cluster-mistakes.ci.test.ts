@@ -13,7 +13,7 @@ type Untyped = Record<string, (...args: unknown[]) => unknown>
 const untyped = (cluster: Cluster): Untyped => cluster as unknown as Untyped
 
 /** Returns the error that a call fails with. */
-const refusal = async (call: () => unknown): Promise<ClusterError> => {
+const rejection = async (call: () => unknown): Promise<ClusterError> => {
   try {
     await call()
   } catch (error) {
@@ -29,7 +29,7 @@ test.for([
   [{ inMemory: false }, 'directory is required with inMemory: false'],
   [{ logLevel: 'verbose' }, "logLevel must be a log level, got 'verbose'"],
 ] as const)('startCluster(%o) is rejected', async ([options, text]) => {
-  const { code, message } = await refusal(() => startCluster(options as never))
+  const { code, message } = await rejection(() => startCluster(options as never))
   expect([code, message]).toEqual(['BAD_CONFIG', expect.stringContaining(text)])
 })
 
@@ -98,7 +98,7 @@ test('an invalid argument of any method fails immediately, and the error suggest
     [() => untyped(cluster)['failNext']?.({ error: 6 }), 'failNext: api is missing'],
   ]
   for (const [call, text] of mistakes) {
-    const { code, message } = await refusal(call)
+    const { code, message } = await rejection(call)
     expect([code, message]).toEqual(['BAD_CONFIG', expect.stringContaining(text)])
   }
   expect(cluster.explain().nodes.map(({ state }) => state)).toEqual([
@@ -146,7 +146,7 @@ test('a crash ends a wait at once, and the error has the node, the cause and the
   cluster.pause(2)
   const { controllerChannel } = cluster.node(1)
   vi.spyOn(controllerChannel, 'request').mockReturnValue(new Promise(() => {}))
-  const waiting = refusal(() => cluster.createTopic({ name: 'orders' }))
+  const waiting = rejection(() => cluster.createTopic({ name: 'orders' }))
   allowInternalErrors(/out of luck/)
   // A node halts if any of its input handlers throws.
   const { raft } = cluster.node(3)

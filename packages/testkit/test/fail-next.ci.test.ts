@@ -51,8 +51,8 @@ test('only the named topic fails, and the rest of the request is executed', asyn
     timeoutMs: 5_000,
     topicData: ['orders', 'payments'].map(name => ({ name, partitionData })),
   })
-  const told = responses.map(({ name, partitionResponses: [only] }) => [name, only?.errorCode])
-  expect(Object.fromEntries(told)).toEqual({ orders: REQUEST_TIMED_OUT, payments: 0 })
+  const reported = responses.map(({ name, partitionResponses: [only] }) => [name, only?.errorCode])
+  expect(Object.fromEntries(reported)).toEqual({ orders: REQUEST_TIMED_OUT, payments: 0 })
   expect((await client.consume('orders', 0)).values).toEqual([])
   expect((await client.consume('payments', 0)).values).toEqual(['x'])
 })
@@ -72,11 +72,11 @@ test('a topic filter also matches requests that carry only the topic ID', async 
       partitionData: [{ index: 0, records: oneRecord }],
     })),
   })
-  const told = responses.map(({ topicId, partitionResponses: [only] }) => [
+  const reported = responses.map(({ topicId, partitionResponses: [only] }) => [
     topicId,
     only?.errorCode,
   ])
-  expect(told).toEqual([
+  expect(reported).toEqual([
     [ids[0], 0],
     [ids[1], REQUEST_TIMED_OUT],
   ])

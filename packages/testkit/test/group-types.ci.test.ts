@@ -18,10 +18,10 @@ const values = (count: number, partition?: number) =>
 /** Reads `orders` in the background, and commits only at a rebalance and at its end. */
 function consumer(groupId = 'billing') {
   const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
-  const told: string[] = []
+  const callbacks: string[] = []
   const read: string[] = []
-  const tell = (what: string) => partitions =>
-    void told.push(`${what} ${partitions.map(({ partition }) => partition).toSorted()}`)
+  const log = (what: string) => partitions =>
+    void callbacks.push(`${what} ${partitions.map(({ partition }) => partition).toSorted()}`)
   const subscription = new Subscription(client, {
     findTopics: async () => [await client.topic('orders')],
     groupId,
@@ -30,8 +30,8 @@ function consumer(groupId = 'billing') {
     autoCommitMs: 600_000,
     member: { protocol: 'consumer', remoteAssignor: 'uniform' },
     onOffsetReset: () => {},
-    onAssigned: tell('assigned'),
-    onRevoked: tell('revoked'),
+    onAssigned: log('assigned'),
+    onRevoked: log('revoked'),
   })
   const state = { isStopped: false }
   const running = (async () => {
@@ -45,7 +45,7 @@ function consumer(groupId = 'billing') {
   })().finally(() => client.close())
   const stop = (): Promise<void> => Object.assign(state, { isStopped: true }) && running
   onTestFinished(stop)
-  return { told, read, stop }
+  return { callbacks, read, stop }
 }
 
 describe('a consumer group', () => {
@@ -60,9 +60,9 @@ describe('a consumer group', () => {
     expect(cluster.lagOf('billing')).toBe(2)
     const second = consumer()
     await cluster.until.members('billing', 2)
-    await expect.poll(() => second.told, soon).toHaveLength(1)
-    const moved = second.told[0].at(-1)
-    expect(first.told).toEqual(['assigned 0,1', `revoked ${moved}`])
+    await expect.poll(() => second.callbacks, soon).toHaveLength(1)
+    const moved = second.callbacks[0].at(-1)
+    expect(first.callbacks).toEqual(['assigned 0,1', `revoked ${moved}`])
     await cluster.produce('orders', ...values(1, Number(moved)))
     await expect.poll(() => second.read, soon).toEqual([`${moved}@1`])
     await Promise.all([first.stop(), second.stop()])
@@ -76,7 +76,7 @@ describe('a consumer group', () => {
     await expect.poll(() => member.read, soon).toHaveLength(1)
     cluster.failNext({ api: 'consumerGroupHeartbeat', error: 'FENCED_MEMBER_EPOCH' })
     await expect.poll(() => member.read, soon).toEqual(['0@0', '0@0'])
-    expect(member.told).toEqual(['assigned 0', 'revoked 0', 'assigned 0'])
+    expect(member.callbacks).toEqual(['assigned 0', 'revoked 0', 'assigned 0'])
     await member.stop()
   })
 
@@ -85,7 +85,7 @@ describe('a consumer group', () => {
     cluster.failNext({ api: 'consumerGroupHeartbeat', after: 'stored', times: 2 })
     const member = consumer()
     await expect.poll(() => member.read, soon).toEqual(['0@0'])
-    expect([member.told, cluster.membersOf('billing')]).toEqual([['assigned 0'], 1])
+    expect([member.callbacks, cluster.membersOf('billing')]).toEqual([['assigned 0'], 1])
     await member.stop()
   })
 })

@@ -28,7 +28,7 @@ function pair() {
     return { gate, say: (to: NodeId, text: string) => links.send(to, [Buffer.from(text)]) }
   }
   const take = (): string[] => heard.splice(0)
-  return { faults, take, one: end(1), two: end(2), told: (at: NodeId) => receivers.get(at) }
+  return { faults, take, one: end(1), two: end(2), receiver: (at: NodeId) => receivers.get(at) }
 }
 
 test('a partition is directional, and frames sent across it are accepted and dropped', () => {
@@ -43,19 +43,19 @@ test('a partition is directional, and frames sent across it are accepted and dro
 })
 
 test('a partition hides a broken link, and heal reports it and the links that lost frames', () => {
-  const { faults, take, told } = pair()
-  told(1)?.reachable(2)
-  told(2)?.reachable(1)
+  const { faults, take, receiver } = pair()
+  receiver(1)?.reachable(2)
+  receiver(2)?.reachable(1)
   take()
   faults.block(2, 1)
-  told(1)?.gone(2)
-  told(2)?.gone(1)
+  receiver(1)?.gone(2)
+  receiver(2)?.gone(1)
   expect(take()).toEqual(['2: 1 is gone'])
-  told(2)?.reachable(1)
+  receiver(2)?.reachable(1)
   expect(take()).toEqual([])
   faults.heal()
   expect(take().toSorted()).toEqual(['1: 2 is gone', '2: 1 is reachable'])
-  told(1)?.reachable(2)
+  receiver(1)?.reachable(2)
   take()
   faults.block(1, 2)
   faults.heal()
@@ -63,14 +63,14 @@ test('a partition hides a broken link, and heal reports it and the links that lo
 })
 
 test('a paused node receives and sends its frames in order when it is resumed', () => {
-  const { faults, take, one, two, told } = pair()
-  told(2)?.reachable(1)
+  const { faults, take, one, two, receiver } = pair()
+  receiver(2)?.reachable(1)
   take()
   one.gate.pause()
   two.say(1, 'first')
   one.say(2, 'late')
   two.say(1, 'second')
-  told(2)?.reachable(1)
+  receiver(2)?.reachable(1)
   expect(take()).toEqual([])
   one.gate.resume()
   faults.onResumed(1)

@@ -6,7 +6,7 @@ import { startCluster } from '../src/local-cluster.ts'
 import { clientOf } from '@trimaran/test-support/testkit/clusters'
 
 const directory = scratchDirectory()
-const patiently = { timeout: 20_000 }
+const waitOptions = { timeout: 20_000 }
 const records = [0, 1].map(partition => ({ partition, value: `record ${partition}` }))
 
 async function describeLogDirs(cluster, nodeId = 1) {
@@ -57,7 +57,7 @@ test('a failed directory causes a failover, and its replacement is replicated ag
 
   await cluster.logDirs.replace(leader, '/memory/data-2')
   const replicasOf = async nodeId => (await describeLogDirs(cluster, nodeId))[1].topics
-  await expect.poll(() => replicasOf(leader), patiently).toEqual(await replicasOf(successor))
+  await expect.poll(() => replicasOf(leader), waitOptions).toEqual(await replicasOf(successor))
   expect(await cluster.records('orders')).toMatchObject([{ value: 'before' }, { value: 'after' }])
 })
 

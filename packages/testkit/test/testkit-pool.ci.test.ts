@@ -25,7 +25,7 @@ test('a released cluster is reset and reused', async () => {
   expect(again.clock.nowMs()).toBeLessThan(Date.now() + 1000)
 })
 
-test('a test that asks for other options gets another cluster', async () => {
+test('a test that requests other options gets another cluster', async () => {
   const first = await pool.acquire(options)
   pool.release(first)
   const other = await pool.acquire({ nodes: 1, config: { 'num.partitions': 3 } })

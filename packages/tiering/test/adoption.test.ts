@@ -51,7 +51,7 @@ describe('adoption', () => {
   test('adds the partitions that the metadata predate, and a takeover keeps them', async () => {
     const { world, cluster, stale } = await withStaleCopy()
     const grow = (target, count) =>
-      target.metadata.ask('createPartitions', {
+      target.metadata.request('createPartitions', {
         validateOnly: false,
         topics: [{ name: 'orders', count, assignments: null }],
       })

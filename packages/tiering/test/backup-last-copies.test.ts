@@ -115,7 +115,7 @@ test.each(['', '2'])(
     const second = await BackedUpCluster.start(world, options)
     const changes = [{ name: 'log.retention.ms', operation: 'set', value: '60000' }]
     const resources = [{ resourceType: 'broker', resourceName, changes }]
-    await second.base.metadata.ask('alterConfigs', { validateOnly: false, resources })
+    await second.base.metadata.request('alterConfigs', { validateOnly: false, resources })
     await second.restore()
     expect(second.image.configs.get('topic:orders').get('retention.ms')).toBe('-1')
   },

@@ -125,7 +125,7 @@ describe('a quorum recovery', () => {
     for (const topic of ['state', '__consumer_offsets']) append(original, topic, 'later')
     const deny = { resourceType: 2, resourceName: 'state', patternType: 3, permissionType: 2 }
     const acls = [{ ...deny, principal: 'User:eve', host: '*', operation: 3 }]
-    await original.base.metadata.ask('createAcls', { acls })
+    await original.base.metadata.request('createAcls', { acls })
     await world.run(recoveryPointMs)
     return rollBack({ recovers: true, hasAuthorizer })
   }

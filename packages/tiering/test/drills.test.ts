@@ -45,8 +45,10 @@ describe('a takeover', () => {
     production.isStopped = true
     await planTakeover(drill.context)
     await world.run(2 * intervalMs)
-    const impatient = { ...drill.context, config: () => ({ taskIntervalMs: 1 }) }
-    await expect(takeOverTiers(impatient, drill.tier.id)).rejects.toThrow('its lease expires in')
+    const withShortTimeout = { ...drill.context, config: () => ({ taskIntervalMs: 1 }) }
+    await expect(takeOverTiers(withShortTimeout, drill.tier.id)).rejects.toThrow(
+      'its lease expires in',
+    )
     await world.run(3 * intervalMs)
     expect(await takeOver(drill)).toHaveLength(1)
   })
@@ -320,7 +322,7 @@ test('errors name the store that was read', async () => {
   await expect(chooseSource(store, null, [])).rejects.toThrow('memory://source/')
 })
 
-test.each(['trial', 'production'])('a recovered copy asks whether another was %s', async kind => {
+test.each(['trial', 'production'])('a recovered copy checks whether another was %s', async kind => {
   const { world, production } = await start()
   const [earlier, copy] = [production.clone(), production.restart()]
   for (const { context } of [...earlier.brokers, ...copy.brokers]) context.mayBeClone = true

@@ -13,7 +13,7 @@ const corrupt = expect.objectContaining({
 })
 
 /** A function that flips one bit, truncates the bytes or appends to them. */
-const damage = fc.oneof(
+const corruption = fc.oneof(
   fc.tuple(fc.nat(), fc.nat(7)).map(
     ([at, bit]) =>
       bytes =>
@@ -25,31 +25,31 @@ const damage = fc.oneof(
     .map(extra => bytes => Buffer.concat([bytes, extra])),
 )
 
-test('a document round-trips, and any damage is reported as corruption', () => {
-  const property = fc.property(fc.jsonValue(), damage, (value, damaged) => {
+test('a document round-trips, and any modification is reported as corruption', () => {
+  const property = fc.property(fc.jsonValue(), corruption, (value, corrupted) => {
     const bytes = encodeJson('page', value)
     expect(JSON.stringify(decodeJson('page', bytes, 'KEY'))).toBe(JSON.stringify(value))
     expect(() => decodeJson('index', bytes, 'KEY')).toThrow(corrupt)
-    expect(() => decodeJson('page', damaged(bytes), 'KEY')).toThrow(corrupt)
+    expect(() => decodeJson('page', corrupted(bytes), 'KEY')).toThrow(corrupt)
   })
   fc.assert(property, options)
 })
 
-test('the stored header is stable, and a newer format asks for an upgrade', () => {
+test('the stored header is stable, and a newer format requires an upgrade', () => {
   expect(Buffer.from(encodeJson('page', 123_456_789)).toString()).toBe(
     'trimaran page 1 3808858755\n123456789',
   )
   expect(() => decodeJson('page', Buffer.from('trimaran page 3 0\n'), 'KEY')).toThrow('Upgrade')
 })
 
-test('a chunk round-trips, and any damage is reported as corruption', () => {
+test('a chunk round-trips, and any modification is reported as corruption', () => {
   const int64 = fc.maxSafeNat()
   const ranges = fc.array(fc.record({ producerId: int64, firstOffset: int64, lastOffset: int64 }))
   const property = fc.property(
     fc.array(fc.nat(), { minLength: 1 }),
     ranges,
-    damage,
-    (times, aborted, damaged) => {
+    corruption,
+    (times, aborted, corrupted) => {
       const records = Buffer.concat(
         times.map((timestampMs, baseOffset) =>
           encodeBatch({ baseOffset, records: [{ timestampMs, value: null }] }),
@@ -59,7 +59,7 @@ test('a chunk round-trips, and any damage is reported as corruption', () => {
       const bytes = Buffer.concat(parts)
       expect(entry.maxTimestampMs).toBe(Math.max(...times))
       expect(decodeChunk(bytes, entry, 'KEY')).toEqual({ records, aborted })
-      expect(() => decodeChunk(damaged(bytes), entry, 'KEY')).toThrow(corrupt)
+      expect(() => decodeChunk(corrupted(bytes), entry, 'KEY')).toThrow(corrupt)
     },
   )
   fc.assert(property, options)

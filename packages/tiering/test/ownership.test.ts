@@ -319,13 +319,13 @@ describe('a takeover', () => {
     expect(first.problems).toContain('no longer owns')
   })
 
-  test.each(['deleted', 'corrupt'])('recovers from a %s owner object', async damage => {
+  test.each(['deleted', 'corrupt'])('recovers from a %s owner object', async corrupt => {
     const world = new World()
     const cluster = (await world.startCluster()).restart()
     const [key] = world.keys('/owner')
-    await (damage === 'deleted' ? world.bucket.delete(key) : world.bucket.put(key, []))
+    await (corrupt === 'deleted' ? world.bucket.delete(key) : world.bucket.put(key, []))
     await expect(verify(cluster.start())).rejects.toThrow(
-      damage === 'deleted' ? 'trimaran tier fork' : 'trimaran tier take-over',
+      corrupt === 'deleted' ? 'trimaran tier fork' : 'trimaran tier take-over',
     )
     await takeOverTiers(cluster.context, cluster.tier.id)
     await world.run(twoRoundsMs)

@@ -354,8 +354,8 @@ describe('revoked access', () => {
     const key = new Uint8Array(32).fill(password)
     const credential = { mechanism: 1, iterations: 4096, salt: key, storedKey: key, serverKey: key }
     const upsertions = names.map(name => ({ name, ...credential }))
-    await metadata.ask('alterScramCredentials', { deletions: [], upsertions })
-    await metadata.ask('createAcls', { acls: names.map(name => aclOf(name)) })
+    await metadata.request('alterScramCredentials', { deletions: [], upsertions })
+    await metadata.request('createAcls', { acls: names.map(name => aclOf(name)) })
   }
   const accessOf = ({ image }) =>
     [
@@ -377,7 +377,7 @@ describe('revoked access', () => {
     )
     const cluster = await BackedUpCluster.start(world)
     await grant(cluster, ['admin', 'shop', 'contractor'], 1)
-    await cluster.base.metadata.ask('createAcls', { acls: [aclOf('denied', 2)] })
+    await cluster.base.metadata.request('createAcls', { acls: [aclOf('denied', 2)] })
     await expect(cluster.restore({ caller: 'admin' })).rejects.toThrow('--keep-user admin')
     await expect(cluster.restore({ caller: 'contractor' })).rejects.toThrow('is not in the backup')
     const { warnings } = await cluster.restore({ caller: 'admin', keptUsers: ['admin'] })
@@ -413,7 +413,7 @@ describe('revoked access', () => {
     const startWith = async (current: string) => {
       const cluster = await BackedUpCluster.start(world, { properties })
       const upsertions = parseCredentials(key, properties[key].replace('initial', current))
-      await cluster.base.metadata.ask('alterScramCredentials', { deletions: [], upsertions })
+      await cluster.base.metadata.request('alterScramCredentials', { deletions: [], upsertions })
       return cluster
     }
     await (await startWith(password)).base.createTopic('orders')
@@ -438,7 +438,7 @@ describe('revoked access', () => {
     const startWithAdmin = async () => {
       const cluster = await BackedUpCluster.start(world, { properties })
       const upsertions = parseCredentials('test', 'SCRAM-SHA-512=[name=admin,password=initial]')
-      await cluster.base.metadata.ask('alterScramCredentials', { deletions: [], upsertions })
+      await cluster.base.metadata.request('alterScramCredentials', { deletions: [], upsertions })
       return cluster
     }
     await (await startWithAdmin()).base.createTopic('orders')
@@ -451,7 +451,7 @@ describe('revoked access', () => {
     const principal = 'User:shop'
     const token = { owner: principal, requester: principal, renewers: [] }
     const create = ({ base }, tokenId) =>
-      base.metadata.ask('createDelegationToken', {
+      base.metadata.request('createDelegationToken', {
         ...token,
         tokenId,
         lifetimeMs: 1e9,
@@ -459,7 +459,7 @@ describe('revoked access', () => {
       })
     for (const tokenId of ['valid', 'expired']) await create(lost, tokenId)
     await backUp()
-    await lost.base.metadata.ask('expireDelegationToken', {
+    await lost.base.metadata.request('expireDelegationToken', {
       tokenId: 'expired',
       principal,
       periodMs: -1,

@@ -28,7 +28,7 @@ async function start(options = {}, world = new World()) {
   await lost.base.upload()
   await lost.createState()
   for (const key of 'abcde') lost.put(key, '1')
-  await lost.base.metadata.ask('createAcls', { acls: [acl] })
+  await lost.base.metadata.request('createAcls', { acls: [acl] })
   await world.run(recoveryPointMs)
   return { world, lost }
 }
@@ -199,7 +199,7 @@ describe('a restore', () => {
   test('keeps IDs and retention, raises epochs, and applies ACLs before topics', async () => {
     const { world, lost } = await start({ properties: { 'log.retention.hours': '-1' } })
     await lost.base.createTopic('wide', 1001)
-    await lost.base.metadata.ask('allocateProducerIds', brokerIdentity(lost.base.context))
+    await lost.base.metadata.request('allocateProducerIds', brokerIdentity(lost.base.context))
     await world.run(recoveryPointMs)
     const { base, image } = await replace(lost)
     expect(base.log()).toEqual(lost.base.log())
@@ -227,10 +227,10 @@ describe('a restore', () => {
     ['has the topic mine', ({ base }) => base.createTopic('mine')],
     [
       'producers have used',
-      ({ base }) => base.metadata.ask('allocateProducerIds', brokerIdentity(base.context)),
+      ({ base }) => base.metadata.request('allocateProducerIds', brokerIdentity(base.context)),
     ],
     ['already been restored', cluster => cluster.restore()],
-  ])('refuses a cluster that is not new: %s', async (reason, use) => {
+  ])('rejects a cluster that is not new: %s', async (reason, use) => {
     const { world, lost } = await start()
     const cluster = await BackedUpCluster.start(world)
     await use(cluster)
@@ -258,7 +258,7 @@ describe('a restore', () => {
     )
     const send = async records =>
       (
-        await base.metadata.ask('restoreMetadata', {
+        await base.metadata.request('restoreMetadata', {
           ...brokerIdentity(base.context),
           tierId: base.tier.id,
           records,

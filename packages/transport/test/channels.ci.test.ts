@@ -47,7 +47,7 @@ class Side {
     })
   }
 
-  answer(at: number, response: unknown = ok): void {
+  respond(at: number, response: unknown = ok): void {
     const { to, envelope } = this.sent[at] as SentCall
     this.#receive(to, { kind: 'response', id: envelope.id, call: envelope.call, body: response })
   }
@@ -75,7 +75,7 @@ class Side {
 
 const codeOf = (promise: Promise<unknown>): Promise<string> =>
   promise.then(
-    () => 'answered',
+    () => 'responded',
     (error: unknown) => (error as ClusterError).code,
   )
 
@@ -105,17 +105,17 @@ beforeEach(() => {
 
 test('responses are matched to their requests in any order', async () => {
   const [first, second] = [unregister(side), unregister(side)]
-  side.answer(1, { errorCode: 2, errorMessage: null })
-  side.answer(0, { errorCode: 1, errorMessage: null })
+  side.respond(1, { errorCode: 2, errorMessage: null })
+  side.respond(0, { errorCode: 1, errorMessage: null })
   expect([(await first).errorCode, (await second).errorCode]).toEqual([1, 2])
 })
 
 test('a response from the wrong peer is ignored', async () => {
-  const asked = codeOf(unregister(side))
+  const pending = codeOf(unregister(side))
   const { id } = (side.sent[0] as SentCall).envelope
   side.rpc.receive(3, { kind: 'response', id, call: 'unregisterBroker', body: ok })
   side.clock.advance(1000)
-  expect(await asked).toBe('RPC_TIMEOUT')
+  expect(await pending).toBe('RPC_TIMEOUT')
 })
 
 test('a request fails with its link, and an unsent one is sent on the next link', async () => {
@@ -125,8 +125,8 @@ test('a request fails with its link, and an unsent one is sent on the next link'
   side.up.add(2)
   side.rpc.onPeerReachable(2)
   expect(await sent).toBe('RPC_UNAVAILABLE')
-  side.answer(1)
-  expect(await waiting).toBe('answered')
+  side.respond(1)
+  expect(await waiting).toBe('responded')
 })
 
 test('all requests to a peer that is gone fail immediately', async () => {
@@ -134,8 +134,8 @@ test('all requests to a peer that is gone fail immediately', async () => {
   const toOther = codeOf(unregister(side, 3))
   side.rpc.onPeerDown(2)
   expect(await toGone).toBe('RPC_UNAVAILABLE')
-  side.answer(1)
-  expect(await toOther).toBe('answered')
+  side.respond(1)
+  expect(await toOther).toBe('responded')
 })
 
 test('peer requests get responses on their link, and errors keep their code', async () => {
@@ -169,10 +169,10 @@ test("a rejected marker returns the partition's producer state, and a dropped ca
     { errorCode: errorCodes.NONE },
     { errorCode: errorCodes.TRANSACTION_COORDINATOR_FENCED, producer },
   ]
-  const answered = channel.writeMarkers(2, request)
+  const pending = channel.writeMarkers(2, request)
   const dropped = codeOf(channel.writeMarkers(3, request))
-  side.answer(0, markerResultsToWire({ results }))
-  expect(await answered).toStrictEqual({ results })
+  side.respond(0, markerResultsToWire({ results }))
+  expect(await pending).toStrictEqual({ results })
   side.clock.advance(3000)
   expect(await dropped).toBe('RPC_TIMEOUT')
 })
@@ -186,27 +186,27 @@ test('a local controller is called directly', async () => {
 
 test('a request waits for a known leader, and is resent to a new one immediately', async () => {
   const channel = side.channel()
-  const asked = channel.request('unregisterBroker', { brokerId: 9 })
+  const pending = channel.request('unregisterBroker', { brokerId: 9 })
   expect(side.sent).toEqual([])
   channel.leaderChanged(2)
   channel.leaderChanged(3)
   expect(side.sent.map(({ to }) => to)).toEqual([2, 3])
-  side.answer(0, { errorCode: 99, errorMessage: null })
+  side.respond(0, { errorCode: 99, errorMessage: null })
   await nextTurn()
-  side.answer(1)
-  expect(await asked).toEqual(ok)
+  side.respond(1)
+  expect(await pending).toEqual(ok)
 })
 
 test('a node that is not the controller yet is retried after a backoff', async () => {
   const channel = side.channel()
   channel.leaderChanged(2)
-  const asked = channel.request('unregisterBroker', { brokerId: 9 })
+  const pending = channel.request('unregisterBroker', { brokerId: 9 })
   side.fail(0, 'NOT_CONTROLLER')
   await nextTurn()
   side.clock.advance(20)
   expect(side.sent).toHaveLength(2)
-  side.answer(1)
-  expect(await asked).toEqual(ok)
+  side.respond(1)
+  expect(await pending).toEqual(ok)
 })
 
 test('an already applied change is success for a retried request, and an error for a first attempt', async () => {
@@ -216,24 +216,24 @@ test('an already applied change is success for a retried request, and an error f
     channel.request('removeRaftVoter', { clusterId: null, nodeId: 2, directoryId: zeroUuid }, 1000)
   channel.leaderChanged(2)
   const first = remove()
-  side.answer(0, gone)
+  side.respond(0, gone)
   expect(await first).toEqual(gone)
   const repeated = remove()
   channel.leaderChanged(3)
-  side.answer(2, gone)
+  side.respond(2, gone)
   expect(await repeated).toEqual(ok)
 
   const topic = { name: 'a', topicId: zeroUuid, errorMessage: null }
   const missing = { ...topic, errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION }
-  const refused = { ...topic, errorCode: errorCodes.TOPIC_DELETION_DISABLED }
+  const rejected = { ...topic, errorCode: errorCodes.TOPIC_DELETION_DISABLED }
   const deleted = channel.request(
     'deleteTopics',
     { topics: [{ name: 'a', topicId: null }], client: null },
     1000,
   )
   channel.leaderChanged(2)
-  side.answer(4, { topics: [missing, refused], throttleTimeMs: 0 })
-  expect((await deleted).topics).toEqual([{ ...topic, errorCode: errorCodes.NONE }, refused])
+  side.respond(4, { topics: [missing, rejected], throttleTimeMs: 0 })
+  expect((await deleted).topics).toEqual([{ ...topic, errorCode: errorCodes.NONE }, rejected])
 })
 
 test('a request that got NOT_CONTROLLER does not count as repeated', async () => {
@@ -248,7 +248,7 @@ test('a request that got NOT_CONTROLLER does not count as repeated', async () =>
   await nextTurn()
   side.clock.advance(100)
   const gone = { errorCode: errorCodes.VOTER_NOT_FOUND, errorMessage: 'no voter' }
-  side.answer(1, gone)
+  side.respond(1, gone)
   expect(await removed).toEqual(gone)
 })
 
@@ -258,11 +258,11 @@ test('a timeout reports the last error, and nothing is sent afterwards', async (
   side.clock.advance(100)
   expect(await unknown).toBe('RPC_UNAVAILABLE')
   channel.leaderChanged(2)
-  const refused = codeOf(channel.request('unregisterBroker', { brokerId: 9 }, 100))
+  const rejected = codeOf(channel.request('unregisterBroker', { brokerId: 9 }, 100))
   side.fail(0, 'NOT_CONTROLLER')
   await nextTurn()
   side.clock.advance(100)
-  expect(await refused).toBe('NOT_CONTROLLER')
+  expect(await rejected).toBe('NOT_CONTROLLER')
   const sent = side.sent.length
   channel.leaderChanged(3)
   side.clock.advance(10_000)
@@ -271,15 +271,15 @@ test('a timeout reports the last error, and nothing is sent afterwards', async (
 
 test('a stop fails pending requests, and a halt leaves them unsettled', async () => {
   const [stopped, halted] = [new Side(), new Side()]
-  const asked = codeOf(unregister(stopped))
+  const pending = codeOf(unregister(stopped))
   stopped.rpc.stop()
-  expect(await asked).toBe('STOPPING')
-  let told = false
-  void codeOf(unregister(halted)).then(() => (told = true))
+  expect(await pending).toBe('STOPPING')
+  let isNotified = false
+  void codeOf(unregister(halted)).then(() => (isNotified = true))
   halted.rpc.halt()
   halted.clock.advance(10_000)
   await nextTurn()
-  expect(told).toBe(false)
+  expect(isNotified).toBe(false)
 })
 
 // A mismatched response can keep a restarted follower out of the ISR without any error.
@@ -288,12 +288,12 @@ test('a response to a request from before a restart does not match a new request
   void unregister(before)
   const { envelope } = before.sent[0] as SentCall
   const now = new Side(2)
-  const asked = unregister(now)
+  const pending = unregister(now)
   // The peer responds late, over its current link.
   const late: Envelope = { kind: 'response', id: envelope.id, call: envelope.call, body: ok }
   now.rpc.receive(2, decodeEnvelope(concatBytes(encodeEnvelope(late))))
-  now.answer(0, { errorCode: 7, errorMessage: null })
-  expect(await asked).toMatchObject({ errorCode: 7 })
+  now.respond(0, { errorCode: 7, errorMessage: null })
+  expect(await pending).toMatchObject({ errorCode: 7 })
 })
 
 const stateOf = (code: Promise<string>) => Promise.race([code, nextTurn().then(() => 'pending')])
@@ -323,7 +323,7 @@ test('a lost fetch times out on schedule while other frames progress', async () 
   expect(await stateOf(lost)).toBe('RPC_TIMEOUT')
   const overtaken = codeOf(fetchFrom2())
   void fetchFrom2()
-  side.answer(2, { sessionUnknown: false, partitions: [] })
+  side.respond(2, { sessionUnknown: false, partitions: [] })
   move('records incoming', 3)
   expect(await stateOf(overtaken)).toBe('RPC_TIMEOUT')
 })
@@ -331,8 +331,8 @@ test('a lost fetch times out on schedule while other frames progress', async () 
 test("a controller request's timeout is extended while it is being transferred", async () => {
   const channel = side.channel()
   channel.leaderChanged(2)
-  const asked = codeOf(channel.request('unregisterBroker', { brokerId: 9 }, 1500))
+  const pending = codeOf(channel.request('unregisterBroker', { brokerId: 9 }, 1500))
   move('controller outgoing', 10)
-  side.answer(0)
-  expect([await asked, side.sent.length]).toEqual(['answered', 1])
+  side.respond(0)
+  expect([await pending, side.sent.length]).toEqual(['responded', 1])
 })

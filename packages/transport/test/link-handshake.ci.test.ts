@@ -22,7 +22,7 @@ import {
   login,
   node,
   protocols,
-  refusalsOf,
+  rejectionsOf,
   stores,
 } from '@trimaran/test-support/transport/secured-peers'
 
@@ -82,7 +82,7 @@ test('a recorded handshake is rejected on replay, and contains no secret', async
   a.links.close()
   await gone
   await Promise.all(recorded.map(bytes => closed(open(b.port).end(bytes))))
-  expect(refusalsOf(b)).toEqual(['it has a different node.link.secret'])
+  expect(rejectionsOf(b)).toEqual(['it has a different node.link.secret'])
   expect(b.frames).toHaveLength(1)
 })
 
@@ -327,7 +327,7 @@ test('stalled unauthenticated connections are evicted for a node, and do not flo
       closed(open(b.port).end(Buffer.concat([preface, offerAs(id)]))),
     ),
   )
-  expect(refusalsOf(b)).toHaveLength(10)
+  expect(rejectionsOf(b)).toHaveLength(10)
   let closedCount = 0
   for (let count = 0; count < 300; count++) {
     const socket = open(b.port)
@@ -385,14 +385,14 @@ test('a secured peer whose port closes every connection is gone immediately', as
   const gone = a.next('gone 2')
   breakAnd(socket => socket.destroy())
   await gone
-  expect(refusalsOf(a)).toEqual([])
+  expect(rejectionsOf(a)).toEqual([])
 })
 
 test('a secured peer has 200 ms for its first response, and the dial timeout for its handshake', async () => {
-  const silent = await linkThatBreaks(tls)
-  await new Promise(resolve => silent.breakAnd(resolve))
-  silent.clock.advance(201)
-  expect(silent.a.seen).toContain('gone 2')
+  const unresponsive = await linkThatBreaks(tls)
+  await new Promise(resolve => unresponsive.breakAnd(resolve))
+  unresponsive.clock.advance(201)
+  expect(unresponsive.a.seen).toContain('gone 2')
 
   const { clock, a, breakAnd } = await linkThatBreaks(tls)
   await new Promise(resolve =>
@@ -413,9 +413,9 @@ test('a secured peer has 200 ms for its first response, and the dial timeout for
 test('a rejected peer is not gone, and is reported as unreachable with the reason', async () => {
   const { clock, a, breakAnd } = await linkThatBreaks(secret)
   const changed = await node(2, { 'node.link.secret': 'a secret of another day' })
-  const refused = a.next('link refused')
+  const rejected = a.next('link refused')
   breakAnd(socket => socket.pipe(open(changed.port)).pipe(socket))
-  await refused
+  await rejected
   const named = a.next('peer is unreachable')
   clock.advance(5_000)
   await named

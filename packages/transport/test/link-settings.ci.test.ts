@@ -16,7 +16,7 @@ import {
   login,
   node,
   protocols,
-  refusalsOf,
+  rejectionsOf,
   stores,
 } from '@trimaran/test-support/transport/secured-peers'
 
@@ -441,5 +441,5 @@ test.for([
   }
   expect(await dial(await node(2, {}), lone)).toMatch(reason)
   expect(await dial(await node(3, secret), lone)).toMatch(reason)
-  expect(refusalsOf(lone)).toHaveLength(2)
+  expect(rejectionsOf(lone)).toHaveLength(2)
 })

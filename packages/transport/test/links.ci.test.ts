@@ -45,9 +45,9 @@ test('frames travel both ways, in order, on the link that the first sender diall
     .map(bytes => decodeEnvelope(bytes))
     .map(e => e.kind === 'quorum' && e.message.epoch)
   expect(epochs).toEqual(Array.from({ length: 100 }, (_, index) => index + 1))
-  const answered = a.next('frame 2')
+  const pending = a.next('frame 2')
   expect(b.links.send(1, frame(7))).toBe(true)
-  await answered
+  await pending
 })
 
 test('a peer with an address override is dialed there, whatever it advertises', async () => {
@@ -168,9 +168,9 @@ test('a node that knows only an address discovers which node is there, and redia
 
 test('a node that finds another cluster at its bootstrap server logs that once', async () => {
   const [a, b] = [await peer(1), await peer(2, { clusterId: 'cluster-b' })]
-  const refused = a.next('link refused')
+  const rejected = a.next('link refused')
   a.links.seek([{ host: '127.0.0.1', port: b.port }])
-  await refused
+  await rejected
   await new Promise(resolve => setTimeout(resolve, 1200))
   expect(a.log.filter(({ phrase }) => phrase === 'link refused')).toHaveLength(1)
   expect(a.seen.filter(event => event.startsWith('reachable'))).toEqual([])
@@ -178,10 +178,10 @@ test('a node that finds another cluster at its bootstrap server logs that once',
 
 test('a node of another cluster is rejected, and both sides log it once', async () => {
   const [a, b] = [await peer(1), await peer(2, { clusterId: 'cluster-b' })]
-  const told = [a.next('link refused'), b.next('link refused')]
+  const reported = [a.next('link refused'), b.next('link refused')]
   a.links.learn({ nodeId: 2, host: '127.0.0.1', port: b.port })
   a.links.send(2, frame(1))
-  await Promise.all(told)
+  await Promise.all(reported)
   expect(String(a.log[0]?.fields?.['reason'])).toContain('cluster-a')
   expect(String(b.log[0]?.fields?.['reason'])).toContain('cluster-b')
   expect(a.seen).toContain('other cluster 2')
@@ -190,10 +190,10 @@ test('a node of another cluster is rejected, and both sides log it once', async 
 
 test('a node that is not the one that was dialed is rejected', async () => {
   const [a, b] = [await peer(1), await peer(3)]
-  const told = [a.next('link refused'), b.next('link refused')]
+  const reported = [a.next('link refused'), b.next('link refused')]
   a.links.learn({ nodeId: 2, host: '127.0.0.1', port: b.port })
   a.links.send(2, frame(1))
-  await Promise.all(told)
+  await Promise.all(reported)
   expect(a.seen.filter(event => event.startsWith('reachable'))).toEqual([])
 })
 
@@ -352,15 +352,15 @@ const fastClock = {
 
 /** A name server that the test controls. */
 function nameServer() {
-  const asked = []
-  const lookUp = host => new Promise((resolve, reject) => asked.push({ host, resolve, reject }))
-  return { asked, lookUp }
+  const requests = []
+  const lookUp = host => new Promise((resolve, reject) => requests.push({ host, resolve, reject }))
+  return { requests, lookUp }
 }
 
 test.each(['peer', 'bootstrap server'])(
   'a %s is dialed when its name has resolved, however long the single lookup takes',
   async kind => {
-    const { asked, lookUp } = nameServer()
+    const { requests, lookUp } = nameServer()
     let aheadMs = 0
     const clock = {
       ...systemClock,
@@ -381,9 +381,9 @@ test.each(['peer', 'bootstrap server'])(
         reason: 'the DNS lookup of two.test has not finished yet',
       },
     ])
-    expect(asked).toHaveLength(1)
+    expect(requests).toHaveLength(1)
     // Nothing listens at the first address.
-    asked[0].resolve(['127.0.0.2', '127.0.0.1'])
+    requests[0].resolve(['127.0.0.2', '127.0.0.1'])
     await a.next('peer is reachable again')
     expect(a.links.unreachable()).toEqual([])
   },
@@ -394,22 +394,22 @@ test(
   'a peer is dialed at its last address while DNS is unresponsive, and later at its new one',
   { tags: 'needs-linux' },
   async () => {
-    const { asked, lookUp } = nameServer()
+    const { requests, lookUp } = nameServer()
     const [a, b] = [await peer(1, { lookUp }), await peer(2)]
     a.links.learn({ nodeId: 2, host: 'two.test', port: b.port })
     a.links.send(2, frame(0))
-    asked[0].resolve(['127.0.0.1'])
+    requests[0].resolve(['127.0.0.1'])
     await a.next('reachable 2')
     b.links.close()
     await a.next('gone 2')
-    await expect.poll(() => asked.length).toBe(2)
+    await expect.poll(() => requests.length).toBe(2)
     const back = a.next('reachable 2')
     const again = await peer(2, { port: b.port })
     await back
     again.links.close()
     await peer(2, { port: b.port, host: '127.0.0.2' })
-    expect(asked).toHaveLength(2)
-    asked[1].resolve(['127.0.0.2'])
+    expect(requests).toHaveLength(2)
+    requests[1].resolve(['127.0.0.2'])
     await a.next('reachable 2')
   },
 )

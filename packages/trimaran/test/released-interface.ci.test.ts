@@ -70,7 +70,7 @@ test('a node knows every key of 0.1.0', () => {
 describe('a running node', () => {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-released-'))
   const run = (line: string) => trimaran(...line.split(' '))
-  const ask = (method: string, path: string) =>
+  const request = (method: string, path: string) =>
     fetch(`http://127.0.0.1:${port + 2000}${path}`, { method })
   beforeAll(async () => {
     const up = await run(`cluster up -d -n 1 -p ${port} -o test.faults=true --dir ${directory}`)
@@ -97,11 +97,11 @@ describe('a running node', () => {
     ['POST', '/faults/full-disk', 'done'],
     ['POST', '/faults/repaired-disk', 'done'],
   ])('serves %s %s', async (method, path, text) => {
-    const response = await ask(method, path)
+    const response = await request(method, path)
     expect([response.status, await response.text()]).toEqual([200, expect.stringContaining(text)])
   })
 
   test('dies on POST /faults/power-cut', async () => {
-    await expect(ask('POST', '/faults/power-cut')).rejects.toThrow('fetch failed')
+    await expect(request('POST', '/faults/power-cut')).rejects.toThrow('fetch failed')
   })
 })

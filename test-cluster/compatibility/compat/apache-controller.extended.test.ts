@@ -32,7 +32,7 @@ describe.skipIf(!hasApacheKafka)(
       '--bootstrap-controller',
       `127.0.0.1:${node.ports.node}`,
     ]
-    const ask = async (
+    const request = async (
       nodeId: number,
       tool: string,
       ...args: readonly string[]
@@ -41,16 +41,16 @@ describe.skipIf(!hasApacheKafka)(
       return stdout
     }
     /** kafka-cluster requires its subcommand first. */
-    const askCluster = async (nodeId: number, subcommand: string): Promise<string> => {
+    const queryCluster = async (nodeId: number, subcommand: string): Promise<string> => {
       const args = [subcommand, ...controller(cluster.node(nodeId))]
       return (await apache('kafka-cluster', args)).stdout
     }
     const configs = (nodeId: number, ...args: readonly string[]): Promise<string> =>
-      ask(nodeId, 'kafka-configs', ...args, '--entity-type', 'brokers')
+      request(nodeId, 'kafka-configs', ...args, '--entity-type', 'brokers')
 
-    test('kafka-metadata-quorum describes the quorum, whichever node it asks', async () => {
+    test('kafka-metadata-quorum describes the quorum, whichever node it queries', async () => {
       for (const nodeId of [1, controllerOnly]) {
-        const status = await ask(nodeId, 'kafka-metadata-quorum', 'describe', '--status')
+        const status = await request(nodeId, 'kafka-metadata-quorum', 'describe', '--status')
         expect(status).toMatch(/^LeaderId:\s+[1-4]$/m)
         for (const { ports } of cluster.nodes)
           expect(status).toContain(`"endpoints": ["CONTROLLER://127.0.0.1:${ports.node}"]`)
@@ -58,12 +58,12 @@ describe.skipIf(!hasApacheKafka)(
     })
 
     test('kafka-features and kafka-cluster work with controllers as with brokers', async () => {
-      const features = await ask(controllerOnly, 'kafka-features', 'describe')
+      const features = await request(controllerOnly, 'kafka-features', 'describe')
       expect(features).toMatch(/^Feature: metadata\.version\s.*FinalizedVersionLevel: 4\.3-IV0\s/m)
       const clusterId = (await cluster.node(1).status())?.clusterId
-      const told = await askCluster(controllerOnly, 'cluster-id')
-      expect(told).toBe(`Cluster ID: ${clusterId}\n`)
-      const endpoints = rows(await askCluster(2, 'list-endpoints'))
+      const reported = await queryCluster(controllerOnly, 'cluster-id')
+      expect(reported).toBe(`Cluster ID: ${clusterId}\n`)
+      const endpoints = rows(await queryCluster(2, 'list-endpoints'))
       expect(endpoints.slice(1).map(([id, , at, , type]) => [id, at, type])).toEqual(
         cluster.nodes.map(({ nodeId, ports }) => [`${nodeId}`, `${ports.node}`, 'controller']),
       )
@@ -86,14 +86,14 @@ describe.skipIf(!hasApacheKafka)(
     })
 
     test('kafka-metadata-quorum takes a controller out of the quorum, and in again', async () => {
-      const described = rows(await ask(1, 'kafka-metadata-quorum', 'describe', '--replication'))
+      const described = rows(await request(1, 'kafka-metadata-quorum', 'describe', '--replication'))
       const [, directoryId = ''] = described.find(([id]) => id === `${controllerOnly}`) ?? []
       const which = ['--controller-id', `${controllerOnly}`, '--controller-directory-id']
       const removal = ['remove-controller', ...which, directoryId]
-      expect(await ask(1, 'kafka-metadata-quorum', ...removal)).toContain(directoryId)
+      expect(await request(1, 'kafka-metadata-quorum', ...removal)).toContain(directoryId)
       const file = join(cluster.node(controllerOnly).directory, 'server.properties')
       const addition = ['--command-config', file, 'add-controller']
-      expect(await ask(2, 'kafka-metadata-quorum', ...addition)).toContain(
+      expect(await request(2, 'kafka-metadata-quorum', ...addition)).toContain(
         `Added controller ${controllerOnly} with directory id ${directoryId}`,
       )
     })

@@ -38,15 +38,15 @@ describe.skipIf(!hasApacheKafka)("Apache's kafka-metadata-quorum", { timeout: ti
     expect(stdout).toContain(
       `Added controller ${added} with directory id ${await directoryOf(added)}`,
     )
-    const told = await apache('kafka-metadata-quorum', [...server, 'describe', '--status'])
-    const [, voters = '[]'] = /^CurrentVoters:\s*(.*)$/m.exec(told.stdout) ?? []
+    const reported = await apache('kafka-metadata-quorum', [...server, 'describe', '--status'])
+    const [, voters = '[]'] = /^CurrentVoters:\s*(.*)$/m.exec(reported.stdout) ?? []
     const parsed = JSON.parse(voters) as { readonly id: number; readonly endpoints: string[] }[]
     const described = parsed.toSorted((a, b) => a.id - b.id)
     expect(described.map(({ id }) => id)).toEqual([1, 2, 3, added])
     expect(described.at(-1)?.endpoints).toEqual([
       `CONTROLLER://127.0.0.1:${cluster.portOf(added) + 1000}`,
     ])
-    expect(told.stdout).toMatch(/^CurrentObservers:\s*\[\]$/m)
+    expect(reported.stdout).toMatch(/^CurrentObservers:\s*\[\]$/m)
     const again = await apacheOutcome('kafka-metadata-quorum', args)
     expect(again.stderr).toContain('DuplicateVoterException')
   })

@@ -116,8 +116,8 @@ describe.skipIf(!hasApacheKafka)(
 
         await cluster.trimaran('reassign', 'waiting', ...wait)
         const second = ['--execute', ...plan('waiting', [[4, 2]])]
-        const refused = await apacheOutcome('kafka-reassign-partitions', [...server, ...second])
-        expect(refused.stdout + refused.stderr).toContain(
+        const rejected = await apacheOutcome('kafka-reassign-partitions', [...server, ...second])
+        expect(rejected.stdout + rejected.stderr).toContain(
           'there is an existing partition assignment',
         )
         expect(await reassign('--additional', ...second)).toContain('Successfully started')
@@ -131,8 +131,8 @@ describe.skipIf(!hasApacheKafka)(
     test('preserves the replication factor on request', async () => {
       await create('held', '1:2')
       const shrink = ['--execute', '--disallow-replication-factor-change', ...plan('held', [[1]])]
-      const refused = await apacheOutcome('kafka-reassign-partitions', [...server, ...shrink])
-      expect(refused.stdout + refused.stderr).toContain(
+      const rejected = await apacheOutcome('kafka-reassign-partitions', [...server, ...shrink])
+      expect(rejected.stdout + rejected.stderr).toContain(
         'The replication factor is changed from 2 to 1',
       )
       expect(await replicasOf('held')).toEqual([[1, 2]])

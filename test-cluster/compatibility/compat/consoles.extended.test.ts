@@ -24,7 +24,7 @@ describe.skipIf(!hasJava())('consoles', () => {
   })
 
   test(
-    'get an answer to every request of their pages, except the unsupported ones',
+    'get a response to every request of their pages, except the unsupported ones',
     { timeout },
     async () => {
       const program = javaArguments(jars, join(import.meta.dirname, 'consoles/Console.java'))

@@ -133,7 +133,7 @@ test('the admin client describes the cluster, and reads and changes the settings
   expect(broker.resources[0]?.configEntries[0]?.configValue).toBe('2')
 })
 
-test('a new ACL is refused as by a Kafka without an authorizer, and the connection stays', async () => {
+test('a new ACL is rejected as by a Kafka without an authorizer, and the connection stays', async () => {
   await expect(
     admin.createAcls({
       acl: [

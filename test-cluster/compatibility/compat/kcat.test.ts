@@ -72,20 +72,20 @@ describe.skipIf(!hasKcat)('kcat (librdkafka)', () => {
     ])
   })
 
-  test('a value of nearly the largest size passes, a larger one is refused', async () => {
+  test('a value of nearly the largest size passes, a larger one is rejected', async () => {
     await cluster.createTopic('large', 1, { 'max.message.bytes': '2000000' })
     const input = 'x'.repeat(1_900_000)
-    const roomy = ['-X', 'message.max.bytes=4000000']
-    await kcatProduce(cluster.bootstrapServers, 'large', input, ...roomy)
+    const largeMessages = ['-X', 'message.max.bytes=4000000']
+    await kcatProduce(cluster.bootstrapServers, 'large', input, ...largeMessages)
     const [line] = await kcatConsume(cluster.bootstrapServers, 'large')
     expect(line?.text.length).toBe(input.length)
-    const refused = await run(
+    const rejected = await run(
       'kcat',
-      ['-P', '-b', cluster.bootstrapServers, '-t', 'large', ...roomy],
+      ['-P', '-b', cluster.bootstrapServers, '-t', 'large', ...largeMessages],
       { input: 'x'.repeat(2_100_000) },
     )
-    expect(refused.code).not.toBe(0)
-    expect(refused.stderr).toMatch(/Message size too large/i)
+    expect(rejected.code).not.toBe(0)
+    expect(rejected.stderr).toMatch(/Message size too large/i)
   })
 
   test('offsets are found by timestamp, and reading honors start and end offsets', async () => {

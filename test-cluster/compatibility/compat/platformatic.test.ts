@@ -140,7 +140,7 @@ test('the settings of a topic are read and changed', async () => {
       },
     ],
   })
-  // The next broker that is asked may be a moment behind.
+  // The next broker that is queried may be a moment behind.
   await until('the setting is changed', async () => (await retention()) === '60000')
 })
 

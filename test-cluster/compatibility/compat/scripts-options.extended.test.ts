@@ -1,3 +1,3 @@
-import { compareWithApache } from '@trimaran/test-support/kafka-scripts/apache-answers/comparison'
+import { compareWithApache } from '@trimaran/test-support/kafka-scripts/apache-results/comparison'
 
 await compareWithApache({ isSlow: true })

@@ -13,7 +13,7 @@ import { measured, isolatedEnvironment, run } from '../../support/run.ts'
 const tool = process.env['TRIMARAN_WIREDIFF'] ?? ''
 if (tool === '') {
   process.stdout.write(
-    'skipped: answers beside those of Kafka; TRIMARAN_WIREDIFF names the folder of wirediff\n',
+    'skipped: responses compared with those of Kafka; TRIMARAN_WIREDIFF names the folder of wirediff\n',
   )
 }
 

@@ -136,7 +136,7 @@ export class Trial {
     const request = { groupIds: [this.name], includeAuthorizedOperations: false }
     // A group of another type has no such state.
     await this.#until('every member has the epoch of the group', async () => {
-      const { groups } = await this.#ask(apis.consumerGroupDescribe, request)
+      const { groups } = await this.#request(apis.consumerGroupDescribe, request)
       return !['Assigning', 'Reconciling'].includes(groups[0]?.groupState)
     })
   }
@@ -158,7 +158,7 @@ export class Trial {
 
   /** Returns the type under which the group is listed. */
   async type(): Promise<string | undefined> {
-    const { groups } = await this.#ask(apis.listGroups, { statesFilter: [], typesFilter: [] })
+    const { groups } = await this.#request(apis.listGroups, { statesFilter: [], typesFilter: [] })
     return groups.find(({ groupId }) => groupId === this.name)?.groupType
   }
 
@@ -187,8 +187,8 @@ export class Trial {
   async #progress(): Promise<number[]> {
     const groupId = this.name
     const { groups } = this.#isShare
-      ? await this.#ask(apis.describeShareGroupOffsets, { groups: [{ groupId, topics: null }] })
-      : await this.#ask(apis.offsetFetch, {
+      ? await this.#request(apis.describeShareGroupOffsets, { groups: [{ groupId, topics: null }] })
+      : await this.#request(apis.offsetFetch, {
           groups: [{ groupId, memberId: null, memberEpoch: -1, topics: null }],
           requireStable: false,
         })
@@ -197,7 +197,7 @@ export class Trial {
       .map(each => each.startOffset ?? each.committedOffset)
   }
 
-  #ask(api, request) {
+  #request(api, request) {
     const { client } = this.probe
     return client.retry(async () => (await client.coordinator(this.name)).request(api, request))
   }

@@ -15,14 +15,14 @@ import { TransactionProbe } from '../../support/transaction-probe.ts'
 
 const firstPort = await allocatePorts()
 const timeout = 900_000
-const patienceMs = 300_000
+const timeoutMs = 300_000
 const pauseMs = 500
 const ports = { connect: firstPort, agent: firstPort + 1, coordinator: firstPort + 2 }
 
 let home: string
 const inHome = (name: string): string => join(home, name)
 const text = (name: string): string => readFileSync(inHome(name), 'utf8')
-const options = () => ({ cwd: home, env: javaEnvironment(), timeoutMs: patienceMs })
+const options = () => ({ cwd: home, env: javaEnvironment(), timeoutMs: timeoutMs })
 const type = (line: string) => runOk('bash', ['-c', line], options())
 
 /** Starts a program that runs until it is stopped. */
@@ -49,7 +49,7 @@ const eventually = (what: string, check: () => unknown, ...programs: Running[]) 
       for (const program of programs) program.assertAlive()
       return check()
     },
-    patienceMs,
+    timeoutMs,
     pauseMs,
   )
 
@@ -155,18 +155,18 @@ describe.skipIf(!hasJava())("Apache's own programs", { timeout }, () => {
     expect(await b.probe.values(copy)).toEqual(numbers(1, 9))
   })
 
-  test('Trogdor runs a round trip of records that its client has asked for', async () => {
+  test('Trogdor runs a round trip of records that its client has requested', async () => {
     const { probe, servers } = await newCluster(1)
     edit('trogdor.conf', { 8888: ports.agent, 8889: ports.coordinator })
     const agent = start('bin/trogdor.sh agent --agent.config config/trogdor.conf --node-name node0')
     const coordinator = start('bin/trogdor.sh coordinator -c config/trogdor.conf -n node0')
     const both = [agent, coordinator]
-    await eventually('the agent answers', () => rest(ports.agent, '/agent/status'), ...both)
-    const ask = (path: string) => rest(ports.coordinator, `/coordinator/${path}`)
-    await eventually('the coordinator answers', () => ask('status'), ...both)
+    await eventually('the agent responds', () => rest(ports.agent, '/agent/status'), ...both)
+    const request = (path: string) => rest(ports.coordinator, `/coordinator/${path}`)
+    await eventually('the coordinator responds', () => request('status'), ...both)
     const task = {
       class: 'org.apache.kafka.trogdor.workload.RoundTripWorkloadSpec',
-      durationMs: patienceMs,
+      durationMs: timeoutMs,
       clientNode: 'node0',
       bootstrapServers: servers,
       targetMessagesPerSec: 1000,
@@ -177,9 +177,9 @@ describe.skipIf(!hasJava())("Apache's own programs", { timeout }, () => {
     await type(
       `bin/trogdor.sh client createTask -t localhost:${ports.coordinator} -i trip -s task.json`,
     )
-    const isDone = async () => (await ask('tasks/trip'))?.state === 'DONE'
+    const isDone = async () => (await request('tasks/trip'))?.state === 'DONE'
     await eventually('the task is done', isDone, ...both)
-    const { error = '', status } = await ask('tasks/trip')
+    const { error = '', status } = await request('tasks/trip')
     expect([error, status]).toEqual(['', { totalUniqueSent: 500, totalReceived: 500 }])
     expect(await probe.values('trip')).toHaveLength(500)
   })

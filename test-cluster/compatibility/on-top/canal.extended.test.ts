@@ -14,7 +14,7 @@ import { cliMain, installed, run, Running, runOk, until } from '../../support/ru
 
 const firstPort = await allocatePorts()
 const timeout = 900_000
-const patienceMs = 180_000
+const timeoutMs = 180_000
 const pauseMs = 500
 const version = '1.1.4'
 const ports = {
@@ -51,14 +51,14 @@ const eventually = (what: string, check: () => Promise<boolean>) =>
       for (const program of programs) program.assertAlive()
       return check()
     },
-    patienceMs,
+    timeoutMs,
     pauseMs,
   )
 
 async function startDatabase(): Promise<void> {
   const own = ['--no-defaults', `--datadir=${home}/data`, '--skip-name-resolve']
   const access = ['--auth-root-authentication-method=normal', '--skip-test-db']
-  await runOk('mariadb-install-db', [...own, ...access], { timeoutMs: patienceMs })
+  await runOk('mariadb-install-db', [...own, ...access], { timeoutMs: timeoutMs })
   const address = [
     '--bind-address=127.0.0.1',
     `--port=${ports.database}`,
@@ -67,7 +67,10 @@ async function startDatabase(): Promise<void> {
   const binlog = ['--server-id=1', '--log-bin=mysql-bin', '--binlog-format=ROW']
   const user = `--user=${userInfo().username}`
   programs.push(new Running('mariadbd', [...own, user, ...address, ...binlog]))
-  await eventually('MariaDB answers', async () => (await run('mariadb', client('DO 1'))).code === 0)
+  await eventually(
+    'MariaDB responds',
+    async () => (await run('mariadb', client('DO 1'))).code === 0,
+  )
   // This Canal cannot decode how MariaDB logs a CREATE TABLE, so the table is there before Canal
   // starts.
   await sql(`

@@ -67,10 +67,10 @@ export class KafkaFolder {
   }
 
   /**
-   * Unpacks once, copies the folder to the other machines and changes broker.id there, as the
+   * Extracts once, copies the folder to the other machines and changes broker.id there, as the
    * tutorials do.
    */
-  static async unpack(port: number, brokerIds: readonly number[]): Promise<KafkaFolder> {
+  static async extract(port: number, brokerIds: readonly number[]): Promise<KafkaFolder> {
     const folder = new KafkaFolder(port, brokerIds)
     await runOk(process.execPath, [main, 'scripts', join(folder.home(0), 'bin')])
     const sample = readFileSync(join(folder.home(0), 'config/server.properties'), 'utf8')
@@ -149,10 +149,10 @@ export class KafkaFolder {
   }
 
   /** Types a command that must fail, and returns everything that it has printed. */
-  async refused(command: string): Promise<string> {
+  async rejected(command: string): Promise<string> {
     const { code, stdout, stderr } = await this.type(command)
     if (code !== 0) return `${stdout}${stderr}`
-    throw new Error(`${command}\nwas not refused:\n${stdout}${stderr}`)
+    throw new Error(`${command}\nwas not rejected:\n${stdout}${stderr}`)
   }
 
   /** Replaces the tutorials' addresses and folders by those of this machine. */

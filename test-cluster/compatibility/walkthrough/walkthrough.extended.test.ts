@@ -21,15 +21,15 @@ const pending = new Map(
   chapters.flatMap(({ rows }) => rows.map(row => [row, Promise.withResolvers<Verdict>()] as const)),
 )
 
-async function unpack(brokerIds: readonly number[]): Promise<KafkaFolder> {
-  const folder = allocatePorts().then(port => KafkaFolder.unpack(port, brokerIds))
+async function extract(brokerIds: readonly number[]): Promise<KafkaFolder> {
+  const folder = allocatePorts().then(port => KafkaFolder.extract(port, brokerIds))
   folders.push(folder)
   return folder
 }
 
 /** The rows of a chapter follow each other, as the steps of a tutorial do. */
 async function walk({ rows, brokerIds }: Chapter, shared: KafkaFolder): Promise<void> {
-  const folder = brokerIds === undefined ? shared : await unpack(brokerIds)
+  const folder = brokerIds === undefined ? shared : await extract(brokerIds)
   for (const row of rows) {
     const settled = pending.get(row)
     await judge(row, folder).then(settled?.resolve, settled?.reject)
@@ -39,7 +39,7 @@ async function walk({ rows, brokerIds }: Chapter, shared: KafkaFolder): Promise<
 
 beforeAll(async () => {
   for (const { promise } of pending.values()) promise.catch(() => {})
-  const shared = await unpack([0, 1, 2])
+  const shared = await extract([0, 1, 2])
   await shared.startFrom(0)
   const queue = [...chapters]
   for (let lane = 0; lane < lanes; lane++) void followLane(queue, shared)

@@ -54,7 +54,7 @@ test(
     )
     const { silenceMaxMs } = verdict.progress
     measured(
-      `chaos run: ${verdict.records.acknowledged} records, silent for ${seconds(silenceMaxMs)}`,
+      `chaos run: ${verdict.records.acknowledged} records, unavailable for ${seconds(silenceMaxMs)}`,
     )
   },
 )
@@ -92,11 +92,13 @@ test(
     expect(code).toBe(0)
     expect(verdict.progress.faults).toBe(everyFault.needs.length)
     // Clients must have stalled, or the network partition had no effect.
-    const silences = Object.groupBy(verdict.progress.each, ({ fault }) => fault.what)
-    expect(silences['unplug']?.[0]?.silenceMs).toBeGreaterThan(400)
+    const gaps = Object.groupBy(verdict.progress.each, ({ fault }) => fault.what)
+    expect(gaps['unplug']?.[0]?.silenceMs).toBeGreaterThan(400)
     expect(survivors()).toEqual([])
-    const told = verdict.progress.each.map(cost => `${cost.fault.what} ${seconds(cost.silenceMs)}`)
-    measured(`chaos run: silent for ${told.join(', ')}`)
+    const reported = verdict.progress.each.map(
+      cost => `${cost.fault.what} ${seconds(cost.silenceMs)}`,
+    )
+    measured(`chaos run: unavailable for ${reported.join(', ')}`)
   },
 )
 

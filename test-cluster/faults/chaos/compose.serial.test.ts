@@ -48,11 +48,11 @@ describe.skipIf(!hasDocker)('docker-compose up', { timeout }, () => {
     expect(await docker('port', 'trimaran-1', '8080')).toBe(`127.0.0.1:${new URL(url).port}`)
     const stranger = apiOf(url, null)
     const proxied = { headers: { 'x-forwarded-for': '192.0.2.1' } }
-    expect(await stranger.ask('session', undefined, proxied)).toMatchObject({
+    expect(await stranger.request('session', undefined, proxied)).toMatchObject({
       ceiling: ['describe'],
     })
-    const { token } = await stranger.ask('login', { code: link.split('#code=')[1] })
-    expect(await apiOf(url, token).ask('groups')).toMatchObject({ silent: [] })
+    const { token } = await stranger.request('login', { code: link.split('#code=')[1] })
+    expect(await apiOf(url, token).request('groups')).toMatchObject({ silent: [] })
     expect(await (await fetch(url)).text()).toContain('<html')
   })
 
@@ -63,7 +63,7 @@ describe.skipIf(!hasDocker)('docker-compose up', { timeout }, () => {
 
   test('a new user produces and browses records in the console without a login', async () => {
     const { url } = JSON.parse(await trimaran('console --json'))
-    expect(await apiOf(url, null).ask('session')).toMatchObject({ ceiling: null })
+    expect(await apiOf(url, null).request('session')).toMatchObject({ ceiling: null })
     await expectQuickStartConsole(url)
   })
 

@@ -157,11 +157,11 @@ describe.skipIf(!hasDocker)('containers', () => {
     )
     expect(stderr).toMatch(/unplug node \d/)
     expect(stderr).toMatch(/reconnect node \d/)
-    const told = JSON.parse(stdout) as Verdict
-    expect(told).toMatchObject({ kept: true, lost: 0, duplicated: 0, reordered: 0, doubts: [] })
+    const reported = JSON.parse(stdout) as Verdict
+    expect(reported).toMatchObject({ kept: true, lost: 0, duplicated: 0, reordered: 0, doubts: [] })
     expect(code).toBe(0)
     measured(
-      `chaos run, docker network disconnect: silent for ${seconds(told.progress.silenceMaxMs)}`,
+      `chaos run, docker network disconnect: unavailable for ${seconds(reported.progress.silenceMaxMs)}`,
     )
   })
 

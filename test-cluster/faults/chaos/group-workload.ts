@@ -160,10 +160,10 @@ export async function startGroupWorkload(
     await drain(options)
     const commits = history.commits.filter(commit => commit.status === 'acked')
     const ends = commits.map(commit => commit.endedAt).toSorted((x, y) => x - y)
-    const silenceMs = Math.max(0, ...ends.map((end, at) => end - (ends[at - 1] ?? end)))
+    const longestGapMs = Math.max(0, ...ends.map((end, at) => end - (ends[at - 1] ?? end)))
     measured(
       `${name}: ${written.length} records, ${commits.length} of ${history.commits.length} commits acknowledged, ` +
-        `none for ${seconds(silenceMs)} at most; ${group.repeated} records were handled again`,
+        `none for ${seconds(longestGapMs)} at most; ${group.repeated} records were handled again`,
     )
     return verdict(history)
   }

@@ -53,7 +53,7 @@ export function verdict(history: History): string {
 }
 
 /** Returns the longest time that any partition went without an acknowledgement. */
-export function longestSilenceOfOneMs(sends: readonly Send[]): number {
+export function longestPartitionGapMs(sends: readonly Send[]): number {
   let longestMs = 0
   for (const partitionSends of Map.groupBy(sends, send => send.partition).values()) {
     const ends = partitionSends

@@ -1,7 +1,7 @@
 import { must } from '@trimaran/common'
 import { History } from 'trimaran/history'
 import { measured, seconds } from '../../support/run.ts'
-import { Numbers, longestSilenceOfOneMs } from './numbers.ts'
+import { Numbers, longestPartitionGapMs } from './numbers.ts'
 import { drain, follow } from './readers.ts'
 import { bundledWriter, kafkaJsWriter, platformaticWriter, type Writer } from './writers.ts'
 
@@ -34,7 +34,7 @@ export async function startWorkload(
         const unknown = sends.filter(send => send.status !== 'acked').length
         measured(
           `${topic}: ${sends.length} sends, ${unknown} of unknown outcome, ${read} records; ` +
-            `a partition was silent for ${seconds(longestSilenceOfOneMs(sends))} at most`,
+            `a partition was unavailable for ${seconds(longestPartitionGapMs(sends))} at most`,
         )
       }
       return history

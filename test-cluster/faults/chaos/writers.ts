@@ -78,9 +78,9 @@ export async function bundledWriter(options: WriterOptions): Promise<Writer> {
       acks: -1,
       deliveryTimeoutMs: 60_000,
       onDelivery: ({ baseOffset, error }) => {
-        const asked = waiting.get(partition)
-        if (error === null) asked?.resolve(baseOffset)
-        else asked?.reject(new Error(error))
+        const pending = waiting.get(partition)
+        if (error === null) pending?.resolve(baseOffset)
+        else pending?.reject(new Error(error))
       },
     })
     await producer.open()

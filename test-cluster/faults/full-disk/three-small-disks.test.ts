@@ -11,7 +11,7 @@ import { cannotMount, mountSmallDisk } from '../../support/small-disk.ts'
 
 const place = mkdtempSync(join(tmpdir(), 'trimaran-small-'))
 const cleanUps = [() => rmSync(place, { recursive: true, force: true })]
-const patiently = { timeout: 90_000, interval: 200 }
+const waitOptions = { timeout: 90_000, interval: 200 }
 const numPartitions = 3
 const value = Buffer.alloc(100_000, 'x')
 
@@ -54,7 +54,7 @@ async function expectReadable(kafka, groupId, topic, keys) {
       for (const { key } of batch.messages) missing.delete(String(key))
     },
   })
-  await expect.poll(() => missing.size, patiently).toBe(0)
+  await expect.poll(() => missing.size, waitOptions).toBe(0)
   await consumer.disconnect()
 }
 
@@ -92,15 +92,15 @@ test(
     await admin.createTopics({ topics })
 
     const old = flood(producer, 'old')
-    await expect.poll(() => old.keys.size, patiently).toBeGreaterThan(1000)
+    await expect.poll(() => old.keys.size, waitOptions).toBeGreaterThan(1000)
     old.isStopped = true
     const endless = flood(producer, 'new')
     const untilFull = async () => {
       const fullCount = async () =>
         (await cluster.statuses()).filter(({ warnings }) => /is full/.test(warnings.join())).length
       endless.errorType = null
-      await expect.poll(fullCount, patiently).toBeGreaterThanOrEqual(2)
-      await expect.poll(() => endless.errorType, patiently).toBe('KAFKA_STORAGE_ERROR')
+      await expect.poll(fullCount, waitOptions).toBeGreaterThanOrEqual(2)
+      await expect.poll(() => endless.errorType, waitOptions).toBe('KAFKA_STORAGE_ERROR')
     }
     await untilFull()
     await expectReadable(kafka, 'first', 'old', old.keys)
@@ -110,7 +110,7 @@ test(
 
     const countWhenFull = endless.keys.size
     await admin.deleteTopics({ topics: ['old'] })
-    await expect.poll(() => endless.keys.size, patiently).toBeGreaterThan(countWhenFull + 500)
+    await expect.poll(() => endless.keys.size, waitOptions).toBeGreaterThan(countWhenFull + 500)
     await untilFull()
     expect(cluster.nodes.map(node => node.isAlive)).toEqual([true, true, true])
     measured(`${old.keys.size} and ${endless.keys.size} records of 100 kB were acknowledged`)
@@ -119,13 +119,13 @@ test(
     await Promise.all(cluster.nodes.map(node => node.kill()))
     for (const disk of disks) disk.fill()
     for (const node of cluster.nodes) node.start()
-    await expect.poll(() => admin.listTopics().catch(() => []), patiently).toContain('new')
+    await expect.poll(() => admin.listTopics().catch(() => []), waitOptions).toContain('new')
     await expectReadable(kafka, 'second', 'new', endless.keys)
     endless.isStopped = true
     await endless.done
     await admin.deleteTopics({ topics: ['new'] })
     await expect
-      .poll(async () => (await cluster.statuses()).flatMap(({ warnings }) => warnings), patiently)
+      .poll(async () => (await cluster.statuses()).flatMap(({ warnings }) => warnings), waitOptions)
       .toEqual([])
     expect(cluster.nodes.map(node => node.isAlive)).toEqual([true, true, true])
   },

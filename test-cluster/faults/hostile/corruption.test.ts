@@ -7,7 +7,7 @@ import { ClusterClient, PartitionReader, Producer } from 'trimaran/client'
 import type { NodeProcess } from '../../support/child-cluster.ts'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { until, within } from '../../support/run.ts'
-import { activeSegment, append, cut, listFiles, flipBit } from './support/damage.ts'
+import { activeSegment, append, cut, listFiles, flipBit } from './support/corruption.ts'
 import { RawClient } from './support/raw-client.ts'
 import { Scene } from './support/scene.ts'
 
@@ -68,10 +68,10 @@ async function readFilled(): Promise<readonly string[]> {
  * Kills the node during writes, corrupts its files, restarts it and waits until its replicas catch
  * up.
  */
-async function crashWith(node: NodeProcess, damage: () => void): Promise<void> {
+async function crashWith(node: NodeProcess, corrupt: () => void): Promise<void> {
   await scene.bystander.madeProgress(20)
   await node.kill()
-  damage()
+  corrupt()
   await scene.bystander.madeProgress(20)
   node.start()
   await scene.expectHealthy()
@@ -81,15 +81,15 @@ const partitions = [0, 1, 2]
 const bystanderLogs = (node: NodeProcess): string[] =>
   partitions.map(partition => activeSegment(node.dataDirectory, 'bystander', partition))
 
-type Damage = (path: string) => void
-const garbage: Damage = path => append(path, prng.bytes(777))
-const zeros: Damage = path => append(path, Buffer.alloc(4096))
-const halfAHeader: Damage = path => append(path, Buffer.alloc(30, 1))
-const cutInHalf: Damage = path => cut(path, 40)
-const kilobyteLost: Damage = path => cut(path, 1_000)
-const allLost: Damage = path => truncateSync(path, 0)
+type Corruption = (path: string) => void
+const garbage: Corruption = path => append(path, prng.bytes(777))
+const zeros: Corruption = path => append(path, Buffer.alloc(4096))
+const halfAHeader: Corruption = path => append(path, Buffer.alloc(30, 1))
+const cutInHalf: Corruption = path => cut(path, 40)
+const kilobyteLost: Corruption = path => cut(path, 1_000)
+const allLost: Corruption = path => truncateSync(path, 0)
 
-const tails: readonly [what: string, damages: readonly Damage[]][] = [
+const tails: readonly [what: string, corrupters: readonly Corruption[]][] = [
   [
     'garbage, zeros as after a power loss, or half a header behind the last batch',
     [garbage, zeros, halfAHeader],
@@ -99,11 +99,11 @@ const tails: readonly [what: string, damages: readonly Damage[]][] = [
     [cutInHalf, kilobyteLost, allLost],
   ],
 ]
-for (const [what, damages] of tails) {
+for (const [what, corrupters] of tails) {
   test(`kill -9 while writing, and ${what}: nothing acknowledged is lost (F1)`, async () => {
     for (const node of scene.cluster.nodes) {
       await crashWith(node, () => {
-        for (const [at, path] of bystanderLogs(node).entries()) damages[at]?.(path)
+        for (const [at, path] of bystanderLogs(node).entries()) corrupters[at]?.(path)
       })
     }
     const recoveries = scene.cluster.nodes.map(node => node.logged('log recovered').length)
@@ -139,14 +139,14 @@ const cachesIn = (directory: string): string[] =>
 test('indexes, snapshots and epochs that are removed, empty, garbage or too short after a clean stop change nothing (F4, F5, D4)', async () => {
   const leader = await scene.leaderOf('filled')
   await leader.stop()
-  const damages: readonly Damage[] = [
+  const corrupters: readonly Corruption[] = [
     path => rmSync(path),
     path => truncateSync(path, 0),
     path => writeFileSync(path, prng.bytes(500)),
     path => cut(path, 1),
   ]
   for (const name of ['bystander-0', 'bystander-1', 'bystander-2', 'filled-0']) {
-    for (const path of cachesIn(join(leader.dataDirectory, name))) prng.pick(damages)(path)
+    for (const path of cachesIn(join(leader.dataDirectory, name))) prng.pick(corrupters)(path)
   }
   leader.start()
   await scene.cluster.whenHealed()
@@ -226,7 +226,7 @@ test('bit flips on a running leader reach no consumer or follower, and other rep
   ]
   expect([...errors].filter(code => !allowed.includes(code))).toEqual([])
   await until(
-    'the leader logs the damage',
+    'the leader logs the corruption',
     () => leader.logged('rebuilding corrupt replica').length > 0,
   )
   expect((await scene.leaderOf('filled')).nodeId).not.toBe(leader.nodeId)

@@ -23,12 +23,12 @@ const connectMany = (node: NodeProcess, length: number): Promise<RawClient[]> =>
   Promise.all(Array.from({ length }, () => RawClient.connect(node.ports.client)))
 
 /** Sends the bytes, and returns whether the node responds or closes the connection. */
-async function fate(bytes: Uint8Array): Promise<'closed' | 'answered'> {
+async function fate(bytes: Uint8Array): Promise<'closed' | 'responded'> {
   const client = await RawClient.connect(target.ports.client)
   client.send(bytes)
   const frame = await client.frame()
   client.destroy()
-  return frame === null ? 'closed' : 'answered'
+  return frame === null ? 'closed' : 'responded'
 }
 
 /** Returns a request with any api key and version in front of a body. */
@@ -85,8 +85,8 @@ test('unknown api keys, versions that are not served, and the nodes\u2019 own re
   }
 })
 
-test('ApiVersions of a future version is answered with the versions that are served (KIP-511)', async () => {
-  expect(await fate(requestOf(apis.apiVersions.key, 99))).toBe('answered')
+test('ApiVersions of a future version gets the versions that are served (KIP-511)', async () => {
+  expect(await fate(requestOf(apis.apiVersions.key, 99))).toBe('responded')
 })
 
 test('array lengths beyond the frame are not trusted, and close the connection (K12, K13)', async () => {
@@ -127,7 +127,7 @@ test('a thousand connections that send three bytes and wait disturb nobody, and 
   await target.untilSocketsAreClosed(['client'], socketsBefore)
 })
 
-test('ten thousand pipelined requests are answered in order, however slowly they are read (K18)', async () => {
+test('ten thousand pipelined requests get responses in order, however slowly they are read (K18)', async () => {
   const client = await RawClient.connect(target.ports.client)
   const count = 10_000
   client.socket.pause()

@@ -19,7 +19,7 @@ const framesPerConnection = 20
  * The maximum latency for other clients. 60–100 ms is typical on two cores shared with three nodes,
  * while a handler that blocks the event loop takes seconds.
  */
-const patienceMs = 250
+const timeoutMs = 250
 /** Connections that the scene itself may have open at any moment. */
 const bystanders = 2
 
@@ -64,7 +64,7 @@ test(`mutated requests of every api and version, and plain noise, cost nothing b
     `${counts.frames} frames on ${counts.connections} connections; others waited ${slowestMs | 0} ms; ${scene.cluster.nodes.map(node => node.rssBytes() >> 20).join(', ')} MiB\n`,
   )
   await scene.expectHealthy()
-  expect(slowestMs).toBeLessThan(patienceMs)
+  expect(slowestMs).toBeLessThan(timeoutMs)
   for (const [at, node] of scene.cluster.nodes.entries()) {
     expect(node.rssBytes() / 2 ** 20).toBeLessThan(500)
     await node.untilSocketsAreClosed(['client'], (socketsBefore[at] as number) + bystanders)

@@ -224,7 +224,7 @@ async function watchResponses(node: NodeProcess): Promise<{ stop(): Promise<numb
   const client = await RawClient.connect(node.ports.client)
   let stopped = false
   let slowestMs = 0
-  const asking = (async () => {
+  const pending = (async () => {
     while (!stopped) {
       const startMs = performance.now()
       await client.request(apis.apiVersions, 0, {})
@@ -234,7 +234,7 @@ async function watchResponses(node: NodeProcess): Promise<{ stop(): Promise<numb
   return {
     async stop() {
       stopped = true
-      await asking
+      await pending
       client.destroy()
       return slowestMs
     },

@@ -5,7 +5,7 @@ import { Prng } from '@trimaran/common'
 import type { NodeProcess } from '../../support/child-cluster.ts'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { until, within } from '../../support/run.ts'
-import { flipBit } from './support/damage.ts'
+import { flipBit } from './support/corruption.ts'
 import { Scene } from './support/scene.ts'
 
 const prng = new Prng(11)
@@ -45,11 +45,11 @@ async function wipeAndReturn(node: NodeProcess): Promise<void> {
 }
 
 /** Starts a node that must fail to start, and returns its log. */
-async function refusal(node: NodeProcess): Promise<string> {
+async function rejection(node: NodeProcess): Promise<string> {
   const before = node.log().length
   node.start()
-  const { code } = await within(node.exited, 10_000, 'a damaged voter lives')
-  if (code === 0) throw new Error('a damaged voter stops as if nothing were wrong')
+  const { code } = await within(node.exited, 10_000, 'a corrupt voter lives')
+  if (code === 0) throw new Error('a corrupt voter stops as if nothing were wrong')
   return node.log().slice(before)
 }
 
@@ -58,7 +58,7 @@ test('a flipped bit in the quorum\u2019s log stops the voter that has it, and na
   await node.stop()
   const path = databaseFiles(node).at(-1) as string
   flipBit(path, Math.floor(statSync(path).size / 2), 3)
-  expect(await refusal(node)).toMatch(untrusted)
+  expect(await rejection(node)).toMatch(untrusted)
   await scene.bystander.madeProgress(50)
   await wipeAndReturn(node)
 })
@@ -69,7 +69,7 @@ test('a truncated quorum log is not mistaken for a shorter one', async () => {
   const path = databaseFiles(node).at(-1) as string
   const { size } = statSync(path)
   for (let at = size - 200; at < size; at += 10) flipBit(path, at, prng.between(0, 7))
-  expect(await refusal(node)).toMatch(untrusted)
+  expect(await rejection(node)).toMatch(untrusted)
   await wipeAndReturn(node)
 })
 
@@ -92,18 +92,18 @@ test.each([/^CURRENT$/, /^MANIFEST/, /\.(log|ldb)$/])(
   },
 )
 
-test('a voter refuses to start without its last-durable marker, or with the marker alone (F8)', async () => {
+test('a voter declines to start without its last-durable marker, or with the marker alone (F8)', async () => {
   const node = await follower()
   await node.stop()
   const marker = join(quorumDirectory(node), 'last-durable')
   const kept = readFileSync(marker)
   rmSync(marker)
-  expect(await refusal(node)).toMatch(/last-durable is missing/)
+  expect(await rejection(node)).toMatch(/last-durable is missing/)
   await wipeAndReturn(node)
   expect(kept.length).toBeGreaterThan(0)
   await node.stop()
   rmSync(join(quorumDirectory(node), 'level'), { recursive: true })
-  expect(await refusal(node)).toMatch(/was durable/)
+  expect(await rejection(node)).toMatch(/was durable/)
   await wipeAndReturn(node)
 })
 
@@ -112,10 +112,10 @@ test('bits flipped under a running voter do no harm until it restarts and report
   const path = databaseFiles(node).at(-1) as string
   flipBit(path, Math.floor(statSync(path).size / 3), 5)
   await scene.bystander.madeProgress(100)
-  await scene.createTopic('while-damaged')
+  await scene.createTopic('while-corrupt')
   await scene.expectHealthy()
   await node.kill()
-  expect(await refusal(node)).toMatch(untrusted)
+  expect(await rejection(node)).toMatch(untrusted)
   await wipeAndReturn(node)
 })
 

@@ -80,7 +80,7 @@ function gzipZeros(mebibytes: number): Promise<Buffer> {
 const { CORRUPT_MESSAGE, INVALID_RECORD, INVALID_TIMESTAMP, MESSAGE_TOO_LARGE } = errorCodes
 const { OUT_OF_ORDER_SEQUENCE_NUMBER, UNSUPPORTED_COMPRESSION_TYPE } = errorCodes
 
-const refusals: readonly [what: string, records: () => Uint8Array | null, errorCode: number][] = [
+const rejections: readonly [what: string, records: () => Uint8Array | null, errorCode: number][] = [
   ['no records', () => null, INVALID_RECORD],
   ['an empty batch', () => Buffer.alloc(0), INVALID_RECORD],
   ['ten bytes', () => good().subarray(0, 10), INVALID_RECORD],
@@ -141,12 +141,12 @@ const refusals: readonly [what: string, records: () => Uint8Array | null, errorC
   ],
 ]
 
-test.each(refusals)(
-  '%s is refused with its own error, and nothing of it is stored (K29–K40)',
+test.each(rejections)(
+  '%s is rejected with its own error, and nothing of it is stored (K29–K40)',
   async (_what, bytes, errorCode) => {
     const client = await connectToLeader('target')
-    const refused = await client.produce({ topic: 'target', partition: 0 }, bytes())
-    expect(refused).toMatchObject({ errorCode, baseOffset: -1 })
+    const rejected = await client.produce({ topic: 'target', partition: 0 }, bytes())
+    expect(rejected).toMatchObject({ errorCode, baseOffset: -1 })
     // The connection stays usable, and the log is as long as before.
     const accepted = await client.produce({ topic: 'target', partition: 0 }, good())
     expect(accepted).toMatchObject({ errorCode: errorCodes.NONE })
@@ -165,11 +165,11 @@ const unreadable: readonly [codec: string, records: () => Uint8Array][] = [
 ]
 
 test.each(unreadable)(
-  'invalid %s is refused by a topic whose records are inspected (K35)',
+  'invalid %s is rejected by a topic whose records are inspected (K35)',
   async (_codec, bytes) => {
     const client = await connectToLeader('compacted')
-    const refused = await client.produce({ topic: 'compacted', partition: 0 }, bytes())
-    expect(refused).toMatchObject({ errorCode: INVALID_RECORD, baseOffset: -1 })
+    const rejected = await client.produce({ topic: 'compacted', partition: 0 }, bytes())
+    expect(rejected).toMatchObject({ errorCode: INVALID_RECORD, baseOffset: -1 })
   },
 )
 
@@ -212,7 +212,7 @@ test('a stored batch that cannot be decompressed breaks neither lookups nor the 
   expect(leader.rssBytes() - before).toBeLessThan(200 * 1024 * 1024)
 })
 
-test('a gap in the sequence of a producer is refused, and its retry is answered with its offset (K38)', async () => {
+test('a gap in the sequence of a producer is rejected, and its retry gets its offset (K38)', async () => {
   const client = await connectToLeader('target')
   const place = { topic: 'target', partition: 0 }
   const numbered = (baseSequence: number, producerEpoch = 0): Uint8Array =>
@@ -265,7 +265,7 @@ test('a 512 MiB decompression bomb is rejected before its end is reached (K33)',
   expect(performance.now() - startMs).toBeLessThan(1_000)
 })
 
-test('a record without a key is refused by a compacted topic, and named (K40)', async () => {
+test('a record without a key is rejected by a compacted topic, and named (K40)', async () => {
   const client = await connectToLeader('compacted')
   const batch = encodeBatch({ records: [{ ...record('a'), key: Buffer.from('k') }, record('b')] })
   const { responses } = await client.request(apis.produce, 9, {
@@ -303,7 +303,7 @@ test('a failed acks=0 produce closes the connection, since there is no response 
   expect(await client.frame()).toBe(null)
 })
 
-test('fetches of impossible offsets and sizes are answered, and move nothing (K45, K46)', async () => {
+test('fetches of impossible offsets and sizes get responses, and move nothing (K45, K46)', async () => {
   const client = await connectToLeader('target')
   const fetch = (change: FetchOptions = {}) =>
     client.fetch('target', { maxWaitMs: 2 ** 31 - 1, minBytes: -1, ...change })

@@ -116,7 +116,7 @@ test('a second process on a directory in use is rejected, and the first keeps ru
   expect(second.log()).toMatch(/in use by another process/)
 })
 
-test('the data of another node or another cluster is refused with the name of the file that says so', async () => {
+test('the data of another node or another cluster is rejected with the name of the file that says so', async () => {
   const node = alone(port + 33, { 'cluster.id': 'mine' })
   await untilStarted(node)
   await node.stop()
@@ -135,9 +135,9 @@ test('the data of another node or another cluster is refused with the name of th
   expect((await node.stop()).code).toBe(0)
 })
 
-test('a node of another cluster that dials this one is refused by both sides, and joins nothing', async () => {
+test('a node of another cluster that dials this one is rejected by both sides, and joins nothing', async () => {
   const stranger = intruder(4, { 'node.id': '4', 'cluster.id': 'another' })
-  await until('the stranger is refused', () => stranger.logged('link refused').length > 0)
+  await until('the stranger is rejected', () => stranger.logged('link rejected').length > 0)
   expect(stranger.log()).toMatch(/cluster id/)
   await scene.expectHealthy()
   for (const node of scene.cluster.nodes) {
@@ -152,7 +152,7 @@ test('a second node with the id of a live one is rejected, and the first stays a
   const [first] = scene.cluster.nodes
   const epochBefore = await brokerEpoch(1)
   const double = intruder(5, { 'node.id': '1', 'cluster.id': await clusterId() })
-  await until('the double is refused', () =>
+  await until('the double is rejected', () =>
     /in use by another process|is also used by another|DUPLICATE/.test(double.log()),
   )
   await scene.bystander.madeProgress(100)
@@ -195,7 +195,7 @@ test('a copied data directory started alongside the original does not become a s
   node.start()
   await scene.cluster.whenHealed()
   const double = intruder(6, { 'node.id': '3', 'cluster.id': await clusterId(), 'log.dirs': copy })
-  await until('the copy is refused', () =>
+  await until('the copy is rejected', () =>
     /in use by another process|is also used by another|DUPLICATE/.test(double.log()),
   )
   await scene.bystander.madeProgress(100)

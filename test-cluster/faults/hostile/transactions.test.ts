@@ -65,7 +65,7 @@ test('an empty transactional id is an invalid request', async () => {
   expect(await producer.init()).toBe('INVALID_REQUEST')
   producer.identity = { producerId: 1_000_000, producerEpoch: 0 }
   expect(await producer.add({ [topic]: [0] })).toEqual({ [`${topic}-0`]: 'INVALID_REQUEST' })
-  expect(await producer.produce(topic, 0, 'refused')).toBe('INVALID_REQUEST')
+  expect(await producer.produce(topic, 0, 'rejected')).toBe('INVALID_REQUEST')
   expect(await producer.end('commit')).toBe('INVALID_REQUEST')
   expect(await probe.stateOf('')).toBe('INVALID_REQUEST')
 })
@@ -89,7 +89,7 @@ test('a timeout above the maximum or below 1 is rejected, and fences no producer
   expect(await probe.values(topic)).toEqual(['kept'])
 })
 
-test('partitions that do not exist are refused, and none of their request is added', async () => {
+test('partitions that do not exist are rejected, and none of their request is added', async () => {
   const producer = await started(1)
   expect(await producer.add({ [topic]: [0, 2, -1], nowhere: [0] })).toEqual({
     [`${topic}-0`]: 'OPERATION_NOT_ATTEMPTED',
@@ -111,7 +111,7 @@ test('a transaction is completed although one of its topics was deleted', async 
 })
 
 test.each(['commit', 'abort'] as const)(
-  '%s without a begin is refused in version 1, and is an empty transaction in version 2',
+  '%s without a begin is rejected in version 1, and is an empty transaction in version 2',
   async outcome => {
     expect(await (await started(1)).end(outcome)).toBe('INVALID_TXN_STATE')
     const producer = await started(2)

@@ -107,14 +107,14 @@ test('a thousand requests at once to remove all voters leave a quorum, and the o
     if ((await voters()).some(voter => voter.id === id)) continue
     const listeners = [{ ...place, host: '127.0.0.1', port: scene.cluster.node(id).ports.node }]
     const request = { ...adding, voterId: id, voterDirectoryId, listeners }
-    const refusal = async (): Promise<string | null> => {
+    const rejection = async (): Promise<string | null> => {
       const { errorCode, errorMessage } = await client.request(apis.addRaftVoter, request)
       const isVoter = errorCode === errorCodes.NONE || errorCode === errorCodes.DUPLICATE_VOTER
       return isVoter ? null : (errorMessage ?? `error ${errorCode}`)
     }
-    // The node is refused until it fetches from the present leader, which can take more than a
+    // The node is rejected until it fetches from the present leader, which can take more than a
     // second.
-    await expect.poll(refusal, { timeout: 20_000 }).toBeNull()
+    await expect.poll(rejection, { timeout: 20_000 }).toBeNull()
   }
   expect(await voters()).toEqual(before)
 })

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apis, decodeResponse, encodeBatch, errorCodes, responseReader } from '@trimaran/protocol'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { until } from '../../support/run.ts'
-import { flipBit, listFiles } from './support/damage.ts'
+import { flipBit, listFiles } from './support/corruption.ts'
 import { fetchRequest, RawClient, requestBytes } from './support/raw-client.ts'
 import { Scene } from './support/scene.ts'
 

@@ -6,7 +6,7 @@ import { healthMetricsText } from '@trimaran/server/health/health-metrics'
 import { NodeDisk } from '@trimaran/storage/node-disk'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { until } from '@trimaran/test-support/testkit/clusters'
-import { patiently, problemsOf, Site } from '@trimaran/test-support/server/sites'
+import { waitOptions, problemsOf, Site } from '@trimaran/test-support/server/sites'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { expectSameVerdict, healthy, pollOptions } from './front-ends.ts'
 import { up } from './in-process-cluster.ts'
@@ -210,11 +210,11 @@ test('min.insync.replicas is overridden with a lower value', async () => {
 test('a restored copy dials its running original', async () => {
   const [original, copy] = [new Site(firstPort), new Site(firstPort + 10)]
   await original.start([1, 2, 3], original.voters())
-  await expect.poll(problemsOf(original), patiently).toEqual([])
+  await expect.poll(problemsOf(original), waitOptions).toEqual([])
   await original.stop()
   original.copyTo(copy)
   await original.start([1, 2, 3], original.bootstrap())
-  await expect.poll(problemsOf(original), patiently).toEqual([])
+  await expect.poll(problemsOf(original), waitOptions).toEqual([])
   await copy.start([1], original.bootstrap())
   const nodes = [...original.hosts.values()].map(({ node }) => node)
   const bootstrapServers = `127.0.0.1:${nodes[1].image.brokers.get(2).endpoints[0].port}`

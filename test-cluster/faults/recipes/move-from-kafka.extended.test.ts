@@ -12,7 +12,7 @@ import { measured, Running, runOk, until } from '../../support/run.ts'
 import { Operator, recipe, seq } from './operator.ts'
 
 const heading = 'Move from Apache Kafka'
-const patience = { timeout: 300_000, interval: 1000 }
+const waitOptions = { timeout: 300_000, interval: 1000 }
 const port = await allocatePorts()
 const addresses = { old: `127.0.0.1:${port + 20}`, new: `127.0.0.1:${port + 1}` }
 
@@ -45,11 +45,11 @@ async function startKafka(directory: string): Promise<void> {
   await apache('kafka-storage', ['format', '-t', 'oldClusterAAAAAAAAAAAA', '-c', file])
   const broker = startApache('4.3.1', 'kafka.Kafka', [file])
   onTestFinished(() => broker.kill())
-  const answers = (): Promise<unknown> => {
+  const responses = (): Promise<unknown> => {
     broker.assertAlive()
     return runOk('kcat', ['-L', '-b', addresses.old]).catch(() => null)
   }
-  await until('Kafka answers', answers, patience.timeout, patience.interval)
+  await until('Kafka responds', responses, waitOptions.timeout, waitOptions.interval)
 }
 
 async function connected<T extends Pick<Admin, 'connect' | 'disconnect'>>(client: T): Promise<T> {
@@ -68,7 +68,7 @@ async function fill(kafka: Kafka, admin: Admin): Promise<void> {
     })),
   })
   const isLed = async (): Promise<unknown> => admin.fetchTopicOffsets('orders').catch(() => null)
-  await until('the topics have leaders', isLed, patience.timeout, patience.interval)
+  await until('the topics have leaders', isLed, waitOptions.timeout, waitOptions.interval)
   const producer = await connected(kafka.producer({ allowAutoTopicCreation: false }))
   // The partitions are not those that the keys would get.
   const order = (n: number) => ({
@@ -149,23 +149,25 @@ test.skipIf(!hasApacheKafka || !hasKcat || !hasJava())(
     onTestFinished(() => mirror.kill())
 
     const names = Object.keys(topics)
-    await expect.poll(() => admin.listTopics(), patience).toEqual(expect.arrayContaining(names))
+    await expect.poll(() => admin.listTopics(), waitOptions).toEqual(expect.arrayContaining(names))
     for (const [name, shape] of Object.entries(topics)) {
       await expect
-        .poll(() => shapeOf(admin, name, Object.keys(shape.settings)), patience)
+        .poll(() => shapeOf(admin, name, Object.keys(shape.settings)), waitOptions)
         .toEqual(shape)
       const committed = await recordsOf(addresses.old, name, 'read_committed')
       await expect
-        .poll(() => recordsOf(addresses.new, name, 'read_uncommitted'), patience)
+        .poll(() => recordsOf(addresses.new, name, 'read_uncommitted'), waitOptions)
         .toEqual(committed)
     }
     expect(await operator.run('trimaran consume payments --from-beginning --exit-at-end')).toBe(
       'first\nlast\n',
     )
     await expect
-      .poll(() => offsetsOf(admin, 'billing', 'orders'), patience)
+      .poll(() => offsetsOf(admin, 'billing', 'orders'), waitOptions)
       .toEqual([100, 100, 100])
-    await expect.poll(() => offsetsOf(admin, 'connect-payments', 'payments'), patience).toEqual([2])
+    await expect
+      .poll(() => offsetsOf(admin, 'connect-payments', 'payments'), waitOptions)
+      .toEqual([2])
     const shown = await operator.run(look)
     expect(shown).toMatch(/^orders:0:100$[^]*^billing +orders +0 +100 +100 +0 /m)
     expect(shown).not.toContain('.internal:')
@@ -177,11 +179,11 @@ test.skipIf(!hasApacheKafka || !hasKcat || !hasJava())(
     const partitions = seq(0, 2).map(partition => ({ partition, offset: '110' }))
     await oldAdmin.setOffsets({ groupId: 'lagging', topic: 'orders', partitions })
     const lagging = (): Promise<number[]> => offsetsOf(admin, 'lagging', 'orders')
-    await expect.poll(async () => Math.min(...(await lagging())), patience).toBeGreaterThan(0)
-    await expect.poll(() => operator.values('orders'), patience).toHaveLength(360)
+    await expect.poll(async () => Math.min(...(await lagging())), waitOptions).toBeGreaterThan(0)
+    await expect.poll(() => operator.values('orders'), waitOptions).toHaveLength(360)
 
     mirror.child.kill('SIGINT')
-    await mirror.outcome(patience.timeout)
+    await mirror.outcome(waitOptions.timeout)
     const behind = await offsetsOf(admin, 'behind', 'orders')
     measured(`a group at offset 60 resumes at ${behind.join(', ')}`)
     expect(Math.max(...behind)).toBeLessThanOrEqual(60)

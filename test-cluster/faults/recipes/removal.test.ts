@@ -9,8 +9,8 @@ test('the removal of a dead node names commands that work, and keeps its only re
     trimaran topics create orders --replica-assignment 3 --config min.insync.replicas=1
     seq 1 100 | trimaran produce orders
     trimaran cluster stop 3`)
-  const refusal = await operator.run('! trimaran cluster remove 3 2>&1')
-  await operator.run(refusal.match(/^ +trimaran .*/gm).join('\n'))
+  const rejection = await operator.run('! trimaran cluster remove 3 2>&1')
+  await operator.run(rejection.match(/^ +trimaran .*/gm).join('\n'))
   const removal = await operator.run('trimaran cluster remove 3 2>&1')
   expect(removal).toMatch(
     /Node 3 is removed\. Remaining nodes[^]*orders[^]*removed-node-3-\d+ is kept/,

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { allocatePorts } from '@trimaran/test-support/ports'
-import { hasRelease, unpackRelease } from '../../release/upgrade/release.ts'
+import { hasRelease, extractRelease } from '../../release/upgrade/release.ts'
 import { allClear, Operator, seq } from './operator.ts'
 
 const heading = 'Test a backup'
@@ -14,7 +14,7 @@ test.for(['this release', '565b1ec'])(
     const operator = new Operator(await allocatePorts())
     onTestFinished(async () => void (await operator.run('kill -KILL $(cat trial/*.pid) || true')))
     const original = isEarlier
-      ? `'${process.execPath}' '${await unpackRelease(release, operator.directory)}'`
+      ? `'${process.execPath}' '${await extractRelease(release, operator.directory)}'`
       : 'trimaran'
     const registry = isEarlier ? '' : `--registry-port ${await allocatePorts()}`
     // Node 1 is down during the trial, so that its id is free in the original.

@@ -14,14 +14,14 @@ test('a dynamic advertised.listeners is returned to clients until it is deleted'
       const { responses } = await broker.request(apis.incrementalAlterConfigs, { resources })
       expect(responses).toMatchObject([{ errorCode: 0 }])
     }
-    const told = async () => (await broker.request(apis.metadata, { topics: [] })).brokers
-    const before = await told()
+    const reported = async () => (await broker.request(apis.metadata, { topics: [] })).brokers
+    const before = await reported()
     await alter(0, 'PLAINTEXT://[::1]:49092')
     const moved = { nodeId: 1, host: '::1', port: 49_092 }
-    expect(await told()).toMatchObject([moved])
+    expect(await reported()).toMatchObject([moved])
     const coordinator = () => broker.request(apis.findCoordinator, { coordinatorKeys: ['g'] })
     await expect.poll(coordinator).toMatchObject({ coordinators: [moved] })
     await alter(1, null)
-    expect(await told()).toEqual(before)
+    expect(await reported()).toEqual(before)
   })
 })

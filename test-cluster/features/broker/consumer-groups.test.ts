@@ -47,18 +47,18 @@ test('a member and an observer see only topics that they may describe, and every
       await (await client.coordinator('billing')).request(apis.consumerGroupDescribe, request)
     ).groups[0]
   }
-  const patience = { timeout: 20_000 }
+  const waitOptions = { timeout: 20_000 }
 
   expect((await beat({ subscribedTopicNames: ['salaries'] })).errorCode).toBe(
     errorCodes.TOPIC_AUTHORIZATION_FAILED,
   )
-  await expect.poll(assignedIds, patience).toHaveLength(1)
+  await expect.poll(assignedIds, waitOptions).toHaveLength(1)
   expect((await describedBy(guest)).members[0].assignment.topicPartitions).toMatchObject([
     { topicName: 'orders' },
   ])
 
   await cluster.createTopic({ name: 'orders.new', partitions: 1 })
-  await expect.poll(assignedIds, patience).toHaveLength(2)
+  await expect.poll(assignedIds, waitOptions).toHaveLength(2)
   expect(await describedBy(guest)).toMatchObject({
     errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
     members: [],

@@ -22,8 +22,8 @@ test('every node reports the controllers, and the active one, on its controller 
     const client = new KafkaClient(port)
     const response = await client.request(apis.describeCluster, 1, controllers)
     expect(response).toMatchObject({ errorCode: errorCodes.NONE, endpointType: 2 })
-    const told = response.brokers.map(({ brokerId, port: at }) => [brokerId, at] as const)
-    expect(new Map(told)).toEqual(ports)
+    const reported = response.brokers.map(({ brokerId, port: at }) => [brokerId, at] as const)
+    expect(new Map(reported)).toEqual(ports)
     expect(ports.has(response.controllerId)).toBe(true)
     client.close()
   }

@@ -11,15 +11,15 @@ const { cluster, client, api, stranger } = await adminCluster({
   ...withAuthorizer,
   'allow.everyone.if.no.acl.found': 'true',
 })
-const refusal = (status: number, words: string) => ({
+const rejection = (status: number, words: string) => ({
   status,
   error: expect.stringContaining(words),
 })
 
 test('listing groups and transactions creates no topic', async () => {
-  await api.ask('groups')
-  await api.ask('transactions')
-  expect(await api.ask('group?id=billing')).toEqual(refusal(404, 'no group billing'))
+  await api.request('groups')
+  await api.request('transactions')
+  expect(await api.request('group?id=billing')).toEqual(rejection(404, 'no group billing'))
   expect(await api.preview('delete-group', { group: 'billing' })).toMatchObject({ status: 404 })
   expect(await api.preview('abort-transaction', { id: 'shop' })).toMatchObject({ status: 404 })
   expect((await client.metadata(null)).topics).toEqual([])
@@ -43,18 +43,18 @@ describe('with a topic', { timeout: 30_000 }, () => {
     )
     await joinShareGroup(client, 'workers', 'orders')
     await handOver(client, 'billing', 'orders')
-    expect((await api.ask('groups?order=name')).rows).toMatchObject([
+    expect((await api.request('groups?order=name')).rows).toMatchObject([
       { id: 'billing', type: 'consumer', members: 2, owned: 2 },
       { id: 'idle', type: 'share', members: 0, lag: 40 },
       { id: 'workers', type: 'share', members: 1, owned: 2 },
     ])
-    const { members } = await api.ask('group?id=billing')
+    const { members } = await api.request('group?id=billing')
     expect(members.toSorted((a, b) => a.epoch - b.epoch)).toMatchObject([
       { owns: 'orders:0,1', givesUp: 'orders:1', waitsFor: '' },
       { owns: '', givesUp: '', waitsFor: 'orders:1' },
     ])
     await api.run('reset-group', { group: 'idle', by: 15 })
-    expect((await api.ask('group?id=idle')).group.lag).toBe(25)
+    expect((await api.request('group?id=idle')).group.lag).toBe(25)
   })
 
   test('a group has lag in records, and time lag from its first unread record', async () => {
@@ -62,8 +62,8 @@ describe('with a topic', { timeout: 30_000 }, () => {
     await commit(client, 'billing', 'orders', 60, 0)
     await commit(client, 'mailer', 'orders', 100, 0)
     await join(cluster.bootstrapServers, 'billing', 'orders')
-    const { rows, silent } = await api.ask('groups')
-    expect(silent).toEqual([])
+    const { rows, silent: unresponsive } = await api.request('groups')
+    expect(unresponsive).toEqual([])
     expect(rows).toMatchObject([
       {
         id: 'billing',
@@ -79,12 +79,12 @@ describe('with a topic', { timeout: 30_000 }, () => {
     // The record at offset 60 is inside a batch, and is 60 s newer than the batch's first record.
     expect(rows[0].behindMs).toBeGreaterThanOrEqual(540_000)
     expect(rows[0].behindMs).toBeLessThan(570_000)
-    expect(await api.ask('group?id=billing')).toMatchObject({
+    expect(await api.request('group?id=billing')).toMatchObject({
       members: [{ clientId: 'app', host: '127.0.0.1', partitions: 2, lag: 40 }],
       partitions: { rows: [{ offset: 60, end: 100, lag: 40 }, { lag: 0 }] },
     })
-    expect((await api.ask('groups?search=MAIL')).total).toBe(1)
-    expect((await api.ask('groups?topic=other')).total).toBe(0)
+    expect((await api.request('groups?search=MAIL')).total).toBe(1)
+    expect((await api.request('groups?topic=other')).total).toBe(0)
   })
 
   test('a group with a malformed assignment is listed', async () => {
@@ -108,7 +108,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
       generationId,
       assignments,
     })
-    expect((await api.ask('groups')).rows).toMatchObject([
+    expect((await api.request('groups')).rows).toMatchObject([
       { id: 'odd', state: 'Stable', members: 1, owned: 0 },
     ])
   })
@@ -118,7 +118,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
     await commit(client, 'ledger', 'orders', 1, 0)
     await join(cluster.bootstrapServers, 'ledger', 'orders')
     await expect
-      .poll(async () => (await api.ask('group?id=ledger')).group)
+      .poll(async () => (await api.request('group?id=ledger')).group)
       .toMatchObject({ lag: 1, behindMs: 0, outlook: { kind: 'keepsUp' } })
   })
 
@@ -127,7 +127,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
     await commit(client, 'slow', 'orders', 2, 0)
     await join(cluster.bootstrapServers, 'slow', 'orders')
     await deleteRecordsBefore(client, 'orders', new Map([[0, 7]]))
-    const { group } = await api.ask('group?id=slow')
+    const { group } = await api.request('group?id=slow')
     expect(group).toMatchObject({ lag: 8, unread: 3, outlook: { kind: 'overtaken', records: 5 } })
     // The CLI, Kafka's scripts and the test kit agree with the console.
     const lags = await groupLags(client, 'slow', { type: 'classic' })
@@ -146,17 +146,17 @@ describe('with a topic', { timeout: 30_000 }, () => {
       'The group will skip 6 unread records.',
       expect.stringContaining('Offset 99 is out of range for orders-0'),
     ])
-    expect(await reset({ to: '2026-12-01T10:00' })).toEqual(refusal(400, 'with a zone'))
-    expect(await reset({ to: 'latest', by: 1 })).toEqual(refusal(400, 'exactly one of'))
+    expect(await reset({ to: '2026-12-01T10:00' })).toEqual(rejection(400, 'with a zone'))
+    expect(await reset({ to: 'latest', by: 1 })).toEqual(rejection(400, 'exactly one of'))
     expect(await reset({ by: 1, topic: 'orders', partition: 2 })).toEqual(
-      refusal(404, 'partition 2'),
+      rejection(404, 'partition 2'),
     )
     const input = { group: 'billing', by: -3 }
     expect(await stranger.run('reset-group', input)).toMatchObject({ status: 403 })
     await api.run('reset-group', input)
-    expect((await api.ask('groups')).rows).toMatchObject([{ lag: 9 }])
+    expect((await api.request('groups')).rows).toMatchObject([{ lag: 9 }])
     await join(cluster.bootstrapServers, 'billing', 'orders')
-    expect(await api.run('reset-group', input)).toEqual(refusal(409, 'billing has 1 member'))
+    expect(await api.run('reset-group', input)).toEqual(rejection(409, 'billing has 1 member'))
     expect(await api.run('delete-group', { group: 'billing' }, 'billing')).toMatchObject({
       status: 409,
     })
@@ -165,7 +165,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
   test('a hanging transaction is distinguished from an active one, and only it can be aborted per partition', async () => {
     await hang(client, 'orders')
     await begin(client, 'shop', 'orders')
-    const { rows, holds } = await api.ask('transactions')
+    const { rows, holds } = await api.request('transactions')
     expect(rows[0]).toMatchObject({
       transactionalId: 'shop',
       state: 'Ongoing',
@@ -175,16 +175,16 @@ describe('with a topic', { timeout: 30_000 }, () => {
       { startOffset: 0, heldOffsets: 2, producerId: hangingProducerId, hangs: true },
       { startOffset: 1, transactionalId: 'shop', hangs: false },
     ])
-    expect((await api.ask('producers?topic=orders')).rows).toMatchObject([
+    expect((await api.request('producers?topic=orders')).rows).toMatchObject([
       { hangs: true },
       { transactionalId: 'shop' },
     ])
     const abort = (startOffset: number, confirm?: string) =>
       api.run('abort-hanging', { topic: 'orders', partition: 0, startOffset }, confirm)
-    expect(await abort(1, 'orders')).toEqual(refusal(409, 'is not hanging'))
-    expect(await abort(0)).toEqual(refusal(409, 'Confirm'))
+    expect(await abort(1, 'orders')).toEqual(rejection(409, 'is not hanging'))
+    expect(await abort(0)).toEqual(rejection(409, 'Confirm'))
     await abort(0, 'orders')
-    expect((await api.ask('transactions')).holds).toMatchObject([{ transactionalId: 'shop' }])
+    expect((await api.request('transactions')).holds).toMatchObject([{ transactionalId: 'shop' }])
   })
 
   test('a reassignment previews its size, and reports its progress and throttle', async () => {
@@ -202,17 +202,17 @@ describe('with a topic', { timeout: 30_000 }, () => {
     ])
     await api.run('move-partitions', input)
     await expect
-      .poll(() => api.ask('moves'))
+      .poll(() => api.request('moves'))
       .toMatchObject({
         rows: [{ to: [from[0], target], waitsFor: [target], down: [] }],
         nodes: [{ throttle: 1000 }, { throttle: 1000 }, { throttle: 1000 }],
         schedule: { isOn: true, intervalMs: 300_000 },
       })
-    const { copiedBytes, totalBytes } = await api.ask('moves')
+    const { copiedBytes, totalBytes } = await api.request('moves')
     expect(copiedBytes).toBeLessThan(totalBytes)
     await api.run('cancel-moves', {})
     await expect
-      .poll(() => api.ask('moves'))
+      .poll(() => api.request('moves'))
       .toMatchObject({
         rows: [],
         nodes: [{ throttle: null }, { throttle: null }, { throttle: null }],
@@ -222,27 +222,27 @@ describe('with a topic', { timeout: 30_000 }, () => {
   test('an election moves leadership to the preferred leader, and is reported as the last election', async () => {
     const replicas = (await replicasOf(0)).toReversed()
     await api.run('move-partitions', { moves: [{ topic: 'orders', partition: 0, replicas }] })
-    await expect.poll(async () => (await api.ask('moves')).leaders.electableCount).toBe(1)
+    await expect.poll(async () => (await api.request('moves')).leaders.electableCount).toBe(1)
     expect(await api.run('elect-preferred', { topic: 'orders' })).toEqual({
       sentence: 'Elected 1 leader.',
     })
     await expect.poll(() => cluster.leaderOf('orders', 0)).toBe(replicas[0])
-    expect((await api.ask('moves/last-election')).election.sentence).toContain('orders')
+    expect((await api.request('moves/last-election')).election.sentence).toContain('orders')
   })
 
   test('an invalid plan is rejected, and one with fewer replicas warns', async () => {
     const move = (replicas: number[], partition = 0, topic = 'orders') =>
       api.preview('move-partitions', { moves: [{ topic, partition, replicas }] })
-    expect(await move([1, 1])).toEqual(refusal(400, 'contains a duplicate node'))
-    expect(await move([1, 9])).toEqual(refusal(400, 'cannot be assigned to node 9'))
-    expect(await move([1], 2)).toEqual(refusal(404, 'no partition orders-2'))
-    expect(await move([1], 0, 'other')).toEqual(refusal(404, 'no topic other'))
-    expect(await move(await replicasOf(0))).toEqual(refusal(409, 'already'))
+    expect(await move([1, 1])).toEqual(rejection(400, 'contains a duplicate node'))
+    expect(await move([1, 9])).toEqual(rejection(400, 'cannot be assigned to node 9'))
+    expect(await move([1], 2)).toEqual(rejection(404, 'no partition orders-2'))
+    expect(await move([1], 0, 'other')).toEqual(rejection(404, 'no topic other'))
+    expect(await move(await replicasOf(0))).toEqual(rejection(409, 'already'))
     expect((await move([1])).warnings).toContain(
       'With one replica, a single disk failure loses the records.',
     )
     expect(await api.preview('spread-topics', { topics: ['orders'], nodes: [1] })).toEqual(
-      refusal(400, 'Cannot place 2 replicas on node 1'),
+      rejection(400, 'Cannot place 2 replicas on node 1'),
     )
   })
 
@@ -259,14 +259,14 @@ describe('with a topic', { timeout: 30_000 }, () => {
       expect.stringContaining('first ACL'),
     ])
     expect(await api.preview('create-acl', { ...input, host: 'example.org' })).toEqual(
-      refusal(400, 'IP address'),
+      rejection(400, 'IP address'),
     )
     expect(await api.preview('create-acl', { ...acl, operations: ['cluster-action'] })).toEqual(
-      refusal(400, 'not a valid operation'),
+      rejection(400, 'not a valid operation'),
     )
     await api.run('create-acl', input)
-    await expect.poll(async () => (await api.ask('acls?topic=orders')).total).toBe(1)
-    const { rows } = await api.ask('acls/check', {
+    await expect.poll(async () => (await api.request('acls?topic=orders')).total).toBe(1)
+    const { rows } = await api.request('acls/check', {
       principal: 'ann',
       resourceType: 'topic',
       resourceName: 'orders',
@@ -278,7 +278,7 @@ describe('with a topic', { timeout: 30_000 }, () => {
         reason: 'by the ACL "allow User:ann read on topic ord*"',
       })),
     )
-    const [row] = (await api.ask('acls')).rows
+    const [row] = (await api.request('acls')).rows
     expect((await api.preview('delete-acl', row)).warnings).toEqual([
       expect.stringContaining('last ACL'),
     ])
@@ -287,20 +287,20 @@ describe('with a topic', { timeout: 30_000 }, () => {
 
   test("no response contains a user's password", async () => {
     const input = { name: 'ann', password: 'open-sesame' }
-    const answers = [
+    const responses = [
       await api.preview('set-user', input),
       await api.run('set-user', input),
       await api.run('set-user', { ...input, iterations: 1 }),
     ]
-    await expect.poll(async () => (await api.ask('users')).rows[0]?.credentials.length).toBe(2)
-    expect(JSON.stringify([answers, await api.ask('users')])).not.toContain('sesame')
-    expect(await api.run('set-user', { name: 'bob' })).toEqual(refusal(400, 'password is empty'))
+    await expect.poll(async () => (await api.request('users')).rows[0]?.credentials.length).toBe(2)
+    expect(JSON.stringify([responses, await api.request('users')])).not.toContain('sesame')
+    expect(await api.run('set-user', { name: 'bob' })).toEqual(rejection(400, 'password is empty'))
   })
 
   test("CMAK's ten status endpoints respond with CMAK's fields", async () => {
     await fill(client, 'orders')
     await commit(client, 'a/b', 'orders', 4)
-    const ask = (path: string) => stranger.ask(`/api/status/${path}`)
+    const request = (path: string) => stranger.request(`/api/status/${path}`)
     const summary = {
       totalLag: 6,
       percentageCovered: 0,
@@ -308,33 +308,33 @@ describe('with a topic', { timeout: 30_000 }, () => {
       partitionLatestOffsets: [10, 0],
       owners: ['', ''],
     }
-    expect(await ask('clusters')).toMatchObject({
+    expect(await request('clusters')).toMatchObject({
       clusters: { active: [{ name: cluster.clusterId }] },
     })
-    expect(await ask('any/brokers')).toEqual({ brokers: [1, 2, 3] })
-    expect((await ask('any/brokers/extended')).brokers[0]).toMatchObject({
+    expect(await request('any/brokers')).toEqual({ brokers: [1, 2, 3] })
+    expect((await request('any/brokers/extended')).brokers[0]).toMatchObject({
       id: 1,
       host: '127.0.0.1',
     })
-    expect((await ask('any/topics')).topics).toContain('orders')
-    expect((await ask('any/topicIdentities')).topicIdentities.at(-1)).toMatchObject({
+    expect((await request('any/topics')).topics).toContain('orders')
+    expect((await request('any/topicIdentities')).topicIdentities.at(-1)).toMatchObject({
       topic: 'orders',
       replicationFactor: 2,
       summedTopicOffsets: 10,
       preferredReplicasPercentage: 100,
       partitionsIdentity: [{ partNum: 0, latestOffset: 10 }, { partNum: 1 }],
     })
-    expect(await ask('any/orders/underReplicatedPartitions')).toEqual({
+    expect(await request('any/orders/underReplicatedPartitions')).toEqual({
       topic: 'orders',
       underReplicatedPartitions: [],
     })
-    expect(await ask('any/orders/unavailablePartitions')).toEqual({
+    expect(await request('any/orders/unavailablePartitions')).toEqual({
       topic: 'orders',
       unavailablePartitions: [],
     })
-    expect(await ask('any/a%2Fb/orders/KF/topicSummary')).toEqual(summary)
-    expect(await ask('any/a%2Fb/KF/groupSummary')).toEqual({ orders: summary })
-    expect((await ask('any/consumersSummary')).consumers).toEqual([
+    expect(await request('any/a%2Fb/orders/KF/topicSummary')).toEqual(summary)
+    expect(await request('any/a%2Fb/KF/groupSummary')).toEqual({ orders: summary })
+    expect((await request('any/consumersSummary')).consumers).toEqual([
       { name: 'a/b', type: 'KF', topics: ['orders'], lags: { orders: 6 } },
     ])
   })
@@ -345,9 +345,9 @@ describe('with a topic', { timeout: 30_000 }, () => {
       .map(each => cluster.leaderOf('orders', each)!)
       .find(id => id !== cluster.coordinatorOf('billing'))!
     cluster.pause(paused)
-    const { rows, silent } = await api.ask('groups')
-    expect([rows[0].lag, silent]).toEqual([null, [paused]])
-    expect(await api.ask('transactions')).toMatchObject({ isComplete: false, silent: [paused] })
-    expect((await api.ask('moves')).silent).toEqual([paused])
+    const { rows, silent: unresponsive } = await api.request('groups')
+    expect([rows[0].lag, unresponsive]).toEqual([null, [paused]])
+    expect(await api.request('transactions')).toMatchObject({ isComplete: false, silent: [paused] })
+    expect((await api.request('moves')).silent).toEqual([paused])
   })
 })

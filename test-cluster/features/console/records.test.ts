@@ -101,15 +101,15 @@ test('an unreadable range or record returns an error message', async () => {
     'empty has no records yet.',
   )
   const { cursor } = (await read('records', { topic: 'empty' })).end
-  const refusals = await Promise.all([
-    api.ask('records', { topic: 'nothing' }),
-    api.ask('records', { topic: 'orders', partitions: [3] }),
-    api.ask('records', { topic: 'orders', cursor: 'x' }),
-    api.ask('records', { topic: 'orders', cursor }),
-    api.ask('records/search', { topic: 'orders', filter: 'total >' }),
-    api.ask('record', { topic: 'orders', partition: 0, offset: 100 }),
+  const rejections = await Promise.all([
+    api.request('records', { topic: 'nothing' }),
+    api.request('records', { topic: 'orders', partitions: [3] }),
+    api.request('records', { topic: 'orders', cursor: 'x' }),
+    api.request('records', { topic: 'orders', cursor }),
+    api.request('records/search', { topic: 'orders', filter: 'total >' }),
+    api.request('record', { topic: 'orders', partition: 0, offset: 100 }),
   ])
-  expect(refusals.map(each => each.status)).toEqual([404, 404, 400, 409, 400, 404])
+  expect(rejections.map(each => each.status)).toEqual([404, 404, 400, 409, 400, 404])
   expect(cluster.topicNames()).not.toContain('nothing')
 })
 
@@ -139,7 +139,7 @@ test('an export contains the complete records that a search found, in partition 
     /,"0","98","k294","7314510714175488294","{""id"":7314510714175488294,""total"":294.50}","json",/,
   )
   expect(
-    (await api.ask('records/export', { ...query, format: 'csv', limit: 100_001 })).status,
+    (await api.request('records/export', { ...query, format: 'csv', limit: 100_001 })).status,
   ).toBe(400)
 })
 
@@ -157,9 +157,9 @@ test('aborted and open records are marked, or left out as for read_committed', a
   expect(await states({})).toEqual(['4 open 0', '2 aborted 0', '0 committed 0'])
   expect(await states({ order: 'oldest' })).toEqual(['0 committed 0', '2 aborted 0', '4 open 0'])
   expect(await states({ committed: true })).toEqual(['0 committed 0'])
-  expect((await api.ask('record', { topic: 'payments', partition: 0, offset: 1 })).error).toMatch(
-    /a transaction marker/,
-  )
+  expect(
+    (await api.request('record', { topic: 'payments', partition: 0, offset: 1 })).error,
+  ).toMatch(/a transaction marker/)
 })
 
 test(
@@ -198,8 +198,10 @@ test(
         /^Skipped the batch at offset 1 of partition 0: .* decompress to more than 16 MB\.$/,
       ),
     ])
-    expect((await api.ask('record', { topic: 'huge', partition: 0, offset: 1 })).status).toBe(422)
-    const { value } = await api.ask('record', { topic: 'huge', partition: 0, offset: 2 })
+    expect((await api.request('record', { topic: 'huge', partition: 0, offset: 1 })).status).toBe(
+      422,
+    )
+    const { value } = await api.request('record', { topic: 'huge', partition: 0, offset: 2 })
     expect([value.bytes, value.isCut, value.text.length]).toEqual([50_000_000, true, 128 * 1024])
     const exported = await read('records/export', { topic: 'huge', format: 'jsonl', fromOffset: 2 })
     expect(JSON.parse(exported.text).value).toBe('z')
@@ -349,19 +351,19 @@ test('a user with DESCRIBE but not READ on a topic gets no records, and sees the
     bootstrapServers: secured.bootstrapServers,
     hasSasl: true,
   })
-  const ann = apiOf(url, (await nobody.ask('login', { user: 'ann', password: 'secret' })).token)
+  const ann = apiOf(url, (await nobody.request('login', { user: 'ann', password: 'secret' })).token)
   const from = { topic: 'orders', partition: 0, offset: 0 }
-  const answers = [
+  const responses = [
     ...['records', 'records/search', 'records/follow'].map(path =>
-      ann.ask(path, { topic: 'orders' }),
+      ann.request(path, { topic: 'orders' }),
     ),
-    ann.ask('records/export', { topic: 'orders', format: 'csv' }),
-    ann.ask('record', from),
-    ann.ask('record/bytes', { ...from, part: 'value' }),
+    ann.request('records/export', { topic: 'orders', format: 'csv' }),
+    ann.request('record', from),
+    ann.request('record/bytes', { ...from, part: 'value' }),
     ann.preview('produce-again', { topic: 'orders', from }),
   ]
-  for (const answer of await Promise.all(answers))
-    expect(answer).toMatchObject({ status: 403, missing: 'READ on topic orders' })
+  for (const response of await Promise.all(responses))
+    expect(response).toMatchObject({ status: 403, missing: 'READ on topic orders' })
   expect((await ann.run('delete-records', { topic: 'orders' }, 'orders')).missing).toBe(
     'DELETE on topic orders',
   )

@@ -24,7 +24,7 @@ const startSecured = (config = {}) =>
 
 async function logIn(cluster, user: string) {
   const { password } = cluster.credentials(user)
-  const { token } = await apiOf(cluster.consoleUrl, null).ask('login', { user, password })
+  const { token } = await apiOf(cluster.consoleUrl, null).request('login', { user, password })
   return apiOf(cluster.consoleUrl, token)
 }
 
@@ -42,7 +42,7 @@ const [admin, reader, outsider] = await Promise.all(
 const register = (subject: string, schema: string, more = {}) =>
   registry.register(subject, { schemaType: 'AVRO', schema, references: [], ...more })
 const valueAt = async (api, offset: number) =>
-  (await api.ask('record', { topic: 'orders', partition: 0, offset })).value
+  (await api.request('record', { topic: 'orders', partition: 0, offset })).value
 const denied = { status: 403, missing: `READ on topic ${schemasTopic}` }
 
 const references = [{ name: 'Color', subject: 'shop/color', version: 1 }]
@@ -60,7 +60,7 @@ await cluster.createTopic({
 })
 
 test('lists the subjects of a topic with their latest versions', async () => {
-  expect(await reader.ask('schemas', { topic: 'orders' })).toMatchObject({
+  expect(await reader.request('schemas', { topic: 'orders' })).toMatchObject({
     registry: 'built-in',
     rows: [
       { subject: 'orders-shop.Refund' },
@@ -70,9 +70,9 @@ test('lists the subjects of a topic with their latest versions', async () => {
 })
 
 test('describes two versions of a subject and its effective compatibility level', async () => {
-  const ask = (input: object) =>
-    reader.ask('schemas/subject', { subject: 'orders-value', ...input })
-  expect(await ask({ compare: 1 })).toMatchObject({
+  const request = (input: object) =>
+    reader.request('schemas/subject', { subject: 'orders-value', ...input })
+  expect(await request({ compare: 1 })).toMatchObject({
     versions: [1, 2],
     level: 'BACKWARD',
     isLevelGlobal: true,
@@ -80,15 +80,18 @@ test('describes two versions of a subject and its effective compatibility level'
     compared: { version: 1, id: 2, type: 'AVRO', schema: '["null","Color"]', references },
   })
   await registry.setSetting('compatibility', 'shop/color', 'FULL')
-  expect(await ask({ subject: 'shop/color' })).toMatchObject({
+  expect(await request({ subject: 'shop/color' })).toMatchObject({
     level: 'FULL',
     isLevelGlobal: false,
   })
-  expect(await ask({ version: 9 })).toEqual({
+  expect(await request({ version: 9 })).toEqual({
     status: 404,
     error: 'Subject orders-value has no version 9.',
   })
-  expect(await ask({ subject: 'a' })).toEqual({ status: 404, error: 'Subject a does not exist.' })
+  expect(await request({ subject: 'a' })).toEqual({
+    status: 404,
+    error: 'Subject a does not exist.',
+  })
 })
 
 test('a record is decoded as soon as its schema is registered', async () => {
@@ -101,13 +104,13 @@ test('a record is decoded as soon as its schema is registered', async () => {
 
 test('schemas require READ on the schemas topic, even after they have been cached', async () => {
   expect((await valueAt(reader, 0)).text).toBe('"CRIMSON"')
-  expect(await outsider.ask('schemas')).toMatchObject(denied)
-  expect(await outsider.ask('schemas/subject?subject=orders-value')).toMatchObject(denied)
+  expect(await outsider.request('schemas')).toMatchObject(denied)
+  expect(await outsider.request('schemas/subject?subject=orders-value')).toMatchObject(denied)
   expect(await valueAt(outsider, 0)).toMatchObject({
     format: 'binary',
     problem: expect.stringContaining(denied.missing),
   })
-  expect((await apiOf(cluster.consoleUrl, null).ask('schemas')).status).toBe(401)
+  expect((await apiOf(cluster.consoleUrl, null).request('schemas')).status).toBe(401)
 
   const acl = {
     principal: 'User:outsider',
@@ -118,7 +121,7 @@ test('schemas require READ on the schemas topic, even after they have been cache
   await admin.run('create-acl', { ...acl, operations: ['read'] })
   await expect.poll(async () => (await valueAt(outsider, 0)).format).toBe('avro')
   await admin.run('delete-acl', { ...acl, operation: 'read' })
-  await expect.poll(() => outsider.ask('schemas')).toMatchObject(denied)
+  await expect.poll(() => outsider.request('schemas')).toMatchObject(denied)
   expect((await valueAt(outsider, 0)).format).toBe('binary')
 })
 
@@ -146,14 +149,17 @@ test('an external registry takes precedence, and its subjects require READ too',
     records: [{ value: writeFrame(1, Buffer.of(6)) }],
   })
   const api = await logIn(other, 'outsider')
-  expect(await api.ask('schemas')).toMatchObject(denied)
+  expect(await api.request('schemas')).toMatchObject(denied)
   expect(requests).toEqual([])
   expect((await valueAt(api, 0)).text).toBe('3')
   const allowed = await logIn(other, 'reader')
-  expect(await allowed.ask('schemas?limit=1')).toMatchObject({ registry: 'external', total: 5000 })
+  expect(await allowed.request('schemas?limit=1')).toMatchObject({
+    registry: 'external',
+    total: 5000,
+  })
   await other.createTopic({ name: schemasTopic })
-  expect(await allowed.ask('schemas?limit=1')).toMatchObject({ total: 5000 })
-  expect(await api.ask('schemas')).toMatchObject(denied)
+  expect(await allowed.request('schemas?limit=1')).toMatchObject({ total: 5000 })
+  expect(await api.request('schemas')).toMatchObject(denied)
 })
 
 test('searches 5,000 subjects, loads only one page, and reports registry failures', async () => {
@@ -163,15 +169,15 @@ test('searches 5,000 subjects, loads only one page, and reports registry failure
     bootstrapServers: plain.bootstrapServers,
     settings: { schemaRegistryUrl: url },
   })
-  const page = await api.ask('schemas', { search: 'SUBJECT-4', offset: 975, limit: 30 })
+  const page = await api.request('schemas', { search: 'SUBJECT-4', offset: 975, limit: 30 })
   expect([page.total, page.rows.length, page.rows[0].subject]).toEqual([1000, 25, 'subject-4975'])
   expect(requests).toHaveLength(26)
-  expect((await api.ask('schemas?limit=2')).rows).toMatchObject([
+  expect((await api.request('schemas?limit=2')).rows).toMatchObject([
     { latest: { id: 1 } },
     { latest: null, problem: 'the registry responded with status 500' },
   ])
   close()
-  const failure = await api.ask('schemas')
+  const failure = await api.request('schemas')
   expect(failure).toMatchObject({ status: 503, error: expect.stringContaining('is unreachable') })
   expect(failure.error).not.toMatch(/secret|127/)
 })
@@ -179,10 +185,10 @@ test('searches 5,000 subjects, loads only one page, and reports registry failure
 test('on an unsecured cluster, local guests can browse schemas and remote guests cannot', async () => {
   await using plain = await startCluster({ nodes: 1, console: true, registry: true })
   const guest = apiOf(plain.consoleUrl, null)
-  expect(await guest.ask('schemas')).toMatchObject({ registry: 'built-in', rows: [] })
+  expect(await guest.request('schemas')).toMatchObject({ registry: 'built-in', rows: [] })
   const proxied = { headers: { 'x-forwarded-for': '192.0.2.1' } }
   for (const path of ['schemas', 'schemas/subject?subject=a'])
-    expect(await guest.ask(path, undefined, proxied)).toMatchObject({
+    expect(await guest.request(path, undefined, proxied)).toMatchObject({
       status: 403,
       missing: 'READ on topics',
     })

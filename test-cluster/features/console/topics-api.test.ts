@@ -23,7 +23,7 @@ beforeAll(async () => {
 afterAll(() => cluster.stop())
 
 const open = () => testConsole({ bootstrapServers: cluster.bootstrapServers })
-const patiently = { timeout: 20_000, interval: 100 }
+const waitOptions = { timeout: 20_000, interval: 100 }
 
 /** Reads a stream until a line fulfils the condition. */
 async function lineOf(api, path: string, input: object, fulfils: (line) => boolean) {
@@ -43,7 +43,7 @@ async function lineOf(api, path: string, input: object, fulfils: (line) => boole
 
 test('topics are listed with their sizes, and can be filtered, sorted and paged', async () => {
   const { api } = await open()
-  const { rows, total } = await api.ask('topics?sort=records&descending=true&limit=1')
+  const { rows, total } = await api.request('topics?sort=records&descending=true&limit=1')
   expect(total).toBe(2)
   expect(rows).toMatchObject([
     {
@@ -57,19 +57,21 @@ test('topics are listed with their sizes, and can be filtered, sorted and paged'
     },
   ])
   expect(rows[0].sizeBytes).toBeGreaterThan(3 * 60)
-  expect((await api.ask('topics?filter=STRI')).rows).toMatchObject([{ name: 'strict' }])
-  const { meters } = await api.ask('topic?topic=orders')
+  expect((await api.request('topics?filter=STRI')).rows).toMatchObject([{ name: 'strict' }])
+  const { meters } = await api.request('topic?topic=orders')
   expect(meters).toContainEqual(expect.objectContaining({ name: 'messagesIn', count: 5 }))
-  expect(await api.ask('topic?topic=gone')).toMatchObject({
+  expect(await api.request('topic?topic=gone')).toMatchObject({
     status: 404,
     error: expect.stringContaining('no topic "gone"'),
   })
-  expect(await api.ask('topic/replicas?topic=orders&partition=3')).toMatchObject({ status: 404 })
+  expect(await api.request('topic/replicas?topic=orders&partition=3')).toMatchObject({
+    status: 404,
+  })
 })
 
 test("the metadata tree uses Kafka's ZooKeeper paths", async () => {
   const { api } = await open()
-  const at = (path: string) => api.ask('metadata', { path })
+  const at = (path: string) => api.request('metadata', { path })
   expect((await at('/brokers/ids')).rows.map(each => each.name)).toEqual(['1', '2', '3'])
   expect((await at('/controller')).value).toEqual({ brokerid: cluster.controller() })
   expect((await at('/brokers/topics/orders/partitions/0/state/')).value.leader).toBe(
@@ -98,7 +100,7 @@ test('a topic is created, grown and deleted, and no preview changes anything', a
 
   const growth = { topics: ['-new', 'strict'], partitions: 3 }
   expect((await api.preview('add-partitions', growth)).warnings[0]).toMatch(/keys/)
-  expect((await api.ask('topic?topic=-new')).partitionCount).toBe(2)
+  expect((await api.request('topic?topic=-new')).partitionCount).toBe(2)
   expect((await api.run('add-partitions', growth)).sentence).toBe(
     '-new and strict have 3 partitions now.',
   )
@@ -124,7 +126,7 @@ test('a setting shows its source and rollback command, and one that deletes reco
   expect((await api.run('change-settings', forever)).sentence).toBe(
     'Changed retention.ms of orders.',
   )
-  expect((await api.ask('settings', orders)).rows.slice(0, 3)).toMatchObject([
+  expect((await api.request('settings', orders)).rows.slice(0, 3)).toMatchObject([
     { name: 'min.insync.replicas', isOwn: true, fallback: { source: expect.any(String) } },
     { name: 'retention.ms', value: '-1', source: 'topic' },
     { isOwn: false },
@@ -136,11 +138,11 @@ test('a setting shows its source and rollback command, and one that deletes reco
 
   const node = { of: 'node', name: '2' }
   await api.run('change-settings', { ...node, settings: { 'message.max.bytes': '2000000' } })
-  expect((await api.ask('settings', node)).rows[0]).toMatchObject({
+  expect((await api.request('settings', node)).rows[0]).toMatchObject({
     value: '2000000',
     source: 'broker',
   })
-  expect((await api.ask('settings', { of: 'node', name: '1' })).rows[0].isOwn).toBe(false)
+  expect((await api.request('settings', { of: 'node', name: '1' })).rows[0].isOwn).toBe(false)
 })
 
 test('brokers without DescribeNode still give sizes, offsets and the quorum', async () => {
@@ -160,18 +162,18 @@ test('brokers without DescribeNode still give sizes, offsets and the quorum', as
     return socket
   }
   const { api } = await testConsole({ bootstrapServers: cluster.bootstrapServers, dial })
-  expect(await api.ask('topic?topic=orders')).toMatchObject({
+  expect(await api.request('topic?topic=orders')).toMatchObject({
     records: 5,
     sizeBytes: expect.any(Number),
     minInSyncReplicas: 2,
     meters: [],
   })
-  expect((await api.ask('topic/partitions?topic=orders')).rows[0]).toMatchObject({
+  expect((await api.request('topic/partitions?topic=orders')).rows[0]).toMatchObject({
     highWatermark: 5,
     uncommitted: null,
   })
   await expect
-    .poll(() => api.ask('nodes'), patiently)
+    .poll(() => api.request('nodes'), waitOptions)
     .toMatchObject({
       rows: [1, 2, 3].map(nodeId => ({
         nodeId,
@@ -192,12 +194,12 @@ test('a node that only the console cannot reach, as in a rolling upgrade, raises
   }
   const { api } = await testConsole({ bootstrapServers: cluster.bootstrapServers, dial })
   await expect
-    .poll(() => api.ask('topics'), patiently)
+    .poll(() => api.request('topics'), waitOptions)
     .toMatchObject({
       silent: [3],
       rows: [{ state: { tone: 'good' } }, { state: { tone: 'good' } }],
     })
-  expect((await api.ask('node?node=3')).state).toMatchObject({ health: 'up', tone: 'plain' })
+  expect((await api.request('node?node=3')).state).toMatchObject({ health: 'up', tone: 'plain' })
 })
 
 test('a secret setting is in no preview', async () => {
@@ -212,12 +214,14 @@ test('a paused node is reported without waiting, even if it is the first bootstr
   const { api } = await open()
   cluster.pause(1)
   try {
-    await expect.poll(() => api.ask('topics'), patiently).toMatchObject({ silent: [1], total: 2 })
+    await expect
+      .poll(() => api.request('topics'), waitOptions)
+      .toMatchObject({ silent: [1], total: 2 })
   } finally {
     cluster.resume(1)
   }
   await expect
-    .poll(async () => (await api.ask('topics')).rows.map(row => row.state.tone), patiently)
+    .poll(async () => (await api.request('topics')).rows.map(row => row.state.tone), waitOptions)
     .toEqual(['good', 'good'])
 })
 
@@ -225,7 +229,7 @@ test("an isolated node's stale metadata is not used, although it responds first"
   await cluster.createTopic({ name: 'split', partitions: 3 })
   const { api } = await testConsole({ bootstrapServers: cluster.brokers[0] })
   const partition = [0, 1, 2].find(each => cluster.leaderOf('split', each) === 1)
-  await api.ask('nodes')
+  await api.request('nodes')
   cluster.partition([1], [2, 3])
   try {
     const picture = await lineOf(
@@ -244,7 +248,7 @@ test("an isolated node's stale metadata is not used, although it responds first"
   }
   await cluster.deleteTopic('split')
   await expect
-    .poll(async () => (await api.ask('topics')).rows.map(row => row.state.tone), patiently)
+    .poll(async () => (await api.request('topics')).rows.map(row => row.state.tone), waitOptions)
     .toEqual(['good', 'good'])
 }, 60_000)
 
@@ -252,17 +256,17 @@ test('a node that is down is reported, with its replica lag and pending deletion
   const { api } = await open()
   await cluster.createTopic({ name: 'doomed' })
   const victim = cluster.leaderOf('orders', 0)
-  expect((await api.ask('nodes')).rows.map(each => each.state.text)).toEqual(['Up', 'Up', 'Up'])
+  expect((await api.request('nodes')).rows.map(each => each.state.text)).toEqual(['Up', 'Up', 'Up'])
   await cluster.kill(victim)
   await cluster.produce('orders', { value: 'two', partition: 0 })
-  const node = async () => (await api.ask('nodes')).rows.find(each => each.nodeId === victim)
-  await expect.poll(node, patiently).toMatchObject({
+  const node = async () => (await api.request('nodes')).rows.find(each => each.nodeId === victim)
+  await expect.poll(node, waitOptions).toMatchObject({
     state: { health: 'down' },
     replicas: { leads: 0, follows: 0 },
     lastHeardMs: expect.any(Number),
     isVoter: true,
   })
-  expect((await api.ask('topics')).rows.map(each => [each.name, each.state.text])).toEqual(
+  expect((await api.request('topics')).rows.map(each => [each.name, each.state.text])).toEqual(
     expect.arrayContaining([
       ['strict', expect.stringMatching(/^(\d) of \1 are under min ISR$/)],
       ['orders', 'At min ISR'],
@@ -282,12 +286,12 @@ test('a node that is down is reported, with its replica lag and pending deletion
     { epoch: 0, startOffset: 0 },
     { epoch: picture.leaderEpoch, startOffset: 5 },
   ])
-  const { partitions } = await api.ask('topic/changes?topic=orders&limit=1')
+  const { partitions } = await api.request('topic/changes?topic=orders&limit=1')
   expect(partitions).toMatchObject([
     { what: `Leader moved from node ${victim}`, because: `because node ${victim} was fenced` },
   ])
   await api.run('delete-topic', { topic: 'doomed' }, 'doomed')
   await expect
-    .poll(async () => (await api.ask('topics')).deletions, patiently)
+    .poll(async () => (await api.request('topics')).deletions, waitOptions)
     .toEqual([{ name: 'doomed', awaited: [victim] }])
 }, 60_000)

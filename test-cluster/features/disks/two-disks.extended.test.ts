@@ -11,7 +11,7 @@ import { allocatePorts } from '@trimaran/test-support/ports'
 import { cannotMount, mountSmallDisk } from '../../support/small-disk.ts'
 
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-disks-'))
-const patiently = { timeout: 90_000, interval: 200 }
+const waitOptions = { timeout: 90_000, interval: 200 }
 const topics = ['bundled', 'kafkajs']
 const partitionCount = 6
 const moveThrottle = 'replica.alter.log.dirs.io.max.bytes.per.second'
@@ -62,7 +62,7 @@ async function expectProgress(nodeId, names) {
   const before = await offsets()
   expect(before).toHaveLength(names.length)
   const stalled = async () => (await offsets()).filter((offset, at) => !(offset > before[at] + 20))
-  await expect.poll(stalled, patiently).toEqual([])
+  await expect.poll(stalled, waitOptions).toEqual([])
 }
 
 /** Expects a fault of a node's second disk to affect its replicas there, and no others. */
@@ -81,7 +81,7 @@ async function expectIsolation(nodeId, injectFault) {
   injectFault()
   const inSync = async () =>
     (await partitionsOn(nodeId, affected)).filter(({ isr }) => isr.includes(nodeId)).map(nameOf)
-  await expect.poll(inSync, patiently).toEqual([])
+  await expect.poll(inSync, waitOptions).toEqual([])
   await expectProgress(nodeId, unaffected)
   await expectProgress((nodeId % 3) + 1, affected)
   expect(await states()).toEqual(before)
@@ -108,7 +108,7 @@ async function removeAndReplaceDisk(nodeId) {
   // Without the setting, the empty disk must not be mistaken for empty logs.
   expect(await node.stop()).toMatchObject({ code: 0 })
   node.start()
-  await expect.poll(async () => (await node.status())?.broker?.state, patiently).toBe('RUNNING')
+  await expect.poll(async () => (await node.status())?.broker?.state, waitOptions).toBe('RUNNING')
   expect((await describeLogDir(nodeId, 1)).errorCode).toBe(errorCodes.KAFKA_STORAGE_ERROR)
   expect(readdirSync(path)).toEqual([])
 
@@ -124,14 +124,14 @@ async function killDuringMove(nodeId) {
   const dirs = [{ path, topics: topics.map(name => ({ name, partitions })) }]
   await request(nodeId, apis.alterReplicaLogDirs, { dirs })
   const futureSegments = () => globSync('*-future/*.log', { cwd: `${path}/` })
-  await expect.poll(futureSegments, patiently).not.toEqual([])
+  await expect.poll(futureSegments, waitOptions).not.toEqual([])
   await node.kill()
   expect(futureSegments()).not.toEqual([])
 
   node.start({ [moveThrottle]: '100000000' })
   await cluster.whenHealed()
-  await expect.poll(() => replicasIn(nodeId, 0), patiently).toEqual([])
-  await expect.poll(futureSegments, patiently).toEqual([])
+  await expect.poll(() => replicasIn(nodeId, 0), waitOptions).toEqual([])
+  await expect.poll(futureSegments, waitOptions).toEqual([])
   await expectProgress(nodeId, await replicasIn(nodeId, 1))
 }
 
@@ -169,7 +169,7 @@ test(
     await request(1, apis.electLeaders, election)
     const leaders = async () =>
       new Set((await cluster.partitionsOf(topics[0])).map(each => each.leader))
-    await expect.poll(leaders, patiently).toEqual(new Set([1, 2, 3]))
+    await expect.poll(leaders, waitOptions).toEqual(new Set([1, 2, 3]))
     const history = await workload.finish()
     expect(history.sends.filter(({ status }) => status === 'acked').length).toBeGreaterThan(500)
     expect(verdict(history)).toBe(kept)

@@ -21,7 +21,7 @@ function toPattern(output: string): RegExp {
   return new RegExp(`^${parts.map(part => RegExp.escape(part)).join('.*')}$`)
 }
 
-/** The page tells the reader to repeat these until a failover or rebalance has finished. */
+/** The page instructs the reader to repeat these until a failover or rebalance has finished. */
 const isRepeatable = (command: string): boolean => / (describe|status|list)\b/.test(command)
 
 test('every experiment prints what the tutorial shows', { timeout: 600_000 }, async () => {

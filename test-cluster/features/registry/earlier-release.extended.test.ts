@@ -5,7 +5,7 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { ClusterClient } from 'trimaran/client'
 import { expect, onTestFinished, test } from 'vitest'
 import { allocatePorts } from '@trimaran/test-support/ports'
-import { hasRelease, unpackRelease } from '../../release/upgrade/release.ts'
+import { hasRelease, extractRelease } from '../../release/upgrade/release.ts'
 import {
   brokerUser,
   host,
@@ -53,7 +53,7 @@ test(
     })
     const url = `http://${host}:${await allocatePorts()}`
     const settings = { ...brokerUser('old'), 'allow.everyone.if.no.acl.found': 'true' }
-    cluster.start(2, await unpackRelease(release, scratch), settings)
+    cluster.start(2, await extractRelease(release, scratch), settings)
     cluster.start(1, currentMain, { ...settings, 'schema.registry.listener': url })
     await cluster.whenHealed()
     await createSchemasTopic(cluster, [2, 1])

@@ -40,12 +40,12 @@ const start = (name: string, settings, environment = {}): NodeProcess =>
     environment,
   )
 
-async function ask(node: NodeProcess, path: string): Promise<string> {
+async function request(node: NodeProcess, path: string): Promise<string> {
   const { port } = await node.logged('http served')
   return (await fetch(`http://${host}:${port}${path}`)).text()
 }
 
-const statusOf = async (node: NodeProcess) => JSON.parse(await ask(node, '/status'))
+const statusOf = async (node: NodeProcess) => JSON.parse(await request(node, '/status'))
 
 test(
   'brokers with TLS between them replicate under a separate controller that has no keys',
@@ -120,8 +120,8 @@ test(
       ...stores('stranger', createCertificateAuthority()),
     })
     const reason = 'its certificate is not from an issuer in the trust store'
-    await expect.poll(() => ask(second, '/healthz'), slowly).toBe('ok\n')
-    await expect.poll(() => ask(stranger, '/healthz'), slowly).toContain(reason)
+    await expect.poll(() => request(second, '/healthz'), slowly).toBe('ok\n')
+    await expect.poll(() => request(stranger, '/healthz'), slowly).toContain(reason)
     expect(await first.logged('link refused')).toMatchObject({
       peer: 3,
       reason: expect.stringContaining(reason),
@@ -142,7 +142,7 @@ test(
     })
     await node.logged('node started')
     const pages = await Promise.all(
-      ['/status', '/metrics', '/jolokia/list', '/healthz?verbose'].map(path => ask(node, path)),
+      ['/status', '/metrics', '/jolokia/list', '/healthz?verbose'].map(path => request(node, path)),
     )
     expect(pages[0]).toContain('"clusterId"')
     expect(JSON.stringify([pages, node.lines, node.stderr])).not.toMatch(/marked (secret|token)/)

@@ -13,7 +13,7 @@ import { KafkaClient } from '@trimaran/test-support/server/kafka-client'
 export const clusterId = '4L6g3nShT-eMCtK--X86sw'
 
 /** Resolves with null if the node closes the connection. */
-async function ask<T>(socket: Socket, request: (client: KafkaClient) => Promise<T>) {
+async function send<T>(socket: Socket, request: (client: KafkaClient) => Promise<T>) {
   return request(new KafkaClient(socket))
     .catch(() => null)
     .finally(() => socket.destroy())
@@ -26,7 +26,7 @@ export async function probeKafka(
   identity: { key: string; cert: string },
 ) {
   const versions = (socket: Socket) =>
-    ask(socket, client => client.request(apis.apiVersions, 0, {} as never))
+    send(socket, client => client.request(apis.apiVersions, 0, {} as never))
   const isPlain = (await versions(connect(address))) !== null
   const open = (credentials = {}): Socket =>
     isPlain ? connect(address) : connectTls({ ...address, ca, ...credentials })
@@ -40,8 +40,8 @@ export async function probeKafka(
     operation: 1,
     permissionType: 1,
   }
-  const acls = await ask(open(), client => client.request(apis.describeAcls, 1, anyAcl))
-  const sasl = await ask(open(identity), client =>
+  const acls = await send(open(), client => client.request(apis.describeAcls, 1, anyAcl))
+  const sasl = await send(open(identity), client =>
     client.request(apis.saslHandshake, 1, { mechanism: 'UNKNOWN' }),
   )
   return {

@@ -12,7 +12,7 @@ import { Running } from '../../support/run.ts'
 import { readOffsets, tieredTopicConfigs } from '../../support/tiering.ts'
 
 const topic = 'orders'
-const patiently = { timeout: 120_000, interval: 100 }
+const waitOptions = { timeout: 120_000, interval: 100 }
 /** Each record fills more than half of a segment, so each transaction is one chunk. */
 const value = 'x'.repeat(600_000)
 
@@ -71,19 +71,19 @@ test.skipIf(!hasKcat || !hasApacheKafka)(
     })
     await produceTransactions(cluster, ['a', 'aborted', 'b', 'c', 'd'])
     await withClient({ bootstrapServer: cluster.brokers[0] }, client =>
-      expect.poll(() => readOffsets(client, topic, 'localStart'), patiently).toEqual([8]),
+      expect.poll(() => readOffsets(client, topic, 'localStart'), waitOptions).toEqual([8]),
     )
     const chunks = globSync(join(directory, '*/topics/**/*.chunk')).toSorted()
     expect(chunks).toHaveLength(4)
     renameSync(chunks[2], `${chunks[2]}.hidden`)
 
     const received = await startConsumers(cluster)
-    await expect.poll(received, patiently).toEqual(Array(4).fill('a'))
+    await expect.poll(received, waitOptions).toEqual(Array(4).fill('a'))
     // Each consumer gets several errors in this time.
     await sleep(5000)
     expect(received()).toEqual(Array(4).fill('a'))
     renameSync(`${chunks[2]}.hidden`, chunks[2])
-    await expect.poll(received, patiently).toEqual(Array(4).fill('abcd'))
-    await expect.poll(() => cluster.lagOf('new-group', topic), patiently).toBe(4)
+    await expect.poll(received, waitOptions).toEqual(Array(4).fill('abcd'))
+    await expect.poll(() => cluster.lagOf('new-group', topic), waitOptions).toBe(4)
   },
 )

@@ -10,7 +10,7 @@ import { hasS3Server, S3Server, s3Settings } from '../../support/s3-server.ts'
 import { fastTieringSettings } from '../../support/tiering.ts'
 import { password, startSecured } from './test/secured-cluster.ts'
 
-const patiently = { timeout: 60_000, interval: 500 }
+const waitOptions = { timeout: 60_000, interval: 500 }
 const groupId = 'billing'
 /** A record starts with a zero byte and the schema ID. */
 const schemaHeaderBytes = 5
@@ -33,7 +33,7 @@ async function register({ admin }, subject: string, field: string): Promise<numb
     }),
   )
   const line = `schemas register ${subject} ${file} --type avro --json`
-  return JSON.parse(await vi.waitFor(() => admin(line), patiently)).id
+  return JSON.parse(await vi.waitFor(() => admin(line), waitOptions)).id
 }
 
 /** Registers a schema, and produces orders whose IDs start with the name of its field. */
@@ -101,14 +101,14 @@ async function startPipeline(shop: Kafka, schemaId: number): Promise<() => Promi
 async function untilInvoiced(cluster): Promise<string[]> {
   const orders = await decode(cluster, 'orders')
   await expect
-    .poll(async () => [...new Set(await decode(cluster, 'invoices'))], patiently)
+    .poll(async () => [...new Set(await decode(cluster, 'invoices'))], waitOptions)
     .toEqual(orders)
   return orders
 }
 
 const untilUploaded = ({ admin }) =>
   expect
-    .poll(async () => JSON.parse(await admin('tier status --json')), patiently)
+    .poll(async () => JSON.parse(await admin('tier status --json')), waitOptions)
     .toMatchObject({ recoveryPointAgeMs: 0, failures: [] })
 
 /** The drill deletes a topic and attempts a takeover, neither of which may reach production. */
@@ -124,7 +124,7 @@ async function runDrill({ access }: S3Server): Promise<void> {
   }
   const drill = await startCluster({ nodes: 1, config })
   onTestFinished(() => drill.stop())
-  await expect.poll(() => drill.node(1).broker.image.tier, patiently).not.toBeNull()
+  await expect.poll(() => drill.node(1).broker.image.tier, waitOptions).not.toBeNull()
   const run = (line: string) => command(`${line} -b ${drill.bootstrapServers}`)
   const restored = await run('restore --max-replication-factor 1 --allow-no-authorizer')
   expect(restored.code, `restore: ${restored.stderr}`).toBe(0)
@@ -179,12 +179,15 @@ test.runIf(hasS3Server)(
     await order(lost, 'late')
     const uncommitted = 'consume invoices --from-beginning -e --isolation read_uncommitted'
     await expect
-      .poll(async () => (await lost.admin(uncommitted)).match(/late-\d/g), patiently)
+      .poll(async () => (await lost.admin(uncommitted)).match(/late-\d/g), waitOptions)
       .toHaveLength(ordersPerBatch)
     await stopLost()
     const uploaded = await decode(lost, 'orders')
     await expect
-      .poll(async () => JSON.parse(await lost.admin('tier status orders --json')).topics, patiently)
+      .poll(
+        async () => JSON.parse(await lost.admin('tier status orders --json')).topics,
+        waitOptions,
+      )
       .toMatchObject([{ pendingBytes: 0 }])
     await order(lost, 'last')
     lost.cluster.destroy()

@@ -12,7 +12,7 @@ import { allocatePorts } from '@trimaran/test-support/ports'
 import { hasS3Server, S3Server, s3ServerKinds, s3Settings } from '../../support/s3-server.ts'
 import { fastTieringSettings, readOffsets, tieredTopicConfigs } from '../../support/tiering.ts'
 
-const patiently = { timeout: 90_000, interval: 300 }
+const waitOptions = { timeout: 90_000, interval: 300 }
 /** Each record fills more than half of a segment. */
 const valueLength = 600_000
 
@@ -52,7 +52,7 @@ async function produceAndUpload(cluster: CliCluster, offsets: number[]): Promise
       messages: [{ value: `${each}`.padEnd(valueLength, 'x') }],
     })
   await producer.disconnect()
-  await expect.poll(() => offset(cluster, 'lastTiered'), patiently).toBe(offsets.at(-1))
+  await expect.poll(() => offset(cluster, 'lastTiered'), waitOptions).toBe(offsets.at(-1))
 }
 
 async function consume(cluster: CliCluster): Promise<number[]> {
@@ -68,7 +68,7 @@ async function recover(cluster: CliCluster, lastTieredOffset: number): Promise<v
     code: 0,
   })
   await cluster.one('restart', 1)
-  await expect.poll(() => offset(cluster, 'lastTiered'), patiently).toBe(lastTieredOffset)
+  await expect.poll(() => offset(cluster, 'lastTiered'), waitOptions).toBe(lastTieredOffset)
 }
 
 test.runIf(hasS3Server).each(s3ServerKinds)(
@@ -83,14 +83,14 @@ test.runIf(hasS3Server).each(s3ServerKinds)(
     cpSync(data, snapshot, { recursive: true })
     await cluster.one('restart', 1)
     await produceAndUpload(cluster, [2, 3])
-    await expect.poll(() => keys(/\/manifests\//), patiently).toHaveLength(1)
+    await expect.poll(() => keys(/\/manifests\//), waitOptions).toHaveLength(1)
 
     // A cluster that starts from an old snapshot is a clone of its later self.
     await cluster.one('kill', 1)
     rmSync(data, { recursive: true })
     cpSync(snapshot, data, { recursive: true })
     await cluster.one('restart', 1)
-    await expect.poll(() => keys(/\/conflict$/), patiently).toHaveLength(1)
+    await expect.poll(() => keys(/\/conflict$/), waitOptions).toHaveLength(1)
     await cluster.one('stop', 1)
     await recover(cluster, 3)
     await produceAndUpload(cluster, [4, 5])
@@ -103,10 +103,10 @@ test.runIf(hasS3Server).each(s3ServerKinds)(
     expect(await consume(cluster)).toEqual([0, 1, 2, 3, 4, 5, 6])
 
     expect(await cluster.trimaran('tier', 'take-over', '--yes')).toContain('Took over 2 tiers')
-    await expect.poll(() => keys(/\/manifests\//), patiently).toHaveLength(1)
+    await expect.poll(() => keys(/\/manifests\//), waitOptions).toHaveLength(1)
     await cluster.one('restart', 1)
     expect(await consume(cluster)).toEqual([0, 1, 2, 3, 4, 5, 6])
     await cluster.trimaran('topics', 'delete', 'orders')
-    await expect.poll(() => keys(/^[^/]+\/topics\//), patiently).toEqual([])
+    await expect.poll(() => keys(/^[^/]+\/topics\//), waitOptions).toEqual([])
   },
 )

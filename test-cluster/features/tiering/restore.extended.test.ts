@@ -10,7 +10,7 @@ import { hasS3Server, S3Server, s3ServerKinds, s3Settings } from '../../support/
 import { fastTieringSettings } from '../../support/tiering.ts'
 import { labelsOf, password, startSecured } from './test/secured-cluster.ts'
 
-const patiently = { timeout: 90_000, interval: 500 }
+const waitOptions = { timeout: 90_000, interval: 500 }
 const partitions = [0, 1, 2]
 
 /** Every third transaction is aborted. */
@@ -52,7 +52,7 @@ async function prepare({ admin }, files: string): Promise<void> {
   for (const resource of ['--topic orders', '--topic stock', '--transactional-id checkout'])
     await admin(`acls allow shop all ${resource}`)
   await admin('quotas set --user shop producer_byte_rate=100MiB')
-  await vi.waitFor(() => admin(`schemas register orders-value ${files}/order.avsc`), patiently)
+  await vi.waitFor(() => admin(`schemas register orders-value ${files}/order.avsc`), waitOptions)
   await admin('produce payroll', 'secret\n')
   await admin('produce scratch', 'lost\n')
 }
@@ -81,7 +81,7 @@ test.runIf(hasS3Server && hasKcat).each(s3ServerKinds)(
         const ends = endsOf(JSON.parse(report), topic)
         return records.filter(({ partition, offset }) => offset >= ends[partition]).length
       }
-      await expect.poll(pending, patiently).toBe(0)
+      await expect.poll(pending, waitOptions).toBe(0)
     }
     await prepare(lost, files)
     await transact(lost.shop, 'early', 15)
@@ -134,7 +134,7 @@ test.runIf(hasS3Server && hasKcat).each(s3ServerKinds)(
     expect(await admin('consume payroll --from-beginning -e')).toBe('secret\n')
     expect(await admin('consume scratch --from-beginning -e')).toBe('')
     for (const [at, query] of queries.entries())
-      expect(await vi.waitFor(() => admin(query), patiently)).toBe(responses[at])
+      expect(await vi.waitFor(() => admin(query), waitOptions)).toBe(responses[at])
 
     await transact(shop, 'new', 4)
     const added = ['new-0', 'new-2', 'new-3'].flatMap(label => partitions.map(() => label))

@@ -17,7 +17,7 @@ const recordSizeBytes = 100_000
 const numRecords = 3_000
 
 /**
- * Opens connections that ask for the whole topic and never read, and others that send half a
+ * Opens connections that request the whole topic and never read, and others that send half a
  * request.
  */
 function standStill(port: number): void {

@@ -52,7 +52,11 @@ export class LargeCluster {
   async createTopics(names: readonly string[], partitionCount: number): Promise<void> {
     const shape = { partitionCount, replicationFactor: 3, assignments: [], configs: [] }
     const topics = names.map(name => ({ name, ...shape }))
-    const response = await this.#ask('createTopics', { validateOnly: false, topics, client: null })
+    const response = await this.#request('createTopics', {
+      validateOnly: false,
+      topics,
+      client: null,
+    })
     for (const { topicId, errorCode, errorMessage } of response.topics) {
       assert(errorCode === errorCodes.NONE, `a topic is created: ${errorMessage}`)
       for (const { partition, replicas } of this.image.topicsById.get(topicId)?.partitions ?? [])
@@ -79,7 +83,7 @@ export class LargeCluster {
     const directoryId = former?.directoryId ?? randomUuid(this.voters.random)
     this.voters.link(brokerId)
     const host = `node-${brokerId}`
-    const { brokerEpoch } = await this.#ask('registerBroker', {
+    const { brokerEpoch } = await this.#request('registerBroker', {
       brokerId,
       clusterId,
       incarnationId: randomUuid(this.voters.random),
@@ -97,7 +101,7 @@ export class LargeCluster {
     })
     this.#brokers.set(brokerId, { directoryId, epoch: brokerEpoch, state: 'running' })
     if (former === undefined) this.#hosted.set(brokerId, [])
-    await this.#ask('heartbeat', this.#buildHeartbeat(brokerId))
+    await this.#request('heartbeat', this.#buildHeartbeat(brokerId))
     await this.#untilFenced(brokerId, false)
     await this.#joinIsrs(brokerId)
     await this.#takeLeadershipsBack(brokerId)
@@ -137,7 +141,7 @@ export class LargeCluster {
     for (const [leader, items] of byLeader) {
       for (const partitions of splitIntoChunks(items, isrChangesPerRequest)) {
         const brokerEpoch = this.#standIn(leader).epoch
-        await this.#ask('alterPartition', { brokerId: leader, brokerEpoch, partitions })
+        await this.#request('alterPartition', { brokerId: leader, brokerEpoch, partitions })
       }
     }
   }
@@ -151,7 +155,7 @@ export class LargeCluster {
         : []
     })
     for (const partitions of splitIntoChunks(preferred, electionsPerRequest))
-      await this.#ask('electLeaders', { kind: 'preferred', partitions })
+      await this.#request('electLeaders', { kind: 'preferred', partitions })
   }
 
   #standIn(brokerId: BrokerId): StandIn {
@@ -194,7 +198,7 @@ export class LargeCluster {
     })
   }
 
-  async #ask<K extends Kind>(
+  async #request<K extends Kind>(
     kind: K,
     request: ControllerRequests[K]['request'],
   ): Promise<ControllerRequests[K]['response']> {
@@ -205,7 +209,7 @@ export class LargeCluster {
     voters.scheduleOnNode(this.activeId, voters.clock.nowMs, () =>
       resolve(controller.request(kind, request).finally(() => (hasResponse = true))),
     )
-    await voters.runUntil(`${kind} is answered`, () => hasResponse)
+    await voters.runUntil(`${kind} gets a response`, () => hasResponse)
     return await promise
   }
 }

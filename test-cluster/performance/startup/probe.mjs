@@ -1,4 +1,4 @@
-/** Preloaded into the process under test, where it answers commands on the IPC channel. */
+/** Preloaded into the process under test, where it handles commands on the IPC channel. */
 import { Session } from 'node:inspector'
 
 // An import would load the file streams, which the test looks for.

@@ -53,7 +53,7 @@ async function change(more) {
   if (code !== 0) throw new Error(`helm has failed:\n${stdout}${stderr}`)
 }
 
-async function expectRefusal(more, pattern) {
+async function expectRejection(more, pattern) {
   expect((await deploy({ ...values, ...more })).code).toBe(1)
   expect(await kubectl('logs job/kafka-prepare')).toMatch(pattern)
 }
@@ -134,7 +134,7 @@ const steps = {
     expect(await trimaran('configs describe topic counted')).toContain('604800001')
     expect((await json('users list')).map(({ name }) => name)).toEqual(['admin', 'counter'])
     expect(await trimaran('acls list')).not.toContain('guest')
-    await expectRefusal({ replicas: 5, voters: 5 }, /set voters=3/)
+    await expectRejection({ replicas: 5, voters: 5 }, /set voters=3/)
   },
 
   async drain() {
@@ -176,7 +176,7 @@ const steps = {
     await trimaran('rebalance')
     expect(await holders()).toEqual([0, 1, 2, 3, 4])
     await counter.goesOn()
-    await expectRefusal({ replicas: 3, scaleDown: 'refuse' }, /still hold partitions/)
+    await expectRejection({ replicas: 3, scaleDown: 'refuse' }, /still hold partitions/)
     await change({ replicas: 3 })
     expect(await holders()).toEqual([0, 1, 2])
     expect((await json('brokers list')).brokers).toHaveLength(3)

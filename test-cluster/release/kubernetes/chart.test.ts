@@ -288,7 +288,7 @@ describe.skipIf(!helmIsThere)('the chart', () => {
     [{ external: { enabled: true } }, 'requires exactly one of external.host'],
     [{ external: { enabled: true, type: 'LoadBalancer', host: 'a' } }, 'its own hostname'],
     [{ topics: { a: { replicationFactor: 4 } } }, 'only 3 replicas'],
-  ])('refuses %j', async (values, words) => {
+  ])('rejects %j', async (values, words) => {
     expect(await template(values)).toMatchObject({
       code: 1,
       stderr: expect.stringContaining(words),

@@ -19,7 +19,7 @@ import { CliCluster } from '../../support/cli-cluster.ts'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { until } from '../../support/run.ts'
 import { MixedCluster } from './mixed-cluster.ts'
-import { hasRelease, unpackRelease } from './release.ts'
+import { hasRelease, extractRelease } from './release.ts'
 
 const release = 'b01e947'
 const topic = 'orders'
@@ -91,7 +91,7 @@ class Ledger {
   }
 }
 
-async function expectNewGroupsRefused(client: ClusterClient, nodeId: number): Promise<void> {
+async function expectNewGroupsRejected(client: ClusterClient, nodeId: number): Promise<void> {
   const broker = await client.broker(nodeId)
   const member = {
     groupId: 'early',
@@ -152,7 +152,7 @@ test.skipIf(!hasRelease(release))(
   async () => {
     const scratch = mkdtempSync(join(tmpdir(), 'trimaran-upgrade-'))
     onTestFinished(() => rmSync(scratch, { recursive: true, force: true }))
-    const oldMain = await unpackRelease(release, scratch)
+    const oldMain = await extractRelease(release, scratch)
     const cluster = new CliCluster({
       port: await allocatePorts(),
       settings: { 'offsets.topic.num.partitions': '6' },
@@ -181,7 +181,7 @@ test.skipIf(!hasRelease(release))(
       await cluster.trimaran('elect')
     }
     await upgrade(1)
-    await expectNewGroupsRefused(client, 1)
+    await expectNewGroupsRejected(client, 1)
     await work('classic')
     // The groups of node 1 move to nodes of the release, which read what it has written.
     await mixed.restartAs('new', 1)

@@ -15,7 +15,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 import { logEntries } from '../../support/cli-cluster.ts'
 import { cliMain, until } from '../../support/run.ts'
-import { hasRelease, unpackRelease } from './release.ts'
+import { hasRelease, extractRelease } from './release.ts'
 import {
   brokerUser,
   clusterId,
@@ -102,7 +102,7 @@ test.skipIf(!hasRelease(release))(
   `a secured cluster of ${release} is upgraded and its link credentials are rotated under load, with no lost record and no unauthenticated window`,
   { timeout: 600_000 },
   async () => {
-    const oldMain = await unpackRelease(release, scratch)
+    const oldMain = await extractRelease(release, scratch)
     const { cluster, client, connection } = await startCluster('rotated', [1, 2, 3], oldMain)
     const path = join(scratch, 'history.jsonl')
     const file = new HistoryFile(path)

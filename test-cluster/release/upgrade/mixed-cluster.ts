@@ -43,7 +43,9 @@ export class MixedCluster {
     const upgraded = cluster.state.nodes.filter(
       ({ id }) => id !== down && this.versionOf(id) === 'new',
     )
-    const statuses = upgraded.map(node => until(`node ${node.id} answers`, () => fetchStatus(node)))
+    const statuses = upgraded.map(node =>
+      until(`node ${node.id} responds`, () => fetchStatus(node)),
+    )
     return (await Promise.all(statuses)).map(({ formatVersion }) => formatVersion)
   }
 

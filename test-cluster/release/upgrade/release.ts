@@ -16,7 +16,7 @@ import { runOk } from '../../support/run.ts'
 
 const root = join(import.meta.dirname, '../../..')
 
-/** A shallow clone or an unpacked archive lacks the commits of earlier releases. */
+/** A shallow clone or an extracted archive lacks the commits of earlier releases. */
 export function hasRelease(commit: string): boolean {
   const hasCommit =
     spawnSync('git', ['-C', root, 'cat-file', '-e', `${commit}^{commit}`]).status === 0
@@ -29,10 +29,10 @@ export function hasRelease(commit: string): boolean {
 }
 
 /**
- * Unpacks a release, builds it unless its commit holds the build, and returns the file that Node
+ * Extracts a release, builds it unless its commit holds the build, and returns the file that Node
  * runs as its `trimaran` command. Libraries and build tools come from this workspace.
  */
-export async function unpackRelease(commit: string, directory: string): Promise<string> {
+export async function extractRelease(commit: string, directory: string): Promise<string> {
   const archive = join(directory, 'release.tar')
   const cwd = join(directory, 'release')
   mkdirSync(cwd)

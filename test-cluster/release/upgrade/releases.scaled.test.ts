@@ -8,7 +8,7 @@ import { kafkaJs } from '../../support/kafkajs.ts'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { cliMain, runOk } from '../../support/run.ts'
 import { isCiTier } from '../../support/tier.ts'
-import { hasRelease, unpackRelease } from './release.ts'
+import { hasRelease, extractRelease } from './release.ts'
 
 const releases = [
   { commit: 'b024fc8', hasGroups: false, hasUsers: false },
@@ -81,7 +81,7 @@ describe.for(isReduced ? releases.slice(-1) : releases)('release $commit', relea
   let oldMain
   beforeAll(async () => {
     scratch = mkdtempSync(join(tmpdir(), 'trimaran-release-'))
-    if (isAvailable) oldMain = await unpackRelease(commit, scratch)
+    if (isAvailable) oldMain = await extractRelease(commit, scratch)
   }, timeout)
   afterAll(() => rmSync(scratch, { recursive: true, force: true }), timeout)
 

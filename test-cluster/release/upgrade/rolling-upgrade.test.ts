@@ -16,7 +16,7 @@ import { CliCluster } from '../../support/cli-cluster.ts'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { measured, until } from '../../support/run.ts'
 import { MixedCluster, type Version } from './mixed-cluster.ts'
-import { hasRelease, unpackRelease } from './release.ts'
+import { hasRelease, extractRelease } from './release.ts'
 
 const release = 'b01e947'
 /** The number of records to acknowledge between upgrade steps. */
@@ -70,7 +70,7 @@ test.for([
     skip(!hasRelease(commit))
     const scratch = mkdtempSync(join(tmpdir(), 'trimaran-upgrade-'))
     onTestFinished(() => rmSync(scratch, { recursive: true, force: true }))
-    const oldMain = await unpackRelease(commit, scratch)
+    const oldMain = await extractRelease(commit, scratch)
     const settings = { ...logCleanerSettings, ...transactionSettings }
     const cluster = new CliCluster({ port: await allocatePorts(), settings })
     onTestFinished(() => cluster.destroy())
@@ -129,7 +129,7 @@ test.skipIf(!hasRelease(release))(
   async () => {
     const scratch = mkdtempSync(join(tmpdir(), 'trimaran-upgrade-'))
     onTestFinished(() => rmSync(scratch, { recursive: true, force: true }))
-    const oldMain = await unpackRelease(release, scratch)
+    const oldMain = await extractRelease(release, scratch)
     const cluster = new CliCluster({
       port: await allocatePorts(),
       settings: { ...logCleanerSettings, ...transactionSettings },
@@ -171,7 +171,7 @@ test.skipIf(!hasRelease(release))(
     await cluster.one('stop', 3)
     appendFileSync(fileOf(3), 'node.link.security=none\n')
     const restarted = cluster.one('restart', 3).catch(() => {})
-    await until('cluster status names the refusal', async () =>
+    await until('cluster status names the rejection', async () =>
       /node 3 at .* is unreachable from node 1: .*links are not secured/.test(
         await cluster.command('status').catch(String),
       ),

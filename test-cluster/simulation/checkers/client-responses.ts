@@ -42,7 +42,7 @@ export class ClientResponseChecker {
    * Clients call this when they request metadata, and call the returned function for each topic
    * reported as unknown.
    */
-  asksForMetadata(nodeId: NodeId): (topicName: string) => void {
+  beginMetadataRequest(nodeId: NodeId): (topicName: string) => void {
     const atStart = this.#atStart.get(nodeId)
     return topicName => {
       const topic = atStart?.topicsByName.get(topicName)

@@ -56,7 +56,7 @@ export class CommittedLog {
   /** The tiered end when tiering was disabled. A replica may refetch the records below it. */
   disabledTieredEnd: Offset = 0
   /** DeleteRecords requests that may take effect, which is all except the rejected ones. */
-  readonly asked = new Set<RequestedDeletion>()
+  readonly requestedDeletions = new Set<RequestedDeletion>()
   /**
    * Offset ranges (end offset to first offset) that a new leader skips because its files lost them.
    * Each counts as one empty batch, so P7 fails if any of those offsets was committed.
@@ -162,7 +162,7 @@ export class CommittedLog {
   /** Any replica may have deleted the records below this offset. */
   get mayBeginAt(): Offset {
     let begin = this.begin
-    for (const { below } of this.asked) begin = Math.max(begin, below)
+    for (const { below } of this.requestedDeletions) begin = Math.max(begin, below)
     return begin
   }
 

@@ -39,7 +39,7 @@ const moved = -1
  * - J3: a replicated event has the same ID and content on all nodes.
  */
 export class JournalChecker {
-  readonly counts = { events: 0, changesTold: 0 }
+  readonly counts = { events: 0, changesReported: 0 }
   /** Called once for each committed data entry, in order. */
   onCommitted: (records: readonly MetadataRecord[]) => void = () => {}
   /**
@@ -96,7 +96,7 @@ export class JournalChecker {
     this.#events.set(id, text)
     this.counts.events++
     for (const change of changesIn(event)) {
-      this.counts.changesTold++
+      this.counts.changesReported++
       this.#add(change, -1)
     }
   }

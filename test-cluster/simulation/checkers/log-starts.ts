@@ -72,7 +72,7 @@ export const isRejection = (errorCode: number): boolean =>
 export class Deletion {
   readonly #log: CommittedLog
   readonly #look: () => Cluster
-  readonly #asked: RequestedDeletion
+  readonly #requested: RequestedDeletion
   readonly #to: NodeId
   readonly #before: PartitionImage | undefined
   /** The incarnations of the ISR members when the request was sent. */
@@ -90,8 +90,8 @@ export class Deletion {
     this.#log = log
     this.#to = to
     this.#look = look
-    this.#asked = { below: offset < 0 ? Infinity : offset }
-    log.asked.add(this.#asked)
+    this.#requested = { below: offset < 0 ? Infinity : offset }
+    log.requestedDeletions.add(this.#requested)
     this.#before = this.#image()
     for (const id of this.#before?.isr ?? []) {
       const node = look().nodes.get(id)
@@ -104,8 +104,8 @@ export class Deletion {
     if (reported === null) return
     const { errorCode, lowWatermark } = reported
     if (errorCode === errorCodes.NONE) this.#acknowledged(lowWatermark)
-    else if (isRejection(errorCode)) this.#log.asked.delete(this.#asked)
-    else this.#asked.below = Math.min(this.#asked.below, this.#log.end)
+    else if (isRejection(errorCode)) this.#log.requestedDeletions.delete(this.#requested)
+    else this.#requested.below = Math.min(this.#requested.below, this.#log.end)
   }
 
   /**
@@ -114,7 +114,7 @@ export class Deletion {
    */
   #acknowledged(lowWatermark: Offset): void {
     const log = this.#log
-    const { below } = this.#asked
+    const { below } = this.#requested
     if (below !== Infinity && lowWatermark < below)
       violated(
         'P14',
@@ -125,7 +125,7 @@ export class Deletion {
         'P14',
         `${log.name} was deleted up to ${lowWatermark}, beyond the committed offset ${log.end}`,
       )
-    this.#asked.below = Math.min(below, lowWatermark)
+    this.#requested.below = Math.min(below, lowWatermark)
     const image = this.#image()
     if (image === undefined || image.partitionEpoch !== this.#before?.partitionEpoch) return
     // As in Kafka, a deposed leader does not know the current ISR.

@@ -71,7 +71,7 @@ export class ReplicatedLogs {
     if (mirror === undefined || offset > mirror.highWatermark) return false
     mirror.erasedBelow = Math.max(mirror.erasedBelow, offset)
     if (!mirror.log.name.startsWith('__') && offset > mirror.log.tieredEnd)
-      mirror.log.asked.add({ below: offset })
+      mirror.log.requestedDeletions.add({ below: offset })
     return true
   }
 

@@ -8,7 +8,7 @@ import type { SimNode } from './node-host.ts'
 import type { World } from './world.ts'
 
 interface Slot {
-  answer: readonly Uint8Array[] | null | undefined
+  response: readonly Uint8Array[] | null | undefined
   closes: boolean
   readonly apiKey: number
   readonly isFetch: boolean
@@ -118,38 +118,38 @@ export class ClientPort {
   #handle(frame: Uint8Array): void {
     const { node } = this.#server
     if (node === null || this.#context.closed) return
-    if (this.#server.isForeign) return this.#refuse()
+    if (this.#server.isForeign) return this.#reject()
     const apiKey = readApiKey(frame)
     const isFetch = apiKey === apis.fetch.key || apiKey === apis.shareFetch.key
     if (isFetch) this.#context.recordRoom ??= this.#server.newRecordMemory()
-    const slot: Slot = { answer: undefined, closes: false, apiKey, isFetch }
+    const slot: Slot = { response: undefined, closes: false, apiKey, isFetch }
     this.#slots.push(slot)
     node.handle(this.#context, frame).then(
       response => {
-        slot.answer = response
+        slot.response = response
         this.#flush()
       },
       (error: unknown) => {
         if (!(error instanceof CloseConnection)) this.#server.failed(error)
-        slot.answer = null
+        slot.response = null
         slot.closes = true
         this.#flush()
       },
     )
   }
 
-  #refuse(): void {
+  #reject(): void {
     this.#leave()
     this.#notifyClosed()
   }
 
   #flush(): void {
-    if (this.#server.isForeign && !this.#context.closed) this.#refuse()
-    while (this.#slots[0]?.answer !== undefined && !this.#context.closed) {
-      const { answer, closes, isFetch } = this.#slots.shift() as Slot
-      if (answer) this.#respond(answer)
+    if (this.#server.isForeign && !this.#context.closed) this.#reject()
+    while (this.#slots[0]?.response !== undefined && !this.#context.closed) {
+      const { response, closes, isFetch } = this.#slots.shift() as Slot
+      if (response) this.#respond(response)
       if (isFetch) this.#releaseWhenRead()
-      if (closes) this.#refuse()
+      if (closes) this.#reject()
     }
     this.#handleQueued()
   }

@@ -148,7 +148,7 @@ function isOfReplica(node: SimNode, replica: string, phrase: string): boolean {
 /** Distinguishes logged errors that an injected fault explains from those that fail the seed. */
 export class ExpectedErrors {
   /** Logs that were legitimately found corrupt or unreadable on restart. */
-  readonly #damaged = new Set<string>()
+  readonly #corrupt = new Set<string>()
   /** For each partition, the highest offset up to which an operator has deleted segments. */
   readonly #prefixErased = new Map<string, number>()
 
@@ -173,7 +173,7 @@ export class ExpectedErrors {
     const isExpected =
       devices.some(device => isOfDisk(node, device, phrase, fields)) ||
       isOfReplica(node, replica, phrase) ||
-      (this.#damaged.has(log) && afterPowerLoss.has(phrase)) ||
+      (this.#corrupt.has(log) && afterPowerLoss.has(phrase)) ||
       (fields['fromOffset'] !== undefined &&
         this.#prefixErased.has(replica) &&
         ofPrefix.has(phrase)) ||
@@ -181,7 +181,7 @@ export class ExpectedErrors {
       (phrase === 'node halts' && hasFailed(node, node.disks, err)) ||
       (phrase === 'tiered storage keeps failing' && ofStoreFaults.has(fields['reason'])) ||
       (histories.hasSecond && ofSecondQuorum.has(phrase))
-    if (isExpected && (phrase === 'log damaged' || isUnreadable)) this.#damaged.add(log)
+    if (isExpected && (phrase === 'log damaged' || isUnreadable)) this.#corrupt.add(log)
     if (isExpected) return null
     // The product reports failures of its environment as a ClusterError. Any other error is a bug.
     if (err instanceof Error && !(err instanceof ClusterError)) return err

@@ -53,7 +53,7 @@ export function clusterProblem(nodes: readonly SimNode[], image: Image): string 
 }
 
 /**
- * A damaged follower that cannot truncate stays out of the ISR for an hour after a rebuild. That is
+ * A corrupt follower that cannot truncate stays out of the ISR for an hour after a rebuild. That is
  * intended only if its node warns about it, and the partition accepts writes without it.
  */
 function awaitsSecondRebuild(

@@ -112,7 +112,7 @@ function connect(a: Host, b: Host): [End, End] {
 interface Dial {
   readonly from: Host
   readonly to: NodeId
-  readonly answered: (end: End) => void
+  readonly accepted: (end: End) => void
   readonly refused: () => void
   end: End | null
   isOver: boolean
@@ -240,7 +240,7 @@ export class SimNetwork {
     this.#ends.add(theirs)
     theirs.heardUs = this.world.nowUs
     mine.heardUs = this.world.nowUs
-    mine.greeted = dial.answered
+    mine.greeted = dial.accepted
     // The hello goes into the stream before any frame from that side.
     this.push(theirs.out, greeting)
     target.links?.established(from.nodeId, theirs)
@@ -513,7 +513,7 @@ export class SimLinks implements PeerLinks {
       this.#judge(peer, isRefused)
       this.#redial(peer)
     }
-    const answered = (end: End): void => {
+    const accepted = (end: End): void => {
       if (peer.dialing !== dial) return
       peer.dialing = null
       dial.isOver = true
@@ -522,7 +522,7 @@ export class SimLinks implements PeerLinks {
     const dial: Dial = {
       from: this.#host,
       to: peer.nodeId,
-      answered,
+      accepted,
       refused: () => failed(true),
       end: null,
       isOver: false,

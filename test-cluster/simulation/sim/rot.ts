@@ -92,7 +92,7 @@ export class Rot {
   /**
    * Records that an operator corrupts this replica. Returns false if too few would remain intact.
    */
-  damages(victim: SimNode, path: string, topicId: TopicId, image: PartitionImage): boolean {
+  corrupts(victim: SimNode, path: string, topicId: TopicId, image: PartitionImage): boolean {
     const key = toPartitionKey(topicId, image.partition)
     if (image.replicas.length < replicasMin || this.#badCopies.has(key)) return false
     this.#addBadCopy(victim, topicId, image)

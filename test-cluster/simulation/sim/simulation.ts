@@ -193,7 +193,7 @@ export class Simulation {
         apiVersions: new Map(),
         history: this.#history,
         oracle: this.#oracle.clients,
-        askedToAddVoter: nodeId => this.#oracle.quorum.addVoterRequested(nodeId),
+        voterAdditionRequested: nodeId => this.#oracle.quorum.addVoterRequested(nodeId),
         progress: new ClientProgress(
           this.#history,
           (...id) => this.#oracle.logs.log(...id)?.values ?? [],

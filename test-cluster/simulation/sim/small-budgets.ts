@@ -33,16 +33,16 @@ export const withUsualBudgets = (swarm: Swarm): Swarm => ({
 
 /** A connection's memory reservation that reports when a fetch cannot reserve any. */
 export class WatchedReservation extends FetchReservation {
-  readonly #refused: () => void
+  readonly #rejected: () => void
 
-  constructor(budget: ResponseBudget, refused: () => void) {
+  constructor(budget: ResponseBudget, rejected: () => void) {
     super(budget)
-    this.#refused = refused
+    this.#rejected = rejected
   }
 
   override reserve(wantedBytes: number, batchBytes: number, granted: () => void): number {
     const reservedBytes = super.reserve(wantedBytes, batchBytes, granted)
-    if (reservedBytes === 0) this.#refused()
+    if (reservedBytes === 0) this.#rejected()
     return reservedBytes
   }
 }

@@ -65,7 +65,7 @@ export class TestClient {
   }
 
   /** Resolves with null if the broker sends no response. */
-  async ask<A extends Api>(
+  async request<A extends Api>(
     api: A,
     version: number,
     request: OutgoingRequestOf<A>,
@@ -82,8 +82,8 @@ export class TestClient {
     version: number,
     request: OutgoingRequestOf<A>,
   ): Promise<IncomingResponseOf<A>> {
-    const response = await this.ask(api, version, request)
-    if (response === null) throw new Error(`${api.name} was not answered`)
+    const response = await this.request(api, version, request)
+    if (response === null) throw new Error(`${api.name} got no response`)
     return response
   }
 
@@ -118,6 +118,6 @@ export function readResponse<A extends Api>(
   const reader = responseReader(bytes.subarray(frameSizeBytes))
   const decoded = decodeResponse(api as Api, version, reader)
   if (decoded.correlationId !== correlationId) throw new Error('the correlation id is wrong')
-  if (reader.remaining !== 0) throw new Error(`${reader.remaining} bytes follow the answer`)
+  if (reader.remaining !== 0) throw new Error(`${reader.remaining} bytes follow the response`)
   return decoded.body as IncomingResponseOf<A>
 }

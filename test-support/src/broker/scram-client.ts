@@ -42,8 +42,8 @@ export function scramClient(
   const { header = 'n,,', extensions = '', nonce = whole => whole } = variant
   const bare = `n=${name},r=own-nonce${extensions}`
   const final = (serverFirst: string) => {
-    const [, whole, salt, told] = /^r=([^,]+),s=([^,]+),i=(\d+)$/.exec(serverFirst)
-    const iterations = variant.iterations ?? Number(told)
+    const [, whole, salt, iterationCount] = /^r=([^,]+),s=([^,]+),i=(\d+)$/.exec(serverFirst)
+    const iterations = variant.iterations ?? Number(iterationCount)
     const { hmac, ...keys } = keysOf(mechanism, password, Buffer.from(salt, 'base64'), iterations)
     const start = `c=${btoa(variant.binding ?? header)},r=${nonce(whole, 'own-nonce')}`
     const signed = `${bare},${serverFirst},${start}`

@@ -40,7 +40,7 @@ export class TestCluster {
   readonly controller = new StandInController()
   readonly brokers = new Map<BrokerId, Broker>()
   readonly logs = new Map<BrokerId, LogDirectory>()
-  readonly told = []
+  readonly emitted = []
   readonly events: { readonly phrase: string; readonly fields: unknown }[] = []
   /** Brokers that do not respond to their peers. */
   readonly unreachable = new Set<BrokerId>()
@@ -175,7 +175,7 @@ export class TestCluster {
         threads,
         objectStore,
         logEvent,
-        emit: emitToLog(logEvent, this.told),
+        emit: emitToLog(logEvent, this.emitted),
       },
       logs,
       controller,

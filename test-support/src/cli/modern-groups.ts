@@ -2,8 +2,8 @@ import type { ClusterClient } from '@trimaran/client'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, vi } from 'vitest'
 
-const until = (ask: () => Promise<unknown>, wanted: unknown) =>
-  vi.waitFor(async () => expect(await ask()).toEqual(wanted), { timeout: 10_000 })
+const until = (read: () => Promise<unknown>, wanted: unknown) =>
+  vi.waitFor(async () => expect(await read()).toEqual(wanted), { timeout: 10_000 })
 
 /**
  * Leaves a consumer group mid-reconciliation: `old` still owns both partitions, and `new` waits for

@@ -44,8 +44,8 @@ export async function standInBroker(handlers: Handlers = {}, tls?: TlsOptions) {
       const body = codecsOf(api).request(apiVersion).decode(reader)
       heard.push({ name: api.name, body, atMs: performance.now() })
       last = last.then(async () => {
-        const answer = { ...usual(), ...(await all[api.name](body, socket)) }
-        socket.write(Buffer.concat(encodeResponse(api, apiVersion, correlationId, answer)))
+        const response = { ...usual(), ...(await all[api.name](body, socket)) }
+        socket.write(Buffer.concat(encodeResponse(api, apiVersion, correlationId, response)))
       })
     }
     socket.on('error', () => {})

@@ -14,14 +14,14 @@ export function apiOf(url: string, token: string | null) {
       },
     })
   /** Returns the response, or the `ErrorBody`. */
-  const ask = async (path: string, body?: object, init?: RequestInit) =>
+  const request = async (path: string, body?: object, init?: RequestInit) =>
     (await send(path, body, init)).json()
   return {
     send,
-    ask,
-    preview: (name: string, input: object) => ask(`actions/${name}`, { input, preview: true }),
+    request,
+    preview: (name: string, input: object) => request(`actions/${name}`, { input, preview: true }),
     run: (name: string, input: object, confirm?: string) =>
-      ask(`actions/${name}`, { input, confirm }),
+      request(`actions/${name}`, { input, confirm }),
     /** Returns all lines of a stream that ends by itself. */
     async lines(path: string, input: object = {}) {
       const text = await (await send(path, input)).text()

@@ -162,7 +162,7 @@ export class TestCluster {
   }
 
   /** Sends a request, commits what it has written, and returns the response. */
-  async ask<K extends keyof Requests>(
+  async request<K extends keyof Requests>(
     kind: K,
     request: Requests[K]['request'],
   ): Promise<Requests[K]['response']> {
@@ -193,7 +193,7 @@ export class TestCluster {
   }
 
   register(brokerId: number, change: Partial<Registration> = {}) {
-    return this.ask('registerBroker', this.registration(brokerId, change))
+    return this.request('registerBroker', this.registration(brokerId, change))
   }
 
   /** Registers the broker, unfences it, and returns its epoch. */
@@ -211,7 +211,7 @@ export class TestCluster {
     brokerId: number,
     change: Partial<Requests['heartbeat']['request']> = {},
   ): Promise<Requests['heartbeat']['response']> {
-    return this.ask('heartbeat', {
+    return this.request('heartbeat', {
       brokerId,
       brokerEpoch: this.epoch(brokerId),
       metadataOffset: this.image.endOffset,
@@ -244,7 +244,7 @@ export class TestCluster {
           ...copy,
         })),
     )
-    return this.ask('reportReplicas', {
+    return this.request('reportReplicas', {
       brokerId,
       brokerEpoch: this.epoch(brokerId),
       partitions,
@@ -264,7 +264,7 @@ export class TestCluster {
     assignments: readonly (readonly number[])[],
     configs: Readonly<Record<string, string>> = {},
   ): Promise<string> {
-    const { topics } = await this.ask('createTopics', {
+    const { topics } = await this.request('createTopics', {
       validateOnly: false,
       topics: [
         {
@@ -311,7 +311,7 @@ export class TestCluster {
   ): Promise<string> {
     const image = this.partition(name, change.number ?? 0)
     const brokerId = change.brokerId ?? image.leader
-    const { partitions } = await this.ask('alterPartition', {
+    const { partitions } = await this.request('alterPartition', {
       brokerId,
       brokerEpoch: this.epoch(brokerId),
       partitions: [
@@ -330,7 +330,7 @@ export class TestCluster {
         },
       ],
     })
-    return nameOf(must(partitions[0], 'one answer').errorCode)
+    return nameOf(must(partitions[0], 'one response').errorCode)
   }
 
   /** Returns the name of the response's error. `replicas` null cancels the reassignment. */
@@ -340,11 +340,11 @@ export class TestCluster {
     options: { readonly number?: number; readonly allowReplicationFactorChange?: boolean } = {},
   ): Promise<string> {
     const { number: partition = 0, allowReplicationFactorChange = true } = options
-    const { partitions } = await this.ask('alterPartitionReassignments', {
+    const { partitions } = await this.request('alterPartitionReassignments', {
       allowReplicationFactorChange,
       partitions: [{ topic: name, partition, replicas }],
     })
-    return nameOf(must(partitions[0], 'one answer').errorCode)
+    return nameOf(must(partitions[0], 'one response').errorCode)
   }
 
   /**

@@ -89,25 +89,25 @@ export class IsrController extends StandInController {
     if (broker?.epoch !== request.brokerEpoch) {
       return { errorCode: errorCodes.STALE_BROKER_EPOCH, errorMessage: null, partitions: [] }
     }
-    const partitions = request.partitions.map(asked => {
-      const errorCode = this.#refusal(request.brokerId, asked)
+    const partitions = request.partitions.map(requested => {
+      const errorCode = this.#rejection(request.brokerId, requested)
       if (errorCode === errorCodes.NONE) {
-        const isr = asked.newIsr.map(({ brokerId }) => brokerId)
-        const { topicId, partition } = asked
+        const isr = requested.newIsr.map(({ brokerId }) => brokerId)
+        const { topicId, partition } = requested
         const change = { kind: 'partitionChange' as const, topicId, partition }
-        // A broker that has lost its log asks for an ISR without itself. A leader that is its only
+        // A broker that has lost its log requests an ISR without itself. A leader that is its only
         // member stays in it.
         const leads = partitionOf(this.image, topicId, partition)?.leader === request.brokerId
         if (isr.includes(request.brokerId) || !leads) this.commit([{ ...change, isr }])
         else {
-          const leader = (this.ignoresSuccessor ? null : asked.successor) ?? isr[0] ?? noLeader
+          const leader = (this.ignoresSuccessor ? null : requested.successor) ?? isr[0] ?? noLeader
           this.commit([{ ...change, leader, ...(isr.length > 0 && { isr }) }])
         }
       }
-      const after = this.image.topicsById.get(asked.topicId)?.partitions[asked.partition]
+      const after = this.image.topicsById.get(requested.topicId)?.partitions[requested.partition]
       return {
-        topicId: asked.topicId,
-        partition: asked.partition,
+        topicId: requested.topicId,
+        partition: requested.partition,
         errorCode,
         leader: after?.leader ?? noLeader,
         leaderEpoch: after?.leaderEpoch ?? -1,
@@ -118,13 +118,14 @@ export class IsrController extends StandInController {
     return { errorCode: errorCodes.NONE, errorMessage: null, partitions }
   }
 
-  #refusal(leader: BrokerId, asked: AlterPartition['request']['partitions'][number]): number {
-    const image = this.image.topicsById.get(asked.topicId)?.partitions[asked.partition]
+  #rejection(leader: BrokerId, requested: AlterPartition['request']['partitions'][number]): number {
+    const image = this.image.topicsById.get(requested.topicId)?.partitions[requested.partition]
     if (!image) return errorCodes.UNKNOWN_TOPIC_ID
-    const isMine = image.leader === leader || asked.newIsr.every(it => it.brokerId !== leader)
-    if (asked.leaderEpoch !== image.leaderEpoch || !isMine) return errorCodes.FENCED_LEADER_EPOCH
-    if (asked.partitionEpoch !== image.partitionEpoch) return errorCodes.INVALID_UPDATE_VERSION
-    for (const { brokerId, brokerEpoch } of asked.newIsr) {
+    const isMine = image.leader === leader || requested.newIsr.every(it => it.brokerId !== leader)
+    if (requested.leaderEpoch !== image.leaderEpoch || !isMine)
+      return errorCodes.FENCED_LEADER_EPOCH
+    if (requested.partitionEpoch !== image.partitionEpoch) return errorCodes.INVALID_UPDATE_VERSION
+    for (const { brokerId, brokerEpoch } of requested.newIsr) {
       const isCurrent =
         brokerEpoch === -1 || this.image.brokers.get(brokerId)?.epoch === brokerEpoch
       if (!isCurrent || !this.#isActive(brokerId)) return errorCodes.INELIGIBLE_REPLICA

@@ -51,9 +51,9 @@ class ClusterNode {
   readonly disk = new SlowDisk({ random: new Prng(1) })
   readonly logs: LogDirectory
   /** Reports corruption to the manager, as a failed read would. */
-  reportDamage: CorruptionListener = () => {}
+  reportCorruption: CorruptionListener = () => {}
   readonly manager: ReplicaManager
-  readonly told = []
+  readonly emitted = []
   readonly phrases: string[] = []
   brokerEpoch: BrokerEpoch = -1
   /** Metadata changes that a test holds back. With null they arrive immediately. */
@@ -74,7 +74,7 @@ class ClusterNode {
       logEvent,
       configFor,
     })
-    this.logs.onCorruption = listener => (this.reportDamage = listener)
+    this.logs.onCorruption = listener => (this.reportCorruption = listener)
     this.manager = new ReplicaManager({
       brokerId: id,
       clock,
@@ -88,7 +88,7 @@ class ClusterNode {
       },
       config,
       logEvent,
-      emit: emitToLog(logEvent, this.told),
+      emit: emitToLog(logEvent, this.emitted),
       brokerEpoch: () => this.brokerEpoch,
     })
     controller.publishers.push({
@@ -138,7 +138,7 @@ export class Cluster {
     return must(this.node(id).logs.log(topicId, partition), `node ${id} has the log`)
   }
 
-  /** Partitions brokers from their peers, and waits until their parked fetches have completed. */
+  /** Partitions brokers from their peers, and waits until their delayed fetches have completed. */
   async cutOff(...ids: readonly BrokerId[]): Promise<void> {
     for (const id of ids) this.node(id).isCutOff = true
     await this.clock.run(600)
@@ -201,9 +201,9 @@ export class Cluster {
     } = {},
   ): Promise<FetchResult> {
     const { partition = 0, currentLeaderEpoch = -1, lastFetchedEpoch = -1 } = options
-    const { topicId: asked = topicId, ...request } = options
+    const { topicId: requested = topicId, ...request } = options
     const part = {
-      topicId: asked,
+      topicId: requested,
       partition,
       fetchOffset,
       currentLeaderEpoch,

@@ -16,7 +16,7 @@ import type { ControllerChannel } from '../../../packages/replication/src/channe
 
 type Requests = ControllerRequests
 type Kind = keyof Requests
-type Answers = { [K in Kind]: (request: Requests[K]['request']) => Requests[K]['response'] }
+type Handlers = { [K in Kind]: (request: Requests[K]['request']) => Requests[K]['response'] }
 
 export function deletionRecords(topic: TopicImage): MetadataRecord[] {
   const partitionsOf = new Map<BrokerId, number[]>()
@@ -53,7 +53,7 @@ export class StandInController implements ControllerChannel {
   /** If set, every request fails with this error. */
   failure: ClusterError | null = null
   /** Handlers that a test sets to override the defaults. */
-  readonly overrides: Partial<Answers> = {}
+  readonly overrides: Partial<Handlers> = {}
   #topicIds = 0
   #nextProducerId = 1000
 
@@ -77,8 +77,8 @@ export class StandInController implements ControllerChannel {
     this.log.push({ kind, request })
     await Promise.resolve()
     if (this.failure !== null) throw this.failure
-    const answer = (this.overrides[kind] ?? this.#answers[kind]) as Answers[K] | undefined
-    return answer === undefined ? (noSecurity as Requests[K]['response']) : answer(request)
+    const respond = (this.overrides[kind] ?? this.#handlers[kind]) as Handlers[K] | undefined
+    return respond === undefined ? (noSecurity as Requests[K]['response']) : respond(request)
   }
 
   /** Returns the records that create a topic. `replicas` has a list for each partition. */
@@ -139,7 +139,7 @@ export class StandInController implements ControllerChannel {
   ): Requests['createTopics']['response']['topics'][number] {
     const partitionCount = topic.partitionCount === -1 ? 1 : topic.partitionCount
     const replicationFactor = topic.replicationFactor === -1 ? 1 : topic.replicationFactor
-    const refused = (errorCode: number, errorMessage: string) => ({
+    const rejected = (errorCode: number, errorMessage: string) => ({
       name: topic.name,
       errorCode,
       errorMessage,
@@ -148,10 +148,10 @@ export class StandInController implements ControllerChannel {
       replicationFactor: -1,
     })
     if (this.image.topicsByName.has(topic.name)) {
-      return refused(errorCodes.TOPIC_ALREADY_EXISTS, `Topic '${topic.name}' already exists.`)
+      return rejected(errorCodes.TOPIC_ALREADY_EXISTS, `Topic '${topic.name}' already exists.`)
     }
     if (replicationFactor < 1 || replicationFactor > this.image.brokers.size) {
-      return refused(errorCodes.INVALID_REPLICATION_FACTOR, 'Replication factor does not fit.')
+      return rejected(errorCodes.INVALID_REPLICATION_FACTOR, 'Replication factor does not fit.')
     }
     const configs = topic.configs.map(({ name, value }): MetadataRecord => ({
       kind: 'config',
@@ -175,7 +175,7 @@ export class StandInController implements ControllerChannel {
     return response
   }
 
-  readonly #answers: Answers = {
+  readonly #handlers: Handlers = {
     createTier: request => this.#decideTier('createTier', request),
     commitRemoteLog: request => this.#decideTier('commitRemoteLog', request),
     advanceRemoteStart: request => this.#decideTier('advanceRemoteStart', request),
@@ -212,15 +212,20 @@ export class StandInController implements ControllerChannel {
     },
     alterPartition: ({ partitions }) => ({
       ...fine,
-      partitions: partitions.map(asked => {
-        const isr = asked.newIsr.map(member => member.brokerId)
+      partitions: partitions.map(requested => {
+        const isr = requested.newIsr.map(member => member.brokerId)
         this.commit([
-          { kind: 'partitionChange', topicId: asked.topicId, partition: asked.partition, isr },
+          {
+            kind: 'partitionChange',
+            topicId: requested.topicId,
+            partition: requested.partition,
+            isr,
+          },
         ])
-        const now = this.image.topicsById.get(asked.topicId)?.partitions[asked.partition]
+        const now = this.image.topicsById.get(requested.topicId)?.partitions[requested.partition]
         return {
-          topicId: asked.topicId,
-          partition: asked.partition,
+          topicId: requested.topicId,
+          partition: requested.partition,
           errorCode: errorCodes.NONE,
           leader: now?.leader ?? -1,
           leaderEpoch: now?.leaderEpoch ?? -1,
@@ -292,8 +297,8 @@ export class StandInController implements ControllerChannel {
     }),
     electLeaders: ({ partitions }) => ({
       ...fine,
-      partitions: (partitions ?? []).map(asked => ({
-        ...asked,
+      partitions: (partitions ?? []).map(requested => ({
+        ...requested,
         errorCode: errorCodes.ELECTION_NOT_NEEDED,
         errorMessage: 'Leader election not needed for topic partition.',
       })),

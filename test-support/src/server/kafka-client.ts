@@ -71,7 +71,7 @@ export class KafkaClient {
       topicData: [{ name: topic, partitionData: [{ index: partition, records }] }],
     })
     const response = responses[0]?.partitionResponses[0]
-    if (response === undefined) throw new Error('no answer for the partition')
+    if (response === undefined) throw new Error('no response for the partition')
     return response
   }
 
@@ -108,7 +108,7 @@ export class KafkaClient {
       rackId: '',
     })
     const response = responses[0]?.partitions[0]
-    if (response === undefined) throw new Error('no answer for the partition')
+    if (response === undefined) throw new Error('no response for the partition')
     const values: string[] = []
     const bytes = response.records ?? new Uint8Array(0)
     forEachBatch(bytes, (_header, at) => {

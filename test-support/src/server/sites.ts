@@ -12,7 +12,7 @@ import { openDiskStorage } from '../../../packages/server/src/node-storage.ts'
 import { systemClock } from '../../../packages/runtime/src/clock.ts'
 import { systemRandom } from '../../../packages/runtime/src/random.ts'
 
-export const patiently = { timeout: 60_000 }
+export const waitOptions = { timeout: 60_000 }
 
 export class Site {
   readonly root = mkdtempSync(join(tmpdir(), 'trimaran-site-'))
@@ -25,7 +25,7 @@ export class Site {
     onTestFinished(async () => {
       await Promise.all([...this.hosts.values()].map(host => host.kill()))
       rmSync(this.root, { recursive: true })
-    }, patiently.timeout)
+    }, waitOptions.timeout)
   }
 
   port = id => this.#basePort + id
@@ -73,7 +73,7 @@ export class Site {
     for (const id of ids) cpSync(this.path(id), other.path(id), { recursive: true })
   }
 
-  logged = pattern => vi.waitFor(() => assert.match(this.log.join('\n'), pattern), patiently)
+  logged = pattern => vi.waitFor(() => assert.match(this.log.join('\n'), pattern), waitOptions)
 }
 
 function fail(error): never {

@@ -83,7 +83,7 @@ export async function dial(from, to, port = to.port): Promise<string> {
   from.links.learn({ nodeId: to.nodeId, host: '127.0.0.1', port })
   from.links.send(to.nodeId, frame(0))
   await outcome
-  if (!from.seen.includes(`reachable ${to.nodeId}`)) return refusalsOf(from).at(-1)
+  if (!from.seen.includes(`reachable ${to.nodeId}`)) return rejectionsOf(from).at(-1)
   const arrived = [to.next(`frame ${from.nodeId}`), from.next(`frame ${to.nodeId}`)]
   from.links.send(to.nodeId, frame(1))
   to.links.send(from.nodeId, frame(2))
@@ -91,7 +91,7 @@ export async function dial(from, to, port = to.port): Promise<string> {
   return 'linked'
 }
 
-export const refusalsOf = ({ log }: Peer): string[] =>
+export const rejectionsOf = ({ log }: Peer): string[] =>
   log
     .filter(({ phrase }) => phrase === 'link refused')
     .map(({ fields }) => String(fields?.['reason']))

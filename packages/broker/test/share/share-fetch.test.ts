@@ -28,14 +28,14 @@ describe('delivery', () => {
     })
   })
 
-  test('parked fetches get new records immediately, in their order, with one read each', async () => {
+  test('delayed fetches get new records immediately, in their order, with one read each', async () => {
     const share = await shareCluster()
     const members = Array.from({ length: 200 }, (_, at) => share.member(`m${at}`))
-    const parked = members.map(member => member.send({ ...one, maxWaitMs: 60_000 }))
+    const delayed = members.map(member => member.send({ ...one, maxWaitMs: 60_000 }))
     await share.cluster.clock.run(100)
     const reads = vi.spyOn(share.cluster.broker(1).replicas.reads, 'fetch')
     await share.produce(200)
-    const responses = await share.answer(Promise.all(parked))
+    const responses = await share.wait(Promise.all(delayed))
     expect(responses.flatMap(rangesOf)).toEqual(members.map((_, at) => [at, at, 1]))
     expect(reads).toHaveBeenCalledTimes(200)
   })
@@ -48,7 +48,7 @@ describe('delivery', () => {
     expect(await share.member('b').take()).toEqual([[0, 0, 1]])
     await share.produce(1)
     await share.produce(1, { value: 'x'.repeat(1000) })
-    expect(rangesOf(await share.answer(waiting))).toEqual([[1, 2, 1]])
+    expect(rangesOf(await share.wait(waiting))).toEqual([[1, 2, 1]])
     await share.produce(1)
     expect(await share.member('c').take({ minBytes: 1000 })).toEqual([[3, 3, 1]])
   })
@@ -92,10 +92,10 @@ describe('delivery', () => {
       expect(ranges).toEqual([[first, first + 499, 1]])
       ranges = await a.take({ acks: [[first, first + 499, accept]] })
     }
-    const askedBytes = fetches.mock.calls
+    const requestedBytes = fetches.mock.calls
       .slice(1, -1)
       .map(([{ partitions }]) => partitions[0].maxBytes)
-    expect(Math.max(...askedBytes)).toBeLessThan(2 * 500 * 210)
+    expect(Math.max(...requestedBytes)).toBeLessThan(2 * 500 * 210)
     expect(writes.mock.calls.flatMap(([{ batches }]) => batches)).toEqual([])
   })
 
@@ -121,10 +121,10 @@ describe('delivery', () => {
         isTransactional: true,
       })
       const partitions = [{ topicId, partition: 0, batch, header: readBatchHeader(batch, 0) }]
-      return share.answer(produces.append({ acks: -1, timeoutMs: 1000, partitions }))
+      return share.wait(produces.append({ acks: -1, timeoutMs: 1000, partitions }))
     }
     const end = (producerId: number, isCommit: boolean) =>
-      share.answer(
+      share.wait(
         markers.append(topicId, 0, {
           producerId,
           producerEpoch: 0,
@@ -161,7 +161,7 @@ describe('delivery', () => {
     expect(await a.acknowledge([[1, 1, accept]])).toBe(NONE)
     await share.cluster.clock.run(lockMs)
     expect(share.logged('share lock expired')).toMatchObject([{ records: 1 }, { records: 1 }])
-    expect(share.cluster.told.filter(({ kind }) => kind === 'share.archived')).toMatchObject([
+    expect(share.cluster.emitted.filter(({ kind }) => kind === 'share.archived')).toMatchObject([
       {
         about: { group: groupId, topics: [{ name: 'jobs' }] },
         facts: { offset: 0, records: 1, deliveryCount: 2 },
@@ -175,11 +175,11 @@ describe('delivery', () => {
     const { cluster, topic } = share
     cluster.setTopicConfig('jobs', 'cleanup.policy', 'compact')
     for (const key of ['a', 'b', 'a'])
-      await share.answer(cluster.client().produce('jobs', batchOf(['job'], { key }), { acks: -1 }))
+      await share.wait(cluster.client().produce('jobs', batchOf(['job'], { key }), { acks: -1 }))
     const a = share.member('a')
     await a.take(one)
     await a.acknowledge([[0, 0, release]])
-    await share.answer(cluster.broker(1).replicas.compact(topic.id, 0, 3), 60_000)
+    await share.wait(cluster.broker(1).replicas.compact(topic.id, 0, 3), 60_000)
     expect(await a.take()).toEqual([[1, 2, 1]])
     expect((await share.administer('summarize')).startOffset).toBe(1)
   })
@@ -208,7 +208,7 @@ describe('delivery', () => {
     const a = share.member('a')
     await a.take({ maxRecords: 1 })
     const topics = [{ name: 'jobs', partitions: [{ partitionIndex: 0, offset: 6 }] }]
-    await share.answer(
+    await share.wait(
       share.cluster.client().call(apis.deleteRecords, 2, { topics, timeoutMs: 1000 }),
       1000,
     )
@@ -223,9 +223,9 @@ describe('the first offset', () => {
     await share.produce(2)
     const read = vi.spyOn(share.persister, 'read')
     for (const _ of [1, 2, 3]) read.mockResolvedValueOnce({ errorCode: COORDINATOR_NOT_AVAILABLE })
-    const parked = share.member('a').send({ maxWaitMs: 5000 })
+    const delayed = share.member('a').send({ maxWaitMs: 5000 })
     await share.produce(1)
-    expect(rangesOf(await share.answer(parked, 1000))).toEqual([[2, 2, 1]])
+    expect(rangesOf(await share.wait(delayed, 1000))).toEqual([[2, 2, 1]])
     expect((await share.administer('summarize')).startOffset).toBe(2)
   })
 
@@ -256,8 +256,8 @@ describe('the first offset', () => {
   test('a group without state gets one error, and its next fetches wait', async () => {
     const share = await shareCluster()
     const a = share.member('a')
-    const [told] = partitionsOf(await a.fetch({ groupId: 'nobody' }))
-    expect(told).toMatchObject({
+    const [reported] = partitionsOf(await a.fetch({ groupId: 'nobody' }))
+    expect(reported).toMatchObject({
       errorCode: errorCodes.UNKNOWN_SERVER_ERROR,
       errorMessage: expect.stringContaining('no state'),
     })
@@ -284,10 +284,10 @@ describe('the stored state', () => {
       [6, 6, accept],
     ])
     await a.take()
-    const parked = a.send({ maxWaitMs: 60_000 })
+    const delayed = a.send({ maxWaitMs: 60_000 })
     await share.cluster.clock.run(10)
     share.cluster.changePartition(share.topic, 0, { leader: 2 })
-    const moved = await share.answer(parked)
+    const moved = await share.wait(delayed)
     expect(partitionsOf(moved)).toMatchObject([
       { errorCode: NOT_LEADER_OR_FOLLOWER, currentLeader: { leaderId: 2 } },
     ])
@@ -315,19 +315,19 @@ describe('the stored state', () => {
     expect(await a.acknowledge([[0, 0, accept]])).toBe(NONE)
   })
 
-  test('an acknowledgement is answered when it is stored, and writes do not overtake each other', async () => {
+  test('an acknowledgement gets a response when it is stored, and writes do not overtake each other', async () => {
     const share = await shareCluster()
     await share.produce(3)
     const members = ['a', 'b', 'c'].map(id => share.member(id))
     for (const member of members) await member.take(one)
     const delayed = Promise.withResolvers()
     const write = vi.spyOn(share.persister, 'write').mockReturnValueOnce(delayed.promise)
-    const answered = vi.fn<() => void>()
-    const acks = members.map((member, at) => member.sendAcks([[at, at, accept]]).then(answered))
+    const responded = vi.fn<() => void>()
+    const acks = members.map((member, at) => member.sendAcks([[at, at, accept]]).then(responded))
     await share.cluster.clock.run(1000)
-    expect([write.mock.calls.length, answered.mock.calls.length]).toEqual([1, 0])
+    expect([write.mock.calls.length, responded.mock.calls.length]).toEqual([1, 0])
     delayed.resolve({ errorCode: NONE })
-    await share.answer(Promise.all(acks))
+    await share.wait(Promise.all(acks))
     expect(write.mock.calls.map(([{ startOffset }]) => startOffset)).toEqual([1, 3])
   })
 
@@ -358,7 +358,7 @@ describe('the stored state', () => {
     const failing = a.sendAcks([[1, 1, release]])
     await share.cluster.clock.run(lockMs)
     delayed.resolve({ errorCode: COORDINATOR_NOT_AVAILABLE })
-    await share.answer(failing)
+    await share.wait(failing)
     expect(rangesOf(await a.fetch({ maxWaitMs: 1000 }, 1000))).toEqual([[0, 1, 2]])
   })
 

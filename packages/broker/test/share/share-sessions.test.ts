@@ -70,22 +70,22 @@ describe('sessions', () => {
     expect(await renewed.take(one)).toEqual([[1, 1, 1]])
     old.client.connection.close()
     expect(await b.take()).toEqual([])
-    const parked = renewed.send({ maxWaitMs: 60_000 })
+    const delayed = renewed.send({ maxWaitMs: 60_000 })
     await share.cluster.clock.run(10)
     renewed.client.connection.close()
-    expect(rangesOf(await share.answer(parked))).toEqual([])
+    expect(rangesOf(await share.wait(delayed))).toEqual([])
     expect(await b.take()).toEqual([[0, 1, 2]])
     expect(share.logged('share session evicted')).toHaveLength(1)
   })
 
-  test('a fetch that waits is answered by the next request of its session, and by a stop', async () => {
+  test('a fetch that waits is completed by the next request of its session, and by a stop', async () => {
     const share = await shareCluster()
     const a = share.member('a')
     for (const end of [() => a.acknowledge([]), () => share.cluster.broker(1).stop()]) {
-      const parked = a.send({ maxWaitMs: 60_000 })
+      const delayed = a.send({ maxWaitMs: 60_000 })
       await share.cluster.clock.run(10)
       await end()
-      expect(rangesOf(await share.answer(parked))).toEqual([])
+      expect(rangesOf(await share.wait(delayed))).toEqual([])
     }
   })
 
@@ -211,22 +211,22 @@ describe('limits of a client', () => {
     const share = await shareCluster()
     for (const _ of [1, 2]) await share.produce(1, { value: 'x'.repeat(50_000) })
     const a = share.member('a')
-    const room = {
+    const reservation = {
       reserve: vi.fn<RecordMemory['reserve']>(() => 0),
       keep: vi.fn<RecordMemory['keep']>(),
     }
-    a.client.connection.recordRoom = room
-    const parked = a.send({ ...one, maxWaitMs: 60_000 })
+    a.client.connection.recordRoom = reservation
+    const delayed = a.send({ ...one, maxWaitMs: 60_000 })
     await share.cluster.clock.run(2200)
     expect(share.cluster.broker(1).shares.status()).toMatchObject({
       lockedRecords: 0,
       delayedFetches: 1,
       parkedFetches: 1,
     })
-    room.reserve.mockReturnValue(1e6)
-    room.reserve.mock.lastCall[2]()
-    const [{ records }] = partitionsOf(await share.answer(parked))
-    expect(room.keep).toHaveBeenLastCalledWith(records.length)
+    reservation.reserve.mockReturnValue(1e6)
+    reservation.reserve.mock.lastCall[2]()
+    const [{ records }] = partitionsOf(await share.wait(delayed))
+    expect(reservation.keep).toHaveBeenLastCalledWith(records.length)
     expect(records.length).toBeLessThan(60_000)
   })
 })

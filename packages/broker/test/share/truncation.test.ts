@@ -19,7 +19,7 @@ async function start() {
   await cluster.addTopic(consumerOffsetsTopic, [[2]])
   await share.administer('delete', { leaderEpoch: 0 })
   const call = (api, version, body, at = 2) =>
-    share.answer(cluster.client(at).call(api, version, body), 5000)
+    share.wait(cluster.client(at).call(api, version, body), 5000)
   let members = 0
   const queue = {
     share,
@@ -55,7 +55,7 @@ async function start() {
       return groups[0].topics[0].partitions[0]
     },
     resets: () =>
-      cluster.told.filter(({ kind }) => kind === 'share.reset').map(({ facts }) => facts),
+      cluster.emitted.filter(({ kind }) => kind === 'share.reset').map(({ facts }) => facts),
   }
   await queue.reset(0)
   await share.produce(4)
@@ -143,7 +143,7 @@ describe('after an unclean election', () => {
     const read = vi.spyOn(persister, 'read')
     await queue.drain()
     const [rewind] = read.mock.calls.find(([{ truncation }]) => truncation)
-    expect(await queue.share.answer(persister.read(rewind))).toMatchObject({ startOffset: 10 })
+    expect(await queue.share.wait(persister.read(rewind))).toMatchObject({ startOffset: 10 })
   })
 
   test.each([

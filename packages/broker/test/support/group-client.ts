@@ -4,7 +4,7 @@ import type { Api, IncomingResponseOf, OutgoingRequestOf } from '@trimaran/proto
 import type { TestClient } from '@trimaran/test-support/broker/client'
 import type { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
-const patienceMs = 120_000
+const timeoutMs = 120_000
 
 /** Lets time pass until the promise settles. */
 export async function settles<T>(cluster: TestCluster, promise: Promise<T>): Promise<T> {
@@ -16,14 +16,14 @@ export async function settles<T>(cluster: TestCluster, promise: Promise<T>): Pro
   )
   await cluster.clock.run(0)
   for (
-    let leftMs = patienceMs;
+    let leftMs = timeoutMs;
     leftMs > 0 && outcome === undefined && failure === undefined;
     leftMs -= 10
   ) {
     await cluster.clock.run(10)
   }
   if (failure !== undefined) throw failure.error
-  return must(outcome, 'an answer in time').value
+  return must(outcome, 'a response in time').value
 }
 
 /** A consumer whose requests a test sends one by one, in any version. Time passes as needed. */

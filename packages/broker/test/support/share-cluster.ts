@@ -40,17 +40,17 @@ export class ShareCluster {
   }
 
   /** Lets time pass until the response is there, but no more than `withinMs`. */
-  async answer<T>(response: Promise<T>, withinMs = 100): Promise<T> {
+  async wait<T>(response: Promise<T>, withinMs = 100): Promise<T> {
     const { clock } = this.cluster
     const deadlineMs = clock.monotonicMs() + withinMs
-    let isAnswered = false
-    void response.finally(() => (isAnswered = true))
+    let hasResponse = false
+    void response.finally(() => (hasResponse = true))
     await clock.run(0)
     for (let ms = 1; clock.monotonicMs() < deadlineMs; ms = Math.min(2 * ms, 1000)) {
-      if (isAnswered) break
+      if (hasResponse) break
       await clock.run(Math.min(ms, deadlineMs - clock.monotonicMs()))
     }
-    assert.ok(isAnswered, `an answer within ${withinMs} ms`)
+    assert.ok(hasResponse, `a response within ${withinMs} ms`)
     return response
   }
 
@@ -58,7 +58,7 @@ export class ShareCluster {
   administer(kind: string, operation = {}) {
     const key = { groupId, topicId: this.topic.id, partition: 0 }
     const state = { leaderEpoch: -1, stateEpoch: 1, startOffset: -1, batches: [] }
-    return this.answer(
+    return this.wait(
       this.cluster.broker(2).shareState.persister.submit({ kind, ...key, ...state, ...operation }),
     )
   }
@@ -67,7 +67,7 @@ export class ShareCluster {
   async produce(count: number, { index = 0, value = 'job' } = {}): Promise<void> {
     const client = this.cluster.client(this.cluster.topic('jobs').partitions[index].leader)
     client.connection.principal = 'User:admin'
-    const { responses } = await this.answer(
+    const { responses } = await this.wait(
       client.produce('jobs', batchOf(Array(count).fill(value)), { acks: -1, index }),
     )
     assert.equal(responses[0].partitionResponses[0].errorCode, 0)
@@ -102,7 +102,7 @@ class Member {
   }
 
   fetch(request = {}, withinMs?: number) {
-    return this.share.answer(this.send(request), withinMs)
+    return this.share.wait(this.send(request), withinMs)
   }
 
   async take(request = {}) {
@@ -115,7 +115,7 @@ class Member {
 
   /** Returns the error code of the request, or else of the partition. */
   async acknowledge(acks: readonly Ack[], request = {}, withinMs?: number): Promise<number> {
-    const { errorCode, responses } = await this.share.answer(this.sendAcks(acks, request), withinMs)
+    const { errorCode, responses } = await this.share.wait(this.sendAcks(acks, request), withinMs)
     return responses[0]?.partitions[0].errorCode ?? errorCode
   }
 

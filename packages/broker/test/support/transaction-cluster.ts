@@ -30,7 +30,7 @@ export async function responseOf<T>(
   await cluster.clock.run(withinMs)
   return must(
     await Promise.race([response, Promise.resolve(undefined)]),
-    `an answer within ${withinMs} ms`,
+    `a response within ${withinMs} ms`,
   )
 }
 

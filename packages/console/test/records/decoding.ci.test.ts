@@ -96,18 +96,18 @@ async function decoded(settings: object, value: Buffer, { topic = 'orders', head
   return subject.value.decoded
 }
 
-async function registryOf(answers: Record<string, object | ((response) => void)>) {
-  const asked = []
+async function registryOf(responses: Record<string, object | ((response) => void)>) {
+  const requests = []
   const server = createServer(({ url, headers }, response) => {
-    asked.push([url, headers.authorization])
-    const answer = answers[url]
-    if (typeof answer === 'function') answer(response)
-    else response.writeHead(answer === undefined ? 404 : 200).end(JSON.stringify(answer))
+    requests.push([url, headers.authorization])
+    const reply = responses[url]
+    if (typeof reply === 'function') reply(response)
+    else response.writeHead(reply === undefined ? 404 : 200).end(JSON.stringify(reply))
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   onTestFinished(() => void server.close().closeAllConnections())
   return {
-    asked,
+    requests,
     server,
     schemaRegistryUrl: `http://ann:s%40cret@127.0.0.1:${server.address().port}/r`,
   }
@@ -149,7 +149,7 @@ test('loads Avro, Protobuf and JSON schemas with references from a registry, by 
   expect(
     await decoded(registry, note, { headers: [{ key: '__value_schema_id', value }] }),
   ).toMatchObject({ json: '{"text":"hi"}', schema: `schema GUID ${guid}, shop.Order.Note` })
-  expect(registry.asked[0][1]).toBe(`Basic ${btoa('ann:s@cret')}`)
+  expect(registry.requests[0][1]).toBe(`Basic ${btoa('ann:s@cret')}`)
   const swarm = framed(2, Buffer.of(0), Buffer.alloc(200_000, Buffer.of(34, 0)))
   expect((await decoded(registry, swarm)).problem).toMatch(/more than 200000 fields/)
 })
@@ -189,7 +189,7 @@ test('registry errors never reveal the password, and redirects are not followed'
     expect.stringMatching(/^The schema 6 cannot be used: .*line 1/),
     'The schema 7 is not in the registry.',
   ])
-  expect(registry.asked.map(([url]) => url)).not.toContain('/elsewhere')
+  expect(registry.requests.map(([url]) => url)).not.toContain('/elsewhere')
   registry.server.close().closeAllConnections()
   expect((await decoded(registry, framed(1))).problem).toMatch(
     /^The schema 1 cannot be used: the schema registry at console.schema.registry.url is unreachable \(\w+\)\.$/,
@@ -218,7 +218,7 @@ test('records that each appear to reference a different schema cause at most 50 
   const decoding = await RecordDecoder.open(new Schemas(registry), 'orders')
   for (let id = 1; id < 120; id++)
     await decoding.toFilterRecord(0, { key: null, value: framed(id % 60), headers: [] })
-  expect(registry.asked).toHaveLength(50)
+  expect(registry.requests).toHaveLength(50)
 })
 
 test('an external schema is cached once it exists, but its absence is not', async () => {
@@ -229,7 +229,7 @@ test('an external schema is cached once it exists, but its absence is not', asyn
   expect(await format()).toBe('none')
   responses['/r/schemas/ids/1'] = { schema: '"int"' }
   expect([await format(), await format()]).toEqual(['avro', 'avro'])
-  expect(registry.asked).toHaveLength(2)
+  expect(registry.requests).toHaveLength(2)
 })
 
 function directoryOf(files: Record<string, string | Uint8Array>): string {

@@ -99,12 +99,12 @@ test('any text parses or throws a FilterError, and a filter accepts any value', 
     try {
       return typeof matches(filter, value)
     } catch (error) {
-      return error instanceof FilterError ? 'refused' : error
+      return error instanceof FilterError ? 'rejected' : error
     }
   }
   fc.assert(
     fc.property(text, fc.json(), (filter, value) => {
-      expect(['boolean', 'refused']).toContain(outcomeOf(filter, value))
+      expect(['boolean', 'rejected']).toContain(outcomeOf(filter, value))
     }),
     { ...seeded, numRuns: 1500 },
   )

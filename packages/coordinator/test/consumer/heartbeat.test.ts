@@ -7,7 +7,9 @@ import { Consumer, joinFields, ofOrders, start } from './support.ts'
 const { NONE, FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID, STALE_MEMBER_EPOCH, INVALID_REQUEST } =
   errorCodes
 
-/** `b` has joined, and `a` was asked to revoke half of its partitions but has not acknowledged. */
+/**
+ * `b` has joined, and `a` was instructed to revoke half of its partitions but has not acknowledged.
+ */
 async function revoking(options) {
   const world = await start(options)
   const a = await world.joined('a')
@@ -161,7 +163,7 @@ test('a group that has become empty takes its next member at once (KAFKA-20442)'
 })
 
 test.each([false, true])(
-  'a silent member and one that does not revoke are removed (after a failover: %s)',
+  'an unresponsive member and one that does not revoke are removed (after a failover: %s)',
   async failsOver => {
     const { world, a, b, all } = await revoking()
     if (failsOver) await world.failOver()
@@ -308,7 +310,7 @@ test('50 members that join at once go through few epochs, and each reads the com
 test('a rejected append changes nothing, in memory or in the log (KAFKA-20845)', async () => {
   const { world, a } = await revoking()
   const before = await world.describe()
-  world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
+  world.log.faults.reject = () => errorCodes.NOT_ENOUGH_REPLICAS
   for (const request of [
     a.request(),
     a.request({ memberEpoch: -1 }),
@@ -330,7 +332,7 @@ test('a rebalance is reported to the journal once, with its reason and the remov
   const { world, b } = await revoking()
   await world.clock.run(30_100)
   await b.beat()
-  expect(world.told.slice(2)).toMatchObject([
+  expect(world.emitted.slice(2)).toMatchObject([
     {
       kind: 'group.rebalancing',
       facts: { type: 'consumer', reason: 'joined', member: { memberId: 'b' } },
@@ -414,7 +416,7 @@ test('of members that own equally many, the one whose heartbeat is due first giv
 
 // librdkafka reports nothing while it looks up the topic of its first assignment, and then takes
 // all of that.
-test('a member is asked to revoke a partition that it has not reported yet before another gets it', async () => {
+test('a member is instructed to revoke a partition that it has not reported yet before another gets it', async () => {
   const world = await start()
   const a = await world.joined('a')
   const b = await world.joined('b')

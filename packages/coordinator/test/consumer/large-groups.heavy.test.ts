@@ -29,7 +29,7 @@ test('5,000 members that join together get prompt responses, with few targets, b
   expect(members.every(({ held }) => held[0].partitions.length === 1)).toBe(true)
   expect(world.logged('target computed').length).toBeLessThan(4)
   expect(world.log.batches.length).toBeLessThan(60)
-  expect(world.told.length).toBeLessThan(6)
+  expect(world.emitted.length).toBeLessThan(6)
 })
 
 /** A stable group of 1,000 members that have not received the new epoch yet. */

@@ -50,7 +50,7 @@ test.each([false, true])(
     await world.wait(Promise.all([x.sendRejoin(), y.sendRejoin()]))
     expect([x.owns.length, y.owns.length, world.summary]).toEqual([3, 3, 'classic Stable 2'])
     expect(
-      world.told.filter(({ kind }) => kind === 'group.converted').map(({ facts }) => facts.to),
+      world.emitted.filter(({ kind }) => kind === 'group.converted').map(({ facts }) => facts.to),
     ).toEqual(['consumer', 'classic'])
     expect(world.coordinator.topicsOf('g')).toContain('orders')
   },
@@ -64,7 +64,7 @@ test('a coordinator that dies right after a downgrade leaves a group that rebala
   expect(old.owns).toHaveLength(4)
 })
 
-test('a member that was fenced during a downgrade is asked to rejoin', async () => {
+test('a member that was fenced during a downgrade is instructed to rejoin', async () => {
   const { world, a, old } = await mixed({ sessionTimeoutMs: 10_000 })
   await world.clock.run(10_100)
   expect([world.summary, (await a.beat()).errorCode]).toEqual([
@@ -78,12 +78,12 @@ test('a member that was fenced during a downgrade is asked to rejoin', async () 
   expect(world.summary).toBe('consumer Stable 2')
 })
 
-test('an upgrade during a rebalance makes parked members rejoin, and leaves no stale member', async () => {
+test('an upgrade during a rebalance makes delayed members rejoin, and leaves no stale member', async () => {
   const world = await start()
   const [x] = await classicGroup(world, {})
-  const parked = world.sendJoin({ requireKnownMemberId: false })
+  const delayed = world.sendJoin({ requireKnownMemberId: false })
   const a = await world.joined('a')
-  expect((await parked).errorCode).toBe(REBALANCE_IN_PROGRESS)
+  expect((await delayed).errorCode).toBe(REBALANCE_IN_PROGRESS)
   await world.settle(x, a)
   expect(world.summary).toBe('consumer Stable 2')
 })
@@ -111,7 +111,7 @@ test.each([
     { protocols: [{ name: 'range', metadata: text('?') }] },
     'cannot be read',
   ],
-  ['there is no room', { maxSize: 1 }, {}, 'maximum'],
+  ['the group is full', { maxSize: 1 }, {}, 'maximum'],
 ])('a classic group stays as it is if %s', async (_name, settings, own, why) => {
   const world = await start(settings)
   const [x] = await classicGroup(world, own)

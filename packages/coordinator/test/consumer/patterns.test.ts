@@ -23,7 +23,7 @@ test('a pattern matches whole names, follows the topics, and may end up with non
   const a = await world.joined('a', by('[a-z]+'))
   expect([a.epoch, a.owns]).toEqual([1, []])
   expect(await later(world, a, 0)).toEqual(['orders-0'])
-  expect(world.told[0].facts).toMatchObject({ reason: 'joined', member: { memberId: 'a' } })
+  expect(world.emitted[0].facts).toMatchObject({ reason: 'joined', member: { memberId: 'a' } })
   world.topics.set('bills', 1)
   expect(await later(world, a)).toEqual(['bills-0', 'orders-0'])
   await world.failOver()
@@ -78,10 +78,10 @@ test('a pathological pattern is matched in slices while the group is served', as
 })
 
 /** The log accepts the join, but rejects the pattern's resolved topics. */
-async function refusedWith(errorCode) {
+async function rejectedWith(errorCode) {
   const world = await start()
   let appends = 0
-  world.log.faults.refuse = () => (++appends === 2 ? errorCode : errorCodes.NONE)
+  world.log.faults.reject = () => (++appends === 2 ? errorCode : errorCodes.NONE)
   const a = await world.joined('a', by('ord.*'))
   await world.clock.run(100)
   expect(appends).toBe(2)
@@ -89,12 +89,12 @@ async function refusedWith(errorCode) {
 }
 
 test('a pattern whose result the log rejected is matched again', async () => {
-  const { world, a } = await refusedWith(errorCodes.NOT_ENOUGH_REPLICAS)
+  const { world, a } = await rejectedWith(errorCodes.NOT_ENOUGH_REPLICAS)
   expect(await later(world, a)).toHaveLength(4)
 })
 
 test('a member gets an error if its pattern matches more topics than can be stored', async () => {
-  const { a } = await refusedWith(errorCodes.MESSAGE_TOO_LARGE)
+  const { a } = await rejectedWith(errorCodes.MESSAGE_TOO_LARGE)
   expect(await a.beat()).toMatchObject({
     errorCode: errorCodes.INVALID_REGULAR_EXPRESSION,
     errorMessage: expect.stringContaining('more topics'),

@@ -40,11 +40,11 @@ class Trial {
     const request = member.request(
       this.unsure.has(member) || copies > 1 ? { rebalanceTimeoutMs: 30_000 } : {},
     )
-    let answer
-    for (let count = 0; count < copies; count++) answer = await this.world.beat(request)
-    assert.oneOf(answer.errorCode, [errorCodes.NONE, errorCodes.COORDINATOR_NOT_AVAILABLE])
-    if (isLost || answer.errorCode !== errorCodes.NONE) this.unsure.add(member)
-    else this.unsure.delete(member.take(answer) && member)
+    let response
+    for (let count = 0; count < copies; count++) response = await this.world.beat(request)
+    assert.oneOf(response.errorCode, [errorCodes.NONE, errorCodes.COORDINATOR_NOT_AVAILABLE])
+    if (isLost || response.errorCode !== errorCodes.NONE) this.unsure.add(member)
+    else this.unsure.delete(member.take(response) && member)
   }
 
   async classicBeat(member) {
@@ -67,11 +67,11 @@ class Trial {
     leave: at => this.leave(at, -1),
     away: at => this.leave(at, -2),
     subscribe: (at, other) => void Object.assign(this.members[at].own, subscriptions[other]),
-    refused: async at => {
+    rejected: async at => {
       await this.world.clock.run(1)
-      this.world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
+      this.world.log.faults.reject = () => errorCodes.NOT_ENOUGH_REPLICAS
       await this.beat(this.members[at])
-      this.world.log.faults.refuse = () => errorCodes.NONE
+      this.world.log.faults.reject = () => errorCodes.NONE
     },
     grow: () =>
       this.world.topics.set('orders', this.world.topics.view.byName('orders').partitionCount + 1),

@@ -134,17 +134,18 @@ export class Consumer {
     }
   }
 
-  take(answer) {
-    if (answer.errorCode === errorCodes.NONE) {
-      this.epoch = answer.memberEpoch
-      this.held = answer.memberEpoch < 0 ? [] : (answer.assignment?.topicPartitions ?? this.held)
+  take(response) {
+    if (response.errorCode === errorCodes.NONE) {
+      this.epoch = response.memberEpoch
+      this.held =
+        response.memberEpoch < 0 ? [] : (response.assignment?.topicPartitions ?? this.held)
     } else if (
-      [errorCodes.UNKNOWN_MEMBER_ID, errorCodes.FENCED_MEMBER_EPOCH].includes(answer.errorCode)
+      [errorCodes.UNKNOWN_MEMBER_ID, errorCodes.FENCED_MEMBER_EPOCH].includes(response.errorCode)
     ) {
       this.epoch = 0
       this.held = []
     }
-    return answer
+    return response
   }
 
   async beat(change) {

@@ -152,12 +152,12 @@ test('a join waits a second at most for a slow share coordinator', async () => {
 
 test('partitions whose state comes late are a rebalance of their own, in the journal too', async () => {
   const share = await ShareWorld.start()
-  const { clock, told, events } = share.world
+  const { clock, emitted, events } = share.world
   share.intercept = () => sleepFor(clock, 3000)
   await share.beat('a')
   await clock.run(3000)
   const { memberEpoch } = await share.beat('a')
-  expect(told.at(-1)).toMatchObject({
+  expect(emitted.at(-1)).toMatchObject({
     kind: 'group.rebalanced',
     facts: { generation: memberEpoch, reason: 'topicsChanged' },
   })
@@ -234,7 +234,7 @@ test.each([
     await share.beat('a')
     await share.world.clock.run(10)
     expect(await share.startOffsets()).toEqual([7, 0, -1])
-    expect(share.world.told.filter(({ kind }) => kind === 'share.reset')).toMatchObject([
+    expect(share.world.emitted.filter(({ kind }) => kind === 'share.reset')).toMatchObject([
       {
         about: { topics: [{ name: 'jobs', partitions: [[1, 1]] }] },
         facts: { reason: 'stateLost' },
@@ -250,7 +250,7 @@ test('the journal has one rebalance for the members that come together, and one 
   await share.beat('b')
   await share.world.clock.run(46_000)
   expect(
-    share.world.told.map(({ kind, facts }) => `${kind} ${facts.reason} ${facts.members}`),
+    share.world.emitted.map(({ kind, facts }) => `${kind} ${facts.reason} ${facts.members}`),
   ).toEqual([
     'group.rebalancing joined 1',
     'group.rebalanced joined 2',
@@ -274,7 +274,7 @@ test('1,000 members that join at once over 5,000 partitions share one target, wh
     new Set([5]),
   )
   expect(world.log.records().filter(({ kind }) => kind === 'shareTargetEpoch')).toHaveLength(1)
-  expect(world.told).toHaveLength(2)
+  expect(world.emitted).toHaveLength(2)
 })
 
 test('a target that is computed in slices has nothing for a member that has left meanwhile', async () => {

@@ -12,8 +12,8 @@ const deleteOffsets = (share: ShareWorld, ...names: string[]) =>
   )
 
 async function described(share: ShareWorld, topics) {
-  const answer = await share.world.wait(share.groups.describeOffsets({ groupId: 'g', topics }))
-  return answer.topics.map(({ topicName, partitions }) => [
+  const response = await share.world.wait(share.groups.describeOffsets({ groupId: 'g', topics }))
+  return response.topics.map(({ topicName, partitions }) => [
     topicName,
     partitions.map(each => each.errorCode || each.startOffset),
   ])
@@ -134,10 +134,10 @@ test('changes do not pile up behind an unresponsive share coordinator', async ()
     topics: [{ topicName: 'jobs', partitions: [{ partitionIndex: 0, startOffset: 1 }] }],
   }
   const startedMs = clock.monotonicMs()
-  const answers = await share.world.wait(
+  const responses = await share.world.wait(
     Promise.all(Array.from({ length: 20 }, () => share.groups.alterOffsets(request))),
   )
-  expect(new Set(answers.map(answer => answer.errorCode || codesOf(answer)[0]))).toEqual(
+  expect(new Set(responses.map(response => response.errorCode || codesOf(response)[0]))).toEqual(
     new Set([COORDINATOR_NOT_AVAILABLE]),
   )
   expect(clock.monotonicMs() - startedMs).toBeLessThan(5100)

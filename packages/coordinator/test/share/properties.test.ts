@@ -59,20 +59,20 @@ async function afterFaults(steps, seed: number): Promise<ShareWorld> {
   const sometimes = (errorCode: number) => (random.between(0, 11) === 0 ? errorCode : NONE)
   for (const { faults } of [world.log, state.log]) {
     faults.delayMs = () => random.between(0, 4)
-    faults.refuse = () => sometimes(errorCodes.NOT_ENOUGH_REPLICAS)
+    faults.reject = () => sometimes(errorCodes.NOT_ENOUGH_REPLICAS)
   }
   share.intercept = () => sleepFor(world.clock, random.between(0, 6))
-  const answers = []
+  const responses = []
   for (const [step, pauseMs] of steps) {
-    answers.push(begin(share, step))
+    responses.push(begin(share, step))
     await world.clock.run(pauseMs)
   }
   for (const log of [world.log, state.log]) {
-    log.faults.refuse = () => NONE
+    log.faults.reject = () => NONE
     log.replicate()
   }
   await world.clock.run(1100)
-  await world.wait(Promise.all(answers), 100)
+  await world.wait(Promise.all(responses), 100)
   return share
 }
 

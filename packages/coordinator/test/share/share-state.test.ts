@@ -12,24 +12,24 @@ async function started(config = {}) {
   const topicId = world.topics.set('jobs', 2000).id
   const state = new StateWorld(world, config)
   await world.clock.run(10)
-  const ask = (kind: string, more = {}) => world.wait(state.serve({ kind, topicId, ...more }))
-  const code = async (kind: string, more = {}) => (await ask(kind, more)).errorCode
+  const request = (kind: string, more = {}) => world.wait(state.serve({ kind, topicId, ...more }))
+  const code = async (kind: string, more = {}) => (await request(kind, more)).errorCode
   const reload = async () => {
     state.reload()
     await world.clock.run(10)
   }
-  await ask('initialize')
-  await ask('read')
-  return { world, state, topicId, ask, code, reload }
+  await request('initialize')
+  await request('read')
+  return { world, state, topicId, request, code, reload }
 }
 
 test.each([0, 2, 500])(
   'uneven writes are the same after a load, with %i updates per snapshot',
   async updatesPerSnapshot => {
-    const { state, ask, reload } = await started({ updatesPerSnapshot })
-    await ask('write', { startOffset: 10, batches: batches([12, 19, 0, 1]) })
-    await ask('write', { batches: batches([15, 16, 2, 2], [30, 34, 4, 5]) })
-    await ask('write', { startOffset: 13, batches: batches([17, 17, 2, 2]) })
+    const { state, request, reload } = await started({ updatesPerSnapshot })
+    await request('write', { startOffset: 10, batches: batches([12, 19, 0, 1]) })
+    await request('write', { batches: batches([15, 16, 2, 2], [30, 34, 4, 5]) })
+    await request('write', { startOffset: 13, batches: batches([17, 17, 2, 2]) })
     const expected = {
       errorCode: NONE,
       stateEpoch: 2,
@@ -39,15 +39,15 @@ test.each([0, 2, 500])(
     }
     expect(state.phrases.includes('state snapshot written')).toBe(updatesPerSnapshot < 500)
     await reload()
-    expect(await ask('read')).toMatchObject(expected)
+    expect(await request('read')).toMatchObject(expected)
   },
 )
 
 test('a write that comes after a later one takes neither the start offset nor a record back', async () => {
-  const { ask } = await started()
-  await ask('write', { startOffset: 20, batches: batches([25, 25, 2, 2]) })
-  await ask('write', { startOffset: 10, batches: batches([25, 26, 0, 1]) })
-  expect(await ask('read')).toMatchObject({
+  const { request } = await started()
+  await request('write', { startOffset: 20, batches: batches([25, 25, 2, 2]) })
+  await request('write', { startOffset: 10, batches: batches([25, 26, 0, 1]) })
+  expect(await request('read')).toMatchObject({
     startOffset: 20,
     batches: batches([25, 25, 2, 2], [26, 26, 0, 1]),
   })
@@ -64,16 +64,16 @@ test('the read of a new leader fences the old one, also at the next coordinator'
 })
 
 test('a reset fences a leader with old state, and neither its repetition nor an initialization undoes progress (KAFKA-20694)', async () => {
-  const { ask, code } = await started()
-  await ask('write', { startOffset: 50, batches: batches([60, 60, 2, 1]) })
-  await ask('reset', { stateEpoch: 5, startOffset: 7 })
+  const { request, code } = await started()
+  await request('write', { startOffset: 50, batches: batches([60, 60, 2, 1]) })
+  await request('reset', { stateEpoch: 5, startOffset: 7 })
   expect(await code('write', { startOffset: 51 })).toBe(FENCED_STATE_EPOCH)
-  expect(await ask('read')).toMatchObject({ stateEpoch: 5, startOffset: 7, batches: [] })
-  await ask('write', { stateEpoch: 5, startOffset: 9 })
+  expect(await request('read')).toMatchObject({ stateEpoch: 5, startOffset: 7, batches: [] })
+  await request('write', { stateEpoch: 5, startOffset: 9 })
   expect(await code('reset', { stateEpoch: 5, startOffset: 7 })).toBe(NONE)
   expect(await code('reset', { stateEpoch: 4, startOffset: 7 })).toBe(FENCED_STATE_EPOCH)
   expect(await code('initialize', { stateEpoch: 9 })).toBe(NONE)
-  expect(await ask('summarize')).toMatchObject({ stateEpoch: 5, startOffset: 9 })
+  expect(await request('summarize')).toMatchObject({ stateEpoch: 5, startOffset: 9 })
 })
 
 test('deleted state is gone, and its leader cannot write into new state of the same epoch', async () => {
@@ -135,36 +135,36 @@ test('invalid batches and unknown partitions are rejected', async () => {
 })
 
 test('no response shows uncommitted state, and a rejected write changes nothing', async () => {
-  const { state, ask, code } = await started()
-  state.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
+  const { state, request, code } = await started()
+  state.log.faults.reject = () => errorCodes.NOT_ENOUGH_REPLICAS
   expect(await code('write', { startOffset: 5 })).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
-  expect(await ask('summarize')).toMatchObject({ errorCode: NONE, startOffset: -1 })
-  Object.assign(state.log.faults, { refuse: () => NONE, delayMs: () => null })
-  const answers = await Promise.all([code('write', { startOffset: 6 }), code('summarize')])
-  expect(answers).toEqual([
+  expect(await request('summarize')).toMatchObject({ errorCode: NONE, startOffset: -1 })
+  Object.assign(state.log.faults, { reject: () => NONE, delayMs: () => null })
+  const responses = await Promise.all([code('write', { startOffset: 6 }), code('summarize')])
+  expect(responses).toEqual([
     errorCodes.COORDINATOR_NOT_AVAILABLE,
     errorCodes.COORDINATOR_NOT_AVAILABLE,
   ])
 })
 
 test('pruning keeps an idle share partition, skips a deleted topic, and then stops (KAFKA-19695)', async () => {
-  const { world, state, ask, reload } = await started()
-  await ask('write', { startOffset: 3, batches: batches([5, 6, 2, 1]) })
+  const { world, state, request, reload } = await started()
+  await request('write', { startOffset: 3, batches: batches([5, 6, 2, 1]) })
   const gone = { topicId: world.topics.set('gone', 1).id }
-  for (const kind of ['initialize', 'read', 'write', 'write']) await ask(kind, gone)
+  for (const kind of ['initialize', 'read', 'write', 'write']) await request(kind, gone)
   world.topics.delete('gone')
   const endOffset = state.log.endOffset()
   await world.clock.run(900_100)
   expect(state.logStartOffset).toBeGreaterThanOrEqual(endOffset)
   expect(state.log.endOffset() - endOffset).toBe(2)
   await reload()
-  expect(await ask('read')).toMatchObject({ startOffset: 3, batches: batches([5, 6, 2, 1]) })
-  expect(await ask('summarize', gone)).toMatchObject({ stateEpoch: -1 })
+  expect(await request('read')).toMatchObject({ startOffset: 3, batches: batches([5, 6, 2, 1]) })
+  expect(await request('summarize', gone)).toMatchObject({ stateEpoch: -1 })
 })
 
 test('nothing is pruned unless the snapshots are committed', async () => {
-  const { world, state, ask } = await started()
-  await ask('write', { startOffset: 3 })
+  const { world, state, request } = await started()
+  await request('write', { startOffset: 3 })
   state.log.faults.delayMs = () => null
   await world.clock.run(400_000)
   expect(state.records().at(-1).kind).toBe('snapshot')
@@ -203,13 +203,13 @@ test('a full coordinator rejects new share partitions and serves the others (bou
     state.partitionCount = () => counts.shift()
     return code('initialize', key(partition))
   }
-  const answers = [
+  const responses = [
     await initialize(1),
     await initialize(2),
     await initialize(3),
     await initialize(4),
   ]
-  expect(answers).toEqual([NONE, NONE, errorCodes.POLICY_VIOLATION, errorCodes.POLICY_VIOLATION])
+  expect(responses).toEqual([NONE, NONE, errorCodes.POLICY_VIOLATION, errorCodes.POLICY_VIOLATION])
   expect(await initialize(1)).toBe(NONE)
   expect(
     state.phrases.filter(phrase => phrase === 'new share partitions are rejected'),

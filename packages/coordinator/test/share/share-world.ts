@@ -56,17 +56,17 @@ export class ShareWorld {
     })
   }
 
-  async note(memberId: string, answer: ReturnType<ShareWorld['send']>) {
-    const response = await answer
+  async note(memberId: string, reply: ReturnType<ShareWorld['send']>) {
+    const response = await reply
     const { errorCode, memberEpoch, assignment } = response
     if (errorCode === errorCodes.UNKNOWN_MEMBER_ID || memberEpoch < 0) this.members.delete(memberId)
     else if (errorCode === errorCodes.NONE) {
-      const told = assignment?.topicPartitions.flatMap(({ topicId, partitions }) =>
+      const assigned = assignment?.topicPartitions.flatMap(({ topicId, partitions }) =>
         partitions.map(partition => `${this.world.topics.view.byId(topicId)?.name}-${partition}`),
       )
       this.members.set(memberId, {
         memberEpoch,
-        partitions: told?.sort() ?? this.members.get(memberId).partitions,
+        partitions: assigned?.sort() ?? this.members.get(memberId).partitions,
       })
     }
     return { ...response, partitions: this.members.get(memberId)?.partitions }

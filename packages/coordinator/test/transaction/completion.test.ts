@@ -24,7 +24,7 @@ test('a commit responds before its markers are written, and completes after the 
       transactionVersion: 2,
     })),
   )
-  world.marker(0).answer()
+  world.marker(0).respond()
   await world.clock.run(100_000)
   expect(world.coordinator.describe('t')).toMatchObject({
     transactionState: 'PrepareCommit',
@@ -37,8 +37,11 @@ test('a commit responds before its markers are written, and completes after the 
     oldestCompletingMs: 100_000,
   })
   expect(world.coordinator.describeOpen()).toMatchObject([{ transactionalId: 't' }])
-  expect(world.told[0]).toMatchObject({ kind: 'transaction.slow', about: { transactionalId: 't' } })
-  world.marker(1).answer()
+  expect(world.emitted[0]).toMatchObject({
+    kind: 'transaction.slow',
+    about: { transactionalId: 't' },
+  })
+  world.marker(1).respond()
   await world.clock.run(5)
   expect(world.written()).toEqual(['Empty', 'Ongoing', 'PrepareCommit', 'CompleteCommit'])
   expect(world.coordinator.counts().completing).toBe(0)
@@ -51,8 +54,8 @@ test('waiting requests continue after the last marker, and share one batch with 
     [0, 2, 3].map(each => world.coordinator.addPartitions(adding(next, [each]))),
   )
   await world.clock.run(99)
-  for (const marker of world.markers) marker.answer()
-  expect(await world.answer(adds)).toEqual([[NONE], [NONE], [NONE]])
+  for (const marker of world.markers) marker.respond()
+  expect(await world.wait(adds)).toEqual([[NONE], [NONE], [NONE]])
   expect(world.written().slice(3)).toEqual(['CompleteCommit+Ongoing'])
   expect(world.coordinator.describe('t').topics).toEqual([
     { topic: 'orders', partitions: [0, 2, 3] },
@@ -78,7 +81,7 @@ test('no request waits for markers for more than 100 ms', async () => {
     coordinator.initProducerId(initializing()),
   ])
   const errorCode = CONCURRENT_TRANSACTIONS
-  expect(await world.answer(all, 100)).toMatchObject([[errorCode], { errorCode }, { errorCode }])
+  expect(await world.wait(all, 100)).toMatchObject([[errorCode], { errorCode }, { errorCode }])
 })
 
 test('an EndTxn whose connection closes while it waits does not end the next transaction (KAFKA-17754)', async () => {
@@ -91,8 +94,8 @@ test('an EndTxn whose connection closes while it waits does not end the next tra
     ending(producer, { transactionVersion: 0, connection }),
   )
   connection.closed = true
-  for (const marker of world.markers) marker.answer()
-  await world.answer(late)
+  for (const marker of world.markers) marker.respond()
+  await world.wait(late)
   expect(world.state).toBe('Ongoing')
 })
 
@@ -135,8 +138,8 @@ test('a new producer aborts the transaction of the old one, which cannot harm it
 test('a fenced producer stays fenced before its successor has retried', async () => {
   const { world, producer: zombie } = await ongoing()
   world.holdMarkers()
-  await world.answer(world.coordinator.initProducerId(initializing()), 100)
-  for (const marker of world.markers) marker.answer()
+  await world.wait(world.coordinator.initProducerId(initializing()), 100)
+  for (const marker of world.markers) marker.respond()
   expect((await world.end(zombie, { isCommit: false })).errorCode).toBe(PRODUCER_FENCED)
   expect((await world.init(zombie)).errorCode).toBe(PRODUCER_FENCED)
 })
@@ -161,7 +164,7 @@ test.each([1, 2])(
   },
 )
 
-const refusal = (errorCode: number) => ({
+const rejection = (errorCode: number) => ({
   errorCode,
   producer: { producerEpoch: 0, coordinatorEpoch: 9, hasOpenTransaction: true },
 })
@@ -169,15 +172,15 @@ const refusal = (errorCode: number) => ({
 test('a rejected marker is resent with the epoch of the partition once a later record is committed (T9)', async () => {
   const { world } = await committing()
   world.log.faults.delayMs = () => 10
-  world.marker(0).answer(refusal(TRANSACTION_COORDINATOR_FENCED))
+  world.marker(0).respond(rejection(TRANSACTION_COORDINATOR_FENCED))
   await world.clock.run(9)
-  world.marker(1).answer(refusal(TRANSACTION_COORDINATOR_FENCED))
+  world.marker(1).respond(rejection(TRANSACTION_COORDINATOR_FENCED))
   expect(world.markers).toHaveLength(2)
   await world.clock.run(1)
   expect(world.markers.slice(2)).toMatchObject([{ partition: 0, coordinatorEpoch: 9 }])
   await world.clock.run(100)
   expect(world.state).toBe('PrepareCommit')
-  for (const at of [2, 3]) world.marker(at).answer()
+  for (const at of [2, 3]) world.marker(at).respond()
   await world.clock.run(15)
   expect(world.state).toBe('CompleteCommit')
 })
@@ -185,20 +188,20 @@ test('a rejected marker is resent with the epoch of the partition once a later r
 test('a deposed coordinator stops at a rejected marker', async () => {
   const { world } = await committing()
   world.log.lead(1)
-  world.marker(0).answer(refusal(TRANSACTION_COORDINATOR_FENCED))
+  world.marker(0).respond(rejection(TRANSACTION_COORDINATOR_FENCED))
   await world.clock.run(1000)
   expect(world.markers).toMatchObject([{ isCancelled: true }, { isCancelled: true }])
 })
 
 test('a partition with a newer producer epoch is passed over, but the others still get their markers', async () => {
   const { world } = await committing()
-  world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
-  world.marker(0).answer(refusal(errorCodes.INVALID_PRODUCER_EPOCH))
-  world.log.faults.refuse = () => NONE
+  world.log.faults.reject = () => errorCodes.NOT_ENOUGH_REPLICAS
+  world.marker(0).respond(rejection(errorCodes.INVALID_PRODUCER_EPOCH))
+  world.log.faults.reject = () => NONE
   await world.clock.run(1000)
   expect(world.phrases).toContain('partition rejected the marker of its coordinator')
   expect(world.state).toBe('PrepareCommit')
-  world.marker(1).answer()
+  world.marker(1).respond()
   await world.clock.run(5)
   expect(world.state).toBe('CompleteCommit')
 })

@@ -47,7 +47,7 @@ const named = ({ producerId, producerEpoch }: ProducerIdAndEpoch) =>
  * Describes the written state and the response. A response alone means that the same record was
  * rewritten.
  */
-function told(
+function emitted(
   current: Transaction | null,
   decision: Decision<ProducerIdResponse | AddPartitionsResponse>,
 ): string {
@@ -91,7 +91,7 @@ test.each([
 ])('InitProducerId for an idle id with %s (T4, T8)', (_what, change, former, expected) => {
   for (const state of resting) {
     const current = stored(state, change)
-    expect(told(current, decideInit(current, initializing(former), now))).toBe(expected)
+    expect(emitted(current, decideInit(current, initializing(former), now))).toBe(expected)
   }
 })
 
@@ -102,13 +102,13 @@ test.each([
   [identity(6, 5), fenced],
 ])('InitProducerId with %o in an ongoing transaction gives %s', (former, expected) => {
   const current = stored('Ongoing')
-  expect(told(current, decideInit(current, initializing(former), now))).toBe(expected)
+  expect(emitted(current, decideInit(current, initializing(former), now))).toBe(expected)
 })
 
 test('an unknown id gets a new producer id, and can do nothing else', () => {
-  expect(told(null, decideInit(null, initializing(identity(7, 5)), now))).toBe('Empty 8/0: 8/0')
-  expect(told(null, decideAdd(null, adding(identity(7, 5)), now))).toBe(unmapped)
-  expect(told(null, decideEnd(null, ending(identity(7, 5)), now))).toBe(unmapped)
+  expect(emitted(null, decideInit(null, initializing(identity(7, 5)), now))).toBe('Empty 8/0: 8/0')
+  expect(emitted(null, decideAdd(null, adding(identity(7, 5)), now))).toBe(unmapped)
+  expect(emitted(null, decideEnd(null, ending(identity(7, 5)), now))).toBe(unmapped)
 })
 
 test('InitProducerId replaces the timeout and keeps the version', () => {
@@ -131,7 +131,7 @@ test.each([
   (state, producer, partitions, ...expected) => {
     const current = stored(state)
     const requests = [false, true].map(verifyOnly => adding(producer, partitions, { verifyOnly }))
-    expect(requests.map(request => told(current, decideAdd(current, request, now)))).toEqual(
+    expect(requests.map(request => emitted(current, decideAdd(current, request, now)))).toEqual(
       expected,
     )
   },
@@ -170,7 +170,7 @@ test.each([
   (state, transactionVersion, epoch, ...expected) => {
     const current = stored(state)
     const end = (producerId: number, isCommit: boolean) =>
-      told(
+      emitted(
         current,
         decideEnd(
           current,

@@ -36,7 +36,7 @@ test('no marker follows a decision that is not committed (KAFKA-21349)', async (
   world.log.faults.delayMs = () => null
   const ended = world.coordinator.endTransaction(ending(producer))
   await world.elect(1)
-  expect((await world.answer(ended, 1000)).errorCode).toBe(NOT_COORDINATOR)
+  expect((await world.wait(ended, 1000)).errorCode).toBe(NOT_COORDINATOR)
   expect(await world.add(producer)).toEqual([COORDINATOR_LOAD_IN_PROGRESS])
   expect((await world.sendList()).errorCode).toBe(COORDINATOR_LOAD_IN_PROGRESS)
   await world.elect(0, { keepTo: 0 })
@@ -93,27 +93,27 @@ test('a retried InitProducerId that rotated the producer id is recognized after 
 
 test('rejected writes use up no epoch (KAFKA-9666, T8)', async () => {
   const { world } = await ongoing()
-  world.log.faults.refuse = () => NOT_ENOUGH_REPLICAS
+  world.log.faults.reject = () => NOT_ENOUGH_REPLICAS
   for (let count = 0; count < 100; count++)
     expect((await world.init()).errorCode).toBe(COORDINATOR_NOT_AVAILABLE)
-  world.log.faults.refuse = () => NONE
+  world.log.faults.reject = () => NONE
   expect(await world.init()).toEqual(granted(100, 2))
 })
 
 test('a producer that restarts repeatedly while the log rejects writes gets the next epoch (KAFKA-9666, T8)', async () => {
   const world = await new TransactionWorld().elect(0)
   expect(await world.init()).toEqual(granted(100, 0))
-  world.log.faults.refuse = () => NOT_ENOUGH_REPLICAS
+  world.log.faults.reject = () => NOT_ENOUGH_REPLICAS
   for (let count = 0; count < 100; count++)
     expect((await world.init()).errorCode).toBe(COORDINATOR_NOT_AVAILABLE)
-  world.log.faults.refuse = () => NONE
+  world.log.faults.reject = () => NONE
   expect(await world.init()).toEqual(granted(100, 1))
 })
 
 test('an id recovers after each kind of write has been rejected once (KAFKA-5351)', async () => {
   const { world, producer } = await ongoing()
   let writes = 0
-  world.log.faults.refuse = () => (writes++ % 2 === 0 ? NOT_ENOUGH_REPLICAS : NONE)
+  world.log.faults.reject = () => (writes++ % 2 === 0 ? NOT_ENOUGH_REPLICAS : NONE)
   const outcomes = [COORDINATOR_NOT_AVAILABLE, NONE]
   for (const code of outcomes) expect((await world.end(producer)).errorCode).toBe(code)
   for (const code of outcomes) expect((await world.init()).errorCode).toBe(code)
@@ -143,15 +143,12 @@ test('a stalled write counts when it is committed, and the repeat of its request
   ]
   for (const [send, stalled, repeated] of requests) {
     log.faults.delayMs = () => null
-    expect(await world.answer(Promise.all([send(), send()]), 5000)).toMatchObject([
-      stalled,
-      stalled,
-    ])
-    expect(await world.answer(send())).toMatchObject(stalled)
+    expect(await world.wait(Promise.all([send(), send()]), 5000)).toMatchObject([stalled, stalled])
+    expect(await world.wait(send())).toMatchObject(stalled)
     log.faults.delayMs = () => 0
     log.replicate()
     await world.clock.run(0)
-    expect(await world.answer(send())).toEqual(repeated)
+    expect(await world.wait(send())).toEqual(repeated)
   }
   expect(world.markers).toHaveLength(3)
 })

@@ -30,7 +30,7 @@ test('a costly pattern is matched over many event loop iterations, by a limited 
   await Promise.resolve()
   expect((await world.sendList()).errorCode).toBe(errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
   for (const listing of listings)
-    expect(await world.answer(listing)).toMatchObject({
+    expect(await world.wait(listing)).toMatchObject({
       errorCode: errorCodes.NONE,
       transactionStates: [],
     })

@@ -15,7 +15,7 @@ const named = ({ producerId, producerEpoch }: ProducerIdAndEpoch) =>
  */
 class Contest {
   readonly world = new TransactionWorld({ firstEpoch: 32_760, timeoutCheckIntervalMs: 50 })
-  readonly answers: Promise<unknown>[] = []
+  readonly responses: Promise<unknown>[] = []
   // A transaction is named by the identity of its producer.
   readonly owners = new Map<string, Set<number>>()
   readonly outcomes = new Map<string, Set<boolean>>()
@@ -29,13 +29,13 @@ class Contest {
     const random = (this.#random = new Prng(seed))
     const { world } = this
     world.log.faults.delayMs = () => random.between(0, 8)
-    world.log.faults.refuse = () => (random.chance(1, 12) ? errorCodes.NOT_ENOUGH_REPLICAS : NONE)
+    world.log.faults.reject = () => (random.chance(1, 12) ? errorCodes.NOT_ENOUGH_REPLICAS : NONE)
     world.onMarker = marker => {
       const transaction = named(identity(marker.producerId, marker.producerEpoch - 1))
       note(this.outcomes, transaction, marker.isCommit)
       world.clock.after(random.pick([0, 3, 10, 20, 150]), () => {
         if (!marker.isCancelled) this.marked.add(`${transaction} ${marker.partition}`)
-        marker.answer()
+        marker.respond()
       })
     }
   }
@@ -51,8 +51,8 @@ class Contest {
     }
     const request = this.#drawRequest(random.chance(1, 5) ? 1 : 0)
     this.#sent.push(request)
-    this.answers.push(request())
-    if (random.chance(1, 4)) this.answers.push(random.pick(this.#sent.slice(-8))())
+    this.responses.push(request())
+    if (random.chance(1, 4)) this.responses.push(random.pick(this.#sent.slice(-8))())
     await world.clock.run(random.pick([0, 2, 10, 30, 100]))
   }
 
@@ -108,7 +108,7 @@ test('under faults an identity has one owner, a transaction one outcome, and eac
     const contest = new Contest(seed)
     const world = await contest.world.elect(0)
     for (let step = 0; step < 200; step++) await contest.step()
-    await world.answer(Promise.all(contest.answers), 10_000)
+    await world.wait(Promise.all(contest.responses), 10_000)
     const values = world.batches().flatMap(batch => batch.map(record => record.value))
     expect({
       seed,
@@ -122,7 +122,7 @@ test('under faults an identity has one owner, a transaction one outcome, and eac
     await world.elect(1)
     expect(world.coordinator.describe('t'), 'the state after compaction').toEqual(described)
     for (const phrase of world.phrases) phrases.add(phrase)
-    for (const { kind, facts } of world.told) phrases.add(`${kind} ${facts.reason}`)
+    for (const { kind, facts } of world.emitted) phrases.add(`${kind} ${facts.reason}`)
   }
   const rare = [
     'producer id rotated',

@@ -35,7 +35,7 @@ test('a timeout that waits behind a commit leaves the next transaction alone', a
   await world.clock.run(69_999)
   world.log.faults.delayMs = () => 10
   void world.coordinator.endTransaction(ending(producer, { transactionVersion: 0 }))
-  await world.answer(world.coordinator.addPartitions(adding(producer)), 30_000)
+  await world.wait(world.coordinator.addPartitions(adding(producer)), 30_000)
   expect(world.written().slice(2)).toEqual(['PrepareCommit', 'CompleteCommit+Ongoing'])
 })
 
@@ -78,7 +78,7 @@ test('an id does not expire while its next transaction is being written', async 
   const world = await new TransactionWorld(shortLived).elect(0)
   const producer = await world.init()
   world.log.faults.delayMs = () => 3000
-  await world.answer(world.coordinator.addPartitions(adding(producer)), 10_000)
+  await world.wait(world.coordinator.addPartitions(adding(producer)), 10_000)
   expect(world.written()).toEqual(['Empty', 'Ongoing'])
 })
 
@@ -87,9 +87,9 @@ test('many ids expire in bounded batches, at the next check if the log rejects t
   for (let each = 0; each < 2100; each++)
     void world.coordinator.initProducerId(initializing({ transactionalId: `t${each}` }))
   await world.clock.run(0)
-  world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
+  world.log.faults.reject = () => errorCodes.NOT_ENOUGH_REPLICAS
   await world.clock.run(2000)
-  world.log.faults.refuse = () => NONE
+  world.log.faults.reject = () => NONE
   await world.clock.run(1000)
   expect(
     world

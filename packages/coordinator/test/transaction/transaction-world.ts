@@ -86,17 +86,17 @@ class SettableClock extends SimClock {
 export interface SentMarker extends TransactionMarker {
   readonly partition: number
   isCancelled: boolean
-  answer(result?: MarkerResult): void
+  respond(result?: MarkerResult): void
 }
 
 /** Two coordinators share one partition. Producer ids begin at 100. */
 export class TransactionWorld {
   readonly clock = new SettableClock()
   readonly log = new SimLog(this.clock)
-  readonly told = []
+  readonly emitted = []
   readonly phrases: string[] = []
   readonly markers: SentMarker[] = []
-  onMarker = (marker: SentMarker): void => void this.clock.after(0, () => marker.answer())
+  onMarker = (marker: SentMarker): void => void this.clock.after(0, () => marker.respond())
   hasProducerIds = true
   /** Requests go to this coordinator. */
   coordinator: TransactionCoordinator
@@ -111,7 +111,7 @@ export class TransactionWorld {
           config: { ...testConfig, ...config },
           log: this.log.of(node),
           logEvent: (_level, phrase) => void this.phrases.push(phrase),
-          emit: event => `0.0.${this.told.push(event)}`,
+          emit: event => `0.0.${this.emitted.push(event)}`,
           producerIds: { next: async () => this.#takeProducerId() },
           markers: { send: this.#send },
         }),
@@ -130,7 +130,7 @@ export class TransactionWorld {
       ...marker,
       partition: each.partition,
       isCancelled: false,
-      answer(result = { errorCode: errorCodes.NONE }) {
+      respond(result = { errorCode: errorCodes.NONE }) {
         if (!this.isCancelled) settled(each, result)
       },
     }))
@@ -179,21 +179,21 @@ export class TransactionWorld {
   }
 
   /** Advances the clock by exactly `afterMs`, and fails if the promise has not resolved by then. */
-  async answer<T>(promise: Promise<T>, afterMs = 0): Promise<T> {
+  async wait<T>(promise: Promise<T>, afterMs = 0): Promise<T> {
     await this.clock.run(afterMs)
-    return must(await Promise.race([promise, Promise.resolve(undefined)]), 'an answer in time')
+    return must(await Promise.race([promise, Promise.resolve(undefined)]), 'a response in time')
   }
 
   init(...request: Parameters<typeof initializing>) {
-    return this.answer(this.coordinator.initProducerId(initializing(...request)))
+    return this.respond(this.coordinator.initProducerId(initializing(...request)))
   }
 
   add(...request: Parameters<typeof adding>) {
-    return this.answer(this.coordinator.addPartitions(adding(...request)))
+    return this.respond(this.coordinator.addPartitions(adding(...request)))
   }
 
   end(...request: Parameters<typeof ending>) {
-    return this.answer(this.coordinator.endTransaction(ending(...request)))
+    return this.respond(this.coordinator.endTransaction(ending(...request)))
   }
 
   sendList(change: Partial<ListTransactionsRequest> = {}) {

@@ -6,11 +6,11 @@ export const hour = 3600 * second
 /** Returns an event factory that assigns sequential ids. The reporter `m` is the metadata log. */
 export function journal() {
   let count = 0
-  return (teller, time, kind, about, facts = {}, more = {}) => ({
+  return (emitter, time, kind, about, facts = {}, more = {}) => ({
     v: 1,
-    id: teller === 'm' ? `m${++count}.0` : `${teller}.1.${++count}`,
+    id: emitter === 'm' ? `m${++count}.0` : `${emitter}.1.${++count}`,
     time,
-    node: teller === 'm' ? 1 : teller,
+    node: emitter === 'm' ? 1 : emitter,
     kind,
     about: typeof about === 'number' ? { nodes: [about] } : about,
     cause: null,
@@ -27,16 +27,16 @@ export const of = (name, first = 0, last = first) => ({
 })
 
 export function fencing(
-  tell,
+  emit,
   node,
   time,
   { reason = 'linkBroken', about = of('orders'), rule = 'isr' } = {},
 ) {
-  const lost = tell('m', time, 'node.lost', node, {
+  const lost = emit('m', time, 'node.lost', node, {
     reason: reason === 'linkBroken' ? reason : 'silent',
   })
   const at = time + (reason === 'linkBroken' ? 50 : 9 * second)
-  const fenced = tell(
+  const fenced = emit(
     'm',
     at,
     'broker.fenced',
@@ -44,7 +44,7 @@ export function fencing(
     { reason, silentMs: at - time },
     { cause: lost.id },
   )
-  const effect = (kind, facts) => tell('m', at, kind, about, facts, { cause: fenced.id })
+  const effect = (kind, facts) => emit('m', at, kind, about, facts, { cause: fenced.id })
   return [
     lost,
     fenced,
@@ -55,7 +55,7 @@ export function fencing(
 
 export function viewOf({
   down = [],
-  silent = down,
+  silent: unresponsive = down,
   hasLeader = true,
   nowMs = hour,
   viaNodeId = null,
@@ -64,7 +64,7 @@ export function viewOf({
   const node = id => ({
     id,
     host: `kafka-${id}`,
-    isResponsive: !silent.includes(id),
+    isResponsive: !unresponsive.includes(id),
     isFenced: down.includes(id),
     hasFullDisk: false,
     diskWaitMs: 0,

@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 export const testdata = join(import.meta.dirname, '../../testdata')
-const answersPath = join(testdata, 'kafka-dump-log-4.3.1.txt')
+const resultsPath = join(testdata, 'kafka-dump-log-4.3.1.txt')
 
 /** The output of Apache's tool when run in `testdata` with these arguments. */
-export interface ApacheAnswer {
+export interface ApacheResult {
   readonly command: string
   readonly stdout: string
   readonly stderr: string
@@ -16,7 +16,7 @@ export interface ApacheAnswer {
  * Writes one block per command: arguments, standard output, standard error prefixed with `!`, and
  * the exit code.
  */
-export function formatAnswers(responses: readonly ApacheAnswer[]): string {
+export function formatResults(responses: readonly ApacheResult[]): string {
   return responses
     .map(({ command, stdout, stderr, exitCode }) => {
       const errors = stderr.replaceAll(testdata, '<testdata>').replaceAll(/^/gm, '!')
@@ -25,10 +25,10 @@ export function formatAnswers(responses: readonly ApacheAnswer[]): string {
     .join('\n')
 }
 
-export function readAnswers(): ApacheAnswer[] {
-  const responses: ApacheAnswer[] = []
+export function readResults(): ApacheResult[] {
+  const responses: ApacheResult[] = []
   const blocks = /^\$ (.*)\n((?:(?![!=]).*\n)*)((?:!.*\n)*)= (\d)$/gm
-  for (const [, command, stdout, errors, exitCode] of readFileSync(answersPath, 'utf8').matchAll(
+  for (const [, command, stdout, errors, exitCode] of readFileSync(resultsPath, 'utf8').matchAll(
     blocks,
   )) {
     const stderr = errors!.replaceAll(/^!/gm, '').replaceAll('<testdata>', testdata)

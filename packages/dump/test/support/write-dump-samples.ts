@@ -29,7 +29,7 @@ import {
   type BatchToEncode,
   type RecordToEncode,
 } from '@trimaran/protocol'
-import { formatAnswers, testdata, type ApacheAnswer } from './apache-dumps.ts'
+import { formatResults, testdata, type ApacheResult } from './apache-dumps.ts'
 
 const samples = join(testdata, 'dump')
 const startMs = 1_767_225_600_000
@@ -187,7 +187,7 @@ await write('__consumer_offsets', {}, writeGroups)
 const first = `${'0'.repeat(20)}`
 
 /** Copies the first segment of `orders`, and changes some of its bytes. */
-function damage(name: string, changes: Readonly<Record<string, (bytes: Buffer) => Buffer>>): void {
+function corrupt(name: string, changes: Readonly<Record<string, (bytes: Buffer) => Buffer>>): void {
   for (const kind of ['log', 'index', 'timeindex']) {
     const bytes = readFileSync(join(samples, 'orders-0', `${first}.${kind}`))
     mkdirSync(join(samples, name), { recursive: true })
@@ -202,8 +202,8 @@ const withByte =
     return bytes
   }
 
-damage('torn-0', { log: bytes => bytes.subarray(0, 1900) })
-damage('flipped-0', {
+corrupt('torn-0', { log: bytes => bytes.subarray(0, 1900) })
+corrupt('flipped-0', {
   log: withByte(80, 0x55),
   index: withByte(3, 0x12),
   timeindex: withByte(7, 1),
@@ -240,7 +240,7 @@ const commands = [
   `--files dump-of-kafka/__cluster_metadata-0/${'45'.padStart(20, '0')}-0000000001.checkpoint --cluster-metadata-decoder`,
 ]
 
-function ask(command: string): ApacheAnswer {
+function request(command: string): ApacheResult {
   const { status, stdout, stderr } = spawnSync(
     process.env['TRIMARAN_APACHE_KAFKA'] ?? '',
     ['tool', 'kafka-dump-log', ...command.split(' ')],
@@ -249,4 +249,4 @@ function ask(command: string): ApacheAnswer {
   return { command, stdout, stderr, exitCode: status ?? 1 }
 }
 
-writeFileSync(join(testdata, 'kafka-dump-log-4.3.1.txt'), formatAnswers(commands.map(ask)))
+writeFileSync(join(testdata, 'kafka-dump-log-4.3.1.txt'), formatResults(commands.map(request)))

@@ -24,7 +24,7 @@ const pemSettings = {
 }
 export const showing = ({ key, certificate }: KeyAndCertificate) => ({ key, cert: certificate })
 
-const tellPrincipal: Handle = ({ principal }) =>
+const reportPrincipal: Handle = ({ principal }) =>
   Promise.resolve([framed(Buffer.from(String(principal)))])
 
 interface Options extends Partial<TlsListenersOptions> {
@@ -45,7 +45,7 @@ export async function tlsListening(settings: Record<string, string> = {}, option
   })
   const listeners = [{ name: 'OUT', host: '127.0.0.1', port: 0 }]
   const server = await listening(
-    options.handle ?? tellPrincipal,
+    options.handle ?? reportPrincipal,
     {},
     {
       listeners,
@@ -56,18 +56,18 @@ export async function tlsListening(settings: Record<string, string> = {}, option
   )
   const dialTls = (own: ConnectionOptions = {}) =>
     new Client(connect({ host: '127.0.0.1', port: server.port, ca: authority.certificate, ...own }))
-  const ask = async (client: Client): Promise<string> => {
+  const request = async (client: Client): Promise<string> => {
     const before = client.received.length
     client.send(text('who'))
     await Promise.race([client.receive(before + 5), client.ended])
-    return client.received.subarray(before + 4).toString() || 'refused'
+    return client.received.subarray(before + 4).toString() || 'rejected'
   }
   return {
     ...server,
     tls,
     lines,
     dialTls,
-    ask,
-    whoIs: (own?: ConnectionOptions) => ask(dialTls(own)),
+    request,
+    whoIs: (own?: ConnectionOptions) => request(dialTls(own)),
   }
 }

@@ -117,5 +117,5 @@ test('a cleanly elected leader with an empty log reports that records may be los
   await tiered.fill(1)
   await tiered.change({ replicas: [2], isr: [2], leader: 2 })
   expect(tiered.leader.logEndOffset).toBe(5)
-  expect(tiered.cluster.told.map(({ kind }) => kind)).toContain('replica.salvaged')
+  expect(tiered.cluster.emitted.map(({ kind }) => kind)).toContain('replica.salvaged')
 })

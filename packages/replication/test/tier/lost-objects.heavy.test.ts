@@ -69,20 +69,23 @@ describe.each([
   ['all objects', /topics/, false],
   ['all packed objects', /topics/, true],
 ])('the bucket loses %s', (_, pattern, isPacked) => {
-  test.each([lose, corrupt])('local retention waits for the new upload (%#)', async damage => {
-    await using tiered = await start({ isPacked, configs: keepLocal, properties: sweeping })
-    damage(tiered, pattern)
-    tiered.intercept = rejectUploads
-    await tiered.configure(dropLocal)
-    expect(Math.max(...tiered.localStarts)).toBeLessThanOrEqual(5)
-    expect(failures(tiered)).not.toEqual([])
-    tiered.intercept = () => {}
-    await tiered.run(6000)
-    await tiered.fill(1)
-    expect((await tiered.uploaded()).offsets).toEqual(upTo(20))
-    expect(tiered.localStarts).toEqual([20, 20, 20])
-    expect(failures(tiered)).toEqual([])
-  })
+  test.each([lose, corrupt])(
+    'local retention waits for the new upload (%#)',
+    async applyCorruption => {
+      await using tiered = await start({ isPacked, configs: keepLocal, properties: sweeping })
+      applyCorruption(tiered, pattern)
+      tiered.intercept = rejectUploads
+      await tiered.configure(dropLocal)
+      expect(Math.max(...tiered.localStarts)).toBeLessThanOrEqual(5)
+      expect(failures(tiered)).not.toEqual([])
+      tiered.intercept = () => {}
+      await tiered.run(6000)
+      await tiered.fill(1)
+      expect((await tiered.uploaded()).offsets).toEqual(upTo(20))
+      expect(tiered.localStarts).toEqual([20, 20, 20])
+      expect(failures(tiered)).toEqual([])
+    },
+  )
 
   test('the scrubber repairs an idle partition, and the replaced objects are swept', async () => {
     const properties = { ...scrubbing, ...sweeping }
@@ -204,7 +207,7 @@ test('disabling keeps the records of the longest replica, and reports no loss', 
   expect(tiered.leader).toMatchObject({ role: 'leader', logStartOffset: 5 })
   await followHandover(tiered, () => tiered.change({ leader: 2 }))
   expect(tiered.leader).toMatchObject({ role: 'leader', logStartOffset: 5 })
-  expect(tiered.cluster.told.map(({ kind }) => kind)).not.toContain('replica.salvaged')
+  expect(tiered.cluster.emitted.map(({ kind }) => kind)).not.toContain('replica.salvaged')
   const requests = JSON.stringify(
     tiered.cluster.controller.log.filter(({ kind }) => kind === 'alterPartition'),
   )
@@ -262,7 +265,7 @@ test('a follower that lags behind the local start at the disabling reports no lo
   await tiered.configure({ 'remote.storage.enable': 'false' })
   tiered.cluster.unreachable.delete(2)
   await tiered.run()
-  const truncations = tiered.cluster.told.filter(({ kind }) => kind === 'log.truncated')
+  const truncations = tiered.cluster.emitted.filter(({ kind }) => kind === 'log.truncated')
   expect(truncations).toMatchObject([{ facts: { reason: 'behind', to: 20, records: 15 } }])
 })
 

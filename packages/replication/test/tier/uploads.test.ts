@@ -247,7 +247,7 @@ describe('total retention', () => {
     await tiered.fill(3)
     expect(tiered.leader.logStartOffset).toBe(15)
     expect((await tiered.uploaded()).ranges).toEqual(['15-20', '20-25', '25-30'])
-    const deletions = tiered.cluster.told.filter(({ kind }) => kind === 'segments.deleted')
+    const deletions = tiered.cluster.emitted.filter(({ kind }) => kind === 'segments.deleted')
     expect(new Set(deletions.map(({ facts }) => facts.reason))).toEqual(new Set(['size']))
   })
 
@@ -260,7 +260,7 @@ describe('total retention', () => {
     await tiered.fill(2, { timestampMs: 1 })
     await tiered.configure({ 'retention.ms': '600000' })
     expect(tiered.leader.logStartOffset).toBe(5)
-    const deletions = tiered.cluster.told.filter(({ kind }) => kind === 'segments.deleted')
+    const deletions = tiered.cluster.emitted.filter(({ kind }) => kind === 'segments.deleted')
     expect(deletions).toMatchObject([{ facts: { reason: 'time', records: 5 } }])
   })
 
@@ -270,7 +270,7 @@ describe('total retention', () => {
     await tiered.fill(2, { timestampMs: 1 })
     await tiered.fill(1)
     await tiered.configure({ 'retention.ms': '600000' })
-    const deletions = tiered.cluster.told.filter(({ kind }) => kind === 'segments.deleted')
+    const deletions = tiered.cluster.emitted.filter(({ kind }) => kind === 'segments.deleted')
     expect(deletions).toMatchObject([{ facts: { reason: 'time', records: 10 } }])
   })
 

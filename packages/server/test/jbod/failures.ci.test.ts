@@ -53,7 +53,7 @@ test('an empty replacement of the last in-sync replica does not lead (S1)', asyn
   }
   await nodes.run(3_000)
   expect(nodes.leader).toBe(-1)
-  await nodes.ask(1, 'electLeaders', { kind: 'unclean', partitions: null })
+  await nodes.callController(1, 'electLeaders', { kind: 'unclean', partitions: null })
   expect(await nodes.values()).toBe('abc')
 })
 
@@ -61,7 +61,7 @@ test('a topic recreated while a directory is away does not serve old records (KA
   const nodes = await TwoDisks.start(1)
   await nodes.stop(1)
   await nodes.boot(1, { isMounted: false })
-  await nodes.ask(1, 'deleteTopics', { topics: [{ name: 'orders', topicId: null }] })
+  await nodes.callController(1, 'deleteTopics', { topics: [{ name: 'orders', topicId: null }] })
   await nodes.create('orders', [1])
   expect(await nodes.send('orders', 'new')).toBe(0)
   await nodes.stop(1)
@@ -237,7 +237,7 @@ test.each([1, 3])('a deletion is remembered for a failed directory, with %i node
   const nodes = await TwoDisks.start(count)
   nodes.failSecond(1)
   await nodes.send('orders', 'x')
-  await nodes.ask(1, 'deleteTopics', { topics: [{ name: 'orders', topicId: null }] })
+  await nodes.callController(1, 'deleteTopics', { topics: [{ name: 'orders', topicId: null }] })
   await nodes.until(() => nodes.node(1).image.deletions.size === 0)
   nodes.crash(1, 'lose-all')
   await nodes.boot(1, { isMounted: false })

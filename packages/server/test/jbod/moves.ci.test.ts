@@ -159,8 +159,8 @@ test('compaction resumes after a cancellation, an election and a move back (KAFK
   await expectCompaction('second')
   await startStalledMove(nodes)
   const partitions = [{ topic: 'orders', partition: 0, replicas: [2, 1, 3] }]
-  await nodes.ask(1, 'alterPartitionReassignments', { partitions })
-  await nodes.ask(1, 'electLeaders', { kind: 'preferred', partitions: null })
+  await nodes.callController(1, 'alterPartitionReassignments', { partitions })
+  await nodes.callController(1, 'electLeaders', { kind: 'preferred', partitions: null })
   expect(nodes.leader).toBe(2)
   await nodes.configure(1, throttleKey, null)
   await expectCompaction('logs')
@@ -184,7 +184,7 @@ test('a move is not described as complete before it is committed', async () => {
 test('deleting a topic during its move leaves no folder', async () => {
   const nodes = await TwoDisks.start(1)
   await startStalledMove(nodes)
-  await nodes.ask(1, 'deleteTopics', { topics: [{ name: 'orders', topicId: null }] })
+  await nodes.callController(1, 'deleteTopics', { topics: [{ name: 'orders', topicId: null }] })
   await nodes.run(1_000)
   expect(nodes.folders(1)).toEqual([])
 })
@@ -207,7 +207,7 @@ test('a replica that arrives later is created in the requested directory', async
   await nodes.create('later', [1])
   expect(await nodes.move(2, 'second', 'later')).toBe(errorCodes.REPLICA_NOT_AVAILABLE)
   const partitions = [{ topic: 'later', partition: 0, replicas: [2] }]
-  await nodes.ask(1, 'alterPartitionReassignments', { partitions })
+  await nodes.callController(1, 'alterPartitionReassignments', { partitions })
   expect(await nodes.send('later', 'a')).toBe(0)
   expect(nodes.folders(2, 'later')).toEqual(['second/later-0'])
 })

@@ -154,7 +154,8 @@ export class TwoDisks extends BadDisks {
   async configure(id, name, value) {
     const changes = [{ name, operation: value === null ? 'delete' : 'set', value }]
     const resources = [{ resourceType: 'broker', resourceName: String(id), changes }]
-    return (await this.ask(id, 'alterConfigs', { validateOnly: false, resources })).resources[0]
+    return (await this.callController(id, 'alterConfigs', { validateOnly: false, resources }))
+      .resources[0]
   }
 
   replica(id, topic = 'orders') {

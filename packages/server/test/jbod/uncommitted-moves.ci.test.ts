@@ -44,7 +44,7 @@ test('a record that only the target has synced is not acknowledged before the co
 test('a node starts although a deleted replica has left two folders', async () => {
   const nodes = await TwoDisks.start(1)
   await failAfterSwitchOver(nodes)
-  await nodes.ask(1, 'deleteTopics', { topics: [{ name: 'kept', topicId: null }] })
+  await nodes.callController(1, 'deleteTopics', { topics: [{ name: 'kept', topicId: null }] })
   await nodes.run(1_000)
   nodes.crash(1)
   await nodes.boot(1)
@@ -61,7 +61,7 @@ test('a replica can return to the source of a move that was never committed', as
   nodes.start(1, nodes.ids, { properties: nodes.properties })
   const reassign = async replicas => {
     const partitions = [{ topic: 'kept', partition: 0, replicas }]
-    await nodes.ask(1, 'alterPartitionReassignments', {
+    await nodes.callController(1, 'alterPartitionReassignments', {
       allowReplicationFactorChange: true,
       partitions,
     })
@@ -69,7 +69,7 @@ test('a replica can return to the source of a move that was never committed', as
     await nodes.run(500)
   }
   await nodes.run(3_000)
-  await nodes.ask(1, 'electLeaders', { kind: 'preferred', partitions: null })
+  await nodes.callController(1, 'electLeaders', { kind: 'preferred', partitions: null })
   await failAfterSwitchOver(nodes)
   for (const directory of ['third', 'logs']) {
     await reassign([2])

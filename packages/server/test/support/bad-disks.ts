@@ -105,7 +105,7 @@ export class BadDisks extends Nodes {
     const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }))
     const assignments = [{ partition: 0, brokerIds }]
     const topics = [{ name, partitionCount: -1, replicationFactor: -1, assignments, configs }]
-    const response = await this.ask(1, 'createTopics', { validateOnly: false, topics })
+    const response = await this.callController(1, 'createTopics', { validateOnly: false, topics })
     assert.equal(response.topics[0].errorMessage, null)
   }
 

@@ -124,7 +124,7 @@ export class Nodes {
   }
 
   /** Runs until the request to the controller has its response. */
-  async ask(nodeId, kind, request) {
+  async callController(nodeId, kind, request) {
     const response = this.running.get(nodeId).controllerChannel.request(kind, request)
     await this.run(300)
     return response
@@ -132,7 +132,10 @@ export class Nodes {
 
   async createTopic(nodeId, name, replicationFactor = 1, partitionCount = 1) {
     const topics = [{ name, partitionCount, replicationFactor, assignments: [], configs: [] }]
-    const response = await this.ask(nodeId, 'createTopics', { validateOnly: false, topics })
+    const response = await this.callController(nodeId, 'createTopics', {
+      validateOnly: false,
+      topics,
+    })
     if (response.topics[0].errorCode !== 0) throw new Error(response.topics[0].errorMessage)
   }
 

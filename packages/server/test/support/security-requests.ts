@@ -1,6 +1,6 @@
 /**
- * Requests about ACLs, quotas, users and tokens. `../security-answers.txt` holds the responses of a
- * single Kafka 4.3.1 node with StandardAuthorizer, the super user `admin`, and
+ * Requests about ACLs, quotas, users and tokens. `../security-responses.txt` holds the responses of
+ * a single Kafka 4.3.1 node with StandardAuthorizer, the super user `admin`, and
  * `delegation.token.secret.key=key`.
  */
 import { createHmac } from 'node:crypto'
@@ -32,13 +32,13 @@ const ofOwner = (ownerPrincipalName, ownerPrincipalType = 'User') => ({
   ownerPrincipalName,
 })
 
-async function acls(ask) {
+async function acls(request) {
   const create = (label, ...creations) =>
-    ask(`create ${label}`, 'admin', 'createAcls', { creations })
+    request(`create ${label}`, 'admin', 'createAcls', { creations })
   const describe = (label, fields) =>
-    ask(`describe ${label}`, 'admin', 'describeAcls', filter(fields))
+    request(`describe ${label}`, 'admin', 'describeAcls', filter(fields))
   const remove = (label, ...filters) =>
-    ask(`delete ${label}`, 'admin', 'deleteAcls', { filters: filters.map(filter) })
+    request(`delete ${label}`, 'admin', 'deleteAcls', { filters: filters.map(filter) })
   await create(
     'several',
     acl('foobar'),
@@ -88,7 +88,7 @@ async function acls(ask) {
   await remove('the rest', {})
 }
 
-async function denials(ask) {
+async function denials(send) {
   const entity = [{ entityType: 'user', entityName: 'eve' }]
   const requests = {
     describeAcls: filter(),
@@ -100,16 +100,16 @@ async function denials(ask) {
     alterUserScramCredentials: { deletions: [{ name: 'a', mechanism: 1 }], upsertions: [] },
   }
   for (const [name, request] of Object.entries(requests))
-    await ask(`denied ${name}`, 'eve', name, request)
+    await send(`denied ${name}`, 'eve', name, request)
 }
 
-async function quotasAndUsers(ask) {
+async function quotasAndUsers(request) {
   const ops = [{ key: 'producer_byte_rate', value: 1e9, remove: false }]
   const entries = [null, 'u'].map(entityName => ({
     entity: [{ entityType: 'user', entityName }],
     ops,
   }))
-  await ask('set quotas', 'admin', 'alterClientQuotas', { entries, validateOnly: false })
+  await request('set quotas', 'admin', 'alterClientQuotas', { entries, validateOnly: false })
   for (const [matchType, match] of [
     [0, 'u'],
     [1, null],
@@ -117,7 +117,7 @@ async function quotasAndUsers(ask) {
     [1, 'u'],
   ]) {
     const components = [{ entityType: 'user', matchType, match }]
-    await ask(`quotas by ${matchType} ${match}`, 'admin', 'describeClientQuotas', {
+    await request(`quotas by ${matchType} ${match}`, 'admin', 'describeClientQuotas', {
       components,
       strict: true,
     })
@@ -131,23 +131,27 @@ async function quotasAndUsers(ask) {
       saltedPassword: Buffer.alloc(64, 1),
     },
   ]
-  await ask('set user', 'admin', 'alterUserScramCredentials', { deletions: [], upsertions })
-  await ask('all users', 'admin', 'describeUserScramCredentials', { users: [] })
+  await request('set user', 'admin', 'alterUserScramCredentials', { deletions: [], upsertions })
+  await request('all users', 'admin', 'describeUserScramCredentials', { users: [] })
 }
 
-async function tokens(ask) {
+async function tokens(request) {
   const create = (label, as, more = {}) =>
-    ask(`token ${label}`, as, 'createDelegationToken', { renewers: [], maxLifetimeMs: -1, ...more })
+    request(`token ${label}`, as, 'createDelegationToken', {
+      renewers: [],
+      maxLifetimeMs: -1,
+      ...more,
+    })
   const list = (label, as, owners = null) =>
-    ask(`tokens ${label}`, as, 'describeDelegationToken', { owners })
+    request(`tokens ${label}`, as, 'describeDelegationToken', { owners })
   const { hmac } = await create('own', 'alice', {
     renewers: [user('bob')],
     maxLifetimeMs: 48 * hourMs,
   })
   const renew = (label, as, renewPeriodMs, of = hmac) =>
-    ask(`renew ${label}`, as, 'renewDelegationToken', { hmac: of, renewPeriodMs })
+    request(`renew ${label}`, as, 'renewDelegationToken', { hmac: of, renewPeriodMs })
   const expire = (label, as, expiryTimePeriodMs) =>
-    ask(`expire ${label}`, as, 'expireDelegationToken', { hmac, expiryTimePeriodMs })
+    request(`expire ${label}`, as, 'expireDelegationToken', { hmac, expiryTimePeriodMs })
   await create('for another, denied', 'eve', ofOwner('alice'))
   await create('with a group as renewer', 'alice', { renewers: [user('g', 'Group')] })
   for (const as of ['alice', 'bob', 'eve', 'admin']) await list(`as ${as}`, as)
@@ -156,7 +160,7 @@ async function tokens(ask) {
   const creations = [13, 14].map(operation =>
     acl('User:carol', { resourceType: 7, principal: 'User:eve', operation }),
   )
-  await ask('allow tokens of carol', 'admin', 'createAcls', { creations })
+  await request('allow tokens of carol', 'admin', 'createAcls', { creations })
   await create('for another, by admin', 'admin', { ...ofOwner('carol'), maxLifetimeMs: hourMs })
   await create('for another, allowed', 'eve', { ...ofOwner('carol'), maxLifetimeMs: 1000 * hourMs })
   await list('with DESCRIBE_TOKENS', 'eve')
@@ -205,13 +209,13 @@ function comparable(value, nowMs, key = '', parent = {}) {
 }
 
 /** `call` sends a request as a user. Returns one line per response. */
-export async function securityAnswers(call, nowMs) {
+export async function securityResponses(call, nowMs) {
   const lines = []
-  const ask = async (label, as, name, request) => {
+  const send = async (label, as, name, request) => {
     const response = await call(as, apis[name], versionRange(apis[name].versions).max, request)
     lines.push(`${label} » ${JSON.stringify(comparable(response, nowMs())).replaceAll('"', '')}`)
     return response
   }
-  for (const part of [acls, denials, quotasAndUsers, tokens]) await part(ask)
+  for (const part of [acls, denials, quotasAndUsers, tokens]) await part(send)
   return lines
 }

@@ -25,7 +25,7 @@ async function once(round: number): Promise<void> {
   const leader = cluster.leaderOf('orders', 0) ?? 0
   const client = new KafkaClient(Number(cluster.bootstrapServers.split(/[:,]/)[2 * leader - 1]))
   await client.produce('orders', 0, `round ${round}`)
-  // Every stop finds something unfinished: a fault, a parked request, a connection, a paused node,
+  // Every stop finds something unfinished: a fault, a delayed request, a connection, a paused node,
   // a dead one.
   const [one = 0, other = 0] = [1, 2, 3].filter(nodeId => nodeId !== leader)
   cluster.failNext({ api: 'produce', error: 'REQUEST_TIMED_OUT', times: 10 })
@@ -34,7 +34,7 @@ async function once(round: number): Promise<void> {
   if (round % 4 === 2) cluster.partition([other])
   if (round % 4 === 3) await cluster.clock.advance(200)
   client.request(apis.metadata, 9, { topics: null }).catch(() => {})
-  client.produce('orders', 0, 'unanswered').catch(() => {})
+  client.produce('orders', 0, 'unacknowledged').catch(() => {})
   if (round % 2 === 0) client.close()
 }
 

@@ -131,7 +131,7 @@ class Broker {
       store: { location: world.bucket.location, ...Object.fromEntries(methods) },
       controller: {
         request: (kind, request) =>
-          this.onControllerCall(() => metadata.ask(kind, request), kind, ''),
+          this.onControllerCall(() => metadata.request(kind, request), kind, ''),
       },
       monitor: {
         fail: (operation, _subject, error) => {
@@ -240,7 +240,7 @@ export class OwningCluster {
   async recover(): Promise<this> {
     const before = this.tier === null ? [] : [...this.tier.inherited, this.tier]
     const inherited = before.map(({ id }) => ({ id, isTakenOver: false }))
-    await this.metadata.ask('createTier', brokerIdentity(this.context))
+    await this.metadata.request('createTier', brokerIdentity(this.context))
     const id = randomUuid(this.world.random)
     await changeTier(this.context, () => ({ ...newTier(id), state: 'adopting', inherited }))
     return this
@@ -252,7 +252,7 @@ export class OwningCluster {
   }
 
   async deleteTopic(name = 'orders'): Promise<void> {
-    const { topics } = await this.metadata.ask('deleteTopics', {
+    const { topics } = await this.metadata.request('deleteTopics', {
       topics: [{ name, topicId: null }],
     })
     requireAccepted(topics[0], 'delete the topic')
@@ -264,7 +264,7 @@ export class OwningCluster {
       { name: 'remote.log.delete.on.disable', operation: 'set', value: 'true' },
     ]
     const resources = [{ resourceType: 'topic', resourceName, changes }]
-    const response = await this.metadata.ask('alterConfigs', { validateOnly: false, resources })
+    const response = await this.metadata.request('alterConfigs', { validateOnly: false, resources })
     requireAccepted(response.resources[0], 'alter the topic')
   }
 
@@ -339,7 +339,7 @@ export class OwningCluster {
       leaderEpoch,
       log,
     }
-    if (commits) requireAccepted(await this.metadata.ask('commitRemoteLog', request), 'commit')
+    if (commits) requireAccepted(await this.metadata.request('commitRemoteLog', request), 'commit')
     return log
   }
 

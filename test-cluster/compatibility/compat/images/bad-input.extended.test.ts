@@ -35,7 +35,7 @@ describe.skipIf(!hasDocker)('a container', { timeout: 60_000 }, () => {
     until('the node serves', async () => (await log(id)).includes('Kafka Server started'))
 
   /** Starts a node that must fail to start, and returns its log. */
-  async function refusal(...args: readonly string[]): Promise<string> {
+  async function rejection(...args: readonly string[]): Promise<string> {
     const id = await start(...args)
     expect(await docker('wait', id)).toBe('1')
     return (await log(id)).trim()
@@ -82,13 +82,13 @@ describe.skipIf(!hasDocker)('a container', { timeout: 60_000 }, () => {
   test('with `user:` and no write permission explains the fix in one line', async () => {
     const volume = directory('locked', 0)
     const where = ['-v', `${volume}:${data}`, '-e', `KAFKA_LOG_DIRS=${data}`]
-    const said = await refusal('--user', '1000', ...where)
+    const said = await rejection('--user', '1000', ...where)
     expect(said).toMatch(/^error: user 1000 cannot write to \/data\/kafka.*omit `user:`.*$/)
   })
 
   test('reports that it cannot switch users, and needs no capabilities as that user', async () => {
     const bare = ['--cap-drop', 'ALL', '--read-only']
-    expect(await refusal(...bare)).toMatch(/^error: .*add `user: "1001"`.*$/)
+    expect(await rejection(...bare)).toMatch(/^error: .*add `user: "1001"`.*$/)
     await whenServing(await start(...bare, '--user', '1001'))
   })
 
@@ -109,11 +109,11 @@ describe.skipIf(!hasDocker)('a container', { timeout: 60_000 }, () => {
       start('--network', network, '--network-alias', name, '-e', voters, '-e', 'KAFKA_NODE_ID=1')
     const ids = [await node('one'), await node('two')]
     const said = 'node id 1 is also used by another process'
-    const areTold = async (): Promise<boolean> => {
+    const areReported = async (): Promise<boolean> => {
       const logs = await Promise.all(ids.map(log))
       return logs.every(text => text.includes(said))
     }
-    await expect.poll(areTold, { timeout: 30_000 }).toBe(true)
+    await expect.poll(areReported, { timeout: 30_000 }).toBe(true)
     await docker('rm', '-f', '-v', ...containers.splice(0))
     await docker('network', 'rm', network)
   })
@@ -122,14 +122,14 @@ describe.skipIf(!hasDocker)('a container', { timeout: 60_000 }, () => {
     const first = await start()
     await whenServing(first)
     const beside = ['--network', `container:${first}`]
-    expect(await refusal(...beside)).toMatch(/9092.*EADDRINUSE|EADDRINUSE.*9092/s)
+    expect(await rejection(...beside)).toMatch(/9092.*EADDRINUSE|EADDRINUSE.*9092/s)
     const listeners = 'KAFKA_LISTENERS=PLAINTEXT://:9095,CONTROLLER://:9096'
     const second = await start(...beside, '-e', listeners)
     await whenServing(second)
     await docker('exec', second, '/opt/trimaran/health.sh', '/healthz')
   })
 
-  test.skipIf(!hasApacheKafka)("refuses Kafka's own data, and leaves it as it is", async () => {
+  test.skipIf(!hasApacheKafka)("rejects Kafka's own data, and leaves it as it is", async () => {
     const volume = directory('of-kafka', 0)
     const settings = join(scratch, 'kafka.properties')
     const lines = [
@@ -143,7 +143,7 @@ describe.skipIf(!hasDocker)('a container', { timeout: 60_000 }, () => {
     writeFileSync(settings, lines.join('\n'))
     const cluster = ['--standalone', '-t', '4L6g3nShT-eMCtK--X86sw']
     await apache('kafka-storage', ['format', ...cluster, '-c', settings])
-    const said = await refusal('-v', `${volume}:/bitnami/kafka/data`)
+    const said = await rejection('-v', `${volume}:/bitnami/kafka/data`)
     expect(said).toMatch(/^error: \/bitnami\/kafka\/data holds data of Apache Kafka.*$/)
     expect(statSync(volume).uid).toBe(0)
   })

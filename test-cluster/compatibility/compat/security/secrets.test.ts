@@ -117,7 +117,7 @@ async function use(port: number) {
     await logIn(port, 'SCRAM-SHA-256', tokenId, password, 'tokenauth="true"'),
     await logIn(port, 'PLAIN', 'shop', marked('plain')),
   ]
-  const refusals = await Promise.all(
+  const rejections = await Promise.all(
     [
       ['PLAIN', marked('as-name'), 'shop'],
       ['PLAIN', 'shop', marked('wrong')],
@@ -129,7 +129,7 @@ async function use(port: number) {
       ),
     ),
   )
-  expect(refusals).toEqual(refusals.map(() => expect.stringContaining('Authentication failed')))
+  expect(rejections).toEqual(rejections.map(() => expect.stringContaining('Authentication failed')))
   const resource = { resourceType: 4, resourceName: '1' }
   const changes = []
   for (const name of [
@@ -157,8 +157,8 @@ async function use(port: number) {
   for (const connection of [admin, ...others]) connection.close()
   return {
     hmac,
-    answers: {
-      refusals: printed(refusals),
+    responses: {
+      rejections: printed(rejections),
       changes: printed(changes),
       described: printed(described),
     },
@@ -179,7 +179,7 @@ test(
     const cluster = await CliCluster.up({ port: await allocatePorts(), nodes: 1, settings })
     try {
       const [{ nodePort, httpPort }] = cluster.state.nodes
-      const { hmac, answers } = await use(nodePort)
+      const { hmac, responses } = await use(nodePort)
       const pages: Record<string, string> = {}
       for (const path of [
         '/status',
@@ -223,7 +223,7 @@ test(
         deriveScramKeys(createHashing(systemRandom()), 'SCRAM-SHA-256', salted),
       )
       const outputs = {
-        ...answers,
+        ...responses,
         ...pages,
         ...filesIn(directory),
         log,

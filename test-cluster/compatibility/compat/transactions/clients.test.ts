@@ -74,10 +74,10 @@ describe.each(['kafkajs', 'platformatic', 'franz-go', 'confluent'])('%s', { time
   test('a second producer with the same id fences the first, whose transaction is aborted', async () => {
     await begin('old', 'stale')
     await begin('new', 'fresh')
-    const refusal = await client
+    const rejection = await client
       .end({ producer: 'old', isCommit: true })
       .catch((error: unknown) => error)
-    expect(inspect(refusal, { depth: 5 })).toMatch(/_FENCED|INVALID_PRODUCER_EPOCH/)
+    expect(inspect(rejection, { depth: 5 })).toMatch(/_FENCED|INVALID_PRODUCER_EPOCH/)
     await client.end({ producer: 'new', isCommit: true })
     expect(await probe.values(topic, { readCommitted: false })).toEqual(valuesOf('stale', 'fresh'))
     expect(await read(3)).toEqual(valuesOf('fresh'))

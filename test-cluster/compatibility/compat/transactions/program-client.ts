@@ -6,26 +6,26 @@ const responseTimeoutMs = 90_000
 /** Drives a client in another language, which responds to each JSON line with a JSON line. */
 export function programClient(program: string, args: readonly string[]): TransactionalClient {
   const running = new Running(program, args)
-  let askedCount = 0
-  const ask =
+  let requestCount = 0
+  const request =
     (verb: string) =>
     async (command: object): Promise<string[]> => {
-      const at = askedCount++
+      const at = requestCount++
       await running.write(`${JSON.stringify({ do: verb, ...command })}\n`)
       const findResponse = (): string | undefined => {
         running.assertAlive()
         return running.stdout.split('\n').slice(0, -1)[at]
       }
-      const line = await until(`${program} answers "${verb}"`, findResponse, responseTimeoutMs)
+      const line = await until(`${program} responds to "${verb}"`, findResponse, responseTimeoutMs)
       const { values, error } = JSON.parse(line) as { values: string[] | null; error?: string }
       if (error !== undefined) throw new Error(error)
       return values ?? []
     }
   return {
-    begin: ask('begin'),
-    end: ask('end'),
-    copy: ask('copy'),
-    read: ask('read'),
+    begin: request('begin'),
+    end: request('end'),
+    copy: request('copy'),
+    read: request('read'),
     close: () => running.kill(),
   }
 }

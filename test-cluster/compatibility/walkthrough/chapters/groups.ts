@@ -95,7 +95,7 @@ export const groups: Chapter = {
     },
     {
       id: 'groups-10',
-      what: 'members that come, go or fall silent change who reads what',
+      what: 'members that come, go or become unresponsive change who reads what',
       proof: [join, 'a member whose session expires leaves a stable group to the others'],
     },
     {
@@ -110,7 +110,7 @@ export const groups: Chapter = {
     },
     {
       id: 'groups-13',
-      what: 'consumers ask, and wait for `fetch.min.bytes` or `fetch.max.wait.ms`',
+      what: 'consumers fetch, and wait for `fetch.min.bytes` or `fetch.max.wait.ms`',
       proof: ['packages/replication/test/reads.test.ts', 'a fetch waits for minBytes'],
     },
     {

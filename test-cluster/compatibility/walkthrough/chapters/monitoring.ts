@@ -74,7 +74,7 @@ export const monitoring: Chapter = {
     {
       id: 'monitoring-3',
       what: '`curl -f http://127.0.0.1:9000/api/health`',
-      differs: 'the console answers it, and so does the HTTP port of every node',
+      differs: 'the console serves it, and so does the HTTP port of every node',
       check: async kafka => expect(await get(kafka, '/api/health')).toBe('healthy'),
     },
     {

@@ -31,7 +31,7 @@ export const server: Chapter = {
         const id = (await kafka.ok('kafka-storage.sh random-uuid')).trim()
         await kafka.ok(`kafka-storage.sh format -t ${id} -c config/server.properties`)
         const change = 'bin/kafka-server-start.sh config/server.properties --override broker.id=5'
-        expect(await kafka.refused(change)).toContain(
+        expect(await kafka.rejected(change)).toContain(
           'the data belongs to node 1, but this is node 5',
         )
       },
@@ -81,7 +81,7 @@ export const server: Chapter = {
       id: 'server-9',
       command: './kafka-server-stop.sh ../config/server.properties',
       check: async kafka => {
-        expect(await kafka.refused('./kafka-server-stop.sh')).toContain('No kafka server to stop')
+        expect(await kafka.rejected('./kafka-server-stop.sh')).toContain('No kafka server to stop')
       },
     },
     {
@@ -136,14 +136,15 @@ export const server: Chapter = {
       id: 'server-14',
       command: 'ls $KAFKA_HOME',
       says: 'bin\nconfig\nlogs\n',
-      differs: '`trimaran scripts kafka/bin` takes the place of unpacking; there is no `libs`',
+      differs:
+        '`trimaran scripts kafka/bin` takes the place of extracting the archive; there is no `libs`',
     },
     {
       id: 'server-17',
       command: 'bin/kafka-run-class.sh kafka.admin.TopicCommand --list --zookeeper localhost:2181',
-      differs: 'a class of Kafka stands for the script that does the same; other Java is refused',
+      differs: 'a class of Kafka stands for the script that does the same; other Java is rejected',
       check: async kafka => {
-        expect(await kafka.refused('bin/kafka-run-class.sh com.example.Main')).toContain(
+        expect(await kafka.rejected('bin/kafka-run-class.sh com.example.Main')).toContain(
           'Cannot run com.example.Main',
         )
       },

@@ -44,7 +44,7 @@ export const topics: Chapter = {
     },
     {
       id: 'topics-13',
-      what: '`--bootstrap-server` with several hosts, of which one answers',
+      what: '`--bootstrap-server` with several hosts, of which one responds',
       check: async kafka => {
         const nobody = '127.0.0.1:1'
         const list = `kafka-topics.sh --list --bootstrap-server ${nobody},${kafka.broker(1)}`
@@ -84,7 +84,9 @@ export const topics: Chapter = {
       what: 'partitions can be added, and not removed',
       check: async kafka => {
         const alter = `kafka-topics.sh ${bootstrap} --alter --topic my-test-topic`
-        expect(await kafka.refused(`${alter} --partitions 5`)).toContain('would not be an increase')
+        expect(await kafka.rejected(`${alter} --partitions 5`)).toContain(
+          'would not be an increase',
+        )
       },
     },
     {

@@ -109,7 +109,7 @@ export const transactions: Chapter = {
     },
     {
       id: 'transactions-10',
-      what: 'a consumer whose records were deleted meanwhile is told so',
+      what: 'a consumer whose records were deleted meanwhile gets an error',
       proof: [
         'packages/broker/test/produce-fetch.test.ts',
         'offsets outside the log are out of range',
@@ -161,7 +161,7 @@ export const transactions: Chapter = {
         const read = `kafka-console-consumer.sh ${bootstrap} --topic acks --from-beginning`
         expect(await kafka.ok(`${read} --max-messages 3`)).toBe('0\n1\n-1\n')
       },
-      proof: ['packages/replication/test/manager.test.ts', 'acks all is answered when'],
+      proof: ['packages/replication/test/manager.test.ts', 'acks all gets a response when'],
     },
   ],
 }

@@ -15,7 +15,7 @@ const drainTimeoutMs = 30_000
 interface Verdict {
   readonly acknowledged: number
   /** The longest time in which no partition acknowledged anything. */
-  readonly longestSilenceMs: number
+  readonly longestGapMs: number
 }
 
 /**
@@ -33,7 +33,7 @@ export class Bystander {
   readonly #reader: PartitionReader
   #stopped = false
   #lastAckMs = performance.now()
-  #longestSilenceMs = 0
+  #longestGapMs = 0
 
   static async start(bootstrapServers: string): Promise<Bystander> {
     const client = new ClusterClient({ bootstrapServers, clientId: 'bystander' })
@@ -72,7 +72,7 @@ export class Bystander {
     if (wrong.length > 0) {
       throw new Error(`${wrong.length} violations: ${wrong.slice(0, 5).join('; ')}`)
     }
-    return { acknowledged: this.#acknowledged.size, longestSilenceMs: this.#longestSilenceMs }
+    return { acknowledged: this.#acknowledged.size, longestGapMs: this.#longestGapMs }
   }
 
   async #begin(): Promise<void> {
@@ -102,7 +102,7 @@ export class Bystander {
 
   #onDelivery({ partition, records, baseOffset, error }: Delivery): void {
     const nowMs = performance.now()
-    this.#longestSilenceMs = Math.max(this.#longestSilenceMs, nowMs - this.#lastAckMs)
+    this.#longestGapMs = Math.max(this.#longestGapMs, nowMs - this.#lastAckMs)
     this.#lastAckMs = nowMs
     if (error !== null) {
       this.#failed.push(`a record for ${partition} failed: ${error}`)

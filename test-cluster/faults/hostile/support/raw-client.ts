@@ -76,7 +76,7 @@ export class RawClient {
   ): Promise<Decoded<R>> {
     this.send(requestBytes(api, version, body, this.#correlationId++))
     const frame = await this.frame()
-    if (frame === null) throw new Error(`no answer to ${api.name} v${version}`)
+    if (frame === null) throw new Error(`no response to ${api.name} v${version}`)
     return decodeResponse(api, version, responseReader(frame)).body
   }
 

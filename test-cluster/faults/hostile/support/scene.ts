@@ -60,7 +60,7 @@ export class Scene {
     await this.cluster.whenHealed(nodes)
     for (const { nodeId, ports } of nodes) {
       const tookMs = await responseTimeMs(ports.client)
-      if (tookMs > responseMsMax) throw new Error(`node ${nodeId} answers after ${tookMs} ms`)
+      if (tookMs > responseMsMax) throw new Error(`node ${nodeId} responds after ${tookMs} ms`)
     }
     await this.bystander.madeProgress()
   }
@@ -68,9 +68,9 @@ export class Scene {
   /** Checks what the bystander has written and read, and removes the cluster. */
   async close(): Promise<void> {
     try {
-      const { acknowledged, longestSilenceMs } = await this.bystander.finish()
+      const { acknowledged, longestGapMs } = await this.bystander.finish()
       measured(
-        `the bystander wrote ${acknowledged} records, and waited ${longestSilenceMs | 0} ms at most`,
+        `the bystander wrote ${acknowledged} records, and waited ${longestGapMs | 0} ms at most`,
       )
     } finally {
       await this.cluster.down()

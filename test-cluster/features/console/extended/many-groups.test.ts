@@ -54,13 +54,13 @@ test(
     for (let first = 0; first < groupCount; first += 500) await makeGroups(client, first, 500)
 
     const api = apiOf(cluster.consoleUrl, null)
-    await api.ask('users')
+    await api.request('users')
     const times: Record<string, number> = {}
     const timed = async (path: string, name: string) => {
       const startMs = performance.now()
-      const answer = await api.ask(path)
+      const response = await api.request(path)
       times[name] = Math.round(performance.now() - startMs)
-      return answer
+      return response
     }
     const all = await timed('groups', 'groups, all nodes')
     expect([all.total, all.rows.length, all.rows[0].lag]).toEqual([groupCount, 100, 10])

@@ -216,7 +216,7 @@ export async function marksForKafkaClient(client: ClusterClient): Promise<Set<st
   const found = new Set<string>()
   for (const nodeId of [1, 2, 3]) {
     const node = await client.broker(nodeId)
-    const ask = async (
+    const send = async (
       api: (typeof apis)[keyof typeof apis],
       request: object,
       versionMax = Infinity,
@@ -226,14 +226,14 @@ export async function marksForKafkaClient(client: ClusterClient): Promise<Set<st
       for (const mark of marksIn(response)) if (!sent.includes(mark)) found.add(mark)
       return response as { errorCode?: number }
     }
-    await ask(apis.metadata, { topics: null, allowAutoTopicCreation: false })
-    await ask(apis.listGroups, {})
-    await ask(apis.listTransactions, {
+    await send(apis.metadata, { topics: null, allowAutoTopicCreation: false })
+    await send(apis.listGroups, {})
+    await send(apis.listTransactions, {
       stateFilters: [],
       producerIdFilters: [],
       transactionalIdPattern: null,
     })
-    await ask(apis.describeAcls, {
+    await send(apis.describeAcls, {
       resourceTypeFilter: resourceTypes.any,
       resourceNameFilter: null,
       patternTypeFilter: patternTypes.any,
@@ -242,24 +242,24 @@ export async function marksForKafkaClient(client: ClusterClient): Promise<Set<st
       operation: aclOperations.any,
       permissionType: aclPermissions.any,
     })
-    await ask(apis.describeUserScramCredentials, { users: null })
-    await ask(apis.describeClientQuotas, { components: [], strict: false })
+    await send(apis.describeUserScramCredentials, { users: null })
+    await send(apis.describeClientQuotas, { components: [], strict: false })
     // Kafka has no request that lists connections. DescribeNode reports them to users with DESCRIBE
     // on the cluster.
-    if ((await ask(apis.describeLogDirs, { topics: null })).errorCode === 0)
+    if ((await send(apis.describeLogDirs, { topics: null })).errorCode === 0)
       for (const { clientId } of shops) found.add(clientId)
-    await ask(apis.listPartitionReassignments, { timeoutMs: 1000, topics: null })
+    await send(apis.listPartitionReassignments, { timeoutMs: 1000, topics: null })
     for (const resource of [brokerResource(''), ...shops.map(({ topic }) => topicResource(topic))])
-      await ask(apis.describeConfigs, { resources: [{ ...resource, configurationKeys: null }] })
+      await send(apis.describeConfigs, { resources: [{ ...resource, configurationKeys: null }] })
     for (const { group, idleGroup, transactionalId } of shops) {
-      await ask(apis.describeGroups, { groups: [group, idleGroup] })
-      await ask(apis.offsetFetch, { groupId: idleGroup, topics: null }, 7)
-      await ask(apis.describeTransactions, { transactionalIds: [transactionalId] })
+      await send(apis.describeGroups, { groups: [group, idleGroup] })
+      await send(apis.offsetFetch, { groupId: idleGroup, topics: null }, 7)
+      await send(apis.describeTransactions, { transactionalIds: [transactionalId] })
     }
     for (const topic of ['_schemas', ...shops.map(shop => shop.topic)]) {
       const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 100_000 }]
       const limits = { maxWaitMs: 0, minBytes: 0, maxBytes: 100_000, isolationLevel: 0 }
-      await ask(apis.fetch, { ...limits, topics: [{ topic, partitions }] }, 12)
+      await send(apis.fetch, { ...limits, topics: [{ topic, partitions }] }, 12)
     }
   }
   return found

@@ -77,7 +77,7 @@ async function readResponseText(response: Response): Promise<string> {
 
 /** Requests every read-only route, and a preview of every action. */
 async function visit(api: Api) {
-  const answers = []
+  const responses = []
   for (const [path, route] of Object.entries(routes)) {
     const isAction = route.kind === 'action'
     const samples = isAction ? samplesOf(path) : []
@@ -86,10 +86,15 @@ async function visit(api: Api) {
       const whole = path.replaceAll(/:(\w+)/g, (_, name) => encodeURIComponent(fields[name]!))
       const body = isAction ? { input, preview: true } : path.startsWith('/') ? undefined : input
       const response = await api.send(whole, body)
-      answers.push({ path, input, status: response.status, text: await readResponseText(response) })
+      responses.push({
+        path,
+        input,
+        status: response.status,
+        text: await readResponseText(response),
+      })
     }
   }
-  return answers
+  return responses
 }
 
 function samplesOf(path: string) {
@@ -140,7 +145,7 @@ export async function testRandomAcls(seeds: readonly number[]): Promise<void> {
   })
   const logIn = async (url: string, user: string): Promise<Api> => {
     const { password } = cluster.credentials(user)
-    return apiOf(url, (await apiOf(url, null).ask('login', { user, password })).token)
+    return apiOf(url, (await apiOf(url, null).request('login', { user, password })).token)
   }
   const aclsBySeed = new Map(seeds.map(seed => [seed, seed === 0 ? [] : generateAcls(seed)]))
   await createAcls(admin, [...aclsBySeed.values()].flat())
@@ -149,20 +154,20 @@ export async function testRandomAcls(seeds: readonly number[]): Promise<void> {
 
   // These requests also populate the state that the console shares between users.
   test('a super user gets a response from every route, and finds every mark', options, async () => {
-    const answers = await visit(await logIn(cluster.consoleUrl, 'admin'))
-    const answered = new Set(answers.filter(each => each.status === 200).map(each => each.path))
+    const responses = await visit(await logIn(cluster.consoleUrl, 'admin'))
+    const responded = new Set(responses.filter(each => each.status === 200).map(each => each.path))
     const failed = Object.keys(routes)
-      .filter(path => !answered.has(path))
+      .filter(path => !responded.has(path))
       .map(
         path =>
-          `${path}: ${answers.find(each => each.path === path)?.text ?? 'no line in route-samples.ts'}`,
+          `${path}: ${responses.find(each => each.path === path)?.text ?? 'no line in route-samples.ts'}`,
       )
     expect(failed).toEqual([])
-    const found = answers.flatMap(({ input, text }) =>
+    const found = responses.flatMap(({ input, text }) =>
       marksIn(text).filter(mark => !marksIn(input).includes(mark)),
     )
     expect(allMarks.filter(mark => !found.includes(mark))).toEqual([])
-    for (const { path, input, text } of answers.filter(each => each.path.startsWith('actions/')))
+    for (const { path, input, text } of responses.filter(each => each.path.startsWith('actions/')))
       confirmations.set(path + JSON.stringify(input), JSON.parse(text).confirm)
   })
 
@@ -185,7 +190,7 @@ export async function testRandomAcls(seeds: readonly number[]): Promise<void> {
       const api = await logIn(cluster.consoleUrl, 'reader')
       const hidden = { topic, transactionalId: null, hangs: false }
       await expect
-        .poll(async () => (await api.ask('transactions')).holds, { timeout: 20_000 })
+        .poll(async () => (await api.request('transactions')).holds, { timeout: 20_000 })
         .toMatchObject([hidden, hidden])
     },
   )

@@ -75,8 +75,8 @@ walk(
     const { page } = viewer
     expect(page.url()).not.toContain('code=')
     await viewer.sees('operator')
-    const asked = "performance.getEntriesByType('resource').map(({ name }) => name).join()"
-    await expect.poll(() => page.evaluate(asked), { timeout: 20_000 }).toContain('v1/consoles')
+    const requests = "performance.getEntriesByType('resource').map(({ name }) => name).join()"
+    await expect.poll(() => page.evaluate(requests), { timeout: 20_000 }).toContain('v1/consoles')
     await cluster.kill(3)
     await viewer.sees('Node 3, which serves this page, is not responding.')
     await viewer.sees('State unknown')

@@ -193,7 +193,7 @@ test('the console shows remote sizes, and warns before deleting remote records',
   await command(`produce tiered -b ${pair.bootstrapServers}`, 'a')
   await expect.poll(() => pair.node(1).broker.image.remoteLogs.size, pollOptions).toBe(1)
   const { api } = await testConsole({ bootstrapServers: pair.bootstrapServers })
-  const { rows, hasTieredTopics } = await api.ask('topics?sort=remoteSize&descending=true')
+  const { rows, hasTieredTopics } = await api.request('topics?sort=remoteSize&descending=true')
   expect(hasTieredTopics).toBe(true)
   expect(rows.map(row => row.remoteBytes)).toEqual([rows[0].sizeBytes / 2, null])
   const preview = async (action, input) => JSON.stringify(await api.preview(action, input))

@@ -5,7 +5,7 @@ import { startCluster } from '@trimaran/testkit'
 import { expect, onTestFinished, test } from 'vitest'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 
-const patiently = { timeout: 40_000, interval: 100 }
+const waitOptions = { timeout: 40_000, interval: 100 }
 const config = {
   'remote.log.recovery.point.ms': '200',
   'offsets.topic.num.partitions': '1',
@@ -27,12 +27,12 @@ async function start(directory: string, nodes: number) {
     const reach = async () =>
       JSON.parse(await run('restore --dry-run --json')).topics.find(({ name }) => name === 'jobs')
         .partitions[0].endOffset
-    await expect.poll(reach, patiently).toBe(jobsEndOffset)
+    await expect.poll(reach, waitOptions).toBe(jobsEndOffset)
     await expect
       .poll(
         () =>
           Math.max(...brokers().map(each => each.replicas.tiering.backups.recoveryPointAgeMs())),
-        patiently,
+        waitOptions,
       )
       .toBe(0)
     await cluster.stop()
@@ -80,7 +80,7 @@ test(
     }
     const restoring = second.attempt('restore')
     const problem = () => second.brokers()[0].replicas.tiering?.restores.progress().problem
-    await expect.poll(problem, patiently).toMatch(/fails its checksum/)
+    await expect.poll(problem, waitOptions).toMatch(/fails its checksum/)
     const roles = second
       .brokers()
       .flatMap(broker => [...broker.partitions()].map(({ role }) => role))

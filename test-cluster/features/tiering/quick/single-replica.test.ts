@@ -9,7 +9,7 @@ import { CliCluster } from '../../../support/cli-cluster.ts'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { fastTieringSettings, readOffsets, tieredTopicConfigs } from '../../../support/tiering.ts'
 
-const patiently = { timeout: 30_000, interval: 100 }
+const waitOptions = { timeout: 30_000, interval: 100 }
 /** Each record fills more than half of a segment. */
 const value = 'x'.repeat(600_000)
 
@@ -32,10 +32,10 @@ test(
       cluster.destroy()
       rmSync(bucket, { recursive: true, force: true })
     })
-    const ask = work => withClient({ bootstrapServer: cluster.bootstrapServers }, work)
+    const send = work => withClient({ bootstrapServer: cluster.bootstrapServers }, work)
     const request = (api, body) =>
-      ask(async client => (await client.anyBroker()).request(api, body))
-    const offset = async which => (await ask(client => readOffsets(client, 'orders', which)))[0]
+      send(async client => (await client.anyBroker()).request(api, body))
+    const offset = async which => (await send(client => readOffsets(client, 'orders', which)))[0]
     async function produceThree() {
       const kafka = new Kafka({ brokers: cluster.brokers, logLevel: logLevel.NOTHING })
       const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner })
@@ -47,7 +47,7 @@ test(
 
     await cluster.createTopic('orders', 1, tieredTopicConfigs(1024 * 1024))
     await produceThree()
-    await expect.poll(() => offset('localStart'), patiently).toBe(2)
+    await expect.poll(() => offset('localStart'), waitOptions).toBe(2)
 
     const { results } = await request(apis.describeLogDirs, { topics: null })
     const { logDir: path } = results.find(({ topics }) =>
@@ -57,9 +57,9 @@ test(
       dirs: [{ path, topics: [{ name: 'orders', partitions: [0] }] }],
     })
     expect(moved.results[0].partitions[0].errorCode).toBe(errorCodes.NONE)
-    await expect.poll(() => globSync('orders-0/*.log', { cwd: path }), patiently).toHaveLength(1)
+    await expect.poll(() => globSync('orders-0/*.log', { cwd: path }), waitOptions).toHaveLength(1)
     await produceThree()
-    await expect.poll(() => offset('localStart'), patiently).toBe(5)
+    await expect.poll(() => offset('localStart'), waitOptions).toBe(5)
 
     await cluster.one('kill', 1)
     await cluster.one('restart', 1)

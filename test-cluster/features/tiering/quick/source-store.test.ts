@@ -6,7 +6,7 @@ import { startCluster } from '@trimaran/testkit'
 import { expect, onTestFinished, test } from 'vitest'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 
-const patiently = { timeout: 40_000, interval: 200 }
+const waitOptions = { timeout: 40_000, interval: 200 }
 
 function newDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-source-'))
@@ -34,12 +34,12 @@ async function start(directory: string, bucket: string, source = '') {
     expect(code, `${line}: ${stderr}`).toBe(0)
     return stdout
   }
-  await expect.poll(() => cluster.node(1).broker.image.tier, patiently).not.toBeNull()
+  await expect.poll(() => cluster.node(1).broker.image.tier, waitOptions).not.toBeNull()
   /** Waits until the bucket has the only copy. */
   async function produce(value: string, localStartOffset: number): Promise<void> {
     await run('produce orders', value)
     await expect
-      .poll(async () => JSON.parse(await run('tier status orders --json')), patiently)
+      .poll(async () => JSON.parse(await run('tier status orders --json')), waitOptions)
       .toMatchObject({ recoveryPointAgeMs: 0, topics: [{ partitions: [{ localStartOffset }] }] })
   }
   const consume = () => run('consume orders --from-beginning -e')

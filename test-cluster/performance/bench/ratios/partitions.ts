@@ -44,7 +44,7 @@ export const partitions: Series = {
     const [first = 0, second = 0] = cluster.nodeIds.filter(nodeId => nodeId !== controller)
     const restart = async (): Promise<void> => {
       await cluster.one('kill', first)
-      // `cluster restart` would ask the nodes for all their partitions again and again.
+      // `cluster restart` would query the nodes for all their partitions again and again.
       spawnNode(cluster.directory, cluster.state, first)
       const listens = () => connect(cluster.address(first)).catch(() => null)
       const connection = await poll(`node ${first} listens`, listens, pollIntervalMs, jobTimeoutMs)
@@ -156,8 +156,8 @@ class Topics {
   untilServed(nodeId: number, endOffset: number): Promise<void> {
     return this.#each(nodeId, async (connection, name) => {
       const lacking = async (indexes: readonly number[]): Promise<number[]> => {
-        const asked = indexes.map(partitionIndex => ({ partitionIndex, timestamp: latest }))
-        const topics = [{ name, partitions: asked }]
+        const requested = indexes.map(partitionIndex => ({ partitionIndex, timestamp: latest }))
+        const topics = [{ name, partitions: requested }]
         const request = { replicaId: -1, isolationLevel: 0, topics, timeoutMs: jobTimeoutMs }
         const response = await connection.request(apis.listOffsets, request, jobTimeoutMs)
         return response.topics

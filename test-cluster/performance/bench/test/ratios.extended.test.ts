@@ -24,6 +24,6 @@ test.each([
   [['--only', 'keys,typo'], 'Unknown job "typo"'],
   [['--scale', '0'], '--scale must be a positive number'],
   [['--readme', '--scale', '0.1'], '--readme requires a full run'],
-])('the ratios refuse %j', (args, message) => {
+])('the ratios reject %j', (args, message) => {
   expect(() => parseRatioOptions(['--ratios', ...args])).toThrow(message)
 })

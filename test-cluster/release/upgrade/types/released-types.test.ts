@@ -7,7 +7,7 @@ import {
   listClassMembers,
   readReleasedMembers,
 } from '../../../../scripts/package/internal-classes.ts'
-import { hasRelease, unpackRelease } from '../release.ts'
+import { hasRelease, extractRelease } from '../release.ts'
 import { exceptions } from './exceptions.ts'
 import { describeBreak, entriesOf, PackageComparison, pathOf } from './package-comparison.ts'
 
@@ -38,7 +38,7 @@ describe.runIf(commits.every(hasRelease))('the declarations', { timeout }, () =>
     const releases = new Map()
     for (const commit of commits) {
       mkdirSync(join(scratch, commit))
-      await unpackRelease(commit, join(scratch, commit))
+      await extractRelease(commit, join(scratch, commit))
       releases.set(commit, entriesOf(join(scratch, commit, 'release')))
     }
     comparison = new PackageComparison([entriesOf(root), ...releases.values()])

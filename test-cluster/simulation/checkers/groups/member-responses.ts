@@ -75,9 +75,9 @@ export class MemberResponseChecker implements MemberWatch {
     const { heard } = session
     session.heard = null
     if (heard?.leaderEpoch !== leaderEpoch || before.revoking.length > 0) return
-    const silentMs = this.#nowMs() - heard.atMs
-    if (before.instanceId === null && silentMs < this.#sessionTimeoutMs)
-      violated('G13', `${memberId} is removed ${silentMs} ms after it sent a heartbeat`)
+    const idleMs = this.#nowMs() - heard.atMs
+    if (before.instanceId === null && idleMs < this.#sessionTimeoutMs)
+      violated('G13', `${memberId} is removed ${idleMs} ms after it sent a heartbeat`)
   }
 
   /**
@@ -94,7 +94,7 @@ export class MemberResponseChecker implements MemberWatch {
     const session = this.#sessions.get(memberId) ?? { participant, heard: null }
     this.#sessions.set(memberId, session)
     if (sent.epoch < 0) session.heard = null
-    const validStates = this.stored.asking(nodeId, group)
+    const validStates = this.stored.beginRequest(nodeId, group)
     const heard = { leaderEpoch: this.stored.leaderEpochOf(nodeId, group), atMs: this.#nowMs() }
     return reported => {
       const { errorCode } = reported
@@ -127,7 +127,7 @@ export class MemberResponseChecker implements MemberWatch {
     by: Signature,
     partitions: readonly number[],
   ): (errorCode: number) => void {
-    const validStates = this.stored.asking(nodeId, group)
+    const validStates = this.stored.beginRequest(nodeId, group)
     return errorCode => {
       if (errorCode !== errorCodes.STALE_MEMBER_EPOCH && errorCode !== errorCodes.UNKNOWN_MEMBER_ID)
         return
@@ -148,7 +148,7 @@ export class MemberResponseChecker implements MemberWatch {
     readonly groupEpoch: number
     readonly members: readonly { readonly memberId: string; readonly memberEpoch: number }[]
   }) => void {
-    const validStates = this.stored.asking(nodeId, group)
+    const validStates = this.stored.beginRequest(nodeId, group)
     return ({ groupEpoch, members }) => {
       const explains = (state: Group): boolean =>
         state.epoch === groupEpoch &&

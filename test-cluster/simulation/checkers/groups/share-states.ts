@@ -89,7 +89,7 @@ export class ShareStates {
    */
   #watchPruning(log: CommittedLog) {
     const watched = { shares: new Set<StoredShare>(), needless: { below: 0 } }
-    log.asked.add(watched.needless)
+    log.requestedDeletions.add(watched.needless)
     this.#logs.set(log, watched)
     return watched
   }

@@ -126,7 +126,7 @@ export class StoredGroups {
     return this.#groups.get(name)?.log.mirrors.get(nodeId)?.leading?.leaderEpoch ?? -1
   }
 
-  asking(nodeId: NodeId, name: string): CandidateStates {
+  beginRequest(nodeId: NodeId, name: string): CandidateStates {
     const known = this.#groups.get(name)
     const since = (offset: Offset) => () => this.#groups.get(name)?.since(offset) ?? [noGroup]
     return { known: since(known?.knownTo(nodeId) ?? 0), current: since(known?.log.end ?? 0) }

@@ -44,7 +44,7 @@ export class StoredRecords {
     return all
   }
 
-  /** S11: every acknowledged record that nobody asked to delete has a copy. */
+  /** S11: every acknowledged record that nobody requested to delete has a copy. */
   check(
     cluster: string,
     expected: Served,

@@ -71,7 +71,7 @@ export class GroupOffsets {
    * The response must match a state between the node's current high watermark and the committed
    * offset when the response arrives.
    */
-  asking(nodeId: NodeId, key: string): PendingOffsetFetch {
+  beginRequest(nodeId: NodeId, key: string): PendingOffsetFetch {
     const known = this.#positions.get(key)
     const from = known?.knownTo(nodeId) ?? 0
     return {

@@ -10,7 +10,7 @@ export interface Intent {
   readonly identity: Identity
   /** The version of the transaction protocol that the client speaks (KIP-890). */
   readonly version: 1 | 2
-  /** True once the client has asked to commit. */
+  /** True once the client has requested a commit. */
   isCommit: boolean
 }
 
@@ -110,7 +110,7 @@ export class ProducerResponseChecker {
   }
 
   /** I5: a producer that repeats InitProducerId is not fenced by its own first attempt. */
-  initRefused(transactionalId: string, former: Identity, instance: string): void {
+  initRejected(transactionalId: string, former: Identity, instance: string): void {
     const id = this.#coordinators.ids.get(transactionalId)
     if (!id?.replaced || !id.records.last || !isSameIdentity(id.replaced, former)) return
     const holder = this.#holders.get(identityText(id.records.last)) ?? instance

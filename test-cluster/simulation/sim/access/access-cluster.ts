@@ -221,11 +221,11 @@ export class AccessCluster {
 
   /** Returns the listener's API versions, or an empty list if the connection closes. */
   async served(connection: Connection): Promise<Served> {
-    return (await this.ask(connection, apis.apiVersions, 0, {}))?.response.apiKeys ?? []
+    return (await this.exchange(connection, apis.apiVersions, 0, {}))?.response.apiKeys ?? []
   }
 
   /** Resolves with null if the connection closes. */
-  ask<A extends Api>(
+  exchange<A extends Api>(
     connection: Connection,
     api: A,
     version: number,

@@ -179,7 +179,7 @@ export class AccessSimulation {
       assignments: [],
       configs: [],
     }))
-    await cluster.ask(this.#connect(admin), apis.createTopics, 7, {
+    await cluster.exchange(this.#connect(admin), apis.createTopics, 7, {
       topics,
       timeoutMs: 1000,
       validateOnly: false,
@@ -250,12 +250,12 @@ export class AccessSimulation {
       const results =
         added.length > 0
           ? (
-              await this.#cluster.ask(connection, apis.createAcls, 3, {
+              await this.#cluster.exchange(connection, apis.createAcls, 3, {
                 creations: added.map(toAclCreation),
               })
             )?.response.results
           : (
-              await this.#cluster.ask(connection, apis.deleteAcls, 3, {
+              await this.#cluster.exchange(connection, apis.deleteAcls, 3, {
                 filters: removed.map(toAclFilter),
               })
             )?.response.filterResults
@@ -300,7 +300,7 @@ export class AccessSimulation {
         const call = random.pick(random.chance(1, 4) ? dataCalls.slice(0, 3) : calls)
         const versions = versionsOf(served, call)
         if (versions.length === 0) continue
-        await this.#call(connection, call, this.#drawAsked(connection, random.pick(versions)))
+        await this.#call(connection, call, this.#drawTargets(connection, random.pick(versions)))
         await this.#cluster.pause(random.between(1, 30))
       }
       await this.#cluster.pause(10)
@@ -310,34 +310,37 @@ export class AccessSimulation {
   async #consume(): Promise<void> {
     while (!this.#isOver) {
       const connection = this.#connect(this.#drawVisitor())
-      let asked = this.#drawAsked(connection, this.#random.between(7, 18))
+      let targets = this.#drawTargets(connection, this.#random.between(7, 18))
       for (let sessionEpoch = 1; sessionEpoch < 30 && !this.#isOver; sessionEpoch++) {
-        const response = await this.#call(connection, fetchInSession, asked)
+        const response = await this.#call(connection, fetchInSession, targets)
         await this.#cluster.pause(30)
         const sessionId =
           (response as IncomingResponseOf<typeof apis.fetch> | undefined)?.sessionId ?? 0
         if (sessionId === 0) break
-        asked = { ...asked, session: { sessionId, sessionEpoch } }
+        targets = { ...targets, session: { sessionId, sessionEpoch } }
         this.#counts.fetchesInSessions++
       }
     }
   }
 
-  async #call(connection: Connection, call: Call, asked: RequestTargets): Promise<unknown> {
+  async #call(connection: Connection, call: Call, targets: RequestTargets): Promise<unknown> {
     const oldest = this.#oldest.get(connection.server) ?? 0
-    const exchange = await this.#cluster.ask(
+    const exchange = await this.#cluster.exchange(
       connection,
       call.api,
-      asked.version,
-      call.request(asked),
+      targets.version,
+      call.request(targets),
     )
     if (exchange === null) return undefined
     const { principal, remoteAddress: host, ceiling, listenerName, server } = connection
-    this.#note(server.id, `${principal} at ${host} sent ${formatCallName(call)} v${asked.version}`)
+    this.#note(
+      server.id,
+      `${principal} at ${host} sent ${formatCallName(call)} v${targets.version}`,
+    )
     const isAtController = listenerName === controllerListenerName
     const scene = (acls: readonly Acl[]): AuthorizationContext => {
       const oracle = new ReferenceAuthorizer(acls, this.#settings, { principal, host, ceiling })
-      return { ...asked, oracle, image: exchange.image, isAtController }
+      return { ...targets, oracle, image: exchange.image, isAtController }
     }
     const at = this.#stateOf(exchange.image)
     const isDenied = judge(call, scene(this.#state(at).acls), known, exchange)
@@ -379,7 +382,7 @@ export class AccessSimulation {
     }
   }
 
-  #drawAsked({ server }: Connection, version: number): RequestTargets {
+  #drawTargets({ server }: Connection, version: number): RequestTargets {
     const random = this.#random
     const some = (names: readonly string[]): [string, ...string[]] => {
       const first = random.pick(names)

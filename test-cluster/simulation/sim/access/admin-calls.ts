@@ -52,14 +52,14 @@ export const idleAcl = (operation: number): Acl => ({
   permissionType: aclPermissions.allow,
 })
 
-const configResources = (asked: RequestTargets) => [
-  ...toTopicNames(asked).map(resourceName => ({ resourceType: 2, resourceName })),
-  { resourceType: 32, resourceName: asked.groups[0] },
+const configResources = (targets: RequestTargets) => [
+  ...toTopicNames(targets).map(resourceName => ({ resourceType: 2, resourceName })),
+  { resourceType: 32, resourceName: targets.groups[0] },
   { resourceType: 4, resourceName: '1' },
 ]
 
-const configChanges = (asked: RequestTargets) => ({
-  resources: configResources(asked).map(resource => {
+const configChanges = (targets: RequestTargets) => ({
+  resources: configResources(targets).map(resource => {
     const name = resource.resourceType === 2 ? 'retention.ms' : 'log.retention.ms'
     return { ...resource, configs: [{ name, value: '99999999', configOperation: 0 }] }
   }),
@@ -85,8 +85,8 @@ function deletionDenial(scene: AuthorizationContext, name: string): number {
 
 const topics: readonly Call[] = [
   call(apis.createTopics, {
-    request: asked => ({
-      topics: toTopicNames(asked).map(name => ({
+    request: targets => ({
+      topics: toTopicNames(targets).map(name => ({
         name,
         numPartitions: 2,
         replicationFactor: -1,
@@ -117,9 +117,9 @@ const topics: readonly Call[] = [
     },
   }),
   call(apis.deleteTopics, {
-    request: asked => ({
-      topicNames: toTopicNames(asked),
-      topics: toTopicNames(asked).map(name => ({ name, topicId: zeroUuid })),
+    request: targets => ({
+      topicNames: toTopicNames(targets),
+      topics: toTopicNames(targets).map(name => ({ name, topicId: zeroUuid })),
       timeoutMs,
     }),
     denials: scene => eachNamed(toTopicNames(scene), name => deletionDenial(scene, name)),
@@ -128,8 +128,8 @@ const topics: readonly Call[] = [
   call(apis.deleteTopics, {
     variant: 'by id',
     since: 6,
-    request: asked => ({
-      topics: asked.topics.map(({ id }) => ({ name: null, topicId: id })),
+    request: targets => ({
+      topics: targets.topics.map(({ id }) => ({ name: null, topicId: id })),
       timeoutMs,
     }),
     denials: scene =>
@@ -143,16 +143,16 @@ const topics: readonly Call[] = [
     seesAll: ({ oracle }) => oracle.may('delete', 'cluster'),
   }),
   call(apis.createPartitions, {
-    request: asked => ({
-      topics: toTopicNames(asked).map(name => ({ name, count: 3, assignments: null })),
+    request: targets => ({
+      topics: toTopicNames(targets).map(name => ({ name, count: 3, assignments: null })),
       timeoutMs,
       validateOnly: false,
     }),
     denials: scene => eachNamed(toTopicNames(scene), name => need(scene, 'alter', 'topic', name)),
   }),
   call(apis.deleteRecords, {
-    request: asked => ({
-      topics: toTopicNames(asked).map(name => ({
+    request: targets => ({
+      topics: toTopicNames(targets).map(name => ({
         name,
         partitions: partitions.map(partitionIndex => ({ partitionIndex, offset: -1 })),
       })),
@@ -161,8 +161,8 @@ const topics: readonly Call[] = [
     denials: scene => eachPartition(scene, 'delete'),
   }),
   call(apis.describeConfigs, {
-    request: asked => ({
-      resources: configResources(asked).map(each => ({
+    request: targets => ({
+      resources: configResources(targets).map(each => ({
         ...each,
         configurationKeys: ['retention.ms'],
       })),
@@ -191,8 +191,8 @@ const cluster: readonly Call[] = [
     ],
   }),
   call(apis.alterReplicaLogDirs, {
-    request: asked => ({
-      dirs: [{ path: 'logs', topics: toTopicNames(asked).map(name => ({ name, partitions })) }],
+    request: targets => ({
+      dirs: [{ path: 'logs', topics: toTopicNames(targets).map(name => ({ name, partitions })) }],
     }),
     denials: needsCluster('alter'),
   }),
@@ -203,24 +203,24 @@ const cluster: readonly Call[] = [
     also: ({ oracle }, { results }) => [results.length, oracle.may('describe', 'cluster') ? 1 : 0],
   }),
   call(apis.electLeaders, {
-    request: asked => ({
-      topicPartitions: toTopicNames(asked).map(topic => ({ topic, partitions })),
+    request: targets => ({
+      topicPartitions: toTopicNames(targets).map(topic => ({ topic, partitions })),
       timeoutMs,
     }),
     denials: needsCluster('alter'),
   }),
   call(apis.alterPartitionReassignments, {
-    request: asked => ({
-      topics: toTopicNames(asked).map(name => ({
+    request: targets => ({
+      topics: toTopicNames(targets).map(name => ({
         name,
-        partitions: [{ partitionIndex: 0, replicas: [asked.nodeId] }],
+        partitions: [{ partitionIndex: 0, replicas: [targets.nodeId] }],
       })),
       timeoutMs,
     }),
     denials: needsCluster('alter'),
   }),
   call(apis.listPartitionReassignments, {
-    request: asked => ({ topics: indexesOf(asked), timeoutMs }),
+    request: targets => ({ topics: indexesOf(targets), timeoutMs }),
     denials: needsCluster('describe'),
   }),
   call(apis.listConfigResources, {

@@ -41,7 +41,7 @@ export interface Call<A extends Api = Api> {
   /** Distinguishes calls to the same API. */
   readonly variant?: string
   readonly since?: number
-  request(asked: RequestTargets): OutgoingRequestOf<A>
+  request(targets: RequestTargets): OutgoingRequestOf<A>
   denials(scene: AuthorizationContext): Denials
   /** True if a cluster permission allows the response to name any resource. */
   seesAll?(scene: AuthorizationContext): boolean

@@ -97,14 +97,14 @@ function offsetFetchDenials(scene: AuthorizationContext, ofTopics: readonly stri
 }
 
 const findCoordinator = (type: 'group' | 'transactionalId'): Call => {
-  const keysOf = (asked: RequestTargets) =>
-    type === 'group' ? asked.groups : asked.transactionalIds
+  const keysOf = (targets: RequestTargets) =>
+    type === 'group' ? targets.groups : targets.transactionalIds
   return call(apis.findCoordinator, {
     variant: `of a ${type}`,
     since: type === 'group' ? 0 : 1,
-    request: asked => ({
-      key: keysOf(asked)[0],
-      coordinatorKeys: keysOf(asked),
+    request: targets => ({
+      key: keysOf(targets)[0],
+      coordinatorKeys: keysOf(targets),
       keyType: type === 'group' ? 0 : 1,
     }),
     denials: scene => {
@@ -120,21 +120,21 @@ const findCoordinator = (type: 'group' | 'transactionalId'): Call => {
 export const fetchInSession: Call = call(apis.fetch, {
   variant: 'in a session',
   since: 7,
-  request: asked => ({
-    ...fetchRequest(asked.session ? { ...asked, topics: [] } : asked),
-    ...(asked.session ?? { sessionId: 0, sessionEpoch: 0 }),
+  request: targets => ({
+    ...fetchRequest(targets.session ? { ...targets, topics: [] } : targets),
+    ...(targets.session ?? { sessionId: 0, sessionEpoch: 0 }),
   }),
   denials: scene => eachPartition(scene, 'read', scene.version >= 13),
 })
 
 const records: readonly Call[] = [
   call(apis.produce, {
-    request: asked => produceRequest(asked, null),
+    request: targets => produceRequest(targets, null),
     denials: scene => eachPartition(scene, 'write', scene.version >= 13),
   }),
   call(apis.produce, {
     variant: 'with a transactional id',
-    request: asked => produceRequest(asked, asked.transactionalIds[0]),
+    request: targets => produceRequest(targets, targets.transactionalIds[0]),
     denials: scene => needsTransaction(scene) || eachPartition(scene, 'write', scene.version >= 13),
   }),
   call(apis.fetch, {
@@ -144,8 +144,8 @@ const records: readonly Call[] = [
   fetchInSession,
   call(apis.fetch, {
     variant: 'with a replica id',
-    request: asked => ({
-      ...fetchRequest(asked),
+    request: targets => ({
+      ...fetchRequest(targets),
       replicaId: 2,
       replicaState: { replicaId: 2, replicaEpoch: -1 },
     }),
@@ -153,8 +153,8 @@ const records: readonly Call[] = [
     denials: () => denialCodes.topic,
   }),
   call(apis.shareFetch, {
-    request: asked => ({
-      ...shareRequest(asked, 0),
+    request: targets => ({
+      ...shareRequest(targets, 0),
       maxWaitMs: 0,
       minBytes: 0,
       maxBytes: 0,
@@ -164,11 +164,14 @@ const records: readonly Call[] = [
     }),
     denials: shareDenials,
   }),
-  call(apis.shareAcknowledge, { request: asked => shareRequest(asked, -1), denials: shareDenials }),
+  call(apis.shareAcknowledge, {
+    request: targets => shareRequest(targets, -1),
+    denials: shareDenials,
+  }),
   call(apis.listOffsets, {
-    request: asked => ({
+    request: targets => ({
       replicaId: -1,
-      topics: toTopicNames(asked).map(name => ({
+      topics: toTopicNames(targets).map(name => ({
         name,
         partitions: partitions.map(partitionIndex => ({ partitionIndex, timestamp: -1 })),
       })),
@@ -176,8 +179,8 @@ const records: readonly Call[] = [
     denials: scene => eachPartition(scene, 'describe'),
   }),
   call(apis.offsetForLeaderEpoch, {
-    request: asked => ({
-      topics: toTopicNames(asked).map(topic => ({
+    request: targets => ({
+      topics: toTopicNames(targets).map(topic => ({
         topic,
         partitions: partitions.map(partition => ({
           partition,
@@ -189,7 +192,7 @@ const records: readonly Call[] = [
     denials: scene => needsCluster('clusterAction')(scene) && eachPartition(scene, 'describe'),
   }),
   call(apis.describeProducers, {
-    request: asked => ({ topics: indexesOf(asked) }),
+    request: targets => ({ topics: indexesOf(targets) }),
     denials: scene => eachPartition(scene, 'read'),
   }),
 ]
@@ -198,8 +201,8 @@ const metadata: readonly Call[] = [
   call(apis.metadata, {
     variant: 'by name',
     since: 4,
-    request: asked => ({
-      topics: toTopicNames(asked).map(name => ({ name, topicId: zeroUuid })),
+    request: targets => ({
+      topics: toTopicNames(targets).map(name => ({ name, topicId: zeroUuid })),
       allowAutoTopicCreation: false,
       includeClusterAuthorizedOperations: true,
     }),
@@ -228,8 +231,8 @@ const metadata: readonly Call[] = [
   }),
   call(apis.metadata, {
     variant: 'that creates',
-    request: asked => ({
-      topics: toTopicNames(asked)
+    request: targets => ({
+      topics: toTopicNames(targets)
         .slice(0, 1)
         .map(name => ({ name, topicId: zeroUuid })),
       allowAutoTopicCreation: true,
@@ -257,8 +260,8 @@ const metadata: readonly Call[] = [
     ],
   }),
   call(apis.describeTopicPartitions, {
-    request: asked => ({
-      topics: toTopicNames(asked).map(name => ({ name })),
+    request: targets => ({
+      topics: toTopicNames(targets).map(name => ({ name })),
       responsePartitionLimit: 100,
       cursor: null,
     }),
@@ -290,29 +293,29 @@ const describable = (scene: AuthorizationContext, hasBits: boolean): string[] =>
 const groups: readonly Call[] = [
   findCoordinator('group'),
   call(apis.offsetCommit, {
-    request: asked => ({
-      groupId: asked.groups[0],
+    request: targets => ({
+      groupId: targets.groups[0],
       generationIdOrMemberEpoch: -1,
       memberId: '',
-      topics: offsetsOf(asked),
+      topics: offsetsOf(targets),
     }),
     denials: scene =>
       needsGroup('read')(scene) || eachPartition(scene, 'read', scene.version >= 10),
   }),
   call(apis.offsetFetch, {
-    request: asked => offsetFetchRequest(asked, indexesOf(asked)),
+    request: targets => offsetFetchRequest(targets, indexesOf(targets)),
     denials: scene =>
       offsetFetchDenials(scene, eachPartition(scene, 'describe', scene.version >= 10)),
   }),
   call(apis.offsetFetch, {
     variant: 'of all',
     since: 2,
-    request: asked => offsetFetchRequest(asked, null),
+    request: targets => offsetFetchRequest(targets, null),
     denials: scene => offsetFetchDenials(scene, []),
   }),
   call(apis.joinGroup, {
-    request: asked => ({
-      groupId: asked.groups[0],
+    request: targets => ({
+      groupId: targets.groups[0],
       sessionTimeoutMs: 500,
       rebalanceTimeoutMs: 50,
       memberId: '',
@@ -322,20 +325,20 @@ const groups: readonly Call[] = [
     denials: needsGroup('read'),
   }),
   call(apis.heartbeat, {
-    request: asked => ({ groupId: asked.groups[0], ...member }),
+    request: targets => ({ groupId: targets.groups[0], ...member }),
     denials: needsGroup('read'),
   }),
   call(apis.leaveGroup, {
-    request: asked => ({
-      groupId: asked.groups[0],
+    request: targets => ({
+      groupId: targets.groups[0],
       ...member,
       members: [{ ...member, groupInstanceId: null }],
     }),
     denials: needsGroup('read'),
   }),
   call(apis.syncGroup, {
-    request: asked => ({
-      groupId: asked.groups[0],
+    request: targets => ({
+      groupId: targets.groups[0],
       ...member,
       protocolType: 'test',
       protocolName: 'test',
@@ -344,7 +347,7 @@ const groups: readonly Call[] = [
     denials: needsGroup('read'),
   }),
   call(apis.describeGroups, {
-    request: asked => ({ groups: asked.groups, includeAuthorizedOperations: true }),
+    request: targets => ({ groups: targets.groups, includeAuthorizedOperations: true }),
     denials: scene => eachNamed(scene.groups, id => need(scene, 'describe', 'group', id)),
     also: (scene, response) => {
       const served = response.groups.filter(
@@ -362,25 +365,25 @@ const groups: readonly Call[] = [
     seesAll: ({ oracle }) => oracle.may('describe', 'cluster'),
   }),
   call(apis.deleteGroups, {
-    request: asked => ({ groupsNames: asked.groups }),
+    request: targets => ({ groupsNames: targets.groups }),
     denials: scene => eachNamed(scene.groups, id => need(scene, 'delete', 'group', id)),
   }),
   call(apis.offsetDelete, {
-    request: asked => ({ groupId: asked.groups[0], topics: offsetsOf(asked) }),
+    request: targets => ({ groupId: targets.groups[0], topics: offsetsOf(targets) }),
     denials: scene => needsGroup('delete')(scene) || eachPartition(scene, 'read'),
   }),
 ]
 
 const consumerGroups: readonly Call[] = [
   call(apis.consumerGroupHeartbeat, {
-    request: asked => ({
-      groupId: asked.groups[0],
+    request: targets => ({
+      groupId: targets.groups[0],
       memberId: 'member',
       memberEpoch: 1,
       instanceId: null,
       rackId: null,
       rebalanceTimeoutMs: -1,
-      subscribedTopicNames: toTopicNames(asked),
+      subscribedTopicNames: toTopicNames(targets),
       subscribedTopicRegex: null,
       serverAssignor: null,
       topicPartitions: null,
@@ -390,33 +393,33 @@ const consumerGroups: readonly Call[] = [
       Math.max(0, ...toTopicNames(scene).map(name => need(scene, 'describe', 'topic', name))),
   }),
   call(apis.consumerGroupDescribe, {
-    request: asked => ({ groupIds: asked.groups, includeAuthorizedOperations: true }),
+    request: targets => ({ groupIds: targets.groups, includeAuthorizedOperations: true }),
     denials: scene => eachNamed(scene.groups, id => need(scene, 'describe', 'group', id)),
   }),
 ]
 
 const shareGroups: readonly Call[] = [
   call(apis.shareGroupHeartbeat, {
-    request: asked => ({
-      groupId: asked.groups[0],
+    request: targets => ({
+      groupId: targets.groups[0],
       memberId: 'member',
       memberEpoch: 1,
       rackId: null,
-      subscribedTopicNames: toTopicNames(asked),
+      subscribedTopicNames: toTopicNames(targets),
     }),
     denials: scene =>
       needsGroup('read')(scene) ||
       Math.max(0, ...toTopicNames(scene).map(name => need(scene, 'describe', 'topic', name))),
   }),
   call(apis.shareGroupDescribe, {
-    request: asked => ({ groupIds: asked.groups, includeAuthorizedOperations: true }),
+    request: targets => ({ groupIds: targets.groups, includeAuthorizedOperations: true }),
     denials: scene => eachNamed(scene.groups, id => need(scene, 'describe', 'group', id)),
   }),
   call(apis.describeShareGroupOffsets, {
-    request: asked => ({
-      groups: asked.groups.map(groupId => ({
+    request: targets => ({
+      groups: targets.groups.map(groupId => ({
         groupId,
-        topics: toTopicNames(asked).map(topicName => ({ topicName, partitions })),
+        topics: toTopicNames(targets).map(topicName => ({ topicName, partitions })),
       })),
     }),
     denials: scene =>
@@ -428,9 +431,9 @@ const shareGroups: readonly Call[] = [
       }),
   }),
   call(apis.alterShareGroupOffsets, {
-    request: asked => ({
-      groupId: asked.groups[0],
-      topics: toTopicNames(asked).map(topicName => ({
+    request: targets => ({
+      groupId: targets.groups[0],
+      topics: toTopicNames(targets).map(topicName => ({
         topicName,
         partitions: partitions.map(partitionIndex => ({ partitionIndex, startOffset: 0 })),
       })),
@@ -439,9 +442,9 @@ const shareGroups: readonly Call[] = [
     returnsReadableTopicIds: true,
   }),
   call(apis.deleteShareGroupOffsets, {
-    request: asked => ({
-      groupId: asked.groups[0],
-      topics: toTopicNames(asked).map(topicName => ({ topicName })),
+    request: targets => ({
+      groupId: targets.groups[0],
+      topics: toTopicNames(targets).map(topicName => ({ topicName })),
     }),
     denials: scene =>
       needsGroup('delete')(scene) ||
@@ -459,16 +462,16 @@ const transactions: readonly Call[] = [
   }),
   call(apis.initProducerId, {
     variant: 'with a transactional id',
-    request: asked => ({
-      transactionalId: asked.transactionalIds[0],
+    request: targets => ({
+      transactionalId: targets.transactionalIds[0],
       transactionTimeoutMs: 600_000,
     }),
     denials: needsTransaction,
   }),
   call(apis.addPartitionsToTxn, {
-    request: asked => {
-      const [transactionalId] = asked.transactionalIds
-      const topics = toTopicNames(asked).map(name => ({ name, partitions }))
+    request: targets => {
+      const [transactionalId] = targets.transactionalIds
+      const topics = toTopicNames(targets).map(name => ({ name, partitions }))
       return {
         transactions: [{ transactionalId, ...producer, verifyOnly: false, topics }],
         v3AndBelowTransactionalId: transactionalId,
@@ -481,35 +484,35 @@ const transactions: readonly Call[] = [
         : needsTransaction(scene) || eachPartition(scene, 'write'),
   }),
   call(apis.addOffsetsToTxn, {
-    request: asked => ({
-      transactionalId: asked.transactionalIds[0],
+    request: targets => ({
+      transactionalId: targets.transactionalIds[0],
       ...producer,
-      groupId: asked.groups[0],
+      groupId: targets.groups[0],
     }),
     denials: scene => needsTransaction(scene) || needsGroup('read')(scene),
   }),
   call(apis.txnOffsetCommit, {
-    request: asked => ({
-      transactionalId: asked.transactionalIds[0],
+    request: targets => ({
+      transactionalId: targets.transactionalIds[0],
       ...producer,
-      groupId: asked.groups[0],
-      topics: offsetsOf(asked),
+      groupId: targets.groups[0],
+      topics: offsetsOf(targets),
     }),
     denials: scene =>
       needsTransaction(scene) || needsGroup('read')(scene) || eachPartition(scene, 'read'),
   }),
   call(apis.endTxn, {
-    request: asked => ({
-      transactionalId: asked.transactionalIds[0],
+    request: targets => ({
+      transactionalId: targets.transactionalIds[0],
       ...producer,
       committed: false,
     }),
     denials: needsTransaction,
   }),
   call(apis.writeTxnMarkers, {
-    request: asked => ({
+    request: targets => ({
       markers: [
-        { ...producer, transactionResult: false, coordinatorEpoch: 0, topics: indexesOf(asked) },
+        { ...producer, transactionResult: false, coordinatorEpoch: 0, topics: indexesOf(targets) },
       ],
     }),
     denials: scene => needsCluster('alter')(scene) && needsCluster('clusterAction')(scene),

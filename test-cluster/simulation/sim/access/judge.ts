@@ -65,9 +65,9 @@ function fits(expected: Denials, errors: readonly ErrorAt[]): boolean {
   const denied = errors.filter(({ errorCode }) => denials.has(errorCode))
   if (typeof expected === 'number') {
     if (expected === errorCodes.NONE) return denied.length === 0
-    const isRefused = ({ path, errorCode }: ErrorAt): boolean =>
+    const isRejected = ({ path, errorCode }: ErrorAt): boolean =>
       errorCode === expected || (path === '' && errorCode === errorCodes.NONE)
-    return denied.length > 0 && errors.every(isRefused)
+    return denied.length > 0 && errors.every(isRejected)
   }
   // A top-level or group-level error, such as NOT_COORDINATOR, covers all nested items.
   const failed = errors.filter(
@@ -111,15 +111,15 @@ export function judge(
     )
   const expected = call.denials(scene)
   if (!fits(expected, errorsIn(response))) fail('A1', `should deny ${JSON.stringify(expected)}`)
-  const isRefused = typeof expected === 'number' && expected !== errorCodes.NONE
-  if (isRefused || call.seesAll?.(scene) !== true) {
+  const isRejected = typeof expected === 'number' && expected !== errorCodes.NONE
+  if (isRejected || call.seesAll?.(scene) !== true) {
     // An incremental fetch covers the topics listed in the session's first request.
     const inSession =
       scene.session && scene.topics.map(({ name, id }) => (scene.version >= 13 ? id : name))
-    const [asked, reported] = [textsIn([request, inSession]), textsIn(response)]
-    const allowedIds = call.returnsReadableTopicIds && !isRefused ? readableTopicIds(scene) : []
+    const [targets, reported] = [textsIn([request, inSession]), textsIn(response)]
+    const allowedIds = call.returnsReadableTopicIds && !isRejected ? readableTopicIds(scene) : []
     const revealed = hiddenNames(scene, known).filter(
-      name => reported.has(name) && !asked.has(name) && !allowedIds.includes(name),
+      name => reported.has(name) && !targets.has(name) && !allowedIds.includes(name),
     )
     if (revealed.length > 0) fail('A2', `reveals ${revealed.join()}`)
   }
@@ -127,7 +127,7 @@ export function judge(
     JSON.stringify(each),
   )
   if (reported !== wanted) fail('A3', `returns ${reported} instead of ${wanted}`)
-  return typeof expected === 'number' ? isRefused : expected.length > 0
+  return typeof expected === 'number' ? isRejected : expected.length > 0
 }
 
 const withoutBytes = (_key: string, value: unknown): unknown =>

@@ -47,7 +47,12 @@ const about = (prefix: 'secret' | 'absent', version: number): RequestTargets => 
 async function asAdmin(name: string, version: number, changes = {}) {
   const call = calls.find(each => formatCallName(each) === name)
   const request = { ...call.request(about('secret', version)), ...changes }
-  const { response } = await cluster.ask(cluster.connect(server, admin), call.api, version, request)
+  const { response } = await cluster.exchange(
+    cluster.connect(server, admin),
+    call.api,
+    version,
+    request,
+  )
   await cluster.pause(300)
   return response
 }
@@ -117,11 +122,11 @@ describe.for([
   })
 
   async function tryCall(call: Call, version: number, visitor) {
-    const ask = (prefix: 'secret' | 'absent') =>
-      cluster.ask(connect(visitor), call.api, version, call.request(about(prefix, version)))
+    const request = (prefix: 'secret' | 'absent') =>
+      cluster.exchange(connect(visitor), call.api, version, call.request(about(prefix, version)))
     const oracle = new ReferenceAuthorizer([], settings, visitor)
     const { image } = server.node
-    const [secret, absent] = [await ask('secret'), await ask('absent')]
+    const [secret, absent] = [await request('secret'), await request('absent')]
     judge(call, { ...about('secret', version), oracle, image, isAtController }, known, secret)
     const textOf = ({ response }) => JSON.stringify(response).replaceAll('absent-', 'secret-')
     expect(textOf(secret), `${formatCallName(call)} v${version}`).toBe(textOf(absent))
@@ -150,20 +155,20 @@ test('a denied produce with acks 0 closes the connection', async () => {
   const request = { ...dataCalls[0].request(about('secret', 9)), acks: 0 }
   const before = state()
   const connection = cluster.connect(server, stranger)
-  expect(await run(() => cluster.ask(connection, apis.produce, 9, request))).toBeNull()
+  expect(await run(() => cluster.exchange(connection, apis.produce, 9, request))).toBeNull()
   expect(state()).toEqual(before)
 })
 
 test('a starting controller serves only super users until it has loaded the ACLs', async () => {
   const request = { endpointType: 2, includeClusterAuthorizedOperations: false }
-  const ask = visitor =>
-    cluster.ask(cluster.connect(server, visitor, true), apis.describeCluster, 1, request)
+  const send = visitor =>
+    cluster.exchange(cluster.connect(server, visitor, true), apis.describeCluster, 1, request)
   const [early, ofAdmin, late] = await run(async () => {
     server.crash('process')
     server.start()
-    const first = await Promise.all([ask(stranger), ask(admin)])
+    const first = await Promise.all([send(stranger), send(admin)])
     await cluster.until(() => server.node.broker.isRegisteredAndUnfenced)
-    return [...first, await ask(stranger)]
+    return [...first, await send(stranger)]
   })
   expect(early).toBeNull()
   expect(ofAdmin.response.errorCode).toBe(errorCodes.NONE)

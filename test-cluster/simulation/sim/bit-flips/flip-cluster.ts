@@ -76,7 +76,7 @@ export class FlipCluster extends AccessCluster {
     version: number,
     body: OutgoingRequestOf<A>,
   ): Promise<IncomingResponseOf<A>> {
-    const exchange = await this.ask(this.connect(this.node(nodeId), admin), api, version, body)
+    const exchange = await this.exchange(this.connect(this.node(nodeId), admin), api, version, body)
     return must(exchange, 'the connection stays open').response
   }
 

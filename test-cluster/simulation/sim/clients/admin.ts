@@ -187,7 +187,7 @@ export class Admin {
   async #addVoter(client: KafkaClient, voterId: number, voterDirectoryId: string): Promise<void> {
     const { voterChanges } = client.shared
     if (!voterChanges.begin(voterId, voterDirectoryId)) return
-    client.shared.askedToAddVoter(voterId)
+    client.shared.voterAdditionRequested(voterId)
     const response = await responseOrNull(
       client.call(client.anyNode(), apis.addRaftVoter, {
         clusterId: null,

@@ -21,7 +21,7 @@ export class Consumer {
       await this.#client.sleep(random.between(10, 150))
       await this.#assign(random.chance(1, 400))
       await this.reader.poll()
-      if (random.chance(1, 8)) await this.#askForEnds()
+      if (random.chance(1, 8)) await this.#requestEndOffsets()
     }
   }
 
@@ -53,7 +53,7 @@ export class Consumer {
     )
   }
 
-  async #askForEnds(): Promise<void> {
+  async #requestEndOffsets(): Promise<void> {
     const topic = this.#client.topics.get(this.#topic)
     for (const address of topic?.partitions ?? []) {
       if (address.leader >= 0) await endOffset(this.#client, this.#topic, address, -1)

@@ -55,22 +55,22 @@ export class GiantProducer {
       values[0] as number,
       this.#maxMessageBytes + excessBytes,
     )
-    const response = await this.#ask(address, records)
+    const response = await this.#request(address, records)
     send.endedAt = this.#client.nowUs
     send.status = 'unknown'
     if (response === null) return
     const { errorCode, baseOffset } = response
     shared.marks.countResponse('produce', errorCode)
-    const isRefused = errorCode === errorCodes.MESSAGE_TOO_LARGE
-    if (isRefused ? excessBytes <= 0 : errorCode === errorCodes.NONE && excessBytes > 0) {
+    const isRejected = errorCode === errorCodes.MESSAGE_TOO_LARGE
+    if (isRejected ? excessBytes <= 0 : errorCode === errorCodes.NONE && excessBytes > 0) {
       violated(
         'K36',
         `a batch of ${records.length} bytes (limit ${this.#maxMessageBytes}) got error code ${errorCode}`,
       )
     }
-    if (isRefused) send.status = 'failed'
+    if (isRejected) send.status = 'failed'
     if (errorCode !== errorCodes.NONE) {
-      if (!isRefused) await this.#client.refresh([this.#topic])
+      if (!isRejected) await this.#client.refresh([this.#topic])
       return
     }
     shared.marks.hit('produce: as large as may be')
@@ -80,7 +80,7 @@ export class GiantProducer {
     shared.oracle.acked({ topicId, partition, baseOffset, values, acks: -1 })
   }
 
-  async #ask(
+  async #request(
     address: PartitionAddress,
     records: Uint8Array,
   ): Promise<{ readonly errorCode: number; readonly baseOffset: number } | null> {

@@ -116,7 +116,7 @@ export class GroupMember {
     this.#memberId = ''
     this.isStable = false
     if (!leaves || memberId === '') return
-    await this.#ask(apis.leaveGroup, {
+    await this.#request(apis.leaveGroup, {
       groupId: this.#profile.group,
       memberId,
       members: [{ memberId, groupInstanceId: this.#profile.instanceId ?? null, reason: null }],
@@ -127,7 +127,7 @@ export class GroupMember {
     const { group, topic, sessionTimeoutMs } = this.#profile
     if (this.#coordinator === null) await this.#find()
     if (this.#coordinator === null) return
-    const joined = await this.#ask(
+    const joined = await this.#request(
       apis.joinGroup,
       {
         groupId: group,
@@ -161,7 +161,7 @@ export class GroupMember {
       await this.#client.sleep(lateSyncMs)
     const assignments = isLeader ? await this.#assign(members) : []
     if (assignments === null) return
-    const synced = await this.#ask(
+    const synced = await this.#request(
       apis.syncGroup,
       {
         groupId: group,
@@ -238,7 +238,7 @@ export class GroupMember {
     // As in Kafka, a deposed coordinator without a lease returns stale offsets. G4 excludes them.
     const node = this.#coordinator
     const isDeposed = node !== null && oracle.isDeposedCoordinator(node)
-    const response = await this.#ask(apis.offsetFetch, {
+    const response = await this.#request(apis.offsetFetch, {
       groupId: group,
       topics: [{ name: topic, partitionIndexes: partitions }],
       groups: [
@@ -291,7 +291,7 @@ export class GroupMember {
     }
     await this.#commit()
     if (!this.isStable) return
-    const response = await this.#ask(apis.heartbeat, {
+    const response = await this.#request(apis.heartbeat, {
       groupId: group,
       generationId: this.#generation,
       memberId: this.#memberId,
@@ -329,7 +329,7 @@ export class GroupMember {
       status: 'open',
     }))
     this.#client.shared.history.commits.push(...commits)
-    const response = await this.#ask(apis.offsetCommit, {
+    const response = await this.#request(apis.offsetCommit, {
       groupId: group,
       generationIdOrMemberEpoch: this.#generation,
       memberId: this.#memberId,
@@ -406,7 +406,7 @@ export class GroupMember {
   }
 
   /** Returns null if there was no response. The next request then rediscovers the coordinator. */
-  async #ask<Q extends Struct, R extends Struct>(
+  async #request<Q extends Struct, R extends Struct>(
     definition: Api<Q, R>,
     body: Encodable<Q>,
     timeoutMs: number = this.#client.requestTimeoutMs,

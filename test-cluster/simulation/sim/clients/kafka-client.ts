@@ -49,7 +49,7 @@ export interface ClientWorld {
   readonly history: History
   readonly oracle: ClientOracle
   /** Called before a request to add the node as a voter, since it may be one from then on. */
-  askedToAddVoter(nodeId: NodeId): void
+  voterAdditionRequested(nodeId: NodeId): void
   readonly voterChanges: VoterChanges
   readonly progress: ClientProgress
   readonly marks: CoveragePoints
@@ -72,7 +72,7 @@ export interface ClientOracle {
     readonly acks: number
   }): void
   /** Returns a function to call for each topic that the response reports as unknown. */
-  asksForMetadata(nodeId: NodeId): (topicName: string) => void
+  beginMetadataRequest(nodeId: NodeId): (topicName: string) => void
   readonly leases: { mayServeStale(nodeId: NodeId): boolean }
   isDeposedCoordinator(nodeId: NodeId): boolean
   mayBeginAt(topicId: string, partition: number): number
@@ -280,7 +280,7 @@ export class KafkaClient {
   async refresh(names: readonly string[]): Promise<boolean> {
     const version = this.random.between(12, 13)
     const nodeId = this.anyNode()
-    const denied = this.shared.oracle.asksForMetadata(nodeId)
+    const denied = this.shared.oracle.beginMetadataRequest(nodeId)
     try {
       const response = await this.call(
         nodeId,

@@ -123,7 +123,7 @@ export class Reader {
     const client = this.#client
     const { maxWaitMs, maxBytes } = this.#options
     const invokedAt = client.nowUs
-    const asked = new Map(positions.map(position => [position, position.offset]))
+    const requested = new Map(positions.map(position => [position, position.offset]))
     const isolationLevel = this.#options.shown ? 1 : client.random.between(0, 1)
     try {
       const response = await client.call(node, apis.fetch, {
@@ -155,7 +155,7 @@ export class Reader {
               one.partition === result.partitionIndex &&
               (one.topicId === topicId || one.topic === topic),
           )
-          if (position === undefined || asked.get(position) !== position.offset) continue
+          if (position === undefined || requested.get(position) !== position.offset) continue
           if (result.errorCode !== errorCodes.NONE) {
             client.shared.marks.countResponse('fetch', result.errorCode)
             isStale = true
@@ -172,7 +172,7 @@ export class Reader {
             )
           } else if (result.records !== null && result.records.length > 0) {
             client.completed('fetch')
-            this.#askLast(position)
+            this.#requestLast(position)
             const filter =
               isolationLevel === 1 ? new AbortedFilter(result.abortedTransactions ?? []) : null
             hasRecords =
@@ -193,7 +193,7 @@ export class Reader {
    * Moves the partition to the end of the next fetch, like a real client. Responses are
    * size-limited, so a partition that is always first would starve the others.
    */
-  #askLast(position: Position): void {
+  #requestLast(position: Position): void {
     const key = `${position.topicId}/${position.partition}`
     if (this.positions.delete(key)) this.positions.set(key, position)
   }

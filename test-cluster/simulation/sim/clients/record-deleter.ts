@@ -50,9 +50,9 @@ export class RecordDeleter {
   async #delete(topic: string, address: PartitionAddress, offset: number): Promise<void> {
     const { nowUs, shared, name } = this.#client
     const { topicId, partition, leader } = address
-    const asked = shared.oracle.deleting(topicId, partition, offset, leader)
+    const pending = shared.oracle.deleting(topicId, partition, offset, leader)
     // No node has the partition yet, so it is empty.
-    if (asked === null) return
+    if (pending === null) return
     const deletion: Deletion = {
       process: name,
       partition: `${topicId}/${partition}`,
@@ -63,8 +63,8 @@ export class RecordDeleter {
       lowWatermark: -1,
     }
     shared.history.deletions.push(deletion)
-    const response = await this.#ask(leader, topic, partition, offset)
-    asked.ended(response)
+    const response = await this.#request(leader, topic, partition, offset)
+    pending.ended(response)
     deletion.endedAt = this.#client.nowUs
     deletion.status = toDeletionStatus(response?.errorCode)
     if (response === null) return
@@ -77,7 +77,7 @@ export class RecordDeleter {
     shared.marks.hit('deleteRecords: done')
   }
 
-  async #ask(
+  async #request(
     leader: number,
     topic: string,
     partition: number,

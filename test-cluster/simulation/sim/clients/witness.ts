@@ -94,7 +94,7 @@ export class Witness {
   }
 
   /** Requests the topic's metadata from a random node, which must not report it as unknown (M6). */
-  async ask(): Promise<void> {
+  async poll(): Promise<void> {
     await this.#client.refresh([this.topic])
   }
 

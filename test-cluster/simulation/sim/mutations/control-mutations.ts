@@ -8,11 +8,11 @@ const quorum = at('raft/src/quorum.ts')
 const view = at('raft/src/log-view.ts')
 const leading = at('raft/src/replication.ts')
 const following = at('raft/src/follower.ts')
-const silence = at('raft/src/failure-detector.ts')
+const failureDetector = at('raft/src/failure-detector.ts')
 const transitions = at('raft/src/transitions.ts')
 
 const alterPartitionTest = testIn('controller/test/alter-partition.test.ts')
-const silenceTest = testIn('raft/test/failure-detector.test.ts')
+const failureDetectorTest = testIn('raft/test/failure-detector.test.ts')
 const scenariosTest = testIn('raft/test/scenarios.test.ts')
 
 /** These mutations break the controller and the metadata log. */
@@ -44,15 +44,17 @@ export const controlMutations = {
   suspectsAfterOwnPause: {
     row: null,
     rule: 'a node’s own pause counts toward the unresponsiveness of its peers',
-    edits: [silence('this.#pausedMs += lateMs', '')],
-    test: silenceTest('a process that pauses %i ms into a gap suspects nobody because of it'),
+    edits: [failureDetector('this.#pausedMs += lateMs', '')],
+    test: failureDetectorTest(
+      'a process that pauses %i ms into a gap suspects nobody because of it',
+    ),
     isBeyondSeeds: true,
   },
   suspectsWhenCutOff: {
     row: null,
     rule: 'an isolated controller fences all other brokers',
-    edits: [silence('if (this.#isMajorityUnresponsive())', 'if (false)')],
-    test: silenceTest(
+    edits: [failureDetector('if (this.#isMajorityUnresponsive())', 'if (false)')],
+    test: failureDetectorTest(
       'a node that has lost most of its peers suspects none, even while they return one by one',
     ),
     isBeyondSeeds: true,

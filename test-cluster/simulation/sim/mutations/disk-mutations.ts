@@ -1,7 +1,7 @@
 import { at, type Mutation, testIn } from './mutation.ts'
 
 const unreadable = at('replication/src/repair/health-machine.ts')
-const damaged = at('replication/src/repair/copy-survey.ts')
+const corrupted = at('replication/src/repair/copy-survey.ts')
 const headers = at('log/src/segment/header-validator.ts')
 const situations = at('replication/src/repair/situations.ts')
 const hungDisks = at('controller/src/hung-disks.ts')
@@ -23,8 +23,8 @@ export const diskMutations = {
   },
   repairsAllAtOnce: {
     row: null,
-    rule: 'a damaged replica quarantines its log although it has the last good copy of some records',
-    edits: [damaged('this.#badOnAll(fresh).length === 0', 'true')],
+    rule: 'a corrupt replica quarantines its log although it has the last good copy of some records',
+    edits: [corrupted('this.#badOnAll(fresh).length === 0', 'true')],
     test: testIn('server/test/replica-health.ci.test.ts')(
       'two replicas that are %s in different ranges keep their logs',
     ),

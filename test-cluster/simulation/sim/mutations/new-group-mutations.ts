@@ -62,7 +62,7 @@ export const newGroupMutations = {
       ),
     ),
     test: heartbeatTest(
-      'a silent member and one that does not revoke are removed (after a failover: %s)',
+      'an unresponsive member and one that does not revoke are removed (after a failover: %s)',
     ),
   },
   hashStays: bug(

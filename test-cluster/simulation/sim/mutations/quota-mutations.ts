@@ -11,7 +11,7 @@ export const quotaMutations = {
       ),
     ],
     test: testIn('broker/test/client-quotas.test.ts')(
-      'a throttled request is answered immediately, and the mute ends with the throttle time',
+      'a throttled request gets a response immediately, and the mute ends with the throttle time',
     ),
     isBeyondSeeds: true,
   },

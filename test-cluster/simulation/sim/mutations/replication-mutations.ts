@@ -279,7 +279,7 @@ export const replicationMutations = {
   },
   acksBelowMinIsr: {
     row: null,
-    rule: 'a parked produce is acknowledged when the ISR becomes too small',
+    rule: 'a delayed produce is acknowledged when the ISR becomes too small',
     edits: [
       isrChanges(
         'failUncommitted(errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND)',

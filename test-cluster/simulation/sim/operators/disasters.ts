@@ -37,7 +37,7 @@ const stepMaxMs = 60_000
 const bootstrapWaitMs = 5_000
 /** An observer tries the voters in turn, and may wait for a fetch timeout at each. */
 const rejoinMaxMs = 6_000
-const askEveryMs = 400
+const pollIntervalMs = 400
 const folderName = `${witnessTopic}-0`
 
 const recordsEnds = (file: string): boolean =>
@@ -147,9 +147,9 @@ export class Disaster {
     for (
       let leftMs = rejoinMaxMs;
       leftMs > 0 && !observers.every(hasRejoined);
-      leftMs -= askEveryMs
+      leftMs -= pollIntervalMs
     )
-      this.#observe(askEveryMs)
+      this.#observe(pollIntervalMs)
     this.#observe(2_000)
   }
 
@@ -414,9 +414,9 @@ export class Disaster {
   }
 
   #observe(forMs: number): void {
-    for (let leftMs = forMs; leftMs > 0; leftMs -= askEveryMs) {
-      void this.#witness.ask()
-      this.#stage.runFor(Math.min(leftMs, askEveryMs))
+    for (let leftMs = forMs; leftMs > 0; leftMs -= pollIntervalMs) {
+      void this.#witness.poll()
+      this.#stage.runFor(Math.min(leftMs, pollIntervalMs))
     }
     this.#stage.oracle.lastCopies.check([this.#log])
   }
@@ -463,9 +463,9 @@ export class Disaster {
     const stage = this.#stage
     const picture = (): string | null =>
       clusterProblem(stage.nodes, must(this.#newestImage, 'a node runs'))
-    for (let leftMs = stepMaxMs; leftMs > 0 && picture() !== null; leftMs -= askEveryMs) {
+    for (let leftMs = stepMaxMs; leftMs > 0 && picture() !== null; leftMs -= pollIntervalMs) {
       void meanwhile()
-      stage.runFor(askEveryMs)
+      stage.runFor(pollIntervalMs)
     }
     stage.runUntil('P18: recovery', 0, () => picture() === null, picture)
   }

@@ -260,7 +260,7 @@ export class OperatorFaults {
     const after = harmed(kind, { folder, backup: readBackup(victim.disks, path), random })
     const recorded = recordedEnd(victim.disks.deviceAt(path), topic.id, partition.partition)
     if (after === folder || isHidden(kind, { folder, after, recorded })) return false
-    if (kind === 'segment zeroed in part' && !rot.damages(victim, path, topic.id, partition))
+    if (kind === 'segment zeroed in part' && !rot.corrupts(victim, path, topic.id, partition))
       return false
     const [start = 0] = listBaseOffsets(after)
     const losesPrefix = kind !== 'folder from a backup' && start > (listBaseOffsets(folder)[0] ?? 0)

@@ -3,8 +3,8 @@ import { MemoryObjectStore } from '@trimaran/common/testing/memory-object-store'
 export interface Bucket {
   readonly location: string
   readonly objects: Map<string, Uint8Array>
-  /** True while objects are missing or corrupt, so that a restore may ask for consent to a loss. */
-  isDamaged: boolean
+  /** True while objects are missing or corrupt, so that a restore may require consent to a loss. */
+  isCorrupt: boolean
   /** A destroyed cluster's lease renewal has arrived late, so it may appear to be alive. */
   hasLateRenewal?: true
 }

@@ -139,7 +139,7 @@ export class TierCluster extends AccessCluster {
     const connection = this.connect(node, admin)
     const { world } = this
     const cancel = world.after(timeoutMs * 1000, world.outside, () => connection.serverDied())
-    const exchange = await this.ask(connection, api, version, body)
+    const exchange = await this.exchange(connection, api, version, body)
     cancel()
     node.clients.delete(connection)
     return exchange?.response

@@ -100,7 +100,7 @@ async function waitForRepair(cluster: TierCluster): Promise<void> {
 async function checkRepair(cluster: TierCluster): Promise<void> {
   await waitForRepair(cluster)
   await cluster.waitForUploads('S12: the repair of the bucket')
-  cluster.bucket.isDamaged = false
+  cluster.bucket.isCorrupt = false
   cluster.destroy()
   await restore(cluster, 'the restore of the repaired bucket')
 }

@@ -39,7 +39,7 @@ export class Environment {
   }
 
   newBucket(): Bucket {
-    return { location: `memory://bucket-${this.nextId()}/`, objects: new Map(), isDamaged: false }
+    return { location: `memory://bucket-${this.nextId()}/`, objects: new Map(), isCorrupt: false }
   }
 
   count(name: string, by = 1): void {

@@ -7,7 +7,7 @@ export function destroyObject(cluster: TierCluster, key: string, how: 'lose' | '
   const bytes = bucket.objects.get(key)
   if (bytes === undefined) return
   cluster.note(`${how} ${key}`)
-  bucket.isDamaged = true
+  bucket.isCorrupt = true
   env.count(how === 'lose' ? 'objectsLost' : 'objectsCorrupted')
   if (how === 'lose') return void bucket.objects.delete(key)
   const at = random.between(0, bytes.length - 1)

@@ -13,7 +13,7 @@ import { verifyRestore } from './verification.ts'
 
 type RestoreRequest = Partial<RequestOf<typeof privateApis.restoreCluster>>
 
-const patiently = { timeoutMs: 30_000 }
+const waitOptions = { timeoutMs: 30_000 }
 
 /** Returns a cluster that has served clients and uploaded everything. */
 export async function startProduction(
@@ -56,12 +56,12 @@ async function sendRestore(cluster: TierCluster, action: string, options: Restor
     ...options,
     action,
   }
-  const response = await cluster.request(1, privateApis.restoreCluster, request, patiently)
+  const response = await cluster.request(1, privateApis.restoreCluster, request, waitOptions)
   cluster.note(`restore ${action} ${JSON.stringify(options)}: ${response?.errorMessage ?? 'done'}`)
   return response ?? violated('S17', `the restore does not respond to "${action}"`)
 }
 
-/** Plans a restore without options, and adds only those that an error message asks for. */
+/** Plans a restore without options, and adds only those that an error message requests. */
 async function planRestore(cluster: TierCluster, original: TierCluster) {
   let options: RestoreRequest = {}
   for (;;) {
@@ -69,7 +69,7 @@ async function planRestore(cluster: TierCluster, original: TierCluster) {
     if (errorCode === errorCodes.NONE)
       return JSON.parse(Buffer.from(result).toString()) as { tierId: string; report: RestoreReport }
     const message = errorMessage ?? ''
-    const lossMessage = original.bucket.isDamaged ? message : ''
+    const lossMessage = original.bucket.isCorrupt ? message : ''
     const [, partition] = /--exclude-partition (\w+:\d+)/.exec(lossMessage) ?? []
     if (message.includes('--tier') && options.tierId === undefined)
       options = { ...options, tierId: original.tierId }
@@ -114,7 +114,7 @@ export async function alterTier(
 ) {
   const { id } = cluster.random.pick(cluster.nodes)
   const send = (expectedTierId: string | null) =>
-    cluster.request(id, privateApis.alterTier, { operation, expectedTierId, force }, patiently)
+    cluster.request(id, privateApis.alterTier, { operation, expectedTierId, force }, waitOptions)
   const dryRun = await send(null)
   if (dryRun?.errorCode !== errorCodes.NONE) return dryRun
   const waitMs = Math.max(0, ...dryRun.targets.map(each => each.leaseRemainingMs))

@@ -49,7 +49,7 @@ const members = (depth: number) =>
 
 function render(isProto3: boolean, rootMembers): string {
   let count = 0
-  // Numbers are unique but unordered, and leave room for ranges.
+  // Numbers are unique but unordered, and leave gaps for ranges.
   const nextNumber = () => ((++count * 389) % 1009) * 3 + 1
   const definition = ({ prefix, option }, defaultValue?, number = nextNumber()) => {
     const options = [option, defaultValue !== undefined && `default = ${defaultValue}`]

@@ -10,7 +10,7 @@ const groupResourceType = 32
 /**
  * Expected codes: members may remain, the group may be gone, or a broker may not know the topic.
  */
-const refusals: ReadonlySet<number> = new Set([
+const rejections: ReadonlySet<number> = new Set([
   errorCodes.NONE,
   errorCodes.NON_EMPTY_GROUP,
   errorCodes.GROUP_ID_NOT_FOUND,
@@ -50,7 +50,7 @@ export class GroupAdmin {
   }
 
   async describe(groupId: string): Promise<void> {
-    await new Coordinator(this.#client, 'group', groupId).ask(async (client, nodeId) => {
+    await new Coordinator(this.#client, 'group', groupId).request(async (client, nodeId) => {
       const check = this.#scene.checker.members.describing(nodeId, groupId)
       const body = { groupIds: [groupId], includeAuthorizedOperations: false }
       const { groups } =
@@ -100,8 +100,8 @@ export class GroupAdmin {
     }
     const [what, request] = random.pick(Object.entries(requests))
     this.#scene.checker.deliveries.states.mayBeReset = true
-    const { errorCode } = await this.#queue.ask(request)
-    if (!refusals.has(errorCode))
+    const { errorCode } = await this.#queue.request(request)
+    if (!rejections.has(errorCode))
       violated('G11', `${what}: the admin request failed with ${errorInfo(errorCode).name}`)
     if (errorCode === errorCodes.NONE) shared.marks.hit(`share: ${what}`)
   }

@@ -79,7 +79,7 @@ export class Heartbeats {
 
   /** Sends a final heartbeat and ignores the response. The member must hold no partitions. */
   async sendLast(epoch: number): Promise<void> {
-    await this.#ask(epoch)
+    await this.#request(epoch)
     this.#client.close()
   }
 
@@ -90,7 +90,7 @@ export class Heartbeats {
       this.pausedUntilUs = client.nowUs + forMs * 1000
       return
     }
-    const response = await this.#ask(
+    const response = await this.#request(
       this.epoch + (this.epoch > 0 && !this.isSteady && misbehaves(client, 150) ? futureEpochs : 0),
     )
     // Simulate a lost response: the member retries with its previous epoch.
@@ -105,9 +105,9 @@ export class Heartbeats {
     this.#member.assignmentChanged?.()
   }
 
-  #ask(epoch: number) {
+  #request(epoch: number) {
     const member = this.#member
-    return this.#coordinator.ask(async (client, nodeId) => {
+    return this.#coordinator.request(async (client, nodeId) => {
       const isFull = this.#isFull || this.#hasNews || epoch <= 0
       this.#hasNews = false
       const owned = isFull || member.held.join() !== this.#reported ? member.held : null

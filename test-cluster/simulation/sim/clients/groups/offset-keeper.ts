@@ -43,8 +43,10 @@ export class OffsetKeeper implements Processor {
     if (partitions.length === 0) return []
     const groupId = this.#group.key
     const { offsets } = this.#scene.checker
-    const { positions } = await this.#group.ask(async (client, nodeId) => {
-      const asked = partitions.map(one => offsets.asking(nodeId, offsetKey(groupId, topic, one)))
+    const { positions } = await this.#group.request(async (client, nodeId) => {
+      const pending = partitions.map(one =>
+        offsets.beginRequest(nodeId, offsetKey(groupId, topic, one)),
+      )
       const topics = [{ name: topic, topicId, partitionIndexes: partitions }]
       const body = { groups: [{ groupId, ...this.#identify(), topics }], requireStable: true }
       const version = this.#version(topic)
@@ -60,11 +62,11 @@ export class OffsetKeeper implements Processor {
         if (offset >= 0 && readSignature(metadata)?.topicId !== topicId)
           violated('G4', `${topic}-${partition} inherits the offset ${offset} of a deleted topic`)
         // The log may still have an offset of the deleted topic under this name.
-        if (topic !== churnTopic || offset >= 0) asked[at]?.onResponse(offset)
+        if (topic !== churnTopic || offset >= 0) pending[at]?.onResponse(offset)
         return { topic, topicId, partition, offset, lastEpoch: -1 }
       })
       // As in Kafka, a deposed coordinator returns stale offsets until it discovers its successor.
-      return { errorCode, positions: asked.every(one => one.isCurrent) ? found : null }
+      return { errorCode, positions: pending.every(one => one.isCurrent) ? found : null }
     })
     return positions
   }
@@ -81,7 +83,7 @@ export class OffsetKeeper implements Processor {
     const topics = [{ name: topic, topicId, partitions }]
     const body = { groupId, generationIdOrMemberEpoch: epoch, memberId, topics }
     const indexes = positions.map(({ partition }) => partition)
-    const { errorCode } = await this.#group.ask(async (client, nodeId) => {
+    const { errorCode } = await this.#group.request(async (client, nodeId) => {
       const check = this.#scene.checker.members.commit(nodeId, groupId, by, indexes)
       const version = this.#version(topic)
       const response = await client.call(nodeId, apis.offsetCommit, body, { version })

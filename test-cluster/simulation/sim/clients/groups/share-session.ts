@@ -266,9 +266,9 @@ export class ShareSession implements Holder {
 
   #isFine(errorCode: number): boolean {
     this.#client.shared.marks.countResponse('share', errorCode)
-    const isDamage =
+    const isCorruption =
       errorCode === errorCodes.CORRUPT_MESSAGE && this.#client.shared.nodes.get(this.nodeId)?.hasRot
-    if (!expected.has(errorCode) && !isDamage)
+    if (!expected.has(errorCode) && !isCorruption)
       violated(
         'G11',
         `node ${this.nodeId} responded to ${this.name} with ${errorInfo(errorCode).name}`,

@@ -50,7 +50,7 @@ export class Coordinator {
   }
 
   /** Retries until the response is final, so a permanently blocked coordinator fails the seed. */
-  async ask<T extends ErrorResponse>(request: Request<T>): Promise<T> {
+  async request<T extends ErrorResponse>(request: Request<T>): Promise<T> {
     const client = this.#client
     for (;;) {
       // Occasionally rediscover the coordinator, which may lead back to a deposed one.

@@ -42,15 +42,15 @@ export class HangingTransactions {
       shared.marks.hit('admin: hanging transaction aborted')
       // The partition must reject these stale markers. V2 and T9 detect one that reaches the log.
       await client.sleep(random.between(0, 800))
-      await this.#askLeader(target, abort(target, identity, coordinatorEpoch - 1))
+      await this.#sendToLeader(target, abort(target, identity, coordinatorEpoch - 1))
       const former = { producerId, producerEpoch: Math.max(0, identity.producerEpoch - 1) }
-      await this.#askLeader(target, abort(target, former, coordinatorEpoch))
+      await this.#sendToLeader(target, abort(target, former, coordinatorEpoch))
     }
   }
 
   async #hang(target: Target): Promise<{ producerId: number; offset: number }> {
     const { checker, values, timeoutMs } = this.#scene
-    const { producerId, producerEpoch } = await this.#coordinator.ask(
+    const { producerId, producerEpoch } = await this.#coordinator.request(
       this.#requests.init(null, timeoutMs),
     )
     checker.strays.add(producerId)
@@ -79,7 +79,7 @@ export class HangingTransactions {
         ? { ...missing, producerEpoch: -1 }
         : { ...open, errorCode: errorCodes.NONE }
     })
-    const known = await this.#coordinator.ask(async (client, nodeId) => {
+    const known = await this.#coordinator.request(async (client, nodeId) => {
       const response = await client.call(nodeId, apis.describeTransactions, {
         transactionalIds: [transactionalId],
       })
@@ -90,7 +90,7 @@ export class HangingTransactions {
     return { producerId, producerEpoch }
   }
 
-  #askLeader<T extends ErrorResponse>(
+  #sendToLeader<T extends ErrorResponse>(
     { topic, partition }: Target,
     request: Request<T>,
   ): Promise<T | null> {
@@ -100,7 +100,7 @@ export class HangingTransactions {
 
   async #untilDone<T extends ErrorResponse>(target: Target, request: Request<T>): Promise<T> {
     for (;;) {
-      const response = await this.#askLeader(target, request)
+      const response = await this.#sendToLeader(target, request)
       if (response?.errorCode === errorCodes.NONE) return response
       await this.#client.sleep(this.#client.random.between(50, 200))
       await this.#client.refresh([target.topic])

@@ -18,16 +18,16 @@ export async function fetchStableOffset(
     topics: [{ name: topic, partitionIndexes: [partition] }],
     requireStable: true,
   }
-  const { offset } = await group.ask(async (client, nodeId) => {
-    const asked = offsets.asking(nodeId, offsetKey(group.key, topic, partition))
+  const { offset } = await group.request(async (client, nodeId) => {
+    const pending = offsets.beginRequest(nodeId, offsetKey(group.key, topic, partition))
     const response = await client.call(nodeId, apis.offsetFetch, body, { version: 7 })
     const result = response.topics[0]?.partitions[0]
     const errorCode = response.errorCode || (result?.errorCode ?? errorCodes.NONE)
     client.shared.marks.countResponse('offsets', errorCode)
-    if (errorCode === errorCodes.UNSTABLE_OFFSET_COMMIT) asked.onResponse('unstable')
+    if (errorCode === errorCodes.UNSTABLE_OFFSET_COMMIT) pending.onResponse('unstable')
     if (errorCode !== errorCodes.NONE || result === undefined) return { errorCode, offset: null }
-    asked.onResponse(result.committedOffset)
-    return { errorCode, offset: asked.isCurrent ? result.committedOffset : null }
+    pending.onResponse(result.committedOffset)
+    return { errorCode, offset: pending.isCurrent ? result.committedOffset : null }
   })
   return offset
 }

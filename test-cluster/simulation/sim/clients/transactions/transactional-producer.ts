@@ -162,7 +162,7 @@ export class TransactionalProducer {
     if (!(await this.#add('AddOffsetsToTxn', this.#requests.addOffsets(identity, group.key))))
       return false
     const request = this.#requests.commitOffsets(identity, group.key, offsets)
-    const { errorCode } = await group.ask(this.#watched('TxnOffsetCommit', request))
+    const { errorCode } = await group.request(this.#watched('TxnOffsetCommit', request))
     if (errorCode === errorCodes.ILLEGAL_GENERATION)
       this.#client.shared.marks.hit('offsets: old generation refused')
     this.#hasWritten ||= errorCode === errorCodes.NONE
@@ -174,7 +174,7 @@ export class TransactionalProducer {
     if (this.#version === 1 && !this.#hasAdded) return true
     const intent = this.#open
     intent.isCommit = isCommit
-    const response = await this.#askPerhapsTwice(
+    const response = await this.#sendPerhapsTwice(
       'EndTxn',
       this.#requests.end(intent.identity, isCommit),
       one => {
@@ -204,12 +204,12 @@ export class TransactionalProducer {
         producers.trackNewInstance(key, -1)
       return response
     }
-    const response = await this.#askPerhapsTwice(
+    const response = await this.#sendPerhapsTwice(
       'InitProducerId',
       former === null ? counted : request,
       one => {
         if (one.errorCode === errorCodes.NONE) producers.given(one, this.#instance)
-        else if (former !== null) producers.initRefused(key, former, this.#instance)
+        else if (former !== null) producers.initRejected(key, former, this.#instance)
       },
     )
     if (response.errorCode === errorCodes.NONE) this.#take(response)
@@ -227,7 +227,7 @@ export class TransactionalProducer {
   /** In version 2 the partition leader adds the partition, so no request is needed. */
   async #add(api: string, request: Request): Promise<boolean> {
     if (this.#version === 2) return true
-    const { errorCode } = await this.#coordinator.ask(this.#watched(api, request))
+    const { errorCode } = await this.#coordinator.request(this.#watched(api, request))
     this.#hasAdded ||= errorCode === errorCodes.NONE
     return errorCode === errorCodes.NONE
   }
@@ -254,13 +254,13 @@ export class TransactionalProducer {
   }
 
   /** Sometimes retries a successful request, as if its response had been lost. */
-  async #askPerhapsTwice<T extends ErrorResponse>(
+  async #sendPerhapsTwice<T extends ErrorResponse>(
     api: string,
     request: Request<T>,
     check: (result: T) => void,
   ): Promise<T> {
     const { random, shared } = this.#client
-    const first = await this.#coordinator.ask(this.#watched(api, request))
+    const first = await this.#coordinator.request(this.#watched(api, request))
     check(first)
     if (
       first.errorCode !== errorCodes.NONE ||
@@ -269,7 +269,7 @@ export class TransactionalProducer {
     )
       return first
     await this.#client.sleep(random.pick([0, 30, 600]))
-    const second = await this.#coordinator.ask(this.#watched(api, request))
+    const second = await this.#coordinator.request(this.#watched(api, request))
     check(second)
     if (second.errorCode === errorCodes.NONE) shared.marks.hit(`txn: ${api} repeated`)
     return second
@@ -284,7 +284,7 @@ export class TransactionalProducer {
       try {
         const response = await request(client, nodeId)
         isClean = response.errorCode === errorCodes.NONE || isBusy(response)
-        if (response.errorCode !== errorCodes.NONE) this.#refused(api, response.errorCode)
+        if (response.errorCode !== errorCodes.NONE) this.#rejected(api, response.errorCode)
         return response
       } finally {
         if (!isClean && (this.#isCareful || client.random.chance(1, 4))) this.#needsEpoch = true
@@ -292,7 +292,7 @@ export class TransactionalProducer {
     }
   }
 
-  #refused(api: string, errorCode: number): void {
+  #rejected(api: string, errorCode: number): void {
     this.#client.shared.marks.countResponse('txn', errorCode)
     const { name, retriable } = errorInfo(errorCode)
     if (isFence(errorCode) && this.#identity !== null) {

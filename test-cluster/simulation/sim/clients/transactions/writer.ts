@@ -108,7 +108,7 @@ export class Writer {
       groupInstanceId: null,
       topics: offsetTopics(this.#nextOffset()),
     }
-    await this.#group.ask(async (client, nodeId) => {
+    await this.#group.request(async (client, nodeId) => {
       const { topics } = await client.call(nodeId, apis.offsetCommit, body, { version: 8 })
       return firstError(
         topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode)),

@@ -11,8 +11,8 @@ import { startSetting } from './setting.ts'
 import { tools, type Tool } from './tools.ts'
 
 /** Apache's verdicts, by `script | action | question`. */
-const answers = new Map(
-  readFileSync(join(import.meta.dirname, 'answers.txt'), 'utf8')
+const responses = new Map(
+  readFileSync(join(import.meta.dirname, 'results.txt'), 'utf8')
     .split('\n')
     .filter(line => line.startsWith('kafka-'))
     .flatMap(line => {
@@ -62,11 +62,11 @@ function declareTests(
       // The order is that of the recording, since some lines change the cluster.
       for (const question of options.flatMap(each => ['', ...'!+=?'].map(sign => each + sign))) {
         const key = `${name} | ${line} | ${question}`
-        if (!answers.has(key) && !options.includes(question)) continue
+        if (!responses.has(key) && !options.includes(question)) continue
         const args = await setting.argumentsFor(tool, action, question)
         const { code, stdout, stderr } = await kafkaScript(name, args)
         const verdict = verdictOf(code, stdout + stderr)
-        if (verdict === answers.get(key)) continue
+        if (verdict === responses.get(key)) continue
         const [difference] = differences.find(([pattern]) => pattern.test(key)) ?? []
         if (difference !== undefined) met.add(difference)
         else wrong.push(`${question} is ${verdict}: ${(stderr + stdout).trim().slice(0, 120)}`)

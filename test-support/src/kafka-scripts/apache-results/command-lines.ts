@@ -45,5 +45,5 @@ export function argumentsOf(tool: Tool, action: string, question: string): strin
 }
 
 /** Some tools exit with 0 after printing an error. */
-export const verdictOf = (code: number, printed: string): 'done' | 'refused' =>
-  code === 0 && !/^Error:/m.test(printed) ? 'done' : 'refused'
+export const verdictOf = (code: number, printed: string): 'done' | 'rejected' =>
+  code === 0 && !/^Error:/m.test(printed) ? 'done' : 'rejected'

@@ -2,7 +2,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { BadDisks } from './support/bad-disks.ts'
 
-test('consumers avoid a damaged follower of an idle partition until it recovers', async () => {
+test('consumers avoid a corrupt follower of an idle partition until it recovers', async () => {
   // The follower is needed for the minimum ISR, so its rebuild is deferred.
   const nodes = await BadDisks.start(3, {}, { 'min.insync.replicas': '3' })
   const [follower, other] = nodes.ids.filter(id => id !== nodes.leader)

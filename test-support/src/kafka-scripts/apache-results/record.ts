@@ -1,5 +1,5 @@
 /**
- * Runs Apache's tools and records their results in answers.txt:
+ * Runs Apache's tools and records their results in results.txt:
  *
  *   node record.ts KAFKA_LIBS_DIR [SCRIPT…] 2>output.txt
  */
@@ -13,7 +13,7 @@ import { startSetting } from './setting.ts'
 import { tools, type Tool } from './tools.ts'
 
 const [jars, ...wanted] = process.argv.slice(2)
-const directory = mkdtempSync(join(tmpdir(), 'trimaran-answers-'))
+const directory = mkdtempSync(join(tmpdir(), 'trimaran-results-'))
 const setting = await startSetting(directory)
 const quick = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Dlog4j2.level=OFF']
 const source = join(import.meta.dirname, 'Tools.java')
@@ -26,7 +26,7 @@ const java = spawn(
 )
 const replies = createInterface(java.stdout)[Symbol.asyncIterator]()
 
-async function ask(tool: Tool, action: Tool['actions'][number], question: string) {
+async function request(tool: Tool, action: Tool['actions'][number], question: string) {
   const args = await setting.argumentsFor(tool, action, question)
   java.stdin.write(`${[tool.mainClass, ...args].join('\t')}\n`)
   const [code, encoded] = (await replies.next()).value.split(' ')
@@ -37,15 +37,15 @@ async function ask(tool: Tool, action: Tool['actions'][number], question: string
   return verdict
 }
 
-async function answersOf(name: string, tool: Tool): Promise<string[]> {
+async function resultsOf(name: string, tool: Tool): Promise<string[]> {
   const lines: string[] = []
   for (const [at, action] of tool.actions.entries()) {
     const [line = ''] = [action].flat()
     const own = parsed(line).options
-    const answers = { done: [] as string[], refused: [] as string[] }
+    const responses = { done: [] as string[], rejected: [] as string[] }
     for (const [option, values] of parsed(tool.options).options) {
-      const verdict = await ask(tool, action, option)
-      answers[verdict].push(option)
+      const verdict = await request(tool, action, option)
+      responses[verdict].push(option)
       const signs = own.has(option) ? ['!'] : []
       const isOfAll = option === 'bootstrap-server' || option === 'command-config'
       // Never use an invalid address, since the tool would connect to another cluster.
@@ -53,16 +53,16 @@ async function answersOf(name: string, tool: Tool): Promise<string[]> {
         signs.push(...(option === 'bootstrap-server' ? '+' : '+=?'))
       for (const question of signs.map(sign => option + sign)) {
         if (tool.endless?.split(' ').includes(question) === true) continue
-        answers[await ask(tool, action, question)].push(question)
+        responses[await request(tool, action, question)].push(question)
       }
     }
-    for (const [verdict, questions] of Object.entries(answers))
+    for (const [verdict, questions] of Object.entries(responses))
       lines.push(`${name} | ${line} | ${verdict} | ${questions.join(' ')}`.trimEnd())
   }
   return lines
 }
 
-const file = join(import.meta.dirname, 'answers.txt')
+const file = join(import.meta.dirname, 'results.txt')
 const stored = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : []
 const lines = [
   '# What the tools of Apache Kafka 4.3.1 do with each option beside each action. record.ts writes this file.',
@@ -70,9 +70,9 @@ const lines = [
 ]
 try {
   for (const [name, tool] of Object.entries(tools)) {
-    const isAsked = wanted.length === 0 || wanted.includes(name)
+    const isSelected = wanted.length === 0 || wanted.includes(name)
     const kept = stored.filter(line => line.startsWith(`${name} |`))
-    lines.push(...(isAsked ? await answersOf(name, tool) : kept))
+    lines.push(...(isSelected ? await resultsOf(name, tool) : kept))
   }
   writeFileSync(file, `${lines.join('\n')}\n`)
 } finally {

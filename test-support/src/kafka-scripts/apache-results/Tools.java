@@ -11,7 +11,7 @@ import org.apache.kafka.common.utils.Exit;
  */
 @SuppressWarnings("removal")
 public class Tools {
-  /** A tool that repeats a refused request for a minute counts as refused after this time. */
+  /** A tool that repeats a rejected request for a minute counts as rejected after this time. */
   static final long PATIENCE_MS = 10_000;
   /** The first run of a tool also loads its classes. */
   static final long FIRST_PATIENCE_MS = 90_000;
