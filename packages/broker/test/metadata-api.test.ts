@@ -56,7 +56,7 @@ test('the controller is a live broker, and fenced ones are not shown', async () 
   expect(healthy.controllerId).toBe(3)
 })
 
-test('the empty array requests all topics in v0 and for none later, null for all', async () => {
+test('the empty array requests all topics in v0 and none later, null for all', async () => {
   await cluster.addTopic('orders')
   await cluster.addTopic('payments')
   const client = cluster.client()

@@ -52,9 +52,9 @@ test('records below the log start that a leader reports are not lost', () => {
 })
 
 test('a missing record of unknown offset is lost only if there was no deletion', () => {
-  const untold = [...written(1, 11, undefined), ...written(2, 12, 1)]
-  expect(anomalies([...untold, poll(6, [1, 12]), readToEnd])).toHaveLength(1)
-  expect(anomalies([...untold, began(4, 1, 1), poll(6, [1, 12]), readToEnd])).toEqual([])
+  const unreported = [...written(1, 11, undefined), ...written(2, 12, 1)]
+  expect(anomalies([...unreported, poll(6, [1, 12]), readToEnd])).toHaveLength(1)
+  expect(anomalies([...unreported, began(4, 1, 1), poll(6, [1, 12]), readToEnd])).toEqual([])
 })
 
 test('a consumer may skip deleted records, but no others', () => {

@@ -59,7 +59,7 @@ test.each([
   [['--here']],
   [['--dir', scratch]],
   [['-b', gone, '--kill-command', 'true {}', '--heal-command', 'true {}']],
-])("chaos run declines to destroy files of a user's cluster, case %#", async args => {
+])("chaos run does not destroy files of a user's cluster, case %#", async args => {
   const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   onTestFinished(() => stderr.mockRestore())
   expect(await run(['node', 'trimaran', 'chaos', 'run', '--scenario', 'operator', ...args])).toBe(2)

@@ -82,7 +82,7 @@ test('strays names the directories that it was not given', async () => {
   expect(await command(`strays list ${first} ${second}`)).toMatchObject({ code: 0, stderr: '' })
 })
 
-test('quorum recover reports a missing directory, and declines to rebuild without it', async () => {
+test('quorum recover reports a missing directory, and does not rebuild without it', async () => {
   unmount(second)
   const recover = (flags: string) => command(`quorum recover ${first} ${flags}`)
   expect(await recover('--dry-run')).toMatchObject({

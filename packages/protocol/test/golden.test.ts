@@ -120,7 +120,7 @@ describe('ApiVersions', () => {
 })
 
 describe('Metadata', () => {
-  test('v1 requests all topics with null, for none with an empty array', () => {
+  test('v1 requests all topics with null, and none with an empty array', () => {
     const codec = codecsOf(apis.metadata).request(1)
     expect(codec.decode(new Reader(hex('ffffffff'))).topics).toBeNull()
     expect(codec.decode(new Reader(hex('00000000'))).topics).toEqual([])

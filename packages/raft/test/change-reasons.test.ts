@@ -14,54 +14,54 @@ function watched(options = {}) {
     const resignation = watches.get(nodeId).observeStep(lab.state(nodeId), input, role)
     if (resignation !== null) resignations.push(resignation)
   }
-  const untold = (nodeId = lab.leaders()[0]) =>
+  const unreported = (nodeId = lab.leaders()[0]) =>
     trailingControlChanges(lab.state(nodeId), watches.get(nodeId).election)
   lab.run(1000)
-  const bootstrapping = untold()
+  const bootstrapping = unreported()
   lab.propose(1, 'a')
   lab.run(100)
-  return { lab, untold, bootstrapping, resignations }
+  return { lab, unreported, bootstrapping, resignations }
 }
 
 test('the first leader bootstraps the quorum, and a proposal leaves no change unreported', () => {
-  const { bootstrapping, untold } = watched({ knowsDirectories: false })
+  const { bootstrapping, unreported } = watched({ knowsDirectories: false })
   expect(bootstrapping).toMatchObject([
     { leader: 1, epoch: 1, isFirst: true, election: { former: null, lostAtMs: null } },
   ])
-  expect(untold()).toEqual([])
+  expect(unreported()).toEqual([])
 })
 
 test('a leader whose link breaks is lost from that moment', () => {
-  const { lab, untold } = watched()
+  const { lab, unreported } = watched()
   const lostAtMs = lab.nowMs
   lab.crash(1)
   for (const id of [2, 3]) lab.step(id, { kind: 'peerDisconnected', nodeId: 1 })
   lab.run(500)
-  expect(untold()).toMatchObject([
+  expect(unreported()).toMatchObject([
     { isFirst: false, election: { former: 1, reason: 'linkBroken', votes: [2, 3], lostAtMs } },
   ])
 })
 
 test('a partitioned leader is unresponsive to the others, and resigns for lack of a majority', () => {
-  const { lab, untold, resignations } = watched()
+  const { lab, unreported, resignations } = watched()
   lab.passes = ({ from, to }) => from !== 1 && to !== 1
   lab.run(3 * fetchTimeoutMs)
-  const [{ election }] = untold()
+  const [{ election }] = unreported()
   expect(election).toMatchObject({ former: 1, reason: 'silent' })
   expect(election.wonAtMs - election.lostAtMs).toBeGreaterThanOrEqual(fetchTimeoutMs)
   expect(resignations).toEqual([{ epoch: 1, reason: 'noMajority', silent: [2, 3] }])
 })
 
 test('a leader that shuts down has resigned, and one that removes itself was removed', () => {
-  const { lab, untold, resignations } = watched()
+  const { lab, unreported, resignations } = watched()
   lab.step(1, { kind: 'resign' })
   lab.run(100)
-  expect(untold()).toMatchObject([{ election: { former: 1, reason: 'resigned' } }])
+  expect(unreported()).toMatchObject([{ election: { former: 1, reason: 'resigned' } }])
   const [second] = lab.leaders()
   lab.remove(second, second)
   lab.run(3000)
   expect(resignations.map(({ reason }) => reason)).toEqual(['stopping', 'removed'])
-  expect(untold()).toMatchObject([
+  expect(unreported()).toMatchObject([
     { leader: second, election: null },
     { kind: 'voters', removed: [second], reason: 'asked' },
     { kind: 'leader', election: { former: second } },
@@ -69,10 +69,10 @@ test('a leader that shuts down has resigned, and one that removes itself was rem
 })
 
 test('a voter with a new disk leaves and returns for that reason', () => {
-  const { lab, untold } = watched()
+  const { lab, unreported } = watched()
   lab.wipe(3)
   lab.run(5000)
-  expect(untold()).toEqual([
+  expect(unreported()).toEqual([
     { kind: 'voters', voters: [1, 2], added: [], removed: [3], reason: 'diskLost' },
     { kind: 'voters', voters: [1, 2, 3], added: [3], removed: [], reason: 'diskReplaced' },
   ])

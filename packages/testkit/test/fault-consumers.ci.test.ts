@@ -144,7 +144,7 @@ describe('verify', () => {
     await consume('billing', 'orders', { sessionTimeout: 20_000 })
     await cluster.cutOff({ clientId: 'billing' }).happened
     await cluster.produce('orders', { value: 'b' })
-    // The missed heartbeats are measured by the cluster's clock.
+    // The session timeout is measured by the cluster's clock.
     await cluster.clock.advance(10_000)
     await expect(verify()).rejects.toThrow('stopped consuming: group billing has')
   })

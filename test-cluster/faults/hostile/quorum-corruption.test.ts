@@ -92,7 +92,7 @@ test.each([/^CURRENT$/, /^MANIFEST/, /\.(log|ldb)$/])(
   },
 )
 
-test('a voter declines to start without its last-durable marker, or with the marker alone (F8)', async () => {
+test('a voter does not start without its last-durable marker, or with the marker alone (F8)', async () => {
   const node = await follower()
   await node.stop()
   const marker = join(quorumDirectory(node), 'last-durable')

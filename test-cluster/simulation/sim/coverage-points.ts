@@ -51,7 +51,7 @@ export class CoveragePoints {
         break
       case 'voteResponse': {
         const what = message.preVote ? 'pre-vote' : 'vote'
-        this.hit(`quorum ${what}: ${message.granted ? 'granted' : 'refused'}`)
+        this.hit(`quorum ${what}: ${message.granted ? 'granted' : 'rejected'}`)
         break
       }
       case 'endQuorumEpoch':
@@ -139,11 +139,11 @@ const transactionMarks: ReadonlyMap<string, string> = new Map([
   ['transaction fenced', 'txn: fenced by a new producer'],
   ['request waiting for transaction completion', 'txn: waited for a completion'],
   ['stalled transaction write committed', 'txn: write stalled, then committed'],
-  ['marker rejected: old coordinator', 'marker: refused, old coordinator'],
-  ['marker rejected: old producer epoch', 'marker: refused, old epoch'],
+  ['marker rejected: old coordinator', 'marker: rejected, old coordinator'],
+  ['marker rejected: old producer epoch', 'marker: rejected, old epoch'],
   ['marker rejected: too few replicas', 'marker: too few replicas'],
   ['marker is waiting for a leader', 'marker: waits for a leader'],
-  ['verification rejected', 'verification: refused'],
+  ['verification rejected', 'verification: rejected'],
   ['batch rejected: its transaction has already ended', 'verification: marker came first'],
   ['batch rejected: an earlier sequence is expected', 'verification: later batch held back'],
 ])
@@ -215,9 +215,9 @@ export const requiredCoveragePoints: readonly string[] = [
   'quorum snapshot: sent',
   'metadata snapshot loaded',
   'quorum pre-vote: granted',
-  'quorum pre-vote: refused',
+  'quorum pre-vote: rejected',
   'quorum vote: granted',
-  'quorum vote: refused',
+  'quorum vote: rejected',
   'quorum: endQuorumEpoch',
   'quorum: beginQuorumEpoch',
   'ISR: pendingShrink',
@@ -332,7 +332,7 @@ export const requiredCoveragePoints: readonly string[] = [
   'offsets: pending at failover',
   'offsets: UNSTABLE_OFFSET_COMMIT',
   'offsets: a later plain commit stands',
-  'offsets: old generation refused',
+  'offsets: old generation rejected',
   'retention: open transaction cut',
   'admin: hanging transaction aborted',
   'harm-files: folder copied',
@@ -345,7 +345,7 @@ export const requiredCoveragePoints: readonly string[] = [
   ...['harm-files', 'remove-quorum', 'lose-disk'].map(
     action => `outage: ${action}, and first to start`,
   ),
-  'lose-disk: the founder of a grown quorum',
-  'stands aside: otherHistory',
+  'lose-disk: the bootstrap voter of a grown quorum',
+  'abstains: otherHistory',
   ...disasterKinds.map(kind => `disaster: ${kind}`),
 ]

@@ -87,7 +87,7 @@ const trims = {
   resets: ofGroups({ resets: false }),
   disaster: ofOperators({ disaster: null }),
   lateStart: ofOperators({ lateMs: 0 }),
-  growth: ofOperators({ founding: 'together' }),
+  growth: ofOperators({ bootstrapMode: 'together' }),
   storeErrors: ofTiering({ failureOneIn: 0 }),
   tieringChanges: ofTiering({ changesConfigs: false }),
   restore: ofTiering({ restores: false }),

@@ -135,7 +135,7 @@ export class Workload {
     // configs.
     if (this.groups !== null) await this.groups.admin.configure()
     for (const topic of this.#swarm.topics) await this.admin.create(topic)
-    if ((this.#swarm.operators?.founding ?? 'together') !== 'together') {
+    if ((this.#swarm.operators?.bootstrapMode ?? 'together') !== 'together') {
       for (const nodeId of votersOf(this.#swarm)) await this.admin.makeVoter(nodeId)
     }
     if (this.#transactions !== null) {

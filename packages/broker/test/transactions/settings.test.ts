@@ -45,7 +45,7 @@ test.each([1, 2])(
   },
 )
 
-test('a single replica is enough although transaction.state.log.min.isr requests two', async () => {
+test('a single replica is enough although transaction.state.log.min.isr is two', async () => {
   const properties = { 'transaction.state.log.replication.factor': '1' }
   await using cluster = await TestCluster.start({ properties })
   await find(cluster, 'a')

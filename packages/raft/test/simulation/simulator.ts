@@ -296,7 +296,7 @@ class Simulation {
 
   /** A broken connection is detected within milliseconds, if the network reports it at all. */
   #notifyOthers(nodeId: number, what: 'gone' | 'reachable'): void {
-    if (!this.#swarm.linksTell) return
+    if (!this.#swarm.linksReportLoss) return
     for (const other of this.#nodeIds) {
       if (other === nodeId) continue
       this.#clock.after(this.#net.between(1, 30), () => {
@@ -400,7 +400,7 @@ function drawSwarm(prng: Prng) {
     pausePercent: prng.pick([0, 0, 20]),
     harmMsMax: prng.pick([100, 300, 1000]),
     downMsMax: prng.pick([20, 200, 2000]),
-    linksTell: prng.chance(2, 3),
+    linksReportLoss: prng.chance(2, 3),
     snapshotEvery: prng.pick([0, 3, 20, 100]),
     workMsMax: prng.pick([10, 40, 200]),
     limits: {

@@ -140,10 +140,10 @@ public final class Console {
     return admin.incrementalAlterConfigs(Map.of(resource, List.of(change))).all();
   }
 
-  private void call(String name, KafkaFuture<?> answer) throws Exception {
+  private void call(String name, KafkaFuture<?> response) throws Exception {
     calls++;
     try {
-      answer.get();
+      response.get();
     } catch (ExecutionException error) {
       System.out.println(name + ": " + error.getCause().getClass().getSimpleName());
     }

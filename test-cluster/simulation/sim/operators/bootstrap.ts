@@ -22,7 +22,7 @@ export function buildNodeSpec(
 ): Pick<NodeSpec, 'roles' | 'voters' | 'foundingDelayMs'> {
   const voters = votersOf(swarm)
   const broker = id <= swarm.brokerCount
-  const isTogether = (swarm.operators?.founding ?? 'together') === 'together'
+  const isTogether = (swarm.operators?.bootstrapMode ?? 'together') === 'together'
   return {
     roles: { broker, controller: !broker || swarm.hasVoterChanges || voters.includes(id) },
     voters: isTogether ? voters : voters.slice(0, 1),
@@ -43,26 +43,26 @@ function startAsBootstrapVoter(node: SimNode): void {
 /** Starts all nodes for the first time. */
 export function bootstrapCluster(stage: Stage): void {
   const { nodes, swarm } = stage
-  const { founding = 'together', lateMs = 0 } = swarm.operators ?? {}
+  const { bootstrapMode = 'together', lateMs = 0 } = swarm.operators ?? {}
   const voters = votersOf(swarm)
   const bootstrapVoter = must(nodes[(voters[0] ?? 0) - 1], 'a voter is a node')
   const others = nodes.filter(node => node !== bootstrapVoter)
   const start = (node: SimNode): void =>
-    founding === 'together' ? startAsBootstrapVoter(node) : node.start()
+    bootstrapMode === 'together' ? startAsBootstrapVoter(node) : node.start()
   const startInTurn = (first: readonly SimNode[], later: readonly SimNode[]): void => {
     for (const node of first) start(node)
     if (lateMs > 0) stage.runFor(lateMs)
     for (const node of later) start(node)
   }
-  if (founding === 'together') return startInTurn([bootstrapVoter], others)
+  if (bootstrapMode === 'together') return startInTurn([bootstrapVoter], others)
   for (const { id } of others) stage.oracle.emptied(id)
   startAsBootstrapVoter(bootstrapVoter)
   stage.runUntil(
-    'founding',
+    'bootstrap',
     bootstrapTimeoutMs,
     () => (bootstrapVoter.node?.image.endOffset ?? 0) > 0,
   )
-  if (founding === 'added') return startInTurn([], others)
+  if (bootstrapMode === 'added') return startInTurn([], others)
   stage.stop(bootstrapVoter)
   stage.trace(`configured voters: ${voters.join(' ')}`)
   for (const node of nodes) node.voters = voters
@@ -81,7 +81,7 @@ export function wipeWithdrawnNodes({ nodes, oracle, survivor, trace, mark }: Sta
     if (!isOfDisaster) oracle.histories.isWithdrawn(node.id, why)
     if (node === survivor) continue
     trace(`${node.id} withdrew from service and is wiped: ${why}`)
-    mark(`stands aside: ${why}`)
+    mark(`abstains: ${why}`)
     const history = node.node?.raft.history
     const isOfIt = (other: SimNode): boolean =>
       why === 'otherHistory' && other.isForeign && other.node?.raft.history === history

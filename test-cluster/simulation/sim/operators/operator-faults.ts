@@ -88,7 +88,7 @@ export class OperatorFaults {
     const { nodes, swarm, trace, mark } = this.#options
     // The riskiest node to give a new disk is a bootstrap voter that is configured as the only
     // voter.
-    const isGrown = swarm.operators?.founding === 'added'
+    const isGrown = swarm.operators?.bootstrapMode === 'added'
     const bootstrapVoter = nodes.find(
       node => isGrown && this.#isSoleBootstrapVoter(node) && random.chance(1, 2),
     )
@@ -199,7 +199,7 @@ export class OperatorFaults {
       trace(`${victim.id} loses its whole disk, including the quorum's store`)
       const voters = agreedVoters(nodes) ?? []
       if (this.#isSoleBootstrapVoter(victim)) {
-        if (voters.includes(victim)) mark('lose-disk: the founder of a grown quorum')
+        if (voters.includes(victim)) mark('lose-disk: the bootstrap voter of a grown quorum')
         // No node contacts a bootstrap voter that was removed, so it must be configured with the
         // voters.
         else victim.voters = voters.map(({ id }) => id)

@@ -23,7 +23,7 @@ export interface OperatorProfile {
    * - `listed`: one voter bootstraps. All nodes are then configured with three voters, two of them
    *   empty.
    */
-  readonly founding: 'together' | 'added' | 'listed'
+  readonly bootstrapMode: 'together' | 'added' | 'listed'
   /** How much later than the others some nodes start during bootstrap. */
   readonly lateMs: number
   /** The file system is case-insensitive, and two topic names differ only in case. */
@@ -46,10 +46,10 @@ const kinds: readonly FaultKind[] = [
 
 /** `isFocus` increases the rate of operator faults. */
 export function withOperators(swarm: Swarm, random: Prng, isFocus: boolean): Swarm {
-  const founding = random.pick(['together', 'together', 'added', 'added', 'listed'] as const)
+  const bootstrapMode = random.pick(['together', 'together', 'added', 'added', 'listed'] as const)
   const operators: OperatorProfile = {
-    founding,
-    lateMs: random.pick([0, 300, 6_000, founding === 'listed' ? 6_000 : 0]),
+    bootstrapMode,
+    lateMs: random.pick([0, 300, 6_000, bootstrapMode === 'listed' ? 6_000 : 0]),
     ignoresCase: random.chance(1, 5),
     zeroes: random.chance(1, 3),
     disaster: random.chance(1, isFocus ? 2 : 3) ? random.pick(disasterKinds) : null,
@@ -67,7 +67,7 @@ export function withOperators(swarm: Swarm, random: Prng, isFocus: boolean): Swa
   return {
     ...swarm,
     nodeCount: swarm.nodeCount + controllersOnly,
-    voterCount: founding === 'together' ? swarm.voterCount : 3,
+    voterCount: bootstrapMode === 'together' ? swarm.voterCount : 3,
     faults: others.length === 0 ? [] : [...others, operatorSchedule],
     // Roll segments by age, so that logs have sealed segments.
     properties: new Map([...swarm.properties, ['log.roll.ms', String(random.pick([400, 1_000]))]]),

@@ -61,7 +61,7 @@ async function sendRestore(cluster: TierCluster, action: string, options: Restor
   return response ?? violated('S17', `the restore does not respond to "${action}"`)
 }
 
-/** Plans a restore without options, and adds only those that an error message requests. */
+/** Plans a restore without options, and adds only those that an error message suggests. */
 async function planRestore(cluster: TierCluster, original: TierCluster) {
   let options: RestoreRequest = {}
   for (;;) {

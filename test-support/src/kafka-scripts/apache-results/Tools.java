@@ -12,15 +12,15 @@ import org.apache.kafka.common.utils.Exit;
 @SuppressWarnings("removal")
 public class Tools {
   /** A tool that repeats a rejected request for a minute counts as rejected after this time. */
-  static final long PATIENCE_MS = 10_000;
+  static final long TIMEOUT_MS = 10_000;
   /** The first run of a tool also loads its classes. */
-  static final long FIRST_PATIENCE_MS = 90_000;
+  static final long FIRST_TIMEOUT_MS = 90_000;
   static final Set<String> loaded = new HashSet<>();
 
   static class Ended extends Error {}
 
   public static void main(String[] unused) throws Exception {
-    PrintStream answers = System.out;
+    PrintStream responses = System.out;
     BufferedReader questions = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     System.setIn(InputStream.nullInputStream());
     for (String line; (line = questions.readLine()) != null; ) {
@@ -28,7 +28,7 @@ public class Tools {
       System.setOut(new PrintStream(printed, true));
       System.setErr(System.out);
       int code = run(line.split("\t", -1));
-      answers.println(code + " " + Base64.getEncoder().encodeToString(printed.toByteArray()));
+      responses.println(code + " " + Base64.getEncoder().encodeToString(printed.toByteArray()));
     }
     System.setSecurityManager(null);
     Runtime.getRuntime().halt(0);
@@ -60,7 +60,7 @@ public class Tools {
       }
     });
     tool.start();
-    tool.join(loaded.add(words[0]) ? FIRST_PATIENCE_MS : PATIENCE_MS);
+    tool.join(loaded.add(words[0]) ? FIRST_TIMEOUT_MS : TIMEOUT_MS);
     if (code.compareAndSet(null, 1)) System.err.println("The tool did not end.");
     while (tool.isAlive()) {
       tool.interrupt();

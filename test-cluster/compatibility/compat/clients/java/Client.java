@@ -142,7 +142,7 @@ public final class Client {
   }
 
   private void untilPartitions(String topic, int expected) throws Exception {
-    // This asks through a consumer, because the admin client has no call for it that all versions
+    // This uses a consumer, because the admin client has no call for it that all versions
     // share.
     try (KafkaConsumer<String, String> consumer = consumer(Map.of("allow.auto.create.topics", "false"))) {
       until(

@@ -1,4 +1,4 @@
-"""Asks the same of every Python client: what an application does in its life with a cluster.
+"""Runs the same steps on every Python client: what an application does with a cluster.
 
 The README beside this folder says how the programs talk to the test.
 """

@@ -79,9 +79,9 @@ def read(command):
 COMMANDS = {"begin": begin, "end": end, "copy": copy, "read": read}
 
 for line in sys.stdin:
-    asked = json.loads(line)
+    request = json.loads(line)
     try:
-        answer = {"values": COMMANDS[asked["do"]](asked)}
+        response = {"values": COMMANDS[request["do"]](request)}
     except KafkaException as error:
-        answer = {"error": str(error)}
-    print(json.dumps(answer), flush=True)
+        response = {"error": str(error)}
+    print(json.dumps(response), flush=True)

@@ -164,7 +164,7 @@ export class TransactionalProducer {
     const request = this.#requests.commitOffsets(identity, group.key, offsets)
     const { errorCode } = await group.request(this.#watched('TxnOffsetCommit', request))
     if (errorCode === errorCodes.ILLEGAL_GENERATION)
-      this.#client.shared.marks.hit('offsets: old generation refused')
+      this.#client.shared.marks.hit('offsets: old generation rejected')
     this.#hasWritten ||= errorCode === errorCodes.NONE
     return errorCode === errorCodes.NONE
   }

@@ -35,11 +35,11 @@ func (c *client) CreateTopic(topic string, partitions int, settings map[string]s
 }
 
 func (c *client) SetPartitions(topic string, partitions int) error {
-	answers, err := c.admin.UpdatePartitions(background, partitions, topic)
+	responses, err := c.admin.UpdatePartitions(background, partitions, topic)
 	if err != nil {
 		return err
 	}
-	return answers.Error()
+	return responses.Error()
 }
 
 func (c *client) Partitions(topic string) (int, error) {
@@ -54,12 +54,12 @@ func (c *client) Partitions(topic string) (int, error) {
 }
 
 func (c *client) Setting(topic, name string) (string, error) {
-	answers, err := c.admin.DescribeTopicConfigs(background, topic)
+	responses, err := c.admin.DescribeTopicConfigs(background, topic)
 	if err != nil {
 		return "", err
 	}
-	answer, err := answers.On(topic, nil)
-	for _, config := range answer.Configs {
+	response, err := responses.On(topic, nil)
+	for _, config := range response.Configs {
 		if config.Key == name {
 			return config.MaybeValue(), err
 		}
@@ -188,12 +188,12 @@ func (c *client) Join(group, topic string, take func(steps.Record)) (func() erro
 }
 
 func (c *client) Assigned(group, topic string) ([][]int, error) {
-	answers, err := c.admin.DescribeGroups(background, group)
+	responses, err := c.admin.DescribeGroups(background, group)
 	if err != nil {
 		return nil, err
 	}
 	var assigned [][]int
-	for _, member := range answers[group].Members {
+	for _, member := range responses[group].Members {
 		partitions := []int{}
 		if consumer, ok := member.Assigned.AsConsumer(); ok {
 			for _, one := range consumer.Topics {
@@ -206,7 +206,7 @@ func (c *client) Assigned(group, topic string) ([][]int, error) {
 		}
 		assigned = append(assigned, partitions)
 	}
-	return assigned, answers[group].Err
+	return assigned, responses[group].Err
 }
 
 func main() { steps.Main("franz-go", "github.com/twmb/franz-go", connect) }

@@ -28,49 +28,49 @@ func (c *client) CreateTopic(topic string, partitions int, settings map[string]s
 	for name, value := range settings {
 		config.ConfigEntries = append(config.ConfigEntries, kafka.ConfigEntry{ConfigName: name, ConfigValue: value})
 	}
-	answer, err := c.admin.CreateTopics(background, &kafka.CreateTopicsRequest{Topics: []kafka.TopicConfig{config}})
+	response, err := c.admin.CreateTopics(background, &kafka.CreateTopicsRequest{Topics: []kafka.TopicConfig{config}})
 	if err != nil {
 		return err
 	}
-	return answer.Errors[topic]
+	return response.Errors[topic]
 }
 
 func (c *client) SetPartitions(topic string, partitions int) error {
 	request := kafka.CreatePartitionsRequest{Topics: []kafka.TopicPartitionsConfig{{Name: topic, Count: int32(partitions)}}}
-	answer, err := c.admin.CreatePartitions(background, &request)
+	response, err := c.admin.CreatePartitions(background, &request)
 	if err != nil {
 		return err
 	}
-	return answer.Errors[topic]
+	return response.Errors[topic]
 }
 
 func (c *client) Partitions(topic string) (int, error) {
-	answer, err := c.admin.Metadata(background, &kafka.MetadataRequest{Topics: []string{topic}})
+	response, err := c.admin.Metadata(background, &kafka.MetadataRequest{Topics: []string{topic}})
 	if err != nil {
 		return 0, err
 	}
-	if errors.Is(answer.Topics[0].Error, kafka.UnknownTopicOrPartition) {
+	if errors.Is(response.Topics[0].Error, kafka.UnknownTopicOrPartition) {
 		return 0, nil
 	}
-	return len(answer.Topics[0].Partitions), answer.Topics[0].Error
+	return len(response.Topics[0].Partitions), response.Topics[0].Error
 }
 
 func (c *client) Setting(topic, name string) (string, error) {
 	resource := kafka.DescribeConfigRequestResource{ResourceType: kafka.ResourceTypeTopic, ResourceName: topic, ConfigNames: []string{name}}
 	request := kafka.DescribeConfigsRequest{Resources: []kafka.DescribeConfigRequestResource{resource}}
-	answer, err := c.admin.DescribeConfigs(background, &request)
-	if err != nil || answer.Resources[0].Error != nil {
-		return "", errors.Join(err, answer.Resources[0].Error)
+	response, err := c.admin.DescribeConfigs(background, &request)
+	if err != nil || response.Resources[0].Error != nil {
+		return "", errors.Join(err, response.Resources[0].Error)
 	}
-	return answer.Resources[0].ConfigEntries[0].ConfigValue, nil
+	return response.Resources[0].ConfigEntries[0].ConfigValue, nil
 }
 
 func (c *client) DeleteTopic(topic string) error {
-	answer, err := c.admin.DeleteTopics(background, &kafka.DeleteTopicsRequest{Topics: []string{topic}})
+	response, err := c.admin.DeleteTopics(background, &kafka.DeleteTopicsRequest{Topics: []string{topic}})
 	if err != nil {
 		return err
 	}
-	return answer.Errors[topic]
+	return response.Errors[topic]
 }
 
 func (c *client) Write(topic, codec string, records []steps.Record) error {
@@ -163,12 +163,12 @@ func (c *client) Join(group, topic string, take func(steps.Record)) (func() erro
 }
 
 func (c *client) Assigned(group, topic string) ([][]int, error) {
-	answer, err := c.admin.DescribeGroups(background, &kafka.DescribeGroupsRequest{GroupIDs: []string{group}})
-	if err != nil || answer.Groups[0].Error != nil {
+	response, err := c.admin.DescribeGroups(background, &kafka.DescribeGroupsRequest{GroupIDs: []string{group}})
+	if err != nil || response.Groups[0].Error != nil {
 		return nil, err
 	}
 	var assigned [][]int
-	for _, member := range answer.Groups[0].Members {
+	for _, member := range response.Groups[0].Members {
 		partitions := []int{}
 		for _, one := range member.MemberAssignments.Topics {
 			if one.Topic == topic {

@@ -29,11 +29,11 @@ func main() {
 	output := json.NewEncoder(os.Stdout)
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		values, err := carryOut(lines.Bytes())
-		answer := map[string]any{"values": values}
+		response := map[string]any{"values": values}
 		if err != nil {
-			answer["error"] = err.Error()
+			response["error"] = err.Error()
 		}
-		_ = output.Encode(answer)
+		_ = output.Encode(response)
 	}
 }
 
