@@ -3,16 +3,13 @@ import { startCluster } from '@trimaran/testkit'
 import { expect, test } from 'vitest'
 import { confirm } from '@trimaran/terminal/confirm'
 import { sizeText } from '../src/commands/topic-sizes.ts'
-import { startTrimaran, type Outcome } from '@trimaran/test-support/cli/local-cli'
+import { commandFor } from '@trimaran/test-support/cli/in-process-cli'
+import { startTrimaran } from '@trimaran/test-support/cli/local-cli'
 import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
 
 const { cluster } = await sharedCluster(3)
 
-const trimaran = (line: string, input = ''): Promise<Outcome> =>
-  startTrimaran(line.split(' '), {
-    input,
-    environment: { TRIMARAN_BOOTSTRAP_SERVER: cluster.bootstrapServers },
-  }).ended
+const trimaran = commandFor(cluster.bootstrapServers)
 
 test('a change of settings prints the old values and a command that restores them', async () => {
   await trimaran('topics create tuned --config retention.ms=1000')

@@ -7,12 +7,16 @@ import { apis } from '@trimaran/protocol'
 import { startCluster } from '@trimaran/testkit'
 import { expect, test } from 'vitest'
 import { ClusterClient } from '@trimaran/client'
+import { commandFor } from '@trimaran/test-support/cli/in-process-cli'
 import { startTrimaran, type Outcome } from '@trimaran/test-support/cli/local-cli'
 import { sharedCluster, closedPort } from '@trimaran/test-support/cli/fixtures'
 
 const { cluster } = await sharedCluster(3)
 
-const trimaran = (
+const trimaran = commandFor(cluster.bootstrapServers)
+
+/** For what depends on a real process: pipes, exit codes, and the codecs of the built package. */
+const spawned = (
   line: string,
   input = '',
   environment: NodeJS.ProcessEnv = { TRIMARAN_BOOTSTRAP_SERVER: cluster.bootstrapServers },
@@ -36,7 +40,7 @@ test('without -b, all nodes of the local cluster are bootstrap servers', async (
   const stateFile = join(directory, 'cluster.json')
   writeFileSync(stateFile, JSON.stringify({ nodes }))
   const defaults = async (): Promise<string> =>
-    (await trimaran('topics list --help', '', environment)).stdout
+    (await spawned('topics list --help', '', environment)).stdout
   expect(await defaults(), 'none of its nodes runs').toContain('localhost:9092')
   const second = join(directory, 'node-2')
   mkdirSync(second)
@@ -48,7 +52,7 @@ test('without -b, all nodes of the local cluster are bootstrap servers', async (
   ])
   try {
     writeFileSync(join(second, 'node.pid'), String(node.pid))
-    const status = await trimaran('quorum status', '', environment)
+    const status = await spawned('quorum status', '', environment)
     expect(status).toMatchObject({ code: 0, stdout: expect.stringContaining('leader') })
     writeFileSync(stateFile, '{')
     expect(await defaults(), 'nobody knows').toContain('localhost:9092')
@@ -126,7 +130,7 @@ test('lines go in as records and come out as lines, with keys, offsets and forma
 })
 
 test('an invalid line is reported, and the lines before it are produced', async () => {
-  const { code, stderr } = await trimaran('produce pairs --key-separator :', 'a:1\nb:2\nc\nd:3\n')
+  const { code, stderr } = await spawned('produce pairs --key-separator :', 'a:1\nb:2\nc\nd:3\n')
   expect(code).toBe(1)
   expect(stderr).toContain('The line "c" has no key separator ":"')
   const stored = await trimaran('consume pairs --from-beginning -e')
@@ -143,9 +147,9 @@ test('acks=0 sends everything before exiting', { timeout: 60_000 }, async () => 
   const line = 'x'.repeat(1000)
   const lineCount = 20_000
   await trimaran('topics create unacknowledged --partitions 1')
-  await trimaran('produce unacknowledged --acks 0', `${line}\n`.repeat(lineCount))
+  await spawned('produce unacknowledged --acks 0', `${line}\n`.repeat(lineCount))
   const consume = `consume unacknowledged --from-beginning -n ${lineCount}`
-  const { stdout } = await trimaran(`${consume} --timeout-ms 20000`)
+  const { stdout } = await spawned(`${consume} --timeout-ms 20000`)
   expect(stdout.length).toBe(lineCount * (line.length + 1))
 })
 
@@ -153,17 +157,15 @@ test.each(['gzip', 'snappy', 'lz4', 'zstd'])(
   'records that are produced with %s are consumed unchanged',
   async codec => {
     const topic = `packed-${codec}`
-    await trimaran(`produce ${topic} --compression ${codec}`, 'one\ntwo\nthree\n')
-    expect((await trimaran(`consume ${topic} --from-beginning -e`)).stdout).toBe(
-      'one\ntwo\nthree\n',
-    )
+    await spawned(`produce ${topic} --compression ${codec}`, 'one\ntwo\nthree\n')
+    expect((await spawned(`consume ${topic} --from-beginning -e`)).stdout).toBe('one\ntwo\nthree\n')
   },
 )
 
 test('a group resumes from its offsets, shows its lag, is reset and deleted', async () => {
   await trimaran('topics create work --partitions 2')
   await trimaran('produce work --partition 0', 'a\nb\nc\n')
-  const first = await trimaran('consume work --group g --from-beginning -n 2 --timeout-ms 15000')
+  const first = await spawned('consume work --group g --from-beginning -n 2 --timeout-ms 15000')
   expect(first.stdout).toBe('a\nb\n')
   const described = JSON.parse((await trimaran('groups describe g --json')).stdout)
   expect(described.offsets).toContainEqual(
@@ -210,9 +212,8 @@ test('a group that does not consume is described without partitions', async () =
 
 test('quorum add fails immediately for a node that is down', async () => {
   await using own = await startCluster({ nodes: 3 })
-  const environment = { TRIMARAN_BOOTSTRAP_SERVER: own.bootstrapServers }
   const quorum = (...args: readonly string[]): Promise<Outcome> =>
-    trimaran(`quorum ${args.join(' ')}`, '', environment)
+    commandFor(own.bootstrapServers)(['quorum', ...args])
   const { leaderId } = JSON.parse((await quorum('status', '--json')).stdout)
   const id = [1, 2, 3].find(each => each !== leaderId) ?? 0
   await quorum('remove', '--id', `${id}`)
@@ -273,11 +274,11 @@ test('quorum voters are removed and added, and a rejected change reports the rea
 
 test('usage errors and unreachable clusters have distinct exit codes and suggest a fix', async () => {
   expect((await trimaran('topics create')).code).toBe(2)
-  expect((await trimaran('nonsense')).code).toBe(2)
-  const unreachable = await trimaran(`topics list -b 127.0.0.1:${await closedPort()}`)
+  expect((await spawned('nonsense')).code).toBe(2)
+  const unreachable = await spawned(`topics list -b 127.0.0.1:${await closedPort()}`)
   expect(unreachable.code).toBe(3)
   expect(unreachable.stderr).toContain('Check that the cluster is running')
-  expect((await trimaran('topics --help')).code).toBe(0)
+  expect((await spawned('topics --help')).code).toBe(0)
   const noCluster = await trimaran('cluster status --dir /nonexistent-directory')
   expect(noCluster).toMatchObject({ code: 2 })
   expect(noCluster.stderr).toContain('trimaran cluster up --dir')

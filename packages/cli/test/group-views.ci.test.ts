@@ -1,13 +1,12 @@
 import { beforeAll, expect, test } from 'vitest'
 import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
 import { fill, kafkaScript } from '@trimaran/test-support/kafka-scripts/kafka-script'
-import { startTrimaran } from '@trimaran/test-support/cli/local-cli'
+import { commandFor } from '@trimaran/test-support/cli/in-process-cli'
 import { handOver, joinShareGroup } from '@trimaran/test-support/cli/modern-groups'
 
 const { cluster, client } = await sharedCluster(1)
 const { bootstrapServers } = cluster
-const environment = { TRIMARAN_BOOTSTRAP_SERVER: bootstrapServers }
-const trimaran = (line: string) => startTrimaran(line.split(' '), { environment }).ended
+const trimaran = commandFor(bootstrapServers)
 const script = async (name: string, line: string) => {
   const args = ['--bootstrap-server', bootstrapServers, ...line.split(' ')]
   const { stdout, stderr } = await kafkaScript(`kafka-${name}-groups`, args)

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
+import { commandFor } from '@trimaran/test-support/cli/in-process-cli'
 import { startTrimaran, type Outcome } from '@trimaran/test-support/cli/local-cli'
 import {
   currentAssignments,
@@ -18,10 +19,7 @@ const directory = scratchDirectory()
 const { cluster } = await sharedCluster(4)
 
 const trimaran = (...args: readonly string[]): Promise<Outcome> =>
-  startTrimaran(args, {
-    environment: { TRIMARAN_BOOTSTRAP_SERVER: cluster.bootstrapServers },
-    input: 'a\nb\nc\n',
-  }).ended
+  commandFor(cluster.bootstrapServers)(args, 'a\nb\nc\n')
 
 const json = async (...args: readonly string[]): Promise<unknown> =>
   JSON.parse((await trimaran(...args, '--json')).stdout) as unknown

@@ -23,7 +23,7 @@ import { groupQuarantinedLogs } from '../src/strays/quarantined-log.ts'
 import { findStrays } from '../src/strays/stray-directories.ts'
 import { fetchTargetTopic, TargetReader } from '../src/strays/target-topic.ts'
 import { scratchDirectory, sharedCluster } from '@trimaran/test-support/cli/fixtures'
-import { trimaran } from '@trimaran/test-support/cli/local-cli'
+import { command } from '@trimaran/test-support/cli/in-process-cli'
 
 const { cluster, client } = await sharedCluster(1)
 const scratch = scratchDirectory()
@@ -103,6 +103,7 @@ const textOf = ({ key, value }): string => `${Buffer.from(key)}=${Buffer.from(va
 const contentOf = async (topic: string, partition = 0): Promise<string> =>
   (await recordsIn(topic, partition)).map(textOf).join(' ')
 
+const trimaran = (...args: string[]) => command(args)
 const restore = (...args: string[]) =>
   trimaran('strays', 'restore', ...args, '-b', cluster.bootstrapServers)
 

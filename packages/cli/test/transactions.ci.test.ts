@@ -9,6 +9,7 @@ import {
 } from '@trimaran/test-support/testkit/transactions'
 import { openTransactions } from '@trimaran/admin/partition-producers'
 import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
+import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { startTrimaran, trimaran } from '@trimaran/test-support/cli/local-cli'
 
 const { cluster, client, script } = await sharedCluster(3, allowsHanging)
@@ -19,7 +20,7 @@ beforeEach(async () => {
 
 const start = (line: string) =>
   startTrimaran([...line.split(' '), '--bootstrap-server', cluster.bootstrapServers])
-const run = (line: string) => start(line).ended
+const run = (line: string) => command(`${line} --bootstrap-server ${cluster.bootstrapServers}`)
 async function ok(line: string): Promise<string> {
   const { code, stdout, stderr } = await run(line)
   expect(code === 0 ? '' : `exit code ${code}: ${stderr}`).toBe('')

@@ -41,6 +41,15 @@ export async function command(
   }
 }
 
+/** Returns a variant of `command` that finds the cluster through the environment. */
+export const commandFor =
+  (bootstrapServers: string): typeof command =>
+  async (line, input) => {
+    const previous = process.env['TRIMARAN_BOOTSTRAP_SERVER']
+    vi.stubEnv('TRIMARAN_BOOTSTRAP_SERVER', bootstrapServers)
+    return command(line, input).finally(() => vi.stubEnv('TRIMARAN_BOOTSTRAP_SERVER', previous))
+  }
+
 /** Returns a function that removes the listeners which have been added since. */
 function newListeners(emitter: EventEmitter, event: string): () => void {
   const before = emitter.listeners(event)
