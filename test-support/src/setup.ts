@@ -1,4 +1,5 @@
 /** Runs before every test file. It fails a test during which a node had an internal error. */
+import './source-resolution.ts'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { afterAll, beforeEach, expect } from 'vitest'
 import { checkLogRecord, stopWatchingLogs, takeInternalErrors } from './internal-errors.ts'
