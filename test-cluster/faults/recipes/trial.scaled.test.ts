@@ -1,11 +1,12 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { allocatePorts } from '@trimaran/test-support/ports'
+import { isCiTier } from '../../support/tier.ts'
 import { hasRelease, extractRelease } from '../../release/upgrade/release.ts'
 import { allClear, Operator, seq } from './operator.ts'
 
 const heading = 'Test a backup'
 
-test.for(['this release', '565b1ec'])(
+test.for(['this release', ...(isCiTier ? [] : ['565b1ec'])])(
   'a backup that is tried next to an original of %s shares nothing with it',
   { timeout: 600_000 },
   async (release, { skip }) => {
