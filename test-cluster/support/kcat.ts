@@ -33,9 +33,11 @@ export async function kcatConsume(
   ...options: readonly string[]
 ): Promise<Line[]> {
   const format = ['-f', '%p %o %s\n']
+  // kcat detects the end of a partition by an empty fetch, which waits 500 ms by default.
+  const toEnd = ['-e', '-X', 'fetch.wait.max.ms=50']
   const { stdout } = await runOk(
     'kcat',
-    ['-C', '-b', brokers, '-t', topic, '-o', 'beginning', '-e', '-q', ...format, ...options],
+    ['-C', '-b', brokers, '-t', topic, '-o', 'beginning', ...toEnd, '-q', ...format, ...options],
     { timeoutMs: 120_000 },
   )
   return parseLines(stdout)

@@ -9,6 +9,8 @@ import { startWorkload } from './workload.ts'
 const partitions = 3
 /** How long the clients write before a fault and after it is over. */
 const calmMs = 700
+/** Nine partitions then still have sends in flight at any time, and restarts get CPU time. */
+const pauseMs = 10
 
 let cluster: CliCluster
 beforeAll(async () => {
@@ -19,8 +21,13 @@ afterAll(async () => cluster?.down())
 /** Injects `fault` while three clients write and one reads, then reads and checks all records. */
 async function survive(name: string, fault: (topic: string) => Promise<void>): Promise<string> {
   const topics = ['bundled', 'kafkajs', 'platformatic'].map(client => `${name}-${client}`)
-  for (const topic of topics) await cluster.createTopic(topic, partitions)
-  const workload = await startWorkload(cluster.brokers, topics, partitions, { readsAlong: true })
+  const shape = ['--partitions', String(partitions), '--replication-factor', '3']
+  await cluster.trimaran('topics', 'create', ...topics, ...shape)
+  await cluster.whenHealed()
+  const workload = await startWorkload(cluster.brokers, topics, partitions, {
+    readsAlong: true,
+    pauseMs,
+  })
   await sleep(calmMs)
   await fault(`${name}-bundled`)
   await cluster.whenHealed()

@@ -16,10 +16,10 @@ export async function startWorkload(
   brokers: readonly string[],
   topics: readonly string[],
   partitions: number,
-  { readsAlong = false } = {},
+  { readsAlong = false, pauseMs = 0 } = {},
 ): Promise<{ finish(): Promise<History> }> {
   const history = new History()
-  const options = { brokers, partitions, history, numbers: new Numbers() }
+  const options = { brokers, partitions, history, numbers: new Numbers(), pauseMs }
   const follower = readsAlong ? await follow({ ...options, topic: topics[0] ?? '' }) : null
   const started: Writer[] = []
   for (const [at, topic] of topics.entries())

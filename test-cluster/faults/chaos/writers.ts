@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Producer as KafkaJsProducer } from 'kafkajs'
 import { ClusterClient, Producer } from 'trimaran/client'
 import type { History } from 'trimaran/history'
@@ -12,6 +13,8 @@ export interface WriterOptions {
   readonly partitions: number
   readonly history: History
   readonly numbers: Numbers
+  /** The pause between two sends to a partition. Without one, the writers saturate the CPU. */
+  readonly pauseMs?: number
 }
 
 /**
@@ -29,7 +32,7 @@ type SendOne = (partition: number, values: readonly number[]) => Promise<number>
 /** `send` resolves with the base offset, and rejects if the outcome is not known. */
 async function writeUntilStopped(
   name: string,
-  { topic, partitions, history, numbers }: WriterOptions,
+  { topic, partitions, history, numbers, pauseMs = 0 }: WriterOptions,
   send: SendOne,
   isStopped: () => boolean,
 ): Promise<void> {
@@ -41,6 +44,7 @@ async function writeUntilStopped(
         baseOffset => settle(noted, 'acked', baseOffset),
         () => settle(noted, 'unknown'),
       )
+      if (pauseMs > 0) await sleep(pauseMs)
     }
   }
   await Promise.all(Array.from({ length: partitions }, (_, partition) => writeTo(partition)))
