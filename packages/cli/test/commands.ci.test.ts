@@ -15,7 +15,7 @@ const { cluster } = await sharedCluster(3)
 
 const trimaran = commandFor(cluster.bootstrapServers)
 
-/** For what depends on a real process: pipes, exit codes, and the codecs of the built package. */
+/** Pipes, exit codes and the codecs of the built package need a real process. */
 const spawned = (
   line: string,
   input = '',
