@@ -6,12 +6,13 @@
  *     [--tally FILE] [--fail-on-skip] [--only commands|tests] [--notice TEXT]
  *
  * With --tally, the summary includes earlier runs that used the same file. --fail-on-skip
- * accepts only the skips of tests that need root or the release fixtures.
+ * accepts only the skips of tests that need root or the release fixtures. --jobs FILE runs only
+ * the jobs in the file, as `.ci/run --list` prints them. --bail stops at the first failure.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { runStage, usesBuiltPackage } from './run-stage.ts'
-import { select, type SelectedStage, stagesOf } from './selection.ts'
+import { restrictToJobs, select, type SelectedStage, stagesOf } from './selection.ts'
 import { type CommandStage, tiers } from './stages.ts'
 import { emptyTally, summaryText, type Tally } from './tally.ts'
 
@@ -26,6 +27,8 @@ function usageError(message: string): never {
 function parse() {
   try {
     const options = {
+      bail: { type: 'boolean' },
+      jobs: { type: 'string' },
       list: { type: 'boolean' },
       notice: { type: 'string' },
       only: { type: 'string' },
@@ -57,7 +60,9 @@ if (unknown !== undefined) {
 const { only } = values
 if (only !== undefined && only !== 'commands' && only !== 'tests')
   usageError('--only must be "commands" or "tests"')
-const chosen = select(tier, names).filter(
+const jobs = values.jobs === undefined ? null : readFileSync(values.jobs, 'utf8').split('\n')
+const named = select(tier, names)
+const chosen = (jobs === null ? named : restrictToJobs(tier, named, new Set(jobs))).filter(
   stage => only === undefined || only === ('command' in stage ? 'commands' : 'tests'),
 )
 
@@ -70,9 +75,11 @@ if (values.list) {
       ? (JSON.parse(readFileSync(file, 'utf8')) as Tally)
       : emptyTally()
   if (values.notice !== undefined) tally.notices.push(values.notice)
-  if (chosen.some(stage => 'files' in stage && usesBuiltPackage(stage)))
-    await runStage(build, tally)
-  for (const stage of chosen) await runStage(stage, tally)
+  const needsBuild = chosen.some(stage => 'files' in stage && usesBuiltPackage(stage))
+  for (const stage of needsBuild ? [build, ...chosen] : chosen) {
+    if (values.bail && tally.failures.length > 0) break
+    await runStage(stage, tally, values.bail)
+  }
   if (values['fail-on-skip'] && tally.skipped.length > 0)
     tally.failures.push('Tests were skipped. Install the tools listed in CONTRIBUTING.md.')
   if (file !== undefined) writeFileSync(file, JSON.stringify(tally))

@@ -44,12 +44,12 @@ export function toNodeArguments(program: string, args: readonly string[]): strin
   return [join(directory, script), ...args]
 }
 
-export async function runStage(stage: SelectedStage, tally: Tally): Promise<void> {
+export async function runStage(stage: SelectedStage, tally: Tally, bails = false): Promise<void> {
   process.stdout.write(`\n— ${stage.name}: ${stage.about}\n`)
   const startedMs = performance.now()
   const failuresBefore = tally.failures.length
   if ('command' in stage) await runCommand(stage, tally)
-  else runTests(stage, tally)
+  else runTests(stage, tally, bails)
   const ok = tally.failures.length === failuresBefore
   tally.stages.push({ name: stage.name, ms: performance.now() - startedMs, ok })
 }
@@ -96,7 +96,7 @@ interface VitestReport {
   }[]
 }
 
-function runTests(stage: SelectedTests, tally: Tally): void {
+function runTests(stage: SelectedTests, tally: Tally, bails: boolean): void {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-test-'))
   const report = join(directory, 'report.json')
   const extraReport = join(directory, 'extra-report.json')
@@ -110,6 +110,7 @@ function runTests(stage: SelectedTests, tally: Tally): void {
     '--reporter=json',
     '--reporter=./scripts/tiers/extra-report.ts',
     `--outputFile.json=${report}`,
+    ...(bails ? ['--bail=1'] : []),
   ]
   const { status } = spawnSync(process.execPath, toNodeArguments('vitest', args), {
     cwd: root,
@@ -123,8 +124,11 @@ function runTests(stage: SelectedTests, tally: Tally): void {
     },
   })
   const failuresBefore = tally.failures.length
+  const skippedBefore = tally.skipped.length
   try {
     count(JSON.parse(readFileSync(report, 'utf8')) as VitestReport, tally)
+    // Vitest reports the tests that it canceled as skipped.
+    if (bails && status !== 0) tally.skipped.length = skippedBefore
     const extra = JSON.parse(readFileSync(extraReport, 'utf8')) as ExtraReport
     tally.files.push(...extra.files)
     tally.nearTimeout.push(...extra.nearTimeout)

@@ -63,6 +63,22 @@ export function select(tier: Tier, names: readonly string[]): SelectedStage[] {
   })
 }
 
+/** Identifies a command or a test file in the output of `.ci/run --list`. */
+export const toJobName = (tier: Tier, stage: string, file: string | null): string =>
+  file === null ? `${tier} ${stage}` : `${tier} ${stage} ${file}`
+
+export function restrictToJobs(
+  tier: Tier,
+  selected: readonly SelectedStage[],
+  jobs: ReadonlySet<string>,
+): SelectedStage[] {
+  return selected.flatMap((stage): SelectedStage[] => {
+    if ('command' in stage) return jobs.has(toJobName(tier, stage.name, null)) ? [stage] : []
+    const files = stage.files.filter(file => jobs.has(toJobName(tier, stage.name, file)))
+    return files.length === 0 ? [] : [{ ...stage, files }]
+  })
+}
+
 function toFilter(name: string): (file: string) => boolean {
   const path = name.replaceAll('\\', '/').replaceAll(/^\.\/|\/$/g, '')
   if (!path.includes('*'))
