@@ -126,9 +126,7 @@ export function selectAffected(
 /** The first tier needs no tools. */
 export function toolsFor(jobs: readonly Job[], graph: Dependencies): string[] {
   const tests = jobs.filter(({ tier, program }) => tier === 'ci' && program === null)
-  const code = [...new Set(tests.flatMap(({ file }) => graph.testCodeOf(file ?? '')))].filter(
-    file => !file.startsWith('scripts/ci/'),
-  )
+  const code = [...new Set(tests.flatMap(({ file }) => graph.testCodeOf(file ?? '')))]
   const needed = Object.entries(tools)
     .filter(([, pattern]) => code.some(file => pattern.test(graph.textOf(file))))
     .map(([name]) => name)

@@ -103,9 +103,10 @@ export class Dependencies {
     return reachable([...files, ...readers], file => this.#loadedBy.get(file) ?? [])
   }
 
-  /** Returns the test and the code that it loads, apart from the product. */
+  /** Returns the test and the code that it loads, apart from the product and the test runner. */
   testCodeOf(test: string): string[] {
-    const next = (file: string) => (this.#loads.get(file) ?? []).filter(each => !isProduct(each))
+    const isTestCode = (file: string) => !isProduct(file) && !/^scripts\/(ci|tiers)\//.test(file)
+    const next = (file: string) => (this.#loads.get(file) ?? []).filter(isTestCode)
     return [...reachable([test], next)].filter(isCode)
   }
 
@@ -115,7 +116,10 @@ export class Dependencies {
     const folder = posix.dirname(file)
     // The product's messages name pages of the manual, which it does not read.
     if (isProduct(file) && !path.startsWith('.')) return
-    for (const base of [folder, '.', path.endsWith('.md') ? 'docs' : 'packages']) {
+    const bases = [folder, '.']
+    if (path.endsWith('.md')) bases.push('docs')
+    if (path.includes('/src/')) bases.push('packages')
+    for (const base of bases) {
       const target = posix.join(base, path).replace(/\/$/, '')
       if (this.#files.has(target)) this.#addLoad(file, target)
       else if (!isProduct(file))
