@@ -148,6 +148,7 @@ test(
       settings: {
         'auto.leader.rebalance.enable': 'false',
         'silence.detection.enable': 'false',
+        'disconnect.detection.enable': 'true',
         [moveThrottle]: '1000',
       },
       settingsOf: nodeId => ({ 'log.dirs': logDirsOf(nodeId).join() }),

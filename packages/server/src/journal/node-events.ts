@@ -97,9 +97,7 @@ export class NodeEvents {
     this.#emit({ kind: 'journal.gap', about: { nodes: [this.#nodeId] }, facts })
   }
 
-  /**
-   * `isRefused` means that the peer's port refused the connection, so its process is not running.
-   */
+  /** `isRefused` means ECONNREFUSED: the peer's process has ended, or a firewall rejects it. */
   onPeerDown(nodeId: NodeId, isRefused: boolean): void {
     const eventId = this.#emit({
       kind: 'peer.gone',
