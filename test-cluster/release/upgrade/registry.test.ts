@@ -6,7 +6,7 @@ import { ClusterClient, Producer } from 'trimaran/client'
 import { expect, onTestFinished, test } from 'vitest'
 import { CliCluster } from '../../support/cli-cluster.ts'
 import { MixedCluster } from './mixed-cluster.ts'
-import { hasRelease, unpackRelease } from './release.ts'
+import { hasRelease, extractRelease } from './release.ts'
 
 const release = 'dce781a'
 const scratch = scratchDirectory()
@@ -22,7 +22,7 @@ test.skipIf(!hasRelease(release))(
   `the schemas and records of ${release} survive a rolling upgrade with the registry in use`,
   { timeout: 600_000 },
   async () => {
-    const oldMain = await unpackRelease(release, scratch)
+    const oldMain = await extractRelease(release, scratch)
     const cluster = new CliCluster({
       port: await allocatePorts(),
       hasRegistry: true,

@@ -1,83 +1,103 @@
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-} from 'node:fs'
+import * as fs from 'node:fs'
+import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { runOk } from '../../support/run.ts'
+import { cachedDirectory } from '../../support/cached-directory.ts'
+import { isolatedEnvironment, runOk } from '../../support/run.ts'
 
 const root = join(import.meta.dirname, '../../..')
+const cache = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'trimaran/releases')
+const buildTimeoutMs = 300_000
+
+const hasGitObject = (name: string): boolean =>
+  spawnSync('git', ['-C', root, 'cat-file', '-e', name]).status === 0
 
 /** A shallow clone or an extracted archive lacks the commits of earlier releases. */
 export function hasRelease(commit: string): boolean {
-  const hasCommit =
-    spawnSync('git', ['-C', root, 'cat-file', '-e', `${commit}^{commit}`]).status === 0
+  const hasCommit = hasGitObject(`${commit}^{commit}`)
   if (!hasCommit) {
     process.stdout.write(
-      `skipped: the upgrade from ${commit}; this is no clone that has that commit (git fetch --unshallow)\n`,
+      `skipped: the upgrade from ${commit}; this clone lacks that commit (git fetch --unshallow)\n`,
     )
   }
   return hasCommit
 }
 
 /**
- * Extracts a release, builds it unless its commit holds the build, and returns the file that Node
- * runs as its `trimaran` command. Libraries and build tools come from this workspace.
+ * Installs a release in `directory`/release, and returns the file that Node runs as its `trimaran`
+ * command. Libraries and build tools come from this workspace.
  */
 export async function extractRelease(commit: string, directory: string): Promise<string> {
-  const archive = join(directory, 'release.tar')
-  const cwd = join(directory, 'release')
-  mkdirSync(cwd)
-  await runOk('git', ['-C', root, 'archive', '--output', archive, commit])
-  await runOk('tar', ['-xf', archive], { cwd })
-  // Workspace packages are left out, so that the build cannot pick up today's sources.
-  mkdirSync(join(cwd, 'node_modules'))
-  for (const name of readdirSync(join(root, 'node_modules'))) {
-    if (name !== '@trimaran')
-      symlinkSync(join(root, 'node_modules', name), join(cwd, 'node_modules', name))
+  const release = join(directory, 'release')
+  if (!hasGitObject(`${commit}:scripts/package/main.ts`)) {
+    await extract(commit, release, ['package.json', 'packages'])
+    return linkSources(release)
   }
-  const main = join(cwd, 'generated/main.js')
-  if (existsSync(main)) return main
-  if (!existsSync(join(cwd, 'scripts/package/main.ts'))) return linkSources(cwd)
-  await buildRelease(commit, cwd)
-  return main
+  if (hasGitObject(`${commit}:generated/main.js`)) {
+    await extract(commit, release, ['package.json', 'generated'])
+  } else {
+    const built = await cachedDirectory(cachePathOf(commit), output => build(commit, output))
+    copy(built, release)
+    linkLibraries(release)
+  }
+  return join(release, 'generated/main.js')
 }
 
-/** Several tests need each release, so its build is cached until the libraries change. */
-async function buildRelease(commit: string, cwd: string): Promise<void> {
-  const libraries = createHash('sha256').update(readFileSync(join(root, 'pnpm-lock.yaml')))
-  const cache = join(root, 'node_modules/.cache/releases')
-  const cached = join(cache, `${commit}-${libraries.digest('hex').slice(0, 12)}`)
-  const generated = join(cwd, 'generated')
-  const options = { recursive: true, verbatimSymlinks: true }
-  if (existsSync(cached)) return cpSync(cached, generated, options)
-  await runOk(process.execPath, ['scripts/package/main.ts'], { cwd, timeoutMs: 300_000 })
-  mkdirSync(cache, { recursive: true })
-  // The rename keeps a concurrent test from seeing a partial copy.
-  const copy = mkdtempSync(`${cached}.`)
-  cpSync(generated, copy, options)
+const copy = (from: string, to: string): void =>
+  fs.cpSync(from, to, { recursive: true, verbatimSymlinks: true })
+
+/** A build also depends on the workspace's libraries, on Node and on the steps in this file. */
+function cachePathOf(commit: string): string {
+  const inputs = createHash('sha256')
+    .update(fs.readFileSync(join(root, 'pnpm-lock.yaml')))
+    .update(fs.readFileSync(import.meta.filename))
+    .update(`${process.version} ${process.platform} ${process.arch}`)
+  return join(cache, `${commit}-${inputs.digest('hex').slice(0, 12)}`)
+}
+
+async function extract(commit: string, cwd: string, paths: readonly string[]): Promise<void> {
+  const archive = join(cwd, 'release.tar')
+  fs.mkdirSync(cwd, { recursive: true })
+  await runOk('git', ['-C', root, 'archive', '--output', archive, commit, ...paths])
+  await runOk('tar', ['-xf', archive], { cwd })
+  fs.rmSync(archive)
+  linkLibraries(cwd)
+}
+
+/** Workspace packages are left out, so that a release cannot pick up today's sources. */
+function linkLibraries(release: string): void {
+  fs.mkdirSync(join(release, 'node_modules'))
+  for (const name of fs.readdirSync(join(root, 'node_modules'))) {
+    if (name !== '@trimaran')
+      fs.symlinkSync(join(root, 'node_modules', name), join(release, 'node_modules', name))
+  }
+}
+
+async function build(commit: string, output: string): Promise<void> {
+  const cwd = fs.mkdtempSync(join(tmpdir(), 'trimaran-build-'))
   try {
-    renameSync(copy, cached)
-  } catch (error) {
-    rmSync(copy, { recursive: true })
-    // Another test may have stored the same build first.
-    if (!existsSync(cached)) throw error
+    await extract(commit, cwd, [])
+    // Only the public package needs declarations, but 0.4.0 emits them for every project.
+    if (fs.existsSync(join(cwd, 'packages/trimaran'))) {
+      const projects = { files: [], references: [{ path: 'trimaran' }] }
+      fs.writeFileSync(join(cwd, 'packages/tsconfig.json'), JSON.stringify(projects))
+    }
+    // The compiler is written in Go, and by default spends much of its time on garbage collection.
+    const env = isolatedEnvironment({ GOGC: '400', GOMEMLIMIT: '1GiB' })
+    const options = { cwd, env, timeoutMs: buildTimeoutMs }
+    await runOk(process.execPath, ['scripts/package/main.ts'], options)
+    for (const name of ['package.json', 'generated']) copy(join(cwd, name), join(output, name))
+  } finally {
+    fs.rmSync(cwd, { recursive: true, force: true })
   }
 }
 
 /** The first release has no build step, and runs from its sources. */
 function linkSources(release: string): string {
   const scope = join(release, 'node_modules/@trimaran')
-  mkdirSync(scope)
-  for (const name of readdirSync(join(release, 'packages')))
-    symlinkSync(join(release, 'packages', name), join(scope, name))
+  fs.mkdirSync(scope)
+  for (const name of fs.readdirSync(join(release, 'packages')))
+    fs.symlinkSync(join(release, 'packages', name), join(scope, name))
   return join(release, 'packages/cli/src/main.ts')
 }
