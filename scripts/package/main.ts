@@ -35,7 +35,7 @@ async function main(): Promise<void> {
     },
     allowNegative: true,
   }).values
-  await unlessBuilt({ types }, async () => (await import('./build.ts')).buildPackage(types))
+  await unlessBuilt(root, { types }, async () => (await import('./build.ts')).buildPackage(types))
   writeCommit(root)
   if (!docs && !check) return
   const { page, missing } = exportsPage(generated)

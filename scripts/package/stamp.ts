@@ -14,16 +14,14 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { generated, root } from './entries.ts'
 
-const stamp = join(root, '.types/package.stamp')
 const inputs = [
   '{package.json,pnpm-lock.yaml}',
   'packages/*/{package.json,src/**}',
   'scripts/package/**',
 ]
 
-function fingerprint(): string {
+function fingerprint(root: string): string {
   const hash = createHash('sha256')
   for (const file of globSync(inputs, { cwd: root }).toSorted()) {
     const { size, mtimeMs } = statSync(join(root, file))
@@ -32,9 +30,14 @@ function fingerprint(): string {
   return hash.digest('hex')
 }
 
-export async function unlessBuilt(options: object, build: () => Promise<void>): Promise<void> {
-  const wanted = `${fingerprint()} ${JSON.stringify(options)}`
-  const isBuilt = existsSync(stamp) && existsSync(join(generated, 'main.js'))
+export async function unlessBuilt(
+  root: string,
+  options: object,
+  build: () => Promise<void>,
+): Promise<void> {
+  const stamp = join(root, '.types/package.stamp')
+  const wanted = `${fingerprint(root)} ${JSON.stringify(options)}`
+  const isBuilt = existsSync(stamp) && existsSync(join(root, 'generated/main.js'))
   if (isBuilt && readFileSync(stamp, 'utf8') === wanted) return
   rmSync(stamp, { force: true })
   await build()
