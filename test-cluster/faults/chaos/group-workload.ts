@@ -132,6 +132,7 @@ export async function startGroupWorkload(
   cluster: CliCluster,
   client: ClusterClient,
   name: string,
+  { pauseMs = 0 } = {},
 ): Promise<{ readonly groupId: string; finish(): Promise<string> }> {
   const history = new History()
   const topic = `${name}-topic`
@@ -143,7 +144,7 @@ export async function startGroupWorkload(
   )
   await cluster.whenHealed()
   const watcher = watchCommitted(client, group)
-  const writer = await bundledWriter({ ...options, numbers: new Numbers() })
+  const writer = await bundledWriter({ ...options, numbers: new Numbers(), pauseMs })
   await until(
     'the group works',
     () => history.commits.filter(({ status }) => status === 'acked').length > 10,

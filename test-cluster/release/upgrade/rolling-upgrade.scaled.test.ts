@@ -15,10 +15,26 @@ import { kept } from '../../faults/chaos/numbers.ts'
 import { CliCluster } from '../../support/cli-cluster.ts'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { measured, until } from '../../support/run.ts'
+import { isCiTier } from '../../support/tier.ts'
 import { MixedCluster, type Version } from './mixed-cluster.ts'
 import { hasRelease, extractRelease } from './release.ts'
 
-const release = 'b01e947'
+/** The releases that support a rolling upgrade. CI upgrades the oldest and the newest. */
+const releases = [
+  { commit: 'b01e947', format: 1 },
+  { commit: '565b1ec', format: 2 },
+  // A cluster enters formats 3 and 4 only with tiered storage.
+  { commit: '62c014b', format: 2 },
+  { commit: 'dce781a', format: 2 },
+]
+const release = releases[0].commit
+const settings = {
+  ...logCleanerSettings,
+  ...transactionSettings,
+  // Every node still coordinates some, and a restart has far fewer replicas to recover.
+  'offsets.topic.num.partitions': '6',
+  'transaction.state.log.num.partitions': '6',
+}
 /** The number of records to acknowledge between upgrade steps. */
 const recordsPerState = 300
 
@@ -57,13 +73,7 @@ async function startLoad(cluster: CliCluster, path: string) {
   }
 }
 
-test.for([
-  { commit: 'b01e947', format: 1 },
-  { commit: '565b1ec', format: 2 },
-  // A cluster enters formats 3 and 4 only with tiered storage.
-  { commit: '62c014b', format: 2 },
-  { commit: 'dce781a', format: 2 },
-])(
+test.for(isCiTier ? [releases[0], releases.at(-1)] : releases)(
   'a cluster of $commit is upgraded node by node under load, and loses nothing',
   { timeout: 600_000 },
   async ({ commit, format }, { skip }) => {
@@ -71,7 +81,6 @@ test.for([
     const scratch = mkdtempSync(join(tmpdir(), 'trimaran-upgrade-'))
     onTestFinished(() => rmSync(scratch, { recursive: true, force: true }))
     const oldMain = await extractRelease(commit, scratch)
-    const settings = { ...logCleanerSettings, ...transactionSettings }
     const cluster = new CliCluster({ port: await allocatePorts(), settings })
     onTestFinished(() => cluster.destroy())
     await cluster.launch(oldMain)
@@ -80,7 +89,7 @@ test.for([
     const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
     onTestFinished(() => client.close())
     const load = await startLoad(cluster, join(scratch, 'history.jsonl'))
-    const group = await startGroupWorkload(cluster, client, 'upgraded')
+    const group = await startGroupWorkload(cluster, client, 'upgraded', { pauseMs: 200 })
     await load.goesOn()
 
     const serveUnder = async (version: Version, topic: string): Promise<void> => {
@@ -130,10 +139,7 @@ test.skipIf(!hasRelease(release))(
     const scratch = mkdtempSync(join(tmpdir(), 'trimaran-upgrade-'))
     onTestFinished(() => rmSync(scratch, { recursive: true, force: true }))
     const oldMain = await extractRelease(release, scratch)
-    const cluster = new CliCluster({
-      port: await allocatePorts(),
-      settings: { ...logCleanerSettings, ...transactionSettings },
-    })
+    const cluster = new CliCluster({ port: await allocatePorts(), settings })
     onTestFinished(() => cluster.destroy())
     await cluster.launch(oldMain)
     const mixed = new MixedCluster(cluster, oldMain)
