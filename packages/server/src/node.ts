@@ -567,7 +567,7 @@ export class ClusterNode {
   #onPeerReachable(nodeId: NodeId): void {
     this.#events.peerReachable(nodeId)
     this.#disconnectedPeers.delete(nodeId)
-    this.#peerMonitor.onPeerActivity(nodeId)
+    this.#peerMonitor.onPeerReachable(nodeId)
     this.controller?.peerReachable(nodeId)
     this.raft.peerReachable(nodeId)
     this.#rpc.onPeerReachable(nodeId)

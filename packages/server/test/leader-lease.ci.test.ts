@@ -8,8 +8,15 @@ import { decodeEnvelope, encodeEnvelope } from '../../transport/src/rpc/envelope
 import { Nodes } from './support/nodes.ts'
 
 /** `leader` leads orders-0 and the groups. `next` succeeds it; one of them is the controller. */
-async function start({ leadsQuorum = false, replicas = 3, size = 3, overrides = {} } = {}) {
+async function start({
+  leadsQuorum = false,
+  replicas = 3,
+  size = 3,
+  overrides = {},
+  leaderOverrides = null,
+} = {}) {
   const nodes = new Nodes()
+  nodes.exchangesSettings = true
   const ids = Array.from({ length: size }, (_, at) => at + 1)
   const { properties } = loadConfig({ overrides })
   for (const id of ids) nodes.start(id, ids, { properties })
@@ -17,6 +24,11 @@ async function start({ leadsQuorum = false, replicas = 3, size = 3, overrides = 
   const controller = nodes.running.get(1).raft.status.leaderId
   const order = ids.filter(id => id !== controller).toSpliced(leadsQuorum ? 0 : 1, 0, controller)
   const [leader, next, third] = order
+  if (leaderOverrides !== null) {
+    nodes.kill(leader)
+    nodes.start(leader, ids, { properties: loadConfig({ overrides: leaderOverrides }).properties })
+    await nodes.run(3000)
+  }
   const assignments = [{ partition: 0, brokerIds: order.slice(0, replicas) }]
   const shape = { partitionCount: -1, replicationFactor: -1, assignments }
   const configs = [{ name: 'min.insync.replicas', value: '2' }]
@@ -207,13 +219,15 @@ async function disconnect({ nodes, leader, next, third, drop, load }, forMs, isR
   await load(3000)
 }
 
-test.each(
-  [
-    { overrides: {}, forMs: 8500 },
-    { overrides: longSession, forMs: 29_000 },
-    { overrides: kafkaDetection, forMs: 8000 },
-  ].flatMap(options => [true, false].map(leadsQuorum => ({ ...options, leadsQuorum }))),
-)('a firewall that rejects a leader within its session loses no record: %j', async options => {
+test.each([
+  { overrides: {}, forMs: 8500, leadsQuorum: false },
+  { overrides: {}, forMs: 8500, leadsQuorum: true },
+  { overrides: longSession, forMs: 29_000, leadsQuorum: true },
+  { overrides: longSession, leaderOverrides: {}, forMs: 13_000 },
+  { overrides: longSession, leaderOverrides: kafkaDetection, forMs: 2000 },
+  { overrides: kafkaDetection, forMs: 8000, leadsQuorum: false },
+  { overrides: kafkaDetection, forMs: 8000, leadsQuorum: true },
+])('a firewall that rejects a leader within its session loses no record: %j', async options => {
   const cluster = await start(options)
   await cluster.load(500)
   await disconnect(cluster, options.forMs, true)

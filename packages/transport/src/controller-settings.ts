@@ -18,11 +18,15 @@ export type ControllerSettings = readonly { readonly key: string; readonly value
 
 /**
  * Returns this node's values of those keys. Nodes exchange them when they connect, so that a broker
- * can warn if the active controller overrides its own value. Defaults are included.
+ * can warn if the active controller overrides its own value. Defaults are included. A leader also
+ * needs the voters' failure detection settings for its lease.
  */
 export function readControllerSettings(
   properties: ReadonlyMap<string, string>,
 ): ControllerSettings {
   const settings = new Settings(properties)
-  return controllerConfigKeys.map(key => ({ key, value: settings.text(key) ?? '' }))
+  return [...controllerConfigKeys, 'silence.detection.enable'].map(key => ({
+    key,
+    value: settings.text(key) ?? '',
+  }))
 }

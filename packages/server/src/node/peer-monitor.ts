@@ -32,6 +32,11 @@ function fencesDisconnected(settings: Settings, isRefused: boolean): boolean {
   return isRefused ? settings.boolean('silence.detection.enable') : fencesUnresponsive(settings)
 }
 
+interface Detection {
+  readonly isFast: boolean
+  readonly sessionTimeoutMs: number
+}
+
 interface Node {
   readonly raft: RaftDriver
   readonly controller: Controller | null
@@ -57,6 +62,8 @@ export class PeerMonitor {
   readonly #node: Node
   readonly #rpc: PeerRpc
   readonly #settings: Settings
+  /** The last known failure detection settings of each peer, kept while it is disconnected. */
+  readonly #peerDetection = new Map<NodeId, Detection>()
   readonly #triggersElections: boolean
   readonly #fencesBrokers: boolean
   #watched: ReadonlySet<NodeId> = new Set()
@@ -74,17 +81,36 @@ export class PeerMonitor {
     this.#ports = ports
     this.#node = node
     this.#rpc = rpc
-    const protectsLeaders = settings.boolean('silence.detection.enable')
+    const isFast = settings.boolean('silence.detection.enable')
+    const sessionTimeoutMs = settings.number('broker.session.timeout.ms')
     this.lease = new QuorumLease({
       ...ports,
       nodeId: options.config.nodeId,
       node,
-      sessionTimeoutMs: settings.number('broker.session.timeout.ms'),
-      // A lease is needed if the active controller uses fast fencing. It is also needed if this
-      // node's own settings enable it, because the next controller may be configured the same way.
-      isFastFencingEnabled: () => protectsLeaders || node.broker?.usesFastFailureDetection === true,
+      sessionTimeoutMs: voters =>
+        Math.max(
+          sessionTimeoutMs,
+          ...voters.map(({ nodeId }) => this.#peerDetection.get(nodeId)?.sessionTimeoutMs ?? 0),
+        ),
+      // Any voter can become the controller. Those of earlier releases report fast fencing only in
+      // heartbeat responses, and one that has not connected yet may be configured like this node.
+      isFastFencingEnabled: voters =>
+        isFast ||
+        node.broker?.usesFastFailureDetection === true ||
+        voters.some(({ nodeId }) => this.#peerDetection.get(nodeId)?.isFast === true),
       requestView: voter => rpc.request(voter, 'describeQuorum', { isLocal: true }, probeTimeoutMs),
     })
+  }
+
+  onPeerReachable(nodeId: NodeId): void {
+    const settings = this.#options.links.qualityOf?.(nodeId)?.controllerSettings ?? []
+    const valueOf = (name: string): string | undefined =>
+      settings.find(({ key }) => key === name)?.value
+    this.#peerDetection.set(nodeId, {
+      isFast: valueOf('silence.detection.enable')?.toLowerCase() === 'true',
+      sessionTimeoutMs: Number(valueOf('broker.session.timeout.ms')) || 0,
+    })
+    this.onPeerActivity(nodeId)
   }
 
   onPeerActivity(nodeId: NodeId): void {

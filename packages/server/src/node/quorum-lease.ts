@@ -5,6 +5,7 @@ import { type RaftDriver, suspicionTimeoutMinMs } from '@trimaran/raft'
 import { describeQuorum } from './node-status.ts'
 
 type QuorumView = ControllerRequests['describeQuorum']['response']
+type Voters = readonly { readonly nodeId: NodeId }[]
 
 const retryIntervalMs = 250
 /**
@@ -25,8 +26,9 @@ export interface QuorumLeaseOptions {
   readonly clock: Clock
   readonly logEvent: LogEvent
   readonly node: { readonly raft: RaftDriver; readonly image: Image }
-  readonly sessionTimeoutMs: number
-  readonly isFastFencingEnabled: () => boolean
+  /** The longest session timeout that any of these voters would apply as the controller. */
+  readonly sessionTimeoutMs: (voters: Voters) => number
+  readonly isFastFencingEnabled: (voters: Voters) => boolean
   readonly requestView: (voter: NodeId) => Promise<QuorumView>
 }
 
@@ -68,7 +70,7 @@ export class QuorumLease implements LeaderLease {
   get isRequired(): boolean {
     const voters = this.#voters
     const isOnlyVoter = voters.length === 1 && voters[0]?.nodeId === this.#options.nodeId
-    return !isOnlyVoter && this.#options.isFastFencingEnabled()
+    return !isOnlyVoter && this.#options.isFastFencingEnabled(voters)
   }
 
   isValid(sinceMs = -Infinity): boolean {
@@ -126,7 +128,7 @@ export class QuorumLease implements LeaderLease {
    * Reads the Raft state directly, because `raft.status` is too expensive to build for each produce
    * request.
    */
-  get #voters(): readonly { readonly nodeId: NodeId }[] {
+  get #voters(): Voters {
     return this.#options.node.raft.core.state.voters.current
   }
 
@@ -140,12 +142,12 @@ export class QuorumLease implements LeaderLease {
    */
   #isQuorumLost(): boolean {
     const { clock, sessionTimeoutMs } = this.#options
-    const timeoutMs = sessionTimeoutMs + reconnectMs
+    const voters = this.#voters
+    const timeoutMs = sessionTimeoutMs(voters) + reconnectMs
     // Counting retries instead of time keeps a pause of this process from looking like an outage.
     if (this.#retriesWithoutController * retryIntervalMs >= timeoutMs) return true
     // Rounds run only on demand, so the outage may have begun long before the first one.
     const sinceMs = clock.monotonicMs() - timeoutMs
-    const voters = this.#voters
     const disconnected = voters.filter(
       ({ nodeId }) => (this.#disconnectedAtMs.get(nodeId) ?? Infinity) <= sinceMs,
     )

@@ -5,6 +5,7 @@ import { DurableLog } from '@trimaran/raft/testing'
 import { checkLogRecord } from '@trimaran/test-support/internal-errors'
 import { loadConfig } from '../../../config/src/server-config.ts'
 import { ClusterNode } from '../../src/node.ts'
+import { readControllerSettings } from '../../../transport/src/controller-settings.ts'
 import { MemoryDisk } from '../../../storage/src/memory-disk.ts'
 
 const addressOf = nodeId => ({ nodeId, host: `node${nodeId}`, port: 9093 })
@@ -19,6 +20,8 @@ export class Nodes {
   /** May change a frame in transit, or drop it by returning null. */
   onTheWay = (_from, _to, frame) => frame
   delayMs = 1
+  exchangesSettings = false
+  readonly #properties = new Map()
   snapshotLoadSlices = undefined
   readonly #machines = new Map()
   readonly #receivers = new Map()
@@ -43,6 +46,7 @@ export class Nodes {
 
   start(nodeId, voters, more = {}) {
     const { directoryId, disk, store, secondaryLogDirs } = this.machine(nodeId)
+    this.#properties.set(nodeId, more.properties ?? new Map())
     const node = new ClusterNode({
       config: {
         nodeId,
@@ -82,6 +86,11 @@ export class Nodes {
       links: {
         send: (to, pieces) => this.#send(nodeId, to, concatBytes(pieces)),
         learn: () => {},
+        ...(this.exchangesSettings && {
+          qualityOf: id => ({
+            controllerSettings: readControllerSettings(this.#properties.get(id)),
+          }),
+        }),
         start: receiver => this.#receivers.set(nodeId, receiver),
       },
       logEvent: (level, phrase, fields) => {
