@@ -406,9 +406,6 @@ importers:
 
   packages/config:
     dependencies:
-      '@trimaran/broker':
-        specifier: workspace:*
-        version: link:../broker
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
@@ -649,9 +646,6 @@ importers:
 
   packages/listener:
     dependencies:
-      '@trimaran/broker':
-        specifier: workspace:*
-        version: link:../broker
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
@@ -1057,15 +1051,15 @@ importers:
       '@grpc/grpc-js':
         specifier: 'catalog:'
         version: 1.14.7
-      '@trimaran/broker':
-        specifier: workspace:*
-        version: link:../broker
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
       '@trimaran/config':
         specifier: workspace:*
         version: link:../config
+      '@trimaran/coordinator':
+        specifier: workspace:*
+        version: link:../coordinator
       '@trimaran/listener':
         specifier: workspace:*
         version: link:../listener
@@ -1078,6 +1072,9 @@ importers:
       '@trimaran/raft':
         specifier: workspace:*
         version: link:../raft
+      '@trimaran/replication':
+        specifier: workspace:*
+        version: link:../replication
       '@trimaran/runtime':
         specifier: workspace:*
         version: link:../runtime

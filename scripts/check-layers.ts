@@ -1,7 +1,10 @@
-/** Checks that packages depend only on lower layers. As a script, it also prints the layers. */
+/**
+ * Checks that packages depend only on lower layers, and finds import cycles inside a package. As a
+ * script, it also prints the layers.
+ */
 import { globSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { layers, mayImport, onlyTypes } from './layers.ts'
+import { join, posix, sep } from 'node:path'
+import { acyclicPackages, layers, mayImport, onlyTypes } from './layers.ts'
 
 const toPackageName = (specifier: string): string | null => {
   if (specifier === 'trimaran' || specifier.startsWith('trimaran/')) return 'trimaran'
@@ -9,14 +12,12 @@ const toPackageName = (specifier: string): string | null => {
   return match?.[1] ?? null
 }
 
+const specifiersIn = (source: string): string[] =>
+  Array.from(source.matchAll(/(?:from|import)\s*\(?\s*'([^']+)'/g), match => match[1] ?? '')
+
 /** Returns the workspace packages that the text of a module imports. */
 export function importedPackages(source: string): string[] {
-  const found: string[] = []
-  for (const match of source.matchAll(/(?:from|import)\s*\(?\s*'([^']+)'/g)) {
-    const name = toPackageName(match[1] ?? '')
-    if (name !== null) found.push(name)
-  }
-  return found
+  return specifiersIn(source).flatMap(specifier => toPackageName(specifier) ?? [])
 }
 
 /** `import { type A }` still loads the module, so only `import type` statements are removed. */
@@ -35,6 +36,24 @@ export function importViolations(name: string, file: string, source: string): st
   ]
 }
 
+/** Reports each import that closes a cycle, even if it imports only types. Keys are POSIX paths. */
+function cycleViolations(sources: ReadonlyMap<string, string>): string[] {
+  const violations: string[] = []
+  const visited = new Set<string>()
+  const visit = (file: string, importers: readonly string[]): void => {
+    if (importers.includes(file)) {
+      const cycle = [...importers.slice(importers.indexOf(file)), file]
+      violations.push(`import cycle: ${cycle.join(' > ')}; move the shared code to its own file`)
+    }
+    if (visited.has(file)) return
+    visited.add(file)
+    for (const specifier of new Set(specifiersIn(sources.get(file) ?? '')))
+      if (specifier.startsWith('.')) visit(posix.join(file, '..', specifier), [...importers, file])
+  }
+  for (const file of sources.keys()) visit(file, [])
+  return violations
+}
+
 export function layerViolations(root: string): string[] {
   const violations: string[] = []
   for (const [name, allowed] of Object.entries(mayImport)) {
@@ -49,9 +68,13 @@ export function layerViolations(root: string): string[] {
         violations.push(`packages/${name}/package.json: ${name} may not depend on ${imported}`)
       }
     }
-    for (const file of globSync(`packages/${name}/src/**/*.{ts,tsx}`, { cwd: root })) {
-      violations.push(...importViolations(name, file, readFileSync(join(root, file), 'utf8')))
-    }
+    const sources = new Map(
+      globSync(`packages/${name}/src/**/*.{ts,tsx}`, { cwd: root })
+        .toSorted()
+        .map(file => [file.replaceAll(sep, '/'), readFileSync(join(root, file), 'utf8')]),
+    )
+    for (const [file, source] of sources) violations.push(...importViolations(name, file, source))
+    if (acyclicPackages.includes(name)) violations.push(...cycleViolations(sources))
   }
   return violations
 }

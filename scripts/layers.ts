@@ -49,7 +49,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   storage: ['common', 'log', 'metadata', 'protocol', 'raft', 'runtime'],
   'zero-copy': ['common', 'log', 'runtime'],
   admin: ['client', 'common', 'diagnostics', 'journal', 'protocol'],
-  config: ['broker', 'common', 'metadata', 'protocol', 'runtime', 'security', 'storage'],
+  config: ['common', 'metadata', 'protocol', 'runtime', 'security', 'storage'],
   dump: ['common', 'log', 'metadata', 'protocol', 'storage', 'terminal'],
   console: [
     'admin',
@@ -63,16 +63,17 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'security',
   ],
   'kafka-import': ['common', 'config', 'dump', 'log', 'metadata', 'protocol', 'raft', 'storage'],
-  listener: ['broker', 'common', 'config', 'metadata', 'protocol', 'runtime', 'security'],
+  listener: ['common', 'config', 'metadata', 'protocol', 'runtime', 'security'],
   'object-store': ['common', 'config', 'runtime', 'storage'],
   transport: [
-    'broker',
     'common',
     'config',
+    'coordinator',
     'listener',
     'metadata',
     'protocol',
     'raft',
+    'replication',
     'runtime',
     'security',
   ],
@@ -183,5 +184,17 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
 }
 
-/** `web` runs in a browser, so it may import only types from the console's server side. */
-export const onlyTypes: Readonly<Record<string, readonly string[]>> = { web: ['console'] }
+/**
+ * `web` runs in a browser, so it may import only types from the console's server side. `transport`
+ * carries the messages of the cores, but runs none of their logic.
+ */
+export const onlyTypes: Readonly<Record<string, readonly string[]>> = {
+  transport: ['coordinator', 'replication'],
+  web: ['console'],
+}
+
+/**
+ * The linter rejects cycles of runtime imports everywhere. In these packages, type-only imports may
+ * not form a cycle either.
+ */
+export const acyclicPackages: readonly string[] = ['broker', 'protocol', 'replication']

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { productVersion } from '@trimaran/common/tool'
 import { importedPackages, importViolations, layerViolations } from '../check-layers.ts'
@@ -32,6 +32,42 @@ test('an import in any spelling is seen', () => {
   const source =
     "import { a } from '@trimaran/raft'\nawait import('@trimaran/log/testing')\nexport * from 'trimaran'\n"
   expect(importedPackages(source)).toEqual(['raft', 'log', 'trimaran'])
+})
+
+/** Runs the layer check on a workspace of empty packages that has only these files. */
+function violationsIn(files) {
+  const workspace = mkdtempSync(join(tmpdir(), 'trimaran-layers-'))
+  onTestFinished(() => rmSync(workspace, { recursive: true }))
+  const manifests = Object.fromEntries(layers.flat().map(name => [`${name}/package.json`, '{}']))
+  for (const [file, text] of Object.entries({ ...manifests, ...files })) {
+    const path = join(workspace, 'packages', file)
+    mkdirSync(dirname(path), { recursive: true })
+    writeFileSync(path, text)
+  }
+  return layerViolations(workspace)
+}
+
+test.each(['config', 'listener', 'transport'])('%s may not depend on the broker', name => {
+  const violations = violationsIn({
+    [`${name}/package.json`]: '{ "dependencies": { "@trimaran/broker": "workspace:*" } }',
+    [`${name}/src/a.ts`]: "import type { Broker } from '@trimaran/broker'",
+  })
+  expect(violations).toEqual([
+    `packages/${name}/package.json: ${name} may not depend on broker`,
+    `packages/${name}/src/a.ts: ${name} may not import broker`,
+  ])
+})
+
+test.each(['broker', 'replication'])('a cycle of type-only imports in %s is rejected', name => {
+  const acyclic = {
+    [`${name}/src/a.ts`]: "import type { B } from './api/b.ts'\nimport { c } from './c.ts'",
+    [`${name}/src/api/b.ts`]: "export type { C } from '../c.ts'",
+  }
+  expect(violationsIn(acyclic)).toEqual([])
+  const cycle = ['a', 'api/b', 'c', 'a'].map(file => `packages/${name}/src/${file}.ts`).join(' > ')
+  expect(violationsIn({ ...acyclic, [`${name}/src/c.ts`]: "type A = import('./a.ts').A" })).toEqual(
+    [expect.stringContaining(`import cycle: ${cycle};`)],
+  )
 })
 
 test('the page takes only types from the console', () => {

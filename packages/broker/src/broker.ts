@@ -24,7 +24,11 @@ import {
   isCompactingPolicy,
   type MetadataPublisher,
   toTopicPartitions,
+  parseAuthorizerSettings,
+  awaitMetadataMaxMs,
+  type AwaitMetadataRequest,
 } from '@trimaran/metadata'
+import { CloseConnection, type ConnectionContext } from '@trimaran/protocol/connection'
 import {
   type ControllerChannel,
   type ReplicaFetchRequest,
@@ -39,16 +43,13 @@ import {
   type ReplicationStatus,
   type UnverifiedMarker,
 } from '@trimaran/replication'
-import { parseAuthorizerSettings } from './access/settings.ts'
-import type { CheckStores } from './api/tls-store-changes.ts'
-import type { ReadEvents } from './api/32000-describe-events.ts'
-import type { BrokerServices } from './api/handler.ts'
+import type { CheckStores, BrokerServices } from './api/context.ts'
+import type { ReadEvents } from './event-query.ts'
 import { handlers } from './api/table.ts'
 import { TopicAutoCreator } from './auto-create.ts'
 import { registerBrokerGauges } from './broker-gauges.ts'
-import { awaitMetadataMaxMs, type AwaitMetadataRequest, type BrokerChannel } from './channels.ts'
+import type { BrokerChannel } from './channels.ts'
 import type { BrokerConfig } from './config.ts'
-import { CloseConnection, type ConnectionContext } from './connection.ts'
 import { ConsumerSessions } from './consumer-sessions.ts'
 import { Dispatcher } from './dispatch.ts'
 import { EarlyBatches } from './early-batches.ts'

@@ -18,12 +18,14 @@ import {
   errorInfo,
   isPrivateKey,
   type Api,
+  type RequestHeader,
 } from '@trimaran/protocol'
+import { CloseConnection, type ConnectionContext } from '@trimaran/protocol/connection'
 import type { Caller } from './access/caller.ts'
 import { AccessControl, authorizeAndHandle } from './access/access-control.ts'
 import { listAdvertisedApis, apiVersions, type AdvertisedApi } from './api/18-api-versions.ts'
-import type { AdminServices, Handler, RequestHeader, RequestOrigin } from './api/handler.ts'
-import { CloseConnection, type ConnectionContext } from './connection.ts'
+import type { AdminServices, RequestOrigin } from './api/context.ts'
+import type { Handler } from './api/handler.ts'
 import { errorTranslator, type ErrorTranslator } from './error-versions.ts'
 import type { RequestMetrics } from './metrics.ts'
 import { ClientQuotas, type RequestQuota } from './quotas/client-quotas.ts'

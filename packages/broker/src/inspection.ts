@@ -2,20 +2,12 @@ import type { TopicId } from '@trimaran/common'
 import type { ElectionBlocker } from '@trimaran/metadata'
 import type { privateApis, ResponseOf } from '@trimaran/protocol'
 import type { TierReporter, HostedPartition } from '@trimaran/replication'
-import type { ConnectionContext } from './connection.ts'
+import type { OpenConnection } from '@trimaran/protocol/connection'
 
 /**
  * The node's role, inter-node connections, disk usage and warnings, as DescribeNode returns them.
  */
 export type NodeDetails = NonNullable<ResponseOf<typeof privateApis.describeNode>['node']>
-
-/** An open connection of a client. Times are on the node's monotonic clock. */
-export interface OpenConnection {
-  readonly context: ConnectionContext
-  readonly openedMs: number
-  readonly bytesIn: number
-  readonly bytesOut: number
-}
 
 /** The node-wide state that DescribeNode reads, on both broker and controller listeners. */
 export interface Inspection {

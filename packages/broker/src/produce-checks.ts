@@ -18,7 +18,7 @@ import {
   validateProduceBatch,
 } from '@trimaran/protocol'
 import type { AppendPartition } from '@trimaran/replication'
-import type { HandlerContext } from './api/handler.ts'
+import type { HandlerContext } from './api/context.ts'
 import { topicConfig } from './topic-configs.ts'
 import { partitionOf } from './topics.ts'
 

@@ -6,9 +6,8 @@ import {
   GroupCommit,
   waitAtMost,
 } from '@trimaran/common'
-import type { Image } from '@trimaran/metadata'
+import type { Image, MetadataChannel } from '@trimaran/metadata'
 import type { ControllerChannel } from '@trimaran/replication'
-import type { MetadataChannel } from './channels.ts'
 import { forward } from './forward.ts'
 import { type ImageWaiters, metadataWaitMs } from './image-waiters.ts'
 

@@ -1,5 +1,5 @@
 import type { BrokerId, Offset, TopicId } from '@trimaran/common'
-import type { BrokerServices } from './api/handler.ts'
+import type { BrokerServices } from './api/context.ts'
 
 interface FetchTarget {
   readonly topicId: TopicId

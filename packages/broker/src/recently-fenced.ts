@@ -7,8 +7,8 @@
  */
 import type { BrokerId, Clock } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
-import type { apis, RequestOf } from '@trimaran/protocol'
-import type { RequestOrigin } from './api/handler.ts'
+import type { apis, RequestOf, RequestHeader } from '@trimaran/protocol'
+import type { ConnectionContext } from '@trimaran/protocol/connection'
 import { isAlive } from './topics.ts'
 
 /**
@@ -26,7 +26,10 @@ const affectedVersionMin = 12
  */
 export function needsRecentlyFenced(
   { topics }: RequestOf<typeof apis.metadata>,
-  { header, connection }: RequestOrigin,
+  {
+    header,
+    connection,
+  }: { readonly header: RequestHeader; readonly connection: ConnectionContext },
 ): boolean {
   // The client names its software only on its first connection, so unnamed connections count too.
   const name = connection.clientSoftware?.name

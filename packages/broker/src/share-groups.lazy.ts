@@ -1,7 +1,6 @@
 /** Share groups. The built package loads this on first use. */
 export { parseAcknowledgements } from './share/acknowledgements.ts'
 export { createLogCheckpoint, truncationSince } from './share/log-checkpoint.ts'
-export { lengthOf } from './share/runs.ts'
 export { deliveryWithoutRecords } from './share/share-fetch.ts'
 export {
   SharePartition,

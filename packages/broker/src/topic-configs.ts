@@ -1,4 +1,4 @@
-import { type BrokerId, WeakPairCache } from '@trimaran/common'
+import { type BrokerId, WeakPairCache, spanSeconds } from '@trimaran/common'
 import type { LogConfig } from '@trimaran/log'
 import {
   effectiveBrokerConfig,
@@ -7,7 +7,7 @@ import {
   Settings,
   type TopicConfig,
 } from '@trimaran/metadata'
-import { spanSeconds, type IoRates, type TopicReplicaConfig } from '@trimaran/replication'
+import type { IoRates, TopicReplicaConfig } from '@trimaran/replication'
 import type { BrokerConfig } from './config.ts'
 
 /**

@@ -1,5 +1,6 @@
 /** Single cases. `test-cluster/simulation/sim/access/` tries every api, and random ACLs. */
 import { uuidFromBytes } from '@trimaran/common'
+import { standardAuthorizer } from '@trimaran/metadata'
 import {
   aclOperations,
   aclPermissions,
@@ -9,8 +10,8 @@ import {
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'
+import { CloseConnection } from '@trimaran/protocol/connection'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
-import { CloseConnection, standardAuthorizer } from '../src/index.ts'
 import type { TestClient } from '@trimaran/test-support/broker/client'
 import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 

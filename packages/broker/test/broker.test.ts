@@ -1,8 +1,9 @@
 import { allowInternalErrors } from '@trimaran/test-support/internal-errors'
 import { AssertionError, ClusterError } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
+import { CloseConnection } from '@trimaran/protocol/connection'
 import { expect, test } from 'vitest'
-import { brokerConfig, CloseConnection } from '../src/index.ts'
+import { brokerConfig } from '../src/index.ts'
 import { TestCluster, batchOf } from '@trimaran/test-support/broker/test-cluster'
 
 const identity = {

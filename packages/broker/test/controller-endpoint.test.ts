@@ -1,16 +1,11 @@
 import { Prng } from '@trimaran/common'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { apiByKey, apis, errorCodes, type Api } from '@trimaran/protocol'
-import {
-  BrokerMetrics,
-  ControllerEndpoint,
-  plainExchange,
-  SaslSession,
-  scramExchange,
-} from '../src/index.ts'
+import { BrokerMetrics, ControllerEndpoint } from '../src/index.ts'
 import { readResponse, requestFrame, TestClient } from '@trimaran/test-support/broker/client'
 import { minimalRequest } from '@trimaran/test-support/broker/minimal-request'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
+import { plainExchange, SaslSession, scramExchange } from '@trimaran/protocol/sasl'
 import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 import { createHashing } from '../../runtime/src/hashing.ts'
 

@@ -1,7 +1,7 @@
 import { concatBytes } from '@trimaran/common'
 import { Reader, apis, errorCodes, responseReader, decodeResponse } from '@trimaran/protocol'
+import { CloseConnection } from '@trimaran/protocol/connection'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { CloseConnection } from '../src/index.ts'
 import { readResponse, requestFrame, type TestClient } from '@trimaran/test-support/broker/client'
 import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 

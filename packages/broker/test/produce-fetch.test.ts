@@ -9,9 +9,9 @@ import {
   type OutgoingRequestOf,
   readBatchHeader,
 } from '@trimaran/protocol'
+import { CloseConnection } from '@trimaran/protocol/connection'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { collectGarbage } from '@trimaran/test-support/collect-garbage'
-import { CloseConnection } from '../src/index.ts'
 import { requestFrame, type TestClient, TestConnection } from '@trimaran/test-support/broker/client'
 import { deletionRecords } from '@trimaran/test-support/replication/stand-in-controller'
 import { batchOf, flushMicrotasks, TestCluster } from '@trimaran/test-support/broker/test-cluster'

@@ -2,8 +2,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { allowInternalErrors } from '@trimaran/test-support/internal-errors'
 import { ManualThreads } from '@trimaran/common/testing/manual-threads'
 import { apis, decodeBatch, errorCodes, readBatchHeader, verifyBatchCrc } from '@trimaran/protocol'
+import { CloseConnection } from '@trimaran/protocol/connection'
 import { expect, onTestFinished, test } from 'vitest'
-import { CloseConnection } from '../src/index.ts'
 import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 const { NONE, NOT_ENOUGH_REPLICAS, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes

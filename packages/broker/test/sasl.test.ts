@@ -10,7 +10,7 @@ import {
   plainExchange,
   SaslSession,
   scramExchange,
-} from '../src/index.ts'
+} from '@trimaran/protocol/sasl'
 import { requestFrame } from '@trimaran/test-support/broker/client'
 import { minimalRequest } from '@trimaran/test-support/broker/minimal-request'
 import {
@@ -462,7 +462,9 @@ test('secrets are compared only through the hashing port, in constant time (CVE-
   const comparison = new RegExp(
     String.raw`${secret} [!=]== (?!undefined|null)|[!=]== (?:\w+\.)*${secret}(?!\.length)|equalBytes`,
   )
-  const files = globSync(`${import.meta.dirname}/../src/{sasl/*,api/token-requests}.ts`)
+  const files = globSync(
+    `${import.meta.dirname}/../../{protocol/src/sasl/*,broker/src/api/token-requests}.ts`,
+  )
   expect(files.length).toBeGreaterThan(5)
   expect(files.filter(file => comparison.test(readFileSync(file, 'utf8')))).toEqual([])
   expect(

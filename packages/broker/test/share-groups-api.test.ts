@@ -1,5 +1,5 @@
 import { zeroUuid } from '@trimaran/common'
-import { shareGroupStateTopic } from '@trimaran/metadata'
+import { shareGroupStateTopic, standardAuthorizer } from '@trimaran/metadata'
 import {
   aclOperations,
   aclPermissions,
@@ -9,7 +9,6 @@ import {
   resourceTypes,
 } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { standardAuthorizer } from '../src/index.ts'
 import { GroupClient, settles } from './support/group-client.ts'
 import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 

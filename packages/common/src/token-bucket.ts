@@ -115,3 +115,10 @@ export class TokenBuckets<B extends TokenBucket = TokenBucket> {
         if (bucket.idleMs(nowMs) >= idleMsMin && bucket.isFull(nowMs)) buckets.delete(key)
   }
 }
+
+/**
+ * Returns the minimum time span over which Kafka measures a quota: all sample windows but one. An
+ * idle client can therefore burst this many seconds' worth of its quota.
+ */
+export const spanSeconds = (windowCount: number, windowSeconds: number): number =>
+  Math.max(windowCount - 1, 1) * windowSeconds

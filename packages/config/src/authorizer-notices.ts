@@ -1,5 +1,5 @@
-import { parseAuthorizerSettings, standardAuthorizer } from '@trimaran/broker'
 import { anonymousPrincipal } from '@trimaran/common'
+import { parseAuthorizerSettings, standardAuthorizer } from '@trimaran/metadata'
 import type { ConfigNotice } from './notices.ts'
 
 const allowEveryoneKey = 'allow.everyone.if.no.acl.found'

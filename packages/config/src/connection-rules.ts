@@ -3,14 +3,13 @@
  * its static and dynamic configuration.
  */
 import { isIP } from 'node:net'
-import type { LogEvent } from '@trimaran/common'
+import { type LogEvent, spanSeconds } from '@trimaran/common'
 import {
   effectiveBrokerConfig,
   type Image,
   isListenerConnectionLimit,
   parseHostCounts,
 } from '@trimaran/metadata'
-import { spanSeconds } from '@trimaran/broker'
 import { resolveAddresses, normalizeIpAddress } from '@trimaran/runtime/addresses'
 import { controllerListenerNames } from './quorum-config.ts'
 import type { ServerConfig } from './server-config.ts'

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net'
-import { CloseConnection, type ConnectionContext } from '@trimaran/broker'
 import { requireBytes } from '@trimaran/common'
 import { FrameReader, FramingError } from '@trimaran/protocol'
+import { CloseConnection, type ConnectionContext } from '@trimaran/protocol/connection'
 import type { ListenerContext } from './kafka-connection.ts'
 import type { PreAuthMemoryPool } from './pre-auth-memory-pool.ts'
 

@@ -1,4 +1,4 @@
-import type { ConnectionContext } from '@trimaran/broker'
+import type { ConnectionContext } from '@trimaran/protocol/connection'
 
 /** A quota change can unmute a connection. This is how often a muted connection checks. */
 const checkMs = 1_000

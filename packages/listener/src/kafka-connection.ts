@@ -1,13 +1,6 @@
 import { realTimers } from '@trimaran/runtime/real-timers'
 import type { Socket } from 'node:net'
 import {
-  CloseConnection,
-  type ConnectionContext,
-  type OpenConnection,
-  type RecordMemory,
-  type SaslSession,
-} from '@trimaran/broker'
-import {
   anonymousPrincipal,
   ClusterError,
   freeBuffer,
@@ -32,6 +25,13 @@ import { ConnectionMuter } from './connection-muter.ts'
 import { readApiKey, waitsForEarlierRequests } from './request-order.ts'
 import { readSocket } from './socket-reads.ts'
 import type { ConnectionLimits } from '@trimaran/config/listener-limits'
+import {
+  CloseConnection,
+  type ConnectionContext,
+  type OpenConnection,
+  type RecordMemory,
+} from '@trimaran/protocol/connection'
+import type { SaslSession } from '@trimaran/protocol/sasl'
 
 /**
  * Maximum frames per connection per event loop iteration, so that a burst of small requests does

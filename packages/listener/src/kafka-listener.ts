@@ -8,7 +8,6 @@ import {
   usesSasl,
   usesTls,
 } from '@trimaran/common'
-import type { ConnectionContext, OpenConnection } from '@trimaran/broker'
 import type { NamedAddress } from '@trimaran/config/listeners'
 import { normalizeIpAddress } from '@trimaran/runtime/addresses'
 import { BacklogThrottle } from './backlog-throttle.ts'
@@ -28,6 +27,7 @@ import type { SaslListeners } from './sasl-listeners.ts'
 import type { TlsListeners } from './tls-listeners.ts'
 import { TcpPorts } from './tcp-ports.ts'
 import type { ListenerLimits } from '@trimaran/config/listener-limits'
+import type { ConnectionContext, OpenConnection } from '@trimaran/protocol/connection'
 
 export interface KafkaListenerOptions {
   readonly listeners: readonly NamedAddress[]

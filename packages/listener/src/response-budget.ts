@@ -1,5 +1,5 @@
+import type { RecordMemory } from '@trimaran/protocol/connection'
 import { realTimers } from '@trimaran/runtime/real-timers'
-import type { RecordMemory } from '@trimaran/broker'
 
 /**
  * The fraction of the limit that fetched records may use. The rest is reserved for other responses,

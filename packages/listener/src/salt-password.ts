@@ -1,6 +1,6 @@
 import { pbkdf2 } from 'node:crypto'
 import { promisify } from 'node:util'
-import type { SaltPassword } from '@trimaran/broker'
+import type { SaltPassword } from '@trimaran/protocol/sasl'
 
 const keyBytes = { sha256: 32, sha512: 64 }
 

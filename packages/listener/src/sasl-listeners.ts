@@ -1,5 +1,10 @@
+import { type Clock, type LogEvent, must } from '@trimaran/common'
+import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
+import { Settings } from '@trimaran/metadata'
+import type { MechanismConfig } from '@trimaran/config/sasl'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import type { ConnectionContext } from '@trimaran/protocol/connection'
 import {
-  type ConnectionContext,
   DelegationTokens,
   type Exchange,
   oauthBearerExchange,
@@ -9,12 +14,7 @@ import {
   type SaslMechanism,
   SaslSession,
   scramExchange,
-} from '@trimaran/broker'
-import { type Clock, type LogEvent, must } from '@trimaran/common'
-import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
-import { Settings } from '@trimaran/metadata'
-import type { MechanismConfig } from '@trimaran/config/sasl'
-import type { ServerConfig } from '@trimaran/config/server-config'
+} from '@trimaran/protocol/sasl'
 import { sequentialPasswordSalter } from './salt-password.ts'
 import type { OpenTokenVerifier } from './token-verifier.ts'
 import type { AuthenticationLimits } from './connection-authenticator.ts'

@@ -1,5 +1,4 @@
 /** Verifies OAUTHBEARER JWTs. This file and jose are loaded only if that mechanism is enabled. */
-import { CloseConnection, type TokenVerifier } from '@trimaran/broker'
 import type { Clock, LogEvent } from '@trimaran/common'
 import {
   errors,
@@ -14,6 +13,8 @@ import type {
   SignedTokenConfig,
   UnsignedTokenConfig,
 } from '@trimaran/config/sasl-oauth'
+import { CloseConnection } from '@trimaran/protocol/connection'
+import type { TokenVerifier } from '@trimaran/protocol/sasl'
 import { Jwks } from './jwks.ts'
 
 /**

@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest'
 import { AssertionError, markOwned, Prng } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
-import { CloseConnection } from '@trimaran/broker'
+import { CloseConnection } from '@trimaran/protocol/connection'
 import { processMetricsText, startListenerMetrics } from '../../server/src/metrics.ts'
 import { echo, framed, limitedBy, listening, text } from '@trimaran/test-support/listener/listening'
 

@@ -19,6 +19,7 @@ export {
 } from './image.ts'
 export * from './internal-topics.ts'
 export * from './loader.ts'
+export * from './metadata-channel.ts'
 export * from './partition-states.ts'
 export { type MapKey, PersistentMap } from './persistent-map.ts'
 export { decodeRecords, encodeRecords } from './record-codec.ts'
@@ -45,6 +46,7 @@ export {
 export type { Transition } from './state-change-log.ts'
 
 export * from './configs/advertised-listeners.ts'
+export * from './configs/authorizer-settings.ts'
 export * from './configs/config-def.ts'
 export * from './configs/config-sources.ts'
 export * from './configs/config-tables.ts'

@@ -3,17 +3,9 @@
  * representation in the image.
  */
 import type { Principal, Uuid } from '@trimaran/common'
-import type { Acl, ScramMechanism } from '@trimaran/protocol'
+import type { Acl, ScramCredential, ScramMechanism } from '@trimaran/protocol'
 
-export type { Acl, ScramMechanism }
-
-/** What a server needs to verify a password (RFC 5802). Both keys are secrets. */
-export interface ScramCredential {
-  readonly salt: Uint8Array
-  readonly storedKey: Uint8Array
-  readonly serverKey: Uint8Array
-  readonly iterations: number
-}
+export type { Acl, ScramCredential, ScramMechanism }
 
 /**
  * A component is null for the default entity, and absent if it does not apply. `ip` cannot be

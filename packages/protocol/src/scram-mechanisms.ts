@@ -32,3 +32,11 @@ export const delegationTokenHmac = (
   secretKey: string,
   tokenId: string,
 ): Uint8Array => hashing.hmac('sha512', encoder.encode(secretKey), encoder.encode(tokenId))
+
+/** What a server needs to verify a password (RFC 5802). Both keys are secrets. */
+export interface ScramCredential {
+  readonly salt: Uint8Array
+  readonly storedKey: Uint8Array
+  readonly serverKey: Uint8Array
+  readonly iterations: number
+}

@@ -1,11 +1,4 @@
 /**
- * Returns the minimum time span over which Kafka measures a quota: all sample windows but one. An
- * idle client can therefore burst this many seconds' worth of its quota.
- */
-export const spanSeconds = (windowCount: number, windowSeconds: number): number =>
-  Math.max(windowCount - 1, 1) * windowSeconds
-
-/**
  * Returns the burst size of a replication throttle: 2% of the bytes allowed in `span` seconds. It
  * is small because the throttle protects client traffic. With the default span of 10 s, it lets a
  * fetch that is 200 ms late catch up.

@@ -1,4 +1,4 @@
-export { computeMaxFetchBytes, spanSeconds } from './byte-rates.ts'
+export { computeMaxFetchBytes } from './byte-rates.ts'
 export type * from './channels.ts'
 export { copyIfSparse } from './consumer/consumer-reads.ts'
 export { memoryWaitMinMs } from './consumer/fetch-memory.ts'

@@ -22,6 +22,7 @@ import type {
 } from '@trimaran/log'
 import type { Image } from '@trimaran/metadata'
 import type { BatchHeader, TransactionGuard } from '@trimaran/protocol'
+import type { RecordMemory } from '@trimaran/protocol/connection'
 import type { ControllerChannel, CopyCheckChannel, ReplicaFetchChannel } from './channels.ts'
 import type { LeaderLease } from './leader-lease.ts'
 import type { ReplicationMetrics } from './metrics.ts'
@@ -331,21 +332,6 @@ export interface FetchResult<Records extends FetchedRecords = FetchedRecords> {
    * is pending, the `objectStore` has failed to return them, or their `disk` does not respond.
    */
   readonly waitsFor?: 'download' | 'objectStore' | 'disk'
-}
-
-/** A connection's share of the node-wide memory budget for fetched records. */
-export interface RecordMemory {
-  /**
-   * Reserves memory before a read, and returns how many record bytes the response may have. The
-   * first batch is always read in full, so at least `batchBytes` are reserved. If no memory is
-   * available, returns 0 and calls `onAvailable` once the next call will succeed.
-   */
-  reserve(wantedBytes: number, batchBytes: number, onAvailable: () => void): number
-  /**
-   * Releases the reservation or cancels the wait. Only `sizeBytes`, the size of the records that
-   * were read, stay reserved until the listener has the response.
-   */
-  keep(sizeBytes: number): void
 }
 
 /**

@@ -1,6 +1,5 @@
 import type { Socket } from 'node:net'
 import { availableParallelism } from 'node:os'
-import type { ConnectionContext } from '@trimaran/broker'
 import { must, randomUuid, AssertionError, unexpectedErrorFields } from '@trimaran/common'
 import type { Clock, Disk, HostPort, LogEvent, Random, ResponsePart } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
@@ -32,6 +31,7 @@ import {
   configTargetWithProviders,
 } from '@trimaran/listener/tls-config-providers'
 import type { SaslListeners } from '@trimaran/listener/sasl-listeners'
+import type { ConnectionContext } from '@trimaran/protocol/connection'
 import { startRateUpdates, registerProcessGauges, startListenerMetrics } from './metrics.ts'
 import { configuredCredentials } from './node/configured-credentials.ts'
 import { offerInitialSecurity } from './node/initial-security.ts'

@@ -13,15 +13,15 @@ import {
   Broker,
   brokerConfig,
   BrokerMetrics,
-  CloseConnection,
   ControllerEndpoint,
   ImageWaiters,
 } from '@trimaran/broker'
-import type { ConnectionContext, ControllerChannel, Inspection } from '@trimaran/broker'
+import type { ControllerChannel, Inspection } from '@trimaran/broker'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { Controller } from '@trimaran/controller'
 import type { BrokerLogs } from '@trimaran/log'
 import { type Delta, type Image, MetadataLoader, Settings } from '@trimaran/metadata'
+import { CloseConnection, type ConnectionContext } from '@trimaran/protocol/connection'
 import { RaftDriver, type RaftListener } from '@trimaran/raft'
 import { memoryBudgets, replicationBudgets } from '@trimaran/runtime/memory-budgets'
 import { Journal } from './journal/journal.ts'

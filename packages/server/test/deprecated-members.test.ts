@@ -1,9 +1,9 @@
 /** Uses a node as programs did that were written against earlier releases. */
 import { concatBytes } from '@trimaran/common'
 import { apis, encodeRequest } from '@trimaran/protocol'
+import { SaslSession } from '@trimaran/protocol/sasl'
 import { decodeEnvelope } from '@trimaran/transport/rpc/envelope'
 import { expect, test } from 'vitest'
-import { SaslSession } from '../../broker/src/sasl/session.ts'
 import { Nodes } from './support/nodes.ts'
 
 async function startNode() {

@@ -1,5 +1,4 @@
-import { standardAuthorizer } from '@trimaran/broker'
-import { emptyImage } from '@trimaran/metadata'
+import { emptyImage, standardAuthorizer } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { offerInitialSecurity } from '../src/node/initial-security.ts'

@@ -3,7 +3,7 @@
  * hole for the whole cluster. Nodes therefore compare a digest of them when they connect.
  */
 import { createHash } from 'node:crypto'
-import { parseAuthorizerSettings } from '@trimaran/broker'
+import { parseAuthorizerSettings } from '@trimaran/metadata'
 
 /**
  * Nodes compare this digest in their Hello messages, the first message on each connection. It is

@@ -1,7 +1,7 @@
-import { parseAuthorizerSettings, standardAuthorizer } from '@trimaran/broker'
 import { expect, onTestFinished, test } from 'vitest'
 import { authorizerDigest } from '../src/authorizer-digest.ts'
 import { loadConfig } from '../../config/src/server-config.ts'
+import { parseAuthorizerSettings, standardAuthorizer } from '@trimaran/metadata'
 import { closePeers, frame, peer } from '@trimaran/test-support/transport/peers'
 
 const secured = { 'authorizer.class.name': standardAuthorizer, 'super.users': 'User:admin' }

@@ -20,7 +20,7 @@ const loadedBytesMax = { node: 2_970_000, startCluster: 3_200_000 }
 const unusedFeatures = {
   'key stores and tokens': /node_modules\/(node-forge|jks-js|jose)\//,
   TLS: /listener\/src\/tls-listeners|security\/src\/(tls-options|test-certificates)/,
-  SASL: /broker\/src\/sasl\/(session|plain|scram|oauth)/,
+  SASL: /protocol\/src\/sasl\/(session|plain|scram|oauth)/,
   'delegation tokens': /controller\/src\/delegation-tokens/,
   'inter-node authentication': /link-security\/(link-authenticator|handshake)/,
   'the console': /packages\/(console|web|admin)\/src\/|@bufbuild/,

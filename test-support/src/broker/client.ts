@@ -13,7 +13,7 @@ import {
   type IncomingResponseOf,
   type OutgoingRequestOf,
 } from '@trimaran/protocol'
-import type { ConnectionContext } from '@trimaran/broker'
+import type { ConnectionContext } from '@trimaran/protocol/connection'
 
 interface Serving {
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null>

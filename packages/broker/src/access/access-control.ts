@@ -1,5 +1,5 @@
 import type { Principal } from '@trimaran/common'
-import type { Image } from '@trimaran/metadata'
+import { type Image, parseAuthorizerSettings } from '@trimaran/metadata'
 import {
   aclOperations,
   Authorizer,
@@ -8,13 +8,19 @@ import {
   resourceTypes,
   type AccessRequest,
   type AuthorizerSettings,
+  type RequestHeader,
 } from '@trimaran/protocol'
-import type { AdminContext, AdminServices, Handler, RequestHeader } from '../api/handler.ts'
-import { CloseConnection, type ConnectionContext } from '../connection.ts'
+import {
+  CloseConnection,
+  type ConnectionContext,
+  type Operation,
+  type ResourceType,
+} from '@trimaran/protocol/connection'
+import type { AdminContext, AdminServices } from '../api/context.ts'
+import type { Handler } from '../api/handler.ts'
 import { Audit, type AuditedRequest, type Decision } from './audit.ts'
 import { denialCodes, unrestricted } from './caller.ts'
-import type { Caller, Operation, ResourceType } from './caller.ts'
-import { parseAuthorizerSettings } from './settings.ts'
+import type { Caller } from './caller.ts'
 
 /**
  * Allowed topics cached per connection, for each of READ and WRITE. The strings are shared with the

@@ -1,14 +1,5 @@
-import { aclOperations, errorCodes, type resourceTypes } from '@trimaran/protocol'
-
-export type Operation = Exclude<keyof typeof aclOperations, 'any' | 'all'>
-export type ResourceType = Exclude<keyof typeof resourceTypes, 'any'>
-
-/**
- * An upper bound on a connection's permissions. It applies regardless of ACLs, even without an
- * authorizer. An entry is an operation on any resource (`describe`) or on one resource type
- * (`read topic`). No entry implies another.
- */
-export type PermissionCeiling = ReadonlySet<Operation | `${Operation} ${ResourceType}`>
+import { aclOperations, errorCodes } from '@trimaran/protocol'
+import type { Operation, ResourceType } from '@trimaran/protocol/connection'
 
 /**
  * Authorizes the sender of one request, using the ACLs in effect when the request arrived. `name`

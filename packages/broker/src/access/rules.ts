@@ -1,7 +1,7 @@
 /** Building blocks for the handlers' access rules. `access-control.ts` enforces the rules. */
 import { errorCodes } from '@trimaran/protocol'
-import type { AdminContext } from '../api/handler.ts'
-import type { Operation } from './caller.ts'
+import type { Operation } from '@trimaran/protocol/connection'
+import type { AdminContext } from '../api/context.ts'
 
 /**
  * Authorizes a request before its handler runs. A rule is synchronous and has no side effects. It

@@ -27,14 +27,15 @@
 import { freeBuffer, type TopicId } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import { CloseConnection } from '@trimaran/protocol/connection'
 import type { Acks, AppendPartition, AppendResult, PartitionName } from '@trimaran/replication'
 import { checkTopicId, authorizeEach, type AccessResult } from '../access/rules.ts'
-import { CloseConnection } from '../connection.ts'
 import { type BatchOutcome, checkProduce, type TopicCheck } from '../produce-checks.ts'
 import { LeaderHints, partitionOf } from '../topics.ts'
 import { type Appended, inConnectionOrder } from '../transactions/connection-order.ts'
 import { withVerifiedBatches } from '../transactions/verified-batches.ts'
-import { handler, type AdminContext, type HandlerContext } from './handler.ts'
+import type { AdminContext, HandlerContext } from './context.ts'
+import { handler } from './handler.ts'
 import { topicMetricsOf } from './topic-metrics.ts'
 
 type Request = RequestOf<typeof apis.produce>

@@ -24,17 +24,18 @@
  */
 import { type BrokerId, emptyBytes, isBytes } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import type { ConnectionContext } from '@trimaran/protocol/connection'
 import type {
   FetchPartition,
   RegionFetchRequest,
   FetchResult,
   HostedPartition,
 } from '@trimaran/replication'
-import type { ConnectionContext } from '../connection.ts'
 import { selectReadReplica } from '../read-replica.ts'
 import { topicConfig } from '../topic-configs.ts'
 import { LeaderHints, partitionOf } from '../topics.ts'
-import { handler, type AdminContext, type HandlerContext } from './handler.ts'
+import type { AdminContext, HandlerContext } from './context.ts'
+import { handler } from './handler.ts'
 import { confirmMetadata } from './stale-reads.ts'
 import { topicMetricsOf } from './topic-metrics.ts'
 

@@ -21,7 +21,8 @@ import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/pro
 import { authorizeEachTopic } from '../access/rules.ts'
 import { partitionOf } from '../topics.ts'
 import { findDuplicates } from './duplicates.ts'
-import { handler, type HandlerContext } from './handler.ts'
+import type { HandlerContext } from './context.ts'
+import { handler } from './handler.ts'
 import { tryRenewLeaderLease } from './stale-reads.ts'
 
 type Request = RequestOf<typeof apis.listOffsets>

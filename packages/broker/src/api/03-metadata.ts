@@ -33,7 +33,8 @@ import { needsRecentlyFenced } from '../recently-fenced.ts'
 import { creationsInFlightMax } from '../auto-create.ts'
 import { brokerEndpoint, clusterView, topicNameError } from '../topics.ts'
 import { buildChangeOrigin } from './forward-change.ts'
-import { handler, type HandlerContext } from './handler.ts'
+import type { HandlerContext } from './context.ts'
+import { handler } from './handler.ts'
 import { protectedSchemasTopics, schemasTopicListing } from './schemas-topic.ts'
 
 type Request = RequestOf<typeof apis.metadata>

@@ -11,7 +11,8 @@ import type { FetchOffsetsResponse } from '@trimaran/coordinator'
 import { type Image, consumerOffsetsTopic } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEach, filterResponse, type AccessResult } from '../access/rules.ts'
-import { handler, type AdminContext, type HandlerContext } from './handler.ts'
+import type { AdminContext, HandlerContext } from './context.ts'
+import { handler } from './handler.ts'
 import { confirmMetadata, isResigning } from './stale-reads.ts'
 
 type Request = RequestOf<typeof apis.offsetFetch>

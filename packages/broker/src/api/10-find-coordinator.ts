@@ -18,7 +18,8 @@ import { respondWith, authorizeEach } from '../access/rules.ts'
 import type { TopicToCreate } from '../config.ts'
 import { isAlive, brokerEndpoint } from '../topics.ts'
 import { buildChangeOrigin } from './forward-change.ts'
-import { handler, type HandlerContext } from './handler.ts'
+import type { HandlerContext } from './context.ts'
+import { handler } from './handler.ts'
 
 const keyTypes = { group: 0, transaction: 1 } as const
 const firstVersionWithKeys = 4

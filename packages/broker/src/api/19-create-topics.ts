@@ -22,7 +22,8 @@ import { authorizeEach } from '../access/rules.ts'
 import { type Forwarded, splitByPartitionCount } from '../forward.ts'
 import { createPartForwarder } from './forward-change.ts'
 import { findDuplicates } from './duplicates.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 import { logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.createTopics>

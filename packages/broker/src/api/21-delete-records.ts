@@ -13,7 +13,8 @@ import { authorizeEachTopic } from '../access/rules.ts'
 import { topicConfig } from '../topic-configs.ts'
 import { partitionOf } from '../topics.ts'
 import { findDuplicates } from './duplicates.ts'
-import { handler, type HandlerContext } from './handler.ts'
+import type { HandlerContext } from './context.ts'
+import { handler } from './handler.ts'
 import { successfulResults, logChange } from './audit-log.ts'
 
 type PartitionRequest = RequestOf<typeof apis.deleteRecords>['topics'][number]['partitions'][number]

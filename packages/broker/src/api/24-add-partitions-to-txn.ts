@@ -13,7 +13,8 @@ import { consumerOffsetsTopic, internalTopics } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { respondWith, type AccessResult } from '../access/rules.ts'
 import { partitionOf } from '../topics.ts'
-import { handler, type AdminContext, type HandlerContext } from './handler.ts'
+import type { AdminContext, HandlerContext } from './context.ts'
+import { handler } from './handler.ts'
 
 const firstInterBrokerVersion = 4
 

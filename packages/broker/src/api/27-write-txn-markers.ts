@@ -15,7 +15,8 @@ import { transactionStateTopic } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { RequestOf, ResponseOf, TransactionMarker } from '@trimaran/protocol'
 import { partitionOf } from '../topics.ts'
-import { handler, type HandlerContext } from './handler.ts'
+import type { HandlerContext } from './context.ts'
+import { handler } from './handler.ts'
 
 type Request = RequestOf<typeof apis.writeTxnMarkers>
 type Response = ResponseOf<typeof apis.writeTxnMarkers>

@@ -15,7 +15,8 @@ import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { authorizeEachTopic } from '../access/rules.ts'
 import { inConnectionOrder } from '../transactions/connection-order.ts'
 import type { VerificationResult } from '../transactions/verification.ts'
-import { handler, type HandlerContext } from './handler.ts'
+import type { HandlerContext } from './context.ts'
+import { handler } from './handler.ts'
 import { existingOffsets, partitionErrors } from './offset-commits.ts'
 
 type Request = RequestOf<typeof apis.txnOffsetCommit>

@@ -6,7 +6,8 @@ import { matchesAcl } from '@trimaran/metadata'
 import { apis, errorCodes, type Acl } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { hasAuthorizer, rejectUnknownFilterCodes } from './acl-requests.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 
 const failed = (errorCode: number, errorMessage: string | null) => ({
   errorCode,

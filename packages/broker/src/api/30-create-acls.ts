@@ -9,7 +9,8 @@ import { requireClusterAccess } from '../access/rules.ts'
 import { aclText, hasAuthorizer, rejectUnknownCodes, securityDisabled } from './acl-requests.ts'
 import { logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 
 const failed = ({ creations }: RequestOf<typeof apis.createAcls>, outcome: CallOutcome) => ({
   results: creations.map(() => outcome),

@@ -13,7 +13,8 @@ import {
 } from './acl-requests.ts'
 import { logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 
 const failed = ({ filters }: RequestOf<typeof apis.deleteAcls>, outcome: CallOutcome) => ({
   filterResults: filters.map(() => ({ ...outcome, matchingAcls: [] })),

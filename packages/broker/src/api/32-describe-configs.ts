@@ -26,7 +26,8 @@ import {
 import { authorizeEach } from '../access/rules.ts'
 import { topicNameError } from '../topics.ts'
 import { authorizeConfigResource, resourceTypes } from './alter-configs.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 
 type Request = RequestOf<typeof apis.describeConfigs>
 type Resource = Request['resources'][number]

@@ -4,29 +4,13 @@
  *
  * It is never denied, but omits what the caller may not see (`access/visible-events.ts`).
  */
-import type { ClusterEvent } from '@trimaran/common'
-import { serializeEvent, type JournalStream, journalStreams } from '@trimaran/journal/file-format'
+import { serializeEvent, journalStreams } from '@trimaran/journal/file-format'
 import { errorCodes, privateApis, type ResponseOf } from '@trimaran/protocol'
+import { utf8 } from '@trimaran/protocol/sasl/encodings'
 import { checkedByHandler } from '../access/rules.ts'
 import { visibleEvents } from '../access/visible-events.ts'
-import { utf8 } from '../sasl/encodings.ts'
-import { handler, type AdminContext } from './handler.ts'
-
-export interface EventQuery {
-  readonly stream: JournalStream
-  readonly sinceMs: number
-  readonly untilMs: number
-  readonly cursor: string | null
-}
-
-export interface EventPage {
-  readonly events: readonly ClusterEvent[]
-  /** Null after the last page. */
-  readonly cursor: string | null
-}
-
-/** Reads the node's journal. It never rejects. */
-export type ReadEvents = (query: EventQuery) => Promise<EventPage>
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 
 /** The formats of the opaque paging cursors that `ReadEvents` returns. */
 const cursorPattern = /^(r\d{1,15}|stored|\d{1,15}:\d{1,15})$/

@@ -13,7 +13,8 @@ import type { HostedPartition } from '@trimaran/replication'
 import { checkedByHandler } from '../access/rules.ts'
 import { isStallVisible } from '../access/visible-events.ts'
 import { visibleTierStatus } from '../tiering.lazy.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 
 type Request = RequestOf<typeof privateApis.describeNode>
 type Response = ResponseOf<typeof privateApis.describeNode>

@@ -6,7 +6,8 @@
 import { privateApis } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { handleAlterTier } from '../tiering.lazy.ts'
-import { handler, type HandlerContext } from './handler.ts'
+import type { HandlerContext } from './context.ts'
+import { handler } from './handler.ts'
 
 const empty = { errorMessage: null, location: '', tierId: '', targets: [] }
 

@@ -6,7 +6,8 @@ import { zeroUuid } from '@trimaran/common'
 import { errorCodes, privateApis } from '@trimaran/protocol'
 import { emptyVerifyResponse } from '@trimaran/replication/verifier'
 import { checkTopicId } from '../access/rules.ts'
-import { handler, type HandlerContext } from './handler.ts'
+import type { HandlerContext } from './context.ts'
+import { handler } from './handler.ts'
 
 export const verifyReplica = handler({
   api: privateApis.verifyReplica,

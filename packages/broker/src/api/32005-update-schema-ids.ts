@@ -2,7 +2,8 @@
 import { schemaIdsOf } from '@trimaran/metadata'
 import { errorCodes, privateApis, type RequestOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { handler, type HandlerContext } from './handler.ts'
+import type { HandlerContext } from './context.ts'
+import { handler } from './handler.ts'
 import { forwardSchemaIds } from './schemas-topic.ts'
 
 const empty = { errorMessage: null, floor: 0, lostIdMax: 0, checkpoints: [] }

@@ -19,7 +19,8 @@ import {
   type ConfigChange,
 } from './alter-configs.ts'
 import { findDuplicates } from './duplicates.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 
 type Resource = RequestOf<typeof apis.alterConfigs>['resources'][number]
 

@@ -5,9 +5,10 @@
  * Not supported: GSSAPI.
  */
 import { apis } from '@trimaran/protocol'
+import { illegalSaslState } from '@trimaran/protocol/sasl'
 import { allowAll } from '../access/rules.ts'
-import { illegalSaslState } from '../sasl.lazy.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 
 export const saslAuthenticate = handler({
   api: apis.saslAuthenticate,

@@ -11,7 +11,8 @@ import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/pro
 import { authorizeEach } from '../access/rules.ts'
 import { forwardChange } from './forward-change.ts'
 import { findDuplicates } from './duplicates.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 import { successfulResults, logChange } from './audit-log.ts'
 import { schemasTopicProblem } from './schemas-topic.ts'
 

@@ -8,7 +8,8 @@ import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { respondWith } from '../access/rules.ts'
 import { logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 import {
   capToConfig,
   computeHmac,

@@ -4,7 +4,8 @@
  */
 import { apis } from '@trimaran/protocol'
 import { allowAll } from '../access/rules.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 import { capToConfig, changeExpiry, expiryResponse } from './token-requests.ts'
 
 export const renewDelegationToken = handler({

@@ -7,7 +7,8 @@ import type { Principal } from '@trimaran/common'
 import type { DelegationToken } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { checkedByHandler } from '../access/rules.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 import {
   getCachedHmac,
   ownerFields,

@@ -9,7 +9,8 @@
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { forwardChange } from './forward-change.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 import { successfulResults, logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.electLeaders>

@@ -14,7 +14,8 @@ import { requireClusterAccess } from '../access/rules.ts'
 import { type Forwarded, splitByPartitionCount } from '../forward.ts'
 import { createPartForwarder } from './forward-change.ts'
 import { findDuplicates } from './duplicates.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 import { successfulResults, logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.alterPartitionReassignments>

@@ -9,7 +9,8 @@ import type { TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { partitionsByTopic } from './duplicates.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 
 type TopicResponse = ResponseOf<typeof apis.listPartitionReassignments>['topics'][number]
 

@@ -8,7 +8,8 @@ import {
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { findDuplicates } from './duplicates.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 
 type Component = RequestOf<typeof apis.describeClientQuotas>['components'][number]
 

@@ -9,7 +9,8 @@ import { apis, type RequestOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { successfulResults, logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 
 const failed = ({ entries }: RequestOf<typeof apis.alterClientQuotas>, outcome: CallOutcome) => ({
   entries: entries.map(({ entity }) => ({ ...outcome, entity })),

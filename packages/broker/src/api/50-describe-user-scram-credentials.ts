@@ -6,7 +6,8 @@ import { securityNameLengthMax } from '@trimaran/metadata'
 import { apis, errorCodes, scramMechanisms } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { findDuplicates } from './duplicates.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 
 const failedResult = (user: string, errorCode: number, reason: string) => ({
   user,

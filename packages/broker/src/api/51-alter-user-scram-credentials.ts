@@ -15,7 +15,8 @@ import {
 import { requireClusterAccess } from '../access/rules.ts'
 import { successfulResults, logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 
 type Request = RequestOf<typeof apis.alterUserScramCredentials>
 

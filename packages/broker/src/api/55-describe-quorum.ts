@@ -10,7 +10,8 @@ import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { forward } from '../forward.ts'
 import { partitionsByTopic } from './duplicates.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 
 type Response = ResponseOf<typeof apis.describeQuorum>
 type TopicResponse = Response['topics'][number]

@@ -11,7 +11,8 @@ import { requireClusterAccess } from '../access/rules.ts'
 import { logChange } from './audit-log.ts'
 import { awaitFormatVersion } from './cluster-format.ts'
 import { forwardChange } from './forward-change.ts'
-import { type AdminContext, handler } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 
 type Request = RequestOf<typeof apis.updateFeatures>
 

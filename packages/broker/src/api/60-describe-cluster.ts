@@ -13,7 +13,7 @@ import { requireClusterAccess, allowAll } from '../access/rules.ts'
 import { authorizedOperations, operationsNotRequested } from '../access/caller.ts'
 import { clusterView, brokerEndpoint } from '../topics.ts'
 import { handler } from './handler.ts'
-import type { AdminContext, AdminServices, HandlerContext, RequestOrigin } from './handler.ts'
+import type { AdminContext, AdminServices, HandlerContext, RequestOrigin } from './context.ts'
 
 type Request = RequestOf<typeof apis.describeCluster>
 type Response = ResponseOf<typeof apis.describeCluster>

@@ -22,7 +22,8 @@ import { checkedByHandler } from '../access/rules.ts'
 import { authorizedOperations } from '../access/caller.ts'
 import { failedTopic, PartitionViews } from '../partition-views.ts'
 import { topicNameError } from '../topics.ts'
-import { handler, type HandlerContext } from './handler.ts'
+import type { HandlerContext } from './context.ts'
+import { handler } from './handler.ts'
 
 type Request = RequestOf<typeof apis.describeTopicPartitions>
 type Response = ResponseOf<typeof apis.describeTopicPartitions>

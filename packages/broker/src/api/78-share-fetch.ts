@@ -28,7 +28,8 @@ import type { ShareResult } from '../share/window.ts'
 import { topicConfig } from '../topic-configs.ts'
 import { LeaderHints } from '../topics.ts'
 import { countFetched, responseMaxBytes, waitMaxMs } from './01-fetch.ts'
-import { handler, type HandlerContext } from './handler.ts'
+import type { HandlerContext } from './context.ts'
+import { handler } from './handler.ts'
 import {
   acknowledge,
   type Acknowledged,

@@ -12,7 +12,8 @@ import { requireClusterAccess } from '../access/rules.ts'
 import type { Forwarded } from '../forward.ts'
 import { forwardChange } from './forward-change.ts'
 import { controllerListener } from './55-describe-quorum.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 import { logChange } from './audit-log.ts'
 
 type Listener = RequestOf<typeof apis.addRaftVoter>['listeners'][number]

@@ -6,7 +6,8 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { forwardChange } from './forward-change.ts'
-import { handler, type AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
+import { handler } from './handler.ts'
 import { logChange } from './audit-log.ts'
 
 export const removeRaftVoter = handler({

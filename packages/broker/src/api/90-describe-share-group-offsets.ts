@@ -11,7 +11,8 @@ import { zeroUuid } from '@trimaran/common'
 import type { DescribeShareOffsetsRequest } from '@trimaran/coordinator'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
-import { handler, type HandlerContext } from './handler.ts'
+import type { HandlerContext } from './context.ts'
+import { handler } from './handler.ts'
 
 const firstVersionWithLag = 1
 

@@ -11,7 +11,8 @@ import type { AlterShareOffsetsRequest } from '@trimaran/coordinator'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
 import { successfulResults, logChange } from './audit-log.ts'
-import { handler, type HandlerContext } from './handler.ts'
+import type { HandlerContext } from './context.ts'
+import { handler } from './handler.ts'
 
 export const alterShareGroupOffsets = handler({
   api: apis.alterShareGroupOffsets,

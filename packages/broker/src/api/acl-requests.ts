@@ -1,5 +1,5 @@
 /** Helpers shared by DescribeAcls, CreateAcls and DeleteAcls. */
-import type { AclFilter, CallOutcome } from '@trimaran/metadata'
+import { type AclFilter, type CallOutcome, parseAuthorizerSettings } from '@trimaran/metadata'
 import {
   aclCodeName,
   aclOperations,
@@ -9,9 +9,8 @@ import {
   resourceTypes,
   type Acl,
 } from '@trimaran/protocol'
-import { parseAuthorizerSettings } from '../access/settings.ts'
-import { CloseConnection } from '../connection.ts'
-import type { AdminContext } from './handler.ts'
+import { CloseConnection } from '@trimaran/protocol/connection'
+import type { AdminContext } from './context.ts'
 
 export const hasAuthorizer = ({ config }: AdminContext): boolean =>
   parseAuthorizerSettings(config.properties) !== null

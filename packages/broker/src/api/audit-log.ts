@@ -1,7 +1,7 @@
 import { anonymousPrincipal } from '@trimaran/common'
 import { configDefOf, configKey, type ControllerRequests, type Image } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import type { AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
 
 /** Maximum names per log line. One request can create ten thousand topics. */
 const namesMax = 100

@@ -3,7 +3,7 @@ import type { ControllerRequests, CallOutcome, SecurityCall } from '@trimaran/me
 import { errorCodes } from '@trimaran/protocol'
 import { awaitFormatVersion } from './cluster-format.ts'
 import { forwardChange } from './forward-change.ts'
-import type { AdminContext, HandlerContext } from './handler.ts'
+import type { AdminContext, HandlerContext } from './context.ts'
 
 type ChangeResult<K extends SecurityCall> =
   | { readonly response: ControllerRequests[K]['response'] }

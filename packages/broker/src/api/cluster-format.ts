@@ -1,4 +1,4 @@
-import type { AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
 
 /**
  * Resolves with true if the cluster's metadata format version is at least `version`, which means

@@ -10,7 +10,8 @@ import {
   untilAllAreUpgraded,
 } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
-import type { Handler, HandlerContext } from './handler.ts'
+import type { HandlerContext } from './context.ts'
+import type { Handler } from './handler.ts'
 
 const consumerApis = [apis.consumerGroupHeartbeat, apis.consumerGroupDescribe]
 const shareApis = [

@@ -2,7 +2,7 @@ import { anonymousPrincipal } from '@trimaran/common'
 import type { ChangeOrigin, ControllerRequests } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { forward, type Forwarded } from '../forward.ts'
-import type { AdminContext, RequestOrigin } from './handler.ts'
+import type { AdminContext, RequestOrigin } from './context.ts'
 
 /** Limits the client-supplied id, which is written to the metadata log with every change. */
 const clientIdLengthMax = 100

@@ -8,7 +8,7 @@ import {
 } from '@trimaran/protocol'
 import { forward } from '../forward.ts'
 import { awaitFormatVersion } from './cluster-format.ts'
-import type { AdminContext, HandlerContext } from './handler.ts'
+import type { AdminContext, HandlerContext } from './context.ts'
 
 /** Shorter than the registry's request timeout, so that it learns the cause. */
 const forwardTimeoutMs = 2500

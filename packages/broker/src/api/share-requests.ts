@@ -13,7 +13,7 @@ import type { SessionRequest } from '../share/share-leader.ts'
 import type { ShareSession } from '../share/share-session.ts'
 import type { ShareResult } from '../share/window.ts'
 import { type LeaderHints, partitionOf } from '../topics.ts'
-import type { AdminContext, HandlerContext } from './handler.ts'
+import type { AdminContext, HandlerContext } from './context.ts'
 
 type Request = RequestOf<typeof apis.shareAcknowledge>
 

@@ -2,7 +2,7 @@
  * Prevents stale reads from a leader or coordinator that has not yet noticed that it was replaced.
  */
 import type { PartitionName } from '@trimaran/replication'
-import type { HandlerContext } from './handler.ts'
+import type { HandlerContext } from './context.ts'
 
 /** How long `confirmMetadata` waits. It exceeds the failover time of an unresponsive controller. */
 const confirmationTimeoutMs = 2_500

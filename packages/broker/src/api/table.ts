@@ -81,7 +81,8 @@ import { verifyReplica } from './32004-verify-replica.ts'
 import { updateSchemaIds } from './32005-update-schema-ids.ts'
 import { fetchSchemaBackup } from './32006-fetch-schema-backup.ts'
 import { withFeatureGate } from './feature-gate.ts'
-import type { AdminContext, Handler, RequestOrigin } from './handler.ts'
+import type { AdminContext, RequestOrigin } from './context.ts'
+import type { Handler } from './handler.ts'
 
 /**
  * The Kafka tools may also send these to the controller listener. Every node forwards changes to

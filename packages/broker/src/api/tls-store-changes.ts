@@ -3,15 +3,9 @@
  * to the controller.
  */
 import { configKey, type ControllerRequests, listenerOfStoreKey } from '@trimaran/metadata'
-import type { AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
 
 type ResourceChange = ControllerRequests['alterConfigs']['request']['resources'][number]
-
-/** Validates these dynamic configs for these listeners. Resolves with an error message, or null. */
-export type CheckStores = (
-  dynamic: ReadonlyMap<string, string>,
-  listenerNames: ReadonlySet<string>,
-) => Promise<string | null>
 
 export const changesTlsStores = ({
   resourceType,

@@ -4,7 +4,7 @@ import { type DelegationToken, Settings } from '@trimaran/metadata'
 import { delegationTokenHmac, errorCodes } from '@trimaran/protocol'
 import { logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
-import type { AdminContext } from './handler.ts'
+import type { AdminContext } from './context.ts'
 
 export const noTimestamp = -1
 

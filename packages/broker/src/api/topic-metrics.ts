@@ -1,5 +1,5 @@
 import type { TopicMetrics } from '../metrics.ts'
-import type { HandlerContext } from './handler.ts'
+import type { HandlerContext } from './context.ts'
 
 /**
  * Returns the metrics to update for a request: the totals, and the topic's own if it still exists.

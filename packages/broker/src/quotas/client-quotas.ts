@@ -1,4 +1,4 @@
-import { anonymousPrincipal, TokenBuckets } from '@trimaran/common'
+import { anonymousPrincipal, type Clock, TokenBuckets, spanSeconds } from '@trimaran/common'
 import {
   type Image,
   type MutationQuotaClient,
@@ -6,10 +6,11 @@ import {
   type EffectiveQuota,
   Settings,
 } from '@trimaran/metadata'
-import { apis, type ResponseOf } from '@trimaran/protocol'
-import { computeMaxFetchBytes, spanSeconds } from '@trimaran/replication'
-import type { AdminServices, RequestHeader } from '../api/handler.ts'
-import type { ConnectionContext } from '../connection.ts'
+import { apis, type ResponseOf, type RequestHeader } from '@trimaran/protocol'
+import type { ConnectionContext } from '@trimaran/protocol/connection'
+import { computeMaxFetchBytes } from '@trimaran/replication'
+import type { BrokerConfig } from '../config.ts'
+import type { BrokerMetrics } from '../metrics.ts'
 import { ClientBucket } from './client-bucket.ts'
 
 export type QuotaKind = 'produce' | 'fetch' | 'request'
@@ -27,7 +28,13 @@ interface Client extends Readonly<Record<QuotaKind, EffectiveQuota | null>> {
   mutedUntilMs: number
 }
 
-type Services = Pick<AdminServices, 'clock' | 'image' | 'config' | 'metrics'>
+interface Services {
+  readonly clock: Clock
+  image(): Image
+  readonly config: Pick<BrokerConfig, 'properties' | 'requestTimeoutMs'> &
+    Partial<Pick<BrokerConfig, 'schemasTopic'>>
+  readonly metrics: BrokerMetrics
+}
 
 /** APIs that are exempt from quotas, because they run before the client is identified. */
 const exemptApiKeys: ReadonlySet<number> = new Set(

@@ -6,18 +6,16 @@ import {
   sharePartitionName,
   type ShareProgress,
   type ShareStateOperation,
+  type LogComparison,
+  type EndOffsetsRequest,
+  type EndOffsetsResponse,
+  type SharePeerChannel,
+  type ShareStateRequest,
+  type ShareStateResponse,
 } from '@trimaran/coordinator'
 import { type Delta, consumerOffsetsTopic, shareGroupStateTopic } from '@trimaran/metadata'
 import { listOffsetTimestamps } from '@trimaran/replication'
 import type { TopicAutoCreator } from '../auto-create.ts'
-import type {
-  LogComparison,
-  EndOffsetsRequest,
-  EndOffsetsResponse,
-  SharePeerChannel,
-  ShareStateRequest,
-  ShareStateResponse,
-} from '../channels.ts'
 import { ReplicatedLog, type ReplicatedLogOptions } from '../coordinator-log.ts'
 import { createLogCheckpoint, truncationSince } from '../share-groups.lazy.ts'
 import { partitionOf } from '../topics.ts'

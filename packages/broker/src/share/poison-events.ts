@@ -2,7 +2,7 @@ import { type Clock, type Offset, type EmitEvent, Timer, type TimerQueue } from 
 import type { Counter } from '@trimaran/common/metrics'
 import type { SharePartitionKey } from '@trimaran/coordinator'
 import type { Run } from './runs.ts'
-import { lengthOf } from '../share-groups.lazy.ts'
+import { lengthOf } from './range-length.ts'
 
 /**
  * A consumer that fails on every record archives thousands per second, so each share partition

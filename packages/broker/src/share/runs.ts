@@ -45,8 +45,6 @@ export const undeliveredRun = (first: Offset, last: Offset): Run => ({
   isChanged: false,
 })
 
-export const lengthOf = ({ first, last }: Pick<Run, 'first' | 'last'>): number => last - first + 1
-
 export const isTerminal = ({ state }: Run): boolean => state === acknowledged || state === archived
 
 /**

@@ -6,7 +6,7 @@ import {
   timeBounds,
 } from '@trimaran/common/metrics'
 import type { Acknowledgement } from './acknowledgements.ts'
-import { lengthOf } from '../share-groups.lazy.ts'
+import { lengthOf } from './range-length.ts'
 
 export interface ShareStatus {
   readonly sessions: number

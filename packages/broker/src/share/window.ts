@@ -13,6 +13,7 @@ import { assert, type Offset } from '@trimaran/common'
 import { deliveryStates, type StateBatch } from '@trimaran/coordinator'
 import { errorCodes } from '@trimaran/protocol'
 import { type Acknowledgement, acknowledgeTypes } from './acknowledgements.ts'
+import { lengthOf } from './range-length.ts'
 import {
   append,
   type Edit,
@@ -21,7 +22,6 @@ import {
   findRunIndex,
   isTerminal,
   isGap,
-  lengthOf,
   type Run,
 } from './runs.ts'
 import { type AcquiredRange, type AcquireLimits, type LogBatch, Selection } from './selection.ts'

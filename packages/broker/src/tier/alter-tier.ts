@@ -5,7 +5,7 @@ import { confirmMove, isMoveUnconfirmed } from '@trimaran/tiering/ownership/move
 import { forkTier, planTakeover, takeOverTiers } from '@trimaran/tiering/ownership/takeover'
 import { activeTier } from '@trimaran/tiering/ownership/tier-updates'
 import { logChange } from '../api/audit-log.ts'
-import type { HandlerContext } from '../api/handler.ts'
+import type { HandlerContext } from '../api/context.ts'
 
 type Response = ResponseOf<typeof privateApis.alterTier>
 type Result = Partial<Response> & Pick<Response, 'errorCode'>

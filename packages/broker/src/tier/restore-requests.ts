@@ -4,12 +4,12 @@
  */
 import { emptyBytes } from '@trimaran/common'
 import { errorCodes, type privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import { utf8 } from '@trimaran/protocol/sasl/encodings'
 import { isOperationalError } from '@trimaran/tiering/operational-error'
 import { RestoreError } from '@trimaran/tiering/restore/plan'
 import type { Restores } from '@trimaran/tiering/restore/restores'
 import { logChange } from '../api/audit-log.ts'
-import type { HandlerContext } from '../api/handler.ts'
-import { utf8 } from '../sasl/encodings.ts'
+import type { HandlerContext } from '../api/context.ts'
 
 type Request = RequestOf<typeof privateApis.restoreCluster>
 type Response = ResponseOf<typeof privateApis.restoreCluster>

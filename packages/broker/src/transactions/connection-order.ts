@@ -1,4 +1,4 @@
-import type { ConnectionContext } from '../connection.ts'
+import type { ConnectionContext } from '@trimaran/protocol/connection'
 
 /**
  * A produce whose batches have been appended or rejected. The response promise is wrapped in an

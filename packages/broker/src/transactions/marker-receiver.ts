@@ -1,6 +1,6 @@
 import { type BrokerId, type Clock, TimerQueue } from '@trimaran/common'
+import type { MarkerWrite, WriteMarkersRequest, WriteMarkersResponse } from '@trimaran/coordinator'
 import { errorCodes, type MarkerResult } from '@trimaran/protocol'
-import type { MarkerWrite, WriteMarkersRequest, WriteMarkersResponse } from '../channels.ts'
 
 /** The response deadline, so that a stuck partition does not hold back the other results. */
 const responseWaitMs = 200

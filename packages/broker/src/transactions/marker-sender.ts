@@ -1,9 +1,8 @@
 import { backoffMs, EndOfIterationTask, Timer, TimerQueue } from '@trimaran/common'
 import type { BrokerId, Clock, LogEvent } from '@trimaran/common'
-import type { MarkerSender, TransactionPartition } from '@trimaran/coordinator'
+import type { MarkerSender, TransactionPartition, MarkerWrite } from '@trimaran/coordinator'
 import type { Image } from '@trimaran/metadata'
 import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
-import type { MarkerWrite } from '../channels.ts'
 
 /**
  * Retries are aligned to multiples of this, so that many transactions share a call. It is also the

@@ -1,6 +1,14 @@
 import { noLeader, type EmitEvent } from '@trimaran/common'
 import type { BrokerEpoch, BrokerId, Clock, LogEvent } from '@trimaran/common'
-import { TransactionCoordinator } from '@trimaran/coordinator'
+import {
+  TransactionCoordinator,
+  type AddOrVerifyRequest,
+  type AddOrVerifyResponse,
+  type MarkerWrite,
+  type TransactionChannel,
+  type WriteMarkersRequest,
+  type WriteMarkersResponse,
+} from '@trimaran/coordinator'
 import type {
   GroupCoordinator,
   ProducerIdSource,
@@ -15,14 +23,6 @@ import {
 } from '@trimaran/metadata'
 import { errorCodes, type MarkerResult } from '@trimaran/protocol'
 import type { ReplicaManager } from '@trimaran/replication'
-import type {
-  AddOrVerifyRequest,
-  AddOrVerifyResponse,
-  MarkerWrite,
-  TransactionChannel,
-  WriteMarkersRequest,
-  WriteMarkersResponse,
-} from '../channels.ts'
 import type { BrokerConfig } from '../config.ts'
 import { producerIdExpirationMs } from '../topic-configs.ts'
 import { ReplicatedLog } from '../coordinator-log.ts'

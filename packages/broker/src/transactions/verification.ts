@@ -9,11 +9,10 @@
  * the transaction's marker has arrived since.
  */
 import { type Clock, type LogEvent, noEpoch, type TopicId } from '@trimaran/common'
-import type { AddPartitionsResponse } from '@trimaran/coordinator'
+import type { AddPartitionsResponse, AddOrVerifyRequest } from '@trimaran/coordinator'
 import { findDuplicate } from '@trimaran/log'
 import { type BatchHeader, errorCodes, errorInfo, type TransactionGuard } from '@trimaran/protocol'
 import type { HostedPartition, PartitionName } from '@trimaran/replication'
-import type { AddOrVerifyRequest } from '../channels.ts'
 import { FirstSequences } from './first-sequences.ts'
 
 export interface VerificationOptions {

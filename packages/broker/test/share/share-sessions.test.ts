@@ -1,4 +1,5 @@
 import { uuidFromBytes } from '@trimaran/common'
+import { standardAuthorizer } from '@trimaran/metadata'
 import {
   aclOperations,
   aclPermissions,
@@ -6,8 +7,8 @@ import {
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'
+import type { RecordMemory } from '@trimaran/protocol/connection'
 import { describe, expect, test, vi } from 'vitest'
-import { type RecordMemory, standardAuthorizer } from '../../src/index.ts'
 import { acknowledgeTypes } from '../../src/share/acknowledgements.ts'
 import { sessionPartitionsMax } from '../../src/share/share-leader.ts'
 import { groupId, partitionsOf, rangesOf, shareCluster } from '../support/share-cluster.ts'

@@ -1,7 +1,7 @@
 import { must } from '@trimaran/common'
+import type { MarkerWrite } from '@trimaran/coordinator'
 import { errorCodes, type MarkerResult } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
-import type { MarkerWrite } from '../../src/index.ts'
 import { RetryingMarkerSender } from '../../src/transactions/marker-sender.ts'
 import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
 

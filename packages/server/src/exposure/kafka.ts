@@ -1,9 +1,9 @@
 /** Assesses how a Kafka listener is protected, for `trimaran security check`. */
-import { parseAuthorizerSettings } from '@trimaran/broker'
 import { anonymousPrincipal, usesSasl, usesTls } from '@trimaran/common'
 import { parseClientAuth, listenerTlsSettings } from '@trimaran/security/client-auth'
 import { nonBlank, createSettingsLookup } from '@trimaran/security/settings'
 import type { ServerConfig } from '@trimaran/config/server-config'
+import { parseAuthorizerSettings } from '@trimaran/metadata'
 import { type Assessment, type SecurityFinding, finding, type Protection } from './protection.ts'
 import type { NodeSocket } from './sockets.ts'
 

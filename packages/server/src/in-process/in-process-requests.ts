@@ -4,7 +4,6 @@
  * in addition to the ACLs. `isObserver` marks a request that bypasses the ACLs and is limited only
  * by that bound.
  */
-import { type PermissionCeiling, CloseConnection } from '@trimaran/broker'
 import {
   anonymousPrincipal,
   freeBuffer,
@@ -19,6 +18,7 @@ import { apis, trimaranSoftwareName } from '@trimaran/protocol'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { ClosableConnectionContext } from '@trimaran/listener/kafka-connection'
 import type { KafkaListener } from '@trimaran/listener/kafka-listener'
+import { type PermissionCeiling, CloseConnection } from '@trimaran/protocol/connection'
 import type { ClusterNode } from '../node.ts'
 import {
   type ClientRequest,

@@ -1,10 +1,12 @@
 import { ClusterError, type LogEvent } from '@trimaran/common'
+import type { ControllerChannel } from '@trimaran/broker'
 import {
+  type Image,
+  type InitialSecurity,
+  securityFormatVersion,
   parseAuthorizerSettings,
-  type ControllerChannel,
   standardAuthorizer,
-} from '@trimaran/broker'
-import { type Image, type InitialSecurity, securityFormatVersion } from '@trimaran/metadata'
+} from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { isLockedDown } from '../recovery/recovery-lockdown.ts'
 

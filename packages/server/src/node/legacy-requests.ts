@@ -1,6 +1,6 @@
 /** Completes the arguments that programs of earlier releases pass to `handle` and `relay`. */
-import type { ConnectionContext } from '@trimaran/broker'
 import { anonymousPrincipal } from '@trimaran/common'
+import type { ConnectionContext } from '@trimaran/protocol/connection'
 import type { ClientRequest } from '@trimaran/transport/rpc/client-request'
 
 /** A connection of release 0.1, which had no authentication. It is anonymous and unencrypted. */

@@ -1,4 +1,4 @@
-import type { CheckStores, OpenConnection } from '@trimaran/broker'
+import type { CheckStores } from '@trimaran/broker'
 import type {
   Clock,
   ClusterError,
@@ -15,6 +15,7 @@ import type { ConfiguredCredentials } from '@trimaran/common/configured-credenti
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { ZeroCopyPort } from '@trimaran/log'
 import type { Endpoint, InitialSecurity } from '@trimaran/metadata'
+import type { OpenConnection } from '@trimaran/protocol/connection'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
 import type { MemoryBudgets } from '@trimaran/runtime/memory-budgets'
 import type { Journal } from '../journal/journal.ts'

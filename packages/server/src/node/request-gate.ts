@@ -1,5 +1,5 @@
-import { CloseConnection } from '@trimaran/broker'
 import type { Clock } from '@trimaran/common'
+import { CloseConnection } from '@trimaran/protocol/connection'
 
 /**
  * How long a request is delayed before its connection is closed. A broker usually starts serving

@@ -4,9 +4,13 @@
  * reviewed the users and ACLs. The lockdown consists of ordinary ACLs: every release with ACLs
  * enforces it, it overrides `allow.everyone.if.no.acl.found`, and any admin tool can lift it.
  */
-import { parseAuthorizerSettings } from '@trimaran/broker'
 import { uuidFromBytes } from '@trimaran/common'
-import { Delta, type Image, securityFormatVersion } from '@trimaran/metadata'
+import {
+  Delta,
+  type Image,
+  securityFormatVersion,
+  parseAuthorizerSettings,
+} from '@trimaran/metadata'
 import {
   aclOperations,
   aclPermissions,

@@ -1,13 +1,12 @@
 /** Authorizes and executes the registry requests of HTTP clients and of the console. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
-import { parseAuthorizerSettings } from '@trimaran/broker'
 import { must, siblingModuleUrl } from '@trimaran/common'
 import { registryListenerName } from '@trimaran/config/registry-listener'
 import type { Identity } from '@trimaran/console/environment'
 import { isWithinPermissionLimit, permissionText } from '@trimaran/console/permissions'
 import { RateLimitedLogger } from '@trimaran/listener/rate-limited-logger'
-import type { Image } from '@trimaran/metadata'
+import { type Image, parseAuthorizerSettings } from '@trimaran/metadata'
 import {
   aclOperations,
   Authorizer,

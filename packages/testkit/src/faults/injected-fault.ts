@@ -1,5 +1,5 @@
-import { CloseConnection } from '@trimaran/broker'
 import { type apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
+import { CloseConnection } from '@trimaran/protocol/connection'
 import type { Internals } from '../in-process/internals.ts'
 import { realClock } from '../in-process/real-clock.ts'
 import type { Exchange, Response } from '../requests/exchange.ts'

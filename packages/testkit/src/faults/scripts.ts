@@ -1,7 +1,7 @@
 /** What triggers each named fault, and what it then does. */
-import { CloseConnection } from '@trimaran/broker'
 import { must } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
+import { CloseConnection } from '@trimaran/protocol/connection'
 import type { Exchange, Response } from '../requests/exchange.ts'
 import { injectedResponse } from '../requests/injected-response.ts'
 import type { FaultName } from './catalog.ts'

@@ -5,10 +5,9 @@ import {
   type CallOutcome,
   toQuotaComponents,
   quotaEntityKey,
-  type ScramCredential,
 } from '@trimaran/metadata'
 import type { Image } from '@trimaran/metadata'
-import { type ScramMechanism, scramMechanisms } from '@trimaran/protocol'
+import { type ScramMechanism, scramMechanisms, type ScramCredential } from '@trimaran/protocol'
 import { type Admin, requireSuccess } from './admin.ts'
 
 export interface UserCredential extends ScramCredential {

@@ -1,7 +1,7 @@
-import type { ConnectionContext } from '@trimaran/broker'
 import type { Clock, NodeId } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { apis } from '@trimaran/protocol'
+import type { ConnectionContext } from '@trimaran/protocol/connection'
 import type { PendingResponse, HandlesRequests } from '@trimaran/server/node-host'
 import type { Offsets } from '../requests/failed-commits.ts'
 import { Interceptor } from '../faults.lazy.ts'

@@ -1,4 +1,3 @@
-import { CloseConnection } from '@trimaran/broker'
 import { ClusterError, readRegions, requireBytes, withOpenRegions } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import {
@@ -15,6 +14,7 @@ import {
   supports,
 } from '@trimaran/protocol'
 import type { Api, RequestHeader } from '@trimaran/protocol'
+import { CloseConnection } from '@trimaran/protocol/connection'
 import type { LoggedRequest } from '../faults/types.ts'
 import { testkitClientId } from '../in-process/client-id.ts'
 import type { IncomingRequest } from '../in-process/request-faults.ts'

@@ -1,6 +1,6 @@
 /** Builds the response to a request that fails in whole or in part. */
-import { CloseConnection } from '@trimaran/broker'
 import { must } from '@trimaran/common'
+import { CloseConnection } from '@trimaran/protocol/connection'
 import type { Exchange, Response } from './exchange.ts'
 import { failNextApiOf } from './fail-next-apis.ts'
 import { type Body, partitionOf, requestedTopics, type Selector, topicNameOf } from './selector.ts'

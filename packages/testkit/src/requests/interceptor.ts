@@ -1,6 +1,6 @@
-import { CloseConnection } from '@trimaran/broker'
 import { type Clock, ClusterError, type NodeId, registryClientId, sleepFor } from '@trimaran/common'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
+import { CloseConnection } from '@trimaran/protocol/connection'
 import type { PendingResponse } from '@trimaran/server/node-host'
 import type {
   CutOffOptions,

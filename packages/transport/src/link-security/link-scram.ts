@@ -3,18 +3,18 @@
  * and signatures are those of RFC 5802, with the handshake transcript as the AuthMessage. Each node
  * proves its own password: a server signature alone shows only that its sender has the metadata.
  */
-import { isScramProofValid, scramUserAccount } from '@trimaran/broker'
 import { type Principal, userPrincipal } from '@trimaran/common'
+import { type Image, scramIterationsMax, scramIterationsMin } from '@trimaran/metadata'
 import {
-  type Image,
+  scramAlgorithms,
+  deriveScramKeys,
+  type ScramMechanism,
   type ScramCredential,
-  scramIterationsMax,
-  scramIterationsMin,
-} from '@trimaran/metadata'
-import { scramAlgorithms, deriveScramKeys, type ScramMechanism } from '@trimaran/protocol'
+} from '@trimaran/protocol'
 import { createHashing } from '@trimaran/runtime/hashing'
 import { systemRandom } from '@trimaran/runtime/random'
 import { sequentialPasswordSalter } from '@trimaran/listener/salt-password'
+import { isScramProofValid, scramUserAccount } from '@trimaran/protocol/sasl'
 import type { LinkScope } from './grant.ts'
 import type { UserCredential } from './jaas-credentials.ts'
 import type { ScramChallenge, ScramProof } from './messages.ts'

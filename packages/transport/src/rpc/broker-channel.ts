@@ -1,22 +1,29 @@
 import type { BrokerId } from '@trimaran/common'
-import { awaitMetadataMaxMs } from '@trimaran/broker'
 import type {
   AddOrVerifyRequest,
   AddOrVerifyResponse,
-  AwaitMetadataRequest,
-  Broker,
-  BrokerChannel,
-  CheckCopyRequest,
-  CheckCopyResponse,
+  SharePeerChannel,
+  TransactionChannel,
   EndOffsetsRequest,
   EndOffsetsResponse,
-  ReplicaFetchRequest,
-  ReplicaFetchResponse,
   ShareStateRequest,
   ShareStateResponse,
   WriteMarkersRequest,
   WriteMarkersResponse,
-} from '@trimaran/broker'
+} from '@trimaran/coordinator'
+import {
+  awaitMetadataMaxMs,
+  type AwaitMetadataRequest,
+  type MetadataChannel,
+} from '@trimaran/metadata'
+import type {
+  CopyCheckChannel,
+  ReplicaFetchChannel,
+  CheckCopyRequest,
+  CheckCopyResponse,
+  ReplicaFetchRequest,
+  ReplicaFetchResponse,
+} from '@trimaran/replication'
 import type { BrokerRequests } from './envelope.ts'
 import type { PeerRpc } from './peer-rpc.ts'
 import { markerResultsFromWire, markerResultsToWire } from './transaction-codec.ts'
@@ -40,7 +47,14 @@ const shareCallTimeoutMs = 2_000
 const checkCopyTimeoutMs = 5_000
 
 /** Sends broker-to-broker requests over the inter-node RPC layer. */
-export class PeerBrokerChannel implements BrokerChannel {
+export class PeerBrokerChannel
+  implements
+    ReplicaFetchChannel,
+    CopyCheckChannel,
+    TransactionChannel,
+    MetadataChannel,
+    SharePeerChannel
+{
   readonly #rpc: PeerRpc
 
   constructor(rpc: PeerRpc) {
@@ -82,10 +96,25 @@ export class PeerBrokerChannel implements BrokerChannel {
   }
 }
 
+/** The members of a broker that serve the calls of other brokers. */
+interface BrokerRpcTarget {
+  replicaFetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse>
+  awaitMetadata(request: AwaitMetadataRequest): Promise<void>
+  readonly replicas: { checkCopy(request: CheckCopyRequest): Promise<CheckCopyResponse> }
+  readonly transactions: {
+    addOrVerify(request: AddOrVerifyRequest): Promise<AddOrVerifyResponse>
+    writeMarkers(request: WriteMarkersRequest): Promise<WriteMarkersResponse>
+  }
+  readonly shareState: {
+    serve(request: ShareStateRequest): Promise<ShareStateResponse>
+    endOffsets(request: EndOffsetsRequest): EndOffsetsResponse
+  }
+}
+
 /** The server side of the channel: a broker's handler for each call. */
 export const brokerRpcHandlers: {
   readonly [K in keyof BrokerRequests]: (
-    broker: Broker,
+    broker: BrokerRpcTarget,
     request: BrokerRequests[K]['request'],
   ) => Promise<BrokerRequests[K]['response']>
 } = {

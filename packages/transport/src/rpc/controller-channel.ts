@@ -1,6 +1,6 @@
 import { backoffMs, type Clock, ClusterError, type NodeId } from '@trimaran/common'
-import type { ControllerChannel } from '@trimaran/broker'
 import type { ControllerRequests } from '@trimaran/metadata'
+import type { ControllerChannel } from '@trimaran/replication'
 import type { PeerRpc } from './peer-rpc.ts'
 import { adjustRetriedResponse } from './retried-request.ts'
 

@@ -13,19 +13,24 @@ import {
 import type {
   AddOrVerifyRequest,
   AddOrVerifyResponse,
-  AwaitMetadataRequest,
-  CheckCopyRequest,
-  CheckCopyResponse,
   EndOffsetsRequest,
   EndOffsetsResponse,
-  ReplicaFetchRequest,
-  ReplicaFetchResponse,
   ShareStateRequest,
   ShareStateResponse,
   WriteMarkersRequest,
-} from '@trimaran/broker'
-import { controllerCalls, type ControllerRequests } from '@trimaran/metadata'
+} from '@trimaran/coordinator'
+import {
+  controllerCalls,
+  type ControllerRequests,
+  type AwaitMetadataRequest,
+} from '@trimaran/metadata'
 import type { HistoryName, Message } from '@trimaran/raft'
+import type {
+  CheckCopyRequest,
+  CheckCopyResponse,
+  ReplicaFetchRequest,
+  ReplicaFetchResponse,
+} from '@trimaran/replication'
 import { copyDetectionInfo } from '../copy-detection/messages.ts'
 import { type ClientRequest, clientRequest, type ClientResponse } from './client-request.ts'
 import { decodeQuorumMessage, encodeQuorumMessage } from './quorum-wire-codec.ts'

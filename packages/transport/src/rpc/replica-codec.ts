@@ -1,14 +1,6 @@
 /**
  * The protobuf fields of the calls between replicas. replication/src/channels.ts documents them.
  */
-import type {
-  CheckCopyRequest,
-  CheckCopyResponse,
-  ReplicaFetchPartition,
-  ReplicaFetchRequest,
-  ReplicaFetchResponse,
-  ReplicaFetchResult,
-} from '@trimaran/broker'
 import { diskStates } from '@trimaran/common'
 import {
   bool,
@@ -21,6 +13,14 @@ import {
   enumField,
   type FieldsOf,
 } from '@trimaran/common/message-fields'
+import type {
+  CheckCopyRequest,
+  CheckCopyResponse,
+  ReplicaFetchPartition,
+  ReplicaFetchRequest,
+  ReplicaFetchResponse,
+  ReplicaFetchResult,
+} from '@trimaran/replication'
 
 const fetchPartition: FieldsOf<ReplicaFetchPartition> = {
   topicId: text(1),

@@ -1,10 +1,4 @@
 /** The protobuf fields of the inter-node calls for share groups (KIP-932). */
-import type {
-  EndOffsetsRequest,
-  EndOffsetsResponse,
-  ShareStateRequest,
-  ShareStateResponse,
-} from '@trimaran/broker'
 import {
   type FieldsOf,
   int,
@@ -15,6 +9,12 @@ import {
   text,
   enumField,
 } from '@trimaran/common/message-fields'
+import type {
+  EndOffsetsRequest,
+  EndOffsetsResponse,
+  ShareStateRequest,
+  ShareStateResponse,
+} from '@trimaran/coordinator'
 
 const batch = {
   firstOffset: int(1),

@@ -1,12 +1,12 @@
 /** The protobuf fields of the inter-node calls for transactions. */
+import { bool, int, ints, list, message, nullable, text } from '@trimaran/common/message-fields'
+import type { FieldsOf, MessageOf } from '@trimaran/common/message-fields'
 import type {
   AddOrVerifyRequest,
   AddOrVerifyResponse,
   WriteMarkersRequest,
   WriteMarkersResponse,
-} from '@trimaran/broker'
-import { bool, int, ints, list, message, nullable, text } from '@trimaran/common/message-fields'
-import type { FieldsOf, MessageOf } from '@trimaran/common/message-fields'
+} from '@trimaran/coordinator'
 
 const addRequest: FieldsOf<AddOrVerifyRequest> = {
   transactionalId: text(1),

@@ -1,6 +1,5 @@
-import { CloseConnection, standardAuthorizer, type ConnectionContext } from '@trimaran/broker'
 import { concatBytes, must, type LogLevel, type NodeId } from '@trimaran/common'
-import type { Image } from '@trimaran/metadata'
+import { type Image, standardAuthorizer } from '@trimaran/metadata'
 import {
   apis,
   codecsOf,
@@ -16,6 +15,7 @@ import type {
   IncomingResponseOf,
   OutgoingRequestOf,
 } from '@trimaran/protocol'
+import { CloseConnection, type ConnectionContext } from '@trimaran/protocol/connection'
 import { NodeDisks } from '../disk.ts'
 import { SimNetwork, type QuorumWatch } from '../network.ts'
 import { controllerListenerName, type NodeSpec, SimNode } from '../node-host.ts'

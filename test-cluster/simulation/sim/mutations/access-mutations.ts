@@ -47,7 +47,7 @@ export const accessMutations = {
   sessionEndNotChecked: {
     row: null,
     rule: 'a connection is served after the end of its SASL session (KAFKA-9241)',
-    edits: [at('broker/src/sasl/session.ts')('nowMs >= this.#expiresAtMs', 'false')],
+    edits: [at('protocol/src/sasl/session.ts')('nowMs >= this.#expiresAtMs', 'false')],
     isBeyondSeeds: true,
     test: testIn('broker/test/sasl.test.ts')(
       'after the end of its session a client of SaslAuthenticate v%s is closed (KAFKA-9241)',

@@ -1,12 +1,3 @@
-/** Every runtime provides these globals, but this package is compiled without runtime types. */
-declare const TextEncoder: new () => { encode(text: string): Uint8Array }
-declare const TextDecoder: new (
-  encoding: string,
-  options: { readonly fatal: boolean; readonly ignoreBOM: boolean },
-) => { decode(bytes: Uint8Array): string }
-declare const btoa: (latin1: string) => string
-declare const atob: (base64: string) => string
-
 const encoder = new TextEncoder()
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 

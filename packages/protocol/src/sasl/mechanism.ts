@@ -1,12 +1,31 @@
 /** The interface between `SaslSession` and the SASL mechanisms. */
 import type { Clock, Hashing, Principal } from '@trimaran/common'
-import type { Image } from '@trimaran/metadata'
+import type { ScramCredential, ScramMechanism } from '../scram-mechanisms.ts'
+
+/** The fields of a delegation token that authentication checks. */
+export interface TokenCredential {
+  readonly owner: Principal
+  readonly expiryTimestampMs: number
+  readonly maxTimestampMs: number
+}
+
+type UserCredentials = ReadonlyMap<ScramMechanism, ScramCredential>
+
+/** The part of the metadata image that holds credentials. */
+export interface CredentialImage {
+  readonly scramCredentials: {
+    get(user: string): UserCredentials | undefined
+    values(): Iterable<UserCredentials>
+  }
+  readonly scramDecoyKey: Uint8Array | null
+  readonly delegationTokens: { get(tokenId: string): TokenCredential | undefined }
+}
 
 export interface SaslServices {
   readonly clusterId: string
   readonly clock: Clock
   readonly hashing: Hashing
-  image(): Image
+  image(): CredentialImage
 }
 
 export interface Accepted {

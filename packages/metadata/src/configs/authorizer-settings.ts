@@ -1,7 +1,7 @@
 /** Parses the authorizer's settings from the node's properties. */
 import { ClusterError } from '@trimaran/common'
-import { Settings } from '@trimaran/metadata'
 import type { AuthorizerSettings } from '@trimaran/protocol'
+import { Settings } from './settings.ts'
 
 export const standardAuthorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 /** The ZooKeeper-era authorizers apply the same rules. */

@@ -4,10 +4,21 @@
  * goes through both steps and does the same work.
  */
 import { userPrincipal } from '@trimaran/common'
-import type { DelegationToken, Image, ScramCredential, ScramMechanism } from '@trimaran/metadata'
-import { delegationTokenHmac, scramAlgorithms, deriveScramKeys } from '@trimaran/protocol'
+import {
+  delegationTokenHmac,
+  deriveScramKeys,
+  scramAlgorithms,
+  type ScramCredential,
+  type ScramMechanism,
+} from '../scram-mechanisms.ts'
 import { base64, hex, decodeUtf8, utf8 } from './encodings.ts'
-import type { Accepted, SaltPassword, SaslServices } from './mechanism.ts'
+import type {
+  Accepted,
+  CredentialImage,
+  SaltPassword,
+  SaslServices,
+  TokenCredential,
+} from './mechanism.ts'
 
 export type ScramKeys = Pick<ScramCredential, 'storedKey' | 'serverKey'>
 
@@ -81,7 +92,7 @@ const javaSalt = /^[0-9a-z]{20,26}$/
 const sampleCredentials = new WeakMap<object, Map<ScramMechanism, ScramCredential>>()
 
 function sampleCredential(
-  users: Image['scramCredentials'],
+  users: CredentialImage['scramCredentials'],
   mechanism: ScramMechanism,
 ): ScramCredential | undefined {
   let first = sampleCredentials.get(users)
@@ -105,7 +116,7 @@ export class DelegationTokens {
   /**
    * Caches derived keys, so that PBKDF2 runs once per existing token, however often clients use it.
    */
-  readonly #keys = new WeakMap<DelegationToken, { [M in ScramMechanism]?: Promise<ScramKeys> }>()
+  readonly #keys = new WeakMap<TokenCredential, { [M in ScramMechanism]?: Promise<ScramKeys> }>()
 
   constructor(secretKey: string, saltPassword: SaltPassword) {
     this.#secretKey = secretKey

@@ -1,7 +1,34 @@
+/** The interface between a listener, which owns the connections, and the request handlers. */
 import type { Principal, SecurityProtocol } from '@trimaran/common'
-import type { RecordMemory } from '@trimaran/replication'
+import type { aclOperations, resourceTypes } from './acls.ts'
 import type { SaslSession } from './sasl/session.ts'
-import type { PermissionCeiling } from './access/caller.ts'
+
+export { CloseConnection } from './close-connection.ts'
+
+export type Operation = Exclude<keyof typeof aclOperations, 'any' | 'all'>
+export type ResourceType = Exclude<keyof typeof resourceTypes, 'any'>
+
+/**
+ * An upper bound on a connection's permissions. It applies regardless of ACLs, even without an
+ * authorizer. An entry is an operation on any resource (`describe`) or on one resource type
+ * (`read topic`). No entry implies another.
+ */
+export type PermissionCeiling = ReadonlySet<Operation | `${Operation} ${ResourceType}`>
+
+/** A connection's share of the node-wide memory budget for fetched records. */
+export interface RecordMemory {
+  /**
+   * Reserves memory before a read, and returns how many record bytes the response may have. The
+   * first batch is always read in full, so at least `batchBytes` are reserved. If no memory is
+   * available, returns 0 and calls `onAvailable` once the next call will succeed.
+   */
+  reserve(wantedBytes: number, batchBytes: number, onAvailable: () => void): number
+  /**
+   * Releases the reservation or cancels the wait. Only `sizeBytes`, the size of the records that
+   * were read, stay reserved until the listener has the response.
+   */
+  keep(sizeBytes: number): void
+}
 
 /** The listener's view of a client connection. Handlers may keep state by `id` until `onClose`. */
 export interface ConnectionContext {
@@ -73,7 +100,10 @@ export interface ConnectionContext {
   pendingProduce?: Promise<void> | undefined
 }
 
-/** Closes the connection without a response. The rest of the node is unaffected. */
-export class CloseConnection extends Error {
-  override readonly name = 'CloseConnection'
+/** An open connection of a client. Times are on the node's monotonic clock. */
+export interface OpenConnection {
+  readonly context: ConnectionContext
+  readonly openedMs: number
+  readonly bytesIn: number
+  readonly bytesOut: number
 }

@@ -3,7 +3,7 @@
  * a hash.
  */
 import type { HashAlgorithm, Hashing } from '@trimaran/common'
-import { scramAlgorithms, type ScramMechanism } from '@trimaran/protocol'
+import { scramAlgorithms, type ScramMechanism } from '../scram-mechanisms.ts'
 import { base64, decodeBase64, hex, decodeUtf8, unescapeName, utf8 } from './encodings.ts'
 import { type Exchange, rejectedStep } from './mechanism.ts'
 import { type DelegationTokens, type ScramKeys, userAccount } from './scram-accounts.ts'

@@ -5,8 +5,9 @@
  * principal. On failure it moves to `failed` after the configured delay, and the listener writes
  * the response and closes the connection.
  */
-import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
-import { CloseConnection, type ConnectionContext } from '../connection.ts'
+import type { Principal, SecurityProtocol } from '@trimaran/common'
+import { CloseConnection } from '../close-connection.ts'
+import { apis, errorCodes, type ResponseOf } from '../index.ts'
 import {
   type Accepted,
   type Exchange,
@@ -23,6 +24,15 @@ export type SaslEvent =
   | 'reauthenticationFailed'
   | 'sessionEnded'
 
+/** The part of a `ConnectionContext` that authentication reads and sets. */
+export interface SaslConnection {
+  readonly listenerName: string
+  readonly securityProtocol: SecurityProtocol
+  readonly remoteAddress: string
+  principal: Principal | null
+  isTokenSession?: boolean
+}
+
 export interface SaslListener {
   readonly mechanisms: ReadonlyMap<string, SaslMechanism>
   /** The value of `connection.failed.authentication.delay.ms`. */
@@ -30,7 +40,7 @@ export interface SaslListener {
   /** The value of `sasl.server.max.receive.size`. */
   readonly receiveBytesMax: number
   /** `reason` is set for failures, and is logged. */
-  report(event: SaslEvent, connection: ConnectionContext, reason?: string): void
+  report(event: SaslEvent, connection: SaslConnection, reason?: string): void
 }
 
 type HandshakeResponse = ResponseOf<typeof apis.saslHandshake>
@@ -53,7 +63,7 @@ export const illegalSaslState = (): AuthenticateResponse => ({
 
 export class SaslSession {
   readonly #listener: SaslListener
-  readonly #connection: ConnectionContext
+  readonly #connection: SaslConnection
   #state: 'idle' | 'exchange' | 'verifying' | 'failed' = 'idle'
   #next: Exchange = () => rejectedStep('the client has not sent a SaslHandshake request')
   /** The mechanism of the first handshake. */
@@ -65,7 +75,7 @@ export class SaslSession {
   #expiresAtMs = Number.POSITIVE_INFINITY
   #reauthenticationStartMs = Number.NEGATIVE_INFINITY
 
-  constructor(listener: SaslListener, connection: ConnectionContext) {
+  constructor(listener: SaslListener, connection: SaslConnection) {
     this.#listener = listener
     this.#connection = connection
   }

@@ -1,5 +1,6 @@
 export type { Exchange, SaltPassword, SaslMechanism, TokenVerifier } from './mechanism.ts'
 export {
+  illegalSaslState,
   oauthBearerExchange,
   plainExchange,
   DelegationTokens,

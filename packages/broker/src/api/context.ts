@@ -1,0 +1,115 @@
+/** What a request handler receives: the node's services and the origin of the request. */
+import type {
+  BrokerEpoch,
+  BrokerId,
+  Clock,
+  Hashing,
+  LogEvent,
+  Random,
+  Threads,
+} from '@trimaran/common'
+import type { GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
+import type { Image } from '@trimaran/metadata'
+import type { RequestHeader } from '@trimaran/protocol'
+import type { ConnectionContext } from '@trimaran/protocol/connection'
+import type {
+  ControllerChannel,
+  LeaderLease,
+  ReplicaManager,
+  Scrubber,
+} from '@trimaran/replication'
+import type { Caller } from '../access/caller.ts'
+import type { TopicAutoCreator } from '../auto-create.ts'
+import type { BrokerConfig } from '../config.ts'
+import type { ConsumerSessions } from '../consumer-sessions.ts'
+import type { EarlyBatches } from '../early-batches.ts'
+import type { ImageWaiters } from '../image-waiters.ts'
+import type { Inspection } from '../inspection.ts'
+import type { StallDetector } from '../stalls.ts'
+import type { BrokerMetrics } from '../metrics.ts'
+import type { ProducerIds } from '../producer-ids.ts'
+import type { MetadataPropagation } from '../propagation.ts'
+import type { RequestQuota } from '../quotas/client-quotas.ts'
+import type { RecentlyFencedBrokers } from '../recently-fenced.ts'
+import type { ShareLeader } from '../share/share-leader.ts'
+import type { ShareState } from '../share-state/share-state.ts'
+import type { Transactions } from '../transactions/transactions.ts'
+import type { Verification } from '../transactions/verification.ts'
+import type { ReadEvents } from '../event-query.ts'
+import type { RequestStalls } from '../request-stalls.ts'
+
+/** Validates these dynamic configs for these listeners. Resolves with an error message, or null. */
+export type CheckStores = (
+  dynamic: ReadonlyMap<string, string>,
+  listenerNames: ReadonlySet<string>,
+) => Promise<string | null>
+
+/**
+ * The services that admin request handlers need. Every node provides them, with or without the
+ * broker role.
+ */
+export interface AdminServices {
+  readonly nodeId: BrokerId
+  readonly clusterId: string
+  readonly config: Pick<BrokerConfig, 'properties' | 'requestTimeoutMs'> &
+    Partial<Pick<BrokerConfig, 'schemasTopic'>>
+  readonly clock: Clock
+  readonly hashing: Hashing
+  /** Validates new keystores and truststores. Present if any of the node's listeners uses TLS. */
+  readonly checkStores?: CheckStores | undefined
+  readonly logEvent: LogEvent
+  /** The newest metadata that this node has applied. */
+  image(): Image
+  readonly controller: ControllerChannel
+  /** Waits until this node's metadata image satisfies a condition. */
+  readonly imageWaiters: ImageWaiters
+  /** Waits until every live broker has applied a metadata change. */
+  readonly propagation: MetadataPropagation
+  readonly metrics: BrokerMetrics
+  /** Reads the node's journal of cluster events. */
+  readonly readEvents: ReadEvents
+  /** The node-wide state that DescribeNode reports. */
+  readonly inspection: Inspection
+  /** Lists stalled groups and hanging transactions. Absent on a controller's listeners. */
+  readonly stalls?: Pick<StallDetector, 'active'>
+}
+
+/** The services available to all handlers of a broker. There is one instance per broker. */
+export interface BrokerServices extends AdminServices {
+  readonly config: BrokerConfig
+  readonly random: Random
+  readonly threads: Threads
+  /** Returns −1 until the broker has registered. */
+  brokerEpoch(): BrokerEpoch
+  readonly replicas: ReplicaManager
+  readonly scrubber: Scrubber
+  /** Confirms with the metadata quorum that this broker has not been replaced as a leader. */
+  readonly leaderLease: LeaderLease
+  readonly groups: GroupCoordinator
+  readonly shareGroups: ShareGroups
+  readonly shareState: ShareState
+  /** The share sessions and share partitions of the partitions that this broker leads. */
+  readonly shares: ShareLeader
+  readonly transactions: Transactions
+  /** Verifies transactional writes with the transaction coordinator (KIP-890). */
+  readonly verification: Verification
+  readonly requestStalls: RequestStalls
+  readonly consumerSessions: ConsumerSessions
+  /** Preserves the order of batches that arrive just before this broker becomes the leader. */
+  readonly earlyBatches: EarlyBatches
+  readonly recentlyFenced: RecentlyFencedBrokers
+  readonly topicCreator: TopicAutoCreator
+  readonly producerIds: ProducerIds
+}
+
+export interface RequestOrigin {
+  readonly connection: ConnectionContext
+  readonly header: RequestHeader
+  /** Null if no quota applies to the client. */
+  readonly quota: RequestQuota | null
+  /** Checks the permissions of the request's sender. */
+  readonly caller: Caller
+}
+
+export type AdminContext = AdminServices & RequestOrigin
+export type HandlerContext = BrokerServices & RequestOrigin
