@@ -8,7 +8,7 @@ import { consoleCommand } from './program/console.ts'
 import { contexts } from './program/contexts.ts'
 import { consume, produce } from './program/data.ts'
 import { dumpLog } from './program/dump-log.ts'
-import { topLevelHelp } from './program/top-level-help.ts'
+import { type HelpSection, topLevelHelp } from './program/top-level-help.ts'
 import { groups } from './program/groups.ts'
 import { importCommand } from './program/import.ts'
 import { lab } from './program/lab.ts'
@@ -23,51 +23,33 @@ import { testServer } from './program/test-server.ts'
 import { tier } from './program/tier.ts'
 import { topics } from './program/topics.ts'
 import { transactions } from './program/transactions.ts'
-import type { CommandDefinition } from './program/define-command.ts'
 import { verify } from './program/verify.ts'
 import { why } from './program/why.ts'
 import { firstCommand, moveCommandFirst } from './program/argument-order.ts'
 import { bootstrapServerEnvVar, resolveBrokerConnection } from './program/cluster-selection.ts'
 import type { CommandLine } from '@trimaran/container/image/command-line'
 
-/** The help lists the commands in this order. */
-const commands: readonly CommandDefinition[] = [
-  cluster,
-  consoleCommand,
-  why,
-  topics,
-  produce,
-  consume,
-  groups,
-  brokers,
-  configs,
-  schemas,
-  transactions,
-  contexts,
-  start,
-  perf,
-  chaos,
-  lab,
-  testServer,
-  scripts,
-  script,
-  security,
-  acls,
-  users,
-  quotas,
-  quorum,
-  elect,
-  logDirs,
-  tier,
-  rebalance,
-  reassign,
-  verify,
-  strays,
-  restore,
-  importCommand,
-  dumpLog,
-  completion,
+/** The help lists the commands under these headings, in this order. */
+const sections: readonly HelpSection[] = [
+  { heading: 'Run a cluster', commands: [cluster, start, consoleCommand] },
+  {
+    heading: 'Work with data',
+    commands: [topics, produce, consume, groups, schemas, transactions],
+  },
+  {
+    heading: 'Administer',
+    commands: [brokers, configs, quorum, elect, rebalance, reassign, logDirs, tier],
+  },
+  { heading: 'Secure', commands: [security, acls, users, quotas] },
+  {
+    heading: 'Diagnose and recover',
+    commands: [why, verify, dumpLog, strays, restore],
+  },
+  { heading: 'Test', commands: [lab, chaos, perf, testServer] },
+  { heading: 'Move from Kafka', commands: [importCommand, scripts, script] },
+  { heading: 'Configure this tool', commands: [contexts, completion] },
 ]
+const commands = sections.flatMap(section => section.commands)
 
 /**
  * Builds the command parser. If `commandName` names a command, only that command is registered,
@@ -78,7 +60,7 @@ export function buildProgram(commandName = ''): Command {
     .version(buildVersion())
     .showHelpAfterError('(add --help for usage)')
     .exitOverride()
-  program.helpInformation = () => topLevelHelp(program)
+  program.helpInformation = () => topLevelHelp(program, sections)
   if (commandName === '--version') return program
   const definition = commands.find(({ names }) => names.includes(commandName))
   for (const each of definition === undefined ? commands : [definition]) each.addTo(program)

@@ -35,14 +35,14 @@ afterEach(() => {
 const listed = { code: 0, stdout: expect.stringContaining('orders') }
 const rejected = (text: string) => ({ code: 2, stderr: expect.stringContaining(text) })
 
-test('the top-level help fits 80 × 24 with the prompt, and lists every command', async () => {
+test('the top-level help describes every command once, in a group, within 80 columns', async () => {
   const { code, stdout } = await command('--help')
-  const lines = stdout.split('\n')
   expect(code).toBe(0)
-  expect(lines.length).toBeLessThan(24)
-  expect(lines.filter(line => line.length > 80)).toEqual([])
-  const words = new Set(stdout.split(/[\s,]+/))
-  expect(buildProgram().commands.filter(each => !words.has(each.name()))).toEqual([])
+  expect(stdout.split('\n').filter(line => line.length > 80)).toEqual([])
+  const groups = stdout.match(/^\w[\w ]*:\n(?: {2}.*\n)+/gm)
+  const described = groups.flatMap(group => group.match(/(?<=^ {2})\S+(?= +\w+ \w)/gm))
+  expect(groups.length).toBeGreaterThan(1)
+  expect(described).toEqual(buildProgram().commands.map(each => each.name()))
 })
 
 test.each([

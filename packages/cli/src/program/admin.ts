@@ -55,6 +55,7 @@ export const configs = commandGroup(
 export const elect = defineCommand('elect', {
   description:
     'run a preferred leader election, or an unclean election for partitions with no live in-sync replica (may lose records)',
+  summary: 'run a preferred or an unclean leader election',
   options: {
     '--type <type>': oneOf(['preferred', 'unclean']),
     '-t, --topic <topic>': 'only partitions of this topic (default: all topics)',

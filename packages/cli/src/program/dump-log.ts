@@ -3,6 +3,7 @@ import type { DumpLogOptions } from '@trimaran/dump/dump-run'
 
 export const dumpLog = defineCommand('dump-log', {
   description: "print a node's log files and report corruption; the node may be running",
+  summary: "print a node's log files and report corruption",
   arguments: [
     ['<path...>', 'a segment, index or snapshot file, a partition directory, or a data directory'],
   ],

@@ -2,6 +2,7 @@ import { defineCommand, repeatable } from './define-command.ts'
 
 export const importCommand = defineCommand('import', {
   description: "copy a stopped Kafka node's data into this node's empty log.dirs",
+  summary: "copy a stopped Kafka node's data into this node",
   arguments: [
     ['<directory...>', "all of Kafka's log.dirs and its metadata.log.dir; they are not modified"],
   ],

@@ -2,6 +2,7 @@ import { defineCommand, wholeNumber, withDefault } from './define-command.ts'
 
 export const lab = defineCommand('lab', {
   description: 'run a temporary cluster under load, and inject faults from the browser',
+  summary: 'inject faults into a temporary cluster from the browser',
   options: {
     '--console-port <port>': wholeNumber('port of the web console (default: any free port)', 1),
     '-p, --port <port>': withDefault(

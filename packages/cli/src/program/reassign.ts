@@ -4,6 +4,7 @@ import { defineCommand, wholeNumber } from './define-command.ts'
 export const rebalance = defineCommand('rebalance', {
   description:
     'balance replicas and leaders across brokers by size and rack, then across the log directories of each broker; safe to rerun if interrupted',
+  summary: 'balance replicas and leaders across brokers and disks',
   options: {
     '--dry-run': 'show the plan without changing anything',
     '--log-dirs-only': 'only move replicas between the log directories of each broker',
@@ -30,6 +31,7 @@ export const rebalance = defineCommand('rebalance', {
 export const reassign = defineCommand('reassign', {
   description:
     'reassign partitions to other brokers and wait for completion; plan files use the kafka-reassign-partitions format',
+  summary: 'move partitions to specific brokers or log directories',
   arguments: ['[topic...]'],
   options: {
     '-p, --partition <number>': wholeNumber('one partition of the topic', 0),
@@ -102,6 +104,7 @@ export const reassign = defineCommand('reassign', {
 
 export const logDirs = defineCommand('log-dirs', {
   description: "list the brokers' log directories with their state, usage and moves in progress",
+  summary: "list the brokers' log directories with their state and usage",
   options: {
     '--node <id>': wholeNumber('only this broker', 0),
     '--replicas': 'also list the replicas in each directory',

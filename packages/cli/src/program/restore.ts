@@ -7,6 +7,7 @@ import { clientOptions } from './options.ts'
 
 export const restore = defineCommand('restore', {
   description: 'restore a lost cluster from its tiered storage bucket into a new, empty cluster',
+  summary: 'restore a lost cluster from its tiered storage bucket',
   options: {
     '--dry-run': 'show the offsets that would be restored, and which topics would have no records',
     '--tier <id>':

@@ -21,6 +21,7 @@ export const script = defineCommand('script', {
 
 export const completion = defineCommand('completion', {
   description: 'print a shell completion script for commands, options, topics and groups',
+  summary: 'print a shell completion script',
   arguments: ['<bash|zsh|fish>'],
   examples: [
     'source <(trimaran completion bash)    # in ~/.bashrc',

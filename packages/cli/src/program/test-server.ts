@@ -9,6 +9,7 @@ import {
 
 export const testServer = defineCommand('test-server', {
   description: 'run an in-memory test cluster with an HTTP API for faults and assertions',
+  summary: 'run an in-memory test cluster with an HTTP API for faults',
   options: {
     '--nodes <count>': withDefault(3, wholeNumber('number of nodes', 1)),
     '--host <host>': oneOf(['127.0.0.1', '0.0.0.0'], 'address to listen on'),

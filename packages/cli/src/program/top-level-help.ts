@@ -1,37 +1,24 @@
 import type { Command } from 'commander'
+import type { CommandDefinition } from './define-command.ts'
 
-/**
- * The top-level help must fit an 80 × 24 terminal, so only these commands get a description. The
- * others are listed by name.
- */
-const describedCommands = new Set([
-  'cluster',
-  'console',
-  'why',
-  'topics',
-  'produce',
-  'consume',
-  'groups',
-  'brokers',
-  'configs',
-  'start',
-  'perf',
-  'chaos',
-  'scripts',
-])
+export interface HelpSection {
+  readonly heading: string
+  readonly commands: readonly CommandDefinition[]
+}
 
-export function topLevelHelp({ commands }: Command): string {
-  const lines = commands
-    .filter(each => describedCommands.has(each.name()))
-    .map(each => `  ${each.name().padEnd(14)}${each.summary() || each.description()}`)
-  const others = commands.map(each => each.name()).filter(name => !describedCommands.has(name))
-  const wrapped = others.join(', ').match(/\S.{0,71}(?= |$)/g) ?? []
+/** Each command takes one line, so a description of over 64 characters needs a `summary`. */
+export function topLevelHelp(program: Command, sections: readonly HelpSection[]): string {
+  const blocks = sections.map(({ heading, commands }) => {
+    const lines = program.commands
+      .filter(each => commands.some(({ names }) => names.includes(each.name())))
+      .map(each => `  ${each.name().padEnd(14)}${each.summary() || each.description()}`)
+    return [`${heading}:`, ...lines].join('\n')
+  })
   return `Usage: trimaran [-b host:port | --context name] <command> [options]
 A Kafka-compatible, Raft-replicated cluster, and tools for any Kafka cluster.
 
-${lines.join('\n')}
+${blocks.join('\n\n')}
 
-Also:   ${wrapped.join('\n        ')}
 Start:  trimaran cluster up
 More:   trimaran <command> --help, trimaran --version
 `
