@@ -40,7 +40,7 @@ test('the top-level help describes every command once, in a group, within 80 col
   expect(code).toBe(0)
   expect(stdout.split('\n').filter(line => line.length > 80)).toEqual([])
   const groups = stdout.match(/^\w[\w ]*:\n(?: {2}.*\n)+/gm)
-  const described = groups.flatMap(group => group.match(/(?<=^ {2})\S+(?= +\w+ \w)/gm))
+  const described = groups.flatMap(group => group.match(/(?<=^ {2})\S+(?= +\S)/gm))
   expect(groups.length).toBeGreaterThan(1)
   expect(described).toEqual(buildProgram().commands.map(each => each.name()))
 })
