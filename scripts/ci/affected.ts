@@ -110,7 +110,10 @@ export function selectAffected(
   const candidates = [...users].filter(job => !selected.has(job))
   if (candidates.length > 0) {
     const paths = files.filter(file => featureOf(file) !== undefined)
-    const texts = candidates.map(({ file }) => `${file}\n${graph.textOf(file ?? '')}`)
+    const texts = candidates.map(({ file }) => ({
+      path: file ?? '',
+      text: graph.textOf(file ?? ''),
+    }))
     const scores = relevance({ paths, lines: paths.map(changes.linesOf).join('\n') }, texts)
     const budget = featureShareMax * costOf(all) - costOf([...ofFeatures])
     const chosen = mostRelevant(candidates, scores, budget, graph)

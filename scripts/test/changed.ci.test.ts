@@ -35,6 +35,7 @@ describe('the selection', () => {
     ['packages/console/src/records/scan.ts', /\/console\/records\./],
     ['packages/web/src/style/1-base.css', /\/console\/screens\./],
     ['packages/cli/src/commands/restore.ts', /\/tiering\/quick\/restore\./],
+    ['packages/cli/src/commands/import.ts', /\/recipes\/import\./],
     ['packages/storage/src/small-writes/write-worker.ts', /\/hostile\/corruption\./],
     ['packages/log/src/appending.ts', /\/rolling-upgrade\b/],
     ['packages/dump/testdata/dump/orders-0/00000000000000000000.log', /^packages\/dump\//],
