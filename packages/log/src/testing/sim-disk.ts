@@ -245,7 +245,7 @@ export class SimDisk implements AsyncDisk {
     if (!(found instanceof SimDirectory))
       throw diskFailure('syncDirectory', directory, 'no directory')
     const incarnation = this.#incarnation
-    const covered = new Set(this.#nameOperations)
+    const covered = new Set(this.#nameOperations.filter(each => each.directories.includes(found)))
     await new Promise<void>(resolve => this.#afterSync(resolve))
     if (this.#incarnation !== incarnation) return new Promise(() => undefined)
     this.offEventLoop(() => this.check('syncDirectory', directory))
@@ -425,8 +425,8 @@ export class SimDisk implements AsyncDisk {
   #persistNameOperations(directory: SimDirectory, covered?: ReadonlySet<NameOperation>): void {
     const left: NameOperation[] = []
     for (const operation of this.#nameOperations) {
-      const isCovered = covered === undefined || covered.has(operation)
-      if (isCovered && operation.directories.includes(directory)) operation.apply()
+      const isInDirectory = operation.directories.includes(directory)
+      if (isInDirectory && (covered?.has(operation) ?? true)) operation.apply()
       else left.push(operation)
     }
     this.#nameOperations = left
