@@ -24,7 +24,7 @@ test('open connections are admitted once the trust stores of the snapshot are lo
   const admitted = []
   for (const [at, socket] of sockets.entries()) held.afterLoad(socket, () => admitted.push(at))
   isLoading = false
-  await vi.waitFor(() => expect(whenStoresLoaded).toHaveBeenCalled())
+  await expect.poll(() => whenStoresLoaded).toHaveBeenCalled()
   expect(admitted).toEqual([])
   sockets[1].destroy()
   stores.resolve()

@@ -4,8 +4,16 @@ import { AssertionError, markOwned, Prng } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { CloseConnection } from '@trimaran/protocol/connection'
+import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { processMetricsText, startListenerMetrics } from '../../server/src/metrics.ts'
-import { echo, framed, limitedBy, listening, text } from '@trimaran/test-support/listener/listening'
+import {
+  echo,
+  framed,
+  type Handle,
+  limitedBy,
+  listening,
+  text,
+} from '@trimaran/test-support/listener/listening'
 
 /** A frame that starts with the API key of Produce. */
 const produce = (name: string) => text(`\0\0${name}`)
@@ -107,45 +115,41 @@ test('responses are written in request order, regardless of completion order', a
   expect((await client.receive(27)).toString('latin1').replaceAll(/[^a-z]/g, '')).toBe('onetwosix')
 })
 
-// Retried because a queue time must be below 100 ms of wall-clock time.
-test(
-  'metrics show the bytes that clients make a node hold, and how long requests wait',
-  { retry: 1 },
-  async () => {
-    const waitedMs: number[] = []
-    const responses: (() => void)[] = []
-    const { listener, dial } = await listening((connection, frame) => {
-      waitedMs.push(performance.now() - (connection.requestSinceMs ?? Number.NaN))
-      return new Promise(resolve => responses.push(() => resolve([framed(frame)])))
-    })
-    const registry = new MetricsRegistry()
-    const unwatch = startListenerMetrics(registry, listener)
-    const read = (name: string, label = 'requests'): number =>
-      readPrometheusText(registry.prometheusText())
-        .get(name)
-        ?.samples.findLast(({ labels }) => (labels.get('of') ?? label) === label)?.value ??
-      Number.NaN
-    const client = dial()
-    // Both requests use the same API, so the second waits for the first.
-    const request = framed(Buffer.concat([Buffer.from([0, 1]), Buffer.alloc(998)]))
-    client.send(Buffer.concat([request, request]))
-    while (responses.length < 1) await nextTurn()
-    expect(read('kafka_server_socket_server_metrics_connection_count')).toBe(1)
-    expect(read('kafka_network_socketserver_connections_total')).toBe(1)
-    expect(read('kafka_network_socketserver_memorypoolused')).toBe(2008)
-    await new Promise(resolve => setTimeout(resolve, 250))
-    expect(read('kafka_network_socketserver_bytesinflight')).toBeGreaterThan(0)
-    expect(read('kafka_network_socketserver_bytesinflight', 'unreadResponses')).toBeGreaterThan(0)
-    responses[0]?.()
-    while (responses.length < 2) await nextTurn()
-    responses[1]?.()
-    await client.receive(2008)
-    expect(waitedMs[0]).toBeLessThan(100)
-    expect(waitedMs[1]).toBeGreaterThan(245)
-    expect(read('kafka_network_socketserver_memorypoolused')).toBe(0)
-    unwatch()
-  },
-)
+test('metrics show the bytes that clients make a node hold, and how long requests wait', async () => {
+  const clock = new SimClock()
+  const waitedMs: number[] = []
+  const responses: (() => void)[] = []
+  const handle = (connection, frame) => {
+    waitedMs.push(clock.nowMs - (connection.requestSinceMs ?? Number.NaN))
+    return new Promise(resolve => responses.push(() => resolve([framed(frame)])))
+  }
+  const { listener, dial } = await listening(handle, {}, { clock })
+  clock.advance(1_000)
+  const registry = new MetricsRegistry()
+  const unwatch = startListenerMetrics(registry, listener)
+  const read = (name: string, label = 'requests'): number =>
+    readPrometheusText(registry.prometheusText())
+      .get(name)
+      ?.samples.findLast(({ labels }) => (labels.get('of') ?? label) === label)?.value ?? Number.NaN
+  const client = dial()
+  // Both requests use the same API, so the second waits for the first.
+  const request = framed(Buffer.concat([Buffer.from([0, 1]), Buffer.alloc(998)]))
+  client.send(Buffer.concat([request, request]))
+  while (responses.length < 1) await nextTurn()
+  expect(read('kafka_server_socket_server_metrics_connection_count')).toBe(1)
+  expect(read('kafka_network_socketserver_connections_total')).toBe(1)
+  expect(read('kafka_network_socketserver_memorypoolused')).toBe(2008)
+  clock.advance(250)
+  await expect.poll(() => read('kafka_network_socketserver_bytesinflight')).toBeGreaterThan(0)
+  expect(read('kafka_network_socketserver_bytesinflight', 'unreadResponses')).toBeGreaterThan(0)
+  responses[0]?.()
+  while (responses.length < 2) await nextTurn()
+  responses[1]?.()
+  await client.receive(2008)
+  expect(waitedMs).toEqual([0, 250])
+  expect(read('kafka_network_socketserver_memorypoolused')).toBe(0)
+  unwatch()
+})
 
 test('the delay of the event loop is measured while a node runs, even between scrapes', async () => {
   const { listener } = await listening(echo)
@@ -201,6 +205,8 @@ test('unread responses are bounded across all connections', async () => {
       return Promise.resolve([framed(big)])
     },
     { unreadResponseMaxBytes: 10 * 1024 * 1024 },
+    // In real time, a busy machine would make the listener disconnect the slow readers.
+    { clock: new SimClock() },
   )
   const slow = Array.from({ length: 20 }, dial)
   for (const client of slow) {
@@ -210,11 +216,11 @@ test('unread responses are bounded across all connections', async () => {
   const witness = dial()
   for (let round = 0; round < 20; round++) {
     witness.send(framed(Buffer.from([0, 0])))
-    await witness.receive((round + 1) * (big.length + 4))
+    await witness.waitForBytes((round + 1) * (big.length + 4))
   }
   expect(handled - 20).toBeLessThan(15)
   for (const client of slow) client.socket.resume()
-  for (const client of slow) await client.receive(big.length + 4)
+  for (const client of slow) await client.waitForBytes(big.length + 4)
   expect(handled).toBe(40)
 })
 
@@ -300,7 +306,9 @@ test('a half-closed connection of a dead client is closed before its long poll e
 test('a client that half-closes and reads its responses slowly gets all of them', async () => {
   const quarter = 16 * 1024 * 1024
   const response = framed(Buffer.alloc(quarter, 'x'))
-  const { dial } = await listening(() => Promise.resolve([response]), { halfClosedMaxMs: 2_000 })
+  const clock = new SimClock()
+  const limits = { halfClosedMaxMs: 2_000 }
+  const { dial } = await listening(() => Promise.resolve([response]), limits, { clock })
   const client = dial()
   let received = 0
   let wanted = 0
@@ -311,8 +319,11 @@ test('a client that half-closes and reads its responses slowly gets all of them'
   client.socket.pause()
   client.socket.end(Buffer.concat([1, 2, 3, 4].map(() => text('fetch'))))
   for (wanted = quarter; wanted <= 4 * quarter; wanted += quarter) {
+    // The listener looks for stalled connections once per second of real time.
     await new Promise(resolve => setTimeout(resolve, 900))
+    clock.advance(900)
     client.socket.resume()
+    await client.waitForBytes(wanted)
   }
   await client.ended
   expect(received).toBe(4 * response.length)
@@ -326,8 +337,8 @@ test('a client that half-closes and reads nothing times out', async () => {
   const client = dial()
   client.socket.pause()
   client.socket.end(text('fetch'))
-  await vi.waitFor(() => expect(listener.connectionCount).toBe(1))
-  await vi.waitFor(() => expect(listener.connectionCount).toBe(0), 5_000)
+  await expect.poll(() => listener.acceptedCount).toBe(1)
+  await expect.poll(() => listener.connectionCount).toBe(0)
 })
 
 test('a reset while a request is delayed notifies the handler once (K20)', async () => {
@@ -381,11 +392,11 @@ test('a client that does not read stops being served until it does (bound: unrea
   const witness = dial()
   for (let round = 0; round < 20; round++) {
     witness.send(text('x'))
-    await witness.receive((round + 1) * (big.length + 4))
+    await witness.waitForBytes((round + 1) * (big.length + 4))
   }
   expect(handled - 20).toBeLessThan(count)
   slow.socket.resume()
-  await slow.receive(count * (big.length + 4))
+  await slow.waitForBytes(count * (big.length + 4))
 })
 
 test("a response's record buffers are freed only after they are written to the socket", async () => {
@@ -400,14 +411,14 @@ test("a response's record buffers are freed only after they are written to the s
   slow.socket.pause()
   const count = 3
   slow.send(Buffer.concat(Array.from({ length: count }, () => text('fetch'))))
-  await vi.waitFor(() => expect(responses.length).toBeGreaterThan(0))
+  await expect.poll(() => responses.length).toBeGreaterThan(0)
   await new Promise(resolve => setTimeout(resolve, 50))
   expect(responses[0]).toHaveLength(shared.length)
   slow.socket.resume()
   const received = await slow.receive(count * (4 + 2 * shared.length))
   expect(received.subarray(4, 4 + shared.length).every(byte => byte === 9)).toBe(true)
   expect(received.subarray(-shared.length).every(byte => byte === 7)).toBe(true)
-  await vi.waitFor(() => expect(responses.map(({ length }) => length)).toEqual([0, 0, 0]))
+  await expect.poll(() => responses.map(({ length }) => length)).toEqual([0, 0, 0])
   expect(shared).toHaveLength(3 * 1024 * 1024)
 })
 
@@ -429,9 +440,13 @@ test('connections above the limits are rejected (K27) (bound: connections)', asy
 
 test('an idle connection is closed after connections.max.idle.ms, but not one awaiting a response (K6)', async () => {
   const response = Promise.withResolvers<readonly Uint8Array[]>()
-  const { dial } = await listening(() => response.promise, { connectionsMaxIdleMs: 10 })
+  const clock = new SimClock()
+  const handle = vi.fn<Handle>(() => response.promise)
+  const { dial } = await listening(handle, { connectionsMaxIdleMs: 10 }, { clock })
   const [idle, waiting] = [dial(), dial()]
   waiting.send(text('long poll'))
+  await expect.poll(() => handle).toHaveBeenCalled()
+  clock.advance(11)
   await idle.ended
   response.resolve([text('late')])
   expect((await waiting.receive(8)).subarray(4).toString()).toBe('late')

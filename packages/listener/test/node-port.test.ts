@@ -131,5 +131,5 @@ test('a connection that its peer has forgotten does not outlive the port', async
   const session = await node()
   expect(await respondsToPing(session)).toBe(true)
   ports.close()
-  await expect.poll(() => session.destroyed, { timeout: 5000 }).toBe(true)
+  await expect.poll(() => session.destroyed).toBe(true)
 })

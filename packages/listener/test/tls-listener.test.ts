@@ -180,7 +180,7 @@ test('TLS clients on a plaintext listener log one line', async () => {
 test('a handshake holds a connection slot from accept until its timeout, even if bytes trickle in (bound: TLS handshake)', async () => {
   const { dial, whoIs, listener, lines } = await tlsListening(
     {},
-    { maxConnections: 2, handshakeMaxMs: 400 },
+    { maxConnections: 2, handshakeMaxMs: 1500 },
   )
   const [idle, slow] = [dial(), dial()]
   slow.send(Buffer.from([0x16, 3, 1, 0x10, 0]))

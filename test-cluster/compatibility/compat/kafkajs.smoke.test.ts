@@ -110,8 +110,7 @@ test('the admin client describes the cluster, and reads and changes the settings
     return described.resources[0]?.configEntries[0]?.configValue
   }
   // A broker that has not applied the change yet returns the old value.
-  const soon = (name: string): ReturnType<typeof expect.poll> =>
-    expect.poll(() => entry(name), { timeout: 5_000 })
+  const soon = (name: string): ReturnType<typeof expect.poll> => expect.poll(() => entry(name))
   await soon('retention.ms').toBe('60000')
   await admin.alterConfigs({
     validateOnly: false,

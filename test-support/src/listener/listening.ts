@@ -86,8 +86,13 @@ export class Client {
     this.socket.write(bytes)
   }
 
-  async receive(count: number): Promise<Buffer> {
+  /** Unlike `receive`, this does not copy everything that has arrived so far. */
+  async waitForBytes(count: number): Promise<void> {
     while (this.#count < count) await new Promise<void>(resolve => (this.#wake = resolve))
+  }
+
+  async receive(count: number): Promise<Buffer> {
+    await this.waitForBytes(count)
     return this.received.subarray(0, count)
   }
 
