@@ -143,7 +143,7 @@ function checkTestdata(files: readonly TidyFile[]): string[] {
 
 const hasProse = (path: string): boolean => path !== 'pnpm-lock.yaml' && !spellsOutRules(path)
 
-export function tidyProblems(root: string): string[] {
+function tidyProblems(root: string): string[] {
   const files = listRepositoryFiles(root)
   return [
     ...files.flatMap(checkIsSource),

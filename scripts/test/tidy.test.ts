@@ -7,7 +7,7 @@ import { productVersion } from '@trimaran/common/tool'
 import { importedPackages, importViolations, layerViolations } from '../check-layers.ts'
 import { layers, mayImport } from '../layers.ts'
 import { manifestIn, manifestProblems } from '../package/manifest.ts'
-import { checkFile, listRepositoryFiles, tidyProblems } from '../tidy.ts'
+import { checkFile, listRepositoryFiles } from '../tidy.ts'
 import { toNodeArguments } from '../tiers/run-stage.ts'
 import { checkReferences } from '../tidy-prose.ts'
 import { checkIsSource } from '../tidy-sources.ts'
@@ -84,10 +84,6 @@ test.each([
   ['packages/web/src/a.css', '\n'.repeat(600)],
 ])('%s is held to the rules of sources', (path, text) => {
   expect(checkFile({ path, text })).toHaveLength(1)
-})
-
-test('the repository is tidy', () => {
-  expect(tidyProblems(root)).toEqual([])
 })
 
 test('the files are the same where git is not there', () => {

@@ -28,14 +28,12 @@ test('a persistent map does what a Map does, whatever the order of changes', () 
           editor.set(key, value)
           model.set(key, value)
         }
-        expect(editor.size).toBe(model.size)
+        assert(editor.size === model.size, 'the size follows each change')
       }
       map = editor.freeze()
       expect(sorted(map)).toEqual(sorted(model))
-      for (const key of [...model.keys(), 'absent']) {
-        expect(map.get(key)).toBe(model.get(key))
-        expect(map.has(key)).toBe(model.has(key))
-      }
+      const differs = key => map.get(key) !== model.get(key) || map.has(key) !== model.has(key)
+      expect([...model.keys(), 'absent'].filter(differs)).toEqual([])
       expect(sorted(before)).toEqual(contentBefore)
     }
   }
