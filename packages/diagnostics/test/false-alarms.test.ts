@@ -143,7 +143,7 @@ const situations = {
       },
     },
   },
-  // replication/test/scrubber.test.ts
+  // replication/test/scrubber.ci.test.ts
   corrupt: {
     fires: withProblem('corrupt'),
     quiet: {
@@ -199,7 +199,7 @@ const situations = {
       ),
     },
   },
-  // The next two: broker/test/request-stalls.test.ts
+  // The next two: broker/test/request-stalls.ci.test.ts
   fetchStalled: {
     fires: withProblem('fetchStalled', 0),
     quiet: { 'a past stall': pastStall('fetch') },
@@ -208,7 +208,7 @@ const situations = {
     fires: withProblem('produceStalled', 0),
     quiet: { 'a past stall': pastStall('produce') },
   },
-  // The next two: broker/test/stalls.test.ts
+  // The next two: broker/test/stalls.ci.test.ts
   hanging: {
     fires: after(hanging),
     quiet: {
@@ -226,7 +226,7 @@ const situations = {
       'a stall before a restart of the coordinator': after(stuck, restart()),
     },
   },
-  // server/test/disk-events.test.ts
+  // server/test/disk-events.ci.test.ts
   soonFull: {
     fires: after(low(hour)),
     quiet: {
@@ -277,7 +277,7 @@ const situations = {
       }),
     },
   },
-  // An overdue scrub: replication/test/scrubber.test.ts
+  // An overdue scrub: replication/test/scrubber.ci.test.ts
   warning: {
     fires: withNode({ warnings: ['The certificate has expired.'] }),
     quiet: {

@@ -98,7 +98,10 @@ export const logs: Chapter = {
     {
       id: 'logs-10',
       what: 'compaction keeps the last value of each key',
-      proof: ['packages/log/test/compaction.test.ts', 'only the newest record of each key is left'],
+      proof: [
+        'packages/log/test/compaction.ci.test.ts',
+        'only the newest record of each key is left',
+      ],
     },
     {
       id: 'logs-11',

@@ -62,7 +62,7 @@ export const replication: Chapter = {
       id: 'replication-9',
       what: 'the controller knows the replicas of each broker and the leader of each partition',
       proof: [
-        'packages/controller/test/invariants.test.ts',
+        'packages/controller/test/invariants.ci.test.ts',
         'the index is always that of the image',
       ],
     },
@@ -101,7 +101,7 @@ export const replication: Chapter = {
     {
       id: 'replication-15',
       what: 'what a controller does: topics, partitions, reassignments, elections, brokers',
-      proof: ['packages/controller/test/invariants.test.ts', 'whatever happens, the rules hold'],
+      proof: ['packages/controller/test/invariants.ci.test.ts', 'whatever happens, the rules hold'],
     },
     {
       id: 'replication-16',

@@ -35,7 +35,7 @@ export const operatorMutations = {
     rule: 'a log that a power loss has erased is reported as never written',
     edits: [at('log/src/directory/inventory.ts')('disk.inOrder(directory, this.#path)', '')],
     isBeyondSeeds: true,
-    test: testIn('storage/test/write-behind-disk.test.ts')(
+    test: testIn('storage/test/write-behind-disk.ci.test.ts')(
       'new logs are listed durably before their first write, and share the syncs',
     ),
   },

@@ -19,7 +19,7 @@ export const quotaMutations = {
     row: null,
     rule: 'the high watermark waits for a throttled replica that is not in sync',
     edits: [at('replication/src/leader/leader-state.ts')('!replica.isThrottled &&', '')],
-    test: testIn('replication/test/throttles.test.ts')(
+    test: testIn('replication/test/throttles.ci.test.ts')(
       'never delays a producer with acks=all, during or after the reassignment',
     ),
     isBeyondSeeds: true,
