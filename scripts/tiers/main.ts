@@ -3,14 +3,16 @@
  * `N passed, N failed, N skipped`.
  *
  *   node scripts/tiers/main.ts check|test|ci|extended [STAGE|FOLDER|FILE…] [--list]
- *     [--tally FILE] [--fail-on-skip] [--only commands|tests] [--notice TEXT]
+ *     [--tally FILE] [--fail-on-skip] [--only commands|tests] [--notice TEXT] [--shuffle]
  *
  * With --tally, the summary includes earlier runs that used the same file. --fail-on-skip
  * accepts only the skips of tests that need root or the release fixtures. --jobs FILE runs only
  * the jobs in the file, as `.ci/run --list` prints them. --bail stops at the first failure.
  */
+import { randomInt } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
+import { shuffleVariable } from './projects.ts'
 import { runStage, usesBuiltPackage } from './run-stage.ts'
 import { restrictToJobs, select, type SelectedStage, stagesOf } from './selection.ts'
 import { type CommandStage, tiers } from './stages.ts'
@@ -32,6 +34,7 @@ function parse() {
       list: { type: 'boolean' },
       notice: { type: 'string' },
       only: { type: 'string' },
+      shuffle: { type: 'boolean' },
       tally: { type: 'string' },
       'fail-on-skip': { type: 'boolean' },
     } as const
@@ -75,6 +78,9 @@ if (values.list) {
       ? (JSON.parse(readFileSync(file, 'utf8')) as Tally)
       : emptyTally()
   if (values.notice !== undefined) tally.notices.push(values.notice)
+  if (values.shuffle) process.env[shuffleVariable] ||= String(randomInt(1_000_000))
+  const seed = process.env[shuffleVariable]
+  if (seed) tally.notices.push(`To repeat this order of files, set ${shuffleVariable}=${seed}.`)
   const needsBuild = chosen.some(stage => 'files' in stage && usesBuiltPackage(stage))
   for (const stage of needsBuild ? [build, ...chosen] : chosen) {
     if (values.bail && tally.failures.length > 0) break

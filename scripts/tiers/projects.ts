@@ -69,5 +69,9 @@ export interface TestRun {
   readonly project: Project
   readonly files: string[]
   readonly workers: number
-  readonly isolate: boolean
+  /** Those of the files that need no process of their own. */
+  readonly shared: string[]
 }
+
+/** If set, the files run in a random order, which this seed determines. */
+export const shuffleVariable = 'TRIMARAN_SHUFFLE'

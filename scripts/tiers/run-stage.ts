@@ -5,6 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { type ExtraReport, extraReportVariable } from './extra-report.ts'
+import { needsIsolation } from './isolation.ts'
 import { root, type TestRun, testRunVariable } from './projects.ts'
 import { acceptedSkipReason } from './requirements.ts'
 import type { SelectedStage, SelectedTests } from './selection.ts'
@@ -56,7 +57,7 @@ export async function runStage(stage: SelectedStage, tally: Tally, bails = false
 
 /** A command counts as one test. */
 async function runCommand(
-  { name, command: [program, ...args], isExternal }: CommandStage,
+  { name, command: [program, ...args], isExternal, env }: CommandStage,
   tally: Tally,
 ): Promise<void> {
   if (isExternal && spawnSync(program, ['--version']).error !== undefined) {
@@ -66,6 +67,7 @@ async function runCommand(
   const argv = isExternal ? args : toNodeArguments(program, args)
   const child = spawn(isExternal ? program : process.execPath, argv, {
     cwd: root,
+    env: { ...env, ...process.env },
     stdio: ['ignore', 'pipe', 'pipe'],
   })
   let tail = ''
@@ -102,7 +104,8 @@ function runTests(stage: SelectedTests, tally: Tally, bails: boolean): void {
   const extraReport = join(directory, 'extra-report.json')
   const runFile = join(directory, 'run.json')
   const { tier, files, workers, sharesModules } = stage
-  const run: TestRun = { project: projectOf[tier], files, workers, isolate: !sharesModules }
+  const shared = files.filter(file => sharesModules?.test(file) && !needsIsolation(file))
+  const run: TestRun = { project: projectOf[tier], files, workers, shared }
   writeFileSync(runFile, JSON.stringify(run))
   const args = [
     'run',

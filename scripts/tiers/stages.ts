@@ -1,9 +1,10 @@
 /**
  * Defines the stages of each tier: commands, and the pools that run the files of its vitest
- * project. On two cores, `check` and `test` together have 5 minutes, and 45 with `ci`.
+ * project.
  */
 import { spawnSync } from 'node:child_process'
 import { globSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
 import { root } from './projects.ts'
 
 export const tiers = ['check', 'test', 'ci', 'extended'] as const
@@ -21,6 +22,8 @@ export interface CommandStage extends Named {
   readonly command: readonly [string, ...string[]]
   /** The executable comes from PATH instead, and the stage is skipped if it is not installed. */
   readonly isExternal?: boolean
+  /** Defaults for environment variables. */
+  readonly env?: Readonly<Record<string, string>>
 }
 
 export interface TestStage extends Named {
@@ -29,11 +32,8 @@ export interface TestStage extends Named {
   readonly pattern: RegExp
   /** The number of files that run in parallel. */
   readonly workers: number
-  /**
-   * Disables isolation between files. Pure packages share no state, and loading their modules takes
-   * longer than most of their tests.
-   */
-  readonly sharesModules?: boolean
+  /** These files reuse the modules of their worker, unless isolation.ts exempts them. */
+  readonly sharesModules?: RegExp
 }
 
 /** Every change to the packages explores new seeds, while a rerun explores the same ones. */
@@ -48,6 +48,17 @@ function seedOfSources(): number {
 
 const sim = (...args: string[]) => ['node', 'test-cluster/simulation/sim/main.ts', ...args] as const
 
+/** The compiler is written in Go, and by default spends much of its time on garbage collection. */
+const compilerEnv = { GOGC: '400', GOMEMLIMIT: '4GiB' }
+
+const cores = availableParallelism()
+/** Each worker loads the packages, and may need a gigabyte and several of the 60 port ranges. */
+const workersMax = 12
+/** The extra worker uses the time in which the others wait. */
+const busyWorkers = Math.min(cores + 1, workersMax)
+/** For tests that wait about half of the time. */
+const waitingWorkers = Math.min(2 * cores, workersMax)
+
 const anyFile = /./
 export const purePackages =
   /^packages\/(common|protocol|raft|schema|security|log|metadata|controller|coordinator|journal|tiering|diagnostics|replication|broker)\//
@@ -59,7 +70,9 @@ export const stages: readonly (CommandStage | TestStage)[] = [
     tier: 'check',
     name: 'types',
     about: 'type checking, excluding tests',
-    command: ['tsc', '--build', 'packages', 'test-cluster', 'scripts'],
+    // Projects are already checked in parallel, and more checkers would repeat each other's work.
+    command: ['tsc', '--build', '--checkers', '1', 'packages', 'test-cluster', 'scripts'],
+    env: compilerEnv,
   },
   {
     tier: 'check',
@@ -77,30 +90,17 @@ export const stages: readonly (CommandStage | TestStage)[] = [
   {
     tier: 'test',
     name: 'packages',
-    about: 'the packages that use sockets, files and processes',
+    about: 'every package and the repository scripts',
     pattern: anyFile,
-    workers: 3,
-  },
-  {
-    tier: 'test',
-    name: 'cores',
-    about: 'the pure packages and the repository scripts',
-    pattern: new RegExp(`${purePackages.source}|^scripts/`),
-    workers: 2,
-    sharesModules: true,
-  },
-  {
-    tier: 'test',
-    name: 'seeds',
-    about: 'simulated clusters under faults',
-    command: sim('--seeds', '10'),
+    workers: busyWorkers,
+    sharesModules: anyFile,
   },
   {
     tier: 'test',
     name: 'smoke',
-    about: 'startup cost, a third-party client and a killed leader',
+    about: 'startup cost, a third-party client, a killed leader and simulated faults',
     pattern: /\.smoke\./,
-    workers: 1,
+    workers: waitingWorkers,
   },
 
   {
@@ -108,6 +108,7 @@ export const stages: readonly (CommandStage | TestStage)[] = [
     name: 'typed-lint',
     about: 'the lint rules that need type information',
     command: ['oxlint', '--quiet', '--type-aware'],
+    env: compilerEnv,
   },
   {
     tier: 'ci',
@@ -132,7 +133,7 @@ export const stages: readonly (CommandStage | TestStage)[] = [
     tier: 'ci',
     name: 'more-seeds',
     about: 'more simulated clusters under faults',
-    command: sim('--from', '11', '--seeds', '30'),
+    command: sim('--seeds', '33'),
   },
   {
     tier: 'ci',
@@ -145,14 +146,15 @@ export const stages: readonly (CommandStage | TestStage)[] = [
     name: 'packages',
     about: 'the slower tests of packages and examples, which mostly wait',
     pattern: anyFile,
-    workers: 3,
+    workers: waitingWorkers,
+    sharesModules: purePackages,
   },
   {
     tier: 'ci',
     name: 'clusters',
     about: 'real clients, faults, recovery, security, installation and upgrades',
     pattern: /^test-cluster\/|\.heavy\./,
-    workers: 2,
+    workers: busyWorkers,
   },
   {
     tier: 'ci',

@@ -20,9 +20,11 @@ const candidates = Array.from({ length: 32_000 / rangeSize }, (_, at) => at * ra
   first => offsets.every(offset => isUsable(first + offset) && !reserved.includes(first + offset)),
 )
 
+const heldLocks: (Server | null)[] = []
+
 /**
- * Reserves ports until this process exits, and returns the first one, N. The caller may use N to
- * N + 48, and the same ranges at N + 1000, N + 2000 and N + 3300.
+ * Reserves ports until the test file or process ends, and returns the first one, N. The caller may
+ * use N to N + 48, and the same ranges at N + 1000, N + 2000 and N + 3300.
  */
 export async function allocatePorts(): Promise<number> {
   // A random start makes it unlikely that clients left over from one test reach the next one.
@@ -33,6 +35,11 @@ export async function allocatePorts(): Promise<number> {
   throw new Error('no port range is free; stop leftover test processes')
 }
 
+/** A worker that runs many test files would otherwise reserve every range. */
+export function releasePorts(): void {
+  for (const lock of heldLocks.splice(0)) lock?.close()
+}
+
 /**
  * A socket on the last port of a range is its lock. It excludes parallel workers and other
  * checkouts, and the operating system releases it even if this process is killed.
@@ -40,7 +47,10 @@ export async function allocatePorts(): Promise<number> {
 async function tryReserve(ranges: readonly number[]): Promise<boolean> {
   const locks = await Promise.all(ranges.map(first => tryListen(first + rangeSize - 1)))
   // Probe only while holding every lock: a probe could make the owner's own bind fail.
-  if (!locks.includes(null) && (await areFree(ranges))) return true
+  if (!locks.includes(null) && (await areFree(ranges))) {
+    heldLocks.push(...locks)
+    return true
+  }
   for (const lock of locks) lock?.close()
   return false
 }

@@ -3,6 +3,7 @@ import './source-resolution.ts'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { afterAll, beforeEach, expect } from 'vitest'
 import { checkLogRecord, stopWatchingLogs, takeInternalErrors } from './internal-errors.ts'
+import { releasePorts } from './ports.ts'
 
 const channel = 'trimaran:internal-error'
 const onError = record => checkLogRecord(record.msg, record)
@@ -33,5 +34,6 @@ afterAll(() => {
     check()
   } finally {
     stopWatchingLogs()
+    releasePorts()
   }
 })
