@@ -61,7 +61,7 @@ async function joined(brokerCount: number, properties = {}) {
     jobs,
     client,
     beat,
-    wait: response,
+    response,
     write,
     offsets,
     [Symbol.asyncDispose]: () => cluster.stop(),
@@ -72,7 +72,7 @@ test.each([1, 2, 4])(
   'the first join on %i brokers creates the state topic, and returns all partitions',
   async count => {
     await using group = await joined(count)
-    expect(group.wait.assignment.topicPartitions[0].partitions).toHaveLength(count)
+    expect(group.response.assignment.topicPartitions[0].partitions).toHaveLength(count)
     expect(group.cluster.topic(shareGroupStateTopic).partitions[0].replicas).toHaveLength(
       Math.min(count, 3),
     )
@@ -92,7 +92,7 @@ test.each([1, 2, 4])(
 
 test('a replication factor that is given is not lowered, and the log names its key', async () => {
   await using group = await joined(1, { 'share.coordinator.state.topic.replication.factor': '3' })
-  expect(group.wait).toMatchObject({ errorCode: NONE, assignment: { topicPartitions: [] } })
+  expect(group.response).toMatchObject({ errorCode: NONE, assignment: { topicPartitions: [] } })
   const { fields } = group.cluster.events.find(
     ({ phrase }) => phrase === 'topic not created automatically',
   )

@@ -43,11 +43,11 @@ function persisterWithCalls() {
   }
   const sent = () =>
     calls.map(({ to, operations }) => `${operations.map(each => each.startOffset)} to ${to}`)
-  return { clock, state, image, persister, codes, write, wait: respond, sent }
+  return { clock, state, image, persister, codes, write, respond, sent }
 }
 
 test('share partitions share a call, and the second write of one waits for its first, wherever that must go', async () => {
-  const { clock, state, codes, write, wait: response, sent } = persisterWithCalls()
+  const { clock, state, codes, write, response, sent } = persisterWithCalls()
   write(10)
   write(11)
   write(20, 1)
@@ -65,7 +65,7 @@ test('share partitions share a call, and the second write of one waits for its f
 })
 
 test('a write that has timed out is not sent again', async () => {
-  const { clock, codes, write, wait: response, sent } = persisterWithCalls()
+  const { clock, codes, write, response, sent } = persisterWithCalls()
   write(10)
   await clock.run(5000)
   expect(codes).toEqual([COORDINATOR_NOT_AVAILABLE])
@@ -74,7 +74,7 @@ test('a write that has timed out is not sent again', async () => {
 })
 
 test('a topic is unknown only when this broker has seen it deleted', async () => {
-  const { clock, image, codes, write, wait: response } = persisterWithCalls()
+  const { clock, image, codes, write, response } = persisterWithCalls()
   write(10)
   await clock.run(1)
   await response(UNKNOWN_TOPIC_OR_PARTITION)

@@ -185,15 +185,15 @@ export class TransactionWorld {
   }
 
   init(...request: Parameters<typeof initializing>) {
-    return this.respond(this.coordinator.initProducerId(initializing(...request)))
+    return this.wait(this.coordinator.initProducerId(initializing(...request)))
   }
 
   add(...request: Parameters<typeof adding>) {
-    return this.respond(this.coordinator.addPartitions(adding(...request)))
+    return this.wait(this.coordinator.addPartitions(adding(...request)))
   }
 
   end(...request: Parameters<typeof ending>) {
-    return this.respond(this.coordinator.endTransaction(ending(...request)))
+    return this.wait(this.coordinator.endTransaction(ending(...request)))
   }
 
   sendList(change: Partial<ListTransactionsRequest> = {}) {
