@@ -47,7 +47,7 @@ function persisterWithCalls() {
 }
 
 test('share partitions share a call, and the second write of one waits for its first, wherever that must go', async () => {
-  const { clock, state, codes, write, response, sent } = persisterWithCalls()
+  const { clock, state, codes, write, respond, sent } = persisterWithCalls()
   write(10)
   write(11)
   write(20, 1)
@@ -59,28 +59,28 @@ test('share partitions share a call, and the second write of one waits for its f
     NONE,
     errorCodes.FENCED_STATE_EPOCH,
   ])
-    await response(errorCode)
+    await respond(errorCode)
   expect(sent()).toEqual(['10,20 to 1', '10,20 to 2', '10,20 to 2', '11 to 2'])
   expect(codes).toEqual([NONE, NONE, errorCodes.FENCED_STATE_EPOCH])
 })
 
 test('a write that has timed out is not sent again', async () => {
-  const { clock, codes, write, response, sent } = persisterWithCalls()
+  const { clock, codes, write, respond, sent } = persisterWithCalls()
   write(10)
   await clock.run(5000)
   expect(codes).toEqual([COORDINATOR_NOT_AVAILABLE])
-  await response(errorCodes.NOT_COORDINATOR)
+  await respond(errorCodes.NOT_COORDINATOR)
   expect([sent(), codes]).toEqual([['10 to 1'], [COORDINATOR_NOT_AVAILABLE]])
 })
 
 test('a topic is unknown only when this broker has seen it deleted', async () => {
-  const { clock, image, codes, write, response } = persisterWithCalls()
+  const { clock, image, codes, write, respond } = persisterWithCalls()
   write(10)
   await clock.run(1)
-  await response(UNKNOWN_TOPIC_OR_PARTITION)
+  await respond(UNKNOWN_TOPIC_OR_PARTITION)
   expect(codes).toEqual([])
   image.topicsById.clear()
-  await response(UNKNOWN_TOPIC_OR_PARTITION)
+  await respond(UNKNOWN_TOPIC_OR_PARTITION)
   expect(codes).toEqual([UNKNOWN_TOPIC_OR_PARTITION])
 })
 
