@@ -70,8 +70,9 @@ for examples.
 Programs that compiled with an earlier release keep compiling, with three exceptions. Enumerations
 in results, such as error codes and event kinds, can gain values. A node's \`raft\`, \`controller\`,
 \`broker\` and \`statusSources()\` are internal, and only their status fields are stable. Their
-other released members stay declared while they exist, and new class members are not declared. The
-deprecated \`Scene\` has an optional, untyped \`nemesis\`; use \`ScenarioContext\` for a typed one.
+other released members are deprecated and stay declared while they exist, and new class members are
+not declared. The deprecated \`Scene\` has an optional, untyped \`nemesis\`; use \`ScenarioContext\` for a
+typed one.
 `
 
 /** Returns the page and the names that lack a doc comment. */

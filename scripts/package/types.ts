@@ -8,9 +8,9 @@ import { dts } from 'rolldown-plugin-dts'
 import { isWorkspaceModule } from './bundle.ts'
 import { toEntryFileName, publicEntries, publicPackage, root } from './entries.ts'
 import {
-  hideUnreleasedMembers,
   isInternalPackage,
   readReleasedMembers,
+  restrictInternalClasses,
 } from './internal-classes.ts'
 
 const types = join(root, '.types')
@@ -41,7 +41,7 @@ function withoutNewInternals(): Plugin {
     load(id) {
       const [name = ''] = relative(types, id).split(sep)
       if (!id.endsWith('.d.ts') || !isInternalPackage(name)) return null
-      return hideUnreleasedMembers(readFileSync(id, 'utf8'), released)
+      return restrictInternalClasses(readFileSync(id, 'utf8'), released)
     },
   }
 }

@@ -14,7 +14,7 @@ export const exceptions = [
   },
   {
     names: ['SaslServices.image'],
-    reason: 'Metadata images gain fields, but a program gets them from `node.image`.',
+    reason: 'Only the credentials of an image are declared. A program passes `node.image`.',
   },
   {
     names: ['History.deliveries', 'History.drained'],
