@@ -1,5 +1,7 @@
 /** Builds the programs of this folder with whatever of Go, Python and Java is there. */
-import { mkdirSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { apacheVersions, copyJars, javaArguments } from '../../../support/java.ts'
 import { installed, runOk } from '../../../support/run.ts'
@@ -47,6 +49,31 @@ const suites = {
 }
 type Suite = keyof typeof suites
 
+/** Returns the interpreter of a virtual environment with the clients, which all tests share. */
+async function installPythonClients(): Promise<string> {
+  const requirements = join(sourceDirectory, 'python', 'requirements.txt')
+  const interpreter = await runOk('python3', ['-c', 'import sys; print(sys.prefix, sys.version)'])
+  const key = createHash('sha256').update(interpreter.stdout).update(readFileSync(requirements))
+  const cache = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'trimaran')
+  const environment = join(cache, `python-${key.digest('hex').slice(0, 16)}`)
+  const python = join(environment, 'bin', 'python')
+  if (existsSync(environment)) return python
+  mkdirSync(cache, { recursive: true })
+  // The rename keeps other test files from using an incomplete installation.
+  const partial = mkdtempSync(`${environment}-partial-`)
+  try {
+    await runOk('python3', ['-m', 'venv', partial])
+    const install = ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check']
+    await runOk(join(partial, 'bin', 'python'), [...install, '-r', requirements], {
+      timeoutMs: buildTimeoutMs,
+    })
+    if (!existsSync(environment)) renameSync(partial, environment)
+  } finally {
+    rmSync(partial, { recursive: true, force: true })
+  }
+  return python
+}
+
 const toolchains: readonly Toolchain[] = [
   {
     needs: [['go', 'version']],
@@ -63,13 +90,9 @@ const toolchains: readonly Toolchain[] = [
   },
   {
     needs: [['python3', '-m', 'venv', '--help']],
-    build: async (directory, suite) => {
+    build: async (_directory, suite) => {
       if (Object.keys(suites[suite].python).length === 0) return []
-      const python = join(directory, 'bin', 'python')
-      const install = ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check']
-      const requirements = join(sourceDirectory, 'python', 'requirements.txt')
-      await runOk('python3', ['-m', 'venv', directory])
-      await runOk(python, [...install, '-r', requirements], { timeoutMs: buildTimeoutMs })
+      const python = await installPythonClients()
       return Object.entries(suites[suite].python).map(([id, name]) => ({
         id,
         command: python,
