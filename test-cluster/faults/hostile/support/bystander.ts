@@ -5,11 +5,11 @@ import { until } from '../../../support/run.ts'
 
 export const topic = 'bystander'
 const partitions = [0, 1, 2]
-/**
- * With this pause between a partition's batches, the bystander adds only a few hundred requests a
- * second.
- */
-const pauseMs = 5
+/** The pause between a partition's batches while a test waits for progress, as before a kill. */
+const busyPauseMs = 5
+/** The pause at other times. At the full rate, the bystander would keep a core busy. */
+const backgroundPauseMs = 50
+const busyMarginRecords = 30
 const drainTimeoutMs = 30_000
 
 interface Verdict {
@@ -32,6 +32,7 @@ export class Bystander {
   readonly #loops: Promise<void>[] = []
   readonly #reader: PartitionReader
   #stopped = false
+  #progressTarget = 0
   #lastAckMs = performance.now()
   #longestGapMs = 0
 
@@ -50,6 +51,8 @@ export class Bystander {
   /** Returns when `count` more records are acknowledged. */
   async madeProgress(count = 10): Promise<void> {
     const target = this.#acknowledged.size + count
+    // The margin keeps the full rate until the caller has injected its fault.
+    this.#progressTarget = target + busyMarginRecords
     await until('the bystander makes progress', () => this.#acknowledged.size >= target)
   }
 
@@ -96,7 +99,7 @@ export class Bystander {
       const value = Buffer.from(`${partition}/${count}/${'x'.repeat(count % 300)}`)
       await producer.send({ key: null, value }, partition)
       await producer.flush()
-      await sleep(pauseMs)
+      await sleep(this.#acknowledged.size < this.#progressTarget ? busyPauseMs : backgroundPauseMs)
     }
   }
 
