@@ -9,6 +9,16 @@ import { Owner, World } from './world.ts'
 const simulate = (seed: number, options: Partial<SimulationOptions> = {}): Promise<Outcome> =>
   new Simulation({ seed, nodes: 3, seconds: 6, ...options }).run()
 
+const firstOutcomes = new Map<string, Promise<Outcome>>()
+
+/** Runs a seed only once, because several tests examine the same runs. */
+function firstOutcomeOf(seed: number, options: Partial<SimulationOptions> = {}): Promise<Outcome> {
+  const key = JSON.stringify([seed, options])
+  const outcome = firstOutcomes.get(key) ?? simulate(seed, options)
+  firstOutcomes.set(key, outcome)
+  return outcome
+}
+
 /** A few seeds usually suffice. The rest are a margin, since code changes alter what seeds do. */
 const seedsMax = 60
 const slow = { timeout: 180_000 }
@@ -24,7 +34,7 @@ async function unmet(
   const tally = new Tally()
   let short = Object.keys(wanted)
   for (let seed = 1; seed <= seedsMax && short.length > 0; seed++) {
-    const outcome = await simulate(seed, options)
+    const outcome = await firstOutcomeOf(seed, options)
     expect(outcome.failure, `seed ${seed}`).toBeNull()
     tally.add(outcome)
     const { counts, marks, faults } = tally.summary(0)
@@ -70,7 +80,7 @@ test('transactions commit, abort and fail over deterministically', slow, async (
     'transaction coordinator loaded: Ongoing': 1,
   }
   expect(await unmet(options, wanted)).toEqual([])
-  expect((await simulate(1, options)).hash).toBe((await simulate(1, options)).hash)
+  expect((await simulate(1, options)).hash).toBe((await firstOutcomeOf(1, options)).hash)
 })
 
 test('consumer groups and share groups stabilize deterministically', slow, async () => {
@@ -85,17 +95,17 @@ test('operator faults and disaster recovery are deterministic', slow, async () =
   const options = { focus: 'operators' } as const
   const wanted = { 'harm-files: after a kill': 1, 'disaster: lose-majority': 1 }
   expect(await unmet(options, wanted)).toEqual([])
-  expect((await simulate(1, options)).hash).toBe((await simulate(1, options)).hash)
+  expect((await simulate(1, options)).hash).toBe((await firstOutcomeOf(1, options)).hash)
 })
 
 test('a seed gives the same run in a reused process and in a fresh one', slow, async () => {
-  const seed = 5
-  const first = await simulate(seed)
-  await simulate(seed + 1)
+  const seed = 1
+  const first = await firstOutcomeOf(seed)
+  await firstOutcomeOf(seed + 1)
   const again = await simulate(seed)
   expect(again.hash).toBe(first.hash)
   const main = new URL('main.ts', import.meta.url).pathname
-  const args = [main, '--seed', String(seed), '--seconds', '6', '--json']
+  const args = [main, '--seed', String(seed), '--nodes', '3', '--seconds', '6', '--json']
   const { hash } = JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })) as {
     hash: string
   }
