@@ -140,7 +140,9 @@ export class Viewer {
     for (const look of Object.keys(looks) as Look[]) {
       await this.wear(look)
       await this.shoot(name, look)
-      const axe = new AxeBuilder({ page: this.page })
+      // The builder evaluates axe's megabyte of source twice per analysis, unless it gets another.
+      const isAxeLoaded = await this.page.evaluate('"axe" in window')
+      const axe = new AxeBuilder({ page: this.page, ...(isAxeLoaded && { axeSource: ';' }) })
         .setLegacyMode()
         .options({ resultTypes: ['violations'] })
       const { violations } = await (look === 'dark' ? axe.withRules(colourRules) : axe).analyze()
