@@ -47,7 +47,10 @@ test('deleted records are skipped, unless their offset was requested explicitly'
   const positionAt = (nextOffset: number) => [
     { topic: 'orders', partition: 0, nextOffset, highWatermark: -1 },
   ]
-  const reader = new PartitionReader(client, { readCommitted: false, whenGone: { to: -1, emit } })
+  const reader = new PartitionReader(client, {
+    readCommitted: false,
+    whenGone: { to: -1, tell: emit },
+  })
   reader.assign(positionAt(0))
   const seen: string[] = []
   while (seen.length < 1) {
