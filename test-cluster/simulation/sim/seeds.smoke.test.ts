@@ -6,7 +6,7 @@ import { faultKinds } from './swarm.ts'
 
 const settings = { nodes: 3, seconds: 5 }
 const candidateCount = 2000
-/** About seven seeds suffice. The rest are a margin, since code changes alter what seeds do. */
+/** About nine seeds suffice. The rest are a margin, since code changes alter what seeds do. */
 const seedsMax = 25
 const requiredKinds = ['kill', 'cut-power']
 /** The rarest kinds would each need several more seeds. */
