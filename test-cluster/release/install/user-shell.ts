@@ -1,4 +1,5 @@
 import { delimiter, dirname } from 'node:path'
+import { allocatePorts } from '@trimaran/test-support/ports'
 import { isolatedEnvironment, runOk } from '../../support/run.ts'
 
 export const timeout = 300_000
@@ -20,7 +21,32 @@ export const shellIn =
     const own = Object.entries(isolatedEnvironment()).filter(
       ([name]) => !/^npm_(package|lifecycle|config_local)/.test(name),
     )
-    const env = { ...Object.fromEntries(own), PATH: path, CI: 'true', NO_COLOR: '1' }
+    const env = {
+      ...Object.fromEntries(own),
+      PATH: path,
+      CI: 'true',
+      NO_COLOR: '1',
+      npm_config_audit: 'false',
+    }
     const { stdout, stderr } = await runOk('sh', ['-c', line], { cwd, env, timeoutMs })
     return stdout + stderr
   }
+
+/** Resolves with how many of 1,000 records are there after their leader has died. */
+export async function recordsAfterKill(
+  shell: (line: string) => Promise<string>,
+  trimaran: string,
+): Promise<number> {
+  await shell(`npx trimaran cluster up --detach --port ${await allocatePorts()}`)
+  try {
+    await shell(`${trimaran} topics create orders --partitions 6 --replication-factor 3`)
+    await shell(`seq 1 1000 | ${trimaran} produce orders`)
+    await shell(`${trimaran} cluster kill --leader-of orders`)
+    const read = await shell(
+      `${trimaran} consume orders --from-beginning --exit-at-end 2>/dev/null`,
+    )
+    return new Set(read.trim().split('\n').map(Number)).size
+  } finally {
+    await shell(`${trimaran} cluster down --wipe`)
+  }
+}

@@ -18,7 +18,7 @@ const releases = [
   { commit: 'dce781a', hasGroups: true, hasUsers: true },
 ]
 const fixtures = process.env['TRIMARAN_RELEASED']
-/** To save time, CI runs one case if the installation tests already open every release's data. */
+/** To save time, CI runs one case if the stored clusters below cover every release's data. */
 const isReduced = isCiTier && Boolean(fixtures)
 const shutdowns = isReduced ? ['SIGKILL'] : ['a clean shutdown', 'SIGKILL']
 
@@ -115,10 +115,9 @@ describe.for(isReduced ? releases.slice(-1) : releases)('release $commit', relea
   })
 })
 
-// The optional fixtures define tests only where they exist, because a skipped test fails CI. The
-// installation tests open those of the older releases.
-const storedClusters = fixtures ? ['62c014b', '62c014b-killed', 'dce781a', 'dce781a-killed'] : []
-test.for(storedClusters)('the stored cluster %s opens intact', { timeout }, async name => {
+const storedClusters = releases.flatMap(({ commit }) => [commit, `${commit}-killed`])
+const storedOptions = { timeout, tags: 'needs-release-fixtures' }
+test.for(storedClusters)('the stored cluster %s opens intact', storedOptions, async name => {
   const cwd = mkdtempSync(join(tmpdir(), 'trimaran-release-'))
   onTestFinished(() => rmSync(cwd, { recursive: true }))
   mkdirSync(join(cwd, 'node_modules/.bin'), { recursive: true })
