@@ -137,7 +137,7 @@ test('the data of another node or another cluster is rejected with the name of t
 
 test('a node of another cluster that dials this one is rejected by both sides, and joins nothing', async () => {
   const stranger = intruder(4, { 'node.id': '4', 'cluster.id': 'another' })
-  await until('the stranger is rejected', () => stranger.logged('link rejected').length > 0)
+  await until('the stranger is rejected', () => stranger.logged('link refused').length > 0)
   expect(stranger.log()).toMatch(/cluster id/)
   await scene.expectHealthy()
   for (const node of scene.cluster.nodes) {
