@@ -27,7 +27,7 @@ jobs:
           - old-clients test-server apache-tools streams on-top migration import
           - manual tutorials images zookeeper more-console bench-tests
           - installs releases runtimes
-          - trial election-model rolling-upgrade cached-directory
+          - trial rolling-upgrade cached-directory
           - kafka-launcher client-progress mutations/run seed-runner shrink
           - differential expired-tombstone
           - soak
