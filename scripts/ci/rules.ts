@@ -55,7 +55,8 @@ export const features: Readonly<Record<string, Feature>> = {
 
 /** The tools that `.ci/run` installs, and the text by which test code shows that it needs one. */
 export const tools: Readonly<Record<string, RegExp>> = {
-  kcat: /'kcat'/,
+  // The scripts of the release fixtures run kcat.
+  kcat: /'kcat'|\bTRIMARAN_RELEASED\b/,
   chromium: /'chromium'/,
   wine: /\bwine64\b/,
   docker: /\bhasDocker\b/,
