@@ -28,7 +28,7 @@ export interface Fields {
 }
 
 export type MessageOf<F extends Fields> = {
-  readonly [K in keyof F]: F[K] extends Field<infer T> ? T : never
+  readonly [K in keyof F]: F[K] extends Field<infer T> | undefined ? T : never
 }
 
 /** The schema for a type. A missing property is a compile error. */

@@ -10,6 +10,7 @@ import type {
 } from '@trimaran/common'
 import {
   bool,
+  type Field,
   int,
   intLists,
   ints,
@@ -412,8 +413,14 @@ export const controllerCalls = {
   },
   describeQuorum: {
     number: 13,
-    /** With `isLocal`, any node responds with its own view. Earlier releases ignore the field. */
-    request: { isLocal: bool(1) },
+    /**
+     * With `isLocal`, any node responds with its own view, and records whether the sender
+     * `needsFullSession` before it may be fenced. Earlier releases ignore these fields.
+     */
+    request: { isLocal: bool(1), needsFullSession: bool(2) } as {
+      isLocal: Field<boolean>
+      needsFullSession?: Field<boolean>
+    },
     response: {
       ...outcome,
       leaderId: int<NodeId>(3),

@@ -205,9 +205,12 @@ test.each([
 const longSession = { 'broker.session.timeout.ms': '30000' }
 const kafkaDetection = { 'silence.detection.enable': 'false' }
 
-/** Breaks the leader's links for `forMs`. A firewall refuses the redial, and an outage does not. */
+/**
+ * Breaks the leader's links for `forMs`. A firewall refuses the redial, and an outage does not.
+ * If `isRefused` is null, the links stay open.
+ */
 async function disconnect({ nodes, leader, next, third, drop, load }, forMs, isRefused) {
-  const ends = [next, third].flatMap(id => [
+  const ends = (isRefused === null ? [] : [next, third]).flatMap(id => [
     [leader, id],
     [id, leader],
   ])
@@ -233,6 +236,38 @@ test.each([
   await disconnect(cluster, options.forMs, true)
   expect(cluster.lost()).toEqual([])
   expect(cluster.truncations.filter(facts => facts.acknowledgedRecords > 0)).toEqual([])
+})
+
+const dropsFetches = (_from, _to, { call }) => call === 'replicaFetch'
+
+test.each([
+  { leadsQuorum: false, isRefused: true, idleMs: 0 },
+  { leadsQuorum: true, isRefused: true, idleMs: 0 },
+  { leadsQuorum: false, isRefused: true, idleMs: 5000 },
+  { leadsQuorum: false, isRefused: null, idleMs: 0 },
+  { leadsQuorum: true, isRefused: null, idleMs: 0 },
+])('a leader that skips its followers gets its whole session: %j', async options => {
+  const cluster = await start(options)
+  cluster.drop(dropsFetches)
+  expect(Math.max(...(await cluster.load(1000)))).toBeLessThan(450)
+  await cluster.nodes.run(options.idleMs)
+  await disconnect(cluster, 5000, options.isRefused)
+  expect(cluster.replica(cluster.third).leaderEpoch).toBe(0)
+  expect(cluster.truncations).toEqual([])
+})
+
+test.each([
+  { hasCaughtUp: true, withinMs: 200 },
+  { hasCaughtUp: false, withinMs: 9500 },
+])('a killed leader that has skipped its followers is replaced: %j', async options => {
+  const { nodes, leader, third, drop, load, replica } = await start()
+  drop(dropsFetches)
+  await load(1000)
+  if (options.hasCaughtUp) drop(nothing)
+  await nodes.run(15_000)
+  nodes.kill(leader)
+  await nodes.run(options.withinMs)
+  expect(replica(third).leaderEpoch).toBe(1)
 })
 
 test.each([false, true])(

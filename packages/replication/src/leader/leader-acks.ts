@@ -18,13 +18,17 @@ export type LeaderAcksServices = Services<'clock' | 'emit' | 'lease' | 'table' |
  * would still be lost.
  *
  * A lagging follower is not waited for once the lease was renewed after its lag began, which shows
- * that the follower is at fault, and not this broker.
+ * that the follower is at fault, and not this broker. Until it has those records, this broker gives
+ * up fast failover: the voters let its session expire first, as in Kafka.
  */
 export class LeaderAcks {
   readonly #context: LeaderAcksServices
   readonly #lags: FollowerLags
   /** The partitions on which a produce has waited since the previous check. */
   readonly #active = new Set<Partition>()
+  /** The end of the records that may have been acknowledged before every candidate had them. */
+  readonly #unreplicated = new Map<Partition, Offset>()
+  #hasUsedSession = false
   #isCheckScheduled = false
 
   constructor(context: LeaderAcksServices) {
@@ -82,14 +86,30 @@ export class LeaderAcks {
    * metadata, because a large metadata change reaches the replicas over several event loop
    * iterations.
    */
-  #isConfirmed({ topicId, partition, leaderEpoch }: Partition, sinceMs?: number): boolean {
+  #isConfirmed(replica: Partition, sinceMs?: number): boolean {
     const { lease, table } = this.#context
+    const { topicId, partition, leaderEpoch } = replica
     if (table.currentLeader(topicId, partition)?.leaderEpoch !== leaderEpoch) return false
-    return lease.isValid(sinceMs)
+    this.#unreplicated.set(replica, replica.logEndOffset)
+    this.#hasUsedSession = true
+    this.#scheduleCheck()
+    return lease.holdsSession(sinceMs)
+  }
+
+  /** The high watermark covers the ISR and, since it stops below the minimum ISR, the ELR. */
+  #releaseSessionIfReplicated(): void {
+    const wasUsed = this.#hasUsedSession
+    this.#hasUsedSession = false
+    // Holding the session again takes a round trip, so it is kept while produce requests need it.
+    if (wasUsed || this.#unreplicated.size === 0) return
+    for (const [partition, endOffset] of this.#unreplicated)
+      if (!partition.leading || partition.highWatermark >= endOffset)
+        this.#unreplicated.delete(partition)
+    if (this.#unreplicated.size === 0) this.#context.lease.releaseSession()
   }
 
   #scheduleCheck(): void {
-    if (this.#isCheckScheduled || this.#active.size === 0) return
+    if (this.#isCheckScheduled || this.#active.size + this.#unreplicated.size === 0) return
     this.#isCheckScheduled = true
     const { clock, timers } = this.#context
     timers.scheduleAt(clock.monotonicMs() + stallMs, () => {
@@ -99,6 +119,7 @@ export class LeaderAcks {
         this.advance(partition)
         if (!partition.waiters?.awaitsReplication) this.#active.delete(partition)
       }
+      this.#releaseSessionIfReplicated()
       this.#scheduleCheck()
     })
   }

@@ -64,6 +64,8 @@ export class PeerMonitor {
   readonly #settings: Settings
   /** The last known failure detection settings of each peer, kept while it is disconnected. */
   readonly #peerDetection = new Map<NodeId, Detection>()
+  /** Leaders with acknowledged records that their successor may lack. They get no fast fencing. */
+  readonly #needingFullSession = new Set<NodeId>()
   readonly #triggersElections: boolean
   readonly #fencesBrokers: boolean
   #watched: ReadonlySet<NodeId> = new Set()
@@ -98,7 +100,8 @@ export class PeerMonitor {
         isFast ||
         node.broker?.usesFastFailureDetection === true ||
         voters.some(({ nodeId }) => this.#peerDetection.get(nodeId)?.isFast === true),
-      requestView: voter => rpc.request(voter, 'describeQuorum', { isLocal: true }, probeTimeoutMs),
+      requestView: (voter, needsFullSession) =>
+        rpc.request(voter, 'describeQuorum', { isLocal: true, needsFullSession }, probeTimeoutMs),
     })
   }
 
@@ -110,7 +113,15 @@ export class PeerMonitor {
       isFast: valueOf('silence.detection.enable')?.toLowerCase() === 'true',
       sessionTimeoutMs: Number(valueOf('broker.session.timeout.ms')) || 0,
     })
+    // The peer may be a new process. Otherwise it repeats its request at once.
+    this.#needingFullSession.delete(nodeId)
+    this.lease.peerConnected()
     this.onPeerActivity(nodeId)
+  }
+
+  onLeaseRequest(nodeId: NodeId, needsFullSession: boolean): void {
+    if (needsFullSession) this.#needingFullSession.add(nodeId)
+    else this.#needingFullSession.delete(nodeId)
   }
 
   onPeerActivity(nodeId: NodeId): void {
@@ -127,7 +138,7 @@ export class PeerMonitor {
     this.#detector.markDisconnected(nodeId)
     this.#rpc.onPeerDown(nodeId)
     this.#node.raft.peerDisconnected(nodeId)
-    if (fencesDisconnected(this.#settings, isRefused))
+    if (fencesDisconnected(this.#settings, isRefused) && !this.#needingFullSession.has(nodeId))
       this.#node.controller?.peerDisconnected(nodeId)
   }
 
@@ -191,6 +202,10 @@ export class PeerMonitor {
   }
 
   #notifyController(): void {
-    if (this.#fencesBrokers) this.#node.controller?.peersUnresponsive(this.#detector.suspects)
+    if (!this.#fencesBrokers) return
+    const suspects = [...this.#detector.suspects].filter(
+      ([id]) => !this.#needingFullSession.has(id),
+    )
+    this.#node.controller?.peersUnresponsive(new Map(suspects))
   }
 }

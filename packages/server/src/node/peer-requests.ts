@@ -31,8 +31,10 @@ export async function servePeerRequest<K extends PeerRequestKind>(
     checkSender(from, request)
     const kind: PeerRequestKind = call
     if (kind === 'clientRequest') return await serveRelayed(from, request as never, options)
-    if (kind === 'describeQuorum' && 'isLocal' in request && request.isLocal)
+    if (kind === 'describeQuorum' && 'isLocal' in request && request.isLocal) {
+      peerMonitor.onLeaseRequest(from, request.needsFullSession === true)
       return peerMonitor.lease.localView()
+    }
     if (!isBrokerCall(kind)) {
       const controller = await activation.whenActive()
       return await controller.request(kind, request as never)

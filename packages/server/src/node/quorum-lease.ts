@@ -29,7 +29,7 @@ export interface QuorumLeaseOptions {
   /** The longest session timeout that any of these voters would apply as the controller. */
   readonly sessionTimeoutMs: (voters: Voters) => number
   readonly isFastFencingEnabled: (voters: Voters) => boolean
-  readonly requestView: (voter: NodeId) => Promise<QuorumView>
+  readonly requestView: (voter: NodeId, needsFullSession: boolean) => Promise<QuorumView>
 }
 
 /** One request to every voter for its view of the quorum, and the responses so far. */
@@ -54,6 +54,8 @@ export class QuorumLease implements LeaderLease {
   #rounds: Round[] = []
   #confirmedMs = -Infinity
   #requestedMs = -Infinity
+  /** Since when every round has asked the voters for a full session, or null if none does. */
+  #holdsSessionSinceMs: number | null = null
   #retriesWithoutController = 0
   #controllerReachedMs = -Infinity
   /**
@@ -97,6 +99,21 @@ export class QuorumLease implements LeaderLease {
       const cancelTimeout = clock.wakeAt(nowMs + timeoutMs, () => settle(false))
       this.#listeners.add(check)
     })
+  }
+
+  holdsSession(sinceMs = -Infinity): boolean {
+    const heldSinceMs = this.#holdsSessionSinceMs ?? this.#options.clock.monotonicMs()
+    if (this.#holdsSessionSinceMs === null) this.#announce(heldSinceMs)
+    return this.isValid(Math.max(sinceMs, heldSinceMs))
+  }
+
+  releaseSession(): void {
+    this.#announce(null)
+  }
+
+  /** A voter forgets the request for a full session when it reconnects, or has restarted. */
+  peerConnected(): void {
+    if (this.#holdsSessionSinceMs !== null) this.#announce(this.#options.clock.monotonicMs())
   }
 
   onRenewal(listener: () => void): void {
@@ -154,6 +171,16 @@ export class QuorumLease implements LeaderLease {
     return this.#controllerReachedMs <= sinceMs && disconnected.length >= voters.length / 2
   }
 
+  /** Sends a change of the session request at once, and repeats it until a round is confirmed. */
+  #announce(holdsSessionSinceMs: number | null): void {
+    this.#holdsSessionSinceMs = holdsSessionSinceMs
+    this.#requestedMs = this.#options.clock.monotonicMs()
+    // A round of the same millisecond must not count, because it carried the previous request.
+    this.#rounds = this.#rounds.filter(({ sentMs }) => sentMs < this.#requestedMs)
+    this.#cancelRetry?.()
+    this.#startRound()
+  }
+
   #renewIfRequested(): void {
     if (this.#cancelRetry === null && this.#confirmedMs < this.#requestedMs) this.#startRound()
   }
@@ -190,7 +217,7 @@ export class QuorumLease implements LeaderLease {
     if (pending >= pendingPerVoterMax) return
     this.#pendingByVoter.set(voter, pending + 1)
     try {
-      const view = await this.#options.requestView(voter)
+      const view = await this.#options.requestView(voter, this.#holdsSessionSinceMs !== null)
       round.views.set(voter, view)
       if (view.leaderId >= 0) this.#onControllerReached()
     } catch (error) {

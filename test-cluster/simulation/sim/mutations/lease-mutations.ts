@@ -13,7 +13,7 @@ export const leaseMutations = {
   followerSkippedWithoutLease: {
     row: null,
     rule: 'acks=1 skips a lagging follower although the leader may be the one that is partitioned',
-    edits: [acks('return lease.isValid(sinceMs)', 'return true')],
+    edits: [acks('return lease.holdsSession(sinceMs)', 'return true')],
     focus: 'pauses',
   },
   leaseFromReceiveTime: {
