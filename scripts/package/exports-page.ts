@@ -71,8 +71,8 @@ Programs that compiled with an earlier release keep compiling, with three except
 in results, such as error codes and event kinds, can gain values. A node's \`raft\`, \`controller\`,
 \`broker\` and \`statusSources()\` are internal, and only their status fields are stable. Their
 other released members are deprecated and stay declared while they exist, and new class members are
-not declared. The deprecated \`Scene\` has an optional, untyped \`nemesis\`; use \`ScenarioContext\` for a
-typed one.
+not declared. The \`nemesis\` of the deprecated \`Scene\` is optional, and must be a \`Nemesis\` if
+present. A \`Scene\` is assignable to \`ScenarioContext\`, but a type or a copy derived from it is not.
 `
 
 /** Returns the page and the names that lack a doc comment. */

@@ -12,6 +12,14 @@ export const roundsAround = (base: Scenario): Scenario['round'][] => [
   (scene: Scene) => base.round({ ...scene, wait: minMs => scene.wait(minMs, minMs) }),
   // In 0.4, it always had one.
   (scene: Scene) => scene.nemesis.revertAll(),
+  (scene: Scene) => scene.wait(0, scene.nemesis.nodes.filter(id => id > 1).length),
+  // It was also the same type as `ScenarioContext`.
+  (scene: Scene) => pause(scene),
+  async (context: ScenarioContext) => {
+    const scenes: Scene[] = [context]
+    const contexts: ScenarioContext[] = scenes
+    await Promise.all(contexts.map(pause))
+  },
   pause,
   context => pause({ ...context, partitions: 1 }),
   // `id` would be an implicit `any` if `nemesis` were untyped.
