@@ -33,6 +33,18 @@ const breaking = [
   ['export const a: «1[]→any»', 'incompatible output: a (can be any)'],
   ['export const a: Map<1, «number→string»>', 'incompatible output: a (can be string)'],
   ['export function f(g: (a: «1→2») => void): void', 'incompatible output: f(g)(a) (can be 2)'],
+  [
+    'export interface A { x«→?»: 1 } export function f(a: A): void',
+    'incompatible output: A.x (can be undefined)',
+  ],
+  [
+    'export interface A { x: «1[]→any» } export function f(a: A): void',
+    'incompatible output: A.x (can be any)',
+  ],
+  [
+    'export interface A { x: 1; «→y: 1» } export const a: A; export type B = «A→{ x: 1 }»; export const b: B',
+    'incompatible output: B (not assignable to A)',
+  ],
 ]
 const compatible = [
   'export const a: { x: 1; «→y: 1» }',

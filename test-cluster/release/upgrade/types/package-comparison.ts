@@ -38,6 +38,8 @@ export const pathOf = (step: Break): string =>
 export class PackageComparison {
   /** The current members, as `Type.member`, that the comparisons so far have found in a release. */
   readonly releasedMembers = new Set<string>()
+  /** Those of them that a program reaches without passing through an exception. */
+  readonly stableMembers = new Set<string>()
   readonly #program: ts.Program
   readonly #checker: ts.TypeChecker
   readonly #types: TypeComparison
@@ -71,16 +73,27 @@ export class PackageComparison {
     const visited: Visited = new Map()
     const { values, types } = this.#pairExports(released, current)
     const breaks = this.#walk(values, visited, defer)
-    // An exported type is compared in the directions in which the exported values use it.
+    // A program can read any type that it can name, even if the exported values only take it as
+    // input. It is assumed to create one too, unless they only return it.
     const directed = types.flatMap(pair => {
-      const directions = visited.get(pair.released)?.map(each => each.direction) ?? bothDirections
-      return [...new Set(directions)].map(direction => ({ ...pair, direction }))
+      const isInput = visited.get(pair.released)?.some(each => each.direction === 'input') ?? true
+      const directions = isInput ? bothDirections : (['output'] as const)
+      return directions.map(direction => ({ ...pair, direction }))
     })
-    breaks.push(...this.#walk(directed, visited, defer))
+    breaks.push(...this.#walk([...directed, ...this.#splitAliases(types)], visited, defer))
     const excepted = [...deferred]
       .map(([name, steps]) => [name, unique(this.#walk(steps, new Map(visited)))] as const)
       .filter(([, hidden]) => hidden.length > 0)
     return { breaks: unique(breaks), excepted: new Map(excepted) }
+  }
+
+  /** Two names of one type must remain interchangeable. */
+  *#splitAliases(types: readonly Omit<Pair, 'direction'>[]): Generator<Break> {
+    for (const aliases of Map.groupBy(types, ({ released }) => released).values())
+      for (const { name, current } of aliases)
+        for (const other of aliases)
+          if (!this.#checker.isTypeAssignableTo(current, other.current))
+            yield { kind: 'incompatible output', name, detail: `not assignable to ${other.name}` }
   }
 
   /** Breadth-first, so that each break is reported with its shortest path. */
@@ -97,7 +110,10 @@ export class PackageComparison {
         breaks.push(step)
         continue
       }
-      if (step.currentMember !== undefined) this.releasedMembers.add(step.currentMember)
+      if (step.currentMember !== undefined) {
+        this.releasedMembers.add(step.currentMember)
+        if (defer !== undefined) this.stableMembers.add(step.currentMember)
+      }
       if (step.released === step.current) continue
       const earlier = visited.get(step.released) ?? []
       const isSame = (pair: Pair) =>

@@ -2,6 +2,7 @@
 import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import ts from 'typescript-5'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import {
   listClassMembers,
@@ -26,6 +27,22 @@ const classMembersIn = (cwd, pattern) =>
       .flatMap(file => listClassMembers(readFileSync(join(cwd, file), 'utf8')))
       .map(name => name.replace(/\$\d+/, '')),
   )
+
+/** Maps each published class member to its deprecation notice, as an editor would show it. */
+function publishedDeprecations() {
+  const notices = new Map()
+  for (const file of globSync(join('generated', '*.d.ts'), { cwd: root })) {
+    const text = readFileSync(join(root, file), 'utf8')
+    const { statements } = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true)
+    for (const { name, members } of statements.filter(ts.isClassDeclaration))
+      for (const member of members) {
+        const key = `${name.text.replace(/\$\d+/, '')}.${member.name?.getText() ?? 'constructor'}`
+        const tag = ts.getJSDocDeprecatedTag(member)
+        notices.set(key, tag && ts.getTextOfJSDocComment(tag.comment))
+      }
+  }
+  return notices
+}
 
 describe.runIf(commits.every(hasRelease))('the declarations', { timeout }, () => {
   let scratch
@@ -71,6 +88,21 @@ describe.runIf(commits.every(hasRelease))('the declarations', { timeout }, () =>
     const added = published.difference(released.union(comparison.releasedMembers).union(forUsers))
     const isIntended = name => name.startsWith('ClusterNode.') && listed.has(name)
     expect([...added].filter(name => !isIntended(name))).toEqual([])
+  })
+
+  test('deprecate the internal members, but not the supported API or the status fields', () => {
+    const notices = publishedDeprecations()
+    const isStable = name => comparison.stableMembers.has(name) || name.startsWith('ClusterNode.')
+    const internal = [...readReleasedMembers()].filter(name => notices.has(name) && !isStable(name))
+    expect(internal).toContain('Broker.replicas')
+    expect(internal.filter(name => notices.get(name) === undefined)).toEqual([
+      'Broker.state',
+      'Broker.status',
+      'Controller.metrics',
+      'RaftDriver.status',
+    ])
+    const marked = [...notices.keys()].filter(name => notices.get(name) === 'Internal.')
+    expect(marked.filter(name => !internal.includes(name))).toEqual([])
   })
 
   test('hide no released member that still exists', () => {
