@@ -1,9 +1,22 @@
 import { type ChildProcess, spawn } from 'node:child_process'
+import { globSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { errorCodes } from '@trimaran/protocol'
 import { checkOutput } from '../internal-errors.ts'
 import { KafkaClient } from './kafka-client.ts'
 
 const processes = new Set<ChildProcess>()
+
+/** Prefers the built package, which loads ten times as fast as the sources. */
+function findRunNodeModule(): URL {
+  const cli = process.env['TRIMARAN_TEST_CLI']
+  if (cli === undefined) return new URL('../../../packages/server/src/run-node.ts', import.meta.url)
+  const [chunk, ...others] = globSync('run-node-*.js', { cwd: dirname(cli) })
+  if (chunk === undefined || others.length > 0)
+    throw new Error(`${dirname(cli)} must have exactly one run-node chunk; run npm run package`)
+  return pathToFileURL(join(dirname(cli), chunk))
+}
 
 export function killNodes(): void {
   for (const child of processes) child.kill('SIGKILL')
@@ -27,9 +40,7 @@ export class NodeProcess {
     environment: Record<string, string> = {},
     prelude = '',
   ) {
-    const module = JSON.stringify(
-      new URL('../../../packages/server/src/run-node.ts', import.meta.url).href,
-    )
+    const module = JSON.stringify(findRunNodeModule().href)
     const options = JSON.stringify({
       configFile: overrides['file'] ?? null,
       overrides: { ...overrides, file: undefined },
