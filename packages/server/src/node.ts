@@ -567,10 +567,11 @@ export class ClusterNode {
   #onPeerReachable(nodeId: NodeId): void {
     this.#events.peerReachable(nodeId)
     this.#disconnectedPeers.delete(nodeId)
-    this.#peerMonitor.onPeerReachable(nodeId)
+    this.#peerMonitor.onPeerActivity(nodeId)
     this.controller?.peerReachable(nodeId)
     this.raft.peerReachable(nodeId)
     this.#rpc.onPeerReachable(nodeId)
+    this.#peerMonitor.onPeerReachable(nodeId)
   }
 
   get #peerServices(): PeerServices {

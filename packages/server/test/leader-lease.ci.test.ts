@@ -215,6 +215,8 @@ async function disconnect({ nodes, leader, next, third, drop, load }, forMs, isR
     [id, leader],
   ])
   drop(isolating(leader))
+  // Two nodes can have two links, of which the second takes over just before it breaks too.
+  for (const [at, peer] of ends) nodes.receiver(at).reachable(peer)
   for (const [at, peer] of ends) nodes.receiver(at).gone(peer, isRefused)
   await load(forMs)
   drop(nothing)
@@ -268,6 +270,21 @@ test.each([
   nodes.kill(leader)
   await nodes.run(options.withinMs)
   expect(replica(third).leaderEpoch).toBe(1)
+})
+
+test('a restarted broker does not inherit the full session of its previous process', async () => {
+  const { nodes, leader, third, drop, load } = await start()
+  drop(dropsFetches)
+  await load(1000)
+  nodes.kill(leader)
+  drop(nothing)
+  nodes.start(leader, [1, 2, 3])
+  await nodes.run(3000)
+  const isFenced = () => nodes.running.get(third).image.brokers.get(leader).fenced
+  expect(isFenced()).toBe(false)
+  nodes.kill(leader)
+  await nodes.run(200)
+  expect(isFenced()).toBe(true)
 })
 
 test.each([false, true])(

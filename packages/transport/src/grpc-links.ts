@@ -244,6 +244,7 @@ export class GrpcLinks implements PeerLinks {
     return {
       relaysClients,
       controllerSettings,
+      incarnationId: links.at(-1)?.incarnationId,
       isBelowOwnSecurity: isPlain && this.authenticator !== null,
     }
   }

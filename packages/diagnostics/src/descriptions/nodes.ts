@@ -234,7 +234,7 @@ export const nodeDescribers: Describers<
     const isUnresponsive = reason === 'sessionTimeout' || reason === 'silent'
     const timeoutText =
       patienceMs === undefined
-        ? 'A broker is fenced after broker.session.timeout.ms without a heartbeat and, by default, as soon as its link breaks.'
+        ? 'A broker is fenced after broker.session.timeout.ms without a heartbeat and, by default, as soon as its link breaks, unless it has unreplicated acks=1 records.'
         : `Its failure detection timeout was ${formatDuration(patienceMs)}, adapted to the history of its link. Set broker.session.timeout.ms to use a fixed timeout.`
     return {
       sentence: `${nodeSubject(event)} is fenced, because ${fenceReasonTexts[reason]}`,

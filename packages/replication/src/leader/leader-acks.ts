@@ -28,7 +28,7 @@ export class LeaderAcks {
   readonly #active = new Set<Partition>()
   /** The end of the records that may have been acknowledged before every candidate had them. */
   readonly #unreplicated = new Map<Partition, Offset>()
-  #hasUsedSession = false
+  #session: 'released' | 'held' | 'used' = 'released'
   #isCheckScheduled = false
 
   constructor(context: LeaderAcksServices) {
@@ -91,25 +91,30 @@ export class LeaderAcks {
     const { topicId, partition, leaderEpoch } = replica
     if (table.currentLeader(topicId, partition)?.leaderEpoch !== leaderEpoch) return false
     this.#unreplicated.set(replica, replica.logEndOffset)
-    this.#hasUsedSession = true
+    this.#session = 'used'
     this.#scheduleCheck()
     return lease.holdsSession(sinceMs)
   }
 
   /** The high watermark covers the ISR and, since it stops below the minimum ISR, the ELR. */
   #releaseSessionIfReplicated(): void {
-    const wasUsed = this.#hasUsedSession
-    this.#hasUsedSession = false
-    // Holding the session again takes a round trip, so it is kept while produce requests need it.
-    if (wasUsed || this.#unreplicated.size === 0) return
-    for (const [partition, endOffset] of this.#unreplicated)
-      if (!partition.leading || partition.highWatermark >= endOffset)
+    for (const [partition, endOffset] of this.#unreplicated) {
+      if (
+        !partition.leading ||
+        partition.highWatermark >= Math.min(endOffset, partition.logEndOffset)
+      )
         this.#unreplicated.delete(partition)
-    if (this.#unreplicated.size === 0) this.#context.lease.releaseSession()
+    }
+    // Holding the session again takes a round trip, so it is kept for one more check after its use.
+    if (this.#session === 'used') this.#session = 'held'
+    else if (this.#session === 'held' && this.#unreplicated.size === 0) {
+      this.#session = 'released'
+      this.#context.lease.releaseSession()
+    }
   }
 
   #scheduleCheck(): void {
-    if (this.#isCheckScheduled || this.#active.size + this.#unreplicated.size === 0) return
+    if (this.#isCheckScheduled || (this.#active.size === 0 && this.#session === 'released')) return
     this.#isCheckScheduled = true
     const { clock, timers } = this.#context
     timers.scheduleAt(clock.monotonicMs() + stallMs, () => {

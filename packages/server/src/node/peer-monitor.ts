@@ -33,6 +33,7 @@ function fencesDisconnected(settings: Settings, isRefused: boolean): boolean {
 }
 
 interface Detection {
+  readonly incarnationId: string | undefined
   readonly isFast: boolean
   readonly sessionTimeoutMs: number
 }
@@ -105,18 +106,20 @@ export class PeerMonitor {
     })
   }
 
+  /** Call this after the requests of the previous link have failed, because it may send one. */
   onPeerReachable(nodeId: NodeId): void {
-    const settings = this.#options.links.qualityOf?.(nodeId)?.controllerSettings ?? []
+    const { controllerSettings: settings = [], incarnationId } =
+      this.#options.links.qualityOf?.(nodeId) ?? {}
+    if (incarnationId !== this.#peerDetection.get(nodeId)?.incarnationId)
+      this.#needingFullSession.delete(nodeId)
     const valueOf = (name: string): string | undefined =>
       settings.find(({ key }) => key === name)?.value
     this.#peerDetection.set(nodeId, {
+      incarnationId,
       isFast: valueOf('silence.detection.enable')?.toLowerCase() === 'true',
       sessionTimeoutMs: Number(valueOf('broker.session.timeout.ms')) || 0,
     })
-    // The peer may be a new process. Otherwise it repeats its request at once.
-    this.#needingFullSession.delete(nodeId)
-    this.lease.peerConnected()
-    this.onPeerActivity(nodeId)
+    this.lease.peerConnected(nodeId)
   }
 
   onLeaseRequest(nodeId: NodeId, needsFullSession: boolean): void {

@@ -56,6 +56,7 @@ export class QuorumLease implements LeaderLease {
   #requestedMs = -Infinity
   /** Since when every round has asked the voters for a full session, or null if none does. */
   #holdsSessionSinceMs: number | null = null
+  #hasHeldSession = false
   #retriesWithoutController = 0
   #controllerReachedMs = -Infinity
   /**
@@ -111,9 +112,10 @@ export class QuorumLease implements LeaderLease {
     this.#announce(null)
   }
 
-  /** A voter forgets the request for a full session when it reconnects, or has restarted. */
-  peerConnected(): void {
-    if (this.#holdsSessionSinceMs !== null) this.#announce(this.#options.clock.monotonicMs())
+  /** A voter that was disconnected may have missed a request for a full session, or its release. */
+  peerConnected(nodeId: NodeId): void {
+    if (this.#hasHeldSession && this.#voters.some(voter => voter.nodeId === nodeId))
+      this.#announce(this.#holdsSessionSinceMs)
   }
 
   onRenewal(listener: () => void): void {
@@ -174,8 +176,10 @@ export class QuorumLease implements LeaderLease {
   /** Sends a change of the session request at once, and repeats it until a round is confirmed. */
   #announce(holdsSessionSinceMs: number | null): void {
     this.#holdsSessionSinceMs = holdsSessionSinceMs
+    this.#hasHeldSession = true
     this.#requestedMs = this.#options.clock.monotonicMs()
     // A round of the same millisecond must not count, because it carried the previous request.
+    this.#confirmedMs = Math.min(this.#confirmedMs, this.#requestedMs - 1)
     this.#rounds = this.#rounds.filter(({ sentMs }) => sentMs < this.#requestedMs)
     this.#cancelRetry?.()
     this.#startRound()

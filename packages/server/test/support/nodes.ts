@@ -22,6 +22,7 @@ export class Nodes {
   delayMs = 1
   exchangesSettings = false
   readonly #properties = new Map()
+  readonly #incarnationIds = new Map()
   snapshotLoadSlices = undefined
   readonly #machines = new Map()
   readonly #receivers = new Map()
@@ -46,6 +47,7 @@ export class Nodes {
 
   start(nodeId, voters, more = {}) {
     const { directoryId, disk, store, secondaryLogDirs } = this.machine(nodeId)
+    this.#incarnationIds.set(nodeId, `${nodeId}@${this.clock.nowMs}`)
     this.#properties.set(nodeId, more.properties ?? new Map())
     const node = new ClusterNode({
       config: {
@@ -88,6 +90,7 @@ export class Nodes {
         learn: () => {},
         ...(this.exchangesSettings && {
           qualityOf: id => ({
+            incarnationId: this.#incarnationIds.get(id),
             controllerSettings: readControllerSettings(this.#properties.get(id)),
           }),
         }),

@@ -35,6 +35,8 @@ export interface LinkQuality {
   readonly isBelowOwnSecurity: boolean
   /** The settings that the peer applies while it is the active controller. */
   readonly controllerSettings?: ControllerSettings
+  /** Unique to each start of the peer's process. */
+  readonly incarnationId?: string | undefined
 }
 
 /** A node that has been unreachable for several seconds. */
