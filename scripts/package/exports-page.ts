@@ -73,6 +73,7 @@ in results, such as error codes and event kinds, can gain values. A node's \`raf
 other released members are deprecated and stay declared while they exist, and new class members are
 not declared. The \`nemesis\` of the deprecated \`Scene\` is optional, and must be a \`Nemesis\` if
 present. A \`Scene\` is assignable to \`ScenarioContext\`, but a type or a copy derived from it is not.
+Neither type can be augmented.
 `
 
 /** Returns the page and the names that lack a doc comment. */

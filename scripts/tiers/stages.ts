@@ -98,7 +98,7 @@ export const stages: readonly (CommandStage | TestStage)[] = [
   {
     tier: 'test',
     name: 'smoke',
-    about: 'startup cost, a third-party client, a killed leader and simulated faults',
+    about: 'a third-party client, a killed leader and simulated faults',
     pattern: /\.smoke\./,
     workers: waitingWorkers,
   },

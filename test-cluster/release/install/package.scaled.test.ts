@@ -65,11 +65,12 @@ describe.each([
   // The other methods use the pinned Node.
   const onNode = () => (source === url ? onOldest : '')
 
-  test('it installs without help, and is small', async () => {
+  // A git installation downloads the development tools and builds, while other tests run beside it.
+  test('it installs without help, and is small', { timeout: 2 * timeout }, async () => {
     mkdirSync(directory, { recursive: true })
     writeFileSync(join(directory, 'package.json'), '{ "private": true, "type": "module" }\n')
     const startedMs = performance.now()
-    await shell(`${add} ${source}`)
+    await shell(`${add} ${source}`, 2 * timeout)
     const sizeMb = Number.parseInt(await shell('du -sk node_modules'), 10) / 1000
     measured(`${way}: ${seconds(performance.now() - startedMs)}, ${sizeMb.toFixed(0)} MB`)
     expect(sizeMb).toBeLessThan(25)
