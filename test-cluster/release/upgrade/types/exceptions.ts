@@ -21,7 +21,21 @@ export const exceptions = [
     reason: 'A program passes a `new History()`, which has them.',
   },
   {
-    names: ['ScenarioContext.nemesis'],
+    names: ['Scenario.round(scene).nemesis'],
     reason: 'Only implementations of `round` see it. scenarios.mts shows that callers can omit it.',
+  },
+  {
+    names: [
+      'Disk.readFileLater',
+      'Disk.syncDirectoryLater',
+      'Disk.modifiedAtMsLater',
+      'Disk.inOrder',
+      'Disk.settled',
+      'DiskFile.written',
+      'DiskFile.readLater',
+      'ClusterNodeOptions.answerClient(request).registryTopic',
+      'VerificationRange.batches',
+    ],
+    reason: 'The node calls these ports. Only a program that calls them itself sees the change.',
   },
 ]
