@@ -136,6 +136,22 @@ export async function diagnose(
   }
 }
 
+/** On a busy host, the TLS and SASL handshakes of a working node can take several seconds. */
+const confirmationTimeoutMs = 5 * nodeTimeoutMs
+
+/**
+ * Like `diagnose`, for callers that report only once. If the only problem is a node that has not
+ * responded but is not fenced, the nodes are queried again with a longer timeout.
+ */
+export async function diagnoseAndConfirm(
+  client: ClusterClient,
+  options: DiagnosisOptions = {},
+): Promise<Diagnosis> {
+  const first = await diagnose(client, options)
+  if (first.verdict.rule !== 'unanswered') return first
+  return diagnose(client, { ...options, timeoutMs: confirmationTimeoutMs })
+}
+
 /**
  * How far before the previous diagnosis to fetch events again. The overlap allows for clock skew,
  * and for events that are backdated to the last contact with a node.

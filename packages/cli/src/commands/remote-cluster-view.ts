@@ -6,7 +6,7 @@ import { partitionName, type ClusterClient, type Metadata } from '@trimaran/clie
 import { isCordoned } from '@trimaran/admin/balance/layout'
 import { queryAllNodes } from '@trimaran/admin/query-all-nodes'
 import { describeLogDirs, logDirsTimeoutMs } from '@trimaran/admin/log-dirs'
-import { diagnose, type DiagnosisResponses } from '@trimaran/admin/diagnosis'
+import { diagnoseAndConfirm, type DiagnosisResponses } from '@trimaran/admin/diagnosis'
 import { computeHealth, type Health } from '@trimaran/diagnostics/health'
 import {
   withTotals,
@@ -26,7 +26,9 @@ export async function describeRemoteCluster(
   bootstrapServers: string,
   includesTopic: (topic: string) => boolean,
 ): Promise<ViewWithHealth> {
-  const { responses, snapshot, history } = await diagnose(client, { includeReplicas: true })
+  const { responses, snapshot, history } = await diagnoseAndConfirm(client, {
+    includeReplicas: true,
+  })
   const { brokers, descriptions, metadata } = responses
   const health = computeHealth(snapshot, history, includesTopic)
   const quorum = quorumView(responses, health)

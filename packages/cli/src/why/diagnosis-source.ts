@@ -17,7 +17,7 @@ import {
 } from '@trimaran/local-cluster/processes/state'
 import type { ClusterEvent, NodeId } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
-import { diagnose, type Diagnosis } from '@trimaran/admin/diagnosis'
+import { diagnoseAndConfirm, type Diagnosis } from '@trimaran/admin/diagnosis'
 import { EventHistory } from '@trimaran/diagnostics/event-history'
 import {
   evaluateStoppedCluster,
@@ -147,7 +147,7 @@ export class DiagnosisSource {
     const stoppedJournals = await Promise.all(
       nodeIdsInState('down').map(async id => readJournal(await this.#dataDirectory(id))),
     )
-    const found = await diagnose(client, {
+    const found = await diagnoseAndConfirm(client, {
       ...this.#remedyContext(processes.length > 0),
       paused: this.paused,
       extraEvents: stoppedJournals.flat(),
