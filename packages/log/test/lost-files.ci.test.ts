@@ -113,6 +113,16 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
     expect(bench.readAll()).toHaveLength(2000)
   })
 
+  test('so does a log whose records have all been deleted', async () => {
+    const bench = await fourSegments()
+    bench.log.truncateFullyAndStartAt(500)
+    await stop(bench)
+    bench.disk.corruptFile(`${bench.logDirectory}/partition.metadata`, () => new Uint8Array())
+    bench.open()
+    expect(findings(bench)).toEqual(whole)
+    expect(bench.log.logEndOffset).toBe(500)
+  })
+
   test('a directory from an older backup is noticed, though the checkpoints come back with it', async () => {
     const bench = await fourSegments()
     await bench.restart()

@@ -24,8 +24,8 @@ export interface FoundLog {
 
 /**
  * Identifies the log in an entry of the data directory. Returns null if the entry is not a
- * partition directory. If a non-empty log's `partition.metadata` is missing, corrupt or unreadable,
- * it is recreated from the inventory.
+ * partition directory. If a log has ever had records, a missing, corrupt or unreadable
+ * `partition.metadata` is recreated from the inventory.
  */
 export function identifyLogDirectory(
   context: LogContext,
@@ -50,7 +50,7 @@ export function identifyLogDirectory(
   if (isFile(disk, directory)) return null
   if (!matchesDirectory(topicId)) return { ...log, topicId: null }
   try {
-    if (!hasRecords(disk, directory)) return { ...log, topicId: null }
+    if (!hasHadRecords(disk, directory)) return { ...log, topicId: null }
   } catch (error) {
     // Opening the log fails in the same way, and takes only this replica offline.
     if (isAccessError(error)) return { ...log, topicId }
@@ -86,6 +86,11 @@ function differsInOneBit(stored: TopicId, listed: TopicId | null): boolean {
   const bitsOf = (id: TopicId): bigint => BigInt(`0x${Buffer.from(id).toString('hex')}`)
   return listed !== null && listed !== stored && isSingleBit(bitsOf(stored) ^ bitsOf(listed))
 }
+
+/** After retention has deleted every record, the name of an empty segment holds the end offset. */
+const hasHadRecords = (disk: ServingDisk, directory: string): boolean =>
+  disk.list(directory).some(name => (names.parseSegmentFileName(name)?.baseOffset ?? 0) > 0) ||
+  hasRecords(disk, directory)
 
 function hasRecords(disk: ServingDisk, directory: string): boolean {
   return disk.list(directory).some(name => {
