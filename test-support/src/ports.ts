@@ -15,7 +15,11 @@ const offsets = [0, 1000, 2000, 3300]
 const isUsable = (port: number): boolean =>
   (port >= 12_500 && port < 18_000) || (port >= 18_500 && port < 32_000)
 /** The stored clusters of earlier releases listen on fixed ports in these ranges. */
-const reserved = [13_750, 15_650, 23_050].flatMap(first => [first, first + 1000, first + 2000])
+const reserved = [13_750, 15_650, 23_050, 25_150].flatMap(first => [
+  first,
+  first + 1000,
+  first + 2000,
+])
 const candidates = Array.from({ length: 32_000 / rangeSize }, (_, at) => at * rangeSize).filter(
   first => offsets.every(offset => isUsable(first + offset) && !reserved.includes(first + offset)),
 )
