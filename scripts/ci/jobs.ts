@@ -23,7 +23,7 @@ export const costOf = (jobs: readonly Job[]): number =>
 /** The workers on two cores. Every machine must compute the same shards, whatever its cores. */
 function workersOf(file: string): number {
   if (file.includes('.serial.')) return 1
-  return /^test-cluster\/|\.heavy\./.test(file) ? 3 : 4
+  return /^test-cluster\/|\.heavy\./.test(file) ? 2 : 4
 }
 
 /** The seconds to start a file, which vitest's durations exclude, and of an unlisted file. */

@@ -154,7 +154,8 @@ export const stages: readonly (CommandStage | TestStage)[] = [
     name: 'clusters',
     about: 'real clients, faults, recovery, security, installation and upgrades',
     pattern: /^test-cluster\/|\.heavy\./,
-    workers: busyWorkers,
+    // Each file starts several processes, whose load generators run until the test ends.
+    workers: Math.min(Math.max(cores, 2), workersMax),
   },
   {
     tier: 'ci',
