@@ -87,10 +87,13 @@ function differsInOneBit(stored: TopicId, listed: TopicId | null): boolean {
   return listed !== null && listed !== stored && isSingleBit(bitsOf(stored) ^ bitsOf(listed))
 }
 
-/** After retention has deleted every record, the name of an empty segment holds the end offset. */
+/**
+ * After retention has deleted every record, the name of an empty segment holds the end offset. The
+ * segments are opened first, so that an inaccessible log throws before anything is written to it.
+ */
 const hasHadRecords = (disk: ServingDisk, directory: string): boolean =>
-  disk.list(directory).some(name => (names.parseSegmentFileName(name)?.baseOffset ?? 0) > 0) ||
-  hasRecords(disk, directory)
+  hasRecords(disk, directory) ||
+  disk.list(directory).some(name => (names.parseSegmentFileName(name)?.baseOffset ?? 0) > 0)
 
 function hasRecords(disk: ServingDisk, directory: string): boolean {
   return disk.list(directory).some(name => {
