@@ -1,6 +1,12 @@
 /** The schema registry's worker thread. A slow schema or a crash does not affect the broker. */
 import { parentPort, workerData } from 'node:worker_threads'
-import { type HostPort, type LogEvent, must, programmingErrorFields } from '@trimaran/common'
+import {
+  type HostPort,
+  type LogEvent,
+  isProgrammingError,
+  must,
+  programmingErrorFields,
+} from '@trimaran/common'
 import type { Login } from '@trimaran/console/environment'
 import {
   errorResponse,
@@ -68,10 +74,14 @@ async function execute(call: Call): Promise<Result> {
     await registry.clear()
     return null
   } catch (err) {
-    logEvent('error', 'schema registry request failed', {
-      call: call.kind,
-      ...programmingErrorFields('the schema registry', err),
-    })
+    // A login fails like this if the node is overloaded or not serving, and the client retries.
+    if (call.kind === 'login' && !isProgrammingError(err))
+      logEvent('warn', 'schema registry cannot reach a broker', { reason: String(err) })
+    else
+      logEvent('error', 'schema registry request failed', {
+        call: call.kind,
+        ...programmingErrorFields('the schema registry', err),
+      })
     // The details of a failed login must not reach an unauthenticated client.
     const message = call.kind === 'login' ? 'Authentication is unavailable. Retry.' : String(err)
     return errorResponse(50_001, message)

@@ -241,6 +241,23 @@ describe('authentication', () => {
     expect(await codeOf(hosts[1], 'GET /', as('revoked'))).toBe(40_101)
   })
 
+  test('a login that times out is a warning, and succeeds when it is retried', async () => {
+    const log = []
+    const slow = await openHost(settings, log)
+    onTestFinished(() => slow.kill())
+    await start(slow)
+    vi.spyOn(slow.inProcessRequests, 'handle').mockReturnValueOnce(new Promise(() => {}))
+    expect((await call(slow, 'GET /', as('admin'))).json).toEqual({
+      error_code: 50_001,
+      message: 'Authentication is unavailable. Retry.',
+    })
+    expect(log.filter(phrase => phrase.startsWith('schema registry'))).toContain(
+      'schema registry cannot reach a broker',
+    )
+    expect(log).not.toContain('schema registry request failed')
+    expect(await codeOf(slow, 'GET /', as('admin'))).toBe(200)
+  })
+
   test("mTLS uses the Kafka listener's current trust store and its mapping rules", async () => {
     const rules = { 'ssl.principal.mapping.rules': 'RULE:^CN=(.*)$/$1/' }
     const secured = await openHost({ ...mutualTls, ...authorizer, ...rules })
