@@ -11,8 +11,12 @@ const partitions = 10
  */
 const warmUpTopics = 100
 const topics = 300
-/** Time for followers to fetch, and for garbage to appear before it is collected. */
-const settleMs = 1_000
+/**
+ * Requests, snapshots and writes in progress add megabytes to a single sample, and last longer on a
+ * busy machine. The smallest of several samples is what the idle cluster retains.
+ */
+const samples = 3
+const sampleIntervalMs = 500
 
 const directory = mkdtempSync(join(tmpdir(), 'trimaran-idle-'))
 const cluster = await startCluster({ inMemory: false, directory, logLevel: 'silent' })
@@ -26,10 +30,14 @@ async function make(prefix: string, count: number): Promise<number> {
       replicationFactor: 3,
       configs,
     })
-  await sleep(settleMs)
-  await globalThis.gc?.({ type: 'major', execution: 'async' })
-  const { heapUsed, arrayBuffers } = process.memoryUsage()
-  return heapUsed + arrayBuffers
+  let smallest = Infinity
+  for (let sample = 0; sample < samples; sample++) {
+    await sleep(sampleIntervalMs)
+    await globalThis.gc?.({ type: 'major', execution: 'async' })
+    const { heapUsed, arrayBuffers } = process.memoryUsage()
+    smallest = Math.min(smallest, heapUsed + arrayBuffers)
+  }
+  return smallest
 }
 
 const before = await make('warm', warmUpTopics)
