@@ -28,11 +28,12 @@ const execArgv = [
   '--min-semi-space-size=32',
 ]
 
-/** A stage's files form one project that shares modules, and one that does not. */
-function projectsOf({ project, files, shared }: TestRun) {
-  const isolated = files.filter(file => !shared.includes(file))
+/** A stage's files form a project for each kind of worker process. */
+function projectsOf({ project, files, shared, untuned }: TestRun) {
+  const isolated = files.filter(file => !shared.includes(file) && !untuned.includes(file))
   return {
-    ...(isolated.length > 0 && { [project]: { include: isolated } }),
+    ...(untuned.length > 0 && { [project]: { include: untuned } }),
+    ...(isolated.length > 0 && { [`${project}-isolated`]: { include: isolated, execArgv } }),
     ...(shared.length > 0 && {
       [`${project}-shared`]: { include: shared, isolate: false, execArgv },
     }),

@@ -8,7 +8,6 @@ import { extraReportVariable } from '../tiers/extra-report.ts'
 import { listProjectFiles, listTestFiles, root } from '../tiers/projects.ts'
 import { runStage, toNodeArguments } from '../tiers/run-stage.ts'
 import { aliases, select, stagesOf } from '../tiers/selection.ts'
-import { purePackages } from '../tiers/stages.ts'
 import { emptyTally, summaryText } from '../tiers/tally.ts'
 
 const allFiles = listTestFiles({ include: ['**/*.test.ts'] })
@@ -70,6 +69,8 @@ test('a stage whose external tool is missing is skipped', async () => {
 
 describe('retries', () => {
   const countIn = (file, pattern) => readFileSync(join(root, file), 'utf8').match(pattern)?.length
+  const purePackages =
+    /^packages\/(common|protocol|raft|schema|security|log|metadata|controller|coordinator|journal|tiering|diagnostics|replication|broker)\//
   const retryOption = /\bretry: [1-9]/g
 
   test('every retried test gives its reason', () => {

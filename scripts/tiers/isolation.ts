@@ -11,7 +11,9 @@ import { root } from './projects.ts'
  * time, the platform, or the warnings that it has already emitted.
  */
 const changesProcess = [
-  /\b(useFakeTimers|setSystemTime|stubEnv|stubGlobal|globalThis)\b/,
+  /\b(useFakeTimers|setSystemTime|stubGlobal|globalThis)\b/,
+  // Every command reads its bootstrap servers again.
+  /\bstubEnv\b(?!\('TRIMARAN_BOOTSTRAP_SERVER')/,
   /\b(syncBuiltinESMExports|getBuiltinModule|registerHooks|setFlagsFromString)\b/,
   /\b(spyOn|defineProperty|assign)\(\s*(process(\.env|\.versions)?|performance|Date),(?! 'stdin')/,
   /\bprocess\.env(\.\w+|\[[^\]]+\]) *(\?\?)?=[^=]|\bdelete process\.env/,
@@ -21,10 +23,10 @@ const changesProcess = [
 ]
 
 /** Earlier files would distort these measurements. */
-const measuresProcess =
-  /\b(memoryUsage|cpuUsage|threadCpuUsage|getHeapStatistics|getActiveResourcesInfo|queryObjects)\b|\/proc\/self\//
+const readsMemoryUsage = /\b(memoryUsage|getHeapStatistics|queryObjects)\b|\/proc\/self\//
+const readsOtherUsage = /\b(cpuUsage|threadCpuUsage|getActiveResourcesInfo)\b/
 
-const patterns = [...changesProcess, measuresProcess]
+const patterns = [...changesProcess, readsMemoryUsage, readsOtherUsage]
 
 /** The packages and the scripts are the code under test, and restore what they change. */
 const isProduct = (file: string): boolean =>
@@ -34,6 +36,7 @@ const helperImport = /\b(?:from |import[ (])'(?:(\.[^']+\.ts)|@trimaran\/test-su
 
 interface Source {
   readonly needsIsolation: boolean
+  readonly measuresMemory: boolean
   readonly helpers: readonly string[]
 }
 
@@ -47,18 +50,29 @@ function readSource(path: string, directory: string): Source {
     )
     // A test's sample programs can import files that do not exist.
     .filter(helper => !isProduct(helper) && existsSync(join(directory, helper)))
-  return { needsIsolation: patterns.some(pattern => pattern.test(text)), helpers }
+  return {
+    needsIsolation: patterns.some(pattern => pattern.test(text)),
+    measuresMemory: readsMemoryUsage.test(text),
+    helpers,
+  }
 }
 
-/** Returns true if the file, or any helper that it imports, changes or measures its process. */
-export function needsIsolation(file: string, directory = root): boolean {
+/** Yields the file and every helper that it imports. */
+function* sourcesOf(file: string, directory: string): Generator<Source> {
   const reached = new Set([file])
   for (const path of reached) {
     const key = join(directory, path)
     const source = sources.get(key) ?? readSource(path, directory)
     sources.set(key, source)
-    if (source.needsIsolation) return true
+    yield source
     for (const helper of source.helpers) reached.add(helper)
   }
-  return false
 }
+
+/** Returns true if the file, or any helper that it imports, changes or measures its process. */
+export const needsIsolation = (file: string, directory = root): boolean =>
+  sourcesOf(file, directory).some(source => source.needsIsolation)
+
+/** Returns true if the file's results could depend on the garbage collector's settings. */
+export const measuresMemory = (file: string, directory = root): boolean =>
+  sourcesOf(file, directory).some(source => source.measuresMemory)

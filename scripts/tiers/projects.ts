@@ -71,6 +71,8 @@ export interface TestRun {
   readonly workers: number
   /** Those of the files that need no process of their own. */
   readonly shared: string[]
+  /** Those of the other files that run with V8's default settings. */
+  readonly untuned: string[]
 }
 
 /** If set, the files run in a random order, which this seed determines. */

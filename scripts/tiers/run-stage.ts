@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { type ExtraReport, extraReportVariable } from './extra-report.ts'
-import { needsIsolation } from './isolation.ts'
+import { measuresMemory, needsIsolation } from './isolation.ts'
 import { root, type TestRun, testRunVariable } from './projects.ts'
 import { acceptedSkipReason } from './requirements.ts'
 import type { SelectedStage, SelectedTests } from './selection.ts'
@@ -103,9 +103,10 @@ function runTests(stage: SelectedTests, tally: Tally, bails: boolean): void {
   const report = join(directory, 'report.json')
   const extraReport = join(directory, 'extra-report.json')
   const runFile = join(directory, 'run.json')
-  const { tier, files, workers, sharesModules } = stage
-  const shared = files.filter(file => sharesModules?.test(file) && !needsIsolation(file))
-  const run: TestRun = { project: projectOf[tier], files, workers, shared }
+  const { tier, files, workers, sharesModules = false } = stage
+  const shared = files.filter(file => sharesModules && !needsIsolation(file))
+  const untuned = files.filter(file => !sharesModules || measuresMemory(file))
+  const run: TestRun = { project: projectOf[tier], files, workers, shared, untuned }
   writeFileSync(runFile, JSON.stringify(run))
   const args = [
     'run',

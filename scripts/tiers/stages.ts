@@ -32,8 +32,8 @@ export interface TestStage extends Named {
   readonly pattern: RegExp
   /** The number of files that run in parallel. */
   readonly workers: number
-  /** These files reuse the modules of their worker, unless isolation.ts exempts them. */
-  readonly sharesModules?: RegExp
+  /** The files reuse the modules of their worker, unless isolation.ts exempts them. */
+  readonly sharesModules?: boolean
 }
 
 /** Every change to the packages explores new seeds, while a rerun explores the same ones. */
@@ -60,8 +60,6 @@ const busyWorkers = Math.min(cores + 1, workersMax)
 const waitingWorkers = Math.min(2 * cores, workersMax)
 
 const anyFile = /./
-export const purePackages =
-  /^packages\/(common|protocol|raft|schema|security|log|metadata|controller|coordinator|journal|tiering|diagnostics|replication|broker)\//
 
 export const stages: readonly (CommandStage | TestStage)[] = [
   { tier: 'check', name: 'format', about: 'oxfmt', command: ['oxfmt', '--check'] },
@@ -93,7 +91,7 @@ export const stages: readonly (CommandStage | TestStage)[] = [
     about: 'every package and the repository scripts',
     pattern: anyFile,
     workers: busyWorkers,
-    sharesModules: anyFile,
+    sharesModules: true,
   },
   {
     tier: 'test',
@@ -101,6 +99,7 @@ export const stages: readonly (CommandStage | TestStage)[] = [
     about: 'a third-party client, a killed leader and simulated faults',
     pattern: /\.smoke\./,
     workers: waitingWorkers,
+    sharesModules: true,
   },
 
   {
@@ -147,7 +146,7 @@ export const stages: readonly (CommandStage | TestStage)[] = [
     about: 'the slower tests of packages and examples, which mostly wait',
     pattern: anyFile,
     workers: waitingWorkers,
-    sharesModules: purePackages,
+    sharesModules: true,
   },
   {
     tier: 'ci',
@@ -156,6 +155,7 @@ export const stages: readonly (CommandStage | TestStage)[] = [
     pattern: /^test-cluster\/|\.heavy\./,
     // Each file starts several processes, whose load generators run until the test ends.
     workers: Math.min(Math.max(cores, 2), workersMax),
+    sharesModules: true,
   },
   {
     tier: 'ci',
