@@ -13,8 +13,10 @@ import { installTool } from '../runtimes/tools.ts'
 import { recordsAfterKill, shellIn, timeout } from './user-shell.ts'
 
 const root = join(import.meta.dirname, '../../..')
-const url = `git+file://${root}`
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-install-'))
+/** npm clones three times, and omits the history only for hosts that it knows, such as GitHub. */
+const shallowClone = join(scratch, 'trimaran.git')
+const url = `git+file://${shallowClone}`
 const { config, engines, version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const tarball = join(scratch, `trimaran-${version}.tgz`)
 
@@ -31,6 +33,7 @@ beforeAll(async () => {
     installTool(`node@${oldest}`),
     // Packs the workspace's build. A rebuild would replace files that other tests are using.
     shellIn(root)(`npm pack --ignore-scripts --pack-destination '${scratch}'`),
+    shellIn(root)(`git clone --quiet --bare --no-local --depth 1 . '${shallowClone}'`),
   ])
   onOldest = `export PATH='${join(modules, 'node/bin')}':"$PATH" &&`
 }, timeout)
