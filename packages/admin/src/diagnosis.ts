@@ -140,8 +140,8 @@ export async function diagnose(
 const confirmationTimeoutMs = 5 * nodeTimeoutMs
 
 /**
- * Like `diagnose`, for callers that report only once. If the only problem is a node that has not
- * responded but is not fenced, the nodes are queried again with a longer timeout.
+ * Like `diagnose`, but if the verdict is that a node has not responded although it is not fenced,
+ * the nodes are queried again with a longer timeout. A node that hangs delays the result.
  */
 export async function diagnoseAndConfirm(
   client: ClusterClient,
