@@ -29,6 +29,13 @@ const errorCountOn = (cluster, nodeId) =>
     )[1],
   )
 
+/** A node checks its readiness on a timer, which may first fire after `start` has resolved. */
+async function startReady() {
+  const cluster = await start({ nodes: 1, console: true })
+  await expect.poll(() => textAt(cluster, '/readyz')).toBe('ok\n')
+  return cluster
+}
+
 async function verdictOf(cluster) {
   const { stdout } = await command(['why', '--json', '-b', cluster.bootstrapServers])
   return JSON.parse(stdout).verdict
@@ -47,7 +54,7 @@ async function breakFetchResponses(cluster, error?) {
 test('failing responses have a metric and a finding, and the node keeps serving', async () => {
   allowInternalErrors(/injected/)
   const warning = once(process, 'warning')
-  const cluster = await start({ nodes: 1, console: true })
+  const cluster = await startReady()
   using _ = await breakFetchResponses(cluster, new AssertionError('injected'))
   for (let count = 0; count < 20; count++)
     await expect(clientOf(cluster, 1).consume('orders', 0)).rejects.toThrow('connection closed')
@@ -71,7 +78,7 @@ test('failing responses have a metric and a finding, and the node keeps serving'
 
 test('a read-only handler and an HTTP route that throw fail only their requests', async () => {
   allowInternalErrors(/injected/)
-  const cluster = await start({ nodes: 1, console: true })
+  const cluster = await startReady()
   const { listGroups: handler } = await import('../../../packages/broker/src/api/16-list-groups.ts')
   using spy = vi.spyOn(handler, 'handle')
   for (const error of [new TypeError('injected'), new AssertionError('injected')]) {
