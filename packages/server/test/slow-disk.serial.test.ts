@@ -16,8 +16,9 @@ import { scratchDirectory } from '@trimaran/test-support/scratch'
 const directory = scratchDirectory()
 
 const random = systemRandom()
-const delayMs = 500
 const lagMsMax = 20
+/** A single blocking call exceeds the limit by far. */
+const delayMs = 10 * lagMsMax
 
 /** Delays every call: an asynchronous one by its result, and any other by stopping the thread. */
 function slowed<T extends object>(target: T, isSlow: () => boolean): T {
@@ -121,7 +122,7 @@ async function useTopic(client: KafkaClient, name: string): Promise<void> {
 
 // Retried because event loop lag also depends on other load on the machine.
 test(
-  'a disk that takes half a second for everything never keeps the event loop waiting',
+  'a disk that delays every operation never keeps the event loop waiting',
   { retry: 1, timeout: 180_000 },
   async () => {
     const clusterId = 'slowDiskSlowDiskSlowDi'

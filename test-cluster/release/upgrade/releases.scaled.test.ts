@@ -18,9 +18,9 @@ const releases = [
   { commit: 'dce781a', hasGroups: true, hasUsers: true },
 ]
 const fixtures = process.env['TRIMARAN_RELEASED']
-/** To save time, CI runs one case if the stored clusters below cover every release's data. */
-const isReduced = isCiTier && Boolean(fixtures)
-const shutdowns = isReduced ? ['SIGKILL'] : ['a clean shutdown', 'SIGKILL']
+/** CI builds no release here if it has the stored clusters below, which cover their data. */
+const builtReleases = isCiTier && fixtures ? [] : releases
+const shutdowns = ['a clean shutdown', 'SIGKILL']
 
 const timeout = 300_000
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
@@ -74,7 +74,7 @@ async function verifyTransactions(cluster, cli) {
   expect(offsets).toMatchObject([{ topic: 'orders', partition: 0, offset: 10 }])
 }
 
-describe.for(isReduced ? releases.slice(-1) : releases)('release $commit', release => {
+describe.for(builtReleases)('release $commit', release => {
   const { commit, hasGroups, hasUsers } = release
   const isAvailable = hasRelease(commit)
   let scratch

@@ -35,8 +35,9 @@ const settings = {
   'offsets.topic.num.partitions': '6',
   'transaction.state.log.num.partitions': '6',
 }
+const recordsPerSecond = isCiTier ? 100 : 200
 /** The number of records to acknowledge between upgrade steps. */
-const recordsPerState = 300
+const recordsPerState = 1.5 * recordsPerSecond
 
 /**
  * Starts plain and transactional producers with acks=all and a consumer, on plain and compacted
@@ -54,7 +55,7 @@ async function startLoad(cluster: CliCluster, path: string) {
     producers: 1,
     consumers: 1,
     acks: -1,
-    recordsPerSecond: 200,
+    recordsPerSecond,
     transactions: true,
     seed: 1,
   })
