@@ -28,7 +28,7 @@ jobs:
           - manual tutorials images zookeeper more-console bench-tests
           - installs releases runtimes
           - trial rolling-upgrade cached-directory
-          - kafka-launcher client-progress mutations/run seed-runner shrink
+          - kafka-launcher client-progress mutations/run seed-runner shrink election-model
           - differential expired-tombstone
           - soak
           - steady-state

@@ -4,7 +4,7 @@ import { runInThisContext } from 'node:vm'
 import { noLeader } from '@trimaran/common'
 import { expect, test } from 'vitest'
 import { check, modelBounds } from '@trimaran/test-support/controller/election-model/oracle'
-import { hasRelease } from './release.ts'
+import { hasRelease } from '../../release/upgrade/release.ts'
 
 const release = '565b1ec'
 
