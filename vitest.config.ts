@@ -61,7 +61,11 @@ const longFiles = [
   '/upgrade/',
   '/console/screens.',
   '/sim/sim.',
+  '/sim/seeds.',
+  '/platforms/',
   '/bit-flips/',
+  '/request-cost.',
+  '/relocation.',
 ]
 
 /**

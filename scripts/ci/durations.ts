@@ -5,6 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
+import { stages } from '../tiers/stages.ts'
 
 const file = join(import.meta.dirname, 'durations.txt')
 const listedSecondsMin = 8
@@ -15,14 +16,14 @@ export function readDurations(): Map<string, number> {
   return new Map(Array.from(rows, ([, name = '', seconds]) => [name, Number(seconds)]))
 }
 
-export function durationsIn(log: string): string {
+export function durationsIn(log: string, kept: Iterable<[string, number]> = []): string {
   const text = stripVTControlCharacters(log)
   const seconds = new Map<string, number>()
   for (const [, name = '', ms] of text.matchAll(/^ [✓❯] .*? (\S+\.test\.ts) \(.*\) (\d+)ms/gm))
     seconds.set(name, Number(ms) / 1000)
   for (const [, name = '', min, s] of text.matchAll(/^[✓✗] (\S+) +(?:(\d+) min +)?([\d.]+) s$/gm))
     seconds.set(name, Number(min ?? 0) * 60 + Number(s))
-  return [...seconds]
+  return [...new Map([...seconds, ...kept])]
     .filter(([, value]) => value >= listedSecondsMin)
     .map(([name, value]) => `${name} ${Math.round(value)}\n`)
     .toSorted()
@@ -31,7 +32,12 @@ export function durationsIn(log: string): string {
 
 if (import.meta.main) {
   const [log] = process.argv.slice(2)
-  const text = log === undefined ? '' : durationsIn(readFileSync(log, 'utf8'))
-  if (text === '') throw new Error('specify a file with the output of a complete .ci/run')
-  writeFileSync(file, text)
+  const text = log === undefined ? '' : readFileSync(log, 'utf8')
+  if (durationsIn(text) === '')
+    throw new Error('specify a file with the output of a complete .ci/run')
+  // A complete run does not show how long a background stage takes on its own.
+  const kept = [...readDurations()].filter(([name]) =>
+    stages.some(stage => stage.name === name && 'runsBeside' in stage),
+  )
+  writeFileSync(file, durationsIn(text, kept))
 }

@@ -17,7 +17,7 @@ const changesProcess = [
   /\b(syncBuiltinESMExports|getBuiltinModule|registerHooks|setFlagsFromString)\b/,
   /\b(spyOn|defineProperty|assign)\(\s*(process(\.env|\.versions)?|performance|Date),(?! 'stdin')/,
   /\bprocess\.env(\.\w+|\[[^\]]+\]) *(\?\?)?=[^=]|\bdelete process\.env/,
-  /\bprocess\.(on|once|emit|chdir|umask|sete?[ug]id)\(/,
+  /\bprocess\.(on|once|emit|chdir|umask|sete?[ug]id)\(|\bonce\(process,/,
   // This module registers hooks and a fixture for the whole worker.
   /['/](trimaran|testkit|src)\/vitest(\.ts)?'/,
 ]
@@ -57,22 +57,27 @@ function readSource(path: string, directory: string): Source {
   }
 }
 
-/** Yields the file and every helper that it imports. */
-function* sourcesOf(file: string, directory: string): Generator<Source> {
+/** Returns true if the file, or any helper that it imports, has the property. */
+function reaches(
+  file: string,
+  directory: string,
+  property: keyof Omit<Source, 'helpers'>,
+): boolean {
   const reached = new Set([file])
   for (const path of reached) {
     const key = join(directory, path)
     const source = sources.get(key) ?? readSource(path, directory)
     sources.set(key, source)
-    yield source
+    if (source[property]) return true
     for (const helper of source.helpers) reached.add(helper)
   }
+  return false
 }
 
-/** Returns true if the file, or any helper that it imports, changes or measures its process. */
+/** Returns true if the file changes or measures its process. */
 export const needsIsolation = (file: string, directory = root): boolean =>
-  sourcesOf(file, directory).some(source => source.needsIsolation)
+  reaches(file, directory, 'needsIsolation')
 
 /** Returns true if the file's results could depend on the garbage collector's settings. */
 export const measuresMemory = (file: string, directory = root): boolean =>
-  sourcesOf(file, directory).some(source => source.measuresMemory)
+  reaches(file, directory, 'measuresMemory')

@@ -8,12 +8,13 @@
  * With --tally, the summary includes earlier runs that used the same file. --fail-on-skip
  * accepts only the skips of tests that need root or the release fixtures. --jobs FILE runs only
  * the jobs in the file, as `.ci/run --list` prints them. --bail stops at the first failure.
+ * For --only, a command that runs in the background of a test stage counts as a test.
  */
 import { randomInt } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { shuffleVariable } from './projects.ts'
-import { runStage, usesBuiltPackage } from './run-stage.ts'
+import { runStage, startInBackground, usesBuiltPackage } from './run-stage.ts'
 import { restrictToJobs, select, type SelectedStage, stagesOf } from './selection.ts'
 import { type CommandStage, tiers } from './stages.ts'
 import { emptyTally, summaryText, type Tally } from './tally.ts'
@@ -65,9 +66,14 @@ if (only !== undefined && only !== 'commands' && only !== 'tests')
   usageError('--only must be "commands" or "tests"')
 const jobs = values.jobs === undefined ? null : readFileSync(values.jobs, 'utf8').split('\n')
 const named = select(tier, names)
-const chosen = (jobs === null ? named : restrictToJobs(tier, named, new Set(jobs))).filter(
-  stage => only === undefined || only === ('command' in stage ? 'commands' : 'tests'),
-)
+const selected = jobs === null ? named : restrictToJobs(tier, named, new Set(jobs))
+// A background stage reports late, and --bail asks for the earliest failure.
+const background = (values.bail ? [] : selected)
+  .filter(stage => 'command' in stage)
+  .filter(({ runsBeside }) => selected.some(({ name }) => name === runsBeside))
+const kindOf = (stage: SelectedStage): string =>
+  'command' in stage && !background.includes(stage) ? 'commands' : 'tests'
+const chosen = selected.filter(stage => only === undefined || only === kindOf(stage))
 
 if (values.list) {
   process.stdout.write(listText(chosen))
@@ -84,7 +90,10 @@ if (values.list) {
   const needsBuild = chosen.some(stage => 'files' in stage && usesBuiltPackage(stage))
   for (const stage of needsBuild ? [build, ...chosen] : chosen) {
     if (values.bail && tally.failures.length > 0) break
+    if ('command' in stage && background.includes(stage)) continue
+    const beside = background.filter(each => each.runsBeside === stage.name).map(startInBackground)
     await runStage(stage, tally, values.bail)
+    for (const finish of beside) await finish(tally)
   }
   if (values['fail-on-skip'] && tally.skipped.length > 0)
     tally.failures.push('Tests were skipped. Install the tools listed in CONTRIBUTING.md.')

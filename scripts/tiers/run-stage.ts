@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
+import { lowerPriority, needsOwnSession } from './background.ts'
 import { type ExtraReport, extraReportVariable } from './extra-report.ts'
 import { measuresMemory, needsIsolation } from './isolation.ts'
 import { root, type TestRun, testRunVariable } from './projects.ts'
@@ -14,6 +15,8 @@ import type { Tally } from './tally.ts'
 
 /** The number of lines that the summary shows for each failure. */
 const messageLines = 12
+/** How much of a command's output is kept until it can be printed. */
+const outputLengthMax = 1 << 20
 
 const indented = (lines: readonly string[]): string => lines.map(line => `\n    ${line}`).join('')
 
@@ -46,41 +49,61 @@ export function toNodeArguments(program: string, args: readonly string[]): strin
 }
 
 export async function runStage(stage: SelectedStage, tally: Tally, bails = false): Promise<void> {
+  await record(stage, tally, () =>
+    'command' in stage ? startCommand(stage, false)(tally) : runTests(stage, tally, bails),
+  )
+}
+
+/**
+ * Starts a command with the lowest priority. The returned function prints its output and waits for
+ * it, and only that wait counts as the stage's time.
+ */
+export function startInBackground(stage: CommandStage): (tally: Tally) => Promise<void> {
+  const finish = startCommand(stage, true)
+  return tally => record(stage, tally, () => finish(tally))
+}
+
+async function record(stage: SelectedStage, tally: Tally, run: () => Promise<void>): Promise<void> {
   process.stdout.write(`\n— ${stage.name}: ${stage.about}\n`)
   const startedMs = performance.now()
   const failuresBefore = tally.failures.length
-  if ('command' in stage) await runCommand(stage, tally)
-  else runTests(stage, tally, bails)
+  await run()
   const ok = tally.failures.length === failuresBefore
   tally.stages.push({ name: stage.name, ms: performance.now() - startedMs, ok })
 }
 
-/** A command counts as one test. */
-async function runCommand(
+/** The returned function adds the result to the tally, in which a command counts as one test. */
+function startCommand(
   { name, command: [program, ...args], isExternal, env }: CommandStage,
-  tally: Tally,
-): Promise<void> {
-  if (isExternal && spawnSync(program, ['--version']).error !== undefined) {
-    tally.skipped.push(`${name}: ${program} is not installed`)
-    return
-  }
+  isBackground: boolean,
+): (tally: Tally) => Promise<void> {
+  if (isExternal && spawnSync(program, ['--version']).error !== undefined)
+    return async tally => void tally.skipped.push(`${name}: ${program} is not installed`)
   const argv = isExternal ? args : toNodeArguments(program, args)
   const child = spawn(isExternal ? program : process.execPath, argv, {
     cwd: root,
     env: { ...env, ...process.env },
     stdio: ['ignore', 'pipe', 'pipe'],
+    detached: isBackground && needsOwnSession,
   })
-  let tail = ''
+  if (isBackground) lowerPriority(child)
+  let output = ''
+  let isPrinting = false
   for (const stream of [child.stdout, child.stderr]) {
     stream.setEncoding('utf8').on('data', (text: string) => {
-      process.stdout.write(text)
-      tail = (tail + text).slice(-8192)
+      if (isPrinting) process.stdout.write(text)
+      output = (output + text).slice(-outputLengthMax)
     })
   }
-  const [code, signal] = (await once(child, 'close')) as [number | null, string | null]
-  const lastLines = indented(tail.trimEnd().split('\n').slice(-messageLines))
-  if (code === 0) tally.passed++
-  else tally.failures.push(`${name} exited with ${String(code ?? signal)}${lastLines}`)
+  const closed = once(child, 'close') as Promise<[number | null, string | null]>
+  return async tally => {
+    process.stdout.write(output)
+    isPrinting = true
+    const [code, signal] = await closed
+    const lastLines = indented(output.trimEnd().split('\n').slice(-messageLines))
+    if (code === 0) tally.passed++
+    else tally.failures.push(`${name} exited with ${String(code ?? signal)}${lastLines}`)
+  }
 }
 
 interface VitestReport {
@@ -98,7 +121,7 @@ interface VitestReport {
   }[]
 }
 
-function runTests(stage: SelectedTests, tally: Tally, bails: boolean): void {
+async function runTests(stage: SelectedTests, tally: Tally, bails: boolean): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-test-'))
   const report = join(directory, 'report.json')
   const extraReport = join(directory, 'extra-report.json')
@@ -116,7 +139,7 @@ function runTests(stage: SelectedTests, tally: Tally, bails: boolean): void {
     `--outputFile.json=${report}`,
     ...(bails ? ['--bail=1'] : []),
   ]
-  const { status } = spawnSync(process.execPath, toNodeArguments('vitest', args), {
+  const vitest = spawn(process.execPath, toNodeArguments('vitest', args), {
     cwd: root,
     stdio: 'inherit',
     env: {
@@ -127,6 +150,7 @@ function runTests(stage: SelectedTests, tally: Tally, bails: boolean): void {
       ...(usesBuiltPackage(stage) && { TRIMARAN_TEST_CLI: join(root, 'generated/main.js') }),
     },
   })
+  const [status] = (await once(vitest, 'exit')) as [number | null]
   const failuresBefore = tally.failures.length
   const skippedBefore = tally.skipped.length
   try {

@@ -24,6 +24,11 @@ export interface CommandStage extends Named {
   readonly isExternal?: boolean
   /** Defaults for environment variables. */
   readonly env?: Readonly<Record<string, string>>
+  /**
+   * The test stage whose idle CPU time this command uses, if both are selected. Load must not be
+   * able to change the command's result.
+   */
+  readonly runsBeside?: string
 }
 
 export interface TestStage extends Named {
@@ -88,7 +93,7 @@ export const stages: readonly (CommandStage | TestStage)[] = [
   {
     tier: 'test',
     name: 'packages',
-    about: 'every package and the repository scripts',
+    about: 'every package, the repository scripts and simulated faults',
     pattern: anyFile,
     workers: busyWorkers,
     sharesModules: true,
@@ -96,8 +101,9 @@ export const stages: readonly (CommandStage | TestStage)[] = [
   {
     tier: 'test',
     name: 'smoke',
-    about: 'a third-party client, a killed leader and simulated faults',
-    pattern: /\.smoke\./,
+    about: 'a third-party client and a killed leader',
+    // The simulator never waits, so it runs with the packages instead of delaying this stage.
+    pattern: /^(?!test-cluster\/simulation\/).*\.smoke\./,
     workers: waitingWorkers,
     sharesModules: true,
   },
@@ -133,12 +139,14 @@ export const stages: readonly (CommandStage | TestStage)[] = [
     name: 'more-seeds',
     about: 'more simulated clusters under faults',
     command: sim('--seeds', '33'),
+    runsBeside: 'clusters',
   },
   {
     tier: 'ci',
     name: 'fresh-seeds',
     about: 'simulator seeds derived from the committed sources',
     command: sim('--from', String(seedOfSources()), '--seeds', '10'),
+    runsBeside: 'clusters',
   },
   {
     tier: 'ci',

@@ -5,5 +5,6 @@ import { vi } from 'vitest'
 // The packages stay loaded, because Node has imported them.
 vi.resetModules()
 vi.restoreAllMocks()
+vi.unstubAllEnvs()
 // A command that ran in this process may have set it.
 process.exitCode = undefined

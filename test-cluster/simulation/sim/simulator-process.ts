@@ -1,5 +1,5 @@
 import { type ChildProcess, fork } from 'node:child_process'
-import { tmpdir } from 'node:os'
+import { getPriority, tmpdir } from 'node:os'
 import {
   type BugName,
   enablesGroups,
@@ -8,8 +8,11 @@ import {
 } from './mutations/mutations.ts'
 import type { Outcome, SimulationOptions } from './simulation.ts'
 
-/** A seed takes a second or two, so one that takes this long is in an infinite loop. */
-const hangAfterMs = 180_000
+/**
+ * A seed takes a few seconds, so one that takes this long is in an infinite loop. With a low
+ * priority, it may get almost no CPU time for many minutes.
+ */
+const hangAfterMs = getPriority() > 0 ? 1_200_000 : 180_000
 
 /** Returns the Node arguments and environment for a process that runs with the mutation, if any. */
 export function buildProcessOptions(bug: BugName | null): {
