@@ -18,7 +18,11 @@ const { cluster, client } = await sharedCluster(3, { 'offsets.topic.num.partitio
 const [first] = cluster.brokers
 const scratch = scratchDirectory()
 const run = (line: string, input = '') => command(`${line} -b ${first}`, input)
-const json = async (line: string) => JSON.parse((await run(`${line} --json`)).stdout)
+async function json(line: string) {
+  const { stdout, stderr } = await run(`${line} --json`)
+  if (stdout === '') throw new Error(`${line} printed no result: ${stderr}`)
+  return JSON.parse(stdout)
+}
 const column = async (key: string) => (await json('cluster status')).nodes.map(node => node[key])
 const movingCount = async () => (await listReassignments(client, null)).size
 const rates = async () => (await run('configs describe broker 1')).stdout
