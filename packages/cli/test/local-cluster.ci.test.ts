@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { stopNodes } from '@trimaran/local-cluster/processes/processes'
 import { readSurvivingMetadata } from '@trimaran/server/recovery/recover-quorum'
 import { readStore } from '@trimaran/storage/quorum-store/recovery-files'
 import { allocatePorts } from '@trimaran/test-support/ports'
@@ -149,4 +150,18 @@ test('`cluster down` leaves a grown cluster with at least two in-sync replicas',
     const { partitions } = readSurvivingMetadata(durable).image.topicsByName.get('orders')
     for (const { isr } of partitions) expect(isr.length).toBeGreaterThanOrEqual(2)
   }
+}, 120_000)
+
+test('`cluster down` suspends fast fencing on nodes that it has not signaled yet', async () => {
+  await up()
+  expect(await cluster('add')).toMatchObject({ code: 0 })
+  // This is the state that an interrupted `cluster down` leaves.
+  const markers = [1, 2].map(id => join(directory, `node-${id}/.cluster-stopping`))
+  for (const marker of markers) writeFileSync(marker, '')
+  await stopNodes(directory, [2])
+  const log = () => readFileSync(join(directory, 'node-1/node.log'), 'utf8')
+  await expect.poll(log, { timeout: 20_000 }).toContain('peer is gone')
+  expect(await cluster('up', '-d')).toMatchObject({ code: 0 })
+  expect(log()).not.toContain('"why":"peerGone"')
+  expect(markers.filter(marker => existsSync(marker))).toEqual([])
 }, 120_000)

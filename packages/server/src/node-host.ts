@@ -95,6 +95,7 @@ export interface NodeHostOptions {
   readonly openStorage: () => Promise<NodeStorage>
   /** Called when the node has halted itself. Its sockets and storage stay open until `kill`. */
   readonly onFatal: (error: unknown) => void
+  readonly isClusterStopping?: ClusterNodeOptions['isClusterStopping']
   readonly faults?: FaultWrappers
   /** Replaces the store that `config.objectStore` describes. */
   readonly objectStore?: ObjectStore | undefined
@@ -380,6 +381,7 @@ export class NodeHost {
       logEvent,
       journal,
       onFatal,
+      isClusterStopping: this.#options.isClusterStopping,
       answerClient: request => this.inProcessRequests.execute(request, null),
       metrics: this.#metrics,
       clients: this.#listener,

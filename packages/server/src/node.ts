@@ -370,6 +370,7 @@ export class ClusterNode {
     if (this.#failStop.isHalted) return
     this.#events.emitLifecycle('node.stopping')
     if (handOver) await this.#awaitTransfer(this.broker?.controlledShutdown())
+    else this.#peerMonitor.onClusterStopping()
     this.#disks.stop()
     await this.broker?.stop()
     this.#failStop.guard(() => this.#checkpoint.close())

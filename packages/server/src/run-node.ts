@@ -66,7 +66,10 @@ export interface RunNodeOptions {
   /** What started this node, so that the console suggests the right commands. */
   readonly startedBy?: ConsoleNode['startedBy']
   readonly onStarted?: (node: StartedNode) => void
-  /** Called at shutdown. If it returns true, the node does not transfer its leaderships. */
+  /**
+   * While it returns true, the node does not transfer its leaderships at shutdown, and fences other
+   * nodes only when their sessions expire.
+   */
   readonly isClusterStopping?: () => boolean
 }
 
@@ -352,7 +355,7 @@ interface HostContext extends Pick<StartedNode, 'config' | 'clusterId' | 'logEve
 function openHost(
   { config, clusterId, random, logEvent, space, faults, isNewCluster }: HostContext,
   internalErrors: InternalErrors,
-  { die, fatalErrors }: OpenOptions,
+  { die, fatalErrors, isClusterStopping }: OpenOptions,
 ): Promise<NodeHost> {
   return NodeHost.open({
     config,
@@ -374,6 +377,7 @@ function openHost(
     },
     wrapObjectStore: faults?.wrapObjectStore.bind(faults),
     onFatal: die,
+    isClusterStopping,
     reclaimsLeadership: true,
     bootstrapDelayMs: isNewCluster ? 0 : bootstrapDelayMs,
   })

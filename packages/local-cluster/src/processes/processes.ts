@@ -77,7 +77,9 @@ function joinArguments(directory: string, { nodes }: LocalClusterState, id: numb
 export function spawnNode(directory: string, state: LocalClusterState, id: number): number {
   // The path identifies the process, so it must not depend on a link that may be removed.
   const directoryOfNode = realpathSync(nodeDirectory(directory, id))
-  removePathSync(stoppingFile(directory, id), { force: true })
+  // An interrupted `stopCluster` leaves the file with nodes that are still running, too.
+  for (const each of new Set([id, ...state.nodes.map(node => node.id)]))
+    removePathSync(stoppingFile(directory, each), { force: true })
   const log = openSync(logFile(directory, id), 'a')
   let lock: number | null = null
   try {
@@ -187,8 +189,9 @@ const stoppingFile = (directory: string, id: number): string =>
  *
  * A cluster that started with fewer than three nodes has min.insync.replicas=1, and therefore no
  * ELR. Controlled shutdowns would shrink each ISR to one replica, and if that disk were lost, no
- * other could be elected. Its nodes skip them instead. The initial voters stop first, so that they
- * cannot fence the others.
+ * other could be elected. Its nodes skip them instead, and do not fence those that exit before
+ * them, so all are marked before the first is signaled. The initial voters stop first, because a
+ * sole voter keeps its quorum, and would fence the others when their sessions expire.
  */
 export async function stopCluster(
   directory: string,

@@ -137,6 +137,8 @@ export interface ClusterNodeOptions {
    * process should exit.
    */
   readonly onFatal?: (error: unknown) => void
+  /** Returns true while all nodes are being stopped, even if this one has not been signaled yet. */
+  readonly isClusterStopping?: (() => boolean) | undefined
   /** The registry for the node's metrics, shared with its host. */
   readonly metrics?: MetricsRegistry
   /**

@@ -58,7 +58,7 @@ interface Ports {
 export class PeerMonitor {
   readonly lease: QuorumLease
   readonly #detector = new FailureDetector()
-  readonly #options: Pick<ClusterNodeOptions, 'config' | 'links'>
+  readonly #options: Pick<ClusterNodeOptions, 'config' | 'links' | 'isClusterStopping'>
   readonly #ports: Ports
   readonly #node: Node
   readonly #rpc: PeerRpc
@@ -71,6 +71,7 @@ export class PeerMonitor {
   readonly #fencesBrokers: boolean
   #watched: ReadonlySet<NodeId> = new Set()
   #checkedMs = -Infinity
+  #isStoppingWithCluster = false
 
   constructor(options: ClusterNodeOptions, ports: Ports, node: Node, rpc: PeerRpc) {
     const settings = new Settings(options.config.properties)
@@ -141,8 +142,23 @@ export class PeerMonitor {
     this.#detector.markDisconnected(nodeId)
     this.#rpc.onPeerDown(nodeId)
     this.#node.raft.peerDisconnected(nodeId)
-    if (fencesDisconnected(this.#settings, isRefused) && !this.#needingFullSession.has(nodeId))
+    if (fencesDisconnected(this.#settings, isRefused) && this.#allowsFastFencing(nodeId))
       this.#node.controller?.peerDisconnected(nodeId)
+  }
+
+  /** Called when this node starts to shut down together with all others. */
+  onClusterStopping(): void {
+    this.#isStoppingWithCluster = true
+  }
+
+  /**
+   * During a cluster shutdown, fencing each node as it exits would shrink the ISRs to the last one.
+   * A controller without a quorum still appends those changes, and commits them after the restart.
+   * Sessions expire as usual, in case the shutdown is abandoned.
+   */
+  #allowsFastFencing(nodeId: NodeId): boolean {
+    if (this.#needingFullSession.has(nodeId) || this.#isStoppingWithCluster) return false
+    return this.#options.isClusterStopping?.() !== true
   }
 
   #check(): void {
@@ -206,9 +222,7 @@ export class PeerMonitor {
 
   #notifyController(): void {
     if (!this.#fencesBrokers) return
-    const suspects = [...this.#detector.suspects].filter(
-      ([id]) => !this.#needingFullSession.has(id),
-    )
+    const suspects = [...this.#detector.suspects].filter(([id]) => this.#allowsFastFencing(id))
     this.#node.controller?.peersUnresponsive(new Map(suspects))
   }
 }

@@ -21,6 +21,7 @@ export class Nodes {
   onTheWay = (_from, _to, frame) => frame
   delayMs = 1
   exchangesSettings = false
+  isClusterStopping = false
   readonly #properties = new Map()
   readonly #incarnationIds = new Map()
   snapshotLoadSlices = undefined
@@ -76,6 +77,7 @@ export class Nodes {
       secondaryLogDirs,
       objectStore: this.objectStore,
       snapshotLoadSlices: this.snapshotLoadSlices,
+      isClusterStopping: () => this.isClusterStopping,
       durable: store.load(),
       store: {
         write: (write, done) => {
