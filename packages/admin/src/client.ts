@@ -76,3 +76,25 @@ export function retryUnlessSuccess(status: ItemStatus): void {
     throw new RetriableError(outcomeText(errorCode, errorMessage), true)
   requireSuccess(status)
 }
+
+/** A broker returns these if it is shutting down, or if the controller fails over. */
+const forwardingErrorCodes: readonly number[] = [
+  errorCodes.NOT_CONTROLLER,
+  errorCodes.REQUEST_TIMED_OUT,
+]
+
+/**
+ * Repeats an idempotent request while the broker fails to forward it to the controller. Other
+ * errors are returned, including retriable ones such as an unknown topic.
+ */
+export function retryForwarding(
+  client: ClusterClient,
+  send: () => Promise<readonly ResponseStatus[]>,
+): Promise<readonly ResponseStatus[]> {
+  return client.retry(async () => {
+    const statuses = await send()
+    for (const status of statuses)
+      if (forwardingErrorCodes.includes(status.errorCode)) retryUnlessSuccess(status)
+    return statuses
+  })
+}

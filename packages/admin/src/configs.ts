@@ -1,7 +1,7 @@
 /** Describes and alters the configs of topics, brokers and groups. */
 import { apis } from '@trimaran/protocol'
 import { ConnectionError, type ClusterClient } from '@trimaran/client'
-import type { ResponseStatus } from './client.ts'
+import { retryForwarding, type ResponseStatus } from './client.ts'
 
 export const resourceTypes = { topics: 2, brokers: 4, groups: 32 } as const
 
@@ -122,7 +122,7 @@ export async function alterBrokerConfigs(
       return alterConfigs(client, resources, changes)
     }
   }
-  return (await Promise.all(ids.map(alter))).flat()
+  return (await Promise.all(ids.map(id => retryForwarding(client, () => alter(id))))).flat()
 }
 
 export const resetToDefault = (key: string): ConfigChange => [key, null]

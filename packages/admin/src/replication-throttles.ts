@@ -4,7 +4,7 @@ import { type ClusterClient, outcomeText } from '@trimaran/client'
 import { withErrorDetails } from '@trimaran/client/error-details'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
-import type { ResponseStatus } from './client.ts'
+import { retryForwarding, type ResponseStatus } from './client.ts'
 import {
   alterBrokerConfigs,
   alterConfigs,
@@ -92,7 +92,8 @@ export async function setThrottledReplicas(
     ] as const
     return [topicResource(topic), changes] as const
   })
-  requireThrottleChange('set', (await alterConfigsPerResource(client, lists)).filter(topicExists))
+  const results = await retryForwarding(client, () => alterConfigsPerResource(client, lists))
+  requireThrottleChange('set', results.filter(topicExists))
   // Skip targets that are not live brokers. The reassignment request rejects unknown ones.
   const live = brokers.map(({ nodeId }) => nodeId)
   const ids = [...throttledMoves.values()].flatMap(({ from, to }) => [
@@ -114,10 +115,8 @@ export async function clearThrottles(
   const { brokers } = await client.metadata([])
   const ids = brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
   const brokerResults = await alterBrokerConfigs(client, ids, keys.map(resetToDefault))
-  const topicResults = await alterConfigs(
-    client,
-    topics.map(topicResource),
-    [leadersKey, followersKey].map(resetToDefault),
+  const topicResults = await retryForwarding(client, () =>
+    alterConfigs(client, topics.map(topicResource), [leadersKey, followersKey].map(resetToDefault)),
   )
   requireThrottleChange('removed', [...brokerResults, ...topicResults.filter(topicExists)])
   return ids

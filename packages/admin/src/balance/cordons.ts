@@ -6,24 +6,33 @@
  * are then the operator's, so a cancellation can restore them without a state file.
  */
 import { type ClusterClient, outcomeText } from '@trimaran/client'
+import { CliError } from '@trimaran/common/tool'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { requireSuccess } from '../client.ts'
+import { requireSuccess, retryForwarding } from '../client.ts'
 import { alterBrokerConfigs, brokerResource, configSources, describeConfigs } from '../configs.ts'
+import { registeredBrokers } from '../query-all-nodes.ts'
 import type { BrokerLayout } from './layout.ts'
 
 const cordonedLogDirsKey = 'cordoned.log.dirs'
 const appendOperation = 2
+const noCordon = { dynamic: null, inFile: [] }
 const rejectionCodes: readonly number[] = [errorCodes.INVALID_REQUEST, errorCodes.INVALID_CONFIG]
 
 /**
  * Returns the entries of `cordoned.log.dirs` in the dynamic config and in server.properties.
- * `dynamic` is null if the broker has no dynamic value.
+ * `dynamic` is null if the broker has no dynamic value. Only the broker itself can describe its
+ * configs, so the result is null if it has stopped since the layout was read.
  */
 async function readCordon(client: ClusterClient, id: number) {
-  const results = await describeConfigs(await client.broker(id), [brokerResource(`${id}`)], {
-    keys: [cordonedLogDirsKey],
-    includeSynonyms: true,
+  const results = await client.retry(async () => {
+    const brokers = await registeredBrokers(client)
+    if (!brokers.some(({ nodeId, isFenced }) => nodeId === id && !isFenced)) return null
+    return describeConfigs(await client.broker(id), [brokerResource(`${id}`)], {
+      keys: [cordonedLogDirsKey],
+      includeSynonyms: true,
+    })
   })
+  if (results === null) return null
   for (const result of results) requireSuccess(result)
   const synonyms = results.flatMap(({ configs }) => configs.flatMap(each => each.synonyms))
   const entriesOf = (configSource: number): string[] | null =>
@@ -62,7 +71,10 @@ export async function cordonBroker(
   broker: BrokerLayout,
 ): Promise<string | null> {
   const [cordoned, all] = [cordonedPaths(broker), broker.logDirs.map(({ path }) => path)]
-  const dynamic = cordoned.length === 0 ? null : (await readCordon(client, broker.id)).dynamic
+  const cordon = cordoned.length === 0 ? noCordon : await readCordon(client, broker.id)
+  // The broker has stopped, and `*` could overwrite the operator's paths.
+  if (cordon === null) return null
+  const { dynamic } = cordon
   if (dynamic === null || dynamic.includes('*')) return writeCordon(client, [broker.id], ['*'])
   return cordoned.length === all.length
     ? null
@@ -79,8 +91,10 @@ export async function uncordonBroker(
   broker: BrokerLayout | undefined,
 ): Promise<'removed' | 'kept' | 'unknown' | 'unsupported'> {
   const cordoned = broker === undefined ? [] : cordonedPaths(broker)
-  if (broker?.isUp === false && (await mayHavePathCordon(client, id))) return 'unknown'
-  const { dynamic = null, inFile = [] } = cordoned.length === 0 ? {} : await readCordon(client, id)
+  const cordon = cordoned.length === 0 ? noCordon : await readCordon(client, id)
+  const isDown = broker?.isUp === false || cordon === null
+  if (isDown && (await mayHavePathCordon(client, id))) return 'unknown'
+  const { dynamic, inFile } = cordon ?? noCordon
   if (dynamic === null || dynamic.includes('*')) {
     if ((await writeCordon(client, [id], null)) !== null) return 'unsupported'
     return inFile.length > 0 ? 'kept' : 'removed'
@@ -98,10 +112,11 @@ export async function uncordonBroker(
  */
 async function mayHavePathCordon(client: ClusterClient, id: number): Promise<boolean> {
   const configs = [{ name: cordonedLogDirsKey, value: '*', configOperation: appendOperation }]
-  const { responses } = await client.request(apis.incrementalAlterConfigs, {
-    resources: [{ ...brokerResource(`${id}`), configs }],
-    validateOnly: true,
-  })
+  const request = { resources: [{ ...brokerResource(`${id}`), configs }], validateOnly: true }
+  const responses = await retryForwarding(
+    client,
+    async () => (await client.request(apis.incrementalAlterConfigs, request)).responses,
+  )
   for (const each of responses) if (!rejectionCodes.includes(each.errorCode)) requireSuccess(each)
   return responses.some(({ errorCode }) => errorCode !== errorCodes.NONE)
 }
@@ -120,7 +135,11 @@ export async function setLogDirCordon(
   if (cordoned.includes(path) === shouldCordon) return null
   if (shouldCordon) return writeCordon(client, [broker.id], [...cordoned, path])
   const rest = cordoned.filter(each => each !== path)
-  const { inFile } = await readCordon(client, broker.id)
-  const matchesFile = inFile.toSorted().join() === rest.toSorted().join()
+  const cordon = await readCordon(client, broker.id)
+  if (cordon === null)
+    throw new CliError(
+      `Node ${broker.id} is down, so ${path} stays cordoned. Start the node and repeat this command.`,
+    )
+  const matchesFile = cordon.inFile.toSorted().join() === rest.toSorted().join()
   return writeCordon(client, [broker.id], matchesFile ? null : rest)
 }

@@ -4,7 +4,7 @@ import { toPartitionName } from '@trimaran/client/partition-name'
 import { shellQuote } from '@trimaran/common'
 import { CliError, formatCount } from '@trimaran/common/tool'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { requireSuccess, ResponseError, retryUnlessSuccess } from '../client.ts'
+import { ResponseError, retryUnlessSuccess } from '../client.ts'
 import { describeQuorum, removeVoter, type QuorumMember } from '../quorum.ts'
 import { writeCordon } from './cordons.ts'
 import {
@@ -85,8 +85,15 @@ function uncleanElectionCommands(
 
 /** Returns the quorum voters, or none for a Kafka cluster in ZooKeeper mode. */
 export async function fetchVoters(client: ClusterClient): Promise<readonly QuorumMember[]> {
-  if ((await client.anyBroker()).versionOf(apis.describeQuorum) === null) return []
-  return (await describeQuorum(client)).voters
+  return client.retry(async () => {
+    if ((await client.anyBroker()).versionOf(apis.describeQuorum) === null) return []
+    try {
+      return (await describeQuorum(client)).voters
+    } catch (error) {
+      if (error instanceof ResponseError) retryUnlessSuccess(error.status)
+      throw error
+    }
+  })
 }
 
 /** Removes the nodes from the voter set, one at a time. Returns those that were voters. */
@@ -134,7 +141,9 @@ export async function unregisterBrokers(
   await writeCordon(client, ids, null)
   if ((await client.anyBroker()).versionOf(apis.unregisterBroker) === null) return
   for (const brokerId of ids) {
-    const response = await client.request(apis.unregisterBroker, { brokerId })
-    if (response.errorCode !== errorCodes.BROKER_ID_NOT_REGISTERED) requireSuccess(response)
+    await client.retry(async () => {
+      const response = await client.request(apis.unregisterBroker, { brokerId })
+      if (response.errorCode !== errorCodes.BROKER_ID_NOT_REGISTERED) retryUnlessSuccess(response)
+    })
   }
 }
