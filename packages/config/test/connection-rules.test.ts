@@ -17,8 +17,12 @@ test('the current rules do not retain the metadata images of earlier rules', asy
     rules()
     return new WeakRef(image)
   })
-  await setImmediate()
-  await collectGarbage('regular')
-  expect(images.filter(each => each.deref() !== undefined).length).toBe(1)
+  const retainedCount = async () => {
+    await setImmediate()
+    await collectGarbage('regular')
+    return images.filter(each => each.deref() !== undefined).length
+  }
+  // V8 itself can hold an object for a moment, such as during a background compilation.
+  await expect.poll(retainedCount).toBe(1)
   expect(rules().broker.count).toBe(7)
 })
