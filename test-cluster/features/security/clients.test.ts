@@ -11,6 +11,7 @@ import { Consumer, Producer, stringDeserializers, stringSerializers } from '@pla
 import kafkajs from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
+import { buildGoPrograms } from '../../compatibility/compat/clients/go-programs.ts'
 import { apache, hasApacheKafka } from '../../support/apache.ts'
 import { logEntries } from '../../support/cli-cluster.ts'
 import { kcatConsume, hasKcat, kcatProduce } from '../../support/kcat.ts'
@@ -132,11 +133,7 @@ async function withPlatformatic(way: Way): Promise<string> {
 let goProgram: Promise<string> | undefined
 
 async function withFranzGo({ protocol, mechanism, broker, topic }: Way): Promise<string> {
-  const cwd = join(import.meta.dirname, '../../compatibility/compat/clients/go')
-  goProgram ??= runOk('go', ['build', '-o', directory, './secured'], {
-    cwd,
-    timeoutMs: 600_000,
-  }).then(() => join(directory, 'secured'))
+  goProgram ??= buildGoPrograms(directory, ['secured']).then(() => join(directory, 'secured'))
   const files = [protocol.endsWith('SSL') ? caFile : '', mechanism === '' ? clientFile : '']
   const login = [mechanism, user, mechanism === 'OAUTHBEARER' ? token : password]
   return (await runOk(await goProgram, [broker, topic, ...files, ...login])).stdout.trim()

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { apacheVersions, copyJars, javaArguments } from '../../../support/java.ts'
 import { installed, runOk } from '../../../support/run.ts'
 import { isCiTier } from '../../../support/tier.ts'
+import { buildGoPrograms } from './go-programs.ts'
 
 /** One client: a command whose next argument is the bootstrap servers. */
 export interface Program {
@@ -78,9 +79,7 @@ const toolchains: readonly Toolchain[] = [
   {
     needs: [['go', 'version']],
     build: async (directory, suite) => {
-      const cwd = join(sourceDirectory, 'go')
-      const folders = Object.values(suites[suite].go).map(name => `./${name}`)
-      await runOk('go', ['build', '-o', directory, ...folders], { cwd, timeoutMs: buildTimeoutMs })
+      await buildGoPrograms(directory, Object.values(suites[suite].go))
       return Object.entries(suites[suite].go).map(([id, name]) => ({
         id,
         command: join(directory, name),
