@@ -27,7 +27,7 @@ jobs:
           - old-clients test-server apache-tools streams on-top migration import
           - manual tutorials images zookeeper more-console bench-tests
           - installs releases runtimes
-          - trial rolling-upgrade cached-directory
+          - trial rolling-upgrade link-credentials released-types cached-directory
           - kafka-launcher client-progress mutations/run seed-runner shrink election-model
           - differential expired-tombstone
           - soak

@@ -15,6 +15,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 import { logEntries } from '../../support/cli-cluster.ts'
 import { cliMain, until } from '../../support/run.ts'
+import { isCiTier } from '../../support/tier.ts'
 import { hasRelease, extractRelease } from './release.ts'
 import {
   brokerUser,
@@ -25,7 +26,8 @@ import {
   SecuredCluster,
 } from './secured-cluster.ts'
 
-const release = '565b1ec'
+/** The newest release in CI, which builds it anyway, and otherwise the first with secured links. */
+const release = isCiTier ? 'dce781a' : '565b1ec'
 const scratch = scratchDirectory()
 const secret = { 'node.link.secret': 'the secret that replaces the passwords' }
 

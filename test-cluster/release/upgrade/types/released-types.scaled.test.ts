@@ -8,12 +8,15 @@ import {
   listClassMembers,
   readReleasedMembers,
 } from '../../../../scripts/package/internal-classes.ts'
+import { isCiTier } from '../../../support/tier.ts'
 import { hasRelease, extractRelease } from '../release.ts'
 import { exceptions } from './exceptions.ts'
 import { describeBreak, entriesOf, PackageComparison, pathOf } from './package-comparison.ts'
 
 /** The first release has no declarations. install/project/released-types.mts lists its types. */
-const commits = ['b01e947', '565b1ec', '62c014b', 'dce781a']
+const allCommits = ['b01e947', '565b1ec', '62c014b', 'dce781a']
+/** Each release must be built, so CI compares only the oldest and the newest. */
+const commits = isCiTier ? [allCommits[0], allCommits.at(-1)] : allCommits
 const root = join(import.meta.dirname, '../../../..')
 const timeout = 600_000
 const exceptedNames = exceptions.flatMap(({ names }) => names)
