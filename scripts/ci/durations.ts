@@ -37,7 +37,7 @@ if (import.meta.main) {
     throw new Error('specify a file with the output of a complete .ci/run')
   // A complete run does not show how long a background stage takes on its own.
   const kept = [...readDurations()].filter(([name]) =>
-    stages.some(stage => stage.name === name && 'runsBeside' in stage),
+    stages.some(stage => stage.name === name && 'isBackground' in stage),
   )
   writeFileSync(file, durationsIn(text, kept))
 }

@@ -42,7 +42,7 @@ describe('the selection', () => {
     ['docs/operate/monitoring.md', /\/incidents\/monitoring\./],
     ['docs/operate/monitoring.md', /\/recipes\/backup\./],
     ['deploy/helm/trimaran/values.yaml', /\/kubernetes\/chart\./],
-    ['deploy/Dockerfile', /\/compose\.serial\./],
+    ['deploy/Dockerfile', /\/chaos\/compose\./],
   ])('for %s includes %s', (file, pattern) => {
     expect(matching(pattern)).not.toEqual([])
     expect(testsOf(jobsFor(file))).toEqual(expect.arrayContaining(matching(pattern)))

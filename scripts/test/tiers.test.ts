@@ -49,7 +49,7 @@ test.each([
   'test-cluster/*/ch*/*',
 ])('%s selects only files of the tier, in their usual stage', name => {
   expect(select('test', [name])).toMatchObject([
-    { name: 'smoke', files: ['test-cluster/faults/chaos/leader-kill.smoke.test.ts'] },
+    { name: 'packages', files: ['test-cluster/faults/chaos/leader-kill.smoke.test.ts'] },
   ])
 })
 

@@ -67,10 +67,11 @@ if (only !== undefined && only !== 'commands' && only !== 'tests')
 const jobs = values.jobs === undefined ? null : readFileSync(values.jobs, 'utf8').split('\n')
 const named = select(tier, names)
 const selected = jobs === null ? named : restrictToJobs(tier, named, new Set(jobs))
+const parallel = selected.filter(stage => 'workers' in stage && stage.workers > 1)
 // A background stage reports late, and --bail asks for the earliest failure.
-const background = (values.bail ? [] : selected)
+const background = (values.bail || parallel.length === 0 ? [] : selected)
   .filter(stage => 'command' in stage)
-  .filter(({ runsBeside }) => selected.some(({ name }) => name === runsBeside))
+  .filter(({ isBackground }) => isBackground)
 const kindOf = (stage: SelectedStage): string =>
   'command' in stage && !background.includes(stage) ? 'commands' : 'tests'
 const chosen = selected.filter(stage => only === undefined || only === kindOf(stage))
@@ -88,12 +89,13 @@ if (values.list) {
   const seed = process.env[shuffleVariable]
   if (seed) tally.notices.push(`To repeat this order of files, set ${shuffleVariable}=${seed}.`)
   const needsBuild = chosen.some(stage => 'files' in stage && usesBuiltPackage(stage))
+  const started: ReturnType<typeof startInBackground>[] = []
   for (const stage of needsBuild ? [build, ...chosen] : chosen) {
     if (values.bail && tally.failures.length > 0) break
     if ('command' in stage && background.includes(stage)) continue
-    const beside = background.filter(each => each.runsBeside === stage.name).map(startInBackground)
+    if (stage === parallel[0]) started.push(...background.map(startInBackground))
     await runStage(stage, tally, values.bail)
-    for (const finish of beside) await finish(tally)
+    if (stage === parallel.at(-1)) for (const finish of started) await finish(tally)
   }
   if (values['fail-on-skip'] && tally.skipped.length > 0)
     tally.failures.push('Tests were skipped. Install the tools listed in CONTRIBUTING.md.')

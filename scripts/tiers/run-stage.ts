@@ -33,8 +33,8 @@ const firstLines = (message: string): string =>
  * Integration tests start commands and nodes from the built package. It is what users run, and it
  * starts twice as fast as the sources.
  */
-export const usesBuiltPackage = ({ tier, name }: SelectedTests): boolean =>
-  tier !== 'test' || name === 'smoke'
+export const usesBuiltPackage = ({ tier, files }: SelectedTests): boolean =>
+  tier !== 'test' || files.some(file => file.startsWith('test-cluster/'))
 
 /** Bypasses the shims in node_modules/.bin, which Windows can run only through a shell. */
 export function toNodeArguments(program: string, args: readonly string[]): string[] {

@@ -25,10 +25,10 @@ export interface CommandStage extends Named {
   /** Defaults for environment variables. */
   readonly env?: Readonly<Record<string, string>>
   /**
-   * The test stage whose idle CPU time this command uses, if both are selected. Load must not be
-   * able to change the command's result.
+   * The command uses the idle CPU time of the selected test stages with several workers, if there
+   * are any. Load must not be able to change its result.
    */
-  readonly runsBeside?: string
+  readonly isBackground?: boolean
 }
 
 export interface TestStage extends Named {
@@ -53,6 +53,9 @@ function seedOfSources(): number {
 
 const sim = (...args: string[]) => ['node', 'test-cluster/simulation/sim/main.ts', ...args] as const
 
+/** Each worker compiles the product again, and idle CPU time is too scarce for a second one. */
+const backgroundWorkers = ['--workers', '1']
+
 /** The compiler is written in Go, and by default spends much of its time on garbage collection. */
 const compilerEnv = { GOGC: '400', GOMEMLIMIT: '4GiB' }
 
@@ -63,6 +66,8 @@ const workersMax = 12
 const busyWorkers = Math.min(cores + 1, workersMax)
 /** For tests that wait about half of the time. */
 const waitingWorkers = Math.min(2 * cores, workersMax)
+/** Each file starts several processes, whose load generators run until the test ends. */
+const clusterWorkers = Math.min(Math.max(cores, 2), workersMax)
 
 const anyFile = /./
 
@@ -93,18 +98,9 @@ export const stages: readonly (CommandStage | TestStage)[] = [
   {
     tier: 'test',
     name: 'packages',
-    about: 'every package, the repository scripts and simulated faults',
+    about: 'every package, the scripts, simulated faults, a third-party client and a killed leader',
     pattern: anyFile,
     workers: busyWorkers,
-    sharesModules: true,
-  },
-  {
-    tier: 'test',
-    name: 'smoke',
-    about: 'a third-party client and a killed leader',
-    // The simulator never waits, so it runs with the packages instead of delaying this stage.
-    pattern: /^(?!test-cluster\/simulation\/).*\.smoke\./,
-    workers: waitingWorkers,
     sharesModules: true,
   },
 
@@ -114,6 +110,7 @@ export const stages: readonly (CommandStage | TestStage)[] = [
     about: 'the lint rules that need type information',
     command: ['oxlint', '--quiet', '--type-aware'],
     env: compilerEnv,
+    isBackground: true,
   },
   {
     tier: 'ci',
@@ -138,15 +135,15 @@ export const stages: readonly (CommandStage | TestStage)[] = [
     tier: 'ci',
     name: 'more-seeds',
     about: 'more simulated clusters under faults',
-    command: sim('--seeds', '33'),
-    runsBeside: 'clusters',
+    command: sim('--seeds', '33', ...backgroundWorkers),
+    isBackground: true,
   },
   {
     tier: 'ci',
     name: 'fresh-seeds',
     about: 'simulator seeds derived from the committed sources',
-    command: sim('--from', String(seedOfSources()), '--seeds', '10'),
-    runsBeside: 'clusters',
+    command: sim('--from', String(seedOfSources()), '--seeds', '10', ...backgroundWorkers),
+    isBackground: true,
   },
   {
     tier: 'ci',
@@ -161,8 +158,15 @@ export const stages: readonly (CommandStage | TestStage)[] = [
     name: 'clusters',
     about: 'real clients, faults, recovery, security, installation and upgrades',
     pattern: /^test-cluster\/|\.heavy\./,
-    // Each file starts several processes, whose load generators run until the test ends.
-    workers: Math.min(Math.max(cores, 2), workersMax),
+    workers: clusterWorkers,
+    sharesModules: true,
+  },
+  {
+    tier: 'ci',
+    name: 'containers',
+    about: 'the compose files, and simulations, which cannot discover their containers',
+    pattern: /^test-cluster\/(simulation\/|faults\/chaos\/compose\.)/,
+    workers: clusterWorkers,
     sharesModules: true,
   },
   {

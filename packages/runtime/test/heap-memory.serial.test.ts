@@ -10,38 +10,6 @@ test('an unreferenced object is gone after a collection, and the process has no 
   expect(globalThis.gc).toBeUndefined()
 })
 
-/** Prints its heap size before it becomes idle, and again once that has halved. */
-const quietProcess = `
-  import { getHeapStatistics } from 'node:v8'
-  import { releaseMemoryWhenIdle } from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
-  import { systemRandom } from '${new URL('../src/random.ts', import.meta.url).href}'
-  releaseMemoryWhenIdle(systemRandom())
-  const takes = () => getHeapStatistics().total_physical_size
-  // This runs after the first idle check, which frees the garbage from startup.
-  setTimeout(() => {
-    let garbage = Array.from({ length: 300_000 }, (_, at) => ({ at, twice: [at, at] }))
-    const before = takes()
-    garbage = null
-    const timer = setInterval(() => {
-      if (takes() > before / 2) return
-      console.log(before, takes())
-      clearInterval(timer)
-    }, 100)
-  }, 3_500)
-`
-
-// Retried because idle detection depends on wall-clock timing.
-test('an idle process releases unused heap memory', { timeout: 30_000, retry: 1 }, async () => {
-  const { stdout } = await promisify(execFile)(
-    process.execPath,
-    ['--input-type=module', '--eval', quietProcess],
-    { timeout: 25_000 },
-  )
-  const [before = 0, after = 0] = stdout.trim().split(' ').map(Number)
-  expect(before).toBeGreaterThan(20_000_000)
-  expect(after).toBeLessThan(before / 2)
-})
-
 /** Stays busy from startup, and prints the number of full GCs since the first idle check. */
 const busyProcess = `
   import { constants, PerformanceObserver } from 'node:perf_hooks'
@@ -128,11 +96,47 @@ async function printedBy(script: string): Promise<string> {
   return stdout.trim()
 }
 
+/** Prints its heap size before it becomes idle, and again once that has halved. */
+const quietProcess = `
+  import { getHeapStatistics } from 'node:v8'
+  import { releaseMemoryWhenIdle } from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
+  import { systemRandom } from '${new URL('../src/random.ts', import.meta.url).href}'
+  releaseMemoryWhenIdle(systemRandom())
+  const takes = () => getHeapStatistics().total_physical_size
+  // This runs after the first idle check, which frees the garbage from startup.
+  setTimeout(() => {
+    let garbage = Array.from({ length: 300_000 }, (_, at) => ({ at, twice: [at, at] }))
+    const before = takes()
+    garbage = null
+    const timer = setInterval(() => {
+      if (takes() > before / 2) return
+      console.log(before, takes())
+      clearInterval(timer)
+    }, 100)
+  }, 3_500)
+`
+
+// Retried because idle detection depends on wall-clock timing.
+test.concurrent(
+  'an idle process releases unused heap memory',
+  { timeout: 30_000, retry: 1 },
+  async ({ expect }) => {
+    const { stdout } = await promisify(execFile)(
+      process.execPath,
+      ['--input-type=module', '--eval', quietProcess],
+      { timeout: 25_000 },
+    )
+    const [before = 0, after = 0] = stdout.trim().split(' ').map(Number)
+    expect(before).toBeGreaterThan(20_000_000)
+    expect(after).toBeLessThan(before / 2)
+  },
+)
+
 // Retried because V8 compiles and collects in the background.
-test(
+test.concurrent(
   'a warm node keeps its optimized code through an idle period, but not forever',
   { retry: 1, timeout: 30_000 },
-  async () => {
+  async ({ expect }) => {
     // The script triggers each check and fakes its CPU usage, so that machine speed does not
     // matter.
     const printed = await printedBy(`
