@@ -77,10 +77,13 @@ describe.runIf(commits.every(hasRelease))('the declarations', { timeout }, () =>
     expect(exceptedIn(commit).filter(isStatus).map(explain)).toEqual([])
   })
 
-  test('need every exception', () => {
-    const isUsed = name => commits.some(commit => differences.get(commit).excepted.has(name))
-    expect(exceptedNames.filter(name => !isUsed(name))).toEqual([])
-  })
+  // Some exceptions apply only to the releases in between.
+  if (!isCiTier) {
+    test('need every exception', () => {
+      const isUsed = name => commits.some(commit => differences.get(commit).excepted.has(name))
+      expect(exceptedNames.filter(name => !isUsed(name))).toEqual([])
+    })
+  }
 
   test('publish only those members of internal classes that a release had', () => {
     const released = classMembersIn(scratch, '*/release/generated/*.d.ts')
