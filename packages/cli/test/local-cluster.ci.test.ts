@@ -1,4 +1,12 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
@@ -164,4 +172,10 @@ test('`cluster down` suspends fast fencing on nodes that it has not signaled yet
   expect(await cluster('up', '-d')).toMatchObject({ code: 0 })
   expect(log()).not.toContain('"why":"peerGone"')
   expect(markers.filter(marker => existsSync(marker))).toEqual([])
+
+  // A marker that nothing has cleared expires.
+  for (const marker of markers) writeFileSync(marker, '')
+  utimesSync(markers[0], new Date(), new Date(Date.now() - 75_000))
+  await stopNodes(directory, [2])
+  await expect.poll(log, { timeout: 20_000 }).toContain('"why":"peerGone"')
 }, 120_000)

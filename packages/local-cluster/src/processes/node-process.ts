@@ -2,7 +2,7 @@
  * The entry point of each node process in a local cluster. It is equivalent to
  * `start --config FILE`, but starts faster because it does not load the CLI parser.
  */
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import module, { type ResolveFnOutput } from 'node:module'
 import { dirname, join } from 'node:path'
 
@@ -30,7 +30,20 @@ if (import.meta.filename.endsWith('.ts')) {
 }
 const { acceptStopRequests } = await import('@trimaran/runtime/platform/process-control')
 const { runNode } = await import('@trimaran/server/run-node')
+const { stopGracePeriodMs } = await import('@trimaran/common/tool')
 const nodePath = dirname(process.argv[2] ?? '')
+
+/**
+ * `stopCluster` creates this file, and then stops the nodes in two groups. An older file remains
+ * from an interrupted shutdown.
+ */
+function isClusterStopping(): boolean {
+  const marker = join(nodePath, '.cluster-stopping')
+  // Unlike `statSync`, `existsSync` does not throw if the directory is inaccessible.
+  const stats = existsSync(marker) ? statSync(marker, { throwIfNoEntry: false }) : undefined
+  return stats !== undefined && Date.now() - stats.mtimeMs < 2 * stopGracePeriodMs
+}
+
 try {
   await acceptStopRequests(join(nodePath, '.stop-pipe'))
   await runNode({
@@ -38,8 +51,7 @@ try {
     overrides: JSON.parse(process.argv[3] ?? '{}') as Record<string, string>,
     environment: process.env,
     startedBy: 'cluster up',
-    // `stopCluster` creates this file.
-    isClusterStopping: () => existsSync(join(nodePath, '.cluster-stopping')),
+    isClusterStopping,
     outputFile: join(nodePath, 'node.log'),
   })
 } catch (error) {

@@ -142,8 +142,9 @@ export class PeerMonitor {
     this.#detector.markDisconnected(nodeId)
     this.#rpc.onPeerDown(nodeId)
     this.#node.raft.peerDisconnected(nodeId)
-    if (fencesDisconnected(this.#settings, isRefused) && this.#allowsFastFencing(nodeId))
-      this.#node.controller?.peerDisconnected(nodeId)
+    if (!fencesDisconnected(this.#settings, isRefused)) return
+    const { controller } = this.#node
+    if (controller !== null && this.#allowsFastFencing(nodeId)) controller.peerDisconnected(nodeId)
   }
 
   /** Called when this node starts to shut down together with all others. */
@@ -221,8 +222,9 @@ export class PeerMonitor {
   }
 
   #notifyController(): void {
-    if (!this.#fencesBrokers) return
+    const { controller } = this.#node
+    if (!this.#fencesBrokers || controller === null) return
     const suspects = [...this.#detector.suspects].filter(([id]) => this.#allowsFastFencing(id))
-    this.#node.controller?.peersUnresponsive(new Map(suspects))
+    controller.peersUnresponsive(new Map(suspects))
   }
 }
