@@ -85,16 +85,22 @@ const forwardingErrorCodes: readonly number[] = [
 
 /**
  * Repeats an idempotent request while the broker fails to forward it to the controller. Other
- * errors are returned, including retriable ones such as an unknown topic.
+ * errors are returned, including retriable ones such as an unknown topic, and so is the last
+ * response if the retries time out.
  */
-export function retryForwarding(
+export async function retryForwarding(
   client: ClusterClient,
   send: () => Promise<readonly ResponseStatus[]>,
 ): Promise<readonly ResponseStatus[]> {
-  return client.retry(async () => {
-    const statuses = await send()
-    for (const status of statuses)
-      if (forwardingErrorCodes.includes(status.errorCode)) retryUnlessSuccess(status)
-    return statuses
-  })
+  const notForwarded = new RetriableError('the broker cannot reach the controller', true)
+  let statuses: readonly ResponseStatus[] = []
+  try {
+    await client.retry(async () => {
+      statuses = await send()
+      if (statuses.some(each => forwardingErrorCodes.includes(each.errorCode))) throw notForwarded
+    })
+  } catch (error) {
+    if (error !== notForwarded) throw error
+  }
+  return statuses
 }

@@ -1,10 +1,11 @@
 /** `cluster remove --wait` is meant to run while its nodes stop, so they can stop at any step. */
 import assert from 'node:assert/strict'
 import { ClusterClient } from '@trimaran/client'
-import { apis } from '@trimaran/protocol'
+import { apis, errorCodes } from '@trimaran/protocol'
 import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest'
+import { retryForwarding } from '../src/client.ts'
 
 const { cluster } = await sharedCluster(1)
 const [first] = cluster.brokers
@@ -56,4 +57,11 @@ test.each([
   const failure = cluster.failNext({ api, error })
   expect(await run('cluster remove 2')).toMatchObject(succeeded('Node 2 is removed'))
   expect(failure.hits).toBe(1)
+})
+
+test('the last response is returned if the controller stays unreachable', async () => {
+  const client = new ClusterClient({ bootstrapServers: first, retryTimeoutMs: 200 })
+  onTestFinished(() => client.close())
+  const statuses = [{ errorCode: errorCodes.NOT_CONTROLLER, errorMessage: null }]
+  expect(await retryForwarding(client, async () => statuses)).toBe(statuses)
 })
