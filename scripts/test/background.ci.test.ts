@@ -1,6 +1,8 @@
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { needsOwnSession } from '../tiers/background.ts'
 import { root } from '../tiers/projects.ts'
 import { runStage, startInBackground } from '../tiers/run-stage.ts'
 import { emptyTally } from '../tiers/tally.ts'
@@ -45,3 +47,20 @@ test('a background stage runs with the tests, or with the commands if they are n
   expect(listed('--only', 'commands')).not.toContain('more-seeds')
   expect(listed('--only', 'commands', 'more-seeds', 'serial')).toContain('more-seeds')
 })
+
+test.runIf(needsOwnSession).for(['process.kill(process.pid, "SIGINT")', 'throw new Error()'])(
+  'all background commands end with a runner that ends by %s',
+  slow,
+  async ending => {
+    const runner = `
+      import { spawn } from 'node:child_process'
+      import { lowerPriority } from '${import.meta.resolve('../tiers/background.ts')}'
+      const options = { detached: true, stdio: 'inherit' }
+      for (const _ of [1, 2]) lowerPriority(spawn('sleep', ['900'], options))
+      ${ending}`
+    const child = spawn(process.execPath, ['--input-type=module', '--eval', runner])
+    // The pipes close only when the commands, which inherit them, have exited too.
+    const [stderr] = await Promise.all([text(child.stderr), text(child.stdout)])
+    expect(stderr).toMatch(ending.startsWith('throw') ? /^Error$/m : /^$/)
+  },
+)

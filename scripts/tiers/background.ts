@@ -25,6 +25,14 @@ function setSessionPriority(pid: number, priority: number, attemptsLeft = 10): v
   }
 }
 
+function signalGroup(pid: number, signal: NodeJS.Signals): void {
+  try {
+    process.kill(-pid, signal)
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error
+  }
+}
+
 export function lowerPriority(child: ChildProcess): void {
   const { pid } = child
   if (pid === undefined) return
@@ -33,12 +41,15 @@ export function lowerPriority(child: ChildProcess): void {
   if (!needsOwnSession) return
   setSessionPriority(pid, priority)
   // The terminal's signals do not reach another session.
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const) {
     const forward = (): void => {
-      process.kill(-pid, signal)
+      signalGroup(pid, signal)
       process.kill(process.pid, signal)
     }
     process.once(signal, forward)
     child.once('exit', () => process.off(signal, forward))
   }
+  const kill = (): void => signalGroup(pid, 'SIGKILL')
+  process.once('exit', kill)
+  child.once('exit', () => process.off('exit', kill))
 }

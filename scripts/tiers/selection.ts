@@ -7,7 +7,7 @@ export type SelectedStage = CommandStage | SelectedTests
 
 /** Released documentation uses these names. Each stands for a stage, a folder or a pattern. */
 export const aliases: Readonly<Partial<Record<Tier, Readonly<Record<string, string>>>>> = {
-  test: { smoke: '{examples,test-cluster}/**/*.smoke.*' },
+  test: { cores: 'packages', smoke: '{examples,test-cluster}/**/*.smoke.*' },
   ci: {
     'more-packages': 'packages',
     'more-cli': 'packages/{cli,kafka-scripts,perf}/test/*.heavy.*',
