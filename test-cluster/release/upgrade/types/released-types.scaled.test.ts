@@ -21,6 +21,12 @@ const root = join(import.meta.dirname, '../../../..')
 const timeout = 600_000
 const exceptedNames = exceptions.flatMap(({ names }) => names)
 
+/** These apply only to releases that CI does not compare. */
+const exceptedInBetween = [
+  'ClusterNodeOptions.answerClient(request).registryTopic',
+  'VerificationRange.batches',
+]
+
 const explain = each => `${describeBreak(each)}, through ${pathOf(each)}`
 const isStatus = each => /Status\.|\.status\b|Controller\.metrics/.test(explain(each))
 
@@ -77,13 +83,10 @@ describe.runIf(commits.every(hasRelease))('the declarations', { timeout }, () =>
     expect(exceptedIn(commit).filter(isStatus).map(explain)).toEqual([])
   })
 
-  // Some exceptions apply only to the releases in between.
-  if (!isCiTier) {
-    test('need every exception', () => {
-      const isUsed = name => commits.some(commit => differences.get(commit).excepted.has(name))
-      expect(exceptedNames.filter(name => !isUsed(name))).toEqual([])
-    })
-  }
+  test('need every exception', () => {
+    const isUsed = name => commits.some(commit => differences.get(commit).excepted.has(name))
+    expect(exceptedNames.filter(name => !isUsed(name))).toEqual(isCiTier ? exceptedInBetween : [])
+  })
 
   test('publish only those members of internal classes that a release had', () => {
     const released = classMembersIn(scratch, '*/release/generated/*.d.ts')
