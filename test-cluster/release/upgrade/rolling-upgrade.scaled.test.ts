@@ -19,7 +19,10 @@ import { isCiTier } from '../../support/tier.ts'
 import { MixedCluster, type Version } from './mixed-cluster.ts'
 import { hasRelease, extractRelease } from './release.ts'
 
-/** The releases that support a rolling upgrade. CI upgrades the oldest and the newest. */
+/**
+ * The releases that support a rolling upgrade. CI upgrades the newest in the first test, and the
+ * oldest in the second.
+ */
 const releases = [
   { commit: 'b01e947', format: 1 },
   { commit: '565b1ec', format: 2 },
@@ -74,7 +77,16 @@ async function startLoad(cluster: CliCluster, path: string) {
   }
 }
 
-test.for(isCiTier ? [releases[0], releases.at(-1)] : releases)(
+/** Returns a function that makes a version lead the quorum, and keeps the load running under it. */
+const servingIn = (mixed: MixedCluster, load) => async (version: Version, topic: string) => {
+  await mixed.letLead(version)
+  // The leader writes metadata that the other version has to read.
+  await mixed.cluster.createTopic(`by-${version}-${topic}`, 3, { 'retention.ms': '-1' })
+  await load.goesOn()
+  await mixed.expectOldFormat()
+}
+
+test.for(isCiTier ? releases.slice(-1) : releases)(
   'a cluster of $commit is upgraded node by node under load, and loses nothing',
   { timeout: 600_000 },
   async ({ commit, format }, { skip }) => {
@@ -93,13 +105,7 @@ test.for(isCiTier ? [releases[0], releases.at(-1)] : releases)(
     const group = await startGroupWorkload(cluster, client, 'upgraded', { pauseMs: 200 })
     await load.goesOn()
 
-    const serveUnder = async (version: Version, topic: string): Promise<void> => {
-      await mixed.letLead(version)
-      // The leader writes metadata that the other version has to read.
-      await cluster.createTopic(`by-${version}-${topic}`, 3, { 'retention.ms': '-1' })
-      await load.goesOn()
-      await mixed.expectOldFormat()
-    }
+    const serveUnder = servingIn(mixed, load)
     await mixed.restartAs('new', 1)
     await serveUnder('new', 'minority')
     await serveUnder('old', 'majority')
@@ -134,7 +140,7 @@ test.for(isCiTier ? [releases[0], releases.at(-1)] : releases)(
 )
 
 test.skipIf(!hasRelease(release))(
-  `the links of a cluster of ${release} go from plaintext through accept to require under load`,
+  `a cluster of ${release} is upgraded under load, and its links go from plaintext through accept to require`,
   { timeout: 600_000 },
   async () => {
     const scratch = mkdtempSync(join(tmpdir(), 'trimaran-upgrade-'))
@@ -152,6 +158,7 @@ test.skipIf(!hasRelease(release))(
       await mixed.restartAs('new', node)
       await load.goesOn()
     }
+    const serveUnder = servingIn(mixed, load)
     const authority = createCertificateAuthority()
     writeFileSync(join(scratch, 'ca.pem'), authority.certificate)
     for (const node of cluster.nodeIds) {
@@ -168,10 +175,20 @@ test.skipIf(!hasRelease(release))(
       const status = await cluster.command('status')
       expect(status).toContain('node.link.security=accept lets anyone act as a node')
       expect(status.includes('The link to node 3 is in plaintext')).toBe(node < 3)
+      if (node > 1) continue
+      await serveUnder('old', 'majority')
+      await serveUnder('new', 'minority')
     }
+    await expect.poll(() => mixed.formatVersions(), { timeout: 30_000 }).toEqual([2, 2, 2])
     for (const node of cluster.nodeIds) await restartWith(node, 'node.link.security=require')
-    for (const { warnings } of await cluster.statuses()) expect(warnings).toEqual([])
-    expect(await load.finish()).toMatchObject({ kept: true, lost: 0, evidence: [], doubts: [] })
+    for (const { partitions, warnings, strays } of await cluster.statuses()) {
+      expect(partitions.filter(({ topic }) => topic.startsWith('by-'))).toHaveLength(2 * 3)
+      expect(warnings).toEqual([])
+      expect(strays.filter(({ isLoss }) => isLoss)).toEqual([])
+    }
+    const verdict = await load.finish()
+    expect(verdict).toMatchObject({ kept: true, lost: 0, evidence: [], doubts: [] })
+    expect(verdict.transactions.committed).toBeGreaterThan(10)
     mixed.expectNoneDied()
 
     // A node that has lost its settings stays out, and the others name it.
