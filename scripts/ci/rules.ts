@@ -60,6 +60,7 @@ export const tools: Readonly<Record<string, RegExp>> = {
   chromium: /'chromium'/,
   wine: /\bwine64\b/,
   docker: /\bhasDocker\b/,
+  go: /\bbuildGoPrograms\b/,
   helm: /'helm'/,
   kafka: /TRIMARAN_APACHE_KAFKA/,
   ps: /'ps'/,
