@@ -1,6 +1,7 @@
 /**
  * The three steps of the README with both compose files, without an option that names the cluster
- * or a login. Other tests could discover these containers, so only simulations run beside it.
+ * or a login. Only simulations run beside this file, because other tests could discover its
+ * containers.
  */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
