@@ -2,7 +2,7 @@
 
 /** These can affect any test. So can every file that no other rule or reference explains. */
 export const infrastructure =
-  /^(\.ci\/|scripts\/(ci|tiers)\/|scripts\/bootstrap\.mjs|test-support\/src\/(setup|reset-worker|source-resolution|internal-errors)\.ts|(vitest\.config\.ts|package(-lock)?\.json|pnpm-[\w-]+\.yaml|\.npmrc|\.gitattributes)$)|^(scripts|test-cluster|test-support|examples)\/package\.json$/
+  /^(\.ci\/|scripts\/(ci|tiers)\/|scripts\/bootstrap\.mjs|test-support\/src\/(setup|reset-worker|source-resolution|internal-errors|leftovers)\.ts|(vitest\.config\.ts|package(-lock)?\.json|pnpm-[\w-]+\.yaml|\.npmrc|\.gitattributes)$)|^(scripts|test-cluster|test-support|examples)\/package\.json$/
 
 /** If no test reads one of these, the checks alone cover it. */
 export const coveredByChecks =

@@ -28,6 +28,7 @@ test.each([
   ["vi.stubEnv('TRIMARAN_BOOTSTRAP_SERVER', address)", false],
   ["vi.spyOn(process, 'stdin', 'get')", false],
   ["vi.spyOn(log, 'read')", false],
+  ["process.on('exit', stopLeftovers)", false],
 ])('a file with %s is isolated: %s', (text, expected) => {
   expect(isIsolated({ [testFile]: text })).toBe(expected)
 })

@@ -17,7 +17,8 @@ const changesProcess = [
   /\b(syncBuiltinESMExports|getBuiltinModule|registerHooks|setFlagsFromString)\b/,
   /\b(spyOn|defineProperty|assign)\(\s*(process(\.env|\.versions)?|performance|Date),(?! 'stdin')/,
   /\bprocess\.env(\.\w+|\[[^\]]+\]) *(\?\?)?=[^=]|\bdelete process\.env/,
-  /\bprocess\.(on|once|emit|chdir|umask|sete?[ug]id)\(|\bonce\(process,/,
+  // leftovers.ts removes its listener after each file.
+  /\bprocess\.(on|once|emit|chdir|umask|sete?[ug]id)\((?!'exit', stopLeftovers)|\bonce\(process,/,
   // This module registers hooks and a fixture for the whole worker.
   /['/](trimaran|testkit|src)\/vitest(\.ts)?'/,
 ]

@@ -2,6 +2,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { checkOutput, watchCommand } from '@trimaran/test-support/internal-errors'
+import { stopAtEnd } from '@trimaran/test-support/leftovers'
 
 export { until } from '@trimaran/local-cluster/processes/wait-until'
 
@@ -31,9 +32,9 @@ const runTimeoutMs = 60_000
 /** The output that a tool may have. The longest are a few MB of consumed lines. */
 const outputBytesMax = 256 * 1024 * 1024
 
-/** These processes are killed when this one exits. */
+/** These processes are killed when the test file or this process ends. */
 export const children = new Set<ChildProcess>()
-process.on('exit', () => {
+stopAtEnd(() => {
   for (const child of children) child.kill('SIGKILL')
 })
 

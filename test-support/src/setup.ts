@@ -3,6 +3,7 @@ import './source-resolution.ts'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { afterAll, beforeEach, expect } from 'vitest'
 import { checkLogRecord, stopWatchingLogs, takeInternalErrors } from './internal-errors.ts'
+import { stopLeftovers } from './leftovers.ts'
 import { releasePorts } from './ports.ts'
 
 const channel = 'trimaran:internal-error'
@@ -33,6 +34,7 @@ afterAll(() => {
   try {
     check()
   } finally {
+    stopLeftovers()
     stopWatchingLogs()
     releasePorts()
   }
