@@ -70,6 +70,9 @@ const waitingWorkers = Math.min(2 * cores, workersMax)
 const clusterWorkers = Math.min(Math.max(cores, 2), workersMax)
 
 const anyFile = /./
+/** These run in virtual time, so they can use the CPU while other tests wait. */
+const simulations =
+  /^test-cluster\/simulation\/|^packages\/(raft|log|controller|coordinator|replication)\/.*\.heavy\./
 
 export const stages: readonly (CommandStage | TestStage)[] = [
   { tier: 'check', name: 'format', about: 'oxfmt', command: ['oxfmt', '--check'] },
@@ -165,8 +168,8 @@ export const stages: readonly (CommandStage | TestStage)[] = [
     tier: 'ci',
     name: 'containers',
     about: 'the compose files, and simulations, which cannot discover their containers',
-    pattern: /^test-cluster\/(simulation\/|faults\/chaos\/compose\.)/,
-    workers: clusterWorkers,
+    pattern: new RegExp(`/faults/chaos/compose\\.|${simulations.source}`),
+    workers: busyWorkers,
     sharesModules: true,
   },
   {
