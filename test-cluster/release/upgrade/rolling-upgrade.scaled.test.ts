@@ -38,7 +38,10 @@ const settings = {
   'offsets.topic.num.partitions': '6',
   'transaction.state.log.num.partitions': '6',
 }
-const recordsPerSecond = isCiTier ? 100 : 200
+/** Nearly every record is a request of its own, so even a low rate overlaps each restart. */
+const recordsPerSecond = isCiTier ? 40 : 200
+/** The pause between two sends to a partition of the consumer group. */
+const pauseMs = isCiTier ? 600 : 200
 /** The number of records to acknowledge between upgrade steps. */
 const recordsPerState = 1.5 * recordsPerSecond
 
@@ -102,7 +105,7 @@ test.for(isCiTier ? releases.slice(-1) : releases)(
     const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
     onTestFinished(() => client.close())
     const load = await startLoad(cluster, join(scratch, 'history.jsonl'))
-    const group = await startGroupWorkload(cluster, client, 'upgraded', { pauseMs: 200 })
+    const group = await startGroupWorkload(cluster, client, 'upgraded', { pauseMs })
     await load.goesOn()
 
     const serveUnder = servingIn(mixed, load)
