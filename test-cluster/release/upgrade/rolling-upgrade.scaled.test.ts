@@ -50,7 +50,8 @@ const recordsPerState = 1.5 * recordsPerSecond
  * topics.
  */
 async function startLoad(cluster: CliCluster, path: string) {
-  const topics = topicsWithCompaction('load', 3, {})
+  // Three topics have the same small segments. One is enough, and each roll syncs several files.
+  const topics = topicsWithCompaction('load', 3, {}).filter(({ name }) => !/rolled-[23]/.test(name))
   for (const { name, partitions, configs } of topics)
     await cluster.createTopic(name, partitions, configs)
   const file = new HistoryFile(path)
