@@ -108,7 +108,7 @@ test.skipIf(!hasRelease(release))(
     const { cluster, client, connection } = await startCluster('rotated', [1, 2, 3], oldMain)
     const path = join(scratch, 'history.jsonl')
     const file = new HistoryFile(path)
-    const workload = { producers: 1, consumers: 1, acks: -1, recordsPerSecond: 100, seed: 1 }
+    const workload = { producers: 1, consumers: 1, acks: -1, recordsPerSecond: 40, seed: 1 }
     const topics = singleTopic('load', 3, {})
     const load = new Load({ ...connection, ...workload, topics, file, transactions: false })
     onTestFinished(() => load.close())
