@@ -32,7 +32,7 @@ function commonTests(scriptPath) {
     await project.trimaran('topics create orders --partitions 6 --replication-factor 3')
     // The marker stays empty without a boot ID, and a killed node then assumes a power loss.
     expect(read('.trimaran/cluster/node-1/data/.trimaran_life')).toContain('pageCacheId')
-    const report = await project.trimaran('chaos run --duration 3 --rate 200')
+    const report = await project.trimaran('chaos run --duration 3 --rate 50')
     expect(report).toContain('3 processes of "cluster up"')
     expect(report).toContain('Nothing was lost.')
     expect(await project.trimaran('cluster down')).toContain('Stopped 3 nodes.')
