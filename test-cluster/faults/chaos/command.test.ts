@@ -31,21 +31,27 @@ function survivors(): string[] {
 const timeout = 60_000
 
 test(
-  'chaos run kills leaders until Ctrl-C, loses nothing, and leaves nothing running',
-  { timeout },
+  'chaos run kills leaders until Ctrl-C, loses nothing, keeps transactions atomic, and leaves nothing running',
+  { timeout: 180_000 },
   async () => {
     const history = join(scratch, 'leader-kill.jsonl')
-    const running = chaosRun(23_000, history, '--scenario', 'leader-kill', '--duration', '600')
-    await until('a leader is back', async () => /start node \d/.test(running.stderr))
+    const options = ['--scenario', 'leader-kill', '--transactions', '--duration', '600']
+    const running = chaosRun(23_000, history, ...options, '--rate', '200')
+    const restartCount = (): number => running.stderr.match(/start node \d/g)?.length ?? 0
+    await until('the second leader is restarted', () => restartCount() >= 2, 90_000)
     running.child.kill('SIGINT')
     const { code, stdout, stderr } = await running.outcome()
     expect(stderr).toContain('kill node')
     const verdict = JSON.parse(stdout) as Verdict
+    const { evidence, records, transactions } = verdict
+    expect(evidence).toEqual([])
     expect(verdict).toMatchObject({ kept: true, lost: 0, duplicated: 0, reordered: 0, doubts: [] })
-    expect(verdict.records.acknowledged).toBeGreaterThan(500)
+    expect(records.acknowledged).toBeGreaterThan(500)
+    expect(transactions.committed).toBeGreaterThan(10)
+    expect(transactions.aborted).toBeGreaterThan(0)
     expect(verdict.progress.faults).toBeGreaterThan(0)
     expect(code).toBe(0)
-    expect(judgeFile(history)).toMatchObject({ kept: true, records: verdict.records })
+    expect(judgeFile(history)).toMatchObject({ kept: true, records, transactions })
     expect(survivors()).toEqual([])
     const report = readFileSync(join(scratch, 'leader-kill.html'), 'utf8')
     expect(report).toContain('<h1>Every promise was kept. Nothing was lost.</h1>')
@@ -53,30 +59,9 @@ test(
       /chaos run killed node \d.*\n(.*\n)*?.*--depth:1">.*Node \d crashed or was killed/,
     )
     const { silenceMaxMs } = verdict.progress
-    measured(
-      `chaos run: ${verdict.records.acknowledged} records, unavailable for ${seconds(silenceMaxMs)}`,
-    )
+    measured(`chaos run: ${records.acknowledged} records, unavailable for ${seconds(silenceMaxMs)}`)
   },
 )
-
-test('transactions stay atomic while leaders are killed', { timeout: 120_000 }, async () => {
-  const history = join(scratch, 'transactions.jsonl')
-  const options = [
-    '--scenario',
-    'leader-kill',
-    '--transactions',
-    '--duration',
-    '8',
-    '--rate',
-    '200',
-  ]
-  const { code, stdout } = await chaosRun(23_000, history, ...options).outcome(110_000)
-  const { evidence, doubts, transactions } = JSON.parse(stdout) as Verdict
-  expect({ code, evidence, doubts }).toEqual({ code: 0, evidence: [], doubts: [] })
-  expect(transactions.committed).toBeGreaterThan(10)
-  expect(transactions.aborted).toBeGreaterThan(0)
-  expect(judgeFile(history)).toMatchObject({ kept: true, transactions })
-})
 
 test(
   'a scenario from a file injects every fault of the network and the disk',
