@@ -12,7 +12,9 @@ import { allPids, procText } from '../../support/proc.ts'
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-verb-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
-const chaosRun = chaosRunIn(scratch)
+/** At these rates each record is a request of its own, so CPU time grows with the rate. */
+const chaosRun = (port: number, history: string, ...args: readonly string[]) =>
+  chaosRunIn(scratch)(port, history, '--rate', '200', ...args)
 
 function judgeFile(path: string): Verdict {
   const history = new History()
@@ -36,7 +38,7 @@ test(
   async () => {
     const history = join(scratch, 'leader-kill.jsonl')
     const options = ['--scenario', 'leader-kill', '--transactions', '--duration', '600']
-    const running = chaosRun(23_000, history, ...options, '--rate', '200')
+    const running = chaosRun(23_000, history, ...options)
     const restartCount = (): number => running.stderr.match(/start node \d/g)?.length ?? 0
     await until('the second leader is restarted', () => restartCount() >= 2, 90_000)
     running.child.kill('SIGINT')
