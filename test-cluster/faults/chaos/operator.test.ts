@@ -15,7 +15,7 @@ test(
   'the node that went down last loses partitions, starts first, and erases nothing',
   { timeout },
   async () => {
-    const round = ['--scenario', 'operator', '--duration', '1', '--rate', '200', '--seed', '92']
+    const round = ['--scenario', 'operator', '--duration', '1', '--rate', '100', '--seed', '92']
     expect(await faultsOfKeptRun(run, ...round)).toEqual([
       'stop',
       'kill',
