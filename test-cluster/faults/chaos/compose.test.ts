@@ -23,6 +23,7 @@ const plainPort = await allocatePorts()
 const securedPort = await allocatePorts()
 const timeout = 120_000
 const securedTimeout = 240_000
+const shortChaosRun = 'chaos run --duration 5 --rate 250'
 
 /** Returns a function that runs a command, which must succeed, and resolves with its stdout. */
 function cliOf(cluster, timeoutMs) {
@@ -92,7 +93,7 @@ describe.skipIf(!hasDocker)('docker-compose up', { timeout }, () => {
   })
 
   test('chaos run kills leaders, loses nothing, and leaves the cluster healthy', async () => {
-    const output = await trimaran(`chaos run --duration 5 --history ${join(scratch, 'run.jsonl')}`)
+    const output = await trimaran(`${shortChaosRun} --history ${join(scratch, 'run.jsonl')}`)
     expect(output).toMatch(/^Cluster +3 containers of the compose project "trimaran-test"/)
     expect(output).toMatch(/kill node \d, the leader of/)
     expect(output).toContain('Every promise was kept. Nothing was lost.')
@@ -155,7 +156,7 @@ describe.skipIf(!hasDocker)('the secured compose file', { timeout: securedTimeou
   })
 
   test('chaos run kills leaders, and loses nothing', async () => {
-    const output = await trimaran(`chaos run --duration 5 --history ${join(scratch, 'run.jsonl')}`)
+    const output = await trimaran(`${shortChaosRun} --history ${join(scratch, 'run.jsonl')}`)
     expect(output).toMatch(/kill node \d, the leader of/)
     expect(output).toContain('Every promise was kept. Nothing was lost.')
   })
