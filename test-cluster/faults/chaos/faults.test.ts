@@ -2,15 +2,17 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { CliCluster } from '../../support/cli-cluster.ts'
 import { allocatePorts } from '@trimaran/test-support/ports'
-import { measured, seconds } from '../../support/run.ts'
+import { measured, seconds, until } from '../../support/run.ts'
 import { kept, verdict } from './numbers.ts'
 import { startWorkload } from './workload.ts'
 
 const partitions = 3
-/** How long the clients write before a fault and after it is over. */
+/** How long the clients write between a failover and the return of the node. */
 const calmMs = 700
-/** Nine partitions then still have sends in flight at any time, and restarts get CPU time. */
-const pauseMs = 10
+/** Each client gets this many sends acknowledged before a fault, and as many after the recovery. */
+const sendsMin = 40
+/** Nine partitions then still have sends in flight most of the time, and restarts get CPU time. */
+const pauseMs = 30
 
 let cluster: CliCluster
 beforeAll(async () => {
@@ -28,18 +30,23 @@ async function survive(name: string, fault: (topic: string) => Promise<void>): P
     readsAlong: true,
     pauseMs,
   })
-  await sleep(calmMs)
+  const ackedCount = (topic: string): number =>
+    workload.history.sends.filter(
+      send => send.status === 'acked' && send.partition.startsWith(topic),
+    ).length
+  const untilWrittenTo = async (topic: string): Promise<void> => {
+    const target = ackedCount(topic) + sendsMin
+    await until(
+      `${topic} has ${target} acknowledged sends`,
+      () => ackedCount(topic) >= target,
+      60_000,
+    )
+  }
+  await Promise.all(topics.map(untilWrittenTo))
   await fault(`${name}-bundled`)
   await cluster.whenHealed()
-  await sleep(calmMs)
-  const history = await workload.finish()
-  for (const topic of topics) {
-    const acked = history.sends.filter(
-      send => send.status === 'acked' && send.partition.startsWith(topic),
-    )
-    if (acked.length <= 50) throw new Error(`${topic} was hardly written to`)
-  }
-  return verdict(history)
+  await Promise.all(topics.map(untilWrittenTo))
+  return verdict(await workload.finish())
 }
 
 const timeout = 120_000

@@ -17,7 +17,7 @@ export async function startWorkload(
   topics: readonly string[],
   partitions: number,
   { readsAlong = false, pauseMs = 0 } = {},
-): Promise<{ finish(): Promise<History> }> {
+): Promise<{ readonly history: History; finish(): Promise<History> }> {
   const history = new History()
   const options = { brokers, partitions, history, numbers: new Numbers(), pauseMs }
   const follower = readsAlong ? await follow({ ...options, topic: topics[0] ?? '' }) : null
@@ -25,6 +25,7 @@ export async function startWorkload(
   for (const [at, topic] of topics.entries())
     started.push(await must(writers[at], 'a writer')({ ...options, topic }))
   return {
+    history,
     async finish() {
       await Promise.all(started.map(writer => writer.stop()))
       await follower?.stop()
