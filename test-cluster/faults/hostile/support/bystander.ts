@@ -8,7 +8,7 @@ const partitions = [0, 1, 2]
 /** The pause between a partition's batches while a test waits for progress, as before a kill. */
 const busyPauseMs = 5
 /** The pause at other times. At the full rate, the bystander would keep a core busy. */
-const backgroundPauseMs = 50
+const backgroundPauseMs = 250
 const busyMarginRecords = 30
 const drainTimeoutMs = 30_000
 
@@ -33,6 +33,8 @@ export class Bystander {
   readonly #reader: PartitionReader
   #stopped = false
   #progressTarget = 0
+  /** Ends the current pauses, so that a test does not wait for a background pause to elapse. */
+  #wakeUp = Promise.withResolvers<void>()
   #lastAckMs = performance.now()
   #longestGapMs = 0
 
@@ -48,11 +50,15 @@ export class Bystander {
     this.#reader = new PartitionReader(client, { readCommitted: false })
   }
 
-  /** Returns when `count` more records are acknowledged. */
-  async madeProgress(count = 10): Promise<void> {
+  /**
+   * Returns when `count` more records are acknowledged. The margin keeps the full rate until the
+   * caller has injected its fault.
+   */
+  async madeProgress(count: number, { marginRecords = busyMarginRecords } = {}): Promise<void> {
     const target = this.#acknowledged.size + count
-    // The margin keeps the full rate until the caller has injected its fault.
-    this.#progressTarget = target + busyMarginRecords
+    this.#progressTarget = Math.max(this.#progressTarget, target + marginRecords)
+    this.#wakeUp.resolve()
+    this.#wakeUp = Promise.withResolvers<void>()
     await until('the bystander makes progress', () => this.#acknowledged.size >= target)
   }
 
@@ -99,7 +105,8 @@ export class Bystander {
       const value = Buffer.from(`${partition}/${count}/${'x'.repeat(count % 300)}`)
       await producer.send({ key: null, value }, partition)
       await producer.flush()
-      await sleep(this.#acknowledged.size < this.#progressTarget ? busyPauseMs : backgroundPauseMs)
+      const isBusy = this.#acknowledged.size < this.#progressTarget
+      await Promise.race([sleep(isBusy ? busyPauseMs : backgroundPauseMs), this.#wakeUp.promise])
     }
   }
 

@@ -62,7 +62,7 @@ export class Scene {
       const tookMs = await responseTimeMs(ports.client)
       if (tookMs > responseMsMax) throw new Error(`node ${nodeId} responds after ${tookMs} ms`)
     }
-    await this.bystander.madeProgress()
+    await this.bystander.madeProgress(10, { marginRecords: 0 })
   }
 
   /** Checks what the bystander has written and read, and removes the cluster. */
