@@ -15,7 +15,9 @@ let probe: TransactionProbe
 let topic: string
 let ids: string[]
 beforeAll(async () => {
-  scene = await Scene.open({ port: await allocatePorts() })
+  // With the default of 50, every restart and failover would load dozens of empty partitions.
+  const settings = { 'transaction.state.log.num.partitions': '6' }
+  scene = await Scene.open({ port: await allocatePorts(), settings })
   probe = new TransactionProbe(scene.cluster.bootstrapServers)
 })
 beforeEach(async () => {
