@@ -71,7 +71,8 @@ test(
   async () => {
     const file = join(import.meta.dirname, 'every-fault.ts')
     const history = join(scratch, 'every-fault.jsonl')
-    const running = chaosRun(await allocatePorts(), history, '--scenario', file, '--duration', '1')
+    const options = ['--scenario', file, '--duration', '1', '--rate', '100']
+    const running = chaosRun(await allocatePorts(), history, ...options)
     const { code, stdout, stderr } = await running.outcome(110_000)
     for (const fault of everyFault.needs) expect(stderr).toMatch(new RegExp(`${fault} node \\d`))
     const verdict = JSON.parse(stdout) as Verdict
@@ -117,7 +118,7 @@ test(
 // These runs must lose records, which shows that the faults work and that the checker detects loss.
 test.each([
   ['blackout', ['--override', 'log.flush.interval.messages=9223372036854775807'], 'cut-power'],
-  ['unclean-election', [], 'kill'],
+  ['unclean-election', ['--rate', '100'], 'kill'],
 ])('chaos run finds what %s loses despite acks=all', { timeout }, async (name, args, fault) => {
   const history = join(scratch, `${name}-lossy.jsonl`)
   const port = await allocatePorts()
