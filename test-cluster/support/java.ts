@@ -1,4 +1,5 @@
-import { installed, runOk } from './run.ts'
+import { smallJvm } from './apache-programs.ts'
+import { installed, isolatedEnvironment, runOk } from './run.ts'
 import { isCiTier } from './tier.ts'
 
 const downloadTimeoutMs = 600_000
@@ -18,6 +19,7 @@ export async function copyJars(
   const given = Object.entries({ ...properties, outputDirectory: directory })
   const options = given.map(([name, value]) => `-D${name}=${value}`)
   await runOk('mvn', ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', ...options], {
+    env: isolatedEnvironment({ MAVEN_OPTS: `${smallJvm} ${process.env['MAVEN_OPTS'] ?? ''}` }),
     timeoutMs: downloadTimeoutMs,
   })
 }
