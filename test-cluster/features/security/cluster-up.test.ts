@@ -89,7 +89,7 @@ test('quorum recover does not mistake a voter that denies its request for one wi
 })
 
 test('a chaos run authenticates automatically, and loses nothing', async () => {
-  expect(await trimaran('chaos run --duration 3')).toContain('Nothing was lost.')
+  expect(await trimaran('chaos run --duration 3 --rate 100')).toContain('Nothing was lost.')
 })
 
 test('no secret is open to other users, or in the output, a log or a bundle', async () => {
