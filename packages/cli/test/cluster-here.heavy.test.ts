@@ -74,7 +74,7 @@ test('a partition that cannot fail over is reported, and then has no leader to k
 })
 
 test('chaos run uses the local cluster, and restores it after a Ctrl-C that npm forwards', async () => {
-  const running = start('chaos run --rate 100')
+  const running = start('chaos run --rate 20')
   await expect.poll(running.output, waitOptions).toMatch(/kill node \d/)
   running.child.kill('SIGINT')
   await expect.poll(running.output, { ...waitOptions, interval: 5 }).toContain('Interrupted')
@@ -90,14 +90,14 @@ test('chaos run uses the local cluster, and restores it after a Ctrl-C that npm 
 })
 
 test('a run without options kills the leader three times at least', async () => {
-  const { stdout } = await trimaran('chaos run --rate 100 --json')
+  const { stdout } = await trimaran('chaos run --rate 20 --json')
   const { progress, ...run } = JSON.parse(stdout) as { progress: { faults: number } }
   expect(run).toMatchObject({ kept: true, scenario: 'leader-kill', cluster: { kind: 'local' } })
   expect(progress.faults).toBeGreaterThanOrEqual(3)
 })
 
 test('a run that is terminated immediately still restarts the node that it killed', async () => {
-  const running = start('chaos run --rate 100')
+  const running = start('chaos run --rate 20')
   await expect.poll(running.output, { ...waitOptions, interval: 5 }).toMatch(/kill node \d/)
   running.child.kill('SIGINT')
   running.child.kill('SIGTERM')
@@ -106,7 +106,7 @@ test('a run that is terminated immediately still restarts the node that it kille
 })
 
 test('a run with only --scenario uses a temporary cluster for 60 s, and suggests --here', async () => {
-  const running = start('chaos run --scenario leader-kill --rate 100')
+  const running = start('chaos run --scenario leader-kill --rate 20')
   await expect.poll(running.output, waitOptions).toContain('leader-kill for 60 s')
   running.child.kill('SIGINT')
   expect((await running.ended).stdout).toMatch(/^Cluster +temporary, [^]*Use --here to test/)
