@@ -13,6 +13,7 @@ import {
 import { until, untilRecovered } from '@trimaran/local-cluster/processes/wait-until'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server'
 import { readLogs, watchLogs } from '@trimaran/test-support/internal-errors'
+import { stopAtEnd } from '@trimaran/test-support/leftovers'
 import { cliMain, isolatedEnvironment, runOk } from './run.ts'
 
 /** The slowest command is the one that wipes the logs of a benchmark. */
@@ -68,16 +69,20 @@ const toFlagArguments = (flag: string, settings: Settings = {}): string[] =>
 /** A temporary local cluster that is driven by the bundled commands, as a user drives it. */
 export class CliCluster extends ProcessCluster {
   readonly #options: CliClusterOptions
+  #isDestroyed = false
 
   constructor(options: CliClusterOptions) {
     const { nodes = 3, port, parent = tmpdir() } = options
     super(mkdtempSync(join(parent, 'trimaran-cluster-')), newCluster(nodes, port), statusTimeoutMs)
     this.#options = options
-    this.killOnExit()
+    stopAtEnd(() => {
+      if (!this.#isDestroyed) this.destroy({ keepsFiles: true })
+    })
     watchLogs(this.directory)
   }
 
   override destroy(options?: { keepsFiles?: boolean }): void {
+    this.#isDestroyed = true
     readLogs()
     super.destroy(options)
   }

@@ -1,7 +1,7 @@
 /** Runs before every test file. It fails a test during which a node had an internal error. */
 import './source-resolution.ts'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
-import { afterAll, beforeEach, expect } from 'vitest'
+import { afterAll, aroundAll, beforeEach, expect } from 'vitest'
 import { checkLogRecord, stopWatchingLogs, takeInternalErrors } from './internal-errors.ts'
 import { stopLeftovers } from './leftovers.ts'
 import { releasePorts } from './ports.ts'
@@ -29,11 +29,14 @@ beforeEach(({ onTestFinished }) => {
   })
 })
 
-afterAll(() => {
-  unsubscribe(channel, onError)
+afterAll(check)
+
+// Unlike `afterAll`, this also runs if one of the file's own hooks fails.
+aroundAll(async runFile => {
   try {
-    check()
+    await runFile()
   } finally {
+    unsubscribe(channel, onError)
     stopLeftovers()
     stopWatchingLogs()
     releasePorts()
