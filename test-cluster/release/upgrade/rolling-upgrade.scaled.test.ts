@@ -165,7 +165,8 @@ test.skipIf(!hasRelease(release))(
     const serveUnder = servingIn(mixed, load)
     const authority = createCertificateAuthority()
     writeFileSync(join(scratch, 'ca.pem'), authority.certificate)
-    for (const node of cluster.nodeIds) {
+    /** Upgrades a node, and returns the nodes to which a link is still in plaintext. */
+    const upgrade = async (node: number): Promise<number[]> => {
       const { key, certificate } = issueCertificate(authority, { subject: `node-${node}` })
       writeFileSync(join(scratch, `${node}.pem`), key + certificate)
       await restartWith(
@@ -178,15 +179,20 @@ test.skipIf(!hasRelease(release))(
       )
       const status = await cluster.command('status')
       expect(status).toContain('node.link.security=accept lets anyone act as a node')
-      expect(status.includes('The link to node 3 is in plaintext')).toBe(node < 3)
-      if (node > 1) continue
-      await serveUnder('old', 'majority')
-      await serveUnder('new', 'minority')
+      return cluster.nodeIds.filter(id => status.includes(`The link to node ${id} is in plaintext`))
     }
+    expect(await upgrade(1)).toEqual([2, 3])
+    await serveUnder('new', 'minority')
+    await serveUnder('old', 'majority')
+    const last = await cluster.controllerId()
+    expect(await upgrade(last === 2 ? 3 : 2)).toEqual([last])
+    await serveUnder('old', 'minority')
+    await serveUnder('new', 'majority')
+    expect(await upgrade(last)).toEqual([])
     await expect.poll(() => mixed.formatVersions(), { timeout: 30_000 }).toEqual([2, 2, 2])
     for (const node of cluster.nodeIds) await restartWith(node, 'node.link.security=require')
     for (const { partitions, warnings, strays } of await cluster.statuses()) {
-      expect(partitions.filter(({ topic }) => topic.startsWith('by-'))).toHaveLength(2 * 3)
+      expect(partitions.filter(({ topic }) => topic.startsWith('by-'))).toHaveLength(4 * 3)
       expect(warnings).toEqual([])
       expect(strays.filter(({ isLoss }) => isLoss)).toEqual([])
     }
