@@ -22,6 +22,20 @@ runs:
       with:
         path: ~/.m2/repository
         key: maven-${{ github.workflow }}-${{ hashFiles('**/pom.xml') }}
+    # The hashed files determine the directory names of the builds. Each job has its own entry,
+    # because it builds only the releases that its tests need. Entries are immutable and tests move
+    # between shards, so each commit saves a new one.
+    - id: releases
+      shell: bash
+      env:
+        JOB: ${{ github.workflow }}-${{ strategy.job-index }}
+        INPUTS: ${{ hashFiles('pnpm-lock.yaml', 'test-cluster/release/upgrade/release.ts') }}
+      run: echo "prefix=releases-$JOB-$INPUTS-" >>"$GITHUB_OUTPUT"
+    - uses: actions/cache@v4
+      with:
+        path: ~/.cache/trimaran/releases
+        key: ${{ steps.releases.outputs.prefix }}${{ github.sha }}
+        restore-keys: ${{ steps.releases.outputs.prefix }}
     # The runner image already has Chromium, Docker, Maven, Python and a C compiler.
     - name: Install packages
       shell: bash
