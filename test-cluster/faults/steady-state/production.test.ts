@@ -12,7 +12,7 @@ const runs = [
   { profile: 'compose', seed: 103 },
   { profile: 'secured', seed: 4 },
 ] as const
-/** Each run has half of CI's three minutes, and needs the rest for startup and verification. */
+/** Short enough for CI. It excludes startup and verification. */
 const durationMs = 45_000
 const timeoutMs = 900_000
 
