@@ -76,7 +76,7 @@ async function leader(properties: Record<string, string> = {}) {
     requests,
     respond,
     send,
-    sendAnswered: sendAndRespond,
+    sendAndRespond,
     mark,
     hosted,
   }
@@ -88,14 +88,14 @@ test.each([
 ])(
   'Produce v%i verifies all partitions in one call, and not again while the transaction is open',
   async (version, verifyOnly) => {
-    const { requests, respond: response, send, hosted } = await leader()
+    const { requests, respond, send, hosted } = await leader()
     const sent = send(version, inTransaction(), inTransaction())
     const partitions = [0, 1].map(partition => ({ topic: 'orders', partition }))
     expect(requests).toMatchObject([
       { transactionalId: 't', producerId: 1, verifyOnly, partitions },
     ])
     expect(hosted.logEndOffset).toBe(0)
-    await response(NONE, errorCodes.TRANSACTION_ABORTABLE)
+    await respond(NONE, errorCodes.TRANSACTION_ABORTABLE)
     expect(await sent).toEqual([NONE, errorCodes.TRANSACTION_ABORTABLE])
     void send(version, inTransaction({ baseSequence: 1 }))
     expect([requests, hosted.logEndOffset, hosted.lastStableOffset]).toEqual([[], 2, 0])
@@ -114,7 +114,7 @@ test.each([
 ] as const)(
   '%s of the coordinator reaches a client of v%i as %s',
   async (given, version, reported) => {
-    const { sendAnswered: sendAndRespond, hosted } = await leader()
+    const { sendAndRespond, hosted } = await leader()
     expect(await sendAndRespond(version, inTransaction(), errorCodes[given])).toBe(
       errorCodes[reported],
     )
@@ -123,12 +123,12 @@ test.each([
 )
 
 test('later produces of the connection wait behind a verification, and those of other connections do not', async () => {
-  const { cluster, client, respond: response, send, hosted } = await leader()
+  const { cluster, client, respond, send, hosted } = await leader()
   const sent = [0, 1, 2, 3, 4].map(baseSequence => send(12, inTransaction({ baseSequence })))
   const plain = client.produce('orders', batchOf(['behind']))
   void cluster.client().produce('orders', batchOf(['beside']))
   expect(hosted.logEndOffset).toBe(1)
-  await response(NONE)
+  await respond(NONE)
   expect((await Promise.all(sent)).flat()).toEqual([NONE, NONE, NONE, NONE, NONE])
   expect((await plain).responses[0]?.partitionResponses[0]?.baseOffset).toBe(6)
   void client.produce('orders', batchOf(['at once']))
@@ -136,21 +136,21 @@ test('later produces of the connection wait behind a verification, and those of 
 })
 
 test('a request buffer is freed after the append, and acks 0 is verified like the others', async () => {
-  const { client, respond: response, hosted } = await leader()
+  const { client, respond, hosted } = await leader()
   const request = { ...requestOf(inTransaction({}, 'x'.repeat(10_000))), acks: 0 }
   const frame = markOwned(Uint8Array.from(requestFrame(apis.produce, 9, request)))
   const sent = client.raw(frame)
   await flushMicrotasks()
   expect([frame.length > 0, hosted.logEndOffset]).toEqual([true, 0])
-  await response(NONE)
+  await respond(NONE)
   expect([await sent, frame.length, hosted.logEndOffset]).toEqual([null, 0, 1])
 })
 
 test('transactional batches whose connection closes while they wait are dropped', async () => {
-  const { client, requests, respond: response, send, hosted } = await leader()
+  const { client, requests, respond, send, hosted } = await leader()
   for (const baseSequence of [0, 1]) void send(9, inTransaction({ baseSequence }))
   client.connection.close()
-  await response(NONE)
+  await respond(NONE)
   expect([requests, hosted.logEndOffset]).toEqual([[], 0])
 })
 
@@ -162,35 +162,35 @@ test.each([
 ] as const)(
   'a batch of v%i that its marker %j overtakes is %s (KAFKA-14884)',
   async (version, marker, reported) => {
-    const { respond: response, send, mark, hosted } = await leader()
+    const { respond, send, mark, hosted } = await leader()
     const sent = send(version, inTransaction())
     await mark(marker)
-    await response(NONE)
+    await respond(NONE)
     expect([await sent, ...hosted.openTransactions()]).toEqual([[errorCodes[reported]]])
   },
 )
 
 test('under version 2 the next transaction may be sent before the marker of the last one has come', async () => {
-  const { respond: response, send, sendAnswered: sendAndRespond, mark, hosted } = await leader()
+  const { respond, send, sendAndRespond, mark, hosted } = await leader()
   await sendAndRespond(12, inTransaction())
   const sent = send(12, inTransaction({ producerEpoch: 1 }))
   await mark({ producerEpoch: 1, transactionVersion: 2, isCommit: true })
-  await response(NONE)
+  await respond(NONE)
   expect([await sent, hosted.lastStableOffset, hosted.logEndOffset]).toEqual([[NONE], 2, 3])
 })
 
 test('a verification does not count in another leader epoch, and the client may try again', async () => {
-  const { cluster, orders, respond: response, send, sendAnswered: sendAndRespond } = await leader()
+  const { cluster, orders, respond, send, sendAndRespond } = await leader()
   const sent = send(9, inTransaction())
   for (const next of [-1, 1]) cluster.changePartition(orders, 0, { leader: next })
   await flushMicrotasks()
-  await response(NONE)
+  await respond(NONE)
   expect(await sent).toEqual([NOT_ENOUGH_REPLICAS])
   expect(await sendAndRespond(9, inTransaction())).toBe(NONE)
 })
 
 test('after a failed verification the next batch does not get in first (KAFKA-14920)', async () => {
-  const { client, send, sendAnswered: sendAndRespond } = await leader()
+  const { client, send, sendAndRespond } = await leader()
   await client.produce('orders', batchOf(['old']))
   const [first, second] = [inTransaction({ baseSequence: 7 }), inTransaction({ baseSequence: 8 })]
   expect(await sendAndRespond(9, first, errorCodes.NOT_COORDINATOR)).toBe(NOT_ENOUGH_REPLICAS)
@@ -200,7 +200,7 @@ test('after a failed verification the next batch does not get in first (KAFKA-14
 })
 
 test('under version 2 a producer begins at 0 (KAFKA-15591)', async () => {
-  const { sendAnswered: sendAndRespond } = await leader()
+  const { sendAndRespond } = await leader()
   expect(await sendAndRespond(12, inTransaction({ baseSequence: 1 }))).toBe(
     OUT_OF_ORDER_SEQUENCE_NUMBER,
   )
@@ -209,7 +209,7 @@ test('under version 2 a producer begins at 0 (KAFKA-15591)', async () => {
 test.each(['nothing', 'a marker'])(
   'under version 1 sequences continue in a topic that was recreated and has %s',
   async content => {
-    const { send, sendAnswered: sendAndRespond, mark } = await leader()
+    const { send, sendAndRespond, mark } = await leader()
     if (content === 'a marker') await mark()
     const [first, second] = [inTransaction({ baseSequence: 7 }), inTransaction({ baseSequence: 8 })]
     expect(await sendAndRespond(9, first, errorCodes.NOT_COORDINATOR)).toBe(NOT_ENOUGH_REPLICAS)
@@ -233,7 +233,7 @@ test('first sequences are forgotten after their time, and when there are too man
 })
 
 test('a duplicate gets its offset and a fenced batch its error, without the coordinator (KAFKA-19690)', async () => {
-  const { send, sendAnswered: sendAndRespond, mark, hosted } = await leader()
+  const { send, sendAndRespond, mark, hosted } = await leader()
   await sendAndRespond(9, inTransaction())
   await mark({ isCommit: true })
   expect(await send(9, inTransaction())).toEqual([NONE])
@@ -250,11 +250,7 @@ test('a request with two producers is rejected', async () => {
 })
 
 test('without verification the coordinator still gets a request to add partitions, and before an open transaction is aborted', async () => {
-  const {
-    send,
-    sendAnswered: sendAndRespond,
-    hosted,
-  } = await leader({
+  const { send, sendAndRespond, hosted } = await leader({
     'transaction.partition.verification.enable': 'false',
   })
   expect(await send(9, inTransaction())).toEqual([NONE])
@@ -267,7 +263,7 @@ test('without verification the coordinator still gets a request to add partition
 })
 
 test('a batch that the topic recompresses stays in its transaction', async () => {
-  const { cluster, sendAnswered: sendAndRespond, hosted } = await leader()
+  const { cluster, sendAndRespond, hosted } = await leader()
   cluster.setTopicConfig('orders', 'compression.type', 'gzip')
   await flushMicrotasks()
   await sendAndRespond(12, inTransaction())
@@ -275,7 +271,7 @@ test('a batch that the topic recompresses stays in its transaction', async () =>
 })
 
 test('a read_committed fetch in a session waits for the marker, and then lists the aborted transaction', async () => {
-  const { cluster, client, sendAnswered: sendAndRespond, mark } = await leader()
+  const { cluster, client, sendAndRespond, mark } = await leader()
   await sendAndRespond(12, inTransaction())
   const fetch = { minBytes: 1, maxBytes: 1000, isolationLevel: 1 }
   const topics = [

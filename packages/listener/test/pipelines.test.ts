@@ -115,13 +115,13 @@ describe('a backlogged client', () => {
       dial,
       client,
       settle,
-      answerAll: respondToAll,
+      respondToAll,
       pass: (ms: number) => (nowMs += ms),
     }
   }
 
   test('is not delayed while the node has capacity', async () => {
-    const { answerAll: respondToAll, pass } = await flooded(0.4)
+    const { respondToAll, pass } = await flooded(0.4)
     let before = atOnce
     for (let round = 0; round < 5; round++) {
       pass(200)
@@ -132,7 +132,7 @@ describe('a backlogged client', () => {
   })
 
   test('may send a burst, and is then delayed between requests while the node is busy', async () => {
-    const { listener, answerAll: respondToAll, settle, pass } = await flooded(0.9)
+    const { listener, respondToAll, settle, pass } = await flooded(0.9)
     pass(200)
     const inBurst = await respondToAll()
     expect(inBurst).toBeGreaterThanOrEqual(atOnce + 5)
@@ -148,7 +148,7 @@ describe('a backlogged client', () => {
   })
 
   test('is delayed at a lower load while other clients are active', async () => {
-    const { listener, answerAll: respondToAll, settle, pass, dial } = await flooded(0.3)
+    const { listener, respondToAll, settle, pass, dial } = await flooded(0.3)
     pass(300)
     await respondToAll()
     expect(listener.backlogDelayMs).toBe(0)
@@ -161,7 +161,7 @@ describe('a backlogged client', () => {
   })
 
   test('delays no other client, and can disconnect at any time', async () => {
-    const { listener, answerAll: respondToAll, settle, pass, dial, client } = await flooded(0.9)
+    const { listener, respondToAll, settle, pass, dial, client } = await flooded(0.9)
     const listenersTimers = vi.getTimerCount()
     pass(300)
     await respondToAll()

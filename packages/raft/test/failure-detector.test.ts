@@ -3,7 +3,7 @@ import { FailureDetector } from '../src/failure-detector.ts'
 
 /**
  * A node that receives a message from each peer every 500 ms, as a leader does, unless that peer is
- * `silent`.
+ * in `unresponsive`.
  */
 class Watcher {
   detector = new FailureDetector()

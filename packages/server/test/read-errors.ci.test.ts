@@ -128,7 +128,7 @@ test('a fault that is corrected on all replicas at once quarantines none of them
   const unreadable = () =>
     nodes.ids.filter(id => nodes.node(id).broker.replicas.damagedReplicas()[0])
   expect(unreadable()).toEqual(nodes.ids)
-  // The first replica recovers while the others' last probes still show the error.
+  // One follower recovers while the others' last probes still show the error.
   const first = nodes.ids.find(id => id !== nodes.leader)
   nodes.disk(first).endReadErrors()
   await nodes.until(() => unreadable().length === 2)

@@ -32,7 +32,7 @@ function slowDisk(seed: number) {
     await new Promise(resolve => setImmediate(resolve))
     return waiting.length > 0
   }
-  return { random, disk, late, failures, answerOne: completeOne, waiting }
+  return { random, disk, late, failures, completeOne, waiting }
 }
 
 function contentOf(disk: DiskCalls): Record<string, string> {
@@ -107,7 +107,7 @@ describe('a write-behind disk', () => {
   test.each(Array.from({ length: 60 }, (_, seed) => seed))(
     'makes changes visible immediately, and eventually writes them all (seed %i)',
     async seed => {
-      const { random, disk, late, failures, answerOne: completeOne } = slowDisk(seed)
+      const { random, disk, late, failures, completeOne } = slowDisk(seed)
       const plain = new SimDisk({ random: new Prng(seed) })
       const disks = [late, writeThrough(plain)]
       for (const directory of directories) for (const each of disks) each.makeDirectory(directory)
@@ -139,7 +139,7 @@ describe('a write-behind disk', () => {
 
   test('a process that dies leaves each directory as it was a moment earlier', async () => {
     for (let seed = 0; seed < 40; seed++) {
-      const { random, disk, late, answerOne: completeOne } = slowDisk(seed)
+      const { random, disk, late, completeOne } = slowDisk(seed)
       for (const directory of directories) late.makeDirectory(directory)
       late.startWriteBehind()
       const open = new Map<string, ServingFile[]>()
@@ -180,7 +180,7 @@ describe('a write-behind disk', () => {
   })
 
   test('appends during a write join the next write, and are reported as written after it', async () => {
-    const { disk, late, waiting, answerOne: completeOne } = slowDisk(1)
+    const { disk, late, waiting, completeOne } = slowDisk(1)
     late.makeDirectory(root)
     late.startWriteBehind()
     const file = late.open(`${root}/a-0`, { create: true })
@@ -203,7 +203,7 @@ describe('a write-behind disk', () => {
   })
 
   test('after a failure nothing is reported as written, and nothing more is done', async () => {
-    const { disk, late, failures, answerOne: completeOne } = slowDisk(2)
+    const { disk, late, failures, completeOne } = slowDisk(2)
     late.makeDirectory(root)
     late.startWriteBehind()
     const file = late.open(`${root}/a`, { create: true })
@@ -236,7 +236,7 @@ describe('checkpoints on a write-behind disk', () => {
 
   test('new logs are listed durably before their first write, and share the syncs', async () => {
     for (const writtenCount of [1, 2, 20, 40]) {
-      const { disk, late, answerOne: completeOne } = slowDisk(writtenCount)
+      const { disk, late, completeOne } = slowDisk(writtenCount)
       const clock = new SimClock()
       const logs = open(late, clock)
       logs.trackFirstWrites()
@@ -269,7 +269,7 @@ describe('checkpoints on a write-behind disk', () => {
 
   test('a new log does not reach the disk while a checkpoint still refers to the previous log of that name', async () => {
     for (let seed = 0; seed < 10; seed++) {
-      const { disk, late, answerOne: completeOne } = slowDisk(seed)
+      const { disk, late, completeOne } = slowDisk(seed)
       const logs = open(late)
       logs.create({ ...identity, config }).appendAsLeader(encodeBatch({ records }), 0)
       logs.checkpointHighWatermarks([{ ...identity, offset: 1 }])
@@ -291,7 +291,7 @@ describe('checkpoints on a write-behind disk', () => {
     'a directory that %s removes is not reported missing after a kill',
     async remove => {
       for (let seed = 0; seed < 10; seed++) {
-        const { disk, late, answerOne: completeOne } = slowDisk(seed)
+        const { disk, late, completeOne } = slowDisk(seed)
         const logs = open(late)
         logs.create({ ...identity, config }).appendAsLeader(encodeBatch({ records }), 0)
         const inventory = late.open('logs/.trimaran_logs')
@@ -308,7 +308,7 @@ describe('checkpoints on a write-behind disk', () => {
 
   test('a log that is reset reports its new start only once that would survive a kill', async () => {
     for (let seed = 0; seed < 10; seed++) {
-      const { disk, late, answerOne: completeOne } = slowDisk(seed)
+      const { disk, late, completeOne } = slowDisk(seed)
       const log = open(late).create({ ...identity, config })
       log.appendAsLeader(encodeBatch({ records }), 0)
       late.startWriteBehind()
@@ -321,7 +321,7 @@ describe('checkpoints on a write-behind disk', () => {
 
   test('none reaches the disk before the compaction that it vouches for', async () => {
     for (let seed = 0; seed < 10; seed++) {
-      const { disk, late, answerOne: completeOne } = slowDisk(seed)
+      const { disk, late, completeOne } = slowDisk(seed)
       const logs = open(late)
       late.startWriteBehind()
       const log = logs.create({ ...identity, config })
@@ -349,7 +349,7 @@ test('nothing keeps the unfinished work of a failed disk in memory', async () =>
 })
 
 test("a file's modification time is read after the rename that gives it its name", async () => {
-  const { disk, late, answerOne: completeOne } = slowDisk(1)
+  const { disk, late, completeOne } = slowDisk(1)
   late.makeDirectory('logs/a-0')
   late.replaceFile('logs/a-0/old.log', new Uint8Array(1))
   Object.assign(disk, {
@@ -368,7 +368,7 @@ test('a kill while a quarantined log is recreated is not a loss of synced record
   const identity = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', topicName: 'a', partition: 0, config }
   const batch = () => encodeBatch({ records: [{ key: null, value: null, timestampMs: 1 }] })
   for (let seed = 1; seed <= 30; seed++) {
-    const { disk, late, random, answerOne: completeOne } = slowDisk(seed)
+    const { disk, late, random, completeOne } = slowDisk(seed)
     const clock = new SimClock()
     const options = { directory: root, clock, random, logEvent: () => {}, configFor: () => config }
     const logs = LogDirectory.open({ ...options, disk: late })

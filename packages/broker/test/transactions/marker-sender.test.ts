@@ -53,16 +53,16 @@ async function started() {
 }
 
 test('markers are sent immediately, in one call per leader, even while earlier calls are pending', async () => {
-  const { send, sent, respond: response, settled } = await started()
+  const { send, sent, respond, settled } = await started()
   send(0, 1, 2)
   send(1)
   expect(sent()).toEqual(['1: 0,1', '2: 2', '1: 1'])
-  await response(2, [0])
+  await respond(2, [0])
   expect(settled).toEqual([[1, 0]])
 })
 
 test('a marker is resent after a lost response and after any non-final error code', async () => {
-  const { clock, send, respond: response, settled, sender } = await started()
+  const { clock, send, respond, settled, sender } = await started()
   send(0)
   const responses = [
     null,
@@ -71,7 +71,7 @@ test('a marker is resent after a lost response and after any non-final error cod
   ]
   for (const [at, codes] of responses.entries()) {
     expect(settled).toEqual([])
-    await response(at, codes)
+    await respond(at, codes)
     await clock.run(500)
   }
   expect(settled).toEqual([[0, 0]])
@@ -81,9 +81,9 @@ test('a marker is resent after a lost response and after any non-final error cod
 test.each([errorCodes.INVALID_PRODUCER_EPOCH, errorCodes.TRANSACTION_COORDINATOR_FENCED])(
   'the rejection %i goes to the coordinator, and the other partitions still get their markers',
   async rejection => {
-    const { clock, send, sent, respond: response, settled } = await started()
+    const { clock, send, sent, respond, settled } = await started()
     send(0, 1)
-    await response(0, [rejection, errorCodes.NOT_ENOUGH_REPLICAS])
+    await respond(0, [rejection, errorCodes.NOT_ENOUGH_REPLICAS])
     await clock.run(10)
     expect(settled).toEqual([[0, rejection]])
     expect(sent()).toEqual(['1: 0,1', '1: 1'])
@@ -91,23 +91,23 @@ test.each([errorCodes.INVALID_PRODUCER_EPOCH, errorCodes.TRANSACTION_COORDINATOR
 )
 
 test('the retries of different transactions share a call', async () => {
-  const { clock, send, sent, respond: response } = await started()
+  const { clock, send, sent, respond } = await started()
   send(0)
   send(1)
-  await response(0, null)
+  await respond(0, null)
   await clock.run(3)
-  await response(1, null)
+  await respond(1, null)
   await clock.run(10)
   expect(sent()).toEqual(['1: 0', '1: 1', '1: 0,1'])
 })
 
 test('a new leader gets the marker immediately, and a late response from the old one is ignored', async () => {
-  const { cluster, clock, topic, send, sent, respond: response, settled } = await started()
+  const { cluster, clock, topic, send, sent, respond, settled } = await started()
   send(0, 1)
   cluster.changePartition(topic, 0, { leader: 2 })
   await clock.run(0)
   expect(sent()).toEqual(['1: 0,1', '2: 0'])
-  await response(0, [0, 0])
+  await respond(0, [0, 0])
   expect(settled).toEqual([[1, 0]])
 })
 
@@ -135,12 +135,12 @@ test('a partition is done when its topic is deleted, or recreated without it (KA
 })
 
 test('after a cancellation nothing is sent or settled (KAFKA-16352)', async () => {
-  const { clock, send, sent, respond: response, settled, sender } = await started()
+  const { clock, send, sent, respond, settled, sender } = await started()
   const cancel = send(0, 2)
-  await response(0, null)
+  await respond(0, null)
   cancel()
   send(9)()
-  await response(1, [0])
+  await respond(1, [0])
   await clock.run(1000)
   expect([sent(), settled, sender.size]).toEqual([['1: 0', '2: 2'], [], 0])
 })

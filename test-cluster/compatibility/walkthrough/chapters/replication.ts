@@ -73,7 +73,7 @@ export const replication: Chapter = {
     },
     {
       id: 'replication-11',
-      what: 'a new topic: its first replica leads, and all are in sync',
+      what: 'a new topic starts with its preferred leader and all replicas in sync',
       proof: [
         states,
         'a created partition passes through New, replicas on dead brokers end up Offline',
@@ -110,7 +110,7 @@ export const replication: Chapter = {
     },
     {
       id: 'replication-17',
-      what: 'leadership returns to the first replica',
+      what: 'leadership returns to the preferred leader',
       proof: [
         'packages/controller/test/elections.test.ts',
         'leadership returns to preferred replicas',

@@ -28,7 +28,8 @@ export class StoredRecords {
 
   /**
    * A corrupt object is no copy of its records, even if their values are still legible. If the
-   * corruption follows the last record, only a read can tell. `rest` is the original from there on.
+   * corruption follows the last record, only a read detects it. `rest` is the original from the
+   * corruption onward.
    */
   markCorrupt(object: Uint8Array, rest: Uint8Array): void {
     if (findSerials(rest).length > 0) this.#serials.set(object, [])

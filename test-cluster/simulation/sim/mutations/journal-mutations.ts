@@ -31,7 +31,7 @@ export const journalMutations = {
     ],
     focus: 'operators',
   },
-  shrinkUntold: {
+  shrinkNotReported: {
     row: null,
     rule: 'an ISR that shrinks together with a change of the leader has no event',
     edits: [
@@ -41,7 +41,7 @@ export const journalMutations = {
       ),
     ],
   },
-  electionToldTwice: {
+  electionReportedTwice: {
     row: null,
     rule: 'a new controller reports its election in each of its first entries',
     edits: [
@@ -51,7 +51,7 @@ export const journalMutations = {
       ),
     ],
   },
-  causeNeverTold: {
+  causeNeverReported: {
     row: null,
     rule: 'the controller expects its events at the offset after that of their entry',
     edits: [

@@ -34,7 +34,7 @@ export const newGroupMutations = {
       "{ ...current, epoch: targetEpoch, state: 'unrevoked',",
     ),
   ),
-  revokesUnasked: bug(
+  omittedPartitionsRevoked: bug(
     'a heartbeat that lists no partitions counts as a revocation',
     reconcile(
       'if (mayOwnAny(member.reported, current.revoking))',
@@ -49,7 +49,7 @@ export const newGroupMutations = {
     'a commit that races with a heartbeat also fails for retained partitions (node-rdkafka#1146)',
     offsetValidator('return since !== undefined && since <= epoch', 'return false'),
   ),
-  lostAnswerFences: bug(
+  lostResponseFences: bug(
     'a member that has lost a response is fenced (KAFKA-19222)',
     heartbeat('  if (hasMissedResponse) return null\n', ''),
   ),

@@ -68,7 +68,7 @@ export const operatorMutations = {
     edits: [raftConfig('bootstrapHistoryId: newHistoryId(ports),', "bootstrapHistoryId: 'one',")],
     focus: 'operators',
   },
-  emptyVotersFound: {
+  emptyVotersBootstrap: {
     row: null,
     rule: 'two empty voters elect each other although the third is reachable and has a quorum',
     edits: [

@@ -61,7 +61,7 @@ export const transactionMutations = {
       ),
     ],
   },
-  deposedRefuses: {
+  deposedRejects: {
     row: 'KAFKA-21181',
     rule: 'a coordinator rejects requests based on in-memory state although it may be deposed',
     edits: [
@@ -74,7 +74,7 @@ export const transactionMutations = {
     rule: 'a commit that arrives just after the timeout gets INVALID_TXN_STATE',
     edits: [decisions("current.state === 'CompleteAbort' && request.isCommit", 'false')],
   },
-  repeatedMarkerRefused: {
+  repeatedMarkerRejected: {
     row: 'KAFKA-19999',
     rule: 'a duplicate version 2 marker is rejected because of its epoch',
     edits: [
@@ -117,12 +117,12 @@ export const transactionMutations = {
       'a retried InitProducerId that rotated the producer id is recognized after a failover (KAFKA-20357)',
     ),
   },
-  emptyEndRefused: {
+  emptyEndRejected: {
     row: 'KAFKA-18464',
     rule: 'ending an empty transaction is treated as a retry of the previous EndTxn',
     edits: [decisions("!bumpsEpoch && current.state !== 'Ongoing'", "current.state !== 'Ongoing'")],
   },
-  refusalBurnsEpoch: {
+  rejectionConsumesEpoch: {
     row: 'B35',
     rule: 'an InitProducerId whose write is rejected consumes an epoch (KAFKA-9666)',
     edits: [
@@ -136,7 +136,7 @@ export const transactionMutations = {
       'a producer that restarts repeatedly while the log rejects writes gets the next epoch (KAFKA-9666, T8)',
     ),
   },
-  blockedAfterRefusal: {
+  blockedAfterRejection: {
     row: 'KAFKA-5351',
     rule: 'a transactional id stays blocked after the log rejects one of its writes',
     edits: [
@@ -245,7 +245,7 @@ export const transactionMutations = {
       ),
     ],
   },
-  repeatedEndRefused: {
+  repeatedEndRejected: {
     row: 'Redpanda 21340',
     rule: 'a retried EndTxn is rejected because no transaction is open',
     edits: [

@@ -69,7 +69,7 @@ export async function deleteTopic(cluster: TierCluster, name: string): Promise<v
   })
 }
 
-/** Reassigns a partition, and moves its leadership to the first replica if the cluster agrees. */
+/** Reassigns a partition, and requests a preferred leader election, which may fail. */
 export async function reassign(
   cluster: TierCluster,
   name: string,
