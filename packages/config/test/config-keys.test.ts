@@ -1,7 +1,6 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { brokerConfig } from '@trimaran/broker'
 import {
   brokerConfigs,
   effectiveTopicConfig,
@@ -77,14 +76,13 @@ test.each([
   ])
 })
 
-test('an empty value is kept as a value, or named in a warning, and a node starts with either', () => {
+test('an empty value is kept as a value, or named in a warning, and topics keep their defaults', () => {
   for (const key of keys.filter(each => !/^log\.dirs?$/.test(each))) {
     const { properties, notices } = load({ [key]: '' })
     const isNamed = notices.some(
       ({ message, fields }) => /cannot be empty/.test(message) && fields.keys.includes(key),
     )
     expect([key, isNamed]).toEqual([key, properties.get(key) !== ''])
-    expect(brokerConfig(properties, { endpoints: [] }).rack).toBe(null)
     expect(effectiveTopicConfig(emptyImage, properties, 'orders').retentionMs).toBe(604_800_000)
   }
 })

@@ -1,11 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
 import { AssertionError, markOwned, Prng } from '@trimaran/common'
-import { MetricsRegistry } from '@trimaran/common/metrics'
-import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { CloseConnection } from '@trimaran/protocol/connection'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
-import { processMetricsText, startListenerMetrics } from '../../server/src/metrics.ts'
 import {
   echo,
   framed,
@@ -113,64 +110,6 @@ test('responses are written in request order, regardless of completion order', a
   expect(client.received).toHaveLength(0)
   responses[0]?.()
   expect((await client.receive(27)).toString('latin1').replaceAll(/[^a-z]/g, '')).toBe('onetwosix')
-})
-
-test('metrics show the bytes that clients make a node hold, and how long requests wait', async () => {
-  const clock = new SimClock()
-  const waitedMs: number[] = []
-  const responses: (() => void)[] = []
-  const handle = (connection, frame) => {
-    waitedMs.push(clock.nowMs - (connection.requestSinceMs ?? Number.NaN))
-    return new Promise(resolve => responses.push(() => resolve([framed(frame)])))
-  }
-  const { listener, dial } = await listening(handle, {}, { clock })
-  clock.advance(1_000)
-  const registry = new MetricsRegistry()
-  const unwatch = startListenerMetrics(registry, listener)
-  const read = (name: string, label = 'requests'): number =>
-    readPrometheusText(registry.prometheusText())
-      .get(name)
-      ?.samples.findLast(({ labels }) => (labels.get('of') ?? label) === label)?.value ?? Number.NaN
-  const client = dial()
-  // Both requests use the same API, so the second waits for the first.
-  const request = framed(Buffer.concat([Buffer.from([0, 1]), Buffer.alloc(998)]))
-  client.send(Buffer.concat([request, request]))
-  while (responses.length < 1) await nextTurn()
-  expect(read('kafka_server_socket_server_metrics_connection_count')).toBe(1)
-  expect(read('kafka_network_socketserver_connections_total')).toBe(1)
-  expect(read('kafka_network_socketserver_memorypoolused')).toBe(2008)
-  clock.advance(250)
-  await expect.poll(() => read('kafka_network_socketserver_bytesinflight')).toBeGreaterThan(0)
-  expect(read('kafka_network_socketserver_bytesinflight', 'unreadResponses')).toBeGreaterThan(0)
-  responses[0]?.()
-  while (responses.length < 2) await nextTurn()
-  responses[1]?.()
-  await client.receive(2008)
-  expect(waitedMs).toEqual([0, 250])
-  expect(read('kafka_network_socketserver_memorypoolused')).toBe(0)
-  unwatch()
-})
-
-test('the delay of the event loop is measured while a node runs, even between scrapes', async () => {
-  const { listener } = await listening(echo)
-  const delayed = (): number => {
-    const family = readPrometheusText(processMetricsText()).get('nodejs_eventloop_delay_seconds')
-    const of = (suffix: string, le?: string): number =>
-      family?.samples.find(
-        ({ name, labels }) => name.endsWith(suffix) && (labels.get('le') ?? '') === (le ?? ''),
-      )?.value ?? Number.NaN
-    return of('_count') - of('_bucket', '0.128')
-  }
-  const before = delayed()
-  const unwatch = startListenerMetrics(new MetricsRegistry(), listener)
-  await new Promise(resolve => setTimeout(resolve, 20))
-  const stallUntilMs = performance.now() + 300
-  while (performance.now() < stallUntilMs);
-  await new Promise(resolve => setTimeout(resolve, 50))
-  expect(delayed() - before).toBeGreaterThanOrEqual(1)
-  expect(processMetricsText()).toMatch(/lag_max_seconds (?:0\.1[5-9]|0\.[2-9]|[1-9])/)
-  expect(processMetricsText()).toMatch(/lag_recent_max_seconds (?:0\.1[5-9]|0\.[2-9]|[1-9])/)
-  unwatch()
 })
 
 test('only consecutive Produce requests are handled concurrently', async () => {

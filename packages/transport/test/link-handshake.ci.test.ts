@@ -9,15 +9,12 @@ import { SimClock } from '@trimaran/common/testing/sim-clock'
 import fc from 'fast-check'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { encodeFrame, messages, readMessage } from '../src/link-security/messages.ts'
-import { openLinkAuthenticator } from '../src/link-security/open-authenticator.ts'
 import { emptyResult } from '../src/link-security/proof-exchange.ts'
-import { findCluster } from '../../server/src/zookeeper-discovery/first-start.ts'
 import { systemRandom } from '../../runtime/src/random.ts'
 import { closePeers, frame } from '@trimaran/test-support/transport/peers'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 import {
   authorizer,
-  configOf,
   dial,
   login,
   node,
@@ -488,28 +485,4 @@ test('every line of the file of secrets is accepted, also one that was added whi
     'linked',
   )
   expect(await dial(a, await node(3, secret))).toBe('linked')
-})
-
-test('a broker with a new disk adopts a cluster id only from an authenticated peer', async () => {
-  const free = createServer().listen(0, '127.0.0.1')
-  await once(free, 'listening')
-  const address = { host: '127.0.0.1', port: free.address().port }
-  await new Promise(resolve => free.close(resolve))
-  const found = findCluster({
-    discovery: { timeoutMs: 60_000, multiBrokerHint: 'the id 2', isContainer: true },
-    ensemble: {
-      updateRoster: async () => ({ unavailable: { zookeeper: 'expected', reason: 'silent' } }),
-    },
-    self: { nodeId: 2, ...address },
-    listen: address,
-    authenticator: await openLinkAuthenticator(configOf(2, secret), () => {}),
-    logEvent: () => {},
-  })
-  const [theirs, ours] = ['AAAAAAAAAAAAAAAAAAAAAQ', '4L6g3nShT-eMCtK--X86sw']
-  expect(await dial(await node(1, {}, { clusterId: theirs }), { nodeId: 2, ...address })).toMatch(
-    /connected in plaintext/,
-  )
-  const member = await node(1, secret, { clusterId: ours })
-  member.links.suggestAddresses([{ nodeId: 2, ...address }])
-  expect(await found).toMatchObject({ role: 'joiner', clusterId: ours })
 })

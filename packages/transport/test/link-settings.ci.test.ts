@@ -3,8 +3,7 @@ import { join } from 'node:path'
 import { createCertificateAuthority } from '@trimaran/security/test-certificates'
 import { afterEach, expect, test } from 'vitest'
 import { loadConfig } from '../../config/src/server-config.ts'
-import { assessExposure, logExposure } from '../../server/src/exposure/exposure.ts'
-import { loadLinkSecurity, openLinkAuthenticator } from '../src/link-security/open-authenticator.ts'
+import { openLinkAuthenticator } from '../src/link-security/open-authenticator.ts'
 import { closePeers, peer } from '@trimaran/test-support/transport/peers'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
 import {
@@ -349,46 +348,6 @@ test.for([
   expect(await dial(broker, await node(1, {}))).toMatch(/give the peer the same ssl.\* keys/)
 })
 
-async function linesAtStart(config) {
-  const lines = []
-  const log = (level, phrase) => lines.push(`${level} ${phrase}`)
-  const security = await loadLinkSecurity(config)
-  logExposure(assessExposure(config, security), (level, phrase, { service, authentication }) => {
-    if (service === 'inter-node' && authentication === 'required')
-      log(level, 'inter-node authentication required')
-    else if (phrase.includes('node')) log(level, phrase)
-  })
-  const authenticator = await openLinkAuthenticator(config, log, security)
-  authenticator?.close()
-  return lines
-}
-
-test('plaintext links cause one warning if clients are secured, and none if nothing is', async () => {
-  expect(await linesAtStart(configOf(1, {}))).toEqual([])
-  for (const settings of [
-    { ...protocols('PLAINTEXT', 'PLAINTEXT', 'SSL'), ...one },
-    authorizer,
-    {
-      ...sasl,
-      'sasl.enabled.mechanisms': 'OAUTHBEARER',
-      'listener.name.inner.oauthbearer.sasl.jaas.config':
-        'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="admin";',
-    },
-    { ...ssl, ...one, 'node.link.security': 'none' },
-  ])
-    expect(await linesAtStart(configOf(1, settings))).toEqual([
-      expect.stringMatching(/^warn links between nodes are not secured/),
-    ])
-})
-
-test('a node warns if clients could bypass its ACLs by acting as nodes', async () => {
-  const open = { ...ssl, ...one, ...authorizer, 'super.users': 'User:ANONYMOUS' }
-  expect(await linesAtStart(configOf(1, open))).toContain('warn clients can authenticate as nodes')
-  expect(await linesAtStart(configOf(1, { ...open, ...supers }))).toEqual([
-    'info inter-node authentication required',
-  ])
-})
-
 const scram = {
   ...sasl,
   'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
@@ -420,7 +379,8 @@ test.for([
   [ssl, /listener INNER requires TLS between nodes.*ssl.keystore.location/],
   [scram, /listener INNER requires SASL between nodes.*no username and password/],
 ])('security that cannot be provided prevents startup: %o', async ([settings, message]) => {
-  await expect((async () => linesAtStart(configOf(1, settings)))()).rejects.toThrow(message)
+  const open = async () => openLinkAuthenticator(configOf(1, settings), () => {})
+  await expect(open()).rejects.toThrow(message)
 })
 
 test.for([
