@@ -82,7 +82,7 @@ test.each(['0', '121', '-1', '1.5', 'x', ''])('seconds=%s is rejected', async se
   expect(await response.text()).toContain('from 1 to 120')
 })
 
-test('remote clients are rejected', async () => {
+test('only loopback addresses count as local', () => {
   for (const near of ['127.0.0.1', '127.1.2.3', '::1', '::ffff:127.0.0.1'])
     expect(isLoopback(near)).toBe(true)
   for (const far of [
@@ -94,10 +94,12 @@ test('remote clients are rejected', async () => {
     undefined,
   ])
     expect(isLoopback(far)).toBe(false)
+})
+
+test('remote clients are rejected', async ({ skip }) => {
   const addresses = Object.values(networkInterfaces()).flatMap(each => each ?? [])
   const own = addresses.find(({ family, internal }) => family === 'IPv4' && !internal)
-  // A machine without a network has no other address to connect from.
-  if (own === undefined) return
+  skip(own === undefined, 'this machine has only loopback addresses to connect from')
   const port = await serve('0.0.0.0')
   const response = await fetch(`http://${own.address}:${port}/profile?seconds=1`)
   expect(response.status).toBe(403)

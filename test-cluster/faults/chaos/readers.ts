@@ -2,6 +2,7 @@ import { ClusterClient, earliest, listOffsets, PartitionReader } from 'trimaran/
 import type { ConsumedRecord, Position } from 'trimaran/client'
 import type { History } from 'trimaran/history'
 import { kcatConsume, hasKcat } from '../../support/kcat.ts'
+import { isCiTier } from '../../support/tier.ts'
 
 const drainTimeoutMs = 60_000
 
@@ -75,8 +76,13 @@ export async function follow(options: ReaderOptions): Promise<{ stop(): Promise<
 
 const streamOf = (process: string, partition: string): string => `${process} ${partition}`
 
-/** Reads every partition to its end with the bundled client and, if it is there, with kcat. */
+/**
+ * Reads every partition to its end with the bundled client, and with kcat if it is installed. CI's
+ * second tier requires kcat, because the run would not report the missing check as a skip.
+ */
 export async function drain(options: ReaderOptions): Promise<number> {
+  if (!hasKcat && isCiTier && process.env['CI'] === 'true')
+    throw new Error('CI also reads the records of a chaos run with kcat. Install kcat.')
   const client = new ClusterClient({ bootstrapServers: options.brokers.join(',') })
   const reader = await openReader(client, options)
   const deadlineMs = performance.now() + drainTimeoutMs

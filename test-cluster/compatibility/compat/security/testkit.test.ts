@@ -18,13 +18,13 @@ async function send(kafka: Kafka): Promise<void> {
   await producer.send({ topic: 'orders', messages: [{ value: 'kafkajs' }] })
 }
 
-test.each([
+test.for([
   true,
   { mechanism: 'PLAIN' },
   { mechanism: 'OAUTHBEARER' },
   { protocol: 'SASL_PLAINTEXT', mechanism: 'SCRAM-SHA-256' },
   { protocol: 'SSL' },
-])('with security: %j alice writes, and bob may only read', async security => {
+])('with security: %j alice writes, and bob may only read', async (security, { skip }) => {
   await using cluster = await startCluster({ security })
   await cluster.createTopic({ name: 'orders', records: [{ value: 'kit' }] })
   await send(cluster.connect(Kafka, { as: 'alice' }))
@@ -33,7 +33,7 @@ test.each([
   await producer.send({ messages: [{ topic: 'orders', value: 'platformatic' }] })
   expect(await cluster.until.stored('orders', 3)).toHaveLength(3)
   expect(cluster.explain().refusals).toMatchObject([{ principal: 'User:bob', operation: 'WRITE' }])
-  if (!hasKcat) return
+  skip(!hasKcat, 'the last step needs kcat')
   const settings = Object.entries(cluster.credentials('bob').librdkafka)
   const { stdout } = await runOk('kcat', [
     ...`-C -e -q -t orders -X fetch.wait.max.ms=10 -b ${cluster.bootstrapServers}`.split(' '),
