@@ -1,5 +1,6 @@
 import type { RecordCursor } from '@trimaran/protocol'
 import { UsageError } from '@trimaran/common/tool'
+import { decodeJavaString } from './java-string.ts'
 
 /** The text after `key:` and `payload:`. Null parts are omitted. */
 export interface RecordText {
@@ -11,14 +12,12 @@ export type RecordDecoder = (cursor: RecordCursor, offset: number) => RecordText
 
 type BytesDecoder = (bytes: Buffer) => string
 
-const asText: BytesDecoder = bytes => bytes.toString('utf8')
-
 /**
  * The decoders that come with Kafka, except for DefaultDecoder, which prints addresses of Java
  * objects.
  */
-const decodersByClass: ReadonlyMap<string, BytesDecoder> = new Map([
-  ['org.apache.kafka.tools.api.StringDecoder', asText],
+const decodersByClass: ReadonlyMap<string, BytesDecoder> = new Map<string, BytesDecoder>([
+  ['org.apache.kafka.tools.api.StringDecoder', decodeJavaString],
   ['org.apache.kafka.tools.api.IntegerDecoder', bytes => String(bytes.readInt32BE(0))],
   ['org.apache.kafka.tools.api.LongDecoder', bytes => String(bytes.readBigInt64BE(0))],
 ])
@@ -41,7 +40,7 @@ export const bufferView = (bytes: Uint8Array, position: number, length: number):
   Buffer.from(bytes.buffer, bytes.byteOffset + position, length)
 
 function resolveDecoder(name: string | undefined): BytesDecoder {
-  if (name === undefined) return asText
+  if (name === undefined) return decodeJavaString
   const decoder = decodersByClass.get(name)
   if (decoder !== undefined) return decoder
   const supported = [...decodersByClass.keys()].join(', ')

@@ -16,6 +16,7 @@ import {
 } from '@trimaran/protocol'
 import { CliError } from '@trimaran/common/tool'
 import { formatControlRecord } from './control-records.ts'
+import { decodeJavaString } from './java-string.ts'
 import { OffsetGaps } from './offset-gaps.ts'
 import { ReadOnlyFile } from './read-only-file.ts'
 import { bufferView, type RecordDecoder } from './record-decoders.ts'
@@ -200,7 +201,7 @@ class RecordMetadata {
 function headerKeys(cursor: RecordCursor): string {
   const keys: string[] = []
   cursor.forEachHeader((keyAt, keyLength) => {
-    keys.push(bufferView(cursor.bytes, keyAt, keyLength).toString('utf8'))
+    keys.push(decodeJavaString(bufferView(cursor.bytes, keyAt, keyLength)))
   })
   return keys.join(',')
 }

@@ -209,11 +209,12 @@ describe('bytes of records', () => {
     Buffer.from(resolveDeserializer(className)?.(Buffer.from(hex, 'hex')) ?? []).toString()
   const serialization = 'org.apache.kafka.common.serialization'
 
-  test('numbers are printed as Java prints them', () => {
+  test('values are printed as Java prints them', () => {
     expect(printed(`${serialization}.IntegerDeserializer`, 'fffffffe')).toBe('-2')
     expect(printed(`${serialization}.LongDeserializer`, '7fffffffffffffff')).toBe(
       '9223372036854775807',
     )
+    expect(printed('StringDeserializer', '41eda080')).toBe('A\ufffd')
     expect(printed('FloatDeserializer', '3dcccccd')).toBe('0.1')
     expect(printed('BytesDeserializer', '41005c')).toBe(String.raw`A\x00\x5C`)
     expect([0, 1, 1e7, 12_345_678, 0.0001, 0.5].map(value => formatJavaDouble(value))).toEqual([

@@ -1,5 +1,6 @@
 /** Equivalents of Kafka's built-in deserializers, for the console consumers. */
 import { formatJavaDouble } from '@trimaran/dump/java-decimal'
+import { decodeJavaString } from '@trimaran/dump/java-string'
 
 /** Turns the bytes of a key, a value or a header into what is printed. */
 export type Deserializer = (bytes: Uint8Array) => Uint8Array
@@ -38,7 +39,7 @@ const escaped: Deserializer = bytes =>
 
 /** Kafka's deserializers, by the name of their class without its package. */
 const deserializers: Readonly<Record<string, Deserializer>> = {
-  StringDeserializer: identity,
+  StringDeserializer: bytes => Buffer.from(decodeJavaString(bytes)),
   UUIDDeserializer: identity,
   // Java would print only the object identity of these, so print the raw bytes instead.
   ByteArrayDeserializer: identity,

@@ -1,20 +1,20 @@
 /** Resolves the `--formatter` class name of the console consumers. */
 import { UsageError } from '@trimaran/common/tool'
+import { decodeJavaString } from '@trimaran/dump/java-string'
 import { logLine } from './log.ts'
 import { messageFormatter, timestampText, type Formatter } from './message-formatter.ts'
 
 type Settings = ReadonlyMap<string, string>
 
 const noOutput = new Uint8Array()
-const decodeText = (bytes: Uint8Array): string => Buffer.from(bytes).toString()
 
 function loggingFormatter(settings: Settings): Formatter {
   const format = messageFormatter(settings)
   return record => {
     const { key, value } = record
     const timestamp = record.timestampMs < 0 ? '' : `${timestampText(record)}, `
-    const keyText = key === null ? 'null ' : `${decodeText(key)}, `
-    const valueText = value === null ? 'null' : decodeText(value)
+    const keyText = key === null ? 'null ' : `${decodeJavaString(key)}, `
+    const valueText = value === null ? 'null' : decodeJavaString(value)
     logLine('INFO', `${timestamp}key:${keyText}value:${valueText} (LoggingMessageFormatter)`)
     return format(record)
   }

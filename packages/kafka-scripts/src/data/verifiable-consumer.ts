@@ -5,6 +5,7 @@ import {
   type ConsumedRecord,
 } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'
+import { decodeJavaString } from '@trimaran/dump/java-string'
 import { resolveScriptCluster, clusterOptions, waitForBroker } from '../cluster.ts'
 import { flag, noEffect, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
@@ -109,7 +110,7 @@ async function consume(
 }
 
 const decodeText = (bytes: Uint8Array | null): string | null =>
-  bytes === null ? null : Buffer.from(bytes).toString()
+  bytes === null ? null : decodeJavaString(bytes)
 
 function printRecord({ key, value, topic, partition, offset }: ConsumedRecord): void {
   const texts = { key: decodeText(key), value: decodeText(value) }
