@@ -10,6 +10,7 @@ import { walkBatches, type WalkStep } from './batch-walk.ts'
 import { formatControlRecord } from './control-records.ts'
 import type { BatchItem, RecordItem } from './dump-items.ts'
 import type { DumpContext } from './dump-run.ts'
+import { decodeJavaString } from './java-string.ts'
 import { ReadOnlyFile } from './read-only-file.ts'
 import { bufferView, classDecoder, type RecordDecoder } from './record-decoders.ts'
 import { decompressedBytesMax } from './script-log.ts'
@@ -105,8 +106,8 @@ function readHeaders(cursor: RecordCursor): { key: string; value: string | null 
   const headers: { key: string; value: string | null }[] = []
   cursor.forEachHeader((keyAt, keyLength, valueAt, valueLength) => {
     const value =
-      valueLength < 0 ? null : bufferView(cursor.bytes, valueAt, valueLength).toString('utf8')
-    headers.push({ key: bufferView(cursor.bytes, keyAt, keyLength).toString('utf8'), value })
+      valueLength < 0 ? null : decodeJavaString(bufferView(cursor.bytes, valueAt, valueLength))
+    headers.push({ key: decodeJavaString(bufferView(cursor.bytes, keyAt, keyLength)), value })
   })
   return headers
 }

@@ -1,7 +1,9 @@
-import { readFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { dumpLogScript, type DumpLogScriptOptions } from '@trimaran/dump'
+import { encodeBatch } from '@trimaran/protocol'
 import { readResults, testdata } from './support/apache-dumps.ts'
 import { Kept } from './support/dump-streams.ts'
 
@@ -57,6 +59,25 @@ test('an unknown decoder class is rejected before anything is printed', async ()
   const { stdout, stderr, exitCode } = await dump({ files, valueDecoderClass })
   expect([stdout, exitCode]).toEqual(['', 2])
   expect(stderr).toMatch(/^Unknown decoder org\.example\.Decoder/)
+})
+
+test('an encoded surrogate is printed as one replacement character, as in Kafka', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'trimaran-dump-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const bytes = Buffer.from('41eda080', 'hex')
+  const record = {
+    key: bytes,
+    value: bytes,
+    timestampMs: 1,
+    headers: [{ key: 'name', value: null }],
+  }
+  const batch = Buffer.from(encodeBatch({ records: [record] }))
+  // The encoder takes only valid header keys. The script also prints a batch with a wrong checksum.
+  bytes.copy(batch, batch.lastIndexOf('name'))
+  const path = join(directory, `${first}.log`)
+  writeFileSync(path, batch)
+  const { stdout } = await dump({ files: [path], printDataLog: true })
+  expect(stdout).toContain('headerKeys: [A\ufffd] key: A\ufffd payload: A\ufffd\n')
 })
 
 test('a dump changes no file', async () => {
