@@ -85,7 +85,7 @@ describe('retries', () => {
       include: [
         'test-cluster/*/{sim,checkers,chaos,hostile,upgrade,recipes,full-disk,groups,tiering}/**/*',
         'test-cluster/*/{security,compat/security}/**/*',
-        'packages/{admin,server,transport}/test/{link-,rejecting-}*',
+        'packages/{admin,server,transport}/test/{link-,rejecting-,sasl-,tls-}*',
       ],
     })
     files.push(...allFiles.filter(file => purePackages.test(file)))

@@ -1,4 +1,3 @@
-import { smallJvm } from './apache-programs.ts'
 import { installed, isolatedEnvironment, runOk } from './run.ts'
 import { isCiTier } from './tier.ts'
 
@@ -19,7 +18,9 @@ export async function copyJars(
   const given = Object.entries({ ...properties, outputDirectory: directory })
   const options = given.map(([name, value]) => `-D${name}=${value}`)
   await runOk('mvn', ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', ...options], {
-    env: isolatedEnvironment({ MAVEN_OPTS: `${smallJvm} ${process.env['MAVEN_OPTS'] ?? ''}` }),
+    env: isolatedEnvironment({
+      MAVEN_OPTS: `-XX:TieredStopAtLevel=1 ${process.env['MAVEN_OPTS'] ?? ''}`,
+    }),
     timeoutMs: downloadTimeoutMs,
   })
 }

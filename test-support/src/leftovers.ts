@@ -10,5 +10,13 @@ export function stopAtEnd(stop: () => void): void {
 /** A worker that runs many test files calls this after each. */
 export function stopLeftovers(): void {
   process.off('exit', stopLeftovers)
-  for (const stop of stops.splice(0)) stop()
+  const errors: unknown[] = []
+  for (const stop of stops.splice(0)) {
+    try {
+      stop()
+    } catch (error) {
+      errors.push(error)
+    }
+  }
+  if (errors.length > 0) throw new AggregateError(errors, 'cannot stop all leftover processes')
 }

@@ -37,8 +37,8 @@ aroundAll(async runFile => {
     await runFile()
   } finally {
     unsubscribe(channel, onError)
-    stopLeftovers()
     stopWatchingLogs()
     releasePorts()
+    stopLeftovers()
   }
 })
