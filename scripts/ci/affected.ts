@@ -4,7 +4,14 @@ import { type Dependencies, isCode, isProduct } from './dependencies.ts'
 import type { Changes } from './git.ts'
 import { costOf, type Job } from './jobs.ts'
 import { relevance } from './relevance.ts'
-import { coveredByChecks, type Feature, features, infrastructure, tools } from './rules.ts'
+import {
+  coveredByChecks,
+  type Feature,
+  features,
+  infrastructure,
+  readsNoPackageTests,
+  tools,
+} from './rules.ts'
 
 export interface Selection {
   readonly jobs: readonly Job[]
@@ -42,6 +49,8 @@ function dependentsOf(file: string, graph: Dependencies): Set<string> | null {
   if (manifestFolder !== undefined)
     return graph.dependentsOf([file, ...graph.filesIn(manifestFolder).filter(isCode)])
   const direct = graph.dependentsOf([file])
+  if (/^packages\/.*\.test\.ts$/.test(file))
+    return new Set([...direct].filter(each => !readsNoPackageTests.test(each)))
   if (coveredByChecks.test(file) || file.endsWith('.test.ts')) return direct
   if (!/^(packages|test-cluster|test-support|examples|scripts)\//.test(file))
     return direct.size > 1 ? direct : null

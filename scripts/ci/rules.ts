@@ -8,6 +8,12 @@ export const infrastructure =
 export const coveredByChecks =
   /\.md$|^(docs|\.github)\/|(^|\/)tsconfig[\w.]*\.json$|^(\.ox\w+rc\.json|\.gitignore|scripts\/knip\.jsonc)$/
 
+/**
+ * The simulator's mutations name tests of the packages, so its code appears to read them all. Only
+ * the tests of the mutations do.
+ */
+export const readsNoPackageTests = /^test-cluster\/simulation\/(?!sim\/mutations\/)/
+
 const packageInputs = String.raw`^packages/[^/]+/(src/|bin/|package\.json)|^scripts/package/`
 
 /** Tests that use the built package or the image, and tests that inspect other tests. */

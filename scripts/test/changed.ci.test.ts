@@ -39,6 +39,7 @@ describe('the selection', () => {
     ['packages/storage/src/small-writes/write-worker.ts', /\/hostile\/corruption\./],
     ['packages/log/src/appending.ts', /\/rolling-upgrade\b/],
     ['packages/dump/testdata/dump/orders-0/00000000000000000000.log', /^packages\/dump\//],
+    ['packages/log/test/retention.test.ts', /\/mutations\/mutations\./],
     ['docs/operate/monitoring.md', /\/incidents\/monitoring\./],
     ['docs/operate/monitoring.md', /\/recipes\/backup\./],
     ['deploy/helm/trimaran/values.yaml', /\/kubernetes\/chart\./],
@@ -57,6 +58,15 @@ describe('the selection', () => {
     const jobs = jobsFor(file)
     expect(costOf(jobs) / costOf(all)).toBeLessThan(0.2)
     expect(toolsFor(jobs, graph).filter(tool => ['docker', 'wine'].includes(tool))).toEqual([])
+  })
+
+  test('for a command and its test costs under a fifth too, and has no simulator seeds', () => {
+    const jobs = jobsFor(
+      'packages/cli/src/commands/transactions.ts',
+      'packages/cli/test/transactions.ci.test.ts',
+    )
+    expect(costOf(jobs) / costOf(all)).toBeLessThan(0.2)
+    expect(jobs.map(jobName).filter(name => name.includes('seeds'))).toEqual([])
   })
 
   test.each(['pnpm-lock.yaml', 'vitest.config.ts', '.ci/run', 'unknown.txt', 'new/folder.ts'])(
