@@ -6,7 +6,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { mayImport } from '../layers.ts'
 import { extraReportVariable } from '../tiers/extra-report.ts'
 import { listProjectFiles, listTestFiles, root } from '../tiers/projects.ts'
-import { runStage, toNodeArguments } from '../tiers/run-stage.ts'
+import { countResults, runStage, toNodeArguments } from '../tiers/run-stage.ts'
 import { aliases, select, stagesOf } from '../tiers/selection.ts'
 import { emptyTally, summaryText } from '../tiers/tally.ts'
 
@@ -65,6 +65,20 @@ test('a stage whose external tool is missing is skipped', async () => {
   const command = ['trimaran-missing-tool']
   await runStage({ tier: 'ci', name: 'tool', about: '', command, isExternal: true }, tally)
   expect(tally).toMatchObject({ skipped: ['tool: trimaran-missing-tool is not installed'] })
+})
+
+test('--bail reports a file that cannot load, but not the files that it canceled', () => {
+  const testResults = [
+    { name: join(root, 'broken'), status: 'failed', message: 'no module', assertionResults: [] },
+    { name: join(root, 'canceled'), status: 'failed', message: '', assertionResults: [] },
+  ]
+  const failedFiles = bails => {
+    const tally = emptyTally()
+    countResults({ numPassedTests: 0, testResults }, tally, bails)
+    return tally.failures.map(failure => failure.split(':')[0])
+  }
+  expect(failedFiles(true)).toEqual(['broken'])
+  expect(failedFiles(false)).toEqual(['broken', 'canceled'])
 })
 
 describe('retries', () => {

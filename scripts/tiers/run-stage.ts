@@ -154,7 +154,7 @@ async function runTests(stage: SelectedTests, tally: Tally, bails: boolean): Pro
   const failuresBefore = tally.failures.length
   const skippedBefore = tally.skipped.length
   try {
-    count(JSON.parse(readFileSync(report, 'utf8')) as VitestReport, tally)
+    countResults(JSON.parse(readFileSync(report, 'utf8')) as VitestReport, tally, bails)
     // Vitest reports the tests that it canceled as skipped.
     if (bails && status !== 0) tally.skipped.length = skippedBefore
     const extra = JSON.parse(readFileSync(extraReport, 'utf8')) as ExtraReport
@@ -176,7 +176,7 @@ function countSkip(name: string, tags: readonly string[], tally: Tally): void {
   else tally.acceptedSkips.push(`${name} (${reason})`)
 }
 
-function count(report: VitestReport, tally: Tally): void {
+export function countResults(report: VitestReport, tally: Tally, bails: boolean): void {
   tally.passed += report.numPassedTests
   for (const file of report.testResults) {
     const path = relative(root, file.name)
@@ -187,6 +187,8 @@ function count(report: VitestReport, tally: Tally): void {
       else if (test.status !== 'passed') countSkip(`${path}: ${test.fullName}`, test.tags, tally)
       else if (message !== '') tally.flaky.push(text)
     }
+    // Vitest reports a file that it canceled while loading as failed, without an error.
+    if (bails && file.message === '') continue
     if (
       file.status === 'failed' &&
       !file.assertionResults.some(({ status }) => status === 'failed')
