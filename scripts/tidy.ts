@@ -67,6 +67,8 @@ export function checkFile({ path, text }: TidyFile): string[] {
     problems.push(`${path}: does not belong at the top level`)
   if (text.length > fileBytesMax && path !== 'pnpm-lock.yaml')
     problems.push(`${path}: ${text.length} bytes exceeds the limit of ${fileBytesMax}`)
+  if (/\.(spec\.\w+|test\.(tsx|[cm]?js|mts))$/.test(path))
+    problems.push(`${path}: no tier runs this file; rename it to NAME.test.ts`)
   if (/\.(tsx?|mjs|css|md)$/.test(path)) problems.push(...checkWidth({ path, text }))
   if (!/\.(tsx?|mjs|css)$/.test(path)) return problems
   const lines = text.split('\n').length

@@ -28,6 +28,12 @@ test('every package lists its entry points explicitly', () => {
   }
 })
 
+test.each(['a.spec.ts', 'a.test.js', 'a.test.tsx'])('%s is rejected, as no tier runs it', name => {
+  expect(checkFile({ path: `packages/cli/test/${name}`, text: '' })).toEqual([
+    expect.stringContaining('rename it to NAME.test.ts'),
+  ])
+})
+
 test('an import in any spelling is seen', () => {
   const source =
     "import { a } from '@trimaran/raft'\nawait import('@trimaran/log/testing')\nexport * from 'trimaran'\n"

@@ -181,6 +181,13 @@ test('an unknown stage is rejected with a list of the valid ones', () => {
   expect(stderr).toMatch(/no stage, folder or test file "mutatoins"[^]*\n {2}mutations /)
 })
 
+test('a file of another tier is rejected with the command that runs it', () => {
+  const file = 'scripts/test/changed.ci.test.ts'
+  const { status, stderr } = tiers('test', file)
+  expect(status).toBe(2)
+  expect(stderr).toContain(`Run: npm run test:ci -- ${file}\n`)
+})
+
 test('earlier stage names remain as aliases', () => {
   const { stdout } = tiers('extended', 'bank', 'marks', '--list')
   expect(stdout).toMatch(/^ {2}mutations .*\n {2}coverage-points .*\n$/)

@@ -16,8 +16,15 @@ import { parseArgs } from 'node:util'
 import { shuffleVariable } from './projects.ts'
 import { runStage, startInBackground, usesBuiltPackage } from './run-stage.ts'
 import { restrictToJobs, select, type SelectedStage, stagesOf } from './selection.ts'
-import { type CommandStage, tiers } from './stages.ts'
+import { type CommandStage, type Tier, tiers } from './stages.ts'
 import { emptyTally, summaryText, type Tally } from './tally.ts'
+
+const tierCommands: Readonly<Record<Tier, string>> = {
+  check: 'npm run check',
+  test: 'npm test',
+  ci: 'npm run test:ci',
+  extended: 'npm run test:extended',
+}
 
 const listText = (listed: readonly SelectedStage[]): string =>
   listed.map(({ name, about }) => `  ${name.padEnd(20)}${about}\n`).join('')
@@ -58,6 +65,9 @@ const tier =
   tiers.find(each => each === tierName) ?? usageError('specify a tier: check, test, ci or extended')
 const unknown = names.find(name => select(tier, [name]).length === 0)
 if (unknown !== undefined) {
+  const other = tiers.find(each => select(each, [unknown]).length > 0)
+  if (other !== undefined)
+    usageError(`"${unknown}" is in another tier. Run: ${tierCommands[other]} -- ${unknown}`)
   const list = listText(stagesOf(tier)).trimEnd()
   usageError(`this tier has no stage, folder or test file "${unknown}". Its stages are:\n${list}`)
 }
