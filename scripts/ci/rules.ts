@@ -9,8 +9,8 @@ export const coveredByChecks =
   /\.md$|^(docs|\.github)\/|(^|\/)tsconfig[\w.]*\.json$|^(\.ox\w+rc\.json|\.gitignore|scripts\/knip\.jsonc)$/
 
 /**
- * The simulator's mutations name tests of the packages, so its code appears to read them all. Only
- * the tests of the mutations do.
+ * A path template in `mutation.ts` matches every file of the packages, so the simulator appears to
+ * read their tests. Only the tests of the mutations do.
  */
 export const readsNoPackageTests = /^test-cluster\/simulation\/(?!sim\/mutations\/)/
 

@@ -37,8 +37,11 @@ aroundAll(async runFile => {
     await runFile()
   } finally {
     unsubscribe(channel, onError)
-    stopWatchingLogs()
-    releasePorts()
-    stopLeftovers()
+    try {
+      stopLeftovers()
+    } finally {
+      stopWatchingLogs()
+      releasePorts()
+    }
   }
 })
