@@ -16,8 +16,12 @@ export const uint32At = (bytes: Uint8Array, position: number): number =>
   int32At(bytes, position) >>> 0
 
 /** The result is exact within ±2^53. Beyond that it is rounded and may only be compared. */
-export const int64At = (bytes: Uint8Array, position: number): number =>
-  int32At(bytes, position) * 4294967296 + uint32At(bytes, position + 4)
+export function int64At(bytes: Uint8Array, position: number): number {
+  const high = int32At(bytes, position)
+  const low = int32At(bytes, position + 4)
+  // After floating-point arithmetic, V8 would box even a small value in every field that holds it.
+  return high === low >> 31 ? low : high * 4294967296 + (low >>> 0)
+}
 
 export function setInt16(bytes: Uint8Array, position: number, value: number): void {
   bytes[position] = value >> 8

@@ -100,6 +100,8 @@ export class Reader {
         (b[position + 6]! << 8) |
         b[position + 7]!) >>>
       0
+    // As in `int64At`, a small value stays an integer for V8.
+    if (high === low >> 31) return low | 0
     const value = high * 4294967296 + low
     if (high >= int64HighMax || high < int64HighMin || value < -safeMax) {
       throw new ProtocolError(`int64 ${high}·2^32 + ${low} is out of the range of ±2^53`)

@@ -91,7 +91,8 @@ export const isEmptyBatch = (bytes: Uint8Array, position: number): boolean =>
   int32At(bytes, position + 57) === 0
 
 export function sequenceAfter(sequence: number, delta: number): number {
-  return (sequence + delta) % sequenceCount
+  const sum = sequence + delta
+  return sum < sequenceCount ? sum : sum % sequenceCount
 }
 
 /**
