@@ -2,19 +2,24 @@ import { readFileSync } from 'node:fs'
 
 /** Open segment files per node if the file descriptor limit is unknown or minimal (1,024). */
 const openSegmentFilesMin = 512
-/** Each open file takes about 1 KiB of kernel memory. */
-const openSegmentFilesMax = 4096
+/**
+ * The share of the file descriptor limit for segments, and their maximum. Connections need the
+ * rest. Each open file takes about 2 KiB of heap and kernel memory.
+ */
+const shares = {
+  ownProcess: { divisor: 3, countMax: 32_768 },
+  sharedProcess: { divisor: 8, countMax: 4096 },
+}
 
 /**
- * Returns how many segment files a node may keep open: an eighth of the file descriptor limit,
- * because connections also need descriptors and several nodes may share a process. With more busy
- * partitions than this, each append reopens its file, which costs several times as much as the
- * write.
+ * Returns how many segment files a node may keep open. With more busy partitions than this, each
+ * append reopens its file, which costs several times as much as the write.
  */
-export function openSegmentFileLimit(limit: number | null): number {
+export function openSegmentFileLimit(limit: number | null, ownsProcess = false): number {
+  const { divisor, countMax } = ownsProcess ? shares.ownProcess : shares.sharedProcess
   if (limit === null) return openSegmentFilesMin
   const least = Math.min(openSegmentFilesMin, Math.floor(limit / 2))
-  return Math.max(least, Math.min(Math.floor(limit / 8), openSegmentFilesMax))
+  return Math.max(least, Math.min(Math.floor(limit / divisor), countMax))
 }
 
 /**

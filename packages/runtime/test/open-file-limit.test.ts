@@ -17,6 +17,14 @@ test.each([
   expect(openSegmentFileLimit(limit)).toBe(files)
 })
 
+test.each([
+  [1024, 512],
+  [20_000, 6666],
+  [1_048_576, 32_768],
+])('with a limit of %s files, a node in its own process may use %s', (limit, files) => {
+  expect(openSegmentFileLimit(limit, true)).toBe(files)
+})
+
 test('the limit is read from the kernel, or is unknown', () => {
   const file = join(directory, 'limits')
   const limits = (soft: string): string =>

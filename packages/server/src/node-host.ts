@@ -96,6 +96,8 @@ export interface NodeHostOptions {
   /** Called when the node has halted itself. Its sockets and storage stay open until `kill`. */
   readonly onFatal: (error: unknown) => void
   readonly isClusterStopping?: ClusterNodeOptions['isClusterStopping']
+  /** No other node or application shares the process. */
+  readonly ownsProcess?: boolean
   readonly faults?: FaultWrappers
   /** Replaces the store that `config.objectStore` describes. */
   readonly objectStore?: ObjectStore | undefined
@@ -390,7 +392,7 @@ export class NodeHost {
       listenerWarnings: () =>
         [tls, sasl, ...this.warningSources].flatMap(each => each?.warnings() ?? []),
       checkStores: tls === null ? undefined : validatorWithProviders(tls, config.properties),
-      openFileCountMax: openSegmentFileLimit(openFileLimit()),
+      openFileCountMax: openSegmentFileLimit(openFileLimit(), this.#options.ownsProcess),
     })
     this.#node = node
     this.#readiness = this.#watchReadiness(node)

@@ -364,6 +364,7 @@ function openHost(
     random,
     logEvent,
     internalErrors,
+    ownsProcess: true,
     openStorage: async () => {
       const onDiskFull = { ballast: space.quorumBallast, logEvent }
       const storageOptions = { ...config, clusterId, random, onFailure: die, onDiskFull, logEvent }
