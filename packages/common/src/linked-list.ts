@@ -58,6 +58,15 @@ export class LinkedList<T> {
     while (this.#first !== null) this.remove(this.#first)
   }
 
+  /** The current value may be removed during the iteration. */
+  *values(): Generator<T, void> {
+    for (let node = this.#first; node !== null;) {
+      const { value, next } = node
+      yield value
+      node = next
+    }
+  }
+
   toArray(): T[] {
     const values: T[] = []
     for (let node = this.#first; node !== null; node = node.next) values.push(node.value)

@@ -1,5 +1,11 @@
 import type { Offset } from './ids.ts'
 
+interface Waiter<T> {
+  readonly offset: Offset
+  readonly value: T
+  next: Waiter<T> | null
+}
+
 /**
  * Delays responses until the high watermark of a log reaches their offset, like a purgatory in
  * Kafka. `complete` is called once for each: with `passed` when its offset is reached, or with
@@ -7,35 +13,36 @@ import type { Offset } from './ids.ts'
  */
 export class OffsetWaiters<T> {
   readonly #complete: (value: T, outcome: 'passed' | 'failed') => void
-  /** Sorted by offset, then by arrival. */
-  readonly #waiters: { readonly offset: Offset; readonly value: T }[] = []
+  /** Sorted by offset, then by arrival. An array would be reallocated whenever it runs empty. */
+  #first: Waiter<T> | null = null
+  #last: Waiter<T> | null = null
+  #count = 0
 
   constructor(complete: (value: T, outcome: 'passed' | 'failed') => void) {
     this.#complete = complete
   }
 
   get count(): number {
-    return this.#waiters.length
+    return this.#count
   }
 
   /** Delays `value` until the high watermark is at least `offset`. */
   add(offset: Offset, value: T): void {
-    let index = this.#waiters.length
-    while (index > 0 && (this.#waiters[index - 1] as { offset: Offset }).offset > offset) index--
-    this.#waiters.splice(index, 0, { offset, value })
+    let previous = this.#last
+    if (previous !== null && previous.offset > offset) {
+      previous = null
+      for (let each = this.#first; each !== null && each.offset <= offset; each = each.next)
+        previous = each
+    }
+    const waiter = { offset, value, next: previous === null ? this.#first : previous.next }
+    if (previous === null) this.#first = waiter
+    else previous.next = waiter
+    if (waiter.next === null) this.#last = waiter
+    this.#count++
   }
 
   advance(highWatermark: Offset): void {
-    let reachedCount = 0
-    while (
-      reachedCount < this.#waiters.length &&
-      (this.#waiters[reachedCount] as { offset: Offset }).offset <= highWatermark
-    ) {
-      reachedCount++
-    }
-    if (reachedCount === 0) return
-    for (const waiter of this.#waiters.splice(0, reachedCount))
-      this.#complete(waiter.value, 'passed')
+    this.#completeThrough(highWatermark, 'passed')
   }
 
   /**
@@ -43,6 +50,21 @@ export class OffsetWaiters<T> {
    * it cannot know whether their records will be committed.
    */
   failAll(): void {
-    for (const waiter of this.#waiters.splice(0)) this.#complete(waiter.value, 'failed')
+    this.#completeThrough(Infinity, 'failed')
+  }
+
+  /** Removes the waiters before it completes any, because `complete` may call back. */
+  #completeThrough(offset: Offset, outcome: 'passed' | 'failed'): void {
+    let waiter = this.#first
+    let rest = waiter
+    for (; rest !== null && rest.offset <= offset; rest = rest.next) this.#count--
+    this.#first = rest
+    if (rest === null) this.#last = null
+    while (waiter !== null && waiter !== rest) {
+      const { value, next } = waiter
+      waiter.next = null
+      waiter = next
+      this.#complete(value, outcome)
+    }
   }
 }

@@ -193,7 +193,21 @@ export interface ServingDisk extends DiskCalls<ServingFile> {
   runBlocking<T>(work: () => T): T
 }
 
+export interface WriteListener {
+  onWritten(): void
+}
+
+/** Consecutive appends to a file that are written together. */
+export interface PendingWrite {
+  /** Called when they are written, which is never if the write fails. */
+  listener: WriteListener | null
+}
+
 export interface ServingFile extends FileCalls {
+  /**
+   * The pending write that includes the last append. Unlike `written`, it allocates no promise.
+   */
+  readonly lastWrite?: PendingWrite | null
   /**
    * Resolves when the file's creation and all appends so far are written. Null if they are written
    * already.
@@ -228,6 +242,7 @@ export interface OpenOptions {
  * the same paths.
  */
 export interface AsyncDisk extends Disk {
+  readonly groupWriter?: GroupWriter | undefined
   open(path: string, options?: OpenOptions): AsyncFile
   openAsync(path: string, options?: OpenOptions): Promise<AsyncFile>
   makeDirectoryAsync(directory: string): Promise<void>
@@ -250,7 +265,33 @@ export interface AsyncFile extends DiskFile {
   readonly descriptor?: number | null
   /** Works like `append`. The parts must not change before it resolves. */
   appendAsync(parts: readonly Uint8Array[]): Promise<void>
+  /**
+   * Adds an append to the next submission of the disk's `groupWriter`, which must follow
+   * synchronously. Returns false if the caller has to use `appendAsync` instead.
+   */
+  stageAppend?(parts: readonly Uint8Array[]): boolean
   truncateAsync(sizeBytes: number): Promise<void>
+}
+
+/** Appends to many files with one submission and one completion. */
+export interface GroupWriter {
+  /** Returns whether grouping currently pays for an append of this size. */
+  accepts(sizeBytes: number): boolean
+  /** True if no further append can be staged. */
+  readonly isFull: boolean
+  /** Calls `stage` when the current event loop iteration has made its appends. */
+  schedule(stage: () => void): void
+  /** Writes the staged appends, in any order. Never rejects. */
+  submit(): Promise<GroupWriteResult>
+}
+
+export interface GroupWriteResult {
+  readonly writtenBytes: number
+  /**
+   * The errors of the appends that were not written, by their index in the group. Null means that
+   * the append must be repeated with `appendAsync`, for example after a short write.
+   */
+  readonly unwritten: ReadonlyMap<number, Error | null>
 }
 
 export interface VolumeSize {

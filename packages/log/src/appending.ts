@@ -90,7 +90,10 @@ export function appendAsLeader(
     logAppendTimeMs = state.context.clock.wallMs()
     setLogAppendTime(batch, 0, logAppendTimeMs)
   }
-  const header = readBatchHeader(batch, 0)
+  const header =
+    logAppendTimeMs < 0
+      ? withOffsetAndEpoch(incomingHeader, state.logEndOffset, leaderEpoch)
+      : readBatchHeader(batch, 0)
   writeBatches(state, batch, [{ header, marker }])
   if (marker !== null) state.producers.recordMarker(header, options?.markerVersion ?? 0)
   state.tailCache ??= new TailCache(state.context.tailCacheBudget)
@@ -101,6 +104,18 @@ export function appendAsLeader(
     lastOffset: header.lastOffset,
     logAppendTimeMs,
   }
+}
+
+/** Updates the header in place, which is cheaper than parsing the batch again. */
+function withOffsetAndEpoch(
+  header: { -readonly [Field in keyof BatchHeader]: BatchHeader[Field] },
+  baseOffset: Offset,
+  leaderEpoch: LeaderEpoch,
+): BatchHeader {
+  header.baseOffset = baseOffset
+  header.lastOffset = baseOffset + header.lastOffsetDelta
+  header.partitionLeaderEpoch = leaderEpoch
+  return header
 }
 
 /**
@@ -158,7 +173,7 @@ export function writeBatches(
     state.log.roll()
   const segment = state.segments.active
   // Loading may rebuild the indexes, which can fail, so do it before the write.
-  const indexes = state.segments.indexesOf(segment)
+  const indexes = segment.indexes ?? state.segments.indexesOf(segment)
   let position = segment.sizeBytes
   for (const { header } of batches) {
     segment.journal.add(header, position)
@@ -183,7 +198,7 @@ export function writeBatches(
     applyBatch(state.producers, header, marker, indexes)
   }
   state.sizeBytes += bytes.length
-  state.writtenOffset.onAppend(state.logEndOffset, segment.file.pendingWrite)
+  state.writtenOffset.onFileAppend(state.logEndOffset, segment.file)
   state.flusher.onAppend(state.logEndOffset)
 }
 

@@ -24,10 +24,13 @@ export class LeaderEpochs {
   /** An epoch that recovery found only in the last batch, where no successor confirms it. */
   unconfirmedEpoch: LeaderEpoch = noEpoch
   #starts: EpochStart[]
+  /** The epoch of the last entry, which every append checks. */
+  #latestEpoch: LeaderEpoch
   #isDirty: boolean
 
   constructor(starts: readonly EpochStart[], isDirty: boolean) {
     this.#starts = starts.length === 0 ? noStarts : [...starts]
+    this.#latestEpoch = starts.at(-1)?.epoch ?? noEpoch
     this.#isDirty = isDirty
   }
 
@@ -40,7 +43,7 @@ export class LeaderEpochs {
   }
 
   get latestEpoch(): LeaderEpoch {
-    return this.#starts.at(-1)?.epoch ?? noEpoch
+    return this.#latestEpoch
   }
 
   /**
@@ -48,12 +51,10 @@ export class LeaderEpochs {
    * is dropped.
    */
   assign(epoch: LeaderEpoch, startOffset: Offset): void {
-    const latest = this.#starts.at(-1)
-    if (latest !== undefined && epoch <= latest.epoch) {
-      if (epoch !== latest.epoch)
-        throw new AssertionError(`cannot assign leader epoch ${epoch} after ${latest.epoch}`)
-      return
-    }
+    if (epoch === this.#latestEpoch) return
+    if (epoch < this.#latestEpoch)
+      throw new AssertionError(`cannot assign leader epoch ${epoch} after ${this.#latestEpoch}`)
+    this.#latestEpoch = epoch
     while (
       this.#starts.length > 0 &&
       (this.#starts.at(-1) as EpochStart).startOffset >= startOffset
@@ -137,6 +138,7 @@ export class LeaderEpochs {
   #replace(starts: EpochStart[]): void {
     if (starts.length !== this.#starts.length) this.#isDirty = true
     this.#starts = starts
+    this.#latestEpoch = starts.at(-1)?.epoch ?? noEpoch
   }
 }
 

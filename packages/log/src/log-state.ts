@@ -81,7 +81,7 @@ export const emptyLogState = Object.freeze({
   firstDirtyOffset: 0,
   recovery: null,
   flusher: null,
-  writtenOffset: new WrittenOffsetTracker(0),
+  writtenOffset: new WrittenOffsetTracker(0, { wallMs: () => 0 }),
   sizeBytes: 0,
 })
 
@@ -115,7 +115,7 @@ export function createLogState(content: LogContent, durability: Durability): Log
     firstDirtyOffset: content.firstDirtyOffset,
     recovery: content.recovery,
     flusher: new Flusher(segments, epochs, logEndOffset, durability),
-    writtenOffset: new WrittenOffsetTracker(logEndOffset),
+    writtenOffset: new WrittenOffsetTracker(logEndOffset, segments.context.clock),
     tailCache: null,
     sizeBytes: segments.sizeBytes,
     compactionPass: 0,

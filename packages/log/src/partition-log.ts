@@ -50,6 +50,7 @@ import {
   quarantineTail,
 } from './quarantine/quarantined-tail.ts'
 import { truncateAt, prepareTruncation, truncateFully } from './truncation.ts'
+import type { LogWriteListener } from './written-offset-tracker.ts'
 
 /**
  * The log of one partition replica: an append-only sequence of batches in segments, with a single
@@ -143,6 +144,15 @@ export class PartitionLog {
    */
   get pendingWrite(): Promise<void> | null {
     return this.#state.writtenOffset.pendingWrite
+  }
+
+  get hasPendingWrite(): boolean {
+    return this.#state.writtenOffset.hasPendingWrite
+  }
+
+  /** Waits for `pendingWrite`, which must not be null, without the cost of a promise. */
+  whenWritten(listener: LogWriteListener): void {
+    this.#state.writtenOffset.whenWritten(listener)
   }
 
   /** True once the log is closed, deleted or quarantined. Nothing more is appended or flushed. */

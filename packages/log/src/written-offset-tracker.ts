@@ -1,9 +1,43 @@
-import { LinkedList, type Offset } from '@trimaran/common'
+import {
+  type Clock,
+  LinkedList,
+  type ListNode,
+  must,
+  type Offset,
+  type WriteListener,
+} from '@trimaran/common'
+import type { PooledFile } from './segment/file-pool.ts'
+
+/** A write that is known by a promise can also fail. Other writes then never complete. */
+export interface LogWriteListener extends WriteListener {
+  onFailed(error: unknown): void
+}
 
 /** Appends that reach the file with the same write. */
-interface WriteGroup {
-  readonly written: Promise<void>
+class TrackedWrite implements WriteListener {
+  readonly #tracker: WrittenOffsetTracker
+  readonly node: ListNode<TrackedWrite>
+  /** A promise for the write, or the file whose last write it is. */
+  readonly source: Promise<void> | PooledFile
   end: Offset
+  listener: WriteListener | null = null
+
+  constructor(
+    tracker: WrittenOffsetTracker,
+    list: LinkedList<TrackedWrite>,
+    source: TrackedWrite['source'],
+    end: Offset,
+  ) {
+    this.#tracker = tracker
+    this.node = list.push(this)
+    this.source = source
+    this.end = end
+  }
+
+  onWritten(): void {
+    this.#tracker.complete(this)
+    this.listener?.onWritten()
+  }
 }
 
 /**
@@ -11,12 +45,14 @@ interface WriteGroup {
  * only: they can be read, but must not be acknowledged.
  */
 export class WrittenOffsetTracker {
+  readonly #clock: Pick<Clock, 'wallMs'>
   #end: Offset
-  readonly #inFlight = new LinkedList<WriteGroup>()
-  #last: WriteGroup | null = null
+  readonly #inFlight = new LinkedList<TrackedWrite>()
+  #last: TrackedWrite | null = null
   #writeBarrier: Promise<void> | null = null
 
-  constructor(end: Offset) {
+  constructor(end: Offset, clock: Pick<Clock, 'wallMs'>) {
+    this.#clock = clock
     this.#end = end
   }
 
@@ -24,8 +60,41 @@ export class WrittenOffsetTracker {
     return this.#end
   }
 
+  get hasPendingWrite(): boolean {
+    return this.#last !== null
+  }
+
   get pendingWrite(): Promise<void> | null {
-    return this.#last?.written ?? null
+    const source = this.#last?.source ?? null
+    return source === null || 'then' in source ? source : source.pendingWrite
+  }
+
+  /** Like waiting for `pendingWrite`, which must not be null, but usually without a promise. */
+  whenWritten(listener: LogWriteListener): void {
+    const last = this.#last
+    if (last?.listener === null && !('then' in last.source)) last.listener = listener
+    else notifyWhen(must(this.pendingWrite, 'a pending write'), listener)
+  }
+
+  /** Records the append that was just made to `file`. */
+  onFileAppend(end: Offset, file: PooledFile): void {
+    file.writtenAtWallMs = Infinity
+    const write = this.#writeBarrier === null ? file.lastWrite : null
+    if (write?.listener === null) write.listener = this.#track(end, file)
+    else if (this.#last !== null && write?.listener === this.#last) this.#last.end = end
+    else this.#awaitFile(end, file)
+  }
+
+  #awaitFile(end: Offset, file: PooledFile): void {
+    const written = file.pendingWrite
+    const recordTime = (): void => this.#recordWriteTime(file)
+    if (written === null) recordTime()
+    else written.then(recordTime, recordTime)
+    this.onAppend(end, written)
+  }
+
+  #recordWriteTime(file: PooledFile): void {
+    if (file.lastWrite === null) file.writtenAtWallMs = this.#clock.wallMs()
   }
 
   /**
@@ -35,13 +104,13 @@ export class WrittenOffsetTracker {
   onAppend(end: Offset, written: Promise<void> | null): void {
     const last = this.#last
     if (this.#writeBarrier !== null)
-      this.#trackWrite({
-        written: Promise.all([this.#writeBarrier, written]).then(() => undefined),
+      this.#trackPromise(
         end,
-      })
+        Promise.all([this.#writeBarrier, written]).then(() => undefined),
+      )
     else if (written === null && last === null) this.#end = end
-    else if (last !== null && (written === null || written === last.written)) last.end = end
-    else if (written !== null) this.#trackWrite({ written, end })
+    else if (last !== null && (written === null || written === last.source)) last.end = end
+    else if (written !== null) this.#trackPromise(end, written)
   }
 
   /**
@@ -55,24 +124,31 @@ export class WrittenOffsetTracker {
     })
   }
 
-  #trackWrite(group: WriteGroup): void {
-    const node = this.#inFlight.push(group)
-    this.#last = group
-    group.written.then(
-      () => {
-        this.#inFlight.remove(node)
-        if (this.#last === group) this.#last = null
-        this.#end = Math.max(this.#end, group.end)
-      },
+  #track(end: Offset, source: TrackedWrite['source']): TrackedWrite {
+    return (this.#last = new TrackedWrite(this, this.#inFlight, source, end))
+  }
+
+  #trackPromise(end: Offset, written: Promise<void>): void {
+    const write = this.#track(end, written)
+    written.then(
+      () => write.onWritten(),
       // The failure is reported where the write was made.
       () => {},
     )
   }
 
+  /** Only `TrackedWrite` calls this. */
+  complete(write: TrackedWrite): void {
+    this.#inFlight.remove(write.node)
+    if (!('then' in write.source)) this.#recordWriteTime(write.source)
+    if (this.#last === write) this.#last = null
+    this.#end = Math.max(this.#end, write.end)
+  }
+
   /** The truncation is applied after the in-flight writes, so they count only up to `end`. */
   truncatedTo(end: Offset): void {
     this.#end = Math.min(this.#end, end)
-    for (const group of this.#inFlight.toArray()) group.end = Math.min(group.end, end)
+    for (const write of this.#inFlight.toArray()) write.end = Math.min(write.end, end)
   }
 
   /**
@@ -83,4 +159,11 @@ export class WrittenOffsetTracker {
     this.truncatedTo(0)
     this.onAppend(offset, written)
   }
+}
+
+function notifyWhen(written: Promise<void>, listener: LogWriteListener): void {
+  void written.then(
+    () => listener.onWritten(),
+    (error: unknown) => listener.onFailed(error),
+  )
 }

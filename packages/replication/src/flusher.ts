@@ -22,28 +22,20 @@ export class Flusher {
   request(partition: Partition): void {
     if (partition.isFlushing || partition.failure) return
     const { log } = partition
-    const { pendingWrite, logDirectory } = log
+    const wait = new FlushWait(this, partition)
     partition.isFlushing = true
-    const isWriteEnough = pendingWrite !== null && !partition.fsyncsBeforeAck
-    // Wait for the pending write too, because `flush` does not cover the creation of the first
-    // segment file after a log reset.
-    void (isWriteEnough ? pendingWrite : Promise.all([pendingWrite, log.flush()])).then(
-      () => {
-        // After a move, `restart` has taken over, and `isFlushing` describes the new directory.
-        if (log.logDirectory !== logDirectory) return
-        partition.isFlushing = false
-        // The log was deleted meanwhile, so its recovery point will never reach its end.
-        if (log.isClosed) return
-        const isBehind = partition.fsyncsBeforeAck && log.recoveryPoint < log.logEndOffset
-        if (isBehind || log.pendingWrite !== null) this.request(partition)
-        this.#onWrittenOrSynced(partition, pendingWrite !== null)
-      },
-      (error: unknown) => {
-        if (log.logDirectory !== logDirectory) return
-        partition.isFlushing = false
-        this.#fail(partition, error)
-      },
-    )
+    if (wait.hadPendingWrite && !partition.fsyncsBeforeAck) log.whenWritten(wait)
+    else wait.flush()
+  }
+
+  /** Only `FlushWait` calls this. */
+  onWritten({ partition, hadPendingWrite }: FlushWait): void {
+    const { log } = partition
+    // The log was deleted meanwhile, so its recovery point will never reach its end.
+    if (log.isClosed) return
+    const isBehind = partition.fsyncsBeforeAck && log.recoveryPoint < log.logEndOffset
+    if (isBehind || log.hasPendingWrite) this.request(partition)
+    this.#onWrittenOrSynced(partition, hadPendingWrite)
   }
 
   /**
@@ -60,11 +52,51 @@ export class Flusher {
    * progress.
    */
   sync(partition: Partition): void {
-    partition.log.flush().catch((error: unknown) => this.#fail(partition, error))
+    partition.log.flush().catch((error: unknown) => this.fail(partition, error))
   }
 
-  #fail(partition: Partition, error: unknown): void {
+  fail(partition: Partition, error: unknown): void {
     if (!(error instanceof ClusterError)) throw error
     this.#onFailure(partition, error)
+  }
+}
+
+/** One wait for a write or an fsync. Every append can start one, so it allocates no closures. */
+class FlushWait {
+  readonly partition: Partition
+  readonly hadPendingWrite: boolean
+  readonly #flusher: Flusher
+  readonly #logDirectory: string
+
+  constructor(flusher: Flusher, partition: Partition) {
+    this.partition = partition
+    this.hadPendingWrite = partition.log.hasPendingWrite
+    this.#flusher = flusher
+    this.#logDirectory = partition.log.logDirectory
+  }
+
+  flush(): void {
+    const { log } = this.partition
+    // Wait for the pending write too, because `flush` does not cover the creation of the first
+    // segment file after a log reset.
+    void Promise.all([log.pendingWrite, log.flush()]).then(
+      () => this.onWritten(),
+      (error: unknown) => this.onFailed(error),
+    )
+  }
+
+  onWritten(): void {
+    if (this.#end()) this.#flusher.onWritten(this)
+  }
+
+  onFailed(error: unknown): void {
+    if (this.#end()) this.#flusher.fail(this.partition, error)
+  }
+
+  /** Returns false after a move, when `isFlushing` describes the wait in the new directory. */
+  #end(): boolean {
+    if (this.partition.log.logDirectory !== this.#logDirectory) return false
+    this.partition.isFlushing = false
+    return true
   }
 }

@@ -192,7 +192,7 @@ export class Partition implements HostedPartition {
    * True if new records count as stored only after the flusher has seen them written or fsynced.
    */
   get needsFlushBeforeAck(): boolean {
-    return this.fsyncsBeforeAck || this.log.pendingWrite !== null
+    return this.fsyncsBeforeAck || this.log.hasPendingWrite
   }
 
   lastEpochs(countMax: number): EpochStart[] {

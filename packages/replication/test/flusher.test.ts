@@ -100,20 +100,19 @@ test('a log that is deleted while it is flushed is not flushed again, ever (B71)
   expect(partition.isFlushing).toBe(false)
 })
 
-test('a write that completes in the former log directory does not end the current wait', async () => {
-  const [former, current] = [Promise.withResolvers(), Promise.withResolvers()]
-  const log = { logDirectory: 'a', pendingWrite: former.promise }
+test('a write that completes in the former log directory does not end the current wait', () => {
+  const waits = []
+  const log = { logDirectory: 'a', hasPendingWrite: true, whenWritten: wait => waits.push(wait) }
   const partition = { log, needsFlushBeforeAck: true }
   let writtenCount = 0
   const flusher = new Flusher({ onWrittenOrSynced: () => writtenCount++, onFailure: () => {} })
   flusher.request(partition)
-  Object.assign(log, { logDirectory: 'b', pendingWrite: current.promise })
+  log.logDirectory = 'b'
   flusher.restart(partition)
-  former.resolve()
-  await former.promise
+  const [former, current] = waits
+  former.onWritten()
   expect(writtenCount).toBe(0)
-  log.pendingWrite = null
-  current.resolve()
-  await current.promise
+  log.hasPendingWrite = false
+  current.onWritten()
   expect(writtenCount).toBe(1)
 })

@@ -3,6 +3,7 @@ import type {
   ServingDisk,
   ServingFile,
   OpenOptions,
+  PendingWrite,
   VolumeSize,
   UseDescriptor,
 } from '@trimaran/common'
@@ -62,14 +63,16 @@ export class GuardedDisk implements ServingDisk {
   open(path: string, options?: OpenOptions): ServingFile {
     const file = this.#checkedDisk.open(path, options)
     this.#openFiles.add(file)
-    return new GuardedFile(file, {
-      check: () => this.#throwIfHalted(),
-      write: action => this.#write(action),
-      failed: error => this.#reportWriteFailure(error),
-      appended: this.#onAppend,
-      track: this.#track,
-      closed: () => this.#openFiles.delete(file),
-    })
+    return new GuardedFile(file, this.#fileGuards)
+  }
+
+  readonly #fileGuards: FileGuards = {
+    check: () => this.#throwIfHalted(),
+    write: action => this.#write(action),
+    failed: error => this.#reportWriteFailure(error),
+    appended: sizeBytes => this.#onAppend(sizeBytes),
+    track: this.#track,
+    closed: file => this.#openFiles.delete(file),
   }
 
   exists(path: string): boolean {
@@ -208,6 +211,10 @@ class GuardedFile implements ServingFile {
     return written && this.#guards.track(written)
   }
 
+  get lastWrite(): PendingWrite | null {
+    return this.#file.lastWrite ?? null
+  }
+
   append(parts: readonly Uint8Array[]): void {
     this.#guards.check()
     try {
@@ -271,7 +278,7 @@ class GuardedFile implements ServingFile {
   }
 
   close(): void {
-    this.#guards.closed()
+    this.#guards.closed(this.#file)
     this.#file.close()
   }
 }
@@ -282,5 +289,5 @@ interface FileGuards {
   readonly failed: (error: unknown) => void
   readonly appended: (sizeBytes: number) => void
   readonly track: <T>(call: Promise<T>) => Promise<T>
-  readonly closed: () => void
+  readonly closed: (file: ServingFile) => void
 }

@@ -1,12 +1,18 @@
 import * as fs from 'node:fs'
 import { basename, dirname, isAbsolute, join } from 'node:path'
 import { promisify } from 'node:util'
-import { assert, markOwned, totalLength } from '@trimaran/common'
-import type { AsyncDisk, AsyncFile, OpenOptions, VolumeSize, UseDescriptor } from '@trimaran/common'
+import { AssertionError, markOwned, totalLength } from '@trimaran/common'
+import type {
+  AsyncDisk,
+  AsyncFile,
+  GroupWriter,
+  OpenOptions,
+  VolumeSize,
+  UseDescriptor,
+} from '@trimaran/common'
 import { currentBoot } from '@trimaran/runtime/platform/boot-id'
 import { retryWhileBusy, retryWhileBusySync } from '@trimaran/runtime/platform/busy-files'
-import type { SmallWrites } from './small-writes/small-writes.ts'
-import { type Write, writeInPool } from './small-writes/write-thread.ts'
+import type { SmallWrites, StagedFile } from './small-writes/small-writes.ts'
 import type { BlockingFs } from './blocking-fs.ts'
 import { diskError } from './disk-errors.ts'
 import { syncDirectoryAsyncAt, syncDirectoryAt, syncHandle } from './sync-directory.ts'
@@ -53,7 +59,7 @@ const revertibleTypes = [0x2fc12fc1, 0x9123683e, 0xca451a4e, 0x6969, 0xff534d42,
 
 interface Io {
   readonly fs: BlockingFs
-  readonly write: (write: Write) => void
+  readonly smallWrites: SmallWrites | undefined
   /** One promise for each closed file whose descriptor is still open, for example for an fsync. */
   readonly closing: Set<Promise<void>>
   retrySync: typeof retryWhileBusySync
@@ -71,8 +77,12 @@ export class NodeDisk implements AsyncDisk {
       fs: blockingFs,
       closing: new Set(),
       retrySync: retryWhileBusySync,
-      write: smallWrites === undefined ? writeInPool : write => smallWrites.write(write),
+      smallWrites,
     }
+  }
+
+  get groupWriter(): GroupWriter | undefined {
+    return this.#io.smallWrites
   }
 
   open(path: string, options?: OpenOptions): AsyncFile {
@@ -268,9 +278,9 @@ export class NodeDisk implements AsyncDisk {
   }
 }
 
-class NodeDiskFile implements AsyncFile {
+class NodeDiskFile implements AsyncFile, StagedFile {
   readonly path: string
-  readonly #absolutePath: string
+  readonly absolutePath: string
   readonly #fd: number
   readonly #io: Io
   #sizeBytes: number
@@ -285,7 +295,7 @@ class NodeDiskFile implements AsyncFile {
   constructor(path: string, absolutePath: string, fd: number, sizeBytes: number, io: Io) {
     this.#io = io
     this.path = path
-    this.#absolutePath = absolutePath
+    this.absolutePath = absolutePath
     this.#fd = fd
     this.#sizeBytes = sizeBytes
   }
@@ -301,7 +311,7 @@ class NodeDiskFile implements AsyncFile {
     } catch (error) {
       // What was written remains as a torn tail, and the size must include it.
       this.#sizeBytes = fileSizeOrDefault(this.#io.fs, this.#fd, this.#sizeBytes)
-      throw diskError('append to', this.#absolutePath, error)
+      throw diskError('append to', this.absolutePath, error)
     }
   }
 
@@ -312,7 +322,7 @@ class NodeDiskFile implements AsyncFile {
       sizeToRead < pooledReadBytes
         ? Buffer.allocUnsafe(sizeToRead)
         : Buffer.allocUnsafeSlow(sizeToRead)
-    return withDiskErrors('read', this.#absolutePath, () => {
+    return withDiskErrors('read', this.absolutePath, () => {
       let readBytes = 0
       while (readBytes < sizeToRead) {
         const count = this.#io.fs.readSync(
@@ -349,7 +359,7 @@ class NodeDiskFile implements AsyncFile {
             }
             this.#operationEnded()
             if (error === null) resolve(markOwned(buffer.subarray(0, readBytes + count)))
-            else reject(diskError('read', this.#absolutePath, error))
+            else reject(diskError('read', this.absolutePath, error))
           },
         )
       }
@@ -383,7 +393,10 @@ class NodeDiskFile implements AsyncFile {
       const writeRemaining = (pending: readonly Uint8Array[]): void => {
         const batch =
           pending.length > partsPerWriteMax ? pending.slice(0, partsPerWriteMax) : pending
-        const done: Write['done'] = (error, written) => {
+        const sizeBytes = totalLength(batch)
+        this.#io.smallWrites?.onPoolWriteStarted(sizeBytes)
+        fs.writev(this.#fd, batch, this.#sizeBytes, (error, written) => {
+          this.#io.smallWrites?.onPoolWriteEnded(sizeBytes)
           if (error === null) {
             this.#sizeBytes += written
             const left = remainingParts(pending, written)
@@ -397,14 +410,23 @@ class NodeDiskFile implements AsyncFile {
           else this.#sizeBytes = fileSizeOrDefault(this.#io.fs, this.#fd, this.#sizeBytes)
           this.#operationEnded()
           if (error === null) resolve()
-          else reject(diskError('append to', this.#absolutePath, error))
-        }
-        const sizeBytes = totalLength(batch)
-        const position = this.#sizeBytes
-        this.#io.write({ fd: this.#fd, parts: batch, sizeBytes, position, done })
+          else reject(diskError('append to', this.absolutePath, error))
+        })
       }
       writeRemaining(parts)
     })
+  }
+
+  stageAppend(parts: readonly Uint8Array[]): boolean {
+    this.#assertOpen()
+    if (!this.#io.smallWrites?.stage(this, this.#fd, this.#sizeBytes, parts)) return false
+    this.#operationsInFlight++
+    return true
+  }
+
+  onStagedAppendEnded(sizeBytes: number): void {
+    this.#sizeBytes += sizeBytes
+    this.#operationEnded()
   }
 
   truncateAsync(sizeBytes: number): Promise<void> {
@@ -418,7 +440,7 @@ class NodeDiskFile implements AsyncFile {
     this.#assertOpen()
     this.#operationsInFlight++
     try {
-      await withDiskErrorsAsync(operation, this.#absolutePath, work)
+      await withDiskErrorsAsync(operation, this.absolutePath, work)
     } finally {
       this.#operationEnded()
     }
@@ -426,7 +448,7 @@ class NodeDiskFile implements AsyncFile {
 
   truncate(sizeBytes: number): void {
     this.#assertOpen()
-    withDiskErrors('truncate', this.#absolutePath, () =>
+    withDiskErrors('truncate', this.absolutePath, () =>
       this.#io.retrySync(() => this.#io.fs.ftruncateSync(this.#fd, sizeBytes)),
     )
     this.#sizeBytes = sizeBytes
@@ -439,14 +461,14 @@ class NodeDiskFile implements AsyncFile {
       fs.fdatasync(this.#fd, error => {
         this.#operationEnded()
         if (error === null) resolve()
-        else reject(diskError('sync', this.#absolutePath, error))
+        else reject(diskError('sync', this.absolutePath, error))
       })
     })
   }
 
   syncNow(): void {
     this.#assertOpen()
-    withDiskErrors('sync', this.#absolutePath, () => this.#io.fs.fdatasyncSync(this.#fd))
+    withDiskErrors('sync', this.absolutePath, () => this.#io.fs.fdatasyncSync(this.#fd))
   }
 
   close(): void {
@@ -475,7 +497,7 @@ class NodeDiskFile implements AsyncFile {
   }
 
   #assertOpen(): void {
-    assert(!this.#closed, `${this.path} is used after it was closed`)
+    if (this.#closed) throw new AssertionError(`${this.path} is used after it was closed`)
   }
 }
 

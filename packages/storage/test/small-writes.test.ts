@@ -1,9 +1,15 @@
 import { createHook } from 'node:async_hooks'
 import { once } from 'node:events'
-import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
+import { setImmediate } from 'node:timers/promises'
+import { Prng } from '@trimaran/common'
+import { SimClock } from '@trimaran/common/testing/sim-clock'
+import { LogDirectory } from '@trimaran/log'
+import { defaultLogConfig } from '@trimaran/log/testing'
+import { encodeBatch } from '@trimaran/protocol'
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { NodeDisk } from '../src/node-disk.ts'
 import {
   overlappingWritesMin,
@@ -13,82 +19,129 @@ import {
 } from '../src/small-writes/small-writes.ts'
 import { batchBytesMax, writesMax } from '../src/small-writes/write-batch.ts'
 import { WriteThread } from '../src/small-writes/write-thread.ts'
+import { WriteBehindDisk } from '../src/write-behind/write-behind-disk.ts'
 
-let root
-beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'small-writes-'))
-})
 afterEach(() => {
   vi.useRealTimers()
   vi.restoreAllMocks()
-  rmSync(root, { recursive: true })
 })
 
-async function readyThread(logEvent = () => {}) {
-  const thread = WriteThread.start(logEvent)
-  onTestFinished(() => thread.end())
-  await expect.poll(() => thread.isReady, { timeout: 10_000, interval: 10 }).toBe(true)
-  return thread
-}
-
-const write = (thread, fd, bytes, position) =>
-  new Promise(resolve => {
-    const parts = [bytes.subarray(0, 1), bytes.subarray(1)]
-    const done = (error, writtenBytes) => resolve(error?.code ?? writtenBytes)
-    thread.write({ fd, parts, sizeBytes: bytes.length, position, done })
+function open(fileCount) {
+  const root = mkdtempSync(join(tmpdir(), 'small-writes-'))
+  const logEvent = vi.fn<() => void>()
+  const start = vi.spyOn(WriteThread, 'start')
+  const smallWrites = new SmallWrites(logEvent)
+  const failed = error => expect.fail(error)
+  const disk = new WriteBehindDisk({ disk: new NodeDisk(root, smallWrites), root: 'logs', failed })
+  disk.makeDirectory('logs')
+  const files = Array.from({ length: fileCount }, (_, at) =>
+    disk.open(`logs/${at}`, { create: true }),
+  )
+  disk.startWriteBehind()
+  const thread = () => start.mock.results[0]?.value
+  onTestFinished(() => {
+    thread()?.end()
+    for (const file of files) file.close()
+    rmSync(root, { recursive: true, maxRetries: 5 })
   })
-
-/**
- * Writes equally sized chunks concurrently to a new file, and checks the file once all have
- * completed.
- */
-async function fill(thread, count, sizeBytes, meanwhile = () => {}) {
-  const path = join(root, `${count}-${sizeBytes}`)
-  const fd = openSync(path, 'w')
-  const pieces = Array.from({ length: count }, (_, index) => Buffer.alloc(sizeBytes, `${index},`))
-  const written = pieces.map((piece, index) => write(thread, fd, piece, index * sizeBytes))
-  meanwhile()
-  expect(await Promise.all(written)).toEqual(pieces.map(() => sizeBytes))
-  expect(readFileSync(path).equals(Buffer.concat(pieces))).toBe(true)
+  const appendToAll = (bytesOf, count = fileCount) => {
+    for (let at = 0; at < count; at++) files[at].append([Buffer.from(bytesOf(at))])
+    return disk.settled()
+  }
+  const contents = () => files.map(({ path }) => readFileSync(join(root, path), 'latin1'))
+  return { root, disk, smallWrites, logEvent, thread, appendToAll, contents }
 }
 
-test('the writes of one iteration wake the thread once, or as often as needed if they overflow a batch', async () => {
-  const thread = await readyThread()
+async function openWithThread(fileCount) {
+  const opened = open(fileCount)
+  for (let count = 0; count <= overlappingWritesMin; count++)
+    opened.smallWrites.onPoolWriteStarted(1)
+  while (!opened.smallWrites.hasThread) await setImmediate()
+  return opened
+}
+
+function recordAsyncResources() {
+  const types = []
+  const hook = createHook({ init: (_, type) => types.push(type) }).enable()
+  onTestFinished(() => void hook.disable())
+  return types
+}
+
+test('the writes of one iteration wake the thread once, or twice if they overflow its buffer', async () => {
+  const fileCount = batchBytesMax / smallWriteBytesMax + 1
+  const { appendToAll, contents } = await openWithThread(fileCount)
   const notify = vi.spyOn(Atomics, 'notify')
-  await fill(thread, writesMax, 10)
+  await appendToAll(String)
   expect(notify).toHaveBeenCalledTimes(1)
-  await fill(thread, writesMax + 1, 10)
-  await fill(thread, batchBytesMax / smallWriteBytesMax + 1, smallWriteBytesMax)
-  expect(notify).toHaveBeenCalledTimes(5)
+  const large = at => ''.padEnd(smallWriteBytesMax, `${at},`)
+  await appendToAll(large)
+  expect(notify).toHaveBeenCalledTimes(3)
+  expect(contents().findIndex((text, at) => text !== at + large(at))).toBe(-1)
 })
 
-test('a failed write gets the system error and is not retried, and the rest of its batch is written', async () => {
-  const thread = await readyThread()
-  const path = join(root, 'a')
-  const fds = [openSync(path, 'w'), openSync(path, 'r'), openSync(path, 'r+')]
-  const begun = []
-  const hook = createHook({ init: (_, type) => begun.push(type) }).enable()
-  onTestFinished(() => void hook.disable())
-  const written = fds.map((fd, at) => write(thread, fd, Buffer.from(`${at}${at}`), at))
-  expect(await Promise.all(written)).toEqual([2, 'EBADF', 2])
-  expect(readFileSync(path, 'utf8')).toBe('0022')
-  expect(begun).not.toContain('FSREQCALLBACK')
+test('appends to many logs create no promise or thread pool request for each', async () => {
+  const { disk } = await openWithThread(0)
+  const directory = LogDirectory.open({
+    disk,
+    directory: 'logs',
+    random: new Prng(1),
+    clock: new SimClock(),
+    logEvent: () => {},
+    configFor: () => defaultLogConfig,
+    newLogsPerIteration: Infinity,
+  })
+  const topic = { topicId: 'topicAAAAAAAAAAAAAAAAA', topicName: 'orders', config: defaultLogConfig }
+  const logs = Array.from({ length: 100 }, (_, partition) =>
+    directory.create({ ...topic, partition }),
+  )
+  const append = log =>
+    log.appendAsLeader(encodeBatch({ records: [{ value: null, timestampMs: 1 }] }), 0)
+  for (const log of logs) append(log)
+  await disk.settled()
+
+  const resources = recordAsyncResources()
+  for (const log of [...logs, ...logs]) append(log)
+  expect(logs.map(log => log.writtenEndOffset)).toEqual(logs.map(() => 1))
+  await new Promise(onWritten => logs.at(-1).whenWritten({ onWritten }))
+  expect(resources.length).toBeLessThan(30)
+  expect(logs.map(log => log.writtenEndOffset)).toEqual(logs.map(() => 3))
+  for (const log of logs) log.abandon()
 })
+
+test('a failed write gets the system error, and the rest of a full group is written', async () => {
+  const { root, smallWrites, contents } = await openWithThread(1)
+  const [writable, readOnly] = ['r+', 'r'].map(flags => openSync(join(root, 'logs/0'), flags))
+  const file = { absolutePath: 'logs/0', onStagedAppendEnded() {} }
+  for (let at = 0; !smallWrites.isFull; at++)
+    smallWrites.stage(file, at === 1 ? readOnly : writable, at, [Buffer.from('x')])
+  const { writtenBytes, unwritten } = await smallWrites.submit()
+  for (const fd of [writable, readOnly]) closeSync(fd)
+  expect([...unwritten]).toMatchObject([[1, { code: 'DISK_FAILED', cause: { code: 'EBADF' } }]])
+  expect(writtenBytes).toBe(writesMax - 1)
+  expect(contents()).toEqual(['x\0'.padEnd(writesMax, 'x')])
+})
+
+async function appendWhile(interrupt, { appendToAll, contents, smallWrites }) {
+  let expected = ''
+  for (let round = 0; round < 3 || smallWrites.hasThread; round++) {
+    const written = appendToAll(() => `${round},`)
+    expected += `${round},`
+    if (round === 1) await setImmediate().then(interrupt)
+    await written
+  }
+  expect(new Set(contents())).toEqual(new Set([expected]))
+}
 
 test('no write is lost when the thread is terminated', async () => {
-  const logEvent = vi.fn<() => void>()
-  const thread = await readyThread(logEvent)
-  await fill(thread, 10 * writesMax, 100, () => setImmediate(() => thread.end()))
-  expect(thread.isReady).toBe(false)
-  expect(logEvent).not.toHaveBeenCalled()
+  const opened = await openWithThread(100)
+  await appendWhile(() => opened.thread().end(), opened)
+  expect(opened.logEvent).not.toHaveBeenCalled()
 })
 
 test('no write is lost when the thread dies, and the failure is logged', async () => {
-  const logEvent = vi.fn<() => void>()
-  const [[worker], thread] = await Promise.all([once(process, 'worker'), readyThread(logEvent)])
-  await fill(thread, 10 * writesMax, 100, () => setImmediate(() => void worker.terminate()))
-  expect(thread.isReady).toBe(false)
-  expect(logEvent.mock.calls).toEqual([
+  const [[worker], opened] = await Promise.all([once(process, 'worker'), openWithThread(100)])
+  await appendWhile(() => void worker.terminate(), opened)
+  expect(opened.logEvent.mock.calls).toEqual([
     [
       'warn',
       'write thread failed, falling back to the thread pool',
@@ -99,28 +152,22 @@ test('no write is lost when the thread dies, and the failure is logged', async (
 
 test('only many concurrent small writes start a thread, which idles when they become few and exits two minutes later', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout'] })
-  const start = vi.spyOn(WriteThread, 'start')
-  const smallWrites = new SmallWrites(() => {})
-  const disk = new NodeDisk(root, smallWrites)
-  const files = Array.from({ length: 51 }, (_, index) => disk.open(`${index}`, { create: true }))
-  const appendToAll = bytes => Promise.all(files.map(file => file.appendAsync([bytes])))
-  const x = Buffer.from('x')
-  for (let count = 0; count < overlappingWritesMin; count++) await files[0].appendAsync([x])
-  await appendToAll(Buffer.alloc(smallWriteBytesMax + 1))
-  for (let round = 1; round < overlappingWritesMin / 50; round++) await appendToAll(x)
-  expect(start).not.toHaveBeenCalled()
+  const { smallWrites, thread, appendToAll, contents } = open(51)
+  for (let count = 0; count < overlappingWritesMin; count++) await appendToAll(() => 'x', 1)
+  await appendToAll(() => Buffer.alloc(smallWriteBytesMax + 1))
+  for (let round = 1; round < overlappingWritesMin / 50; round++) await appendToAll(() => 'x')
+  expect(thread()).toBeUndefined()
 
-  await appendToAll(x)
-  while (!smallWrites.hasThread) await new Promise(resolve => setImmediate(resolve))
-  const throughThread = vi.spyOn(WriteThread.prototype, 'write')
-  await appendToAll(Buffer.from('end'))
-  expect(throughThread).toHaveBeenCalledTimes(files.length)
-  expect(readFileSync(join(root, '7'), 'latin1')).toMatch(/\0x{20}end$/)
+  await appendToAll(() => 'x')
+  while (!smallWrites.hasThread) await setImmediate()
+  const throughThread = vi.spyOn(WriteThread.prototype, 'stage')
+  await appendToAll(() => 'end')
+  expect(throughThread).toHaveBeenCalledTimes(51)
+  expect(contents()[7]).toMatch(/\0x{20}end$/)
   vi.advanceTimersByTime(2_000 * idleChecksMax)
-  await files[0].appendAsync([x])
-  expect(throughThread).toHaveBeenCalledTimes(files.length)
+  await appendToAll(() => 'x', 1)
+  expect(throughThread).toHaveBeenCalledTimes(51)
   expect(smallWrites.hasThread).toBe(true)
   vi.advanceTimersByTime(2_000)
   expect(smallWrites.hasThread).toBe(false)
-  for (const file of files) file.close()
 })

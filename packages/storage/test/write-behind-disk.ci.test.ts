@@ -19,11 +19,12 @@ const root = 'logs'
 const directories = ['logs/a-0', 'logs/b-0', 'logs/c-0']
 
 /** A disk whose operations complete under test control, in an order determined by the seed. */
-function slowDisk(seed: number) {
+function slowDisk(seed: number, groupsWrites = false) {
   const random = new Prng(seed)
   const waiting: (() => void)[] = []
   const wait = (complete: () => void): void => void waiting.push(complete)
-  const disk = new SimDisk({ random, afterSync: wait, afterWork: wait })
+  const afterIteration = groupsWrites ? wait : undefined
+  const disk = new SimDisk({ random, afterSync: wait, afterWork: wait, afterIteration })
   const failures: unknown[] = []
   const late = new WriteBehindDisk({ disk, root, failed: error => failures.push(error) })
   const completeOne = async (): Promise<boolean> => {
@@ -104,10 +105,10 @@ function step(
 }
 
 describe('a write-behind disk', () => {
-  test.each(Array.from({ length: 60 }, (_, seed) => seed))(
+  test.each(Array.from({ length: 90 }, (_, seed) => seed))(
     'makes changes visible immediately, and eventually writes them all (seed %i)',
     async seed => {
-      const { random, disk, late, failures, completeOne } = slowDisk(seed)
+      const { random, disk, late, failures, completeOne } = slowDisk(seed, seed >= 60)
       const plain = new SimDisk({ random: new Prng(seed) })
       const disks = [late, writeThrough(plain)]
       for (const directory of directories) for (const each of disks) each.makeDirectory(directory)
@@ -138,8 +139,8 @@ describe('a write-behind disk', () => {
   )
 
   test('a process that dies leaves each directory as it was a moment earlier', async () => {
-    for (let seed = 0; seed < 40; seed++) {
-      const { random, disk, late, completeOne } = slowDisk(seed)
+    for (let seed = 0; seed < 60; seed++) {
+      const { random, disk, late, completeOne } = slowDisk(seed, seed >= 40)
       for (const directory of directories) late.makeDirectory(directory)
       late.startWriteBehind()
       const open = new Map<string, ServingFile[]>()

@@ -68,6 +68,8 @@ export class Device {
       afterRead: within('read', syncMinUs, syncMaxUs),
       // Page cache writes are fast, unless the kernel throttles writers during writeback.
       afterWork: within('write', 0, workMaxUs),
+      // A real node groups its writes only under load.
+      afterIteration: random.fork(3).chance(1, 2) ? this.#inProcess : undefined,
     })
     this.logs.ignoresCase = ignoresCase
     this.logs.fault = (operation, path) => {

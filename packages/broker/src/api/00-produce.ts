@@ -30,6 +30,7 @@ import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/pro
 import { CloseConnection } from '@trimaran/protocol/connection'
 import type { Acks, AppendPartition, AppendResult, PartitionName } from '@trimaran/replication'
 import { checkTopicId, authorizeEach, type AccessResult } from '../access/rules.ts'
+import type { TopicMetrics } from '../metrics.ts'
 import { type BatchOutcome, checkProduce, type TopicCheck } from '../produce-checks.ts'
 import { LeaderHints, partitionOf } from '../topics.ts'
 import { type Appended, inConnectionOrder } from '../transactions/connection-order.ts'
@@ -259,26 +260,32 @@ function buildResponse(
   const responses = topics.map(({ name, topicId, partitions }): TopicResponse => ({
     name,
     topicId,
-    partitionResponses: partitions.map(checked =>
-      buildPartitionResponse(checked, results, hints, context),
-    ),
+    partitionResponses: buildPartitionResponses(partitions, results, hints, context),
   }))
   return { responses, nodeEndpoints: hints.nodes }
 }
 
-function buildPartitionResponse(
-  checked: CheckedPartition,
+function buildPartitionResponses(
+  partitions: readonly CheckedPartition[],
   results: readonly AppendResult[],
   hints: LeaderHints,
   context: HandlerContext,
+): PartitionResponse[] {
+  const metrics = topicMetricsOf(partitions[0]?.topic?.name ?? null, context)
+  return partitions.map(checked => {
+    const response = buildPartitionResponse(checked, results, hints)
+    recordMetrics(checked, response.errorCode, metrics)
+    return response
+  })
+}
+
+function buildPartitionResponse(
+  { topic, index, outcome }: CheckedPartition,
+  results: readonly AppendResult[],
+  hints: LeaderHints,
 ): PartitionResponse {
-  const { topic, index, outcome } = checked
-  if (typeof outcome !== 'number') {
-    recordMetrics(checked, outcome.errorCode, context)
-    return outcome
-  }
+  if (typeof outcome !== 'number') return outcome
   const result = results[outcome] as AppendResult
-  recordMetrics(checked, result.errorCode, context)
   const partition: PartitionResponse = {
     index,
     errorCode: result.errorCode,
@@ -303,8 +310,7 @@ function closeOnError(
 ): null {
   const hints = new LeaderHints(context.image(), context.connection.listenerName)
   for (const { partitions } of topics) {
-    for (const checked of partitions) {
-      const { errorCode } = buildPartitionResponse(checked, results, hints, context)
+    for (const { errorCode } of buildPartitionResponses(partitions, results, hints, context)) {
       if (errorCode !== errorCodes.NONE)
         throw new CloseConnection(`produce with acks 0 failed: ${errorCode}`)
     }
@@ -315,9 +321,9 @@ function closeOnError(
 function recordMetrics(
   checked: CheckedPartition,
   errorCode: number,
-  context: HandlerContext,
+  metrics: readonly TopicMetrics[],
 ): void {
-  for (const topic of topicMetricsOf(checked.topic?.name ?? null, context)) {
+  for (const topic of metrics) {
     topic.produceRequests.add()
     if (errorCode === errorCodes.MESSAGE_TOO_LARGE) topic.bytesRejected.add(checked.sizeBytes)
     if (errorCode !== errorCodes.NONE) topic.failedProduceRequests.add()

@@ -21,7 +21,7 @@ import { LoadedIndexes } from '../segment/segment-indexes.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { Segments } from '../segment/segments.ts'
 import { StrayDirectories } from '../quarantine/stray-directories.ts'
-import { TailBudget } from '../tail-cache.ts'
+import { TailBuffer } from '../tail-buffer.ts'
 import { DirectoryNames } from './directory-names.ts'
 import { parentOf } from './file-names.ts'
 
@@ -37,10 +37,7 @@ const pageCacheBytes = 64 * 1024 * 1024
  * same size. The offset index of a full 1 GiB segment takes 2 MiB, with an entry every 4 KiB.
  */
 const indexBytesMax = 64 * 1024 * 1024
-/**
- * Memory budget for the tail caches: 1 MiB each for 64 logs, or fewer logs if some have lagging
- * readers.
- */
+/** Memory budget for the tail buffer, which only lagging readers exhaust. */
 const tailBytesMax = 64 * 1024 * 1024
 /** The default of `log.cleaner.dedupe.buffer.size`: 5.3 million keys of 25 B. */
 const compactionKeyBytesMax = 128 * 1024 * 1024
@@ -167,7 +164,7 @@ export class LogContext {
   readonly pageCacheBytes: number
   readonly files: FilePool
   readonly pendingFiles: PendingFiles
-  readonly tailCacheBudget: TailBudget
+  readonly tailCacheBudget: TailBuffer
   /** The loaded indexes of sealed segments. Unloading an index writes its pending entries. */
   readonly indexes: LoadedIndexes<Segment>
   /**
@@ -214,7 +211,7 @@ export class LogContext {
     this.events = events
     this.diskCapacity = options.diskCapacity ?? unlimitedCapacity
     this.pageCacheBytes = options.pageCacheBytes ?? pageCacheBytes
-    this.tailCacheBudget = new TailBudget(options.tailBytesMax ?? tailBytesMax, (delayMs, work) =>
+    this.tailCacheBudget = new TailBuffer(options.tailBytesMax ?? tailBytesMax, (delayMs, work) =>
       this.schedule(delayMs, work),
     )
     const bytesMax = options.indexBytesMax ?? indexBytesMax

@@ -1,8 +1,15 @@
-import type { LeaderEpoch, Offset, ProducerId } from '@trimaran/common'
+import {
+  type LeaderEpoch,
+  LinkedList,
+  type ListNode,
+  type Offset,
+  type ProducerId,
+} from '@trimaran/common'
 import {
   type BatchHeader,
   type ErrorCode,
   errorCodes,
+  sequenceAfter,
   type StoredMarker,
   type TransactionGuard,
 } from '@trimaran/protocol'
@@ -26,7 +33,6 @@ const exhaustedEpoch = 32_767
  * only delays their visibility.
  */
 const unreplicatedMax = 1000
-const sequenceCount = 2 ** 31
 /**
  * A producer that appended within this time may still retry a batch. Kafka clients give up after
  * two minutes.
@@ -53,7 +59,7 @@ export interface ProducerEntry {
    * until then.
    */
   silentSinceWallMs: number | null
-  /** The batches all belong to `producerEpoch`, and the oldest comes first. */
+  /** The batches of `producerEpoch`, oldest first. Later appends reuse the objects. */
   batches: ProducedBatch[]
   /**
    * The latest transaction markers that this replica appended as leader. They are needed only to
@@ -101,7 +107,8 @@ export type ProducerCheckResult =
     }
 
 /** Shared by all partitions without producers. Must not be modified. */
-const noEntries = new Map<ProducerId, ProducerEntry>()
+const noEntries = new Map<ProducerId, ListNode<ProducerEntry>>()
+const emptyOrder = new LinkedList<ProducerEntry>()
 const noOpenTransactions = new Map<ProducerId, Offset>()
 const noneUnreplicated: OffsetSpan[] = []
 
@@ -113,8 +120,9 @@ const accepted: ProducerCheckResult = { kind: 'next' }
  * only through `check`.
  */
 export class ProducerStates {
+  #entries: Map<ProducerId, ListNode<ProducerEntry>> = noEntries
   /** Ordered by last append, so the least recently active producer is first. */
-  #entries: Map<ProducerId, ProducerEntry> = noEntries
+  #order: LinkedList<ProducerEntry> = emptyOrder
   /** First offsets of open transactions, in ascending order. */
   #openTransactions: Map<ProducerId, Offset> = noOpenTransactions
   #firstOpenOffset: Offset | null = null
@@ -138,17 +146,17 @@ export class ProducerStates {
   }
 
   get(producerId: ProducerId): ProducerEntry | undefined {
-    return this.#entries.get(producerId)
+    return this.#entries.get(producerId)?.value
   }
 
   entries(): Iterable<ProducerEntry> {
-    return this.#entries.values()
+    return this.#order.toArray()
   }
 
   /** Returns the producers with an open transaction, the oldest transaction first. */
   *openTransactions(): Iterable<ProducerEntry> {
     for (const producerId of this.#openTransactions.keys())
-      yield this.#entries.get(producerId) as ProducerEntry
+      yield this.get(producerId) as ProducerEntry
   }
 
   get unreplicated(): readonly OffsetSpan[] {
@@ -166,13 +174,15 @@ export class ProducerStates {
     leaderEpoch: LeaderEpoch,
     options?: AppendOptions,
   ): ProducerCheckResult {
-    const entry = this.#entries.get(header.producerId)
+    const entry = this.get(header.producerId)
     if (marker !== null) return checkMarker(entry, header, marker, options?.markerVersion ?? 0)
     const startRejection = header.isTransactional
       ? this.#checkTransactionStart(entry, header, leaderEpoch, options?.guard)
       : null
     if (entry === undefined) return startRejection ?? accepted
-    const duplicate = findDuplicate(entry, header)
+    // The usual batch continues the sequence, and needs no search.
+    const isNext = entry.batches.at(-1)?.lastSequence === header.baseSequence - 1
+    const duplicate = isNext ? undefined : findDuplicate(entry, header)
     if (duplicate !== undefined) return { kind: 'duplicate', batch: duplicate }
     return (
       checkEpoch(entry, header) ??
@@ -230,7 +240,7 @@ export class ProducerStates {
    * it.
    */
   recordMarker({ producerId, lastOffset }: BatchHeader, transactionVersion: number): void {
-    const entry = this.#entries.get(producerId)
+    const entry = this.get(producerId)
     if (entry === undefined) return
     const lastUnfencedOffset =
       transactionVersion < 2 ? lastOffset : (entry.markers?.lastUnfencedOffset ?? -1)
@@ -251,15 +261,7 @@ export class ProducerStates {
     entry.lastTimestampMs = header.maxTimestampMs
     entry.silentSinceWallMs = null
     if (marker !== null) return this.#completeTransaction(entry, header, marker)
-    if (header.baseSequence >= 0) {
-      entry.batches.push({
-        lastSequence: header.lastSequence,
-        lastOffset: header.lastOffset,
-        offsetDelta: header.lastOffsetDelta,
-        timestampMs: header.maxTimestampMs,
-      })
-      if (entry.batches.length > retainedBatchesMax) entry.batches.shift()
-    }
+    if (header.baseSequence >= 0) retainBatch(entry.batches, header)
     if (header.isTransactional && entry.currentTransactionFirstOffset < 0) {
       entry.currentTransactionFirstOffset = header.baseOffset
       this.#openTransactions.set(header.producerId, header.baseOffset)
@@ -272,28 +274,29 @@ export class ProducerStates {
   #allocateCollections(): void {
     if (this.#entries !== noEntries) return
     this.#entries = new Map()
+    this.#order = new LinkedList()
     this.#openTransactions = new Map()
     if (this.#unreplicated === noneUnreplicated) this.#unreplicated = []
   }
 
   #touch(producerId: ProducerId): ProducerEntry {
-    this.#allocateCollections()
-    let entry = this.#entries.get(producerId)
-    if (entry === undefined) {
-      if (this.#entries.size >= producerCountMax) this.#evictLeastRecent()
-      entry = {
-        producerId,
-        producerEpoch: -1,
-        coordinatorEpoch: -1,
-        currentTransactionFirstOffset: -1,
-        lastTimestampMs: -1,
-        silentSinceWallMs: null,
-        batches: [],
-      }
-    } else {
-      this.#entries.delete(producerId)
+    const node = this.#entries.get(producerId)
+    if (node !== undefined) {
+      this.#order.moveToEnd(node)
+      return node.value
     }
-    this.#entries.set(producerId, entry)
+    this.#allocateCollections()
+    if (this.#entries.size >= producerCountMax) this.#evictLeastRecent()
+    const entry: ProducerEntry = {
+      producerId,
+      producerEpoch: -1,
+      coordinatorEpoch: -1,
+      currentTransactionFirstOffset: -1,
+      lastTimestampMs: -1,
+      silentSinceWallMs: null,
+      batches: [],
+    }
+    this.#entries.set(producerId, this.#order.push(entry))
     return entry
   }
 
@@ -324,7 +327,7 @@ export class ProducerStates {
   }
 
   #evictLeastRecent(): void {
-    for (const entry of this.#entries.values()) {
+    for (const entry of this.#order.values()) {
       if (entry.currentTransactionFirstOffset >= 0) continue
       this.#remove(entry)
       return
@@ -332,6 +335,7 @@ export class ProducerStates {
   }
 
   #remove({ producerId, markers }: ProducerEntry): void {
+    this.#order.remove(this.#entries.get(producerId) as ListNode<ProducerEntry>)
     this.#entries.delete(producerId)
     this.#evictedMarkerOffset = Math.max(this.#evictedMarkerOffset, markers?.lastOffset ?? -1)
   }
@@ -364,7 +368,7 @@ export class ProducerStates {
    */
   expire(nowWallMs: number, expirationMs: number): number {
     let expired = 0
-    for (const entry of this.#entries.values()) {
+    for (const entry of this.#order.values()) {
       entry.silentSinceWallMs = Math.min(entry.silentSinceWallMs ?? nowWallMs, nowWallMs)
       if (entry.currentTransactionFirstOffset >= 0) continue
       if (nowWallMs - entry.silentSinceWallMs < Math.min(minIdleMs, expirationMs)) continue
@@ -378,7 +382,9 @@ export class ProducerStates {
   /** The entry must have no open transaction. */
   addIfUnknown(entry: ProducerEntry): void {
     if (this.#entries.has(entry.producerId) || this.count >= producerCountMax) return
-    Object.assign(this.#touch(entry.producerId), entry, { batches: [...entry.batches] })
+    Object.assign(this.#touch(entry.producerId), entry, {
+      batches: entry.batches.map(batch => ({ ...batch })),
+    })
   }
 
   /** Loads a snapshot taken at `offset` into this state, which must be empty. */
@@ -390,7 +396,7 @@ export class ProducerStates {
     this.#lastChangeEndOffset = offset
     if (entries.length > 0) this.#allocateCollections()
     for (const entry of entries) {
-      this.#entries.set(entry.producerId, entry)
+      this.#entries.set(entry.producerId, this.#order.push(entry))
     }
     const open = entries.filter(entry => entry.currentTransactionFirstOffset >= 0)
     open.sort((a, b) => a.currentTransactionFirstOffset - b.currentTransactionFirstOffset)
@@ -400,6 +406,29 @@ export class ProducerStates {
     this.#unreplicated = []
     for (const completed of unreplicated) this.#addUnreplicated(completed)
   }
+}
+
+/**
+ * Reuses the object of the oldest batch. With many partitions, a new one would live long enough to
+ * be promoted to the old generation.
+ */
+function retainBatch(batches: ProducedBatch[], header: BatchHeader): void {
+  const { lastSequence, lastOffset, lastOffsetDelta, maxTimestampMs } = header
+  if (batches.length < retainedBatchesMax) {
+    batches.push({
+      lastSequence,
+      lastOffset,
+      offsetDelta: lastOffsetDelta,
+      timestampMs: maxTimestampMs,
+    })
+    return
+  }
+  const batch = batches.shift() as Record<keyof ProducedBatch, number>
+  batch.lastSequence = lastSequence
+  batch.lastOffset = lastOffset
+  batch.offsetDelta = lastOffsetDelta
+  batch.timestampMs = maxTimestampMs
+  batches.push(batch)
 }
 
 function rejected(errorCode: ErrorCode, errorMessage: string, event?: string): ProducerCheckResult {
@@ -445,7 +474,7 @@ function checkSequence(
   // If only a transaction marker is known for this epoch, there is no last sequence, and the
   // earlier batches may have been lost with a deleted topic. The guard then gives the sequence.
   const first = isNewEpoch ? 0 : (guard?.firstSequenceMax ?? 0)
-  const expected = last === undefined ? first : (last.lastSequence + 1) % sequenceCount
+  const expected = last === undefined ? first : sequenceAfter(last.lastSequence, 1)
   if (header.baseSequence === expected) return null
   return rejected(
     errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER,

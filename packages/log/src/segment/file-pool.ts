@@ -2,6 +2,7 @@ import {
   assert,
   LinkedList,
   type ListNode,
+  type PendingWrite,
   type ServingDisk,
   type ServingFile,
   type UseDescriptor,
@@ -15,7 +16,7 @@ import { type FileCreation, PendingFile } from './pending-files.ts'
 export class FilePool {
   readonly #disk: ServingDisk
   readonly #openCountMax: number
-  readonly #open = new Map<PooledFile, { handle: ServingFile; node: ListNode<PooledFile> }>()
+  #openCount = 0
   /** Open files without in-flight I/O, least recently used first. */
   readonly #idle = new LinkedList<PooledFile>()
 
@@ -26,8 +27,8 @@ export class FilePool {
   }
 
   handle(file: PooledFile): ServingFile {
-    const open = this.#open.get(file)
-    if (open !== undefined) {
+    const { open } = file
+    if (open !== null) {
       if (file.callsInFlight === 0) this.#idle.moveToEnd(open.node)
       return open.handle
     }
@@ -37,14 +38,15 @@ export class FilePool {
   }
 
   handleIfOpen(file: PooledFile): ServingFile | undefined {
-    return this.#open.get(file)?.handle
+    return file.open?.handle
   }
 
   register(file: PooledFile, handle: ServingFile): void {
-    const node = this.#open.get(file)?.node ?? this.#idle.push(file)
-    this.#open.set(file, { handle, node })
+    if (file.open === null) this.#openCount++
+    const node = file.open?.node ?? this.#idle.push(file)
+    file.open = { handle, node }
     if (file.callsInFlight > 0) this.#idle.remove(node)
-    while (this.#open.size > this.#openCountMax) {
+    while (this.#openCount > this.#openCountMax) {
       const oldest = this.#idle.first ?? file
       if (oldest === file) break
       this.close(oldest)
@@ -52,9 +54,11 @@ export class FilePool {
   }
 
   close(file: PooledFile): void {
-    const open = this.#open.get(file)
-    if (open === undefined) return
-    this.#open.delete(file)
+    const { open } = file
+    if (open === null) return
+    file.writtenAtClose = open.handle.written ?? file.writtenAtClose
+    file.open = null
+    this.#openCount--
     this.#idle.remove(open.node)
     open.handle.close()
   }
@@ -62,14 +66,13 @@ export class FilePool {
   /** Keeps the file open while I/O is in flight. */
   callStarted(file: PooledFile): void {
     file.callsInFlight++
-    const open = this.#open.get(file)
-    if (open !== undefined) this.#idle.remove(open.node)
+    if (file.open !== null) this.#idle.remove(file.open.node)
   }
 
   callEnded(file: PooledFile): void {
-    const open = this.#open.get(file)
-    if (--file.callsInFlight > 0 || open === undefined) return
-    if (file.isClosed || this.#open.size > this.#openCountMax) this.close(file)
+    const { open } = file
+    if (--file.callsInFlight > 0 || open === null) return
+    if (file.isClosed || this.#openCount > this.#openCountMax) this.close(file)
     else this.#idle.moveToEnd(open.node)
   }
 }
@@ -85,8 +88,10 @@ export class PooledFile {
    * is an append (pending-files.ts).
    */
   #pending: PendingFile | null = null
-  /** Resolves when the last append has been written. Null if it was written synchronously. */
-  #written: Promise<void> | null = null
+  /** Only the pool sets this. */
+  open: { readonly handle: ServingFile; readonly node: ListNode<PooledFile> } | null = null
+  /** Resolves when the appends of the handles that the pool has closed are written. */
+  writtenAtClose: Promise<void> | null = null
   /** The owner sets this after it has renamed the file. */
   path: string
   #sizeBytes: number
@@ -94,6 +99,8 @@ export class PooledFile {
   /** Number of asynchronous syncs and reads in flight. */
   callsInFlight = 0
   truncationCount = 0
+  /** When this process last wrote records to the file; Infinity during such a write. */
+  writtenAtWallMs = -Infinity
   /** Observes the appends at the end of a move to another log directory. */
   onAppend: ((parts: readonly Uint8Array[], sizeBytes: number) => void) | null = null
 
@@ -130,8 +137,7 @@ export class PooledFile {
       pool.register(file, handle)
       if (parts.length > 0) handle.append(parts)
       file.#pending = null
-      file.#written = handle.written
-      return file.#written
+      return handle.written
     })
     return file
   }
@@ -141,7 +147,12 @@ export class PooledFile {
    * written.
    */
   get pendingWrite(): Promise<void> | null {
-    return this.#pending?.written ?? this.#written
+    return this.#pending?.written ?? this.open?.handle.written ?? this.writtenAtClose
+  }
+
+  /** Read it right after an append. If it is null, use `pendingWrite`. */
+  get lastWrite(): PendingWrite | null {
+    return this.open?.handle.lastWrite ?? null
   }
 
   /** Creates a pending file, with everything that was appended to it. */
@@ -163,11 +174,8 @@ export class PooledFile {
   }
 
   append(parts: readonly Uint8Array[], sizeBytes: number): void {
-    if (this.#pending === null || !this.#pending.tryBuffer(parts, sizeBytes)) {
-      const handle = this.#handle
-      handle.append(parts)
-      this.#written = handle.written
-    }
+    if (this.#pending === null || !this.#pending.tryBuffer(parts, sizeBytes))
+      this.#handle.append(parts)
     this.#sizeBytes += sizeBytes
     this.onAppend?.(parts, sizeBytes)
   }

@@ -52,6 +52,8 @@ export class HeaderJournal {
   #entries = noEntries()
   /** −1 if the end of the last batch is unknown, so that the next one is recorded. */
   #nextOffset: Offset = -1
+  /** The leader epoch of the last batch, if `#nextOffset` is known. */
+  #lastEpoch = -1
   #fileBytes = 0
   #writeCount = 0
   #syncedWriteCount = 0
@@ -82,9 +84,11 @@ export class HeaderJournal {
     const entries = this.#entries
     const { baseOffset, partitionLeaderEpoch: epoch } = header
     const isImplied =
-      entries.count > 0 &&
-      epoch === int32At(entries.bytes, (entries.count - 1) * entryBytes + 16) &&
-      (baseOffset === this.#nextOffset || entries.count >= gapEntriesMax)
+      baseOffset === this.#nextOffset
+        ? entries.count > 0 && epoch === this.#lastEpoch
+        : entries.count >= gapEntriesMax &&
+          epoch === int32At(entries.bytes, (entries.count - 1) * entryBytes + 16)
+    this.#lastEpoch = epoch
     this.#nextOffset = header.lastOffset + 1
     if (isImplied) return
     const at = entries.push()

@@ -14,6 +14,8 @@ export class IndexEntries {
   readonly entryBytes: number
   path: string
   #bytes: Uint8Array
+  /** The length of `bytes`. Reading it there would cost appends a cache miss per index. */
+  #capacityBytes: number
   #count = 0
   /** Number of leading entries that match the file. */
   #writtenCount = 0
@@ -28,6 +30,7 @@ export class IndexEntries {
     this.path = path
     this.entryBytes = entryBytes
     this.#bytes = bytes
+    this.#capacityBytes = bytes.length
   }
 
   static empty(
@@ -56,7 +59,7 @@ export class IndexEntries {
   }
 
   get capacityBytes(): number {
-    return this.#bytes.length
+    return this.#capacityBytes
   }
 
   get bytes(): Uint8Array {
@@ -79,6 +82,7 @@ export class IndexEntries {
       const grown = new Uint8Array(Math.max(firstCapacity * this.entryBytes, position * 2))
       grown.set(this.#bytes)
       this.#bytes = grown
+      this.#capacityBytes = grown.length
     }
     this.#count++
     return position

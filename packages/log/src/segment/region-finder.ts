@@ -83,7 +83,6 @@ export class RegionFinder {
   onAppend(sizeBytes: number, hasEmptyBatch = false): void {
     const end = this.#segment.sizeBytes
     if (!hasEmptyBatch) this.#verifier.markVerified(end - sizeBytes, end)
-    this.#verifier.onAppend()
   }
 
   /** Returns null if the batches are small, empty or cannot be verified. The caller reads them. */

@@ -43,9 +43,6 @@ export class SegmentVerifier {
   /** When each recent start position was first fetched, least recently fetched first. */
   readonly #recentFetches = new Map<number, number>()
   #repeatVerifiedMs = -Infinity
-  #lastWrite: Promise<void> | null = null
-  /** When this process last wrote to the file; Infinity during a write. */
-  #writtenAtWallMs = -Infinity
   #modifiedAtMs: number | null = null
   #modificationCheckedMs = -Infinity
   #modificationCount = 0
@@ -58,22 +55,9 @@ export class SegmentVerifier {
     this.#verified = new VerifiedRanges(port.verifyIntervalMs)
   }
 
-  onAppend(): void {
-    const write = this.#segment.file.pendingWrite
-    if (write !== null && write === this.#lastWrite) return
-    this.#lastWrite = write
-    this.#writtenAtWallMs = Infinity
-    const onWritten = (): void => {
-      if (this.#lastWrite === write) this.#writtenAtWallMs = this.#context.clock.wallMs()
-    }
-    // The log reports a failed write.
-    if (write === null) onWritten()
-    else write.then(onWritten, onWritten)
-  }
-
   /** Ends the window if another process has modified the file since the last append. */
   *detectModification(isSequential: boolean): ReadTask<void> {
-    if (this.#writtenAtWallMs === Infinity || this.#port.verifyIntervalMs === 0) return
+    if (this.#segment.file.writtenAtWallMs === Infinity || this.#port.verifyIntervalMs === 0) return
     const nowMs = this.#context.clock.monotonicMs()
     if (isSequential && nowMs - this.#modificationCheckedMs < modificationCheckIntervalMs) return
     const { file } = this.#segment
@@ -90,7 +74,7 @@ export class SegmentVerifier {
     })
     const isUnchanged =
       modifiedAtMs !== null &&
-      (modifiedAtMs === this.#modifiedAtMs || Math.floor(modifiedAtMs) <= this.#writtenAtWallMs)
+      (modifiedAtMs === this.#modifiedAtMs || Math.floor(modifiedAtMs) <= file.writtenAtWallMs)
     this.#modifiedAtMs = modifiedAtMs
     if (modifiedAtMs !== null) this.#modificationCheckedMs = nowMs
     if (isUnchanged) return

@@ -186,7 +186,7 @@ export class Segment {
     if (limits.cleanupCompact && this.#batchCount >= compactedBatchesMax) return true
     if (this.journal.isFull) return true
     if (lastOffset - this.baseOffset > relativeOffsetMax) return true
-    const { offsets, times } = this.#owner.indexesOf(this)
+    const { offsets, times } = this.indexes ?? this.#owner.indexesOf(this)
     if ((offsets.count + 1) * offsetEntryBytes > limits.segmentIndexBytes) return true
     // Reserve one entry for the final timestamp, which is added when the segment is sealed.
     return (times.count + 2) * timeEntryBytes > limits.segmentIndexBytes
@@ -197,7 +197,8 @@ export class Segment {
    * data is in place.
    */
   indexBatch(header: BatchHeader, indexIntervalBytes: number): void {
-    const { offsets } = this.#owner.indexesOf(this)
+    const { offsets } = this.indexes ?? this.#owner.indexesOf(this)
+    const entryCount = offsets.count
     if (this.#indexedBytes === 0) this.#firstTimestampMs = header.maxTimestampMs
     updateMaxTimestamp(this, header)
     this.#indexGap(header, offsets)
@@ -207,6 +208,8 @@ export class Segment {
       this.indexMaxTimestamp()
       this.#bytesSinceIndexEntry = 0
     }
+    // Report the size to the memory budget only if it can have changed. A marker may be an abort.
+    if (offsets.count > entryCount || header.isControl) this.#owner.indexesOf(this)
     this.summary = null
     this.#indexedBytes += header.sizeBytes
     this.#bytesSinceIndexEntry += header.sizeBytes

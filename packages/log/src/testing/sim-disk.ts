@@ -8,6 +8,8 @@ import {
   type VolumeSize,
 } from '@trimaran/common'
 import { incarnationFileName } from '../directory/file-names.ts'
+import { SimFile } from './sim-file.ts'
+import { SimGroupWriter } from './sim-group-writer.ts'
 import { type CrashMode, SimDirectory, SimInode } from './sim-inode.ts'
 
 export type DiskOperation =
@@ -30,6 +32,8 @@ export interface SimDiskOptions {
   readonly afterRead?: (complete: () => void) => void
   /** Schedules the completion of any other asynchronous operation. */
   readonly afterWork?: (complete: () => void) => void
+  /** Schedules the submission of a group write. Without it, appends are not grouped. */
+  readonly afterIteration?: ((submit: () => void) => void) | undefined
 }
 
 /** Operations that can block in the kernel indefinitely. */
@@ -52,6 +56,7 @@ interface NameOperation {
 
 /** A deterministic in-memory disk that loses unsynced data in a crash, like a real one. */
 export class SimDisk implements AsyncDisk {
+  readonly groupWriter: SimGroupWriter | undefined
   readonly #random: Random
   readonly #afterSync: (complete: () => void) => void
   readonly #afterWork: (complete: () => void) => void
@@ -91,6 +96,8 @@ export class SimDisk implements AsyncDisk {
     this.#afterSync = options.afterSync ?? soon
     this.afterRead = options.afterRead ?? this.#afterSync
     this.#afterWork = options.afterWork ?? soon
+    this.groupWriter =
+      options.afterIteration && new SimGroupWriter(this, options.random, options.afterIteration)
   }
 
   get incarnation(): number {
@@ -483,91 +490,6 @@ export class SimDisk implements AsyncDisk {
     const found = this.#walk(splitPath(path), splitPath(path).length - 1)
     if (!(found instanceof SimDirectory)) throw diskFailure('open', path, 'no such directory')
     return found
-  }
-}
-
-class SimFile implements AsyncFile {
-  readonly path: string
-  readonly #disk: SimDisk
-  readonly #inode: SimInode
-  readonly #incarnation: number
-  #isOpen = true
-
-  constructor(disk: SimDisk, path: string, inode: SimInode) {
-    this.#disk = disk
-    this.path = path
-    this.#inode = inode
-    this.#incarnation = disk.incarnation
-  }
-
-  get sizeBytes(): number {
-    return this.#inode.sizeBytes
-  }
-
-  append(parts: readonly Uint8Array[]): void {
-    this.#use('append')
-    for (const part of parts) this.#disk.append(this.#inode, this.path, part)
-  }
-
-  appendAsync(parts: readonly Uint8Array[]): Promise<void> {
-    return this.#disk.runAsync(() => this.append(parts))
-  }
-
-  truncateAsync(sizeBytes: number): Promise<void> {
-    return this.#disk.runAsync(() => this.truncate(sizeBytes))
-  }
-
-  read(position: number, lengthBytes: number): Uint8Array {
-    this.#use('read')
-    return this.#inode.read(position, lengthBytes)
-  }
-
-  async readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
-    this.#assertUsable()
-    const bytes = this.#inode.read(position, lengthBytes)
-    await new Promise<void>(resolve => this.#disk.afterRead(resolve))
-    if (this.#disk.incarnation !== this.#incarnation) return new Promise(() => undefined)
-    this.#disk.offEventLoop(() => this.#disk.check('read', this.path))
-    this.#disk.checkReadable(this.path, this.#inode)
-    return bytes
-  }
-
-  truncate(sizeBytes: number): void {
-    this.#use('truncate')
-    this.#inode.truncate(sizeBytes)
-  }
-
-  async sync(): Promise<void> {
-    this.#assertUsable()
-    const pendingCount = this.#inode.startSync()
-    await new Promise<void>(resolve => this.#disk.afterSync(resolve))
-    // A process that died meanwhile never gets the result.
-    if (this.#disk.incarnation !== this.#incarnation) return new Promise(() => undefined)
-    this.#disk.failSync(this.#inode, this.path)
-    this.#inode.finishSync(pendingCount)
-    return undefined
-  }
-
-  syncNow(): void {
-    this.#assertUsable()
-    this.#disk.assertMayBlock('sync', this.path)
-    this.#disk.failSync(this.#inode, this.path)
-    this.#inode.finishSync(this.#inode.startSync())
-  }
-
-  close(): void {
-    this.#isOpen = false
-  }
-
-  #use(operation: DiskOperation): void {
-    this.#assertUsable()
-    this.#disk.check(operation, this.path)
-  }
-
-  #assertUsable(): void {
-    if (this.#disk.incarnation !== this.#incarnation)
-      throw new Error(`${this.path}: the process is gone`)
-    if (!this.#isOpen) throw new Error(`${this.path}: used after close`)
   }
 }
 

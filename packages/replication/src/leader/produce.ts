@@ -86,7 +86,8 @@ export class Produces {
     // This loop must not create closures, which would retain the batches while the produce is
     // delayed. acks=0 produces are delayed too, for backpressure: the connection accepts more
     // requests only once this one is written.
-    for (const [index, part] of request.partitions.entries()) {
+    for (let index = 0; index < results.length; index++) {
+      const part = request.partitions[index] as AppendPartition
       const partition = this.#context.table.get(part.topicId, part.partition)
       const result = results[index] as AppendResult
       if (!partition || result.errorCode !== errorCodes.NONE) continue
@@ -254,8 +255,12 @@ class DelayedProduce {
   readonly #clock: Context['clock']
   readonly #timers: TimerQueue
   readonly #results: AppendResult[]
-  /** The pending indexes. With acks=1, each maps to the partition that tracks acknowledgements. */
-  readonly #pending = new Map<number, Partition | null>()
+  /**
+   * Undefined at the indexes that are not pending. With acks=1, the others have the partition that
+   * tracks acknowledgements.
+   */
+  readonly #pending: (Partition | null | undefined)[] = []
+  #pendingCount = 0
   readonly #respond: (results: readonly AppendResult[]) => void
   #timer: Timer | null = null
 
@@ -271,7 +276,8 @@ class DelayedProduce {
   }
 
   waitFor(index: number, partition: Partition | null = null): ProducePart {
-    this.#pending.set(index, partition)
+    this.#pending[index] = partition
+    this.#pendingCount++
     return { produce: this, index }
   }
 
@@ -297,13 +303,13 @@ class DelayedProduce {
   get #isWritten(): boolean {
     return this.logs.every(
       (log, index) =>
-        !this.#pending.has(index) ||
+        this.#pending[index] === undefined ||
         log.writtenEndOffset > (this.#results[index] as AppendResult).lastOffset,
     )
   }
 
   get isPending(): boolean {
-    return this.#pending.size > 0
+    return this.#pendingCount > 0
   }
 
   /** Records the error of one partition without completing the produce. */
@@ -312,11 +318,12 @@ class DelayedProduce {
   }
 
   complete(index: number, errorCode: number): void {
-    const partition = this.#pending.get(index)
-    if (!this.#pending.delete(index)) return
+    const partition = this.#pending[index]
+    if (partition === undefined) return
+    this.#pending[index] = undefined
     if (errorCode !== errorCodes.NONE) this.fail(index, errorCode)
     else if (partition) recordAcknowledged(partition, this.#results[index] as AppendResult)
-    if (this.#pending.size > 0) return
+    if (--this.#pendingCount > 0) return
     if (this.#timer) this.#timers.cancel(this.#timer)
     this.#respond(this.#results)
   }

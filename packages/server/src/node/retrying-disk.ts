@@ -1,5 +1,12 @@
 import { ClusterError } from '@trimaran/common'
-import type { AsyncDisk, AsyncFile, OpenOptions, VolumeSize, UseDescriptor } from '@trimaran/common'
+import type {
+  AsyncDisk,
+  AsyncFile,
+  GroupWriter,
+  OpenOptions,
+  VolumeSize,
+  UseDescriptor,
+} from '@trimaran/common'
 import type { DiskSpace } from './disk-space.ts'
 
 type Space = Pick<DiskSpace, 'written' | 'releaseBallast' | 'retryUntilWritten'>
@@ -17,10 +24,12 @@ const isDiskFull = (error: unknown): boolean =>
  * one lost.
  */
 export class RetryingDisk implements AsyncDisk {
+  readonly groupWriter: GroupWriter | undefined
   readonly #disk: AsyncDisk
   readonly #space: Space
 
   constructor(disk: AsyncDisk, space: Space) {
+    this.groupWriter = disk.groupWriter && retryingGroupWriter(disk.groupWriter, space)
     this.#disk = disk
     this.#space = space
   }
@@ -121,6 +130,23 @@ export class RetryingDisk implements AsyncDisk {
   }
 }
 
+/** An append that finds the disk full leaves its group, and waits in `appendAsync`. */
+const retryingGroupWriter = (writer: GroupWriter, space: Space): GroupWriter => ({
+  accepts: sizeBytes => writer.accepts(sizeBytes),
+  get isFull() {
+    return writer.isFull
+  },
+  schedule: stage => writer.schedule(stage),
+  async submit() {
+    const result = await writer.submit()
+    space.written(result.writtenBytes)
+    if (result.unwritten.size === 0) return result
+    const unwritten = new Map(result.unwritten)
+    for (const [index, error] of unwritten) if (isDiskFull(error)) unwritten.set(index, null)
+    return { ...result, unwritten }
+  },
+})
+
 /**
  * A partial append is truncated before it is retried, which also frees its space for smaller
  * writes.
@@ -168,6 +194,10 @@ class RetryingFile implements AsyncFile {
       )
     }
     this.#space.written(file.sizeBytes - sizeBytes)
+  }
+
+  stageAppend(parts: readonly Uint8Array[]): boolean {
+    return this.#file.stageAppend?.(parts) ?? false
   }
 
   truncate(sizeBytes: number): void {

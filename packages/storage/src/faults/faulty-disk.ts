@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import {
   type AsyncDisk,
   type AsyncFile,
+  type GroupWriter,
   type ClusterError,
   type OpenOptions,
   type Random,
@@ -26,6 +27,10 @@ export class DiskFaults {
 
   constructor(random: Random) {
     this.#random = random
+  }
+
+  get isActive(): boolean {
+    return this.isFull || this.slowMaxMs > 0 || this.bytesPerSecond !== Infinity
   }
 
   async delay(): Promise<void> {
@@ -91,6 +96,10 @@ export class FaultyDisk implements AsyncDisk {
     this.#disk = disk
     this.#root = root
     this.#faults = faults
+  }
+
+  get groupWriter(): GroupWriter | undefined {
+    return this.#disk.groupWriter
   }
 
   open(path: string, options?: OpenOptions): AsyncFile {
@@ -310,6 +319,11 @@ class FaultyFile implements AsyncFile {
     if (this.#faults.isFull) this.append(parts)
     await this.#faults.delayWrite(totalLength(parts))
     await this.#file.appendAsync(parts)
+  }
+
+  /** Faults are injected in `appendAsync`. */
+  stageAppend(parts: readonly Uint8Array[]): boolean {
+    return !this.#faults.isActive && (this.#file.stageAppend?.(parts) ?? false)
   }
 
   async truncateAsync(sizeBytes: number): Promise<void> {

@@ -1,5 +1,8 @@
-import type { LogEvent } from '@trimaran/common'
-import { type Write, writeInPool, WriteThread } from './write-thread.ts'
+import { getSystemErrorMessage, getSystemErrorName } from 'node:util'
+import { type GroupWriter, type GroupWriteResult, type LogEvent, must } from '@trimaran/common'
+import { realTimers } from '@trimaran/runtime/real-timers'
+import { diskError } from '../disk-errors.ts'
+import { WriteThread } from './write-thread.ts'
 
 /** A larger write takes longer than dispatching it, and would delay the rest of its batch. */
 export const smallWriteBytesMax = 32 * 1024
@@ -15,13 +18,22 @@ export const overlappingWritesMin = 1_000
  */
 export const idleChecksMax = 60
 
+export interface StagedFile {
+  readonly absolutePath: string
+  /** `sizeBytes` is 0 unless the whole append was written. */
+  onStagedAppendEnded(sizeBytes: number): void
+}
+
 /**
- * Routes each write to the libuv thread pool or to a batching thread. In the pool, each write wakes
- * a thread and then the event loop, which costs several times as much as the system call for a few
- * records. While many small writes overlap, one thread performs them in batches instead. Each file
- * has at most one write in flight, so the choice never affects ordering.
+ * Groups small writes on a thread while many of them overlap. In the libuv thread pool, each write
+ * wakes a thread and then the event loop, which costs several times as much as the system call for
+ * a few records. Each file has at most one write in flight, so the choice never affects ordering.
  */
-export class SmallWrites {
+export class SmallWrites implements GroupWriter {
+  /** The files of the staged or submitted group, and the sizes of their appends. */
+  #files: StagedFile[] = []
+  #sizes: number[] = []
+  #isSubmitted = false
   readonly #logEvent: LogEvent
   #thread: WriteThread | null = null
   #checkTimer: NodeJS.Timeout | null = null
@@ -41,27 +53,56 @@ export class SmallWrites {
     return this.#thread?.isReady === true
   }
 
-  write(write: Write): void {
-    if (write.sizeBytes > smallWriteBytesMax) return writeInPool(write)
-    if (this.#inFlightCount++ > 0) this.#countOverlap()
-    const { fd, parts, sizeBytes, position } = write
-    const counted: Write = {
-      fd,
-      parts,
-      sizeBytes,
-      position,
-      done: (error, writtenBytes) => {
-        this.#inFlightCount--
-        write.done(error, writtenBytes)
-      },
-    }
-    if (this.#idleChecks === 0 && this.#thread?.isReady === true) this.#thread.write(counted)
-    else writeInPool(counted)
+  accepts(sizeBytes: number): boolean {
+    return sizeBytes <= smallWriteBytesMax && this.#idleChecks === 0 && this.hasThread
   }
 
-  #countOverlap(): void {
-    this.#overlapCount++
-    if (this.#overlapCount === overlappingWritesMin / 10) this.#idleChecks = 0
+  get isFull(): boolean {
+    return this.#thread?.hasCapacity(smallWriteBytesMax) === false
+  }
+
+  schedule(stage: () => void): void {
+    realTimers.setImmediate(stage)
+  }
+
+  stage(file: StagedFile, fd: number, position: number, parts: readonly Uint8Array[]): boolean {
+    if (this.#isSubmitted || this.#thread?.isReady !== true) return false
+    this.#files.push(file)
+    this.#sizes.push(this.#thread.stage(fd, position, parts))
+    return true
+  }
+
+  async submit(): Promise<GroupWriteResult> {
+    this.#isSubmitted = true
+    this.#countOverlaps(this.#files.length - 1)
+    const results = await must(this.#thread, 'the write thread').submit()
+    const unwritten = new Map<number, Error | null>()
+    let writtenBytes = 0
+    for (const [index, file] of this.#files.entries()) {
+      const result = results[index] as number
+      const isWritten = result === this.#sizes[index]
+      // Repeating a short write is harmless: it writes the same bytes at the same position.
+      if (isWritten) writtenBytes += result
+      else unwritten.set(index, result < 0 ? writeError(file, result) : null)
+      file.onStagedAppendEnded(isWritten ? result : 0)
+    }
+    this.#files = []
+    this.#sizes = []
+    this.#isSubmitted = false
+    return { writtenBytes, unwritten }
+  }
+
+  onPoolWriteStarted(sizeBytes: number): void {
+    if (sizeBytes <= smallWriteBytesMax && this.#inFlightCount++ > 0) this.#countOverlaps(1)
+  }
+
+  onPoolWriteEnded(sizeBytes: number): void {
+    if (sizeBytes <= smallWriteBytesMax) this.#inFlightCount--
+  }
+
+  #countOverlaps(count: number): void {
+    this.#overlapCount += count
+    if (this.#overlapCount >= overlappingWritesMin / 10) this.#idleChecks = 0
     if (this.#overlapCount === overlappingWritesMin)
       this.#thread ??= WriteThread.start(this.#logEvent)
     this.#checkTimer ??= setTimeout(() => this.#check(), checkIntervalMs).unref()
@@ -76,4 +117,12 @@ export class SmallWrites {
     this.#thread = null
     this.#checkTimer = null
   }
+}
+
+/** Builds the same error as a failed write of node:fs. */
+function writeError({ absolutePath }: StagedFile, errno: number): Error {
+  const code = getSystemErrorName(errno)
+  const message = `${code}: ${getSystemErrorMessage(errno)}, write`
+  const cause = Object.assign(new Error(message), { errno, code, syscall: 'write' })
+  return diskError('append to', absolutePath, cause)
 }

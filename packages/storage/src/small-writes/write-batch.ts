@@ -2,8 +2,9 @@
  * The memory shared by the event loop and the write thread: one batch of writes, and which side
  * owns it.
  */
-export const writesMax = 256
-export const batchBytesMax = 256 * 1024
+export const writesMax = 2048
+/** Two requests of the default maximum size. The thread needs a few milliseconds for that. */
+export const batchBytesMax = 2 * 1024 * 1024
 
 export const owners = { loop: 0, thread: 1 } as const
 
@@ -12,11 +13,9 @@ export interface WriteBatch {
   readonly control: Int32Array
   readonly descriptors: Int32Array
   readonly positions: Float64Array
-  /**
-   * The thread replaces each size with the number of bytes written, or with a negative libuv error
-   * code.
-   */
   readonly sizes: Int32Array
+  /** The number of bytes written, or a negative libuv error code. */
+  readonly results: Int32Array
   /** The data of all writes, concatenated. */
   readonly bytes: Uint8Array
 }
@@ -29,5 +28,6 @@ export const newWriteBatch = (): WriteBatch => ({
   descriptors: new Int32Array(new SharedArrayBuffer(writesMax * Int32Array.BYTES_PER_ELEMENT)),
   positions: new Float64Array(new SharedArrayBuffer(writesMax * Float64Array.BYTES_PER_ELEMENT)),
   sizes: new Int32Array(new SharedArrayBuffer(writesMax * Int32Array.BYTES_PER_ELEMENT)),
+  results: new Int32Array(new SharedArrayBuffer(writesMax * Int32Array.BYTES_PER_ELEMENT)),
   bytes: new Uint8Array(new SharedArrayBuffer(batchBytesMax)),
 })

@@ -3,7 +3,7 @@ import { writeSync } from 'node:fs'
 import { parentPort, workerData } from 'node:worker_threads'
 import { countAt, ownerAt, owners, type WriteBatch } from './write-batch.ts'
 
-const { control, descriptors, positions, sizes, bytes } = workerData as WriteBatch
+const { control, descriptors, positions, sizes, results, bytes } = workerData as WriteBatch
 
 function write(index: number, byteOffset: number, sizeBytes: number): number {
   try {
@@ -20,7 +20,7 @@ for (;;) {
   while (Atomics.load(control, ownerAt) === owners.loop) Atomics.wait(control, ownerAt, owners.loop)
   for (let index = 0, byteOffset = 0; index < (control[countAt] as number); index++) {
     const sizeBytes = sizes[index] as number
-    sizes[index] = write(index, byteOffset, sizeBytes)
+    results[index] = write(index, byteOffset, sizeBytes)
     byteOffset += sizeBytes
   }
   Atomics.store(control, ownerAt, owners.loop)

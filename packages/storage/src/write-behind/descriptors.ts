@@ -1,4 +1,4 @@
-import { type AsyncFile, LinkedList, type ListNode, Semaphore } from '@trimaran/common'
+import { type AsyncFile, LinkedList, Semaphore } from '@trimaran/common'
 import { isBelow } from './path-map.ts'
 import type { WriteBehindFile } from './write-behind-file.ts'
 
@@ -34,12 +34,13 @@ export class Descriptors {
   readonly removals: Semaphore
   /** One file is copied at a time, because each copy needs free space. */
   readonly copies = new Semaphore(1)
+  /** The files in one group write. Together with the other calls, they must stay in the limit. */
+  readonly groupSizeMax: number
   readonly #openCountMax: number
   readonly #canReopen: (file: WriteBehindFile) => boolean
   /** Open files without a call in flight, least recently used first. */
   readonly #idle = new LinkedList<WriteBehindFile>()
-  /** Each open file has a node for `#idle`. */
-  readonly #open = new Map<WriteBehindFile, ListNode<WriteBehindFile>>()
+  readonly #open = new Set<WriteBehindFile>()
 
   constructor(countMax: number, canReopen: (file: WriteBehindFile) => boolean, sharesPool = false) {
     const limits = sharesPool ? multiDiskLimits : singleDiskLimits
@@ -52,13 +53,15 @@ export class Descriptors {
     // Each change may hold an uncounted descriptor, for a directory or for a file that is being
     // opened.
     this.#openCountMax = Math.max(1, countMax - concurrentCalls)
+    this.groupSizeMax = Math.max(1, Math.floor(countMax / 4))
     this.#canReopen = canReopen
   }
 
   /** Attaches an open descriptor to a file and returns it. */
   attach(file: WriteBehindFile, handle: AsyncFile): AsyncFile {
     file.underlying = handle
-    if (!this.#open.has(file)) this.#open.set(file, this.#idle.push(file))
+    this.#open.add(file)
+    file.idleNode ??= this.#idle.push(file)
     this.#setIdle(file, false)
     while (this.#open.size > this.#openCountMax) {
       const oldest = this.#idle.first
@@ -90,8 +93,8 @@ export class Descriptors {
   }
 
   #setIdle(file: WriteBehindFile, isIdle: boolean): void {
-    const node = this.#open.get(file)
-    if (node === undefined) return
+    const node = file.idleNode
+    if (node === null) return
     if (isIdle) this.#idle.moveToEnd(node)
     else this.#idle.remove(node)
   }
@@ -102,7 +105,7 @@ export class Descriptors {
    */
   closeForRename(paths: readonly string[], moved: readonly [string, WriteBehindFile][] = []): void {
     for (const [, file] of moved) this.close(file)
-    for (const file of this.#open.keys())
+    for (const file of this.#open)
       if (paths.some(path => file.path === path || isBelow(file.path, path))) this.close(file)
   }
 
@@ -111,6 +114,7 @@ export class Descriptors {
     file.underlying.close()
     file.underlying = null
     this.#setIdle(file, false)
+    file.idleNode = null
     this.#open.delete(file)
   }
 }

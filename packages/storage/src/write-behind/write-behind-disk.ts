@@ -10,11 +10,13 @@ import type {
   UseDescriptor,
 } from '@trimaran/common'
 import { deletedSuffix, isHeaderJournalPath, isMarkerPath, systemCodeOf } from '@trimaran/log'
-import type { HungDiskDetector, IoKind } from '../hung-disk-detector.ts'
+import type { HungDiskDetector } from '../hung-disk-detector.ts'
+import { AppendScheduler } from './append-scheduler.ts'
 import { Descriptors } from './descriptors.ts'
 import type { SlowDiskDetector } from './slow-disk-detector.ts'
 import { KeyedQueue } from './keyed-queue.ts'
-import { WriteBehindFile, type NextWrite } from './write-behind-file.ts'
+import { OperationMonitor } from './operation-monitor.ts'
+import { WriteBehindFile } from './write-behind-file.ts'
 import { WriteBehindHandle } from './write-behind-handle.ts'
 import { DirectoryEntryCache } from './directory-entry-cache.ts'
 import { isBelow, parentOf, PathMap } from './path-map.ts'
@@ -35,8 +37,8 @@ export class WriteBehindDisk implements ServingDisk {
   readonly #disk: AsyncDisk
   readonly #root: string
   readonly #queue: KeyedQueue
-  readonly #slowDisk: SlowDiskDetector | null
-  readonly #hungDisk: HungDiskDetector | undefined
+  readonly #monitor: OperationMonitor
+  readonly #appends: AppendScheduler
   readonly #alreadyDeleted: ((error: ClusterError) => void) | undefined
   readonly #copier: PrefixCopier | undefined
   readonly #pendingEntryChanges = new PendingEntryChanges()
@@ -45,7 +47,6 @@ export class WriteBehindDisk implements ServingDisk {
   readonly #files = new PathMap<WriteBehindFile>()
   readonly #descriptors: Descriptors
   #isWriteBehind = false
-  #hasFailed = false
 
   /** `failed` is called with the first failure. No further change is made after it. */
   constructor(options: {
@@ -67,8 +68,7 @@ export class WriteBehindDisk implements ServingDisk {
       file => this.#isLinked(file),
       options.sharesPool,
     )
-    this.#slowDisk = options.watch ?? null
-    this.#hungDisk = options.hungDisk
+    this.#monitor = new OperationMonitor(this.#descriptors, options.watch, options.hungDisk)
     this.#alreadyDeleted = options.alreadyDeleted
     this.#copier = options.copier
     this.#disk = options.disk
@@ -80,6 +80,16 @@ export class WriteBehindDisk implements ServingDisk {
       // The only remaining write records the failure on disk, and it must be synchronous.
       this.#isWriteBehind = false
       options.failed(error)
+    })
+    this.#appends = new AppendScheduler({
+      queue: this.#queue,
+      descriptors: this.#descriptors,
+      monitor: this.#monitor,
+      groupWriter: options.disk.groupWriter,
+      write: (file, path, parts) =>
+        file.underlying?.appendAsync(parts) ??
+        this.#openAsync(file, path).then(opened => opened.appendAsync(parts)),
+      release: file => this.release(file),
     })
   }
 
@@ -93,7 +103,7 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   get waitMs(): number {
-    return this.#slowDisk?.waitMs ?? 0
+    return this.#monitor.waitMs
   }
 
   settled(directory?: string): Promise<void> {
@@ -121,12 +131,11 @@ export class WriteBehindDisk implements ServingDisk {
     if (isNew) {
       this.#knownNames.created(path)
       const created = this.#pendingEntryChanges.created(path)
-      const done = this.#change('create', file, async () => {
+      file.created = this.#change('create', file, async () => {
         await this.#openAsync(file, path, { create: true })
         created()
-        if (file.written === done) file.written = null
+        file.created = null
       })
-      file.written = done
     } else if (!this.#isWriteBehind && options.sizeBytes === undefined) {
       this.#descriptors.attach(file, this.#disk.open(path, options))
       if (!exists) this.#knownNames.created(path)
@@ -194,6 +203,7 @@ export class WriteBehindDisk implements ServingDisk {
     this.#files.delete(to)
     files = this.#files.take(from)
     for (const [path, file] of files) {
+      this.#releaseLane(file)
       file.path = to + path.slice(from.length)
       this.#files.set(file.path, file)
     }
@@ -282,8 +292,8 @@ export class WriteBehindDisk implements ServingDisk {
   #readInOrder<T>(action: string, path: string, access: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       void this.#queue.run([this.#toQueueKey(path)], () =>
-        this.#timed(action, path, () =>
-          this.#monitored('read', path, access()).then(resolve, reject),
+        this.#monitor.runChange(action, path, () =>
+          this.#monitor.watch('read', path, access()).then(resolve, reject),
         ),
       )
     })
@@ -295,13 +305,13 @@ export class WriteBehindDisk implements ServingDisk {
     if (!this.#isWriteBehind) return undefined
     const file = new WriteBehindFile(path, 0)
     const created = this.#pendingEntryChanges.created(path)
-    const write = { parts: [] }
-    file.append([content], write)
+    const range = { position: 0, parts: [], sizeBytes: 0, next: null }
+    file.append(content, range)
     this.#files.set(path, file)
     void this.#change('replace', file, async () => {
       const closeFiles = (): void => this.#descriptors.closeForRename([path])
       await this.#disk.writeFileAtomicAsync(path, content, closeFiles)
-      file.markWritten(write)
+      file.markWritten(range)
       created()
     })
     return undefined
@@ -345,26 +355,8 @@ export class WriteBehindDisk implements ServingDisk {
       }
       return
     }
-    const next = file.nextWrite
-    if (next?.done != null && this.#queue.isLast(this.#toQueueKey(file.path), next.done)) {
-      file.append(parts, next)
-      return
-    }
-    const write: NextWrite = { parts: [], done: null }
-    file.append(parts, write)
-    if (write.parts.length === 0) return
-    file.nextWrite = write
-    const done = this.#change('append to', file, async path => {
-      // This may run synchronously within `#change`. From here on, no more parts can join the
-      // write.
-      if (file.nextWrite === write) file.nextWrite = null
-      const real = file.underlying ?? (await this.#openAsync(file, path))
-      await real.appendAsync(write.parts)
-      file.markWritten(write)
-      if (file.written === done) file.written = null
-    })
-    write.done = done
-    file.written = done
+    file.lane ??= this.#queue.retain(this.#toQueueKey(file.path))
+    this.#appends.append(file, file.lane, parts)
   }
 
   truncate(file: WriteBehindFile, sizeBytes: number): void {
@@ -434,7 +426,7 @@ export class WriteBehindDisk implements ServingDisk {
         const real =
           file.underlying ??
           (await this.#readInOrder('open', path, () => this.#openAsync(file, path)))
-        return this.#monitored('read', path, access(real))
+        return this.#monitor.watch('read', path, access(real))
       }
       return await this.#descriptors.reads.run(() => this.#descriptors.using(file, read))
     } finally {
@@ -456,17 +448,12 @@ export class WriteBehindDisk implements ServingDisk {
               if (canReopen) await this.#openAsync(file, path)
             })
           if (this.#isDeleted(file)) return
-          await this.#monitored('sync', file.path, this.#openSync(file).sync())
+          await this.#monitor.watch('sync', file.path, this.#openSync(file).sync())
         }),
       )
     } finally {
       this.release(file)
     }
-  }
-
-  #monitored<T>(kind: IoKind, path: string, call: Promise<T>): Promise<T> {
-    const operation = this.#hungDisk?.begin(kind, path)
-    return operation ? call.finally(() => this.#hungDisk?.end(operation)) : call
   }
 
   /** Later changes in the directory wait until the file is durable. */
@@ -480,7 +467,13 @@ export class WriteBehindDisk implements ServingDisk {
     file.useCount--
     if (file.useCount > 0) return
     this.#descriptors.close(file)
+    this.#releaseLane(file)
     if (this.#isLinked(file)) this.#files.delete(file.path)
+  }
+
+  #releaseLane(file: WriteBehindFile): void {
+    if (file.lane !== null) this.#queue.release(file.lane)
+    file.lane = null
   }
 
   /** Returns false if the file was removed, or another one has taken its name. */
@@ -503,9 +496,10 @@ export class WriteBehindDisk implements ServingDisk {
     const { path } = file
     // When the work starts, the file is still at this path on disk, even if a later rename is
     // pending.
-    return this.#queue.run([this.#toQueueKey(path)], () =>
-      this.#timed(action, path, work, slots, file),
-    )
+    return this.#queue.run([this.#toQueueKey(path)], async () => {
+      await this.#monitor.runChange(action, path, work, slots, file)
+      this.release(file)
+    })
   }
 
   #run(
@@ -515,43 +509,9 @@ export class WriteBehindDisk implements ServingDisk {
     slots: Semaphore = this.#descriptors.entryChanges,
   ): Promise<void> {
     const keys = new Set(paths.flatMap(path => [path, this.#toQueueKey(path)]))
-    return this.#queue.run([...keys], () => this.#timed(action, paths[0] ?? '', work, slots))
-  }
-
-  /**
-   * Runs and times the work once it has a slot. `file` keeps its descriptor meanwhile and is
-   * released afterwards. Every append passes through here, so this is a single function instead of
-   * one promise per concern.
-   */
-  async #timed(
-    action: string,
-    path: string,
-    work: (path: string) => Promise<void>,
-    slots = this.#descriptors.changes,
-    file: WriteBehindFile | null = null,
-  ): Promise<void> {
-    const wait = slots.acquire()
-    if (wait !== null) await wait
-    // No work may start after a failure. The queue sees the failure only after the slot has been
-    // passed on.
-    if (this.#hasFailed) await new Promise(() => {})
-    // Removing a directory or copying a file takes many system calls, even on a healthy disk.
-    const isLong = slots === this.#descriptors.copies || slots === this.#descriptors.removals
-    const watched = isLong ? undefined : this.#slowDisk?.begin(action, path)
-    const operation = isLong ? undefined : this.#hungDisk?.begin('write', path)
-    if (file !== null) this.#descriptors.callStarted(file)
-    try {
-      await work(path)
-    } catch (error) {
-      this.#hasFailed = true
-      throw error
-    } finally {
-      if (file !== null) this.#descriptors.callEnded(file)
-      if (watched !== undefined) this.#slowDisk?.end(watched)
-      if (operation !== undefined) this.#hungDisk?.end(operation)
-      slots.release()
-    }
-    if (file !== null) this.release(file)
+    return this.#queue.run([...keys], () =>
+      this.#monitor.runChange(action, paths[0] ?? '', work, slots),
+    )
   }
 
   #toQueueKey(path: string): string {

@@ -1,20 +1,14 @@
-import { assert, retainBuffer, type AsyncFile, releaseBuffer } from '@trimaran/common'
+import { assert, releaseBuffer, retainBuffer } from '@trimaran/common'
+import type { AsyncFile, ListNode, PendingWrite } from '@trimaran/common'
+import type { Lane } from './keyed-queue.ts'
 
-/** Appended bytes that may not have been written yet. */
-interface Part {
+/** Consecutive appended bytes, which stay in memory until they are written together. */
+export interface UnwrittenRange {
   readonly position: number
-  bytes: Uint8Array
-  readonly write: PendingWrite
-}
-
-/** Appends that arrived while the file was busy, and are written together. */
-export interface PendingWrite {
-  readonly parts: Uint8Array[]
-}
-
-/** A write that has not started, so more appends can join it. */
-export interface NextWrite extends PendingWrite {
-  done: Promise<void> | null
+  parts: Uint8Array[]
+  sizeBytes: number
+  /** The file's next range. After a truncation, it starts before this one ends. */
+  next: UnwrittenRange | null
 }
 
 /** The state of a file including its pending changes. */
@@ -27,11 +21,16 @@ export class WriteBehindFile {
   callsInFlight = 0
   /** The open file on the underlying disk. Only `Descriptors` sets this. */
   underlying: AsyncFile | null = null
-  nextWrite: NextWrite | null = null
-  /** Resolves when all appends have been written; null if none is pending. */
-  written: Promise<void> | null = null
-  /** Ordered by position. */
-  readonly #parts: Part[] = []
+  /** The position among the idle descriptors, while the file is open. */
+  idleNode: ListNode<WriteBehindFile> | null = null
+  /** The queue of the file's directory, once there has been an append. */
+  lane: Lane | null = null
+  /** Null once the file exists on disk. */
+  created: Promise<void> | null = null
+  /** Null if all appends are written. */
+  lastWrite: (PendingWrite & { readonly done: Promise<void> }) | null = null
+  #firstRange: UnwrittenRange | null = null
+  #lastRange: UnwrittenRange | null = null
 
   /**
    * `sizeBytes` is the size, or a function that reads it from disk. That blocks, so it is called
@@ -51,38 +50,41 @@ export class WriteBehindFile {
     this.#sizeBytes = sizeBytes
   }
 
-  /** Keeps the bytes in memory until `markWritten` is called with the same write. */
-  append(parts: readonly Uint8Array[], write: PendingWrite): void {
-    for (const bytes of parts) {
-      if (bytes.length === 0) continue
-      retainBuffer(bytes)
-      write.parts.push(bytes)
-      this.#parts.push({ position: this.sizeBytes, bytes, write })
-      this.sizeBytes += bytes.length
-    }
+  /**
+   * Adds bytes to a new range, or to the last one. They stay in memory until `markWritten`.
+   */
+  append(bytes: Uint8Array, range: UnwrittenRange): void {
+    retainBuffer(bytes)
+    range.sizeBytes += bytes.length
+    this.sizeBytes += bytes.length
+    if (range === this.#lastRange) return void range.parts.push(bytes)
+    range.parts = [bytes]
+    if (this.#lastRange === null) this.#firstRange = range
+    else this.#lastRange.next = range
+    this.#lastRange = range
   }
 
-  /**
-   * Marks a write as completed. Writes complete in order, so its parts are the first ones, except
-   * for any that were truncated meanwhile.
-   */
-  markWritten(write: PendingWrite): void {
-    let count = 0
-    while (this.#parts[count]?.write === write) count++
-    this.#parts.splice(0, count)
-    for (const bytes of write.parts) releaseBuffer(bytes)
+  /** Writes complete in order, so the range is the first one, unless it was truncated meanwhile. */
+  markWritten(range: UnwrittenRange): void {
+    if (range === this.#firstRange) this.#firstRange = range.next
+    if (range === this.#lastRange) this.#lastRange = null
+    range.next = null
+    for (const bytes of range.parts) releaseBuffer(bytes)
   }
 
   truncate(sizeBytes: number): void {
     this.sizeBytes = sizeBytes
-    while ((this.#parts.at(-1)?.position ?? -1) >= sizeBytes) this.#parts.pop()
-    const last = this.#parts.at(-1)
-    if (last !== undefined) last.bytes = last.bytes.subarray(0, sizeBytes - last.position)
+    let last = null
+    for (let range = this.#firstRange; range && range.position < sizeBytes; range = range.next)
+      last = range
+    this.#lastRange = last
+    if (last === null) this.#firstRange = null
+    else last.next = null
   }
 
   /** The bytes before this position are in the file, and the rest are in memory. */
   get writtenBytes(): number {
-    return this.#parts[0]?.position ?? this.sizeBytes
+    return this.#firstRange?.position ?? this.sizeBytes
   }
 
   /** Reads bytes at and after `writtenBytes`. The caller owns them. */
@@ -93,10 +95,15 @@ export class WriteBehindFile {
     )
     const end = Math.min(position + lengthBytes, this.sizeBytes)
     const found = new Uint8Array(Math.max(0, end - position))
-    for (const { position: at, bytes } of this.#parts) {
-      if (at >= end) break
-      const from = Math.max(0, position - at)
-      if (from < bytes.length) found.set(bytes.subarray(from, end - at), at + from - position)
+    // Later ranges overwrite the truncated bytes of earlier ones.
+    for (let range = this.#firstRange; range && range.position < end; range = range.next) {
+      let at = range.position
+      for (const bytes of range.parts) {
+        const from = Math.max(0, position - at)
+        const to = Math.min(bytes.length, end - at)
+        if (from < to) found.set(bytes.subarray(from, to), at + from - position)
+        at += bytes.length
+      }
     }
     return found
   }

@@ -1,5 +1,5 @@
-import { assert } from '@trimaran/common'
-import type { ServingFile, UseDescriptor } from '@trimaran/common'
+import { AssertionError } from '@trimaran/common'
+import type { PendingWrite, ServingFile, UseDescriptor } from '@trimaran/common'
 import type { WriteBehindDisk } from './write-behind-disk.ts'
 import type { WriteBehindFile } from './write-behind-file.ts'
 
@@ -24,7 +24,11 @@ export class WriteBehindHandle implements ServingFile {
   }
 
   get written(): Promise<void> | null {
-    return this.#file.written
+    return this.#file.lastWrite?.done ?? this.#file.created
+  }
+
+  get lastWrite(): PendingWrite | null {
+    return this.#file.lastWrite
   }
 
   append(parts: readonly Uint8Array[]): void {
@@ -72,7 +76,7 @@ export class WriteBehindHandle implements ServingFile {
   }
 
   get #openFile(): WriteBehindFile {
-    assert(this.#isOpen, `${this.#file.path} is used after it was closed`)
+    if (!this.#isOpen) throw new AssertionError(`${this.#file.path} is used after it was closed`)
     return this.#file
   }
 }

@@ -111,8 +111,8 @@ export const replicationMutations = {
     rule: 'a follower advances its fetch offset past records that are not yet written',
     edits: [
       partition(
-        'return this.fsyncsBeforeAck || this.log.pendingWrite !== null',
-        'return this.fsyncsBeforeAck || (this.leading !== null && this.log.pendingWrite !== null)',
+        'return this.fsyncsBeforeAck || this.log.hasPendingWrite',
+        'return this.fsyncsBeforeAck || (this.leading !== null && this.log.hasPendingWrite)',
       ),
       partition(
         'return this.durableEndOffset >= this.log.logEndOffset',

@@ -1,0 +1,74 @@
+import { ClusterError, totalLength } from '@trimaran/common'
+import type { AsyncFile, GroupWriter, GroupWriteResult, Random } from '@trimaran/common'
+import type { SimDisk } from './sim-disk.ts'
+
+/** Small, so that a simulation with few logs fills groups and also writes individually. */
+const appendsMax = 4
+const appendBytesMax = 1024
+/** One in this many appends has to be repeated, as after a short write. */
+const repeatOneIn = 20
+
+interface StagedAppend {
+  readonly file: AsyncFile
+  readonly parts: readonly Uint8Array[]
+}
+
+/** The group writes of a `SimDisk`. A crash can leave any subset of a group written. */
+export class SimGroupWriter implements GroupWriter {
+  readonly #disk: SimDisk
+  readonly #random: Random
+  readonly #afterIteration: (submit: () => void) => void
+  readonly #staged: StagedAppend[] = []
+
+  constructor(disk: SimDisk, random: Random, afterIteration: (submit: () => void) => void) {
+    this.#disk = disk
+    this.#random = random
+    this.#afterIteration = afterIteration
+  }
+
+  accepts(sizeBytes: number): boolean {
+    return sizeBytes <= appendBytesMax
+  }
+
+  get isFull(): boolean {
+    return this.#staged.length === appendsMax
+  }
+
+  schedule(stage: () => void): void {
+    const { incarnation } = this.#disk
+    this.#afterIteration(() => {
+      if (this.#disk.incarnation === incarnation) stage()
+    })
+  }
+
+  stage(file: AsyncFile, parts: readonly Uint8Array[]): boolean {
+    this.#staged.push({ file, parts })
+    return true
+  }
+
+  async submit(): Promise<GroupWriteResult> {
+    const result = { writtenBytes: 0, unwritten: new Map<number, Error | null>() }
+    const write = async (append: StagedAppend, index: number): Promise<void> => {
+      if (this.#random.between(1, repeatOneIn) === 1) return void result.unwritten.set(index, null)
+      try {
+        await this.#disk.runAsync(() => appendOrUndo(append))
+        result.writtenBytes += totalLength(append.parts)
+      } catch (error) {
+        result.unwritten.set(index, error as Error)
+      }
+    }
+    await Promise.all(this.#staged.splice(0).map(write))
+    return result
+  }
+}
+
+/** A retry on a real disk overwrites the partial append, but a simulated file can only grow. */
+function appendOrUndo({ file, parts }: StagedAppend): void {
+  const { sizeBytes } = file
+  try {
+    file.append(parts)
+  } catch (error) {
+    if (error instanceof ClusterError && error.code === 'DISK_FULL') file.truncate(sizeBytes)
+    throw error
+  }
+}

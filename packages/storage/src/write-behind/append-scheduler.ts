@@ -1,0 +1,162 @@
+import type { GroupWriter, GroupWriteResult, PendingWrite, WriteListener } from '@trimaran/common'
+import type { Descriptors } from './descriptors.ts'
+import { CallbackTask, type KeyedQueue, type Lane } from './keyed-queue.ts'
+import type { OperationMonitor } from './operation-monitor.ts'
+import type { UnwrittenRange, WriteBehindFile } from './write-behind-file.ts'
+
+interface Ports {
+  readonly queue: KeyedQueue
+  readonly descriptors: Descriptors
+  readonly monitor: OperationMonitor
+  readonly groupWriter: GroupWriter | undefined
+  /** Writes with a call of its own, and opens the file at `path` if necessary. */
+  readonly write: (file: WriteBehindFile, path: string, parts: Uint8Array[]) => Promise<void>
+  readonly release: (file: WriteBehindFile) => void
+}
+
+const noParts: Uint8Array[] = []
+
+class FileWrite extends CallbackTask implements PendingWrite, UnwrittenRange {
+  readonly file: WriteBehindFile
+  /** The file is still at this path when the write starts, even if a later rename is pending. */
+  readonly path: string
+  readonly position: number
+  parts = noParts
+  sizeBytes = 0
+  next: UnwrittenRange | null = null
+  listener: WriteListener | null = null
+  /** Further appends can join the write until it is submitted. */
+  isSubmitted = false
+  readonly #onReady: (write: FileWrite) => void
+
+  constructor(file: WriteBehindFile, lane: Lane, onReady: (write: FileWrite) => void) {
+    super(lane)
+    this.file = file
+    this.path = file.path
+    this.position = file.sizeBytes
+    this.#onReady = onReady
+  }
+
+  start(): void {
+    this.#onReady(this)
+  }
+}
+
+/**
+ * Writes the appends of a disk in the order of their directories. Under load, the small writes of
+ * one event loop iteration form a group with one submission and one completion. Those that arrive
+ * meanwhile form the next group.
+ *
+ * A group never waits for free space or for a file to open. Such writes continue individually, so
+ * that they delay only their own directory.
+ */
+export class AppendScheduler {
+  readonly #ports: Ports
+  /** The writes for the next group, each of which is the first task of its directory. */
+  readonly #ready: FileWrite[] = []
+  /** True while a group is scheduled or in flight. */
+  #isBusy = false
+
+  constructor(ports: Ports) {
+    this.#ports = ports
+  }
+
+  append(file: WriteBehindFile, lane: Lane, parts: readonly Uint8Array[]): void {
+    const { last } = lane
+    const canJoin = last instanceof FileWrite && last === file.lastWrite && !last.isSubmitted
+    const write = canJoin ? last : new FileWrite(file, lane, this.#onReady)
+    for (const bytes of parts) if (bytes.length > 0) file.append(bytes, write)
+    if (canJoin || write.sizeBytes === 0) return
+    file.useCount++
+    file.lastWrite = write
+    this.#ports.queue.enqueue(write)
+  }
+
+  readonly #onReady = (write: FileWrite): void => {
+    if (write.file.underlying === null || !this.#ports.groupWriter?.accepts(write.sizeBytes))
+      return this.#writeIndividually(write)
+    this.#ready.push(write)
+    this.#scheduleGroup()
+  }
+
+  #scheduleGroup(): void {
+    if (this.#isBusy || this.#ready.length === 0) return
+    this.#isBusy = true
+    this.#ports.groupWriter?.schedule(this.#submitGroup)
+  }
+
+  readonly #submitGroup = (): void => {
+    const { descriptors, groupWriter, monitor } = this.#ports
+    if (groupWriter === undefined || monitor.hasFailed) return
+    const group: FileWrite[] = []
+    let count = 0
+    for (const write of this.#ready) {
+      if (groupWriter.isFull || group.length === descriptors.groupSizeMax) break
+      count++
+      // Meanwhile, the write may have grown or its file may have been closed.
+      if (
+        groupWriter.accepts(write.sizeBytes) &&
+        write.file.underlying?.stageAppend?.(write.parts)
+      ) {
+        write.isSubmitted = true
+        descriptors.callStarted(write.file)
+        group.push(write)
+      } else this.#writeIndividually(write)
+    }
+    this.#ready.splice(0, count)
+    const [first] = group
+    if (first === undefined) return this.#endGroup()
+    const end = monitor.beginWrite('append to', first.path)
+    void groupWriter.submit().then(result => {
+      end()
+      this.#onGroupWritten(group, result)
+    })
+  }
+
+  #onGroupWritten(group: readonly FileWrite[], { unwritten }: GroupWriteResult): void {
+    const { descriptors, monitor, queue } = this.#ports
+    for (const { file } of group) descriptors.callEnded(file)
+    for (const error of unwritten.values()) {
+      if (error === null) continue
+      monitor.hasFailed = true
+      return queue.fail(error)
+    }
+    for (const [index, write] of group.entries()) {
+      if (unwritten.size > 0 && unwritten.has(index)) this.#writeIndividually(write)
+      else this.#finish(write)
+    }
+    this.#endGroup()
+  }
+
+  #endGroup(): void {
+    this.#isBusy = false
+    this.#scheduleGroup()
+  }
+
+  #writeIndividually(write: FileWrite): void {
+    const { descriptors, monitor, queue } = this.#ports
+    const { file, path } = write
+    const submit = (): Promise<void> => {
+      write.isSubmitted = true
+      return this.#ports.write(file, path, write.parts)
+    }
+    void monitor.runChange('append to', path, submit, descriptors.changes, file).then(
+      () => this.#finish(write),
+      (error: unknown) => queue.fail(error),
+    )
+  }
+
+  #finish(write: FileWrite): void {
+    const { file } = write
+    file.markWritten(write)
+    if (file.lastWrite === write) file.lastWrite = null
+    this.#ports.release(file)
+    this.#ports.queue.finish(write)
+    try {
+      write.listener?.onWritten()
+    } catch (error) {
+      // Report it as an unhandled rejection, and complete the rest of the group.
+      void Promise.reject(error as Error)
+    }
+  }
+}
