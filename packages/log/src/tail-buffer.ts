@@ -1,14 +1,16 @@
 import { isOwned, markShared, releaseBuffer, retainBuffer } from '@trimaran/common'
 
-/** The size without lagging readers: a few produce requests of the default maximum size. */
-const defaultCapacityBytes = 4 * 1024 * 1024
-/** A reader enlarges the buffer if it lags by at most this multiple of the capacity. */
-const reachFactor = 4
+const MiB = 1024 * 1024
+/** Without lagging readers, the buffer has this much for each active log, up to a maximum. */
+const bytesPerLog = MiB
+const baseBytesMax = 8 * MiB
+/** A miss enlarges the buffer if the reader lags by at most this much beyond its capacity. */
+const nearMissBytesMax = 15 * MiB
 /** The buffer shrinks to what its readers needed during this time. */
 const shrinkIntervalMs = 10_000
 const sharedBlockBytesMax = 256 * 1024
 /** Counted for each batch in addition to its bytes, which bounds the indexes of tiny batches. */
-const batchOverheadBytes = 256
+const batchOverheadBytes = 128
 /** A batch is cached by reference only if it fills this fraction of the buffer that it retains. */
 const referencedFractionMin = 7 / 8
 
@@ -42,7 +44,6 @@ export class TailBuffer {
   startAddress = 0
   endAddress = 0
   readonly #bytesMax: number
-  readonly #bytesMin: number
   readonly #sharedBlockBytes: number
   readonly #schedule: (delayMs: number, work: () => void) => void
   readonly #blocksById = new Map<number, Block>()
@@ -51,7 +52,8 @@ export class TailBuffer {
   #open: Block | null = null
   #nextBlockId = 0
   #sizeBytes = 0
-  #capacityBytes: number
+  /** The capacity for lagging readers; 0 if there are none. */
+  #expandedBytes = 0
   /** The capacity that readers have needed since the buffer last tried to shrink. */
   #neededBytes = 0
   #indexes: TailIndex[] = []
@@ -59,7 +61,6 @@ export class TailBuffer {
 
   constructor(bytesMax: number, schedule: (delayMs: number, work: () => void) => void) {
     this.#bytesMax = bytesMax
-    this.#capacityBytes = this.#bytesMin = Math.min(bytesMax, defaultCapacityBytes)
     this.#sharedBlockBytes = Math.min(sharedBlockBytesMax, Math.floor(bytesMax / 8))
     this.#schedule = schedule
   }
@@ -69,9 +70,14 @@ export class TailBuffer {
     return this.#sizeBytes
   }
 
+  get #capacityBytes(): number {
+    const baseBytes = Math.min(Math.max(1, this.#indexes.length) * bytesPerLog, baseBytesMax)
+    return Math.min(Math.max(baseBytes, this.#expandedBytes), this.#bytesMax)
+  }
+
   /** A reader below this address lags too far to be served from the buffer. */
   get reachAddress(): number {
-    const reachBytes = Math.min(reachFactor * this.#capacityBytes, this.#bytesMax)
+    const reachBytes = Math.min(this.#capacityBytes + nearMissBytesMax, this.#bytesMax)
     return Math.min(this.startAddress, this.endAddress - reachBytes)
   }
 
@@ -83,7 +89,7 @@ export class TailBuffer {
     block.costBytes += batchOverheadBytes
     this.#sizeBytes += batchOverheadBytes
     // A batch above the capacity is still cached, because its followers are about to fetch it.
-    if (isLarge) this.#require(block.costBytes)
+    if (isLarge) this.#require(block.costBytes, block.costBytes > this.#capacityBytes / 2)
     if (this.#sizeBytes > this.#capacityBytes) this.#evict()
     return block
   }
@@ -92,9 +98,10 @@ export class TailBuffer {
     return (this.#blocksById.get(blockId) as Block).bytes
   }
 
-  /** Grows the buffer, so that the next reader with the same lag finds its batch. */
+  /** A near miss enlarges the buffer for readers with this lag, and a hit keeps it that large. */
   onLookup(address: number): void {
-    if (address >= this.reachAddress) this.#require(this.endAddress - address)
+    if (address >= this.reachAddress)
+      this.#require(this.endAddress - address, address < this.startAddress)
   }
 
   /** Trims the index periodically, until it is empty. */
@@ -102,27 +109,27 @@ export class TailBuffer {
     this.#indexes.push(index)
   }
 
-  #require(lagBytes: number): void {
+  #require(lagBytes: number, mayGrow: boolean): void {
     const neededBytes = Math.min(2 * lagBytes, this.#bytesMax)
     this.#neededBytes = Math.max(this.#neededBytes, neededBytes)
-    if (neededBytes <= this.#capacityBytes) return
-    if (this.#capacityBytes === this.#bytesMin) this.#scheduleShrink()
-    this.#capacityBytes = neededBytes
+    if (!mayGrow || neededBytes <= this.#capacityBytes) return
+    if (this.#expandedBytes === 0) this.#scheduleShrink()
+    this.#expandedBytes = neededBytes
   }
 
   #scheduleShrink(): void {
     this.#schedule(shrinkIntervalMs, () => {
-      this.#capacityBytes = Math.max(this.#bytesMin, this.#neededBytes)
+      this.#expandedBytes = Math.min(this.#expandedBytes, this.#neededBytes)
       this.#neededBytes = 0
       this.#evict()
       this.#trimIndexes()
-      if (this.#capacityBytes > this.#bytesMin) this.#scheduleShrink()
+      if (this.#expandedBytes > 0) this.#scheduleShrink()
     })
   }
 
   #storeSmall(batch: Uint8Array): Block {
     let block = this.#open
-    if (block === null || block.usedBytes + batch.length > block.bytes.length) {
+    if (block === null || !hasCapacity(block, batch)) {
       if (block !== null) this.#sealed.push(block)
       block = this.#open = this.#addBlock(
         markShared(Buffer.allocUnsafeSlow(this.#sharedBlockBytes)),
@@ -173,3 +180,7 @@ export class TailBuffer {
     this.#indexes = this.#indexes.filter(index => index.trim())
   }
 }
+
+/** Also limits the overhead, so that evicting a block of tiny batches does not empty the buffer. */
+const hasCapacity = ({ bytes, usedBytes, costBytes }: Block, batch: Uint8Array): boolean =>
+  usedBytes + batch.length <= bytes.length && costBytes < 1.5 * bytes.length

@@ -12,6 +12,11 @@ const entryLength = 5
 
 /** A smaller result is copied, which is cheaper than lending a view and retains no block. */
 const viewBytesMin = 4 * 1024
+/**
+ * A reader that lags further in its own log does not enlarge the buffer. With several producers and
+ * 1 MB batches, followers lag up to this far.
+ */
+const lagBytesMax = 16 * 1024 * 1024
 
 /**
  * Indexes a log's batches in the `TailBuffer`, so that caught-up followers and consumers need no
@@ -97,7 +102,8 @@ export class TailCache implements TailIndex {
     const at = this.#search(endOffsetAt, offset + 1)
     if (at === this.#entries.length) return at
     const address = this.#field(at, addressAt)
-    this.#buffer.onLookup(address)
+    const lagBytes = ((this.#entries.length - at) / entryLength) * this.#field(at, sizeAt)
+    if (lagBytes <= lagBytesMax) this.#buffer.onLookup(address)
     return address < this.#buffer.startAddress ? -1 : at
   }
 

@@ -1,5 +1,6 @@
 import {
   type Clock,
+  ClusterError,
   LinkedList,
   type ListNode,
   must,
@@ -66,7 +67,9 @@ export class WrittenOffsetTracker {
 
   get pendingWrite(): Promise<void> | null {
     const source = this.#last?.source ?? null
-    return source === null || 'then' in source ? source : source.pendingWrite
+    if (source === null || 'then' in source) return source
+    // The file has no pending write if that returned after its log directory had failed.
+    return source.pendingWrite ?? abandonedWrite(source)
   }
 
   /** Like waiting for `pendingWrite`, which must not be null, but usually without a promise. */
@@ -78,7 +81,7 @@ export class WrittenOffsetTracker {
 
   /** Records the append that was just made to `file`. */
   onFileAppend(end: Offset, file: PooledFile): void {
-    file.writtenAtWallMs = Infinity
+    file.writeEndedAtWallMs = Infinity
     const write = this.#writeBarrier === null ? file.lastWrite : null
     if (write?.listener === null) write.listener = this.#track(end, file)
     else if (this.#last !== null && write?.listener === this.#last) this.#last.end = end
@@ -94,7 +97,7 @@ export class WrittenOffsetTracker {
   }
 
   #recordWriteTime(file: PooledFile): void {
-    if (file.lastWrite === null) file.writtenAtWallMs = this.#clock.wallMs()
+    if (file.lastWrite === null) file.writeEndedAtWallMs = this.#clock.wallMs()
   }
 
   /**
@@ -167,3 +170,6 @@ function notifyWhen(written: Promise<void>, listener: LogWriteListener): void {
     (error: unknown) => listener.onFailed(error),
   )
 }
+
+const abandonedWrite = ({ path }: PooledFile): Promise<void> =>
+  Promise.reject(new ClusterError('DISK_FAILED', `append to ${path}: the log directory has failed`))

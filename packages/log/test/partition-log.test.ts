@@ -81,10 +81,10 @@ test('reads at the end are served from memory, and match the file', () => {
 
 test('a full tail cache evicts its oldest batches, which are then read from the file', () => {
   const bench = new Bench()
-  bench.appendMany(220, { valueBytes: 20_000 })
+  bench.appendMany(80, { valueBytes: 20_000 })
   const reads = bench.count('read')
-  expect(offsetsIn(bench.read(219))).toEqual([219])
-  expect(offsetsIn(bench.read(40, { maxBytes: 50_000 }))).toEqual([40, 41])
+  expect(offsetsIn(bench.read(79))).toEqual([79])
+  expect(offsetsIn(bench.read(55, { maxBytes: 50_000 }))).toEqual([55, 56])
   expect(reads()).toBe(0)
   expect(offsetsIn(bench.read(0, { maxBytes: 50_000 }))).toEqual([0, 1])
   expect(reads()).toBeGreaterThan(0)
@@ -112,8 +112,8 @@ test('the tail cache grows for lagging readers, until the log is idle', () => {
 test('the tail cache retains nothing of an evicted batch', async () => {
   const bench = new Bench()
   bench.appendMany(30, { valueBytes: 20_000 })
-  const block = (() => new WeakRef(bench.read(15, { maxBytes: 30_000 }).buffer))()
-  bench.appendMany(220, { valueBytes: 20_000 })
+  const block = (() => new WeakRef(bench.read(15).buffer))()
+  bench.appendMany(50, { valueBytes: 20_000 })
   await collectGarbage()
   expect(block.deref()).toBeUndefined()
 })
@@ -159,19 +159,19 @@ test('a block that has left the tail is freed as soon as its last reader is done
   const [first, second] = [read(), read()]
   const before = Buffer.from(second)
   freeBuffer(first)
-  for (let number = 0; number < 15; number++) bench.append({ valueBytes: 300_000 })
+  for (let number = 0; number < 5; number++) bench.append({ valueBytes: 300_000 })
   expect(second.length).toBeGreaterThan(300_000)
   expect(before.equals(second)).toBe(true)
   freeBuffer(second)
   expect(second.buffer.byteLength).toBe(0)
 })
 
-test('the tail keeps about 13,000 batches at most, however small they are', () => {
+test('the tail keeps a few thousand batches at most, however small they are', () => {
   const bench = new Bench()
-  bench.appendMany(13_500)
+  bench.appendMany(3300)
   const reads = bench.count('read')
-  expect(offsetsIn(bench.read(13_499))).toEqual([13_499])
-  expect(offsetsIn(bench.read(6000, { maxBytes: 200 }))[0]).toBe(6000)
+  expect(offsetsIn(bench.read(3299))).toEqual([3299])
+  expect(offsetsIn(bench.read(2300, { maxBytes: 200 }))[0]).toBe(2300)
   expect(reads()).toBe(0)
   expect(offsetsIn(bench.read(50, { maxBytes: 200 }))[0]).toBe(50)
   expect(reads()).toBeGreaterThan(0)

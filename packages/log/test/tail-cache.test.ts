@@ -55,28 +55,31 @@ test('a batch is copied if its buffer is much larger or may be reused', () => {
 
 test('caching stops after 16 MiB without a read, and resumes with the next read', () => {
   const { cache } = open()
-  const batch = Buffer.alloc(MiB)
-  for (let offset = 0; offset < 18; offset++) {
-    cache.append(offset, offset + 1, batch)
-    expect(cache.sizeBytes > 0).toBe(offset < 16)
+  for (let offset = 0; offset < 70; offset++) {
+    cache.append(offset, offset + 1, quarterMiB)
+    expect(cache.sizeBytes > 0).toBe(offset < 64)
   }
-  expect(cache.contains(17)).toBe(false)
-  expect(fill(cache, 18, 100)).toBe(0)
+  expect(cache.contains(69)).toBe(false)
+  expect(fill(cache, 70, 200)).toBe(0)
 })
 
-test('the logs share 4 MiB, and the oldest batches are evicted (bound: log tail cache)', () => {
-  const { buffer } = open()
-  const caches = Array.from({ length: 6 }, () => new TailCache(buffer))
-  for (const cache of caches) fill(cache, 0, 4)
-  expect(caches.map(({ sizeBytes }) => sizeBytes / MiB)).toEqual([0, 0, 0.75, 1, 1, 1])
+/** Appends to several logs in turns, and returns the size of the buffer in MiB. */
+function fillLogs(buffer, logCount, lag) {
+  const caches = Array.from({ length: logCount }, () => new TailCache(buffer))
+  for (let offset = 0; offset < 600 / logCount; offset++)
+    for (const cache of caches) fill(cache, offset, offset + 1, lag)
+  return Math.ceil(buffer.sizeBytes / MiB)
+}
+
+test('the buffer has 1 MiB per log, up to 8 MiB (bound: log tail cache)', () => {
+  expect([1, 3, 100].map(logCount => fillLogs(open().buffer, logCount, 0))).toEqual([1, 3, 8])
 })
 
-test.each([64, 8])(
-  'a lagging reader enlarges the buffer to %i MiB, until it is gone (bound: log tail cache)',
+test.each([64, 16])(
+  'lagging readers enlarge the buffer to %i MiB, until they are gone (bound: log tail cache)',
   budgetMiB => {
-    const { buffer, cache, timers } = open(budgetMiB * MiB)
-    expect(fill(cache, 0, 400, budgetMiB * 3)).toBe(0)
-    expect(Math.ceil(buffer.sizeBytes / MiB)).toBe(budgetMiB)
+    const { buffer, timers } = open(budgetMiB * MiB)
+    expect(fillLogs(buffer, 4, budgetMiB - 2)).toBe(budgetMiB)
     while (timers.length > 0) timers.pop()()
     expect(Math.ceil(buffer.sizeBytes / MiB)).toBe(4)
   },
@@ -86,7 +89,7 @@ test('a near miss enlarges the buffer, but a distant one does not', () => {
   const { buffer, cache } = open()
   fill(cache, 0, 100)
   expect(fill(cache, 100, 200, 80)).toBe(100)
-  expect(buffer.sizeBytes).toBeLessThanOrEqual(4 * MiB)
+  expect(buffer.sizeBytes).toBeLessThanOrEqual(MiB)
   expect(fill(cache, 200, 240, 40)).toBeGreaterThan(0)
   expect(fill(cache, 240, 300, 40)).toBe(0)
 })
@@ -99,7 +102,7 @@ test('the index of an idle log is dropped as the other logs advance', () => {
   idle.trim = () => results[results.push(trim()) - 1]
   fill(idle, 0, 1)
   fill(cache, 0, 300)
-  expect(results).toEqual([false])
+  expect(results.indexOf(false)).toBe(Math.max(0, results.length - 1))
 })
 
 test.each([1, 2, 3, 4, 5])('a read returns the appended bytes or misses (seed %i)', seed => {

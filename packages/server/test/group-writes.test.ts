@@ -57,3 +57,23 @@ test('an I/O error in a group is not retried, and nothing more is reported or do
   expect(seen).toMatchObject({ written: [], failures: ['DISK_FAILED'], attempts: 1 })
   expect(sim.exists('logs/a/log')).toBe(true)
 })
+
+test('a write that returns after its disk was declared failed is not reported', async () => {
+  const { sim, disk, seen, free } = await failInGroup('DISK_FULL')
+  disk.abandonWrites()
+  sim.fault = () => null
+  free()
+  await disk.settled()
+  expect(seen).toMatchObject({ written: ['logs/a/log'], writtenBytes: 6 })
+})
+
+test('the bytes of a short write are not duplicated when it is repeated', async () => {
+  const sim = new SimDisk({ random: { between: min => min }, afterIteration: queueMicrotask })
+  const disk = new WriteBehindDisk({ disk: sim, root: 'logs', failed: expect.fail })
+  disk.makeDirectory('logs')
+  const file = disk.open('logs/log', { create: true })
+  disk.startWriteBehind()
+  file.append([Buffer.from('abcdefgh')])
+  await file.written
+  expect(Buffer.from(sim.content('logs/log')).toString()).toBe('abcdefgh')
+})

@@ -91,7 +91,7 @@ test('appends to many logs create no promise or thread pool request for each', a
     newLogsPerIteration: Infinity,
   })
   const topic = { topicId: 'topicAAAAAAAAAAAAAAAAA', topicName: 'orders', config: defaultLogConfig }
-  const logs = Array.from({ length: 100 }, (_, partition) =>
+  const logs = Array.from({ length: 16 }, (_, partition) =>
     directory.create({ ...topic, partition }),
   )
   const append = log =>
@@ -103,22 +103,28 @@ test('appends to many logs create no promise or thread pool request for each', a
   for (const log of [...logs, ...logs]) append(log)
   expect(logs.map(log => log.writtenEndOffset)).toEqual(logs.map(() => 1))
   await new Promise(onWritten => logs.at(-1).whenWritten({ onWritten }))
-  expect(resources.length).toBeLessThan(30)
+  expect(resources.length).toBeLessThan(logs.length)
   expect(logs.map(log => log.writtenEndOffset)).toEqual(logs.map(() => 3))
   for (const log of logs) log.abandon()
 })
 
-test('a failed write gets the system error, and the rest of a full group is written', async () => {
+test('a failed write gets the system error, and the rest of its group is written', async () => {
   const { root, smallWrites, contents } = await openWithThread(1)
-  const [writable, readOnly] = ['r+', 'r'].map(flags => openSync(join(root, 'logs/0'), flags))
+  const fds = ['r+', 'r', 'r+'].map(flags => openSync(join(root, 'logs/0'), flags))
   const file = { absolutePath: 'logs/0', onStagedAppendEnded() {} }
-  for (let at = 0; !smallWrites.isFull; at++)
-    smallWrites.stage(file, at === 1 ? readOnly : writable, at, [Buffer.from('x')])
+  for (const [at, fd] of fds.entries()) smallWrites.stage(file, fd, at, [Buffer.from(`${at}${at}`)])
   const { writtenBytes, unwritten } = await smallWrites.submit()
-  for (const fd of [writable, readOnly]) closeSync(fd)
+  for (const fd of fds) closeSync(fd)
   expect([...unwritten]).toMatchObject([[1, { code: 'DISK_FAILED', cause: { code: 'EBADF' } }]])
-  expect(writtenBytes).toBe(writesMax - 1)
-  expect(contents()).toEqual(['x\0'.padEnd(writesMax, 'x')])
+  expect(writtenBytes).toBe(4)
+  expect(contents()).toEqual(['0022'])
+})
+
+test('a group of tiny writes is full at the limit on their number', async () => {
+  const { smallWrites } = await openWithThread(0)
+  let count = 0
+  while (!smallWrites.isFull) smallWrites.stage({}, -1, count++, [Buffer.from('x')])
+  expect(count).toBe(writesMax)
 })
 
 async function appendWhile(interrupt, { appendToAll, contents, smallWrites }) {

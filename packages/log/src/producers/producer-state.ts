@@ -396,6 +396,7 @@ export class ProducerStates {
     this.#lastChangeEndOffset = offset
     if (entries.length > 0) this.#allocateCollections()
     for (const entry of entries) {
+      if (this.#entries.has(entry.producerId)) this.#remove(entry)
       this.#entries.set(entry.producerId, this.#order.push(entry))
     }
     const open = entries.filter(entry => entry.currentTransactionFirstOffset >= 0)

@@ -100,7 +100,7 @@ export class PooledFile {
   callsInFlight = 0
   truncationCount = 0
   /** When this process last wrote records to the file; Infinity during such a write. */
-  writtenAtWallMs = -Infinity
+  writeEndedAtWallMs = -Infinity
   /** Observes the appends at the end of a move to another log directory. */
   onAppend: ((parts: readonly Uint8Array[], sizeBytes: number) => void) | null = null
 

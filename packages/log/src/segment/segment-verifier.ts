@@ -57,7 +57,8 @@ export class SegmentVerifier {
 
   /** Ends the window if another process has modified the file since the last append. */
   *detectModification(isSequential: boolean): ReadTask<void> {
-    if (this.#segment.file.writtenAtWallMs === Infinity || this.#port.verifyIntervalMs === 0) return
+    if (this.#segment.file.writeEndedAtWallMs === Infinity || this.#port.verifyIntervalMs === 0)
+      return
     const nowMs = this.#context.clock.monotonicMs()
     if (isSequential && nowMs - this.#modificationCheckedMs < modificationCheckIntervalMs) return
     const { file } = this.#segment
@@ -74,7 +75,7 @@ export class SegmentVerifier {
     })
     const isUnchanged =
       modifiedAtMs !== null &&
-      (modifiedAtMs === this.#modifiedAtMs || Math.floor(modifiedAtMs) <= file.writtenAtWallMs)
+      (modifiedAtMs === this.#modifiedAtMs || Math.floor(modifiedAtMs) <= file.writeEndedAtWallMs)
     this.#modifiedAtMs = modifiedAtMs
     if (modifiedAtMs !== null) this.#modificationCheckedMs = nowMs
     if (isUnchanged) return

@@ -208,7 +208,7 @@ export class Segment {
       this.indexMaxTimestamp()
       this.#bytesSinceIndexEntry = 0
     }
-    // Report the size to the memory budget only if it can have changed. A marker may be an abort.
+    // Report the size to the memory budget only now and then. Aborts count from the next marker.
     if (offsets.count > entryCount || header.isControl) this.#owner.indexesOf(this)
     this.summary = null
     this.#indexedBytes += header.sizeBytes

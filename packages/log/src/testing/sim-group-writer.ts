@@ -1,12 +1,13 @@
-import { ClusterError, totalLength } from '@trimaran/common'
+import { totalLength } from '@trimaran/common'
 import type { AsyncFile, GroupWriter, GroupWriteResult, Random } from '@trimaran/common'
 import type { SimDisk } from './sim-disk.ts'
 
 /** Small, so that a simulation with few logs fills groups and also writes individually. */
 const appendsMax = 4
 const appendBytesMax = 1024
-/** One in this many appends has to be repeated, as after a short write. */
-const repeatOneIn = 20
+const shortWriteOneIn = 20
+
+const firstHalf = (bytes: Uint8Array): Uint8Array => bytes.subarray(0, bytes.length >> 1)
 
 interface StagedAppend {
   readonly file: AsyncFile
@@ -48,27 +49,18 @@ export class SimGroupWriter implements GroupWriter {
 
   async submit(): Promise<GroupWriteResult> {
     const result = { writtenBytes: 0, unwritten: new Map<number, Error | null>() }
-    const write = async (append: StagedAppend, index: number): Promise<void> => {
-      if (this.#random.between(1, repeatOneIn) === 1) return void result.unwritten.set(index, null)
+    const write = async ({ file, parts }: StagedAppend, index: number): Promise<void> => {
+      const isShort = this.#random.between(1, shortWriteOneIn) === 1
+      const written = isShort ? parts.slice(0, 1).map(firstHalf) : parts
       try {
-        await this.#disk.runAsync(() => appendOrUndo(append))
-        result.writtenBytes += totalLength(append.parts)
+        await file.appendAsync(written)
+        if (isShort) result.unwritten.set(index, null)
+        else result.writtenBytes += totalLength(parts)
       } catch (error) {
         result.unwritten.set(index, error as Error)
       }
     }
     await Promise.all(this.#staged.splice(0).map(write))
     return result
-  }
-}
-
-/** A retry on a real disk overwrites the partial append, but a simulated file can only grow. */
-function appendOrUndo({ file, parts }: StagedAppend): void {
-  const { sizeBytes } = file
-  try {
-    file.append(parts)
-  } catch (error) {
-    if (error instanceof ClusterError && error.code === 'DISK_FULL') file.truncate(sizeBytes)
-    throw error
   }
 }

@@ -74,7 +74,8 @@ export class SmallWrites implements GroupWriter {
 
   async submit(): Promise<GroupWriteResult> {
     this.#isSubmitted = true
-    this.#countOverlaps(this.#files.length - 1)
+    // Even groups of one count, because their writes may have waited for the previous group.
+    this.#countOverlaps(this.#files.length)
     const results = await must(this.#thread, 'the write thread').submit()
     const unwritten = new Map<number, Error | null>()
     let writtenBytes = 0

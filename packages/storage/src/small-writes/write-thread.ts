@@ -72,7 +72,7 @@ export class WriteThread {
 
   /**
    * Resolves with each write's number of written bytes, or its negative libuv error code. A write
-   * that the thread had not completed when it exited counts as 0 bytes.
+   * that the thread skipped, or had not completed when it exited, counts as 0 bytes.
    */
   async submit(): Promise<Int32Array> {
     const { control, results } = this.#batch

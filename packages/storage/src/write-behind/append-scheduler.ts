@@ -1,4 +1,10 @@
-import type { GroupWriter, GroupWriteResult, PendingWrite, WriteListener } from '@trimaran/common'
+import type {
+  AsyncFile,
+  GroupWriter,
+  GroupWriteResult,
+  PendingWrite,
+  WriteListener,
+} from '@trimaran/common'
 import type { Descriptors } from './descriptors.ts'
 import { CallbackTask, type KeyedQueue, type Lane } from './keyed-queue.ts'
 import type { OperationMonitor } from './operation-monitor.ts'
@@ -9,8 +15,7 @@ interface Ports {
   readonly descriptors: Descriptors
   readonly monitor: OperationMonitor
   readonly groupWriter: GroupWriter | undefined
-  /** Writes with a call of its own, and opens the file at `path` if necessary. */
-  readonly write: (file: WriteBehindFile, path: string, parts: Uint8Array[]) => Promise<void>
+  readonly open: (file: WriteBehindFile, path: string) => Promise<AsyncFile>
   readonly release: (file: WriteBehindFile) => void
 }
 
@@ -27,6 +32,8 @@ class FileWrite extends CallbackTask implements PendingWrite, UnwrittenRange {
   listener: WriteListener | null = null
   /** Further appends can join the write until it is submitted. */
   isSubmitted = false
+  /** The size of the file on disk when the write joined a group; −1 if it has not. */
+  stagedAt = -1
   readonly #onReady: (write: FileWrite) => void
 
   constructor(file: WriteBehindFile, lane: Lane, onReady: (write: FileWrite) => void) {
@@ -51,6 +58,7 @@ class FileWrite extends CallbackTask implements PendingWrite, UnwrittenRange {
  * that they delay only their own directory.
  */
 export class AppendScheduler {
+  notifiesListeners = true
   readonly #ports: Ports
   /** The writes for the next group, each of which is the first task of its directory. */
   readonly #ready: FileWrite[] = []
@@ -99,6 +107,7 @@ export class AppendScheduler {
         write.file.underlying?.stageAppend?.(write.parts)
       ) {
         write.isSubmitted = true
+        write.stagedAt = write.file.underlying.sizeBytes
         descriptors.callStarted(write.file)
         group.push(write)
       } else this.#writeIndividually(write)
@@ -136,9 +145,13 @@ export class AppendScheduler {
   #writeIndividually(write: FileWrite): void {
     const { descriptors, monitor, queue } = this.#ports
     const { file, path } = write
-    const submit = (): Promise<void> => {
+    const submit = async (): Promise<void> => {
       write.isSubmitted = true
-      return this.#ports.write(file, path, write.parts)
+      const opened = file.underlying ?? (await this.#ports.open(file, path))
+      // The size of a file that was reopened after a short write includes the partial bytes.
+      if (write.stagedAt >= 0 && opened.sizeBytes > write.stagedAt)
+        await opened.truncateAsync(write.stagedAt)
+      await opened.appendAsync(write.parts)
     }
     void monitor.runChange('append to', path, submit, descriptors.changes, file).then(
       () => this.#finish(write),
@@ -153,7 +166,7 @@ export class AppendScheduler {
     this.#ports.release(file)
     this.#ports.queue.finish(write)
     try {
-      write.listener?.onWritten()
+      if (this.notifiesListeners) write.listener?.onWritten()
     } catch (error) {
       // Report it as an unhandled rejection, and complete the rest of the group.
       void Promise.reject(error as Error)

@@ -27,7 +27,7 @@ import { computeReadRange, concat } from './read-range.ts'
 /**
  * A disk that never blocks the event loop. A change is immediately visible to every caller, and is
  * written asynchronously. Code that acknowledges data must first wait for the file's `written`
- * promise.
+ * or `lastWrite`.
  *
  * Changes within a directory are applied in call order, so a killed process leaves each directory
  * in an earlier consistent state. Files directly below the root are checkpoints, and each is
@@ -86,9 +86,7 @@ export class WriteBehindDisk implements ServingDisk {
       descriptors: this.#descriptors,
       monitor: this.#monitor,
       groupWriter: options.disk.groupWriter,
-      write: (file, path, parts) =>
-        file.underlying?.appendAsync(parts) ??
-        this.#openAsync(file, path).then(opened => opened.appendAsync(parts)),
+      open: (file, path) => this.#openAsync(file, path),
       release: file => this.release(file),
     })
   }
@@ -100,6 +98,11 @@ export class WriteBehindDisk implements ServingDisk {
   startWriteBehind(): void {
     this.#isWriteBehind = true
     this.#disk.stopBlockingRetries?.()
+  }
+
+  /** For a disk that was declared failed: a write that returns later must not be acknowledged. */
+  abandonWrites(): void {
+    this.#appends.notifiesListeners = false
   }
 
   get waitMs(): number {
