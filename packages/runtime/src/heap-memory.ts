@@ -7,17 +7,9 @@ import { type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
 import { allowYoungGenerationGrowth } from './young-generation.ts'
 
 /**
- * Tunes V8's garbage collector for a node. A node's heap is small, and its traffic passes through
- * off-heap buffers, which only a collection frees. Two V8 heuristics make that expensive. V8 starts
- * marking when the free heap is no larger than the 16 MB young generation, which is always true for
- * a 20 MB heap. It also marks after every 64 MB of allocated buffers, which is ten times a second
- * at full load: a few objects hold many buffers, so the young generation is rarely full.
- *
- * This function therefore lets the heap grow further, caps the size of the young generation, and
- * enables `countDeadBuffers`, which triggers scavenges based on traffic. Scavenges are
- * single-threaded, because waking helper threads takes longer than the scavenge. (V8 can count
- * buffers as heap and collect sooner. At full load that costs 10% more CPU and does not lower peak
- * memory.)
+ * Tunes V8's garbage collector for a node, whose heap is small. V8 starts marking when the free
+ * heap is no larger than the young generation, which is always true for a 20 MB heap. This
+ * function therefore lets the heap grow further, and caps the size of the young generation.
  *
  * Call it only in a dedicated node process, and after loading modules: these flags invalidate the
  * compile cache.
@@ -25,9 +17,6 @@ import { allowYoungGenerationGrowth } from './young-generation.ts'
 export function tuneHeapGrowth(memory = memoryBudgets(new Settings(new Map()))): void {
   setFlagsFromString(`--heap-growing-percent=${memory.heapGrowthPercent}`)
   setFlagsFromString('--semi-space-growth-factor=1')
-  setFlagsFromString('--no-parallel-scavenge')
-  deadBytesMax = memory.deadBytes
-  deadBytes = 0
   // The console's share is not subtracted, because its thread stops when it is idle.
   const { registry, objectStore } = memory.workerBytes
   hasLargeMemoryLimit = memory.limitBytes - registry - objectStore >= largeMemoryLimitBytesMin
@@ -47,26 +36,6 @@ export function optimizeEarly(): void {
 const largeMemoryLimitBytesMin = 512 * 1024 * 1024
 let hasLargeMemoryLimit = false
 
-/** A scavenge runs after this many bytes of dead buffers, long before V8 would start a full GC. */
-let deadBytesMax = Infinity
-/**
- * The bytes of dead buffers since the last scavenge. Null unless this is a dedicated node process,
- * because other processes leave collection to V8.
- */
-let deadBytes: number | null = null
-
-/**
- * Counts dead buffers, which are no longer used but which only a garbage collection can free, and
- * triggers a scavenge (minor GC) when enough have accumulated.
- */
-export function countDeadBuffers(sizeBytes: number): void {
-  if (deadBytes === null) return
-  deadBytes += sizeBytes
-  if (deadBytes < deadBytesMax) return
-  deadBytes = 0
-  collector()({ type: 'minor' })
-}
-
 /** V8 starts a full GC after this many bytes of buffers have been allocated. */
 const v8GarbageBytes = 64 * 1024 * 1024
 /** At 200 MB/s, 10 MB of buffers are allocated between two checks. */
@@ -74,8 +43,7 @@ const bufferCheckIntervalMs = 50
 
 /**
  * Triggers full GCs earlier than V8 would on a node with little memory. A buffer that has waited
- * for a disk or socket is in the old generation, which the scavenges of `countDeadBuffers` do not
- * collect.
+ * for a disk or socket is in the old generation, which scavenges do not collect.
  */
 export function limitGarbage(memory: MemoryBudgets): void {
   if (memory.garbageBytes >= v8GarbageBytes) return

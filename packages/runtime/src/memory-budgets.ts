@@ -34,7 +34,7 @@ const ranges = {
   unwrittenBytes: { most: 16 * MiB, least: MiB },
   /** The log cleaner's dedupe buffer. */
   compactionKeyBytes: { most: 128 * MiB, least: 2 * MiB },
-  /** Bytes of unused buffers after which the node triggers a minor GC to free them. */
+  /** @deprecated A node does not use this budget. */
   deadBytes: { most: 8 * MiB, least: 2 * MiB },
 } as const
 

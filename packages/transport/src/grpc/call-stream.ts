@@ -1,6 +1,5 @@
 import type { Http2Stream } from 'node:http2'
 import { ClusterError, freeBuffer, markOwned } from '@trimaran/common'
-import { countDeadBuffers } from '@trimaran/runtime/heap-memory'
 import type { LinkStream } from '../link-stream.ts'
 import { frameMessages, GatheredMessage, MessageReader, prefixBytes } from './message-framing.ts'
 import { ReadBuffers } from './read-buffers.ts'
@@ -86,7 +85,6 @@ export class CallStream implements LinkStream {
     message.copy(joined, 0)
     this.#grpcPendingCount++
     this.#options.call.write(joined, () => {
-      countDeadBuffers(joined.length)
       this.#queuedBytes -= message.length
       this.#grpcPendingCount--
     })
@@ -124,10 +122,7 @@ export class CallStream implements LinkStream {
     this.#receive = receive
     if (!isFirst) return
     // A call that is not read does not report its end, even if it has no messages.
-    this.#options.call.on('data', message => {
-      countDeadBuffers(message.length)
-      this.#deliver(markOwned(message, prefixBytes))
-    })
+    this.#options.call.on('data', message => this.#deliver(markOwned(message, prefixBytes)))
     if (this.#stream !== null) this.#read(this.#stream)
   }
 

@@ -1,5 +1,4 @@
 import { freeBuffer, markOwned } from '@trimaran/common'
-import { countDeadBuffers } from '@trimaran/runtime/heap-memory'
 
 /** RFC 9113 §4.1. A gap of this size between chunks cannot also hold another stream's data. */
 const frameHeaderBytes = 9
@@ -34,6 +33,5 @@ export class ReadBuffers {
     const { byteLength } = this.#buffer
     if (byteLength >= freedBytesMin && byteLength - this.#exclusiveEnd <= frameHeaderBytes)
       freeBuffer(markOwned(new Uint8Array(this.#buffer)))
-    else countDeadBuffers(byteLength)
   }
 }
