@@ -12,6 +12,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"log"
@@ -22,24 +23,37 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 var (
-	mode        = flag.String("mode", "", "produce, sync, fill or consume")
+	mode        = flag.String("mode", "", "produce, sync, fill, consume, latency, commit or transact")
 	servers     = flag.String("servers", "", "bootstrap servers")
 	topic       = flag.String("topic", "", "an existing topic")
 	caFile      = flag.String("ca", "", "CA certificate; enables TLS")
 	clientCount = flag.Int("clients", 1, "producers, or consumer groups of one member")
 	recordBytes = flag.Int("bytes", 1024, "size of a record's value")
-	recordCount = flag.Int("records", 0, "records in the topic; for produce, the maximum")
+	recordCount = flag.Int("records", 0, "records to fill, to expect, or to produce at most")
 	duration    = flag.Duration("duration", 0, "minimum measured time")
+
+	isRoundRobin = flag.Bool("round-robin", false, "send each record to the next partition")
+	batchBytes   = flag.Int("batch-bytes", 0, "maximum size of a batch, at least 512")
+	linger       = flag.Duration("linger", -1, "producer linger; negative for the mode's default")
+
+	fetchBytes     = flag.Int("fetch-bytes", 50<<20, "fetch.max.bytes")
+	partitionBytes = flag.Int("partition-bytes", 1<<20, "max.partition.fetch.bytes")
+	rate           = flag.Int("rate", 1000, "for latency, the total records per second")
+	consumerCount  = flag.Int("consumers", 1, "for latency, consumers that each read every record")
 
 	ctx     = context.Background()
 	stdin   = bufio.NewReader(os.Stdin)
 	records atomic.Int64
 	elapsed time.Duration
 	value   []byte
+	result  = map[string]any{}
+	// Keeps groups and transactional IDs apart from those of earlier rounds on the same topic.
+	runID = rand.Text()[:8]
 )
 
 func main() {
@@ -48,112 +62,45 @@ func main() {
 	debug.SetGCPercent(400)
 	value = make([]byte, *recordBytes)
 	_, _ = rand.Read(value)
-	run := map[string]func(){"produce": produce, "sync": produceSync, "fill": fill, "consume": consume}
+	run := map[string]func(){
+		"produce":  produce,
+		"sync":     produceSync,
+		"fill":     fill,
+		"consume":  consume,
+		"latency":  measureLatency,
+		"commit":   commitOffsets,
+		"transact": transact,
+	}
 	if run[*mode] == nil {
 		log.Fatalf("unknown mode %q", *mode)
 	}
 	run[*mode]()
-	result := map[string]any{"records": records.Load(), "seconds": elapsed.Seconds()}
+	result["records"], result["seconds"] = records.Load(), elapsed.Seconds()
 	check(json.NewEncoder(os.Stdout).Encode(result))
 }
 
-func produce() {
-	clients := connectProducers()
-	measure(func(index int, deadline time.Time) {
-		for sent := 0; sent < *recordCount / *clientCount; sent++ {
-			if sent%256 == 255 && time.Now().After(deadline) {
-				break
-			}
-			// Produce blocks while the client's buffer is full.
-			clients[index].Produce(ctx, &kgo.Record{Value: value}, acknowledge)
-		}
-		check(clients[index].Flush(ctx))
-	})
-}
-
-func produceSync() {
-	clients := connectProducers(kgo.ProducerLinger(0), roundRobin())
-	measure(func(index int, deadline time.Time) {
-		for time.Now().Before(deadline) {
-			acknowledge(clients[index].ProduceSync(ctx, &kgo.Record{Value: value}).First())
-		}
-	})
-}
-
-// fill writes full batches to equal partitions, so that the log does not depend on broker speed.
-func fill() {
-	client := connect(kgo.ProducerBatchMaxBytes(64<<10), kgo.ProducerLinger(time.Second), roundRobin())
-	for range *recordCount {
-		client.Produce(ctx, &kgo.Record{Value: value}, acknowledge)
-	}
-	check(client.Flush(ctx))
-}
-
-// consume reads the whole topic with new groups, at least once and until the duration has elapsed.
-func consume() {
-	for pass := 0; pass == 0 || elapsed < *duration; pass++ {
-		clients := make([]*kgo.Client, *clientCount)
-		resume := make([]func(), *clientCount)
-		inParallel(func(index int) {
-			clients[index], resume[index] = joinGroup(fmt.Sprintf("%s-%d-%d", *topic, pass, index))
-		})
-		measure(func(index int, _ time.Time) {
-			resume[index]()
-			count := 0
-			for count < *recordCount {
-				fetches := clients[index].PollFetches(ctx)
-				check(fetches.Err())
-				count += fetches.NumRecords()
-			}
-			if count != *recordCount {
-				log.Fatalf("consumed %d records, expected %d", count, *recordCount)
-			}
-			records.Add(int64(count))
-		})
-		inParallel(func(index int) { clients[index].Close() })
-	}
-}
-
-// joinGroup returns a member that has its assignment, and a function that lets it start fetching.
-func joinGroup(group string) (*kgo.Client, func()) {
-	type offsets = map[string]map[int32]kgo.Offset
-	assigned, resumed := make(chan struct{}), make(chan struct{})
-	signalAssigned := sync.OnceFunc(func() { close(assigned) })
-	client := connect(
-		kgo.ConsumerGroup(group),
-		kgo.ConsumeTopics(*topic),
-		// Close waits for the last fetch, which finds no records.
-		kgo.FetchMaxWait(100*time.Millisecond),
-		kgo.AdjustFetchOffsetsFn(func(_ context.Context, fetched offsets) (offsets, error) {
-			signalAssigned()
-			<-resumed
-			return fetched, nil
-		}),
-	)
-	<-assigned
-	return client, func() { close(resumed) }
-}
-
-// connectProducers keeps handshakes and producer ID allocation out of the measured interval.
-func connectProducers(options ...kgo.Opt) []*kgo.Client {
-	const partitionCount = 6
-	clients := make([]*kgo.Client, *clientCount)
-	inParallel(func(index int) {
-		clients[index] = connect(options...)
-		for range partitionCount {
-			check(clients[index].ProduceSync(ctx, &kgo.Record{Value: value}).FirstErr())
-		}
-	})
-	return clients
-}
-
-func connect(extra ...kgo.Opt) *kgo.Client {
+// connect applies the defaults of the mode first, so that flags override them.
+func connect(defaults ...kgo.Opt) *kgo.Client {
 	options := []kgo.Opt{
 		kgo.SeedBrokers(strings.Split(*servers, ",")...),
 		kgo.DefaultProduceTopic(*topic),
 		kgo.ProducerBatchCompression(kgo.NoCompression()),
 		// With the default of 5 s, one retriable error would outlast the round.
 		kgo.MetadataMinAge(50 * time.Millisecond),
+		// Close waits for the last fetch, which finds no records.
+		kgo.FetchMaxWait(100 * time.Millisecond),
+		kgo.FetchMaxBytes(int32(*fetchBytes)),
+		kgo.FetchMaxPartitionBytes(int32(*partitionBytes)),
+	}
+	options = append(options, defaults...)
+	if *isRoundRobin {
+		options = append(options, roundRobin())
+	}
+	if *batchBytes > 0 {
+		options = append(options, kgo.ProducerBatchMaxBytes(int32(*batchBytes)))
+	}
+	if *linger >= 0 {
+		options = append(options, kgo.ProducerLinger(*linger))
 	}
 	if *caFile != "" {
 		pem, err := os.ReadFile(*caFile)
@@ -162,10 +109,25 @@ func connect(extra ...kgo.Opt) *kgo.Client {
 		roots.AppendCertsFromPEM(pem)
 		options = append(options, kgo.DialTLSConfig(&tls.Config{RootCAs: roots}))
 	}
-	client, err := kgo.NewClient(append(options, extra...)...)
+	client, err := kgo.NewClient(options...)
 	check(err)
 	return client
 }
+
+// endOffsets retries, because the leaders of a new topic may still be creating their logs.
+func endOffsets() map[int32]kadm.ListedOffset {
+	admin := kadm.NewClient(connect())
+	defer admin.Close()
+	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(50 * time.Millisecond) {
+		listed, err := admin.ListEndOffsets(ctx, *topic)
+		if err = errors.Join(err, listed.Error()); err == nil || time.Now().After(deadline) {
+			check(err)
+			return listed[*topic]
+		}
+	}
+}
+
+func uniqueName(index int) string { return fmt.Sprintf("%s-%s-%d", *topic, runID, index) }
 
 func roundRobin() kgo.Opt { return kgo.RecordPartitioner(kgo.RoundRobinPartitioner()) }
 
