@@ -78,13 +78,15 @@ export class TrimaranCluster extends CliCluster implements Cluster {
 
 let topicCount = 0
 
-/** Creates a topic of six partitions with a replica on every node, and returns its name. */
+/** Creates a topic, by default with a replica on every node, and returns its name. */
 export async function createLoadTopic(
   { addresses }: Cluster,
   configs: Settings = {},
+  partitions = 6,
+  replicationFactor = addresses.length,
 ): Promise<string> {
   const name = `load${++topicCount}`
-  const topic = { name, partitions: 6, replicationFactor: addresses.length, configs }
+  const topic = { name, partitions, replicationFactor, configs }
   await withConnection(addresses, admin => createTopic(admin, topic))
   for (const address of addresses) {
     await withConnection([address], admin =>

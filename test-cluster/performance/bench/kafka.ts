@@ -52,6 +52,8 @@ function nodeSettings({ nodes, port }: KafkaOptions, nodeId: number, data: strin
     'inter.broker.listener.name': 'PLAINTEXT',
     'log.dirs': data,
     'offsets.topic.replication.factor': String(nodes),
+    'transaction.state.log.replication.factor': String(nodes),
+    'transaction.state.log.min.isr': String(Math.min(2, nodes)),
     // By default, Kafka deletes no files in its first 30 s.
     'log.initial.task.delay.ms': '100',
     // Kafka's fixed socket buffers would disable the TCP autotuning that Trimaran uses.

@@ -18,7 +18,7 @@ import {
   type Results,
   saveResults,
 } from './results.ts'
-import { runWorkload } from './runner.ts'
+import { roundsMin, type RunOptions, runWorkload, type Workload, WorkloadRun } from './runner.ts'
 import { Testbed } from './testbed.ts'
 
 const log = (text: string): void => void process.stderr.write(`${text}\n`)
@@ -35,6 +35,30 @@ function openResults({ samples, isRepeat }: Options, empty: Results): Results {
   if (existsSync(samples)) renameSync(samples, `${samples}.old`)
   saveResults(samples, empty)
   return empty
+}
+
+function runOptions(workload: Workload, { rounds, isSmoke, isFullRun }: Options): RunOptions {
+  // A workload has fewer rounds than the minimum only if they are too long to repeat by default.
+  const general = workload.rounds < roundsMin ? undefined : rounds.get(null)
+  return { rounds: rounds.get(workload.name) ?? general, isSmoke, isFullRun, log }
+}
+
+async function prepareLaterWorkloads(
+  next: Workload,
+  testbed: Testbed,
+  options: Options,
+): Promise<void> {
+  for (const later of options.workloads) {
+    if (later.preparation?.before !== next.name) continue
+    log(`Writing the data of ${later.name}…`)
+    try {
+      await later.preparation.prepare(new WorkloadRun(later, testbed, runOptions(later, options)))
+    } catch (error) {
+      // The workload tries again on new clusters when its turn comes.
+      log(`  failed: ${String(error)}`)
+      await testbed.stopAll()
+    }
+  }
 }
 
 async function measure(options: Options): Promise<Results> {
@@ -54,8 +78,8 @@ async function measure(options: Options): Promise<Results> {
     const versions = { release: release?.commit ?? null, kafka: testbed.kafka?.version ?? null }
     const results = openResults(options, { conditions, ...versions, isSmoke, workloads: {} })
     for (const workload of options.workloads) {
-      const rounds = options.rounds.get(workload.name) ?? options.rounds.get(null)
-      const running = runWorkload(workload, testbed, { rounds, isSmoke, log })
+      await Promise.race([prepareLaterWorkloads(workload, testbed, options), interrupted.promise])
+      const running = runWorkload(workload, testbed, runOptions(workload, options))
       const result = await Promise.race([running, interrupted.promise])
       if (result.error === undefined) results.workloads[workload.name] = result
       else {

@@ -15,7 +15,9 @@ export const usage = `Builds the package and benchmarks it over the Kafka protoc
   --kafka              Compare with Apache Kafka. Requires Java, and Maven, KAFKA_HOME or
                        TRIMARAN_APACHE_KAFKA.
   --release COMMIT|DIR Compare with the build of a commit, which is cached, or of a checkout.
-  --rounds N,NAME=N,…  Set the number of rounds for all workloads, or for one.
+                       Some workloads measure it only if they are named in --only.
+  --rounds N,NAME=N,…  Set the number of rounds for all workloads, or for one. N alone does not
+                       apply to long-produce.
   --smoke              Run one short round without a warm-up, to test the setup.
   --json               Print every sample as JSON instead of the table.
   --samples FILE       Save the results after each workload, and keep the previous file as
@@ -32,7 +34,7 @@ export const usage = `Builds the package and benchmarks it over the Kafka protoc
   --ratios             Run the scalability benchmark instead; see --ratios --help.
 
 Workloads:
-${workloads.map(({ name, title, isOptional }) => `  ${name.padEnd(18)} ${isOptional ? '*' : ' '} ${title}`).join('\n')}
+${workloads.map(({ name, title, isOptional }) => `  ${name.padEnd(24)} ${isOptional ? '*' : ' '} ${title}`).join('\n')}
 
 Exits with code 1 if a measured workload fails or misses a target, and 2 on a usage error.
 `
@@ -55,7 +57,6 @@ const removedWorkloads = [
   'silent-partition',
   'simulator',
   'topics',
-  'transactions',
   'trickle',
 ]
 
@@ -144,6 +145,7 @@ export function parseOptions(args: string[], warn: Warn) {
     release,
     hasKafka: flags.kafka || readme || flags.beside !== undefined,
     isSmoke: smoke,
+    isFullRun: only === undefined,
     isRepeat: again !== undefined,
     isMeasuring: !pages,
     isPublishing: readme || pages,

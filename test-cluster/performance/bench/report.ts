@@ -1,7 +1,17 @@
 /** Formats results for the terminal and for the documentation. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { must } from '@trimaran/common'
 import { backgroundCoresMax } from './background-load.ts'
+import {
+  absent,
+  compare,
+  format,
+  formatComparison,
+  formatRatio,
+  formatSpread,
+  medianOf,
+} from './figures.ts'
 import { sum } from './processes.ts'
 import type { Conditions, Results, Sample, Side, WorkloadResult } from './results.ts'
 import { roundsMin, type Workload } from './runner.ts'
@@ -13,51 +23,45 @@ type Result = WorkloadResult | undefined
 type Table = readonly (readonly string[])[]
 
 const published = workloads.filter(({ isOptional }) => isOptional !== true)
-const headlines = [
-  'start',
-  'failover',
-  'memory',
-  'produce',
-  'sync',
-  'consume',
-  'replicated-produce',
-]
+const headlines: Record<string, Metric> = {
+  start: 'value',
+  failover: 'value',
+  memory: 'value',
+  produce: 'value',
+  sync: 'value',
+  consume: 'value',
+  'wide-produce': 'value',
+  'wide-consume': 'value',
+  'wide-latency': 'p99',
+  'replicated-produce': 'value',
+}
 const labels: Record<Metric, string> = {
   value: 'result',
   p99: 'p99',
+  stall: 'longest stall',
+  batchRecords: 'batch size',
   cpu: 'broker CPU time',
   eventLoop: 'event-loop time',
   clientCpu: 'client CPU time',
   jitPercent: 'JIT compilation',
 }
-const absent = '–'
 
 const isRate = ({ unit }: Workload): boolean => unit.endsWith('/s')
 
 function metricUnit({ unit }: Workload, metric: Metric): string {
   if (metric === 'value' || metric === 'p99') return unit
   if (metric === 'jitPercent') return '%'
-  return unit === 'MB/s' ? 'ms/GB' : 'µs/record'
+  if (metric === 'stall') return 'ms'
+  if (metric === 'batchRecords') return 'records'
+  if (unit === 'MB/s') return 'ms/GB'
+  return unit === 'ms' ? 'µs/record' : `µs/${unit.replace('s/s', '')}`
 }
 
-const sorted = (result: Result, side: Side, metric: Metric): number[] =>
-  (result?.samples[side] ?? []).flatMap(sample => sample[metric] ?? []).toSorted((a, b) => a - b)
-
-/** NaN if there are no values. */
-const medianOf = (ascending: readonly number[]): number =>
-  ((ascending[(ascending.length - 1) >> 1] ?? NaN) + (ascending[ascending.length >> 1] ?? NaN)) / 2
+const valuesOf = (result: Result, side: Side, metric: Metric): number[] =>
+  (result?.samples[side] ?? []).flatMap(sample => sample[metric] ?? [])
 
 const median = (result: Result, side: Side, metric: Metric): number =>
-  medianOf(sorted(result, side, metric))
-
-/** Divides the samples of the same round, which cancels slow changes in the machine's speed. */
-const pairedRatios = (result: Result, side: Side, metric: Metric): number[] =>
-  (result?.samples[side] ?? [])
-    .map(
-      (other, round) => (result?.samples.current[round]?.[metric] ?? NaN) / (other[metric] ?? NaN),
-    )
-    .filter(each => !Number.isNaN(each))
-    .toSorted((a, b) => a - b)
+  medianOf(valuesOf(result, side, metric))
 
 /** Results that were saved without this measurement count as busy. */
 const wasBusy = ({ backgroundCores = [] }: WorkloadResult): boolean =>
@@ -68,19 +72,8 @@ const busyWorkloads = ({ workloads: measured }: Results): string[] =>
     result.error === undefined && wasBusy(result) ? name : [],
   )
 
-const format = (value: number, unit = ''): string =>
-  Number.isNaN(value)
-    ? absent
-    : `${value.toLocaleString('en-US', { maximumSignificantDigits: 3 })} ${unit}`.trim()
-
-function formatSpread(ascending: readonly number[], unit = ''): string {
-  const values = ascending.map(value => format(value))
-  const range = values.length > 1 ? ` (${values[0]}–${values.at(-1)})` : ''
-  return format(medianOf(ascending), unit) + range
-}
-
 const formatWithRange = (result: Result, side: Side, metric: Metric, unit = ''): string =>
-  formatSpread(sorted(result, side, metric), unit)
+  formatSpread(valuesOf(result, side, metric), unit)
 
 export const formatConditions = (conditions: Conditions): string =>
   `Measured on ${conditions.date} with Trimaran ${conditions.version} at commit ` +
@@ -92,7 +85,12 @@ export function checkTargets(results: Results) {
   if (results.isSmoke) return []
   return selectTargets(results.release).flatMap(
     ([name, metric, side, comparison, required, goal]) => {
-      const actual = medianOf(pairedRatios(results.workloads[name], side, metric))
+      const result = results.workloads[name]
+      const baseline =
+        side === 'kafka' || side === 'release'
+          ? valuesOf(result, side, metric)
+          : valuesOf(results.workloads[side], 'current', metric)
+      const actual = compare(valuesOf(result, 'current', metric), baseline).quotient
       const isMet = comparison === '≤' ? actual <= required : actual >= required
       return Number.isNaN(actual)
         ? []
@@ -124,14 +122,11 @@ export function textReport(results: Results): string {
         formatWithRange(result, side, metric),
       )
       if (cells.every(cell => cell === absent)) continue
-      const ratios = (['release', 'kafka'] as const).map(side => pairedRatios(result, side, metric))
+      const ratios = (['release', 'kafka'] as const).map(side =>
+        formatRatio(valuesOf(result, 'current', metric), valuesOf(result, side, metric)),
+      )
       const label = metric === 'value' ? workload.name : `  ${labels[metric]}`
-      rows.push([
-        label,
-        metricUnit(workload, metric),
-        ...cells,
-        ...ratios.map(each => formatSpread(each)),
-      ])
+      rows.push([label, metricUnit(workload, metric), ...cells, ...ratios])
     }
   }
   const targets = checkTargets(results).map(target => [
@@ -155,36 +150,54 @@ function markdownTable(header: readonly string[], rows: Table): string {
 }
 
 /** Failed workloads and those with too few rounds are not published. */
-function publishable(results: Results, { name }: Workload): Result {
+function publishable(results: Results, { name, rounds }: Workload): Result {
   const result = results.workloads[name]
   if (result === undefined || result.error !== undefined) return undefined
-  return result.samples.current.length >= roundsMin ? result : undefined
+  return result.samples.current.length >= Math.min(rounds, roundsMin) ? result : undefined
 }
 
-function formatComparison(workload: Workload, result: Result, metric: Metric): string {
+function compareWithKafka(workload: Workload, result: Result, metric: Metric): string {
   if (result === undefined) return 'not measured'
-  const ratios = pairedRatios(result, 'kafka', metric)
-  if (ratios.length === 0) return absent
-  const isHigher = medianOf(ratios) > 1
-  const factors = isHigher ? ratios : ratios.map(each => 1 / each).toReversed()
-  const [min, factor, max] = [Math.min(...factors), medianOf(factors), Math.max(...factors)]
-  if (min <= 1 || factor < 1.1) return 'about equal'
-  const text = (value: number): string => value.toFixed(value < 10 ? 1 : 0)
-  const direction = isHigher === isRate(workload) ? 'better' : 'worse'
-  return `${text(factor)} × ${direction} (${text(min)}–${text(max)})`
+  const isHigherBetter = metric === 'value' && isRate(workload)
+  return formatComparison(
+    valuesOf(result, 'current', metric),
+    valuesOf(result, 'kafka', metric),
+    isHigherBetter,
+  )
 }
 
-function resultsMarkdown(results: Results): string {
+function partitionCostMarkdown(results: Results): string {
+  const baseline = valuesOf(results.workloads['partitions-30'], 'current', 'eventLoop')
+  const rows = published
+    .filter(({ skipsKafka }) => skipsKafka === true)
+    .map(workload => {
+      const result = publishable(results, workload)
+      const cells = (['value', 'batchRecords', 'eventLoop'] as const).map(metric =>
+        formatWithRange(result, 'current', metric, metricUnit(workload, metric)),
+      )
+      return [
+        workload.title,
+        ...cells,
+        formatRatio(valuesOf(result, 'current', 'eventLoop'), baseline),
+      ]
+    })
+  return markdownTable(
+    ['Trimaran only', 'throughput', 'batch size', 'event-loop time', '÷ 30 partitions'],
+    rows,
+  )
+}
+
+export function resultsMarkdown(results: Results): string {
   const times: string[][] = []
   const rates: string[][] = []
   const warmUps: string[][] = []
-  for (const workload of published) {
+  for (const workload of published.filter(({ skipsKafka }) => skipsKafka !== true)) {
     const result = publishable(results, workload)
     const row = (metric: Metric, suffix = ''): string[] => [
       workload.title + suffix,
-      formatWithRange(result, 'current', metric, workload.unit),
-      formatWithRange(result, 'kafka', metric, workload.unit),
-      formatComparison(workload, result, metric),
+      formatWithRange(result, 'current', metric, metricUnit(workload, metric)),
+      formatWithRange(result, 'kafka', metric, metricUnit(workload, metric)),
+      compareWithKafka(workload, result, metric),
     ]
     const cost = (side: Side, metric: Metric): string =>
       format(median(result, side, metric), metricUnit(workload, metric))
@@ -195,8 +208,9 @@ function resultsMarkdown(results: Results): string {
         cost('current', 'eventLoop'),
         cost('kafka', 'cpu'),
       ])
-    else if (sorted(result, 'current', 'p99').length === 0) times.push(row('value'))
+    else if (valuesOf(result, 'current', 'p99').length === 0) times.push(row('value'))
     else times.push(row('value', ', p50'), row('p99', ', p99'))
+    if (valuesOf(result, 'current', 'stall').length > 0) times.push(row('stall', ', longest stall'))
     const seconds = result?.warmUpSeconds.kafka
     const jitPercent = Math.round(median(result, 'kafka', 'jitPercent'))
     if (seconds !== undefined) warmUps.push([workload.title, `${seconds} s`, `${jitPercent}%`])
@@ -204,11 +218,12 @@ function resultsMarkdown(results: Results): string {
   const columns = ['Trimaran', `Kafka ${results.kafka}`, 'comparison']
   return [
     'Cells show the median, with the range of the rounds in parentheses.',
-    markdownTable(['three nodes', ...columns], times),
+    markdownTable(['time and memory (three nodes unless stated)', ...columns], times),
     markdownTable(
       ['throughput', ...columns, 'CPU time', 'event-loop time', "Kafka's CPU time"],
       rates,
     ),
+    partitionCostMarkdown(results),
     formatConditions(results.conditions),
     'Where JIT compilation still took a large share of the measured CPU time, Kafka would improve\n' +
       'with a longer warm-up:',
@@ -216,19 +231,17 @@ function resultsMarkdown(results: Results): string {
   ].join('\n\n')
 }
 
-function readmeMarkdown(results: Results): string {
-  const rows = headlines
-    .flatMap(name => published.filter(workload => workload.name === name))
-    .map(workload => {
-      const result = publishable(results, workload)
-      const cell = (side: Side): string => format(median(result, side, 'value'), workload.unit)
-      return [
-        workload.title,
-        cell('current'),
-        cell('kafka'),
-        formatComparison(workload, result, 'value'),
-      ]
-    })
+export function readmeMarkdown(results: Results): string {
+  const rows = Object.entries(headlines).map(([name, metric]) => {
+    const workload = must(
+      published.find(each => each.name === name),
+      `the workload ${name}`,
+    )
+    const result = publishable(results, workload)
+    const cell = (side: Side): string => format(median(result, side, metric), workload.unit)
+    const title = metric === 'value' ? workload.title : `${workload.title}, ${labels[metric]}`
+    return [title, cell('current'), cell('kafka'), compareWithKafka(workload, result, metric)]
+  })
   return markdownTable(['measurement', 'Trimaran', `Kafka ${results.kafka}`, 'comparison'], rows)
 }
 

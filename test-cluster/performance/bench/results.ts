@@ -12,6 +12,10 @@ export type Side = (typeof sides)[number]
 export interface Sample {
   readonly value: number
   readonly p99?: number
+  /** The slowest response to a probe during the round, in ms. */
+  readonly stall?: number
+  /** The mean number of records in a produced batch. */
+  readonly batchRecords?: number
   readonly cpu?: number
   readonly eventLoop?: number
   readonly clientCpu?: number

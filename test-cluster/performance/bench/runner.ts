@@ -4,10 +4,15 @@ import type { Testbed } from './testbed.ts'
 export interface Workload {
   readonly name: string
   readonly title: string
-  readonly unit: 'MB/s' | 'records/s' | 'ms' | 'MB'
+  readonly unit: 'MB/s' | 'records/s' | 'commits/s' | 'transactions/s' | 'ms' | 'MB'
   readonly rounds: number
   /** True if it runs only when selected by name. Its results are not published. */
   readonly isOptional?: boolean
+  /** True if a full run saves time by not measuring the release. */
+  readonly skipsRelease?: boolean
+  readonly skipsKafka?: boolean
+  /** Writes data before an earlier workload, if that is selected too, so that it ages meanwhile. */
+  readonly preparation?: { readonly before: string; prepare(run: WorkloadRun): Promise<void> }
   measure(run: WorkloadRun): Promise<void>
 }
 
@@ -15,6 +20,7 @@ export interface RunOptions {
   /** Overrides the workload's number of rounds, and lifts its time budget. */
   readonly rounds: number | undefined
   readonly isSmoke: boolean
+  readonly isFullRun?: boolean
   readonly log: (text: string) => void
 }
 
@@ -34,16 +40,27 @@ export class WorkloadRun {
     seconds: 0,
     backgroundCores: [],
   }
+  readonly #isSkipped: Record<Side, boolean | undefined>
   readonly #unit: string
   readonly #deadlineMs: number
 
-  constructor(workload: Workload, testbed: Testbed, { rounds, isSmoke, log }: RunOptions) {
+  constructor(workload: Workload, testbed: Testbed, options: RunOptions) {
+    const { rounds, isSmoke, isFullRun, log } = options
+    this.#isSkipped = {
+      current: false,
+      kafka: workload.skipsKafka,
+      release: isFullRun && workload.skipsRelease,
+    }
     this.testbed = testbed
     this.isSmoke = isSmoke
     this.rounds = rounds ?? (isSmoke ? 1 : workload.rounds)
     this.log = log
     this.#unit = workload.unit
     this.#deadlineMs = rounds === undefined ? performance.now() + timeBudgetMs : Infinity
+  }
+
+  get sides(): Side[] {
+    return this.testbed.sides.filter(side => this.#isSkipped[side] !== true)
   }
 
   record(side: Side, sample: Sample): void {
@@ -60,13 +77,14 @@ export class WorkloadRun {
     measure: (side: Side, round: number) => Promise<Sample>,
     kafkaRoundsMax = Infinity,
   ): Promise<void> {
+    await this.testbed.untilWrittenBack()
     for (let round = 1; round <= this.rounds; round++) {
       if (round > roundsMin && performance.now() > this.#deadlineMs) return
-      await this.sampleBackground()
-      const sides = this.testbed.sides.filter(side => side !== 'kafka' || round <= kafkaRoundsMax)
+      await Promise.all([this.sampleBackground(), this.testbed.untilIdle()])
+      const sides = this.sides.filter(side => side !== 'kafka' || round <= kafkaRoundsMax)
       const first = (round - 1) % sides.length
       for (const side of [...sides.slice(first), ...sides.slice(0, first)]) {
-        await this.testbed.untilIdle()
+        if (side !== sides[first]) await this.testbed.untilIdle()
         this.record(side, await measure(side, round))
       }
     }

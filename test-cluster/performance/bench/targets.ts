@@ -1,11 +1,12 @@
-/** Bounds on the median ratio of this build's rounds to another side's. None is published. */
+/** Bounds on the quotient of this build's median and a baseline's. None is published. */
 import type { Sample } from './results.ts'
 import { workloads } from './workloads.ts'
 
 type Target = readonly [
   workload: string,
   metric: keyof Sample,
-  side: 'kafka' | 'release',
+  /** Another side of the same workload, or this build in another workload. */
+  side: 'kafka' | 'release' | 'partitions-30',
   comparison: '≤' | '≥',
   required: number,
   goal?: number,
@@ -26,6 +27,10 @@ const improvements: Readonly<Record<string, readonly Target[]>> = {
     ['backlog', 'cpu', 'release', '≤', 0.6],
     ['in-process', 'value', 'release', '≤', 0.75, 0.5],
   ],
+  dce781a: [
+    ['commits', 'value', 'release', '≥', 1],
+    ['transactions', 'value', 'release', '≥', 1],
+  ],
 }
 
 const againstKafka: readonly Target[] = [
@@ -34,11 +39,23 @@ const againstKafka: readonly Target[] = [
   ['produce', 'value', 'kafka', '≥', 0.9, 1.5],
   ['sync', 'value', 'kafka', '≥', 0.9, 1.5],
   ['tls', 'value', 'kafka', '≥', 0.85, 1.2],
+  ['wide-produce', 'value', 'kafka', '≥', 0.9, 1.5],
+  ['wide-consume', 'value', 'kafka', '≥', 0.9, 1.2],
+  ['wide-latency', 'p99', 'kafka', '≤', 1, 0.5],
+  ['wide-replay', 'value', 'kafka', '≥', 0.85, 1.2],
+  ['tailing', 'p99', 'kafka', '≤', 1.1, 0.5],
+  ['commits', 'value', 'kafka', '≥', 0.96, 1.5],
+]
+
+const partitionScaling: readonly Target[] = [
+  ['partitions-500', 'eventLoop', 'partitions-30', '≤', 1.5],
+  ['partitions-5000', 'eventLoop', 'partitions-30', '≤', 2],
 ]
 
 const noRegression: readonly Target[] = [
   ['consume', 'cpu', 'release', '≤', 1.1, 1],
   ['consume', 'eventLoop', 'release', '≤', 1.1, 1],
+  ['latency', 'p99', 'release', '≤', 1.1, 1],
   ...workloads
     .filter(({ isOptional }) => isOptional !== true)
     .map(({ name, unit }): Target =>
@@ -52,5 +69,10 @@ export function selectTargets(release: string | null): Target[] {
   const gains = improvements[release?.slice(0, 7) ?? ''] ?? []
   const hasGain = ([name, metric]: Target): boolean =>
     gains.some(gain => gain[0] === name && gain[1] === metric)
-  return [...gains, ...againstKafka, ...noRegression.filter(target => !hasGain(target))]
+  return [
+    ...gains,
+    ...againstKafka,
+    ...partitionScaling,
+    ...noRegression.filter(target => !hasGain(target)),
+  ]
 }

@@ -25,6 +25,8 @@ import { type Side, sides } from './results.ts'
 export type Topology = 'single' | 'tls' | 'replicated'
 
 const portsPerSide = 10
+/** Enough for the old data of all sides at 25 MB/s. */
+const writebackTimeoutMs = 300_000
 /** The clusters are idle if they use no more than this much CPU time in one interval. */
 const idle = { cpuMs: 20, intervalMs: 100, timeoutMs: 1_000 }
 
@@ -33,7 +35,11 @@ export class Testbed {
   /** The directory of each Trimaran side's built package. */
   readonly packages = new Map<Side, string>()
   kafka: KafkaInstallation | null = null
+  /** The sides whose processes have served a load, and so have compiled much of their code. */
+  readonly warmSides = new Set<Side>()
   readonly #clusters = new Map<Side, Cluster>()
+  readonly #prepared = new Map<Side, Map<object, Promise<unknown>>>()
+  #writeback: Promise<unknown> = Promise.resolve()
   #topology: Topology | null = null
   #port = 0
   #loadProgram: Promise<string> | undefined
@@ -94,15 +100,31 @@ export class Testbed {
         ? new KafkaCluster(must(this.kafka, 'Kafka'), options, tls?.security)
         : new TrimaranCluster({ ...options, main: join(built, 'bin/trimaran') }, tls?.security)
     this.#clusters.set(side, cluster)
+    this.#prepared.set(side, new Map())
     return cluster
   }
 
-  /**
-   * Starts a cluster on every side. Returns true if it reuses those of the previous workload,
-   * which have already compiled much of their code.
-   */
-  async use(topology: Topology): Promise<boolean> {
-    if (this.#topology === topology) return true
+  /** Runs `prepare` once per key for the side's current cluster. */
+  once<T>(side: Side, key: object, prepare: () => Promise<T>): Promise<T> {
+    const prepared = must(this.#prepared.get(side), `the cluster of ${side}`)
+    if (!prepared.has(key)) prepared.set(key, prepare())
+    return prepared.get(key) as Promise<T>
+  }
+
+  /** Flushes the page cache now, because the kernel would otherwise do so during later rounds. */
+  startWriteback(): void {
+    this.#writeback = runOk('sync', ['-f', this.directory], { timeoutMs: writebackTimeoutMs })
+  }
+
+  async untilWrittenBack(): Promise<void> {
+    const pending = this.#writeback
+    this.#writeback = Promise.resolve()
+    await pending
+  }
+
+  /** Starts a cluster on every side, unless those of the previous workload can be reused. */
+  async use(topology: Topology): Promise<void> {
+    if (this.#topology === topology) return
     await this.stopAll()
     for (const side of this.sides) {
       const cluster = await this.create(side, topology)
@@ -110,7 +132,6 @@ export class Testbed {
       await untilHealthy(cluster.addresses)
     }
     this.#topology = topology
-    return false
   }
 
   /** Leaves no cluster running. Node writes its compile cache on a clean exit at the latest. */
@@ -146,6 +167,7 @@ export class Testbed {
   async stop(side: Side): Promise<void> {
     const cluster = this.#clusters.get(side)
     this.#clusters.delete(side)
+    this.warmSides.delete(side)
     this.#topology = null
     await cluster?.stop()
   }

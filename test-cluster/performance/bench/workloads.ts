@@ -1,21 +1,131 @@
 /** docs/reference/benchmarks.md describes the method of each workload. */
+import { bulkBacklog, consumeBacklog, singleRecordBacklog } from './backlog.ts'
 import { failover, idleMemory, inProcessStartup, startup } from './lifecycle.ts'
 import {
   bulkProduce,
   consume,
-  consumeBacklog,
   endToEndLatency,
+  offsetCommits,
   smallRecordProduce,
   syncProduce,
-  underLoad,
+  transactions,
   zstdProduce,
 } from './loads.ts'
+import { longProduce } from './long-produce.ts'
 import { relayFloor } from './relay/measure.ts'
+import { type SharedTopic, underLoad } from './rounds.ts'
 import type { Workload } from './runner.ts'
+import {
+  pacedLatency,
+  pacedReplay,
+  pacedTopic,
+  tailingLatency,
+  wideConsume,
+  wideProduce,
+  wideTopic,
+} from './wide-loads.ts'
+
+const oneNode = { topology: 'single', prefix: '', nodes: 'one node' } as const
+const threeNodes = { topology: 'replicated', prefix: 'replicated-', nodes: 'three nodes' } as const
+type Variant = typeof oneNode | typeof threeNodes
+
+const flushedTopic = { partitions: 6, configs: { 'flush.messages': '1' } }
+
+const coordinatorWorkloads = ({ topology, prefix, nodes }: Variant): Workload[] => [
+  {
+    name: `${prefix}commits`,
+    title: `${nodes}, synchronous offset commits`,
+    unit: 'commits/s',
+    rounds: 3,
+    measure: underLoad(topology, offsetCommits, 20, { partitions: 6 }),
+  },
+  {
+    name: `${prefix}transactions`,
+    title: `${nodes}, transactions of four records`,
+    unit: 'transactions/s',
+    rounds: 3,
+    measure: underLoad(topology, transactions, 20, { partitions: 6 }),
+  },
+]
+
+const smallBatchWorkloads = ({ topology, prefix, nodes }: Variant): Workload[] => [
+  {
+    name: `${prefix}small-backlog`,
+    title: `${nodes}, replay old single-record batches`,
+    unit: 'records/s',
+    rounds: 3,
+    skipsRelease: true,
+    ...consumeBacklog(topology, singleRecordBacklog, `${prefix}commits`),
+  },
+  {
+    name: `${prefix}flush`,
+    title: `${nodes}, 32 producers with \`flush.messages=1\``,
+    unit: 'records/s',
+    rounds: 3,
+    skipsRelease: true,
+    measure: underLoad(topology, syncProduce, 8, flushedTopic),
+  },
+  {
+    name: `${prefix}tailing`,
+    title: `${nodes}, latency with 30 tailing consumers`,
+    unit: 'ms',
+    rounds: 3,
+    skipsRelease: true,
+    measure: underLoad(topology, tailingLatency, 12, { partitions: 12 }),
+  },
+]
+
+const pacedWorkloads = ({ topology, prefix, nodes }: Variant): Workload[] => [
+  {
+    name: `${prefix}wide-latency`,
+    title: `${nodes}, latency with 100 partitions`,
+    unit: 'ms',
+    rounds: 3,
+    skipsRelease: true,
+    measure: underLoad(topology, pacedLatency, 18, pacedTopic),
+  },
+  {
+    name: `${prefix}wide-replay`,
+    title: `${nodes}, replay 100 partitions`,
+    unit: 'MB/s',
+    rounds: 3,
+    skipsRelease: true,
+    measure: pacedReplay(topology, 8),
+  },
+]
+
+const wideWorkloads = ({ topology, prefix, nodes }: Variant): Workload[] => [
+  {
+    name: `${prefix}wide-produce`,
+    title: `${nodes}, produce to 500 partitions`,
+    unit: 'records/s',
+    rounds: 3,
+    skipsRelease: true,
+    measure: underLoad(topology, wideProduce, 20, wideTopic),
+  },
+  {
+    name: `${prefix}wide-consume`,
+    title: `${nodes}, consume 500 partitions`,
+    unit: 'records/s',
+    rounds: 3,
+    skipsRelease: true,
+    measure: wideConsume(topology, 8),
+  },
+]
+
+const partitionCost = (topic: SharedTopic): Workload => ({
+  name: `partitions-${topic.partitions}`,
+  title: `one node, produce cost at ${topic.partitions.toLocaleString('en-US')} partitions`,
+  unit: 'records/s',
+  rounds: 3,
+  skipsRelease: true,
+  skipsKafka: true,
+  measure: underLoad('single', wideProduce, 0, topic),
+})
 
 /**
  * In run order. Workloads that share clusters are adjacent, and small requests come first because
- * they warm up a JVM fastest.
+ * they warm up a JVM fastest. The widest topics come last, so that they need not be deleted.
  */
 export const workloads: readonly Workload[] = [
   {
@@ -67,13 +177,20 @@ export const workloads: readonly Workload[] = [
     rounds: 3,
     measure: underLoad('single', consume(5), 10),
   },
+  ...coordinatorWorkloads(oneNode),
   {
     name: 'backlog',
     title: 'one node, consume data older than 60 s',
     unit: 'MB/s',
     rounds: 3,
-    measure: consumeBacklog,
+    ...consumeBacklog('single', bulkBacklog, 'commits'),
   },
+  ...smallBatchWorkloads(oneNode),
+  ...pacedWorkloads(oneNode),
+  partitionCost({ partitions: 30 }),
+  partitionCost(wideTopic),
+  ...wideWorkloads(oneNode),
+  partitionCost({ partitions: 5000 }),
   {
     name: 'tls',
     title: 'one node, bulk produce over TLS',
@@ -124,6 +241,18 @@ export const workloads: readonly Workload[] = [
     isOptional: true,
     measure: underLoad('replicated', smallRecordProduce, 60),
   },
+  ...coordinatorWorkloads(threeNodes),
+  ...smallBatchWorkloads(threeNodes),
+  {
+    name: 'long-produce',
+    title: 'three nodes, one minute of bulk produce',
+    unit: 'MB/s',
+    rounds: 1,
+    skipsRelease: true,
+    measure: longProduce,
+  },
+  ...pacedWorkloads(threeNodes),
+  ...wideWorkloads(threeNodes),
   {
     name: 'failover',
     title: 'failover after the leader is killed',

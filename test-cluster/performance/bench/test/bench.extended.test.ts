@@ -59,10 +59,10 @@ test.each(['--only typo', '--rounds 0', '--smoke --readme', '--release no-such-c
   },
 )
 
-test('a default run covers every target, with at least three rounds', () => {
+test('a default run covers every target, and repeats all but the longest round', () => {
   const names = parseOptions([], () => {}).workloads.map(({ name }) => name)
   expect(selectTargets('565b1ec0').filter(([name]) => !names.includes(name))).toEqual([])
-  expect(workloads.filter(({ rounds }) => rounds < 3)).toEqual([])
+  expect(workloads.filter(({ rounds }) => rounds < 3)).toMatchObject([{ name: 'long-produce' }])
 })
 
 test('targets compare medians, and the terminal shows misses and failures', () => {
@@ -82,17 +82,6 @@ function copyPages(): string {
   for (const page of pages) cpSync(join(root, page), join(directory, page))
   return directory
 }
-
-test.each([
-  [[100, 200, 400], [50, 100, 100], '2.0 × better (2.0–4.0)'],
-  [[100, 100, 300], [200, 200, 200], 'about equal'],
-])('rounds of %j and %j are %s', (current, kafka, comparison) => {
-  const directory = copyPages()
-  const produce = { ...result, samples: { current: samples(...current), kafka: samples(...kafka) } }
-  publish(directory, { ...results, workloads: { produce } })
-  const row = /one node, bulk produce.*/.exec(readFileSync(join(directory, 'README.md'), 'utf8'))
-  expect(row[0]).toContain(comparison)
-})
 
 test.each([[[0, 1]], [undefined]])(
   'a background load of %j cores prevents publishing',
@@ -117,8 +106,8 @@ test('the pages show wins and losses, but no release, target or failed workload'
   expect(publish(directory, results)).toContain('backlog')
   for (const page of pages) {
     const text = readFileSync(join(directory, page), 'utf8')
-    expect(text).toMatch(/bulk produce \| 100 MB\/s.*2\.0 × worse/)
-    expect(text).toMatch(/acknowledgement \| 100 ms.*2\.0 × better/)
+    expect(text).toMatch(/bulk produce \| 100 MB\/s.*2\.00 × worse/)
+    expect(text).toMatch(/acknowledgement \| 100 ms.*2\.00 × better/)
     expect(text).not.toMatch(/\b777\b|565b1ec|MISSED|disk full|60 s \| 100/)
   }
   expect(() => publish(directory, { ...results, isSmoke: true })).toThrow('--smoke')
@@ -158,11 +147,11 @@ test.runIf(isLinux)('event-loop time excludes the thread pool', async () => {
 
 test.runIf(isLinux && installed('go', ['version'], 'the benchmark needs Go'))(
   'a smoke run measures and saves every default workload',
-  { timeout: 600_000 },
+  { timeout: 900_000 },
   async () => {
     const file = join(temporaryDirectory(), 'samples.json')
     const args = [join(import.meta.dirname, '../main.ts'), '--smoke', '--samples', file]
-    await runOk(process.execPath, args, { timeoutMs: 590_000 })
+    await runOk(process.execPath, args, { timeoutMs: 890_000 })
     const saved = loadResults(file).workloads
     for (const { name } of parseOptions([], () => {}).workloads)
       expect(saved[name]?.samples.current[0]?.value).toBeGreaterThan(0)

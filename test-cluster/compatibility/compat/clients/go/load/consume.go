@@ -1,27 +1,33 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log"
+	"maps"
 	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// consume reads the whole topic with new groups, at least once and until the duration has elapsed.
+// consume reads the topic with new groups, at least once and until the duration has elapsed.
 func consume() {
+	starts := map[int32]kgo.Offset{}
 	if *recordCount == 0 {
-		for _, end := range endOffsets() {
-			*recordCount += int(end.Offset)
+		for partition, end := range endOffsets() {
+			count := min(end.Offset, cmp.Or(*lastCount, end.Offset))
+			starts[partition] = kgo.NewOffset().At(end.Offset - count)
+			*recordCount += int(count)
 		}
 	}
 	for pass := 0; pass == 0 || elapsed < *duration; pass++ {
 		clients := make([]*kgo.Client, *clientCount)
 		resume := make([]func(), *clientCount)
 		inParallel(func(index int) {
-			clients[index], resume[index] = joinGroup(fmt.Sprintf("%s-%d", uniqueName(index), pass))
+			group := fmt.Sprintf("%s-%d", uniqueName(index), pass)
+			clients[index], resume[index] = joinGroup(group, starts)
 		})
 		measure(func(index int, _ time.Time) {
 			resume[index]()
@@ -41,7 +47,7 @@ func consume() {
 }
 
 // joinGroup returns a member that has its assignment, and a function that lets it start fetching.
-func joinGroup(group string, options ...kgo.Opt) (*kgo.Client, func()) {
+func joinGroup(group string, starts map[int32]kgo.Offset, options ...kgo.Opt) (*kgo.Client, func()) {
 	type offsets = map[string]map[int32]kgo.Offset
 	assigned, resumed := make(chan struct{}), make(chan struct{})
 	signalAssigned := sync.OnceFunc(func() { close(assigned) })
@@ -51,6 +57,7 @@ func joinGroup(group string, options ...kgo.Opt) (*kgo.Client, func()) {
 		kgo.AdjustFetchOffsetsFn(func(_ context.Context, fetched offsets) (offsets, error) {
 			signalAssigned()
 			<-resumed
+			maps.Copy(fetched[*topic], starts)
 			return fetched, nil
 		}),
 	)...)
@@ -62,7 +69,7 @@ func joinGroup(group string, options ...kgo.Opt) (*kgo.Client, func()) {
 func commitOffsets() {
 	clients := make([]*kgo.Client, *clientCount)
 	inParallel(func(index int) {
-		client, resume := joinGroup(uniqueName(index), kgo.DisableAutoCommit())
+		client, resume := joinGroup(uniqueName(index), nil, kgo.DisableAutoCommit())
 		client.PauseFetchTopics(*topic)
 		resume()
 		clients[index] = client
@@ -74,4 +81,10 @@ func commitOffsets() {
 		}
 	})
 	inParallel(func(index int) { clients[index].Close() })
+}
+
+func countRecords() {
+	for _, end := range endOffsets() {
+		records.Add(end.Offset)
+	}
 }

@@ -28,7 +28,7 @@ import (
 )
 
 var (
-	mode        = flag.String("mode", "", "produce, sync, fill, consume, latency, commit or transact")
+	mode        = flag.String("mode", "", "produce, sync, fill, count, consume, latency, commit or transact")
 	servers     = flag.String("servers", "", "bootstrap servers")
 	topic       = flag.String("topic", "", "an existing topic")
 	caFile      = flag.String("ca", "", "CA certificate; enables TLS")
@@ -43,6 +43,7 @@ var (
 
 	fetchBytes     = flag.Int("fetch-bytes", 50<<20, "fetch.max.bytes")
 	partitionBytes = flag.Int("partition-bytes", 1<<20, "max.partition.fetch.bytes")
+	lastCount      = flag.Int64("last", 0, "for consume, read only this many records of each partition")
 	rate           = flag.Int("rate", 1000, "for latency, the total records per second")
 	consumerCount  = flag.Int("consumers", 1, "for latency, consumers that each read every record")
 
@@ -66,6 +67,7 @@ func main() {
 		"produce":  produce,
 		"sync":     produceSync,
 		"fill":     fill,
+		"count":    countRecords,
 		"consume":  consume,
 		"latency":  measureLatency,
 		"commit":   commitOffsets,

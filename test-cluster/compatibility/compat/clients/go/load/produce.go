@@ -1,13 +1,25 @@
 package main
 
 import (
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
+// batchCounter shows how full the batches are, which depends on the speed of the broker.
+type batchCounter struct{ atomic.Int64 }
+
+func (counter *batchCounter) OnProduceBatchWritten(
+	kgo.BrokerMetadata, string, int32, kgo.ProduceBatchMetrics,
+) {
+	counter.Add(1)
+}
+
 func produce() {
-	clients := connectProducers()
+	var batches batchCounter
+	clients := connectProducers(kgo.WithHooks(&batches))
+	batches.Store(0)
 	measure(func(index int, deadline time.Time) {
 		for sent := 0; *recordCount == 0 || sent < *recordCount / *clientCount; sent++ {
 			if sent%256 == 255 && time.Now().After(deadline) {
@@ -18,6 +30,7 @@ func produce() {
 		}
 		check(clients[index].Flush(ctx))
 	})
+	result["batches"] = batches.Load()
 }
 
 func produceSync() {

@@ -1,0 +1,54 @@
+import { expect, test } from 'vitest'
+import { formatComparison } from '../figures.ts'
+import { checkTargets, readmeMarkdown, resultsMarkdown } from '../report.ts'
+
+test.each([
+  [[172], [11_600], false, '67.4 × better'],
+  [[7790, 6510, 9650], [9380, 11_300, 7920], true, '1.20 × worse (0.82–1.74)'],
+  // The figures are shown as 100 and 101, although they differ by only 0.2%.
+  [[100.4], [100.6], true, '1.01 × worse'],
+  [[100.4], [99.99], true, '1.00 ×'],
+  [[10, 10, 5, 5, 5], [100, 100], false, '20.0 × better (10.0–20.0)'],
+  [[1], [], true, '–'],
+])('a comparison of %j and %j divides the figures shown', (values, baseline, isRate, text) => {
+  expect(formatComparison(values, baseline, isRate)).toBe(text)
+})
+
+const repeat = (sample, length) => (sample ? Array.from({ length }, () => sample) : [])
+const measured = (current, kafka, rounds = 3) => ({
+  samples: { current: repeat(current, rounds), kafka: repeat(kafka, rounds), release: [] },
+  warmUpSeconds: {},
+})
+const results = {
+  conditions: {},
+  release: null,
+  kafka: '4.3.1',
+  workloads: {
+    'wide-produce': measured({ value: 100_400 }, { value: 200_400 }),
+    'wide-latency': measured({ value: 1, p99: 30 }, { value: 2, p99: 10 }),
+    'long-produce': measured({ value: 100, stall: 400 }, { value: 100, stall: 200 }, 1),
+    'partitions-30': measured({ value: 1, eventLoop: 2 }),
+    'partitions-500': measured({ value: 1, eventLoop: 2.5 }),
+  },
+}
+
+test('the README shows the wide workloads, whatever their results', () => {
+  const table = readmeMarkdown(results)
+  expect(table).toContain('| 100,000 records/s | 200,000 records/s | 2.00 × worse (2.00–2.00) |')
+  expect(table).toContain('100 partitions, p99 | 30 ms | 10 ms | 3.00 × worse')
+  expect(table).toContain('consume 500 partitions | – | – | not measured')
+})
+
+test('the results show the longest stall and the cost of more partitions', () => {
+  const tables = resultsMarkdown(results)
+  expect(tables).toContain('longest stall | 400 ms | 200 ms | 2.00 × worse |')
+  expect(tables).toContain('| 2.5 µs/record (2.5–2.5) | 1.25 (1.25–1.25) |')
+})
+
+test('targets use the published quotients', () => {
+  expect(checkTargets(results)).toMatchObject([
+    { name: 'wide-produce', actual: 0.5, isMet: false },
+    { name: 'wide-latency', actual: 3, isMet: false },
+    { name: 'partitions-500', actual: 1.25, isMet: true },
+  ])
+})
