@@ -3,6 +3,7 @@ import {
   BATCH_OVERHEAD,
   type BatchHeader,
   batchSizeBytes,
+  ChecksumChain,
   MAGIC,
   MAGIC_OFFSET,
   readBatchHeader,
@@ -52,6 +53,8 @@ export interface ScanRange {
   readonly bounds?: SegmentBounds
   /** Verify the checksum of every batch before visiting it. */
   readonly verify: boolean
+  /** With `verify`, takes over the verification of checksums. */
+  readonly checksums?: ChecksumChain
   /** Start with a small read even if `verify` is set. */
   readonly mayEndEarly?: boolean
   /** Tried before each read. The result need only stay valid until the scan reads again. */
@@ -128,7 +131,9 @@ export function* scanBatches(
     if (!needsBytes && sizeBytes >= skippedBytesMin) buffer.nextReadBytes = firstChunkBytes
     const { chunk, chunkStart } = buffer
     const chunkPosition = position - chunkStart
-    if (range.verify && !verifyBatchCrc(chunk, chunkPosition, sizeBytes))
+    if (range.checksums !== undefined && buffer.contains(position, sizeBytes))
+      range.checksums.add(chunk, chunkPosition, sizeBytes)
+    else if (range.verify && !verifyBatchCrc(chunk, chunkPosition, sizeBytes))
       return { position, problem: 'checksum mismatch' }
     const problem = validator.validate(header, position, next)
     if (problem !== null) return { position, problem }
@@ -215,13 +220,21 @@ export function positionOfBatchAfter(
 
 /**
  * Returns whether the range can be sent to a consumer unchanged: it consists of complete, valid
- * batches, none of which is empty. It blocks.
+ * batches, none of which is empty. It blocks, and overwrites the buffers that `file` returns.
  */
 export function canSendUnchanged(file: Pick<ReadableFile, 'read'>, bounded: BoundedRange): boolean {
-  const range = { ...bounded, minOffset: bounded.bounds.baseOffset, verify: true }
+  const checksums = new ChecksumChain()
+  const { from, to, bounds } = bounded
+  const range = { from, to, bounds, minOffset: bounds.baseOffset, verify: true, checksums }
+  const read = (position: number, lengthBytes: number): Uint8Array => {
+    // The read may reuse the previous buffer.
+    checksums.verify()
+    return file.read(position, lengthBytes)
+  }
   let hasRecords = true
   const visit = ({ header }: ScannedBatch): boolean => (hasRecords = header.recordCount > 0)
-  return readSync(scanBatches(blockingFile(file), range, visit)).problem === null && hasRecords
+  const { problem } = readSync(scanBatches(blockingFile({ read }), range, visit))
+  return problem === null && hasRecords && checksums.verify()
 }
 
 const blockingFile = (file: Pick<ReadableFile, 'read'>): ReadableFile => ({
