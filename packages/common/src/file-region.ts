@@ -25,6 +25,12 @@ export interface OpenRegion {
    */
   send<T>(from: number, transfer: (range: DescriptorRange) => Promise<T>): Promise<T | null>
   read(from: number, lengthBytes: number): Promise<Uint8Array>
+  /**
+   * Returns the range from `from` on if the file has an open descriptor, or else null. The
+   * descriptor is valid only until the caller yields.
+   */
+  rangeIfOpen?(from: number): DescriptorRange | null
+  /** Releases the file. Later calls still succeed while its segment is part of the log. */
   close(): void
 }
 

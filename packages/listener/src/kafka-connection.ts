@@ -13,7 +13,6 @@ import {
   readRegions,
   type ResponsePart,
   type SecurityProtocol,
-  totalLength,
   usesSasl,
   withOpenRegions,
 } from '@trimaran/common'
@@ -51,19 +50,19 @@ const readAheadBytes = 64 * 1024
  */
 const defaultHalfClosedMaxMs = 10_000
 const sizeFieldBytes = 4
-/** If more of a zero-copy response remains to be written, it includes copied records. */
-const trailerBytesMax = 64 * 1024
 /** How long a closing connection waits for the client to close its side; see `#end`. */
 const lingerMs = 1_000
 
 /**
  * Sends a response that has file regions, and resolves with the bytes that remain to be written.
- * `onSent` receives the number of bytes that bypassed Node's socket.
+ * `onSent` reports progress, with the number of bytes that bypassed Node's socket. `memoryBytes`
+ * are reserved for the response's records.
  */
 export type SendRegions = (
   socket: Socket,
   parts: readonly (Uint8Array | OpenRegion)[],
   onSent: (sizeBytes: number) => void,
+  memoryBytes: number,
 ) => Promise<Uint8Array[]>
 
 /** What a connection needs from the socket server that accepted it. */
@@ -115,6 +114,7 @@ export class KafkaConnection {
   readonly #openedMs: number
   #lastActiveMs: number
   #zeroCopyBytes = 0
+  #isSendingRegions = false
   #isYielding = false
   #uncorkPending = false
   /**
@@ -174,7 +174,9 @@ export class KafkaConnection {
     if (this.#authenticator?.hasTimedOut() === true) return true
     const { connectionsMaxIdleMs, halfClosedMaxMs = defaultHalfClosedMaxMs } = this.#listener.limits
     const nowMs = this.#listener.nowMs()
-    const isBusy = this.#slots.length > 0
+    // A zero-copy response stays in flight while it waits for the client to read.
+    const awaitsClient = this.#isSendingRegions && this.#socket.writableLength > 0
+    const isBusy = this.#slots.length > 0 && !awaitsClient
     this.#backpressure.updateUnreadBytes()
     if (this.#inputEndedMs !== null) {
       // A half-closed client is either waiting for a request to complete, or has not read a
@@ -335,16 +337,18 @@ export class KafkaConnection {
   #sendRegions(slot: ResponseSlot, response: readonly ResponsePart[]): void {
     if (this.context.closed) return this.#onResponse(slot, null)
     const { sendRegions } = this.#listener
+    const onSent = (sizeBytes: number): void => {
+      this.#zeroCopyBytes += sizeBytes
+      this.#lastActiveMs = this.#listener.nowMs()
+      if (this.#inputEndedMs !== null) this.#inputEndedMs = this.#lastActiveMs
+    }
+    this.#isSendingRegions = true
     withOpenRegions(response, parts =>
       sendRegions !== undefined
-        ? sendRegions(this.#socket, parts, sizeBytes => (this.#zeroCopyBytes += sizeBytes))
+        ? sendRegions(this.#socket, parts, onSent, this.#backpressure.fetchReservation.usedBytes)
         : readRegions(parts),
     ).then(
-      rest => {
-        // A consumer that is too slow for zero-copy would hold a larger response in memory.
-        if (totalLength(rest) > trailerBytesMax) this.context.lastFetchRegionBytes = 0
-        this.#onResponse(slot, rest)
-      },
+      rest => this.#onResponse(slot, rest),
       (error: unknown) => {
         if (!(error instanceof ClusterError)) return this.#onFailure(slot, error)
         // The frame cannot be completed. Clients discard a partial frame and fetch again.
@@ -368,6 +372,7 @@ export class KafkaConnection {
   }
 
   #onRequestComplete(slot: ResponseSlot): void {
+    this.#isSendingRegions = false
     for (const part of slot.response ?? []) slot.responseBytes += part.length
     this.#backpressure.end(slot, slot.responseBytes)
     if (this.context.closed) return
@@ -508,7 +513,6 @@ export class ClosableConnectionContext implements ConnectionContext {
   readonly remoteAddress: string
   closed = false
   acceptsFileRegions = false
-  lastFetchRegionBytes = 0
   requestSinceMs = 0
   clientId: string | null = null
   mutedForMs: (() => number) | undefined = undefined

@@ -125,6 +125,10 @@ export class FetchReservation implements RecordMemory {
     this.#budget = budget
   }
 
+  get usedBytes(): number {
+    return this.#usedBytes
+  }
+
   reserve(requestedBytes: number, batchBytes: number, onGranted: () => void): number {
     if (this.#isClosed) return 0
     this.#requestedBytes = Math.max(requestedBytes, 1)

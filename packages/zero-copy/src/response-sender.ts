@@ -10,10 +10,16 @@ import {
 import type { SystemCalls } from './system-calls.ts'
 
 /**
- * After this time, the rest of a response is read into memory, so that a slow consumer does not
- * keep deleted segments on disk.
+ * A slow consumer must not keep deleted segments on disk. After this time, the rest of a response
+ * is read into memory once it fits. A larger one releases its files if it stalls for this long.
  */
 const defaultTimeoutMs = 2000
+/** A response that progresses keeps its files for 60 s, Kafka's default `file.delete.delay.ms`. */
+const pinnedTimeoutsMax = 30
+/** A reservation covers only records, so this much of a response is not charged to it. */
+const headerBytesMax = 16 * 1024
+/** The size of each read if `sendfile` fails. Every reservation for records covers it. */
+const copyBytes = 64 * 1024
 /**
  * Node has no event for "the socket is writable" unless it has data of its own to write. When the
  * socket's buffer is full, this many bytes therefore go through Node.
@@ -31,6 +37,8 @@ interface Options {
   readonly timeoutMs?: number
 }
 
+type Part = Uint8Array | OpenRegion
+
 /** Sends responses that contain file regions. */
 export class ResponseSender {
   sendfileBytes = 0
@@ -43,58 +51,75 @@ export class ResponseSender {
 
   /**
    * Sends the parts up to the last region, or until the timeout. Resolves with the remaining bytes,
-   * which the caller must write. Nothing else may write to the socket in the meantime. `onSent`
-   * receives the bytes that bypass Node, which the socket's own counter omits.
+   * which the caller must write. Nothing else may write to the socket in the meantime. `onSent` is
+   * called on progress, with the bytes that bypass Node, which the socket's own counter omits.
+   * The response's records never take more than `memoryBytes`.
    */
   async send(
     socket: Socket,
-    parts: readonly (Uint8Array | OpenRegion)[],
+    parts: readonly Part[],
     onSent: (sizeBytes: number) => void,
+    memoryBytes = Infinity,
   ): Promise<Uint8Array[]> {
-    const transfer: Transfer = async range => {
-      const result = await this.#options.calls.sendfile(socket, range)
-      if (typeof result === 'string') {
-        this.#logError(result)
-        return null
-      }
-      this.sendfileBytes += result
-      onSent(result)
-      return result
-    }
-    const writer = new TimedWriter(socket, this.#options.timeoutMs ?? defaultTimeoutMs)
-    const unsent: Uint8Array[] = []
+    const timeoutMs = this.#options.timeoutMs ?? defaultTimeoutMs
+    const response = new PendingResponse(socket, parts, memoryBytes, timeoutMs)
     try {
-      for (const [index, part] of parts.entries()) {
-        if (isBytes(part)) {
-          unsent.push(part)
-          continue
-        }
-        onSent(this.#sendHeader(socket, unsent, unsent[0] === parts[0]))
-        if (unsent.length > 0) await writer.write(unsent.splice(0))
-        const sentBytes = await sendRegion(part, transfer, writer)
-        if (socket.destroyed) return []
-        if (sentBytes === part.length) continue
-        const rest = await part.read(sentBytes, part.length - sentBytes)
-        return [rest, ...(await readRegions(parts.slice(index + 1)))]
+      while (response.regionBytes > 0 && response.isWritable && !response.shouldCopy) {
+        const part = parts[response.index] as Part
+        if (isBytes(part)) await this.#sendBytes(response, part, onSent)
+        else await this.#sendRegion(response, part, onSent)
       }
-      return unsent
+      return response.isWritable ? await response.readRest() : []
     } finally {
-      writer.stop()
+      response.stop()
     }
   }
 
   /**
    * Lets a partition's header share a packet with its records, which saves the consumer a wakeup.
    * The first header is sent at once, so that the consumer allocates its buffer in the meantime.
-   * Removes what it has sent from `unsent`, and returns the number of bytes.
    */
-  #sendHeader(socket: Socket, unsent: Uint8Array[], isFirst: boolean): number {
-    const [header] = unsent
-    if (header === undefined || unsent.length > 1 || socket.writableLength > 0) return 0
-    const sentBytes = this.#options.calls.send(socket, header, !isFirst)
-    if (sentBytes === header.length) unsent.pop()
-    else unsent[0] = header.subarray(sentBytes)
-    return sentBytes
+  async #sendBytes(
+    response: PendingResponse,
+    bytes: Uint8Array,
+    onSent: (sizeBytes: number) => void,
+  ): Promise<void> {
+    const { socket, index } = response
+    const sentBytes =
+      socket.writableLength > 0 ? 0 : this.#options.calls.send(socket, bytes, index > 0)
+    onSent(sentBytes)
+    response.advance(bytes.length)
+    if (sentBytes < bytes.length) await response.write(bytes.subarray(sentBytes), bytes)
+    else freeBuffer(bytes)
+  }
+
+  async #sendRegion(
+    response: PendingResponse,
+    region: OpenRegion,
+    onSent: (sizeBytes: number) => void,
+  ): Promise<void> {
+    const { calls } = this.#options
+    const offeredBytes = region.length - response.position
+    const transfer = (range: DescriptorRange) => calls.sendfile(response.socket, range)
+    const result = response.hasFailed ? null : await region.send(response.position, transfer)
+    if (typeof result === 'number') {
+      this.sendfileBytes += result
+      response.advance(result)
+      onSent(result)
+      if (result === offeredBytes) return
+    } else {
+      if (result !== null) this.#logError(result)
+      response.hasFailed = true
+      onSent(0)
+    }
+    const { position, hasFailed } = response
+    if (!response.isWritable || response.shouldCopy) return
+    const lengthBytes = Math.min(hasFailed ? copyBytes : probeBytes, region.length - position)
+    const range = region.rangeIfOpen?.(position)
+    const cached = range && calls.readCached({ ...range, lengthBytes })
+    const bytes = cached ? Buffer.from(cached) : await region.read(position, lengthBytes)
+    response.advance(lengthBytes)
+    await response.write(bytes)
   }
 
   #logError(error: string): void {
@@ -104,61 +129,89 @@ export class ResponseSender {
   }
 }
 
-/** Resolves with the number of bytes that were sent, or null after an error. */
-type Transfer = (range: DescriptorRange) => Promise<number | null>
-
-/** Returns the number of bytes that were sent or queued in the socket. */
-async function sendRegion(
-  region: OpenRegion,
-  transfer: Transfer,
-  writer: TimedWriter,
-): Promise<number> {
-  let sentBytes = 0
-  while (sentBytes < region.length && !writer.isStopped) {
-    const count = await region.send(sentBytes, transfer)
-    if (count === null) break
-    sentBytes += count
-    if (sentBytes === region.length) break
-    const probe = await region.read(sentBytes, Math.min(probeBytes, region.length - sentBytes))
-    sentBytes += probe.length
-    await writer.write([probe])
-  }
-  return sentBytes
-}
-
-/** Writes to a socket, and stops waiting for it after a timeout or an error. */
-class TimedWriter {
-  isStopped = false
-  readonly #socket: Socket
+/** The progress of one response. */
+class PendingResponse {
+  readonly socket: Socket
+  readonly parts: readonly Part[]
+  /** The next byte to send is at `position` in the part at `index`. */
+  index = 0
+  position = 0
+  /** The unsent bytes in regions. */
+  regionBytes = 0
+  /** True once `sendfile` has failed, after which the records are copied. */
+  hasFailed = false
+  readonly #freeMemoryBytes: number
   readonly #timer: NodeJS.Timeout
+  #timeoutCount = 0
+  #hasProgressed = false
+  #hasWriteFailed = false
   #wake = (): void => {}
 
-  constructor(socket: Socket, timeoutMs: number) {
-    this.#socket = socket
-    this.#timer = setTimeout(() => this.stop(), timeoutMs).unref()
+  constructor(socket: Socket, parts: readonly Part[], memoryBytes: number, timeoutMs: number) {
+    this.socket = socket
+    this.parts = parts
+    this.#freeMemoryBytes = memoryBytes + headerBytesMax
+    for (const part of parts) {
+      if (isBytes(part)) this.#freeMemoryBytes -= part.length
+      else this.regionBytes += part.length
+    }
+    this.#timer = setInterval(() => this.#onTimeout(), timeoutMs).unref()
   }
 
-  /** Queues the buffers. Unless `isStopped` is set afterwards, the kernel has all of them. */
-  write(buffers: readonly Uint8Array[]): Promise<void> {
+  get isWritable(): boolean {
+    return !this.socket.destroyed && !this.#hasWriteFailed
+  }
+
+  /** True if the rest should be read into memory. It then stays true. */
+  get shouldCopy(): boolean {
+    return (this.hasFailed || this.#timeoutCount > 0) && this.regionBytes <= this.#freeMemoryBytes
+  }
+
+  /** Records that bytes of the current part were sent or queued. */
+  advance(sizeBytes: number): void {
+    const part = this.parts[this.index] as Part
+    this.#hasProgressed = true
+    this.position += sizeBytes
+    if (!isBytes(part)) this.regionBytes -= sizeBytes
+    if (this.position < part.length) return
+    if (!isBytes(part)) part.close()
+    this.index++
+    this.position = 0
+  }
+
+  /** Resolves when the kernel has the bytes, unless the write fails or `shouldCopy` is set. */
+  write(bytes: Uint8Array, ownedView = bytes): Promise<void> {
     return new Promise(resolve => {
       this.#wake = resolve
-      let pendingCount = buffers.length
-      this.#socket.cork()
-      for (const buffer of buffers) {
-        this.#socket.write(buffer, error => {
-          if (error) return this.stop()
-          freeBuffer(buffer)
-          if (--pendingCount === 0) resolve()
-        })
-      }
-      this.#socket.uncork()
-      if (this.isStopped) resolve()
+      this.socket.write(bytes, error => {
+        if (error) this.#hasWriteFailed = true
+        else freeBuffer(ownedView)
+        resolve()
+      })
+      if (this.shouldCopy) resolve()
     })
   }
 
+  async readRest(): Promise<Uint8Array[]> {
+    this.stop()
+    const { parts, index, position } = this
+    if (position === 0) return readRegions(parts.slice(index))
+    const region = parts[index] as OpenRegion
+    const first = await region.read(position, region.length - position)
+    return [first, ...(await readRegions(parts.slice(index + 1)))]
+  }
+
   stop(): void {
-    this.isStopped = true
-    clearTimeout(this.#timer)
-    this.#wake()
+    clearInterval(this.#timer)
+  }
+
+  #onTimeout(): void {
+    this.#timeoutCount++
+    if (this.shouldCopy) return this.#wake()
+    if (!this.#hasProgressed || this.#timeoutCount >= pinnedTimeoutsMax) {
+      for (const part of this.parts) if (!isBytes(part)) part.close()
+      this.stop()
+    }
+    this.#hasProgressed = false
   }
 }

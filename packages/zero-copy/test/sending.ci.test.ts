@@ -13,13 +13,14 @@ async function respond(regions, options = {}) {
   const pair = await socketPair()
   const state = { sentBytes: 0, logged: [] }
   const logEvent = (_level, _phrase, { error }) => state.logged.push(error)
-  const { timeoutMs = 60_000, ...overrides } = options
+  const { timeoutMs = 60_000, memoryBytes, ...overrides } = options
   const calls = { ...loadSystemCalls(), ...overrides }
   const sender = new ResponseSender({ calls, logEvent, timeoutMs })
+  const copied = { rest: null }
   const done = withOpenRegions(parts, opened =>
-    sender.send(pair.socket, opened, () => (state.sentBytes = sender.sendfileBytes)),
+    sender.send(pair.socket, opened, () => (state.sentBytes = sender.sendfileBytes), memoryBytes),
   ).then(
-    rest => void pair.socket.end(Buffer.concat(rest)),
+    rest => void pair.socket.end((copied.rest = Buffer.concat(rest))),
     error => {
       pair.socket.end()
       return error
@@ -28,7 +29,7 @@ async function respond(regions, options = {}) {
   const whenBlocked = () =>
     vi.waitUntil(() => state.sentBytes > 0 && pair.socket.writableLength > 0, 20_000)
   const isIntact = async () => (await pair.receive()).equals(expected)
-  return { ...pair, expected, state, done, whenBlocked, isIntact }
+  return { ...pair, expected, state, copied, done, whenBlocked, isIntact }
 }
 
 /** Returns a region that is larger than the kernel's socket buffers. */
@@ -132,6 +133,44 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
     expect(await response.isIntact()).toBe(true)
     await expect.poll(() => isOpen(file)).toBe(false)
     expect(() => region.open()).toThrow('truncated or deleted')
+  })
+
+  test.each([
+    ['after the timeout', { timeoutMs: 1 }],
+    ['if sendfile fails', { sendfile: async () => 'EINVAL' }],
+  ])('a response stays within its memory %s', async (_, options) => {
+    const { region } = await largeRegion()
+    const response = await respond([region, region], { ...options, memoryBytes: MiB })
+    await vi.waitUntil(() => response.socket.writableLength > 0, 20_000)
+    expect(response.socket.writableLength).toBeLessThanOrEqual(64 * KiB)
+    expect(await response.isIntact()).toBe(true)
+    expect(response.copied.rest.length).toBeLessThanOrEqual(MiB + 16 * KiB)
+  })
+
+  test('a paused response that does not fit into memory releases a deleted file, and ends', async () => {
+    const { region, log, clock, path } = await largeRegion({ fileDeleteDelayMs: 0 })
+    const response = await respond([region], { timeoutMs: 100, memoryBytes: MiB })
+    const file = fs.statSync(path)
+    log.enforceRetention(log.logEndOffset, 2e15)
+    clock.advance(1000)
+    await expect.poll(() => isOpen(file), { timeout: 20_000 }).toBe(false)
+    const received = await response.receive()
+    expect(String(await response.done)).toContain('deleted')
+    expect(received.equals(response.expected.subarray(0, received.length))).toBe(true)
+  })
+
+  test('a paused wide response exceeds no descriptor limit, and has no pending disk call', async () => {
+    const { fill, fetch, path, pendingIo, log } = openLog({ segmentBytes: MiB }, {}, 16)
+    await fill(40, 600 * KiB)
+    await log.flush()
+    const regions = []
+    for (let offset = 0; offset < 40; offset++) regions.push((await fetch(offset)).region)
+    const response = await respond(regions, { memoryBytes: MiB })
+    await response.whenBlocked()
+    await expect.poll(() => pendingIo.size).toBe(0)
+    const files = fs.globSync(`${dirname(path)}/*.log`).map(file => fs.statSync(file))
+    expect(files.filter(isOpen).length).toBeLessThanOrEqual(16)
+    expect(await response.isIntact()).toBe(true)
   })
 
   test('compaction does not change a response', async () => {

@@ -33,7 +33,7 @@ const readCached = process.platform === 'linux' ? loadSystemCalls().readCached :
 const modifiedAtMs = async () => 0
 
 /** Opens a log on real files, without a tail cache and with a virtual clock. */
-export function openLog(overrides = {}, port = {}) {
+export function openLog(overrides = {}, port = {}, openFileCountMax = 512) {
   const root = mkdtempSync(join(tmpdir(), 'trimaran-zero-copy-'))
   const [failures, verified] = [[], []]
   const nodeDisk = new NodeDisk(root)
@@ -43,6 +43,7 @@ export function openLog(overrides = {}, port = {}) {
   const disk = new WriteBehindDisk({
     hungDisk: { begin, end: operation => pendingIo.delete(operation) },
     disk: nodeDisk,
+    openFileCountMax,
     root,
     failed: error => failures.push(error),
     copier: new PrefixCopier(nodeDisk),
@@ -61,6 +62,7 @@ export function openLog(overrides = {}, port = {}) {
     logEvent: () => {},
     configFor: () => config,
     diskCapacity: space,
+    openFileCountMax,
     tailBytesMax: 0,
     zeroCopy: {
       verifyIntervalMs: windowMs,

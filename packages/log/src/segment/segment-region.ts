@@ -69,24 +69,43 @@ export class SegmentRegion implements FileRegion {
   open(): OpenRegion {
     if (!this.isValid) throw this.#invalidRegionError()
     const { file } = this.#segment
+    let unpin: (() => void) | null = file.pin()
+    const throwIfUnreadable = (): void => {
+      if (unpin === null && file.isClosed) throw this.#invalidRegionError()
+      this.#throwIfTruncated()
+    }
     return {
       length: this.length,
-      close: file.pin(),
-      read: (from, lengthBytes) => this.monitor(this.#read(this.#position + from, lengthBytes)),
-      send: (from, transfer) =>
-        this.monitor(
+      close: () => {
+        unpin?.()
+        unpin = null
+      },
+      read: async (from, lengthBytes) => {
+        throwIfUnreadable()
+        return this.monitor(this.#read(this.#position + from, lengthBytes))
+      },
+      send: async (from, transfer) => {
+        throwIfUnreadable()
+        return this.monitor(
           file.withDescriptor(this.#position + from, this.length - from, range => {
             // The call may have waited in a queue, so check right before the system call.
             this.#throwIfTruncated()
             return transfer(range)
           }),
-        ),
+        )
+      },
+      rangeIfOpen: from => {
+        throwIfUnreadable()
+        const fd = file.descriptorIfOpen(this.#position + this.length)
+        return fd === null
+          ? null
+          : { fd, position: this.#position + from, lengthBytes: this.length - from }
+      },
     }
   }
 
   async #read(position: number, lengthBytes: number): Promise<Uint8Array> {
     const { file } = this.#segment
-    this.#throwIfTruncated()
     const outcome = await tryReadAsync(createRecordsRead(file, position, lengthBytes), this.#owner)
     this.#throwIfTruncated()
     if ('value' in outcome && outcome.value.length === lengthBytes) return outcome.value
