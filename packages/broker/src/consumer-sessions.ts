@@ -19,6 +19,7 @@ const idleBeforeEvictionMs = 120_000
 const epochMax = 2 ** 31 - 1
 
 interface SessionPartition {
+  readonly key: string
   readonly topic: string
   readonly topicId: TopicId
   requested: PartitionRequest
@@ -26,6 +27,23 @@ interface SessionPartition {
   highWatermark: number
   logStartOffset: number
 }
+
+/** Consecutive partitions of one topic. In a session, `cached` has the state of each. */
+export interface FetchedTopic extends TopicRequest {
+  readonly cached?: readonly SessionPartition[]
+}
+
+type PartitionState = Pick<
+  PartitionResponse,
+  'errorCode' | 'highWatermark' | 'logStartOffset' | 'records'
+>
+
+/** True if an incremental response can omit a partition that is not diverging or redirected. */
+export const isUnchanged = (cached: SessionPartition, state: PartitionState): boolean =>
+  state.highWatermark === cached.highWatermark &&
+  state.logStartOffset === cached.logStartOffset &&
+  state.errorCode === errorCodes.NONE &&
+  state.records?.length === 0
 
 /**
  * A fetch covers either the partitions in the request (full) or those in its session (incremental).
@@ -83,6 +101,7 @@ export class ConsumerSession {
         else {
           const { topic: name, topicId } = topic
           this.#partitions.set(key, {
+            key,
             topic: name,
             topicId: topicId as TopicId,
             requested,
@@ -95,53 +114,34 @@ export class ConsumerSession {
   }
 
   /** Lists all partitions of the session in request format. */
-  topics(): TopicRequest[] {
-    const topics: { topic: string; topicId: TopicId; partitions: PartitionRequest[] }[] = []
-    for (const { topic, topicId, requested } of this.#partitions.values()) {
-      const last = topics.at(-1)
-      if (last?.topic === topic && last.topicId === topicId) last.partitions.push(requested)
-      else topics.push({ topic, topicId, partitions: [requested] })
+  topics(): FetchedTopic[] {
+    const topics: FetchedTopic[] = []
+    let last:
+      | (TopicRequest & { partitions: PartitionRequest[]; cached: SessionPartition[] })
+      | undefined
+    for (const cached of this.#partitions.values()) {
+      const { topic, topicId } = cached
+      if (last?.topic !== topic || last.topicId !== topicId)
+        topics.push((last = { topic, topicId, partitions: [], cached: [] }))
+      last.partitions.push(cached.requested)
+      last.cached.push(cached)
     }
     return topics
   }
 
-  /** Removes unchanged partitions from a response, and caches the state sent for the others. */
-  filterUnchanged(responses: readonly TopicResponse[]): TopicResponse[] {
-    const topics: TopicResponse[] = []
-    for (const response of responses) {
-      const partitions = response.partitions.filter(partition =>
-        this.#updateAndCheckChanged(response, partition),
-      )
-      if (partitions.length > 0) topics.push({ ...response, partitions })
-    }
-    return topics
+  find(topic: TopicRequest, partition: number): SessionPartition | undefined {
+    return this.#partitions.get(this.#toPartitionKey(topic, partition))
   }
 
-  #updateAndCheckChanged(topic: TopicResponse, response: PartitionResponse): boolean {
-    const key = this.#toPartitionKey(
-      { topic: topic.topic ?? '', topicId: topic.topicId ?? '' },
-      response.partitionIndex,
-    )
-    const cached = this.#partitions.get(key)
-    if (cached === undefined) return true
-    const { highWatermark, logStartOffset = -1 } = response
-    const hasRecords = (response.records?.length ?? 0) > 0
-    const hasChanged =
-      hasRecords ||
-      response.errorCode !== errorCodes.NONE ||
-      highWatermark !== cached.highWatermark ||
-      logStartOffset !== cached.logStartOffset ||
-      response.divergingEpoch !== undefined ||
-      (response.preferredReadReplica ?? -1) >= 0
+  onSent(cached: SessionPartition, state: PartitionState): void {
     // An error is reported in every response, and the partition is reported once more when it
     // clears.
-    cached.highWatermark = response.errorCode === errorCodes.NONE ? highWatermark : -1
-    cached.logStartOffset = logStartOffset
-    if (hasRecords) {
-      this.#partitions.delete(key)
-      this.#partitions.set(key, cached)
-    }
-    return hasChanged
+    cached.highWatermark = state.errorCode === errorCodes.NONE ? state.highWatermark : -1
+    cached.logStartOffset = state.logStartOffset ?? -1
+    // A request on another connection may have removed the partition meanwhile.
+    if (state.records?.length === 0 || this.#partitions.get(cached.key) !== cached) return
+    this.#partitions.delete(cached.key)
+    this.#partitions.set(cached.key, cached)
   }
 }
 

@@ -166,3 +166,13 @@ test('a consumer that sends its rack is redirected to a replica there that has t
   const { partitions } = await send(fetchOf({ 0: 0 }, { rackId: 'b' }), plain.client(1))
   expect(partitions[0]?.preferredReadReplica).toBe(-1)
 })
+
+test('without a session, a client that keeps its partitions in order starves none', async () => {
+  for (const index of [0, 1, 2])
+    await client.produce('orders', batchOf(['a'.repeat(600_000)]), { index })
+  const request = fetchOf({ 0: 0, 1: 0, 2: 0 }, { maxBytes: 1024 * 1024 })
+  expect((await send(request)).returned).toEqual(['0:records', '1:none', '2:none'])
+  expect((await send(request)).returned).toEqual(['0:none', '1:records', '2:none'])
+  expect((await send(request)).returned).toEqual(['0:none', '1:none', '2:records'])
+  expect((await send(request)).returned).toEqual(['0:records', '1:none', '2:none'])
+})

@@ -28,6 +28,10 @@ export interface FetchLimits extends ReadLimits {
 export interface RegionFetchLimits extends FetchLimits {
   /** Allows returning a large result as a file region, for zero-copy transfer. */
   readonly allowsRegion: boolean
+  /** Called if the result is not a region. Returns how much of `maxBytes` fits into memory. */
+  readonly reserveMemory?: () => number
+  /** Only prepares the region for a later fetch, and returns no records. */
+  readonly isReadahead?: boolean
 }
 
 /** Complete batches, in memory or in a range of a segment file. */
@@ -78,7 +82,12 @@ export function* readFetchAtVersion(
   if (offset < state.logStartOffset || state.segments.version !== version)
     return emptyFetchResult(limits)
   const region = limits.allowsRegion === true ? yield* findRegion(state, offset, limits) : null
-  if (region === null) return yield* readFetch(state, offset, limits)
+  if (limits.isReadahead === true) return emptyFetchResult(limits)
+  if (region === null) {
+    const maxBytes = limits.reserveMemory?.() ?? limits.maxBytes
+    if (maxBytes === 0 && !limits.minOneBatch) return emptyFetchResult(limits)
+    return yield* readFetch(state, offset, { ...limits, maxBytes })
+  }
   const abortedTransactions =
     limits.reader === 'readCommitted'
       ? yield* findAbortedTransactions(state.segments, offset, region.nextOffset)
@@ -126,12 +135,12 @@ function* readForConsumer(
 function* findRegion(
   { segments, log }: LogState,
   offset: Offset,
-  limits: ReadLimits,
+  limits: ReadLimits & Partial<RegionFetchLimits>,
 ): ReadTask<SegmentRegion | null> {
   // With a sparse index, finding the end of a region would read most of it.
   if (log.config.indexIntervalBytes > regionBytesMin) return null
   const finder = regionFinderFor(segments, segments.at(Math.max(0, segments.floorIndex(offset))))
-  return finder && (yield* finder.find(offset, limits))
+  return finder && (yield* finder.find(offset, limits, limits.isReadahead))
 }
 
 /** Returns the base offset of the last transactional batch, or −1 if there is none. */

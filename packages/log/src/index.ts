@@ -6,7 +6,7 @@ export { type CorruptionListener, LogDirectory } from './directory/log-directory
 export type { CorruptLog, DataLoss } from './directory/losses.ts'
 export type { MissingPrefix } from './directory/missing-prefixes.ts'
 
-export type { RecordPosition } from './segment/lookups.ts'
+export { type RecordPosition, sizeBytesFrom } from './segment/lookups.ts'
 
 export type { PartitionLog } from './partition-log.ts'
 export {
@@ -23,6 +23,7 @@ export {
   type FetchedRecords,
   type Fetched,
   type FetchLimits,
+  type RegionFetchLimits,
   emptyFetchResult,
 } from './fetching.ts'
 export {
@@ -34,6 +35,7 @@ export {
 } from './directory/file-names.ts'
 export { ReadError, systemCodeOf } from './segment/read-error.ts'
 export type { VerificationRange, ZeroCopyPort } from './segment/region-finder.ts'
+export { regionBytesMin } from './segment/segment-region.ts'
 export type { ReadLimits } from './segment/segment.ts'
 export type { CompactionPass } from './compaction/compaction.ts'
 export type { TruncationOptions, QuarantinedTail } from './quarantine/quarantined-tail.ts'

@@ -73,7 +73,7 @@ export interface ConnectionContext {
    * for zero-copy transfer.
    */
   readonly acceptsFileRegions?: boolean
-  /** The record bytes of the last Fetch response that were sent as file regions. */
+  /** @deprecated The size of a Fetch response does not depend on the previous one. */
   lastFetchRegionBytes?: number
   /** The connection's memory budget for fetched records. */
   readonly recordRoom?: RecordMemory | undefined

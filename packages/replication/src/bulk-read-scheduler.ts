@@ -66,6 +66,12 @@ export class BulkReadScheduler {
     this.#appendedBytes += Math.max(sizeBytes, appendCostBytesMin)
   }
 
+  /** True while producers are active enough for the limit to apply. */
+  isThrottling(): boolean {
+    this.#sample()
+    return this.#isBusy
+  }
+
   /** Resolves when `sizeBytes` may be read. */
   async acquire(reader: BulkReader, sizeBytes: number): Promise<void> {
     let nowMs = this.#sample()

@@ -7,6 +7,7 @@ import {
   emptyFetchResult,
   type PartitionLog,
   type ReadLimits,
+  type RegionFetchLimits,
 } from '@trimaran/log'
 
 /**
@@ -20,7 +21,12 @@ export class FileFetch {
   readonly #limits: FetchLimits
   #outcome: Fetched<FetchedRecords> | ClusterError | null = null
 
-  constructor(log: PartitionLog, offset: number, limits: FetchLimits, allowsRegion = false) {
+  constructor(
+    log: PartitionLog,
+    offset: number,
+    limits: Omit<RegionFetchLimits, 'allowsRegion'>,
+    allowsRegion = false,
+  ) {
     this.#log = log
     this.#version = log.version
     this.#limits = limits
@@ -48,6 +54,12 @@ export class FileFetch {
     return this.#outcome instanceof ClusterError
   }
 
+  get region(): Exclude<FetchedRecords, Uint8Array> | null {
+    const outcome = this.#outcome
+    if (outcome === null || outcome instanceof ClusterError) return null
+    return isBytes(outcome.records) ? null : outcome.records
+  }
+
   get sizeBytes(): number {
     const outcome = this.#outcome
     return outcome === null || outcome instanceof ClusterError ? 0 : outcome.records.length
@@ -55,10 +67,8 @@ export class FileFetch {
 
   /** Returns false if the log was truncated, compacted or replaced since the read started. */
   isValidFor(log: PartitionLog): boolean {
-    const outcome = this.#outcome
-    const records = outcome instanceof ClusterError ? undefined : outcome?.records
     // Retention can delete the segment of a file region without changing the log's version.
-    if (records !== undefined && !isBytes(records) && !records.isValid) return false
+    if (this.region?.isValid === false) return false
     return log === this.#log && log.version === this.#version
   }
 

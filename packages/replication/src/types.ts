@@ -284,7 +284,10 @@ export type Isolation = 'readUncommitted' | 'readCommitted'
 export interface FetchRequest {
   readonly maxWaitMs: number
   readonly minBytes: number
+  /** Limits the records that the response holds in memory. */
   readonly maxBytes: number
+  /** Limits all records, including file regions. Defaults to `maxBytes`. */
+  readonly totalBytesMax?: number | undefined
   readonly isolation: Isolation
   /** Consumers of Fetch v11 and later may read from followers (KIP-392). */
   readonly allowFollower: boolean

@@ -23,8 +23,8 @@ function broker({ produceRate, utilization, onTick = load => (load.readDoneMs = 
   }
   tick()
   const context = { clock, bulkReads, stalledDirs: null }
-  const fetches = new FileFetches(context, () => [])
-  const request = { maxBytes: 4e6 }
+  const fetches = new FileFetches(context, () => null)
+  const request = { maxBytes: 4e6, partitions: [] }
 
   function consume(endOffset) {
     const consumer = { offset: 0, isCaughtUp: false }

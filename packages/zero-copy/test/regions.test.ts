@@ -413,3 +413,24 @@ test.each([
   expect((await fetch(0, { endOffset: 4 })).region).toBeDefined()
   expect((await fetch(8)).region).toBeDefined()
 })
+
+test('a fetch that follows a readahead needs no disk call', async () => {
+  let checkCount = 0
+  const modifiedAtMs = async () => {
+    checkCount++
+    return 0
+  }
+  const { fill, fetch, clock, verified, log } = openLog({}, { modifiedAtMs })
+  await fill(10)
+  clock.advance(windowMs)
+  expect((await fetch(0, { isReadahead: true })).records).toHaveLength(0)
+  expect([verified, checkCount]).toEqual([[log.sizeBytes], 1])
+  expect((await fetch(0)).region).toHaveLength(log.sizeBytes)
+  expect([verified, checkCount]).toEqual([[log.sizeBytes], 1])
+})
+
+test('a fetch that cannot use a region reads only what fits into memory', async () => {
+  const { fill, fetch } = openLog({}, { verifyIntervalMs: 0, verify: async () => false })
+  await fill(10)
+  expect(headersIn((await fetch(0, { reserveMemory: () => 120 * KiB })).records)).toHaveLength(2)
+})

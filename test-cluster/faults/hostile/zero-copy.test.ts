@@ -17,8 +17,8 @@ describe.each([true, false])('with zero.copy.enable=%s', isEnabled => {
   const sentBytes = () => leader.metric('trimaran_log_zerocopy_bytesout_total')
   const unreadBytes = () => leader.metric('kafka_network_socketserver_unreadresponsebytes')
   const isSegment = ({ records }) => segment.equals(records)
-  const countFetchedSegments = async consumer => {
-    const request = fetchRequest(topic, { maxBytes: 50 * MiB })
+  const countFetchedSegments = async (consumer, maxBytes) => {
+    const request = fetchRequest(topic, { maxBytes })
     request.topics = Array.from({ length: 4 }, () => request.topics[0])
     const { responses } = await consumer.request(apis.fetch, 4, request)
     const records = Buffer.concat(responses.map(({ partitions }) => partitions[0].records))
@@ -72,24 +72,25 @@ describe.each([true, false])('with zero.copy.enable=%s', isEnabled => {
     expect(segment.subarray(0, -newest.length).equals(oldest)).toBe(true)
   })
 
-  test('a response has up to 4 MiB, or 8 MiB after a zero-copy response', async () => {
-    const consumer = await RawClient.connect(leader.ports.client)
-    const fetchSegments = () => countFetchedSegments(consumer)
-    const counts = [await fetchSegments(), await fetchSegments(), await fetchSegments()]
-    await consumer.fetch(topic, { ...large, fetchOffset: 49 })
-    counts.push(await fetchSegments())
-    expect(counts).toEqual(isEnabled && process.platform === 'linux' ? [1, 2, 2, 1] : [1, 1, 1, 1])
-    consumer.destroy()
+  test('a response has up to 4 MiB, or the requested size with zero-copy', async () => {
+    const isUsed = isEnabled && process.platform === 'linux'
+    // Slow reads shorten a response.
+    await expect
+      .poll(() => countFetchedSegments(client, 50 * MiB), { timeout: 20_000 })
+      .toBe(isUsed ? 4 : 1)
+    expect(await countFetchedSegments(client, 8 * MiB)).toBe(isUsed ? 2 : 1)
   })
 
-  test('a response that was partly copied does not raise the limit', async () => {
+  test('a paused consumer holds 4 MiB of a larger response', async () => {
     const consumer = await RawClient.connect(leader.ports.client)
-    await countFetchedSegments(consumer)
+    consumer.socket.pause()
     const request = fetchRequest(topic, { maxBytes: 50 * MiB })
-    request.topics.push(...fetchRequest(topic, { ...large, fetchOffset: 49 }).topics)
-    await consumer.request(apis.fetch, 4, request)
-    expect(await countFetchedSegments(consumer)).toBe(1)
+    request.topics = Array.from({ length: 12 }, () => request.topics[0])
+    for (let id = 0; id < 4; id++) consumer.send(requestBytes(apis.fetch, 4, request, id))
+    await until('the response is counted', async () => (await unreadBytes()) > MiB)
+    expect(await unreadBytes()).toBeLessThan(5 * MiB)
     consumer.destroy()
+    await expect.poll(unreadBytes, { timeout: 20_000 }).toBe(0)
   })
 
   test('a consumer that stops reading delays no other, and later gets its responses in order', async () => {

@@ -1,10 +1,10 @@
 /**
  * Fetch v4–18: returns complete batches, as stored, from many partitions.
  *
- * - Waits up to maxWaitMs for minBytes. maxBytes is capped by `fetch.max.bytes` and by 4 MiB, or up
- *   to 8 MiB with zero-copy, because a response is held until the client receives it. The first
- *   batch of the first partition with data is always returned in full (KIP-74). Partitions are
- *   served in request order, which clients rotate for fairness.
+ * - Waits up to maxWaitMs for minBytes. maxBytes is capped by `fetch.max.bytes`, and at most 4 MiB
+ *   of a response are in memory; the rest are file regions. The first batch of the first partition
+ *   with data is always returned in full (KIP-74). Partitions are served in request order, except
+ *   that those left out of a full response come first in the next (`fetch-rotation.ts`).
  * - When response memory is low, a response has fewer records or none (`fetch-memory.ts`).
  * - Offsets below the local start are served from tiered storage (KIP-405). A partition is empty in
  *   the response until its records are downloaded, so it never delays the others.
@@ -22,15 +22,11 @@
  *
  * Limitation: a debugging consumer (replica id −2) can read only up to the high watermark.
  */
-import { type BrokerId, emptyBytes, isBytes } from '@trimaran/common'
+import { emptyBytes } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import type { ConnectionContext } from '@trimaran/protocol/connection'
-import type {
-  FetchPartition,
-  RegionFetchRequest,
-  FetchResult,
-  HostedPartition,
-} from '@trimaran/replication'
+import type { FetchPartition, RegionFetchRequest, FetchResult } from '@trimaran/replication'
+import { type ConsumerSession, type FetchedTopic, isUnchanged } from '../consumer-sessions.ts'
+import { recordSkipped, rotate, rotationStart } from '../fetch-rotation.ts'
 import { selectReadReplica } from '../read-replica.ts'
 import { topicConfig } from '../topic-configs.ts'
 import { LeaderHints, partitionOf } from '../topics.ts'
@@ -47,36 +43,24 @@ type PartitionResponse = Response['responses'][number]['partitions'][number]
 /** Caps the wait, because connections are closed after ten idle minutes. */
 export const waitMaxMs = 5 * 60_000
 /**
- * Maximum record bytes per response, regardless of the request. Reading 55 MiB (`fetch.max.bytes`)
+ * Maximum record bytes that a response holds in memory. Reading 55 MiB (`fetch.max.bytes`)
  * in one step would block the event loop for 200 ms.
  */
 export const responseMaxBytes = 4 * 1024 * 1024
 
 /**
- * File regions are not read on the event loop, so a consumer that gets them can save round trips.
- * Whether it does is known only after the reads, so its previous response decides.
+ * A client with a lower limit than this gets its partitions strictly in request order (KIP-74). It
+ * fills its own limit, so it has to rotate them itself.
  */
-const responseBytesLimit = ({ lastFetchRegionBytes = 0 }: ConnectionContext): number =>
-  responseMaxBytes + Math.min(lastFetchRegionBytes, responseMaxBytes)
+const rotatedBytesMin = 1024 * 1024
 
-interface PlannedPartition {
-  readonly partitionIndex: number
-  readonly topicName: string | null
-  readonly outcome:
-    | { readonly kind: 'read'; readonly readIndex: number }
-    /** Redirect to a preferred read replica in the consumer's rack, which has the record. */
-    | {
-        readonly kind: 'redirect'
-        readonly replica: BrokerId
-        readonly partition: HostedPartition
-      }
-    | { readonly kind: 'rejected'; readonly errorCode: number }
-}
 interface FetchPlan {
   readonly reads: FetchPartition[]
   readonly topics: {
-    readonly request: TopicRequest
-    readonly plannedPartitions: readonly PlannedPartition[]
+    readonly request: FetchedTopic
+    readonly name: string | null
+    /** For each partition, its index in `reads`, or its response if it is not read. */
+    readonly outcomes: readonly (number | PartitionResponse)[]
   }[]
   /** True if the consumer is being redirected, in which case the fetch must not wait. */
   readonly hasRedirect: boolean
@@ -116,32 +100,35 @@ export const fetch = handler({
       return failedSession(sessionFetch.errorCode)
     }
     const topics = sessionFetch.kind === 'full' ? request.topics : sessionFetch.session.topics()
-    const plan = planReads({ ...request, topics }, context)
-    const maxBytes = Math.min(
+    const { session } = sessionFetch
+    const plan = planReads(request, topics, context)
+    const totalBytesMax = Math.min(
       Math.max(request.maxBytes, 0),
       context.config.fetchMaxBytes,
-      responseBytesLimit(connection),
       quotaBytes,
     )
+    const maxBytes = Math.min(totalBytesMax, responseMaxBytes)
+    const allowsRegions = connection.acceptsFileRegions === true
+    const rotates = sessionFetch.kind === 'full' && request.maxBytes >= rotatedBytesMin
+    const start = rotates ? rotationStart(connection, plan.reads) : 0
     const fetchRequest: RegionFetchRequest = {
       maxWaitMs: plan.hasRedirect ? 0 : Math.min(Math.max(request.maxWaitMs, 0), waitMaxMs),
-      minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes, responseMaxBytes),
+      minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),
       maxBytes,
+      totalBytesMax: allowsRegions ? totalBytesMax : undefined,
       batchBytesMax: plan.batchBytesMax,
       isolation: request.isolationLevel === 1 ? 'readCommitted' : 'readUncommitted',
       allowFollower: context.header.apiVersion >= 11,
-      allowsRegions: connection.acceptsFileRegions === true,
-      partitions: plan.reads,
+      allowsRegions,
+      partitions: rotate(plan.reads, start),
     }
     const tiering = plan.hasRedirect ? null : context.replicas.tiering
     let results = await context.replicas.reads.fetch(
       tiering?.fetches.extendWait(fetchRequest) ?? fetchRequest,
       connection,
     )
-    connection.lastFetchRegionBytes = results.reduce(
-      (sum, { records }) => sum + (isBytes(records) ? 0 : records.length),
-      0,
-    )
+    if (rotates) recordSkipped(connection, fetchRequest, results)
+    results = rotate(results, -start)
     // A leader lease is required under fast failure detection, which can replace this leader before
     // it notices.
     if (
@@ -149,15 +136,7 @@ export const fetch = handler({
       plan.reads.some((read, index) => isBeyondLog(read, results[index]))
     )
       results = await suppressStaleOutOfRange(plan, results, context)
-    const { responses, ...rest } = buildResponse(plan, results, context)
-    // A session's first response is complete, but still passes through the session, which caches
-    // what was sent.
-    const changedTopics = sessionFetch.session?.filterUnchanged(responses) ?? responses
-    return {
-      ...rest,
-      sessionId: sessionFetch.session?.sessionId ?? 0,
-      responses: sessionFetch.kind === 'full' ? responses : changedTopics,
-    }
+    return buildResponse(plan, results, session, context)
   },
   errorResponse: ({ topics }, errorCode) =>
     sessionErrors.has(errorCode)
@@ -210,111 +189,100 @@ const resolveTopicName = (
 ): string | undefined =>
   context.header.apiVersion >= 13 ? context.image().topicsById.get(topicId)?.name : topic
 
-function planReads(request: Request, context: HandlerContext): FetchPlan {
+function resolveTopic(request: Request, requested: TopicRequest, context: HandlerContext) {
   const image = context.image()
+  const name = resolveTopicName(requested, context)
+  const topic = name === undefined ? undefined : image.topicsByName.get(name)
+  const isDenied =
+    replicaIdOf(request, context) >= 0 ||
+    (name !== undefined && context.caller.check('read', 'topic', name) !== errorCodes.NONE)
+  const config = topic && topicConfig(image, context.config, context.nodeId, topic.name)
+  return { topic, isDenied, maxMessageBytes: config?.maxMessageBytes ?? 0 }
+}
+
+function planReads(
+  request: Request,
+  fetchedTopics: readonly FetchedTopic[],
+  context: HandlerContext,
+): FetchPlan {
   const { apiVersion } = context.header
-  const replicaId = replicaIdOf(request, context)
   const reads: FetchPartition[] = []
   const rack = context.config.usesRackAwareSelector && apiVersion >= 11 ? request.rackId : ''
   let hasRedirect = false
   let batchBytesMax = 0
-  const topics = request.topics.map(topicRequest => {
-    const byId = apiVersion >= 13
-    const topic = byId
-      ? image.topicsById.get(topicRequest.topicId)
-      : image.topicsByName.get(topicRequest.topic)
-    const name = byId ? topic?.name : topicRequest.topic
-    const isDenied =
-      replicaId >= 0 ||
-      (name !== undefined && context.caller.check('read', 'topic', name) !== errorCodes.NONE)
-    if (topic !== undefined) {
-      const { maxMessageBytes } = topicConfig(image, context.config, context.nodeId, topic.name)
-      batchBytesMax = Math.max(batchBytesMax, maxMessageBytes)
-    }
-    const plannedPartitions = topicRequest.partitions.map((requested): PlannedPartition => {
-      const plannedPartition = {
-        partitionIndex: requested.partition,
-        topicName: topic?.name ?? null,
-      }
-      const rejected = (errorCode: number): PlannedPartition => ({
-        ...plannedPartition,
-        outcome: { kind: 'rejected', errorCode },
-      })
-      if (isDenied) return rejected(errorCodes.TOPIC_AUTHORIZATION_FAILED)
-      if (topic === undefined) return rejected(errorCodes.UNKNOWN_TOPIC_ID)
-      if (partitionOf(topic, requested.partition) === undefined)
-        return rejected(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+  const topics = fetchedTopics.map(topicRequest => {
+    const { topic, isDenied, maxMessageBytes } = resolveTopic(request, topicRequest, context)
+    batchBytesMax = Math.max(batchBytesMax, maxMessageBytes)
+    const outcomes = topicRequest.partitions.map((requested): number | PartitionResponse => {
+      const { partition } = requested
+      if (isDenied) return failed(partition, errorCodes.TOPIC_AUTHORIZATION_FAILED)
+      if (topic === undefined) return failed(partition, errorCodes.UNKNOWN_TOPIC_ID)
+      if (partitionOf(topic, partition) === undefined)
+        return failed(partition, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
       const read: FetchPartition = {
         topicId: topic.id,
-        partition: requested.partition,
+        partition,
         fetchOffset: requested.fetchOffset,
         currentLeaderEpoch: requested.currentLeaderEpoch,
         lastFetchedEpoch: requested.lastFetchedEpoch,
         maxBytes: Math.max(requested.partitionMaxBytes, 0),
       }
-      const replica = rack === '' ? null : selectReadReplica(context, read, rack)
-      const hosted =
-        replica === null ? undefined : context.replicas.partition(topic.id, requested.partition)
-      if (replica !== null && hosted !== undefined) {
-        hasRedirect = true
-        return { ...plannedPartition, outcome: { kind: 'redirect', replica, partition: hosted } }
-      }
-      reads.push(read)
-      return { ...plannedPartition, outcome: { kind: 'read', readIndex: reads.length - 1 } }
+      const redirect = rack === '' ? null : redirectToRack(read, rack, context)
+      hasRedirect ||= redirect !== null
+      return redirect ?? reads.push(read) - 1
     })
-    return { request: topicRequest, plannedPartitions }
+    return { request: topicRequest, name: topic?.name ?? null, outcomes }
   })
   return { reads, topics, hasRedirect, batchBytesMax }
+}
+
+/** Redirects to a preferred read replica in the consumer's rack, if one has the record. */
+function redirectToRack(
+  read: FetchPartition,
+  rack: string,
+  context: HandlerContext,
+): PartitionResponse | null {
+  const preferredReadReplica = selectReadReplica(context, read, rack)
+  const hosted = context.replicas.partition(read.topicId, read.partition)
+  if (preferredReadReplica === null || hosted === undefined) return null
+  const { highWatermark, lastStableOffset, logStartOffset } = hosted
+  const offsets = { highWatermark, lastStableOffset, logStartOffset }
+  return { ...failed(read.partition, errorCodes.NONE), ...offsets, preferredReadReplica }
 }
 
 function buildResponse(
   plan: FetchPlan,
   results: readonly FetchResult[],
+  session: ConsumerSession | null,
   context: HandlerContext,
 ): Response {
   const hints = new LeaderHints(context.image(), context.connection.listenerName)
+  const responses: Response['responses'][number][] = []
   let sizeBytes = 0
-  for (const result of results) sizeBytes += result.records.length
-  context.metrics.consumerFetchBytes.record(sizeBytes)
-  const responses = plan.topics.map(({ request, plannedPartitions }) => ({
-    topic: request.topic,
-    topicId: request.topicId,
-    partitions: plannedPartitions.map(plannedPartition => {
-      const partition = partitionResponse(plannedPartition, plan, results, hints)
-      countFetched(plannedPartition.topicName, partition, context)
-      return partition
-    }),
-  }))
-  return {
-    errorCode: errorCodes.NONE,
-    sessionId: 0,
-    responses,
-    nodeEndpoints: hints.nodes,
-  }
-}
-
-function partitionResponse(
-  { partitionIndex, outcome }: PlannedPartition,
-  { reads }: FetchPlan,
-  results: readonly FetchResult[],
-  hints: LeaderHints,
-): PartitionResponse {
-  switch (outcome.kind) {
-    case 'rejected':
-      return failed(partitionIndex, outcome.errorCode)
-    case 'redirect': {
-      const { highWatermark, lastStableOffset, logStartOffset } = outcome.partition
-      const offsets = { highWatermark, lastStableOffset, logStartOffset }
-      const preferredReadReplica = outcome.replica
-      return { ...failed(partitionIndex, errorCodes.NONE), ...offsets, preferredReadReplica }
+  for (const { request, name, outcomes } of plan.topics) {
+    const partitions: PartitionResponse[] = []
+    for (let index = 0; index < outcomes.length; index++) {
+      let outcome = outcomes[index] as number | PartitionResponse
+      let cached = request.cached?.[index]
+      if (typeof outcome === 'number') {
+        const result = results[outcome] as FetchResult
+        if (cached !== undefined && result.diverging === null && isUnchanged(cached, result))
+          continue
+        sizeBytes += result.records.length
+        outcome = readResponse(plan.reads[outcome] as FetchPartition, result, hints)
+      }
+      partitions.push(outcome)
+      // A session's first response is complete, but the session still caches what was sent.
+      cached ??= session?.find(request, outcome.partitionIndex)
+      if (cached !== undefined) session?.onSent(cached, outcome)
     }
-    case 'read':
-      return readResponse(
-        reads[outcome.readIndex] as FetchPartition,
-        results[outcome.readIndex] as FetchResult,
-        hints,
-      )
+    if (outcomes.length > 0) countFetched(name, partitions, context, outcomes.length)
+    if (partitions.length > 0 || request.cached === undefined)
+      responses.push({ topic: request.topic, topicId: request.topicId, partitions })
   }
+  context.metrics.consumerFetchBytes.record(sizeBytes)
+  const sessionId = session?.sessionId ?? 0
+  return { errorCode: errorCodes.NONE, sessionId, responses, nodeEndpoints: hints.nodes }
 }
 
 /** Top-level errors. All other errors are returned per partition. */
@@ -377,14 +345,18 @@ function readResponse(
   return { ...partition, currentLeader: leader }
 }
 
+/** `fetchedCount` includes the unchanged partitions that an incremental response omits. */
 export function countFetched(
   topicName: string | null,
-  partition: Pick<PartitionResponse, 'records' | 'errorCode'>,
+  partitions: readonly Pick<PartitionResponse, 'records' | 'errorCode'>[],
   context: HandlerContext,
+  fetchedCount = partitions.length,
 ): void {
   for (const topic of topicMetricsOf(topicName, context)) {
-    topic.fetchRequests.add()
-    topic.bytesOut.add(partition.records?.length ?? 0)
-    if (partition.errorCode !== errorCodes.NONE) topic.failedFetchRequests.add()
+    topic.fetchRequests.add(fetchedCount)
+    for (const { records, errorCode } of partitions) {
+      topic.bytesOut.add(records?.length ?? 0)
+      if (errorCode !== errorCodes.NONE) topic.failedFetchRequests.add()
+    }
   }
 }

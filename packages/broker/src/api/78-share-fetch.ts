@@ -230,7 +230,7 @@ function buildResponse(
   const results = new TopicPartitionMap<PartitionResult>()
   for (const each of fetched) {
     results.set(each.topicId, each.partition, each)
-    countFetched(image.topicsById.get(each.topicId)?.name ?? null, each.delivery, context)
+    countFetched(image.topicsById.get(each.topicId)?.name ?? null, [each.delivery], context)
   }
   for (const { topicId, partition, outcome } of acknowledged) {
     const delivery = results.get(topicId, partition)?.delivery ?? deliveryWithoutRecords(success)

@@ -101,14 +101,15 @@ function recordTimestamps(batch: ScannedBatch): readonly { offset: Offset; times
 
 /** Returns true if more than `pageCacheBytes` of the log follow `offset`. */
 export function isCold(segments: Segments, offset: Offset): boolean {
-  const segmentIndex = Math.max(0, segments.floorIndex(offset))
   const { pageCacheBytes } = segments.context
-  let bytesAfterOffset = -segments.at(segmentIndex).estimatePosition(offset)
-  for (
-    let index = segmentIndex;
-    index < segments.all.length && bytesAfterOffset < pageCacheBytes;
-    index++
-  )
-    bytesAfterOffset += segments.at(index).sizeBytes
-  return bytesAfterOffset >= pageCacheBytes
+  return sizeBytesFrom(segments, offset, pageCacheBytes) >= pageCacheBytes
+}
+
+/** Returns an upper bound on the size of the batches from `offset` on, capped at `bytesMax`. */
+export function sizeBytesFrom(segments: Segments, offset: Offset, bytesMax: number): number {
+  let index = Math.max(0, segments.floorIndex(offset))
+  let sizeBytes = -segments.at(index).estimatePosition(offset)
+  while (index < segments.all.length && sizeBytes < bytesMax)
+    sizeBytes += segments.at(index++).sizeBytes
+  return Math.min(sizeBytes, bytesMax)
 }

@@ -39,6 +39,8 @@ export interface ZeroCopyPort {
 const cursorsMax = 16
 /** If the sent marker is queued behind slow writes for longer, the fetch uses the normal path. */
 const markerWaitMaxMs = 100
+/** With a shorter window, a readahead could expire before the consumer's next fetch. */
+const readaheadWindowMinMs = 1000
 
 /** Returns the segment's finder, or null if zero-copy fetch is off. */
 export function regionFinderFor(segments: Segments, segment: Segment): RegionFinder | null {
@@ -67,6 +69,8 @@ export class RegionFinder {
   /** The sent marker is known to be written up to this offset. */
   #sentEndOffset: Offset = 0
   #isMarkerPending = false
+  /** Where the last readahead started, until a fetch follows it. */
+  #readaheadOffset: Offset = -1
 
   constructor(segment: Segment, segments: Segments, port: ZeroCopyPort, clock: Clock) {
     this.#segment = segment
@@ -86,7 +90,8 @@ export class RegionFinder {
   }
 
   /** Returns null if the batches are small, empty or cannot be verified. The caller reads them. */
-  *find(offset: Offset, limits: ReadLimits): ReadTask<SegmentRegion | null> {
+  *find(offset: Offset, limits: ReadLimits, isReadahead = false): ReadTask<SegmentRegion | null> {
+    if (isReadahead && this.#port.verifyIntervalMs < readaheadWindowMinMs) return null
     const segment = this.#segment
     if (limits.maxBytes < regionBytesMin || segment.sizeBytes < regionBytesMin) return null
     const { offsets } = yield* this.#segments.readIndexes(segment)
@@ -102,14 +107,20 @@ export class RegionFinder {
     if (header.sizeBytes > maxBytes) return null
     yield* this.#verifier.awaitReadahead({ from, to: position + maxBytes })
     const end = yield* this.#findEnd(first, position + maxBytes, limits.endOffset)
+    if (end?.next !== undefined && !isReadahead) {
+      const next = { ...end.next, createdMs: this.#clock.monotonicMs() }
+      this.#cursors = [next, ...this.#cursors.filter(each => each !== first)].slice(0, cursorsMax)
+    }
     if (end === null || end.position - position < regionBytesMin) return null
     // Start at `from`, because a corrupt header could have made the search skip a batch.
     const fetched = { from, to: end.position }
-    this.#verifier.onFetch({ from: position, to: end.position })
-    yield* this.#verifier.detectModification(cursor !== undefined)
+    this.#verifier.onFetch({ from: position, to: end.position }, isReadahead)
+    const isSequential = cursor !== undefined || offset === this.#readaheadOffset
+    this.#readaheadOffset = isReadahead ? offset : -1
+    yield* this.#verifier.detectModification(isSequential)
     if (!(yield* this.#verifier.verify(fetched))) return null
     if (end.nextOffset > this.#sentEndOffset && !(yield* this.#markSent(limits))) return null
-    if (cursor !== undefined)
+    if (cursor !== undefined && !isReadahead)
       this.#verifier.readAhead(fetched, this.#clock.monotonicMs() - cursor.createdMs, offsets)
     const range = { position, length: end.position - position, nextOffset: end.nextOffset }
     return new SegmentRegion(segment, this.#segments, range)
@@ -153,7 +164,11 @@ export class RegionFinder {
     first: Cursor,
     positionMax: number,
     endOffset: Offset,
-  ): ReadTask<{ readonly position: number; readonly nextOffset: Offset } | null> {
+  ): ReadTask<{
+    readonly position: number
+    readonly nextOffset: Offset
+    readonly next?: Cursor
+  } | null> {
     const segment = this.#segment
     const { offsets } = yield* this.#segments.readIndexes(segment)
     const entry = lastEntryWithin(offsets, segment.baseOffset, positionMax, endOffset)
@@ -167,9 +182,7 @@ export class RegionFinder {
     )
     if (last === null) return null
     if (!isExcluded(last)) return { position: sizeBytes, nextOffset: last.header.lastOffset + 1 }
-    const next = { ...last, createdMs: this.#clock.monotonicMs() }
-    this.#cursors = [next, ...this.#cursors.filter(each => each !== first)].slice(0, cursorsMax)
-    return { position: last.position, nextOffset: last.header.baseOffset }
+    return { position: last.position, nextOffset: last.header.baseOffset, next: last }
   }
 
   /** Returns the first matching batch, or null at the end of the file or at an invalid header. */

@@ -91,7 +91,8 @@ export class SegmentVerifier {
    * Expires the verification of a range that is fetched again, because the consumer may have
    * rejected its checksum. It would otherwise be stuck until the window ends.
    */
-  onFetch({ from, to }: ByteRange): void {
+  onFetch({ from, to }: ByteRange, isReadahead: boolean): void {
+    if (isReadahead && !this.#recentFetches.has(from)) return
     const nowMs = this.#context.clock.monotonicMs()
     const recent = this.#recentFetches
     const firstMs = recent.get(from) ?? nowMs

@@ -10,7 +10,13 @@ import {
   isBytes,
   must,
 } from '@trimaran/common'
-import { endOffsetIfAllEmpty, type FetchLimits, emptyFetchResult, offsetAfter } from '@trimaran/log'
+import {
+  endOffsetIfAllEmpty,
+  type FetchLimits,
+  emptyFetchResult,
+  offsetAfter,
+  sizeBytesFrom,
+} from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
 import { clampToLogStart, findConsumerDivergence } from '../epoch-ends.ts'
 import { leaderEpochError, type PartitionTable } from '../partition-table.ts'
@@ -39,12 +45,7 @@ import {
   releaseUnusedMemory,
   memoryWaitMinMs,
 } from './fetch-memory.ts'
-import {
-  FileFetches,
-  type DiskRead,
-  type LoadedReads,
-  type FileFetchContext,
-} from './file-fetches.ts'
+import { FileFetches, type LoadedReads, type FileFetchContext } from './file-fetches.ts'
 import {
   listOffset,
   listOffsetError,
@@ -54,10 +55,12 @@ import {
 import {
   type FetchSources,
   localOffset,
+  localReadStart,
   locate,
   type SourceResult,
   visibleEndOffset,
 } from './fetch-source.ts'
+import { concurrentBytesMax, type DiskRead, totalBytesMaxOf } from './response-loader.ts'
 
 interface ConsumerReadContext extends FileFetchContext, FetchSources {
   readonly brokerId: BrokerId
@@ -77,6 +80,8 @@ interface ConsumerReadContext extends FileFetchContext, FetchSources {
 }
 
 const nothingLoaded: LoadedReads = new Map()
+/** A response counts as full once the records of this many partitions did not fit. */
+const missesMax = 8
 const noop = (): void => {}
 
 /**
@@ -86,6 +91,11 @@ const noop = (): void => {}
 interface Attempt extends FittedRequest {
   readonly files: LoadedReads | 'wait'
 }
+
+const toAttempt = (
+  { request, hasCapacity, isReduced = false }: FittedRequest,
+  files: LoadedReads,
+): Attempt => ({ request, hasCapacity, isReduced, files })
 
 /**
  * Serves the fetches and offset lookups of consumers. They see up to the high watermark or the last
@@ -99,7 +109,7 @@ export class ConsumerReads {
 
   constructor(context: ConsumerReadContext) {
     this.#context = context
-    this.#files = new FileFetches(context, request => this.#findDiskReads(request))
+    this.#files = new FileFetches(context, (part, request) => this.#findDiskRead(part, request))
     this.purgatory = new FetchPurgatory(context.clock, context.timers, fetch => this.#retry(fetch))
   }
 
@@ -121,8 +131,8 @@ export class ConsumerReads {
     const reserveMemory = (): FittedRequest =>
       reserveFetchMemory(request, requester, () => this.purgatory.wakeFetch(fetch))
     const respond = (fitted: FittedRequest, files: LoadedReads): AttemptResult =>
-      this.#attemptAndRelease(requester, { ...fitted, files }, fetch.mustComplete)
-    const diskReads = this.#findDiskReads(request)
+      this.#attemptAndRelease(requester, toAttempt(fitted, files), fetch.mustComplete)
+    const diskReads = this.#files.plan(request)
     if (diskReads.length === 0) return respond(reserveMemory(), nothingLoaded)
     return this.#files.load(fetch, diskReads, reserveMemory, respond)
   }
@@ -133,7 +143,8 @@ export class ConsumerReads {
    */
   #attemptAndRelease(requester: Requester, attempt: Attempt, mustComplete: boolean): AttemptResult {
     const results = this.#attempt(attempt, mustComplete)
-    if (results !== null || attempt.hasCapacity) releaseUnusedMemory(requester, results)
+    if (results !== null || attempt.hasCapacity)
+      releaseUnusedMemory(requester, attempt.request, results)
     return results
   }
 
@@ -144,17 +155,17 @@ export class ConsumerReads {
   fetch(request: RegionFetchRequest, requester: Requester): Promise<readonly FetchResult[]>
   fetch(request: FetchRequest, requester: Requester): Promise<readonly FetchResult<Uint8Array>[]>
   fetch(original: FetchRequest, requester: Requester): Promise<readonly FetchResult[]> {
-    const needsFiles = this.#findDiskReads(original).length > 0
+    const needsFiles = original.partitions.some(part => this.#findDiskRead(part, original) !== null)
     const fitted = reserveFetchMemory(original, requester, noop)
     const { hasCapacity } = fitted
     const request = hasCapacity
       ? original
       : { ...original, maxWaitMs: Math.max(original.maxWaitMs, memoryWaitMinMs) }
     const attemptsInPurgatory = (needsFiles || !hasCapacity) && !requester.closed
-    if (attemptsInPurgatory) releaseUnusedMemory(requester, null)
+    if (attemptsInPurgatory) releaseUnusedMemory(requester, request, null)
     else {
       const mustComplete = request.maxWaitMs <= 0 || requester.closed
-      const attempt = { ...fitted, files: nothingLoaded }
+      const attempt = toAttempt(fitted, nothingLoaded)
       const results = this.#attemptAndRelease(requester, attempt, mustComplete)
       if (results) return Promise.resolve(results)
     }
@@ -182,20 +193,19 @@ export class ConsumerReads {
     return () => void watchers.delete(onChange)
   }
 
-  /** Lists the requested partitions whose next records must be read from disk. */
-  #findDiskReads(request: FetchRequest): DiskRead[] {
-    const diskReads: DiskRead[] = []
-    for (const part of request.partitions) {
-      const { partition } = this.#find(part)
-      if (!partition || !mayServe(partition, request)) continue
-      const { fetchOffset } = part
-      if (fetchOffset < partition.logStartOffset) continue
-      if (locate(this.#context, partition, fetchOffset, request.isolation) !== 'disk') continue
-      const offset = localOffset(partition, fetchOffset)
-      const endOffset = visibleEndOffset(partition, request.isolation)
-      diskReads.push({ part, log: partition.log, offset, endOffset })
-    }
-    return diskReads
+  #findDiskRead(part: FetchPartition, request: FetchRequest): DiskRead | null {
+    const { fetchOffset } = part
+    const partition = this.#context.table.get(part.topicId, part.partition)
+    if (partition === undefined || fetchOffset >= partition.highWatermark) return null
+    if (!this.#find(part).partition || !mayServe(partition, request)) return null
+    if (fetchOffset < partition.logStartOffset) return null
+    if (locate(this.#context, partition, fetchOffset, request.isolation) !== 'disk') return null
+    const { log } = partition
+    const offset = localOffset(partition, fetchOffset)
+    const endOffset = visibleEndOffset(partition, request.isolation)
+    const limitBytes = Math.min(Math.max(part.maxBytes, 0), concurrentBytesMax)
+    const maxBytes = log.fileState ? sizeBytesFrom(log.fileState.segments, offset, limitBytes) : 0
+    return { part, log, offset, endOffset, maxBytes }
   }
 
   /**
@@ -284,29 +294,39 @@ export class ConsumerReads {
 
   /** Returns null if there is not enough data and no reason to respond early. */
   #attempt(attempt: Attempt, mustComplete: boolean): readonly FetchResult[] | null {
-    const { request } = attempt
+    const { request, files } = attempt
+    const loads = files === 'wait' || files.size === 0 ? null : files
+    const totalBytesMax = totalBytesMaxOf(request)
     const results: FetchResult[] = []
     let sizeBytes = 0
+    let memoryBytes = 0
     let usefulBytes = 0
+    let missCount = 0
     let isUrgent = mustComplete
     for (const part of request.partitions) {
-      const remainingBytes = request.maxBytes - sizeBytes
-      const result = this.#read(
-        part,
-        attempt,
-        remainingBytes,
-        sizeBytes === 0 && attempt.hasCapacity,
-      )
+      const loaded = loads?.get(part)
+      const regionBytes = Math.max(Math.min(part.maxBytes, totalBytesMax - sizeBytes), 0)
+      const isFull = missCount >= missesMax && loaded === undefined
+      const maxBytes = isFull
+        ? 0
+        : Math.max(Math.min(regionBytes, request.maxBytes - memoryBytes), 0)
+      const isFirst = sizeBytes === 0 && attempt.hasCapacity
+      const result = this.#read(part, attempt, maxBytes, loaded?.region ? regionBytes : 0, isFirst)
+      const { records } = result
       results.push(result)
-      if (!isBytes(result.records))
-        result.records.monitor = call => this.stalls.trackSend(part, call)
-      if (result.records.length > 0) this.#stalls?.onRecords(part)
-      else if (this.#mayBeStalled(part, attempt, result, sizeBytes))
+      if (records.length > 0) {
+        this.#stalls?.onRecords(part)
+        sizeBytes += records.length
+        if (isBytes(records)) memoryBytes += records.length
+        else records.monitor = call => this.stalls.trackSend(part, call)
+        // Batches emptied by compaction must not wake a consumer, which would fetch them in a busy
+        // loop.
+        if (endOffsetIfAllEmpty(records) === null) usefulBytes += records.length
+      } else if (this.#mayBeStalled(part, attempt, result, sizeBytes === 0 ? null : maxBytes)) {
         this.stalls.onNoRecords(part, request.isolation, result)
-      sizeBytes += result.records.length
-      // Batches emptied by compaction must not wake a consumer, which would fetch them in a busy
-      // loop.
-      if (endOffsetIfAllEmpty(result.records) === null) usefulBytes += result.records.length
+      } else if (sizeBytes > 0 && part.fetchOffset < visibleEndOffset(result, request.isolation)) {
+        if (maxBytes < part.maxBytes || (loads !== null && loaded === undefined)) missCount++
+      }
       // An object store error waits for the deadline, because some clients retry without backoff.
       if ((result.errorCode !== errorCodes.NONE && !result.waitsFor) || result.diverging)
         isUrgent = true
@@ -325,22 +345,22 @@ export class ConsumerReads {
   /**
    * Rules out the usual reasons for an empty result: the consumer is at the end of the log, the
    * next batch may not fit, or the response was large enough without reading the partition. The
-   * first partition of a response gets a batch of any size.
+   * first partition of a response gets a batch of any size, so its `maxBytes` is null.
    */
   #mayBeStalled(
     part: FetchPartition,
     { request, files }: Attempt,
     result: FetchResult,
-    usedBytes: number,
+    maxBytes: number | null,
   ): boolean {
     if (request.isInternal === true) return false
     if (result.errorCode !== errorCodes.NONE || result.waitsFor !== undefined) return true
     const { isolation, batchBytesMax = Infinity } = request
     if (result.diverging || part.fetchOffset >= visibleEndOffset(result, isolation)) return false
-    if (usedBytes === 0) return true
+    if (maxBytes === null) return true
+    if (maxBytes + logOverheadBytes < batchBytesMax) return false
     const hosted = this.#context.table.get(part.topicId, part.partition)
-    const maxBytes = Math.min(part.maxBytes, request.maxBytes - usedBytes)
-    if (hosted === undefined || maxBytes + logOverheadBytes < batchBytesMax) return false
+    if (hosted === undefined) return false
     return files === 'wait' || files.has(part) || hosted.log.isInMemory(part.fetchOffset, isolation)
   }
 
@@ -369,10 +389,12 @@ export class ConsumerReads {
     return allHaveMore || availableBytes >= request.minBytes
   }
 
+  /** `regionBytes` replaces `maxBytes` for a file region that was loaded. */
   #read(
     part: FetchPartition,
     { request, files }: Attempt,
-    remainingBytes: number,
+    maxBytes: number,
+    regionBytes: number,
     isFirst: boolean,
   ): FetchResult {
     const { partition, errorCode } = this.#find(part)
@@ -402,14 +424,14 @@ export class ConsumerReads {
     if (diverging === 'unknown') return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
     if (diverging) return { ...toResult(partition, noRecords), diverging }
     if (fetchOffset > log.logEndOffset) return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
-    const limits = {
-      maxBytes: Math.max(Math.min(part.maxBytes, remainingBytes), 0),
-      endOffset: visibleEndOffset(partition, request.isolation),
-      minOneBatch: isFirst,
-      reader: request.isolation,
-    }
+    const reader = request.isolation
+    const endOffset = visibleEndOffset(partition, reader)
+    const getsNothing = fetchOffset >= endOffset || (maxBytes + regionBytes === 0 && !isFirst)
+    if (getsNothing && fetchOffset >= localReadStart(partition))
+      return toResult(partition, reader === 'readCommitted' ? noCommittedRecords : noRecords)
+    const limits = { maxBytes, endOffset, minOneBatch: isFirst, reader }
     try {
-      return toResult(partition, this.#readFromSource(partition, part, limits, files))
+      return toResult(partition, this.#readFromSource(partition, part, limits, files, regionBytes))
     } catch (error) {
       if (!(error instanceof ClusterError)) {
         const outcome = { errorCode: errorCodes.UNKNOWN_SERVER_ERROR }
@@ -425,17 +447,19 @@ export class ConsumerReads {
     part: FetchPartition,
     limits: FetchLimits & { readonly reader: FetchRequest['isolation'] },
     files: Attempt['files'],
+    regionBytes: number,
   ): SourceResult {
     const { tiering, stalledDirs } = this.#context
     const { log } = partition
     const source = locate(this.#context, partition, part.fetchOffset, limits.reader)
     if (source === 'remote')
       return must(tiering, 'tiering is off').fetches.read(partition, part.fetchOffset, limits)
-    if (!limits.minOneBatch && limits.maxBytes === 0) return emptyFetchResult(limits)
+    if (!limits.minOneBatch && limits.maxBytes + regionBytes === 0) return emptyFetchResult(limits)
     if (source === 'memory' || files === 'wait')
       return log.fetch(localOffset(partition, part.fetchOffset), limits)
     const loaded = files.get(part)
-    if (loaded?.isValidFor(log) === true) return loaded.take(limits)
+    if (loaded?.isValidFor(log) === true)
+      return loaded.take(loaded.region ? { ...limits, maxBytes: regionBytes } : limits)
     // Records that were not loaded for this response are left for the next fetch.
     if (source === 'disk') return emptyFetchResult(limits)
     stalledDirs?.onResume(log, partition, () => this.purgatory.wake(partition))
@@ -523,6 +547,7 @@ export function copyIfSparse(view: Uint8Array): Uint8Array {
 }
 
 const noRecords: SourceResult = { records: emptyBytes, abortedTransactions: null }
+const noCommittedRecords: SourceResult = { records: emptyBytes, abortedTransactions: [] }
 
 function toResult(partition: Partition, read: SourceResult): FetchResult {
   const { errorCode = errorCodes.NONE, records, abortedTransactions, waitsFor } = read
@@ -532,7 +557,7 @@ function toResult(partition: Partition, read: SourceResult): FetchResult {
     lastStableOffset: partition.lastStableOffset,
     logStartOffset: partition.logStartOffset,
     abortedTransactions,
-    records: isBytes(records) ? copyIfSparse(records) : records,
+    records: records !== emptyBytes && isBytes(records) ? copyIfSparse(records) : records,
     diverging: null,
   }
   return waitsFor === undefined ? result : { ...result, waitsFor }

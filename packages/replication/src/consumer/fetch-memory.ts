@@ -3,6 +3,7 @@
  * its turn to read from disk, so long polls cost nothing, and fetches that wake together are served
  * only as memory allows.
  */
+import { isBytes } from '@trimaran/common'
 import type { FetchRequest, FetchResult, Requester } from '../types.ts'
 
 /**
@@ -42,16 +43,21 @@ export function reserveFetchMemory(
 }
 
 /**
- * Releases the part of the reservation that the results do not use, or all of it if there are none.
+ * Releases the part of the reservation that the results do not use. File regions need no memory,
+ * but keep what was reserved, so that a slow consumer's last ones can be read and their files
+ * released.
  */
 export function releaseUnusedMemory(
   { recordRoom }: Requester,
+  { maxBytes }: FetchRequest,
   results: readonly FetchResult[] | null,
 ): void {
   if (recordRoom === undefined) return
-  let sizeBytes = 0
-  // File regions (zero-copy results) count too, because they are read into memory if the consumer
-  // is slow.
-  if (results !== null) for (const result of results) sizeBytes += result.records.length
-  recordRoom.keep(sizeBytes)
+  let totalBytes = 0
+  let memoryBytes = 0
+  for (const { records } of results ?? []) {
+    totalBytes += records.length
+    if (isBytes(records)) memoryBytes += records.length
+  }
+  recordRoom.keep(Math.max(memoryBytes, Math.min(totalBytes, maxBytes)))
 }

@@ -1,11 +1,19 @@
-import { type Offset, Semaphore, type Clock } from '@trimaran/common'
-import type { PartitionLog } from '@trimaran/log'
+import { Semaphore, type Clock } from '@trimaran/common'
+import { regionBytesMin } from '@trimaran/log'
 import type { BulkReadScheduler } from '../bulk-read-scheduler.ts'
-import { FileFetch } from '../file-fetch.ts'
+import type { FileFetch } from '../file-fetch.ts'
 import type { StalledDirs } from '../stalled-dirs.ts'
 import type { FetchPartition, FetchRequest, Requester } from '../types.ts'
 import { CatchUpTracker } from './catch-up-tracker.ts'
 import type { FittedRequest } from './fetch-memory.ts'
+import { RegionReadahead } from './region-readahead.ts'
+import {
+  concurrentBytesMax,
+  type DiskRead,
+  type FindDiskRead,
+  ResponseLoader,
+  totalBytesMaxOf,
+} from './response-loader.ts'
 
 /**
  * Maximum concurrent fetches of old records, for consumers that are falling behind and for the
@@ -16,25 +24,17 @@ const coldFetchesMax = 2
 /** Maximum file reads for a non-empty response. The consumer gets the rest with its next fetch. */
 const readsPerResponseMax = 256
 /**
- * Once a response has this size and a read does not fit, it is sent without trying the other
- * partitions.
+ * A plan covers this many responses, because a read may return only half of its limit, and the
+ * remainder is read ahead.
  */
-const sendThresholdBytes = 256 * 1024
-
+const planFactor = 2
 /**
- * A response of at least `sendThresholdBytes` is also sent once it has this fraction of `maxBytes`,
- * because another batch would rarely fit.
+ * A response grows beyond its memory limit only for this long, so that a slow disk does not make
+ * its consumer, or the fetches queued behind it, wait for all of `fetch.max.bytes`.
  */
-const nearlyFullFraction = 15 / 16
-
-/** A fetched partition whose records must be read from disk. */
-export interface DiskRead {
-  readonly part: FetchPartition
-  readonly log: PartitionLog
-  /** The fetch offset, or the local start offset after a gap in tiered storage. */
-  readonly offset: Offset
-  readonly endOffset: Offset
-}
+const loadMaxMs = 250
+/** The readahead of segments covers a response with fewer regions. */
+const readaheadRegionsMin = 7
 
 interface PendingFetch {
   readonly request: FetchRequest
@@ -51,12 +51,13 @@ export type LoadedReads = ReadonlyMap<FetchPartition, FileFetch>
 
 /** Reads from disk for consumer fetches, up to the size limits of their responses. */
 export class FileFetches {
-  readonly #findDiskReads: (request: FetchRequest) => DiskRead[]
+  readonly #findDiskRead: FindDiskRead
   readonly #context: FileFetchContext
   readonly #coldSlots = new Semaphore(coldFetchesMax)
   /** Separate slots, because throttled fetches wait in theirs. */
   readonly #catchUpSlots = new Semaphore(coldFetchesMax)
   readonly #catchUp = new CatchUpTracker()
+  readonly #readahead: RegionReadahead
   readonly #loads = new Map<
     PendingFetch,
     { readonly sinceMs: number; readonly isQueued: boolean }
@@ -64,10 +65,28 @@ export class FileFetches {
   /** When a queued fetch last started to read. */
   #dequeuedMs = -Infinity
 
-  /** `findDiskReads` lists the partitions to read from disk, in request order. */
-  constructor(context: FileFetchContext, findDiskReads: (request: FetchRequest) => DiskRead[]) {
+  constructor(context: FileFetchContext, findDiskRead: FindDiskRead) {
     this.#context = context
-    this.#findDiskReads = findDiskReads
+    this.#findDiskRead = findDiskRead
+    this.#readahead = new RegionReadahead(findDiskRead, context.stalledDirs)
+  }
+
+  /** Lists the disk reads that may fit into the response, in request order. */
+  plan(request: FetchRequest, loaded?: LoadedReads): DiskRead[] {
+    const reads: DiskRead[] = []
+    let totalBytes = planFactor * totalBytesMaxOf(request)
+    let memoryBytes = planFactor * request.maxBytes
+    for (const part of request.partitions) {
+      const read = this.#findDiskRead(part, request)
+      if (read === null || loaded?.get(part)?.isValidFor(read.log) === true) continue
+      reads.push(read)
+      // After reads that returned nothing, planning a few at a time would take quadratic time.
+      if (loaded !== undefined && reads.length < readsPerResponseMax) continue
+      totalBytes -= Math.min(read.maxBytes, totalBytesMaxOf(request))
+      if (read.maxBytes < regionBytesMin) memoryBytes -= Math.min(read.maxBytes, request.maxBytes)
+      if (reads.length === readsPerResponseMax || totalBytes < 0 || memoryBytes < 0) break
+    }
+    return reads
   }
 
   /**
@@ -76,22 +95,30 @@ export class FileFetches {
    */
   load<T>(
     pending: PendingFetch,
-    diskReads: readonly DiskRead[],
+    planned: DiskRead[],
     reserveMemory: () => FittedRequest,
     respond: (fitted: FittedRequest, loaded: LoadedReads) => T,
   ): Promise<T> {
-    const coldReads = diskReads.filter(({ log, offset }) => log.isCold(offset))
-    if (coldReads.length === 0) return this.#load(pending, reserveMemory(), respond)
+    if (!planned.some(isCold)) return this.#load(pending, reserveMemory(), respond, planned)
+    // Whether a consumer catches up depends on all of its partitions.
+    const { partitions } = pending.request
+    const unplanned = partitions
+      .slice(partitions.indexOf((planned.at(-1) as DiskRead).part) + 1)
+      .flatMap(part => this.#findDiskRead(part, pending.request) ?? [])
+    const coldReads = [...planned, ...unplanned].filter(isCold)
     const { clock, bulkReads } = this.#context
     const nowMs = clock.monotonicMs()
     const isFallingBehind = this.#catchUp.isTooSlow(pending.requester, coldReads, nowMs)
     this.#loads.set(pending, { sinceMs: nowMs, isQueued: true })
     return (isFallingBehind ? this.#catchUpSlots : this.#coldSlots).run(async () => {
-      const fitted = reserveMemory()
-      if (fitted.hasCapacity) {
+      let fitted = reserveMemory()
+      if (fitted.hasCapacity && bulkReads.isThrottling()) {
+        // Producers would notice a large burst, whatever the average rate.
+        const totalBytesMax = Math.min(totalBytesMaxOf(fitted.request), concurrentBytesMax)
+        fitted = { ...fitted, request: { ...fitted.request, totalBytesMax } }
         const coldBytes = coldReads.reduce((sum, { part }) => sum + Math.max(part.maxBytes, 1), 0)
         const reader = isFallingBehind ? 'fallingBehind' : 'consumer'
-        await bulkReads.acquire(reader, Math.min(coldBytes, fitted.request.maxBytes))
+        await bulkReads.acquire(reader, Math.min(coldBytes, totalBytesMax))
       }
       this.#dequeuedMs = clock.monotonicMs()
       return this.#load(pending, fitted, respond)
@@ -105,86 +132,50 @@ export class FileFetches {
   }
 
   async #load<T>(
-    original: PendingFetch,
+    pending: PendingFetch,
     fitted: FittedRequest,
     respond: (fitted: FittedRequest, loaded: LoadedReads) => T,
+    planned = this.plan(fitted.request),
   ): Promise<T> {
-    const { requester } = original
-    this.#loads.set(original, { sinceMs: this.#context.clock.monotonicMs(), isQueued: false })
-    const pending = { request: fitted.request, requester }
+    const { requester } = pending
+    const { request } = fitted
+    const { clock, stalledDirs } = this.#context
+    const sinceMs = clock.monotonicMs()
+    this.#loads.set(pending, { sinceMs, isQueued: false })
     const loaded = new Map<FetchPartition, FileFetch>()
-    const { stalledDirs } = this.#context
-    while (fitted.hasCapacity && !requester.closed) {
+    this.#readahead.cancel(requester)
+    let reads = planned
+    while (reads.length > 0 && fitted.hasCapacity && !requester.closed) {
+      const loader = new ResponseLoader(request, reads, loaded)
+      while ((await loader.loadNext(stalledDirs)) && !requester.closed)
+        if (loader.sizeBytes >= request.maxBytes && clock.monotonicMs() - sinceMs > loadMaxMs) break
+      if (loader.hasFailure && loaded.size >= readsPerResponseMax) break
       // Logs can change during a read, so recheck what is missing before returning an empty
       // response.
-      const parts = this.#findDiskReads(pending.request)
-      const unloaded = parts.filter(({ part, log }) => !loaded.get(part)?.isValidFor(log))
-      const hasRecords = parts.some(({ part, log }) => {
-        const fetch = loaded.get(part)
-        return fetch !== undefined && fetch.isValidFor(log) && fetch.sizeBytes > 0
-      })
-      if (hasRecords || unloaded.length === 0) break
-      if ((await loadPartitions(unloaded, pending, loaded, stalledDirs)) === 'enough') break
+      if (this.#hasRecords(request, loaded)) break
+      reads = this.plan(request, loaded)
     }
-    this.#loads.delete(original)
+    this.#loads.delete(pending)
+    this.#readAhead(pending, reads, loaded)
     return respond(fitted, loaded)
   }
-}
 
-/**
- * Returns 'enough' if the read limit was reached and a read failed, in which case the response is
- * sent even without records.
- */
-async function loadPartitions(
-  remainingReads: DiskRead[],
-  { request, requester }: PendingFetch,
-  loaded: Map<FetchPartition, FileFetch>,
-  stalledDirs: FileFetchContext['stalledDirs'],
-): Promise<'enough' | 'done'> {
-  const allowsRegion = 'allowsRegions' in request && request.allowsRegions === true
-  let sizeBytes = 0
-  let hasFailure = false
-  while (
-    remainingReads.length > 0 &&
-    !requester.closed &&
-    (sizeBytes === 0 || sizeBytes < request.maxBytes)
-  ) {
-    const remainingBytes = request.maxBytes - sizeBytes
-    // The first batch of a response may have any size, so it is read on its own.
-    const minOneBatch = sizeBytes === 0
-    const concurrentReads = remainingReads.splice(
-      0,
-      minOneBatch ? 1 : Math.min(countWithin(remainingReads, remainingBytes), readsPerResponseMax),
-    )
-    const waits: Promise<unknown>[] = []
-    const fetches = concurrentReads.map(({ part, log, offset, endOffset }) => {
-      const maxBytes = Math.max(0, Math.min(part.maxBytes, remainingBytes))
-      const limits = { maxBytes, endOffset, minOneBatch, reader: request.isolation }
-      const fetch = new FileFetch(log, offset, limits, allowsRegion)
-      loaded.set(part, fetch)
-      waits.push(stalledDirs?.awaitRead(log, fetch.loaded) ?? fetch.loaded)
-      return fetch
-    })
-    await Promise.all(waits)
-    if (fetches.some(fetch => !fetch.isLoaded)) {
-      // A log directory has stalled. Respond with the records from the other directories.
-      for (const [part, fetch] of loaded) if (!fetch.isLoaded) loaded.delete(part)
-      return 'done'
-    }
-    const before = sizeBytes
-    for (const fetch of fetches) sizeBytes += fetch.sizeBytes
-    hasFailure ||= fetches.some(fetch => fetch.hasFailed)
-    if (hasFailure && loaded.size >= readsPerResponseMax) return 'enough'
-    if (sizeBytes > 0 && loaded.size >= readsPerResponseMax) break
-    const isFull = sizeBytes === before || sizeBytes >= request.maxBytes * nearlyFullFraction
-    if (isFull && sizeBytes >= sendThresholdBytes) break
+  /** The next response starts with the `unread` partitions, and then continues the loaded ones. */
+  #readAhead({ request, requester }: PendingFetch, unread: DiskRead[], loaded: LoadedReads): void {
+    const continued: FetchPartition[] = []
+    for (const [part, { region }] of loaded)
+      if (region !== null) continued.push({ ...part, fetchOffset: region.nextOffset })
+    if (continued.length < readaheadRegionsMin || this.#context.bulkReads.isThrottling()) return
+    void this.#readahead.run(requester, request, [...unread.map(({ part }) => part), ...continued])
   }
-  return 'done'
+
+  #hasRecords(request: FetchRequest, loaded: LoadedReads): boolean {
+    for (const [part, fetch] of loaded) {
+      const read = fetch.sizeBytes > 0 ? this.#findDiskRead(part, request) : null
+      if (read !== null && fetch.isValidFor(read.log)) return true
+    }
+    return false
+  }
 }
 
-/** Returns how many leading parts fit if each returns its maximum. The result is at least one. */
-function countWithin(parts: readonly DiskRead[], remainingBytes: number): number {
-  let leftBytes = remainingBytes
-  const count = parts.findIndex(({ part }) => (leftBytes -= Math.max(part.maxBytes, 0)) < 0)
-  return count < 0 ? parts.length : Math.max(count, 1)
-}
+const isCold = ({ log, offset }: DiskRead): boolean => log.isCold(offset)
