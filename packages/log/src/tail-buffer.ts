@@ -142,7 +142,8 @@ export class TailBuffer {
 
   #storeLarge(batch: Uint8Array): Block {
     let block: Block
-    if (isOwned(batch) && batch.length >= batch.buffer.byteLength * referencedFractionMin) {
+    const fillsBuffer = batch.length >= batch.buffer.byteLength * referencedFractionMin
+    if (batch.length >= this.#sharedBlockBytes && fillsBuffer && isOwned(batch)) {
       retainBuffer(batch)
       block = this.#addBlock(Buffer.from(batch.buffer))
       block.usedBytes = batch.byteOffset + batch.length
