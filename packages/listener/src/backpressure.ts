@@ -43,6 +43,8 @@ const alwaysReadBytes = 16 * 1024
  * a response.
  */
 const slowReaderTimeoutMs = 10_000
+/** Reading this much of a zero-copy response counts like reading a whole ordinary response. */
+const regionProgressBytes = 1024 * 1024
 /**
  * While other clients wait for memory, a connection is closed if it sends less than `progressBytes`
  * of its frame in this time.
@@ -130,6 +132,7 @@ export class ConnectionBackpressure {
   #unreadBytes = 0
   /** When the client was last seen reading responses, or last had none left to read. */
   #lastResponseReadMs: number
+  #sentBytesAtProgress = 0
   /** When the current wait for more of the frame started; null while the socket is paused. */
   #receivingSinceMs: number | null = null
   /** Time without progress that accumulated before the socket was last paused. */
@@ -220,6 +223,16 @@ export class ConnectionBackpressure {
     this.#bytesSinceProgress = 0
     this.#stalledMs = 0
     this.#receivingSinceMs = null
+  }
+
+  /**
+   * Records the progress of a zero-copy response, which the unread bytes do not show. `sentBytes`
+   * is the connection's total.
+   */
+  onRegionsSent(sentBytes: number): void {
+    if (sentBytes - this.#sentBytesAtProgress < regionProgressBytes) return
+    this.#sentBytesAtProgress = sentBytes
+    this.#lastResponseReadMs = this.#nowMs()
   }
 
   /**

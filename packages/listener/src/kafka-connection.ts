@@ -13,6 +13,7 @@ import {
   readRegions,
   type ResponsePart,
   type SecurityProtocol,
+  totalLength,
   usesSasl,
   withOpenRegions,
 } from '@trimaran/common'
@@ -339,13 +340,18 @@ export class KafkaConnection {
     const { sendRegions } = this.#listener
     const onSent = (sizeBytes: number): void => {
       this.#zeroCopyBytes += sizeBytes
+      this.#backpressure.onRegionsSent(this.#zeroCopyBytes + this.#socket.bytesWritten)
       this.#lastActiveMs = this.#listener.nowMs()
       if (this.#inputEndedMs !== null) this.#inputEndedMs = this.#lastActiveMs
     }
+    // The headers of thousands of partitions can exceed what was reserved for the records.
+    const { fetchReservation } = this.#backpressure
+    const memoryBytes = Math.max(fetchReservation.usedBytes, totalLength(response.filter(isBytes)))
+    fetchReservation.keep(memoryBytes)
     this.#isSendingRegions = true
     withOpenRegions(response, parts =>
       sendRegions !== undefined
-        ? sendRegions(this.#socket, parts, onSent, this.#backpressure.fetchReservation.usedBytes)
+        ? sendRegions(this.#socket, parts, onSent, memoryBytes)
         : readRegions(parts),
     ).then(
       rest => this.#onResponse(slot, rest),

@@ -40,7 +40,9 @@ async function withBacklog(isRegion: (readCount: number) => boolean, readMs = 0)
     work.memoryBytes += fetched.records.length
     return fetched
   }
-  const fetch = async (overrides, fetchOffset = 0) => {
+  const recordRoom = { reserve: bytes => bytes, keep: bytes => (work.keptBytes = bytes) }
+  const requester = { closed: false, onClose: () => () => {}, recordRoom }
+  const fetch = async (overrides, fetchOffset = 0, runMs = 1000) => {
     const part = { topicId, partition: 0, currentLeaderEpoch: -1, lastFetchedEpoch: -1 }
     const partitions = Array.from({ length: 500 }, () => ({
       ...part,
@@ -48,14 +50,13 @@ async function withBacklog(isRegion: (readCount: number) => boolean, readMs = 0)
       maxBytes: partitionBytes,
     }))
     const limits = { maxWaitMs: 0, minBytes: 1, maxBytes: 2 * partitionBytes, ...overrides }
-    const recordRoom = { reserve: bytes => bytes, keep: bytes => (work.keptBytes = bytes) }
     const results = cluster
       .node(1)
       .manager.reads.fetch(
         { ...limits, isolation: 'readUncommitted', allowsRegions: true, partitions },
-        { closed: false, onClose: () => () => {}, recordRoom },
+        requester,
       )
-    await cluster.clock.run(1000)
+    await cluster.clock.run(runMs)
     return (await results).map(({ records }) => records).filter(({ length }) => length > 0)
   }
   return { log, work, fetch }
@@ -100,4 +101,13 @@ test('reads that were expected to be regions stay within the memory limit', asyn
 test('a slow disk makes a response smaller instead of late', async () => {
   const { fetch } = await withBacklog(() => true, 200)
   expect(await fetch({ totalBytesMax: 200 * partitionBytes })).toHaveLength(17)
+})
+
+test('a consumer of old records has all its partitions located only now and then', async () => {
+  const { log, work, fetch } = await withBacklog(() => true)
+  await fetch({}, log.logEndOffset)
+  log.isCold = () => true
+  for (let count = 0; count < 5; count++) await fetch({}, 0, 10)
+  expect(work.located).toBeGreaterThan(500)
+  expect(work.located).toBeLessThan(700)
 })

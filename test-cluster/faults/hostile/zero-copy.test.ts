@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apis, decodeResponse, encodeBatch, errorCodes, responseReader } from '@trimaran/protocol'
 import { allocatePorts } from '@trimaran/test-support/ports'
@@ -88,6 +89,8 @@ describe.each([true, false])('with zero.copy.enable=%s', isEnabled => {
     request.topics = Array.from({ length: 12 }, () => request.topics[0])
     for (let id = 0; id < 4; id++) consumer.send(requestBytes(apis.fetch, 4, request, id))
     await until('the response is counted', async () => (await unreadBytes()) > MiB)
+    // A response that fits into its budget would be read into memory after 2 s.
+    await sleep(2500)
     expect(await unreadBytes()).toBeLessThan(5 * MiB)
     consumer.destroy()
     await expect.poll(unreadBytes, { timeout: 20_000 }).toBe(0)

@@ -4,6 +4,8 @@ import type { Offset } from '@trimaran/common'
 const catchUpFactor = 2
 /** An older position is from an earlier period of lag. */
 const positionAgeMaxMs = 60_000
+/** Locating a partition takes a few microseconds, so checks use about 1% of the CPU time. */
+const checkIntervalPerPartitionMs = 0.2
 
 interface Position {
   readonly offset: Offset
@@ -13,6 +15,7 @@ interface Position {
 interface Progress {
   /** How many offsets the consumer is short of `catchUpFactor`, over all its partitions. */
   deficit: number
+  checkedMs: number
   readonly positions: WeakMap<object, Position & { readonly atMs: number }>
 }
 
@@ -23,6 +26,13 @@ interface Progress {
 export class CatchUpTracker {
   readonly #byConnection = new WeakMap<object, Progress>()
 
+  /** Returns the last result of `isTooSlow`, or null if the next check is due. */
+  recentResult(connection: object, partitionCount: number, nowMs: number): boolean | null {
+    const progress = this.#byConnection.get(connection)
+    const intervalMs = partitionCount * checkIntervalPerPartitionMs
+    return progress && nowMs - progress.checkedMs < intervalMs ? progress.deficit > 0 : null
+  }
+
   /** Records the positions of a fetch. Returns true if the consumer is falling behind. */
   isTooSlow(
     connection: object,
@@ -31,9 +41,11 @@ export class CatchUpTracker {
   ): boolean {
     const progress: Progress = this.#byConnection.get(connection) ?? {
       deficit: 0,
+      checkedMs: nowMs,
       positions: new WeakMap(),
     }
     this.#byConnection.set(connection, progress)
+    progress.checkedMs = nowMs
     let deficit: number | null = null
     for (const { log, offset, endOffset } of reads) {
       const last = progress.positions.get(log)

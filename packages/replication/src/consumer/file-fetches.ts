@@ -8,7 +8,6 @@ import { CatchUpTracker } from './catch-up-tracker.ts'
 import type { FittedRequest } from './fetch-memory.ts'
 import { RegionReadahead } from './region-readahead.ts'
 import {
-  concurrentBytesMax,
   type DiskRead,
   type FindDiskRead,
   ResponseLoader,
@@ -100,29 +99,35 @@ export class FileFetches {
     respond: (fitted: FittedRequest, loaded: LoadedReads) => T,
   ): Promise<T> {
     if (!planned.some(isCold)) return this.#load(pending, reserveMemory(), respond, planned)
-    // Whether a consumer catches up depends on all of its partitions.
-    const { partitions } = pending.request
-    const unplanned = partitions
-      .slice(partitions.indexOf((planned.at(-1) as DiskRead).part) + 1)
-      .flatMap(part => this.#findDiskRead(part, pending.request) ?? [])
-    const coldReads = [...planned, ...unplanned].filter(isCold)
     const { clock, bulkReads } = this.#context
     const nowMs = clock.monotonicMs()
-    const isFallingBehind = this.#catchUp.isTooSlow(pending.requester, coldReads, nowMs)
+    const isFallingBehind =
+      this.#catchUp.recentResult(pending.requester, pending.request.partitions.length, nowMs) ??
+      this.#catchUp.isTooSlow(pending.requester, this.#allColdReads(pending, planned), nowMs)
     this.#loads.set(pending, { sinceMs: nowMs, isQueued: true })
     return (isFallingBehind ? this.#catchUpSlots : this.#coldSlots).run(async () => {
       let fitted = reserveMemory()
       if (fitted.hasCapacity && bulkReads.isThrottling()) {
         // Producers would notice a large burst, whatever the average rate.
-        const totalBytesMax = Math.min(totalBytesMaxOf(fitted.request), concurrentBytesMax)
+        const totalBytesMax = fitted.request.maxBytes
         fitted = { ...fitted, request: { ...fitted.request, totalBytesMax } }
-        const coldBytes = coldReads.reduce((sum, { part }) => sum + Math.max(part.maxBytes, 1), 0)
+        const coldBytes = planned
+          .filter(isCold)
+          .reduce((sum, { part }) => sum + Math.max(part.maxBytes, 1), 0)
         const reader = isFallingBehind ? 'fallingBehind' : 'consumer'
         await bulkReads.acquire(reader, Math.min(coldBytes, totalBytesMax))
       }
       this.#dequeuedMs = clock.monotonicMs()
       return this.#load(pending, fitted, respond)
     })
+  }
+
+  /** Whether a consumer catches up depends on all of its partitions. */
+  #allColdReads({ request }: PendingFetch, planned: readonly DiskRead[]): DiskRead[] {
+    const unplanned = request.partitions
+      .slice(request.partitions.indexOf((planned.at(-1) as DiskRead).part) + 1)
+      .flatMap(part => this.#findDiskRead(part, request) ?? [])
+    return [...planned, ...unplanned].filter(isCold)
   }
 
   /** Returns when the load of a fetch, or the queue ahead of it, last made progress. */

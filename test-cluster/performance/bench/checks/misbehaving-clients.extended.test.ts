@@ -142,7 +142,7 @@ const scenarios: readonly Scenario[] = [
     name: 'fetches with a limit of 1 GB',
     metric: /^kafka_server_fetchstats_fetchedbytes_sum\{.*from="consumer"/,
     increaseMin: 50_000_000,
-    // Responses of 4 MiB, until they are garbage collected.
+    // Up to 4 MiB of each response, until it is garbage collected.
     growthMb: 100,
     needsRecords: true,
     async start(leader) {
