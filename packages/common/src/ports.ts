@@ -195,11 +195,12 @@ export interface ServingDisk extends DiskCalls<ServingFile> {
 
 export interface WriteListener {
   onWritten(): void
+  /** Called instead if the disk fails while its node keeps running. */
+  onFailed(error: unknown): void
 }
 
 /** Consecutive appends to a file that are written together. */
 export interface PendingWrite {
-  /** Called when they are written, which is never if the write fails. */
   listener: WriteListener | null
 }
 

@@ -5,6 +5,7 @@ import {
   type LeaderEpoch,
   type Offset,
   type TopicId,
+  type WriteListener,
 } from '@trimaran/common'
 import { appendAsLeader, type AppendResult, writeBatches } from './appending.ts'
 import {
@@ -50,7 +51,6 @@ import {
   quarantineTail,
 } from './quarantine/quarantined-tail.ts'
 import { truncateAt, prepareTruncation, truncateFully } from './truncation.ts'
-import type { LogWriteListener } from './written-offset-tracker.ts'
 
 /**
  * The log of one partition replica: an append-only sequence of batches in segments, with a single
@@ -151,7 +151,7 @@ export class PartitionLog {
   }
 
   /** Waits for `pendingWrite`, which must not be null, without the cost of a promise. */
-  whenWritten(listener: LogWriteListener): void {
+  whenWritten(listener: WriteListener): void {
     this.#state.writtenOffset.whenWritten(listener)
   }
 

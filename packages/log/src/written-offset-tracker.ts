@@ -9,11 +9,6 @@ import {
 } from '@trimaran/common'
 import type { PooledFile } from './segment/file-pool.ts'
 
-/** A write that is known by a promise can also fail. Other writes then never complete. */
-export interface LogWriteListener extends WriteListener {
-  onFailed(error: unknown): void
-}
-
 /** Appends that reach the file with the same write. */
 class TrackedWrite implements WriteListener {
   readonly #tracker: WrittenOffsetTracker
@@ -38,6 +33,10 @@ class TrackedWrite implements WriteListener {
   onWritten(): void {
     this.#tracker.complete(this)
     this.listener?.onWritten()
+  }
+
+  onFailed(error: unknown): void {
+    this.listener?.onFailed(error)
   }
 }
 
@@ -73,7 +72,7 @@ export class WrittenOffsetTracker {
   }
 
   /** Like waiting for `pendingWrite`, which must not be null, but usually without a promise. */
-  whenWritten(listener: LogWriteListener): void {
+  whenWritten(listener: WriteListener): void {
     const last = this.#last
     if (last?.listener === null && !('then' in last.source)) last.listener = listener
     else notifyWhen(must(this.pendingWrite, 'a pending write'), listener)
@@ -164,7 +163,7 @@ export class WrittenOffsetTracker {
   }
 }
 
-function notifyWhen(written: Promise<void>, listener: LogWriteListener): void {
+function notifyWhen(written: Promise<void>, listener: WriteListener): void {
   void written.then(
     () => listener.onWritten(),
     (error: unknown) => listener.onFailed(error),

@@ -28,7 +28,7 @@ async function failInGroup(code) {
     operation === 'append' && path === 'logs/b/log' && ++seen.attempts ? code : null
   for (const file of files) {
     file.append([Buffer.from('abc')])
-    file.lastWrite.listener = { onWritten: () => seen.written.push(file.path) }
+    file.lastWrite.listener = { onWritten: () => seen.written.push(file.path), onFailed: failed }
   }
   disk.removeFile('logs/a/log')
   expect(submissions).toHaveLength(1)
@@ -58,13 +58,17 @@ test('an I/O error in a group is not retried, and nothing more is reported or do
   expect(sim.exists('logs/a/log')).toBe(true)
 })
 
-test('a write that returns after its disk was declared failed is not reported', async () => {
+test('a write that returns after its disk was declared failed is reported as failed', async () => {
   const { sim, disk, seen, free } = await failInGroup('DISK_FULL')
-  disk.abandonWrites()
+  disk.abandonWrites({ code: 'DISK_FAILED' })
   sim.fault = () => null
   free()
   await disk.settled()
-  expect(seen).toMatchObject({ written: ['logs/a/log'], writtenBytes: 6 })
+  expect(seen).toMatchObject({
+    written: ['logs/a/log'],
+    writtenBytes: 6,
+    failures: ['DISK_FAILED'],
+  })
 })
 
 test('the bytes of a short write are not duplicated when it is repeated', async () => {

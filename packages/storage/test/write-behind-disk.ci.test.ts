@@ -141,6 +141,8 @@ describe('a write-behind disk', () => {
   test('a process that dies leaves each directory as it was a moment earlier', async () => {
     for (let seed = 0; seed < 60; seed++) {
       const { random, disk, late, completeOne } = slowDisk(seed, seed >= 40)
+      // This test compares whole appends.
+      if (disk.groupWriter) disk.groupWriter.hasShortWrites = false
       for (const directory of directories) late.makeDirectory(directory)
       late.startWriteBehind()
       const open = new Map<string, ServingFile[]>()

@@ -16,6 +16,8 @@ interface StagedAppend {
 
 /** The group writes of a `SimDisk`. A crash can leave any subset of a group written. */
 export class SimGroupWriter implements GroupWriter {
+  /** A crash before a short write is repeated leaves a torn tail. */
+  hasShortWrites = true
   readonly #disk: SimDisk
   readonly #random: Random
   readonly #afterIteration: (submit: () => void) => void
@@ -50,7 +52,7 @@ export class SimGroupWriter implements GroupWriter {
   async submit(): Promise<GroupWriteResult> {
     const result = { writtenBytes: 0, unwritten: new Map<number, Error | null>() }
     const write = async ({ file, parts }: StagedAppend, index: number): Promise<void> => {
-      const isShort = this.#random.between(1, shortWriteOneIn) === 1
+      const isShort = this.#random.between(1, shortWriteOneIn) === 1 && this.hasShortWrites
       const written = isShort ? parts.slice(0, 1).map(firstHalf) : parts
       try {
         await file.appendAsync(written)

@@ -99,7 +99,7 @@ export class SecondaryDisk {
     if (this.#hasFailed) return
     this.#hasFailed = true
     this.stack.guarded.fail(error)
-    this.stack.writeBehind?.abandonWrites()
+    this.stack.writeBehind?.abandonWrites(error)
     this.stack.space.halt()
     // The timer does not fire on a halted node, which must not write.
     const { clock } = this.#ports

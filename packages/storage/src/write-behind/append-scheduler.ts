@@ -58,7 +58,7 @@ class FileWrite extends CallbackTask implements PendingWrite, UnwrittenRange {
  * that they delay only their own directory.
  */
 export class AppendScheduler {
-  notifiesListeners = true
+  #isAbandoned = false
   readonly #ports: Ports
   /** The writes for the next group, each of which is the first task of its directory. */
   readonly #ready: FileWrite[] = []
@@ -78,6 +78,15 @@ export class AppendScheduler {
     file.useCount++
     file.lastWrite = write
     this.#ports.queue.enqueue(write)
+  }
+
+  /** Fails the pending writes of these files, and reports no further write as completed. */
+  abandon(files: readonly WriteBehindFile[], error: Error): void {
+    this.#isAbandoned = true
+    // The listeners run later, because the caller is in the middle of handling the failure.
+    for (const write of files.flatMap(file => file.unwrittenRanges))
+      if (write instanceof FileWrite)
+        void Promise.resolve().then(() => write.listener?.onFailed(error))
   }
 
   readonly #onReady = (write: FileWrite): void => {
@@ -166,7 +175,7 @@ export class AppendScheduler {
     this.#ports.release(file)
     this.#ports.queue.finish(write)
     try {
-      if (this.notifiesListeners) write.listener?.onWritten()
+      if (!this.#isAbandoned) write.listener?.onWritten()
     } catch (error) {
       // Report it as an unhandled rejection, and complete the rest of the group.
       void Promise.reject(error as Error)

@@ -101,8 +101,9 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   /** For a disk that was declared failed: a write that returns later must not be acknowledged. */
-  abandonWrites(): void {
-    this.#appends.notifiesListeners = false
+  abandonWrites(error: Error): void {
+    const files = Array.from(this.#files.entries(), ([, file]) => file)
+    this.#appends.abandon(files, error)
   }
 
   get waitMs(): number {

@@ -72,11 +72,15 @@ export class WriteBehindFile {
     for (const bytes of range.parts) releaseBuffer(bytes)
   }
 
+  get unwrittenRanges(): UnwrittenRange[] {
+    const ranges: UnwrittenRange[] = []
+    for (let range = this.#firstRange; range !== null; range = range.next) ranges.push(range)
+    return ranges
+  }
+
   truncate(sizeBytes: number): void {
     this.sizeBytes = sizeBytes
-    let last = null
-    for (let range = this.#firstRange; range && range.position < sizeBytes; range = range.next)
-      last = range
+    const last = this.unwrittenRanges.findLast(range => range.position < sizeBytes) ?? null
     this.#lastRange = last
     if (last === null) this.#firstRange = null
     else last.next = null
