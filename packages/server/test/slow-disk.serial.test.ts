@@ -96,7 +96,7 @@ async function longestLagMs(work: () => Promise<void>): Promise<number> {
 }
 
 /** Creates a topic, fills several segments, reads and searches old ones, and deletes the topic. */
-async function useTopic(client: KafkaClient, name: string): Promise<void> {
+async function useTopic(node, client: KafkaClient, name: string): Promise<void> {
   await client.request(apis.createTopics, 5, {
     topics: [{ name, numPartitions: 3, replicationFactor: 1, assignments: [], configs: [] }],
     timeoutMs: 10_000,
@@ -108,8 +108,10 @@ async function useTopic(client: KafkaClient, name: string): Promise<void> {
     await sleep(5)
   }
   for (const { errorCode } of await Promise.all(responses)) expect(errorCode).toBe(errorCodes.NONE)
-  // The second segment is the oldest that retention leaves, and the log's tail does not reach its
-  // start.
+  // The second segment is the oldest that retention leaves. It must be read from its file,
+  // although the previous round's read has enlarged the tail cache.
+  const { id } = node.image.topicsByName.get(name)
+  node.broker.replicas.partition(id, 0).log.fileState.tailCache.clear()
   expect((await client.consume(name, 0, 5)).values).toHaveLength(5)
   const { topics } = await client.request(apis.listOffsets, 7, {
     replicaId: -1,
@@ -167,12 +169,12 @@ test(
     await node.diskSettled()
     const client = new KafkaClient(host.boundPorts.clients[0] ?? 0)
     // The first use compiles the code.
-    await useTopic(client, 'warm')
+    await useTopic(node, client, 'warm')
     isSlow = true
     const blocking = noteBlockingCalls()
     // Blocking on the disk would occur in every round, unlike a machine pause or a GC.
     const lagsMs: number[] = []
-    do lagsMs.push(await longestLagMs(() => useTopic(client, `round-${lagsMs.length}`)))
+    do lagsMs.push(await longestLagMs(() => useTopic(node, client, `round-${lagsMs.length}`)))
     while (Math.min(...lagsMs) >= lagMsMax && lagsMs.length < 5)
     isSlow = false
     blocking.end()
