@@ -57,7 +57,8 @@ export function isInMemory(
   offset: Offset,
   reader: FetchLimits['reader'],
 ): boolean {
-  if (state.tailCache?.contains(offset) !== true) return false
+  if (state.tailCache?.contains(offset, reader === 'replica' ? reader : 'consumer') !== true)
+    return false
   const { segments } = state
   if (reader !== 'readCommitted') return true
   for (
@@ -104,7 +105,7 @@ export function* readFetch(
   const isReplica = limits.reader === 'replica'
   // The tail cache holds only what this replica appended as the leader, so no empty batches.
   const records =
-    state.tailCache?.read(offset, limits) ??
+    state.tailCache?.read(offset, limits, isReplica ? 'replica' : 'consumer') ??
     (yield* isReplica ? segments.read(offset, limits) : readForConsumer(state, offset, limits))
   if (limits.reader !== 'readCommitted') return { records, abortedTransactions: null }
   // Many clients default to read_committed, so avoid the index lookup for non-transactional
@@ -125,7 +126,8 @@ function* readForConsumer(
   let records = yield* segments.read(offset, limits)
   let next = endOffsetIfAllEmpty(records)
   for (; next !== null && next < limits.endOffset; next = endOffsetIfAllEmpty(records)) {
-    const nextRecords = state.tailCache?.read(next, limits) ?? (yield* segments.read(next, limits))
+    const nextRecords =
+      state.tailCache?.read(next, limits, 'consumer') ?? (yield* segments.read(next, limits))
     if (nextRecords.length === 0) break
     records = nextRecords
   }

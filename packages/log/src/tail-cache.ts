@@ -14,9 +14,12 @@ const entryLength = 5
 const viewBytesMin = 4 * 1024
 /**
  * A reader that lags further in its own log does not enlarge the buffer. With several producers and
- * 1 MB batches, followers lag up to this far.
+ * 1 MB batches, followers lag up to their limit. A consumer's backlog is cheaper to send from its
+ * file, and every consumer that catches up would otherwise fill the whole budget.
  */
-const lagBytesMax = 16 * 1024 * 1024
+const lagBytesMax = { replica: 16 * 1024 * 1024, consumer: 1024 * 1024 }
+
+type Reader = keyof typeof lagBytesMax
 
 /**
  * Indexes a log's batches in the `TailBuffer`, so that caught-up followers and consumers need no
@@ -60,13 +63,13 @@ export class TailCache implements TailIndex {
   }
 
   /** Returns true if the cache contains `offset`. A near miss enlarges the buffer. */
-  contains(offset: Offset): boolean {
-    return this.#lookUp(offset) >= 0
+  contains(offset: Offset, reader: Reader = 'replica'): boolean {
+    return this.#lookUp(offset, reader) >= 0
   }
 
   /** Returns null if the cache does not reach back to `offset`. The result may be a view. */
-  read(offset: Offset, limits: ReadLimits): Uint8Array | null {
-    const first = this.#lookUp(offset)
+  read(offset: Offset, limits: ReadLimits, reader: Reader = 'replica'): Uint8Array | null {
+    const first = this.#lookUp(offset, reader)
     if (first < 0) return null
     let sizeBytes = 0
     let end = first
@@ -96,14 +99,14 @@ export class TailCache implements TailIndex {
   }
 
   /** Returns the entry of the batch that contains `offset`, or −1 if that is not cached. */
-  #lookUp(offset: Offset): number {
+  #lookUp(offset: Offset, reader: Reader): number {
     this.#unreadAddress = Infinity
     if (this.#entries.length === 0 || offset < this.#baseOffset) return -1
     const at = this.#search(endOffsetAt, offset + 1)
     if (at === this.#entries.length) return at
     const address = this.#field(at, addressAt)
     const lagBytes = ((this.#entries.length - at) / entryLength) * this.#field(at, sizeAt)
-    if (lagBytes <= lagBytesMax) this.#buffer.onLookup(address)
+    if (lagBytes <= lagBytesMax[reader]) this.#buffer.onLookup(address)
     return address < this.#buffer.startAddress ? -1 : at
   }
 

@@ -94,6 +94,14 @@ test('a near miss enlarges the buffer, but a distant one does not', () => {
   expect(fill(cache, 240, 300, 40)).toBe(0)
 })
 
+test('a consumer that catches up does not enlarge the buffer to its backlog', () => {
+  const { buffer, cache } = open()
+  fill(cache, 0, 100)
+  for (let offset = 0; offset < 100; offset++) cache.contains(offset, 'consumer')
+  fill(cache, 100, 200)
+  expect(buffer.sizeBytes).toBeLessThan(3 * MiB)
+})
+
 test('the index of an idle log is dropped as the other logs advance', () => {
   const { buffer, cache } = open()
   const idle = new TailCache(buffer)
