@@ -1,3 +1,4 @@
+import { dirname } from 'node:path'
 import { ClusterError, type Uuid } from '@trimaran/common'
 import {
   findOutdatedDirectories,
@@ -129,7 +130,11 @@ export class DirectoryGenerations {
     // Raft then detects a metadata log that was rolled back too, and does not vote or lead with it.
     if (secondary !== null || copy.quorumCheckpoint === null) return
     // An empty disk has no log directory until the logs are opened.
-    stack.guarded.makeDirectory(path)
+    if (!stack.guarded.exists(path)) {
+      stack.guarded.makeDirectory(path)
+      // Opening the logs makes the directory durable only if that step creates it.
+      stack.guarded.queueDirectorySync(dirname(path))
+    }
     stack.guarded.replaceFile(
       `${path}/${quorumCheckpointFileName}`,
       Buffer.from(copy.quorumCheckpoint),

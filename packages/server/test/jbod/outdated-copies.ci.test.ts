@@ -245,3 +245,14 @@ test.each(['intact', 'corrupt', 'unreadable'])(
     expect(nodes.partition('kept').leader).toBe(state === 'intact' ? 1 : -1)
   },
 )
+
+test('the log directory of an accepted empty disk survives a power loss', async () => {
+  const nodes = await TwoDisks.start()
+  await copyThenWrite(nodes)
+  nodes.disk(1).wipe()
+  nodes.acceptRestore(await nodes.boot(1).catch(error => error))
+  await nodes.boot(1)
+  await nodes.stop(1)
+  nodes.disk(1).crash('lose-all')
+  expect(nodes.disk(1).exists('logs/directory-generations')).toBe(true)
+})
