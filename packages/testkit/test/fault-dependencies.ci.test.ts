@@ -13,6 +13,8 @@ const root = mkdtempSync(join(tmpdir(), 'trimaran-dependencies-'))
 afterAll(() => rmSync(root, { recursive: true }))
 
 const options = { outageMs: 2000 }
+/** Leaves out the overlapping faults, which dependency-bugs.extended.test.ts covers. */
+const except = ['crash-before-commit', 'rebalance']
 const passed = (count: number) => ({
   message: '',
   scenarios: Array(count).fill({ outcome: 'passed' }),
@@ -42,7 +44,7 @@ const httpSink =
   }
 
 const localSink =
-  (name: string, hasBug: boolean) =>
+  (name: string, hasBug: boolean, env = {}) =>
   async ({ cluster, run, dependencies }) => {
     const directory = mkdtempSync(join(root, 'state-'))
     const path = join(directory, name)
@@ -50,7 +52,7 @@ const localSink =
     await dependencies.directory(directory)
     await cluster.createTopic({ name: 'orders', records: orders })
     const command = [process.execPath, join(import.meta.dirname, 'support/sink-process.ts')]
-    await run({ command, env: { STORE: path, BUG: hasBug } })
+    await run({ command, env: { STORE: path, BUG: hasBug, ...env } })
     const list = () => readFileSync(`${path}.log`, 'utf8').split('\n').filter(Boolean)
     await cluster.assert.atLeastOnce(list, keys)
   }
@@ -127,7 +129,7 @@ describe.concurrent('a fault', { timeout: 120_000 }, () => {
     skip(fault === 'disk-full' && process.platform !== 'linux')
     const [buggy, fixed] = await Promise.all(
       [true, false].map(hasBug =>
-        sweep(fault, localSink(name, hasBug), { ...options, include: [fault] }),
+        sweep(fault, localSink(name, hasBug), { ...options, include: [fault], except }),
       ),
     )
     expect(buggy.error.message).toMatch(message)
@@ -144,6 +146,14 @@ describe.concurrent('a fault', { timeout: 120_000 }, () => {
     await expect(sweep('dependency-outage', idleDependency(false))).rejects.toThrow(
       'never connected to the proxy',
     )
+  })
+
+  test('does not pass if a database is written only at startup', async ({ expect }) => {
+    const body = localSink('app.db', false, { SCHEMA_ONLY: true })
+    expect(await sweep('dependency-outage', body, { outageMs: 100, except })).toMatchObject({
+      outcome: 'inapplicable',
+      message: expect.stringContaining('did not write app.db'),
+    })
   })
 
   test('finds a partition that stays paused after a failed commit', async ({ expect }) => {

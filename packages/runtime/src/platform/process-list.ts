@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process'
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { hasProc, isExiting, processFields, queryOptions, readProcFile } from './process-info.ts'
 import { windowsDirectory } from './system.ts'
 
@@ -14,6 +14,8 @@ interface PosixProcess {
   readonly startedAt: string
   /** Whether the process was started with this environment variable. */
   hasVariable(name: string): boolean
+  /** The first word of the command line, without its directory. */
+  readProgram(): string
 }
 
 export interface WindowsProcess {
@@ -22,6 +24,9 @@ export interface WindowsProcess {
   /** Unknown for the kernel's own processes, and under Wine. */
   readonly createdAtMs: number | undefined
 }
+
+const programOf = (commandLine: string): string =>
+  basename(commandLine.replaceAll('\0', ' ').trim().split(' ', 1)[0] ?? '')
 
 /** Omits zombies, which stay forever in a container without an init process. */
 export async function listProcesses(): Promise<readonly PosixProcess[]> {
@@ -39,6 +44,7 @@ export async function listProcesses(): Promise<readonly PosixProcess[]> {
     groupId: Number(groupId),
     startedAt,
     hasVariable: name => command.includes(` ${name}=`),
+    readProgram: () => programOf(command),
   }))
 }
 
@@ -49,7 +55,9 @@ function readProc(pid: number): PosixProcess[] {
   const hasVariable = (name: string): boolean =>
     `\0${readProcFile(pid, 'environ') ?? ''}`.includes(`\0${name}=`)
   const startedAt = fields[19] ?? ''
-  return [{ pid, parentPid: Number(parentPid), groupId: Number(groupId), startedAt, hasVariable }]
+  const readProgram = (): string => programOf(readProcFile(pid, 'cmdline') ?? '')
+  const ids = { pid, parentPid: Number(parentPid), groupId: Number(groupId) }
+  return [{ ...ids, startedAt, hasVariable, readProgram }]
 }
 
 const vbScript = String.raw`

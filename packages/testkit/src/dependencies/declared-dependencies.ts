@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import { must, sleepFor } from '@trimaran/common'
+import { sleepFor } from '@trimaran/common'
 import type { ScenarioChannel, Setup } from '../faults/scenario.ts'
 import type { Supervisor } from '../faults/supervisor.ts'
 import { realClock } from '../in-process/real-clock.ts'
@@ -17,6 +17,8 @@ export class DeclaredDependencies implements Dependencies {
   readonly #proxies: TcpProxy[] = []
   readonly #directories: { readonly path: string; listWritten(): Promise<string[]> }[] = []
   #failing: Promise<void> = Promise.resolve()
+  /** For each directory, lists the files written since a lock or a limit was set. */
+  #laterWrites: (() => Promise<string[]>)[] = []
   #isClosed = false
 
   constructor(setup: Setup, supervisor: Supervisor) {
@@ -44,8 +46,9 @@ export class DeclaredDependencies implements Dependencies {
 
   /** Rejects if the application bypasses a proxy, which would leave that dependency untested. */
   async listUsed(): Promise<UsedDependency[]> {
-    const used = this.#proxies.map(({ name, isUsed }, index): UsedDependency => {
-      if (isUsed) return { kind: 'tcp', index, name }
+    const used = this.#proxies.map((proxy, index): UsedDependency => {
+      const { name, isUsed, isHttp, requestCount } = proxy
+      if (isUsed) return { kind: 'tcp', index, name, isHttp, requestCount }
       throw new Error(
         `The application never connected to the proxy for its dependency ${name}. Configure it with the proxy's address, or remove the dependency.`,
       )
@@ -72,6 +75,16 @@ export class DeclaredDependencies implements Dependencies {
     await this.#failing
   }
 
+  /** A failed file write is not observable, but its retry is. Call it after the checks passed. */
+  async findMissReason(): Promise<string | null> {
+    const dependency = this.#setup.scenario?.dependency
+    if (dependency === undefined || this.#laterWrites.length === 0) return null
+    const { kind, index, name } = dependency
+    const written = await Promise.all(this.#laterWrites.map(list => list()))
+    if (kind === 'disk' ? written.flat().length > 0 : written[index]?.includes(name)) return null
+    return `the application did not write ${kind === 'disk' ? 'any file' : name} from then on`
+  }
+
   /** Returns the paragraphs for a failure message. */
   describe(): string[] {
     return this.#proxies.flatMap(({ name, error }) =>
@@ -91,11 +104,16 @@ export class DeclaredDependencies implements Dependencies {
   async #fail(dependency: UsedDependency, channel: ScenarioChannel): Promise<void> {
     const outage = await this.#begin(dependency)
     if (typeof outage === 'string') return channel.call('endOutage', outage)
-    const endMs = realClock.monotonicMs() + must(this.#setup.outageMs, 'the outage has no duration')
     try {
-      await channel.call('confirmOutage')
-      while (!this.#isClosed && !outage.isComplete?.() && realClock.monotonicMs() < endMs)
+      if (outage.poll === undefined) {
+        const { watchWrites } = await import('./state-directory.ts')
+        this.#laterWrites = await Promise.all(this.#directories.map(each => watchWrites(each.path)))
+      }
+      let wasHit: boolean | null = false
+      while (!this.#isClosed && (await channel.call('continueOutage', wasHit))) {
         await sleepFor(realClock, pollIntervalMs)
+        wasHit = (await outage.poll?.()) ?? null
+      }
     } finally {
       await channel.call('endOutage', await outage.end())
     }
@@ -104,19 +122,17 @@ export class DeclaredDependencies implements Dependencies {
   /** Resolves with a reason if the outage is impossible. */
   async #begin({ kind, index, name }: UsedDependency): Promise<Outage | string> {
     const undeclared = `the test had not declared ${name} yet`
-    if (kind === 'tcp') {
-      const what = this.#setup.scenario?.losesResponse ? 'response' : 'requests'
-      return this.#proxies[index]?.fail(what) ?? undeclared
-    }
+    const { failure, skip } = this.#setup.scenario ?? {}
+    if (kind === 'tcp') return this.#proxies[index]?.fail(failure, skip) ?? undeclared
     if (kind === 'sqlite') {
       const { lockDatabase } = await import('./sqlite-lock.ts')
       const directory = this.#directories[index]
       return directory === undefined ? undeclared : lockDatabase(join(directory.path, name))
     }
-    const { failFileWrites } = await import('./file-size-limit.ts')
     const { services } = this.#supervisor
-    return failFileWrites(async () =>
-      (await Promise.all(services.map(async each => each.listPids?.() ?? []))).flat(),
-    )
+    const listPids = async (): Promise<number[]> =>
+      (await Promise.all(services.map(async each => each.listPids?.() ?? []))).flat()
+    if (kind === 'disk') return (await import('./file-size-limit.ts')).failFileWrites(listPids)
+    return (await import('./workers.ts')).killWorkers(listPids, failure === 'one worker')
   }
 }

@@ -1,7 +1,8 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import type { HostPort } from '@trimaran/common'
-import type { Outage, ProxyAddress } from './types.ts'
+import { httpErrorResponse, httpMethodOf } from './http-errors.ts'
+import type { Outage, PartialFailure, ProxyAddress } from './types.ts'
 
 const host = '127.0.0.1'
 
@@ -12,16 +13,26 @@ export function parseTarget(text: string): HostPort | null {
   return { host: url.hostname.replaceAll(/[[\]]/g, ''), port: Number(url.port) }
 }
 
-/** Forwards connections to a dependency, without knowing its protocol. */
+/**
+ * Forwards connections to a dependency. In any protocol, a request starts with the client's first
+ * data, and with its first data after each response.
+ */
 export class TcpProxy {
   readonly name: string
   isUsed = false
+  isHttp = false
+  requestCount = 0
   /** The latest failure to accept a connection or to reach the dependency. */
   error: Error | null = null
   readonly #server = createServer({ noDelay: true, allowHalfOpen: true })
   readonly #sockets = new Set<Socket>()
-  #failing: 'requests' | 'response' | null = null
-  #wasHit = false
+  /** The clients whose data is discarded in both directions. */
+  readonly #detached = new WeakSet<Socket>()
+  #stalled: Socket | null = null
+  #failing: PartialFailure | 'reset' | null = null
+  /** The requests or responses to forward before the next failure. */
+  #skip = 0
+  #hitCount = 0
 
   constructor(name: string, target: HostPort) {
     this.name = name
@@ -35,14 +46,15 @@ export class TcpProxy {
     return { host, port, address: `${host}:${port}` }
   }
 
-  /** Fails all requests, or loses one response. */
-  fail(what: 'requests' | 'response'): Outage {
-    this.#failing = what
+  fail(failure: PartialFailure | 'reset' = 'reset', skip = 0): Outage {
+    this.#failing = failure
+    this.#skip = failure === 'intermittent' ? 1 : skip
     return {
-      isComplete: () => this.#failing === null,
+      poll: async () => this.#hitCount > 0,
       end: async () => {
         this.#failing = null
-        return this.#wasHit ? null : `the application did not use ${this.name} meanwhile`
+        this.#stalled?.destroy()
+        return this.#hitCount > 0 ? null : `the application sent too few requests to ${this.name}`
       },
     }
   }
@@ -55,38 +67,70 @@ export class TcpProxy {
   #accept(client: Socket, target: HostPort): void {
     this.isUsed = true
     client.on('error', () => client.destroy())
-    if (this.#failing === 'requests') return this.#reset(client)
+    if (this.#failing === 'reset') return this.#reset(client)
     const upstream = connect({ ...target, noDelay: true, allowHalfOpen: true })
     upstream.on('error', error => (this.error = error))
     let hasRequest = false
-    // An idle connection stays open until it is used, so that a reset proves a failed request.
-    this.#relay(client, upstream, () => {
+    this.#relay(client, upstream, client, chunk => {
+      // An idle connection stays open until it is used, so that a reset proves a failed request.
+      if (this.#failing === 'reset') this.#reset(client)
+      else if (!hasRequest) this.#onRequest(client, httpMethodOf(chunk))
       hasRequest = true
-      if (this.#failing === 'requests') this.#reset(client)
     })
-    this.#relay(upstream, client, () => {
-      if (this.#failing !== 'response' || !hasRequest) return
-      this.#failing = null
-      this.#reset(client)
+    this.#relay(upstream, client, client, () => {
+      if (hasRequest) this.#onResponse(client)
+      hasRequest = false
     })
   }
 
-  #relay(from: Socket, to: Socket, beforeData: () => void): void {
+  #onRequest(client: Socket, httpMethod: string | null): void {
+    const failure = this.#failing
+    this.requestCount++
+    this.isHttp ||= httpMethod !== null
+    if (failure === 'stalled request') return this.#stall(client)
+    if ((failure !== 'error status' && failure !== 'intermittent') || this.#skip-- > 0) return
+    if (httpMethod === null || !client.writable) this.#reset(client)
+    else {
+      this.#detached.add(client)
+      client.end(httpErrorResponse(httpMethod, this.#hitCount++))
+    }
+    // Each retry of a sequence of requests gets one step further.
+    if (failure === 'intermittent') this.#skip = this.#hitCount + 1
+  }
+
+  #onResponse(client: Socket): void {
+    if (this.#failing === 'stalled response' && this.#skip-- === 0) this.#stall(client)
+    if (this.#failing !== 'lost response') return
+    this.#failing = null
+    this.#reset(client)
+  }
+
+  #relay(from: Socket, to: Socket, client: Socket, beforeData: (chunk: Buffer) => void): void {
+    // The server's idle timeout or `Connection: close` must not end a stall.
+    const forwardsClose = (): boolean => to !== this.#stalled
     this.#sockets.add(from)
-    from.on('data', chunk => {
-      beforeData()
+    from.on('data', (chunk: Buffer) => {
+      if (!this.#detached.has(client)) beforeData(chunk)
+      if (this.#detached.has(client)) return
       if (!from.destroyed && to.writable && !to.write(chunk)) from.pause()
     })
     to.on('drain', () => from.resume())
-    from.on('end', () => to.end())
+    from.on('end', () => forwardsClose() && to.end())
     from.on('close', () => {
       this.#sockets.delete(from)
-      to.destroySoon()
+      if (forwardsClose()) to.destroySoon()
     })
   }
 
+  #stall(client: Socket): void {
+    this.#hitCount++
+    this.#failing = null
+    this.#stalled = client
+    this.#detached.add(client)
+  }
+
   #reset(client: Socket): void {
-    this.#wasHit = true
+    this.#hitCount++
     // libuv cannot reset a socket that is shutting down.
     if (client.writable) client.resetAndDestroy()
     else client.destroy()

@@ -19,16 +19,28 @@ export interface Dependencies {
 
 /** A dependency that the application used without faults. */
 export interface UsedDependency {
-  readonly kind: 'tcp' | 'sqlite' | 'disk'
+  readonly kind: 'tcp' | 'sqlite' | 'disk' | 'worker'
   /** The position among the proxies or directories, whose names may differ in each run. */
   readonly index: number
   /** For a SQLite database, its path within the directory. */
   readonly name: string
+  /** For a proxy: the requests that it forwarded, and whether any of them was HTTP/1. */
+  readonly requestCount?: number
+  readonly isHttp?: boolean
 }
 
+/** The ways to fail other than completely. All but `one worker` are those of a proxy. */
+export type PartialFailure =
+  | 'error status'
+  | 'intermittent'
+  | 'lost response'
+  | 'stalled request'
+  | 'stalled response'
+  | 'one worker'
+
 export interface Outage {
-  /** True if the outage has nothing more to do, although its time is not over. */
-  isComplete?(): boolean
+  /** Resolves with true once the application is affected. Absent if that cannot be observed. */
+  poll?(): Promise<boolean>
   /** Resolves with the reason why the outage affected nothing, or null. */
   end(): Promise<string | null>
 }

@@ -34,6 +34,7 @@ const planned = {
   'crash-in-flight': 'The application crashes with work in flight, after a chance to commit it.',
   'dependency-outage': 'A database or another dependency fails while input arrives.',
   'disk-full': "The application's file writes fail for a while.",
+  'worker-crash': 'A child process of the application is killed, and its parent survives.',
   'cluster-outage': 'No node is reachable for a while.',
   tombstone: 'A record with a null value precedes the input.',
   'malformed-input': 'A record whose value is valid in no common format precedes the input.',
@@ -63,7 +64,11 @@ export const isUnusualInput = (name: FaultName | null): boolean =>
 
 /** `disk-full` can damage files outside the test, and `failed-commit` overlaps `redelivery`. */
 export const isOptIn = (name: FaultName): boolean =>
-  name in ofSpec || isUnusualInput(name) || name === 'disk-full' || name === 'failed-commit'
+  name in ofSpec ||
+  isUnusualInput(name) ||
+  name === 'disk-full' ||
+  name === 'worker-crash' ||
+  name === 'failed-commit'
 
 export const allFaults = (): NamedFault[] =>
   (Object.keys(descriptions) as FaultName[]).map(name => ({

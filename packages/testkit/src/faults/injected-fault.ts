@@ -80,6 +80,8 @@ export class InjectedFault {
   }
 
   get isInProgress(): boolean {
+    // A dependency's outage can outlast a restart.
+    if (this.host.dependencyOutage.isInEffect) return true
     return this.state === 'active' || this.state === 'crashed'
   }
 

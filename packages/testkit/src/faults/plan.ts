@@ -1,14 +1,16 @@
 /** Derives the scenarios of each fault, and their delays, from the run without faults. */
-import type { UsedDependency } from '../dependencies/types.ts'
 import type { FaultName, NamedFault } from './catalog.ts'
+import { dependencyOutages, type InputPoints, workerCrashes } from './dependency-plan.ts'
 import type { Baseline, Resource, Scenario, Trigger } from './scenario.ts'
 import type { FaultScope } from './types.ts'
 
-interface Facts {
+export interface Facts {
   readonly baseline: Baseline
   readonly scope: FaultScope
   /** True if the test lists the fault in `faults` or `include`. */
   readonly isNamed: boolean
+  readonly namesCrashInFlight?: boolean
+  readonly except?: readonly FaultName[] | undefined
 }
 
 type Kind = NonNullable<Scenario['target']>['kind']
@@ -121,26 +123,13 @@ const scaleOuts = (facts: Facts): Scenario[] =>
     ({ target }) => target && facts.baseline.groups[target.index]?.hasStandardAssignor,
   )
 
-function dependencyOutages(facts: Facts, kinds: readonly UsedDependency['kind'][]): Scenario[] {
-  const { dependencies, callCount } = facts.baseline
+function inputPoints(facts: Facts): InputPoints {
+  const { callCount } = facts.baseline
   const calls = (['early', 'mid-stream'] as const)
     .slice(0, callCount)
     .map((phase): Scenario => ({ label: `calls, ${phase}`, trigger: 'call', phase }))
-  const points = [...deliveries(facts), ...calls]
-  return dependencies
-    .filter(({ kind }) => kinds.includes(kind))
-    .flatMap(dependency => {
-      const lostResponses = (dependency.kind === 'tcp' ? latest(points) : []).map(point => ({
-        ...point,
-        label: `lost response, ${point.label}`,
-        losesResponse: true,
-      }))
-      return [...points, ...lostResponses].map(point => ({
-        ...point,
-        label: `${dependency.name}, ${point.label}`,
-        dependency,
-      }))
-    })
+  const all = [...deliveries(facts), ...calls]
+  return { all, first: all.filter(isEarly), last: latest(all) }
 }
 
 const noWrites = 'writes no records'
@@ -187,12 +176,16 @@ const planners: Record<FaultName, readonly [(facts: Facts) => Scenario[], string
   rebalance: [rebalances, 'fetches too few records as a member of a classic group'],
   'scale-out': [scaleOuts, 'fetches too few records in a classic group with a standard assignor'],
   'dependency-outage': [
-    facts => dependencyOutages(facts, ['tcp', 'sqlite']),
+    facts => dependencyOutages(facts, inputPoints(facts), ['tcp', 'sqlite']),
     'handles no input with a declared dependency or a SQLite database in its test directory',
   ],
   'disk-full': [
-    facts => dependencyOutages(facts, ['disk']),
+    facts => dependencyOutages(facts, inputPoints(facts), ['disk']),
     'handles no input by writing files in its test directory',
+  ],
+  'worker-crash': [
+    facts => workerCrashes(facts, inputPoints(facts)),
+    'is not a command that handles input',
   ],
   'aborted-input': [
     facts =>

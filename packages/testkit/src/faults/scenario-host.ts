@@ -213,13 +213,16 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
     return this.dependencyOutage.requested.promise
   }
 
-  confirmOutage(): void {
-    this.dependencyOutage.state = 'active'
+  continueOutage(wasHit: boolean | null): boolean {
+    const outage = this.dependencyOutage
+    outage.wasHit = wasHit
+    if (outage.state === 'pending') outage.state = 'active'
+    return outage.state === 'active'
   }
 
   endOutage(missReason: string | null): void {
     this.dependencyOutage.state = 'ended'
-    if (this.fault !== null) this.fault.missReason = missReason
+    if (this.fault !== null) this.fault.missReason ??= missReason
   }
 
   offer(scenarios: OfferedScenarios): void {

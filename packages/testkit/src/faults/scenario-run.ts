@@ -158,7 +158,8 @@ export class ScenarioRun {
       await supervisor.restarting
       // Without `run`, the body stops its own consumers.
       await cluster.faults.verify({ allowStopped: supervisor.supervision === null })
-      const { missReason } = channel.progress()
+      const missReason =
+        channel.progress().missReason ?? (await this.#dependencies.findMissReason())
       if (missReason !== null)
         return {
           outcome: 'inapplicable',

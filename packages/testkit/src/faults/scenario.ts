@@ -1,5 +1,5 @@
 /** What a test and its cluster, which may be in another process, exchange about one run. */
-import type { UsedDependency } from '../dependencies/types.ts'
+import type { PartialFailure, UsedDependency } from '../dependencies/types.ts'
 import type { TestCluster } from '../test-cluster.ts'
 import type { FaultName, FaultScope } from './types.ts'
 
@@ -66,8 +66,10 @@ export interface Baseline extends Observation {
  * inside or outside a transaction. They count only after the application has received records.
  * `input` precedes the test's write to a topic, and `accepted` follows its calls to a service.
  * `call` precedes one of those calls. `position` is a consumer's request for its start offset.
+ * `startup` precedes the application's first start.
  */
 export type Trigger =
+  | 'startup'
   | 'request'
   | 'position'
   | 'produce'
@@ -87,8 +89,11 @@ export interface Scenario {
   /** An index into the baseline's resources. Without it, any topic or group triggers the fault. */
   readonly target?: { readonly kind: 'outputs' | 'inputs' | 'groups'; readonly index: number }
   readonly dependency?: UsedDependency
-  /** If true, the dependency executes a request, and only the response is lost. */
-  readonly losesResponse?: boolean
+  readonly failure?: PartialFailure
+  /** The dependency's responses that precede a `stalled response`. */
+  readonly skip?: number
+  /** What else happens while the dependency fails. */
+  readonly overlap?: 'crash' | 'graceful' | 'rebalance'
   /** Replaces the fault's usual triggers. */
   readonly trigger?: Trigger
   /** Selects how the input is staged. Without it, all input is available at once. */
@@ -145,7 +150,8 @@ export interface ScenarioCalls {
   beforeCall(): Promise<void>
   /** Resolves when a dependency must fail, or with false if the run ends first. */
   awaitOutage(): Promise<boolean>
-  confirmOutage(): void
+  /** Reports that the outage is in effect, and returns false when it must end. */
+  continueOutage(wasHit: boolean | null): boolean
   endOutage(missReason: string | null): void
   offer(scenarios: OfferedScenarios): void
   observe(): Observation

@@ -5,7 +5,7 @@ import type { EncodedRecord } from '../record.ts'
 import type { Exchange, Response } from '../requests/exchange.ts'
 import { errorResponse } from '../requests/injected-response.ts'
 import type { FaultName } from './catalog.ts'
-import { dependencyOutage } from './dependency-script.ts'
+import { dependencyOutage, workerCrash } from './dependency-script.ts'
 import type { Call, InjectedFault } from './injected-fault.ts'
 import { hideMarkers } from './marker-gaps.ts'
 import {
@@ -191,6 +191,7 @@ const scripts: Readonly<Record<FaultName, Script | ((scenario: Partial<Scenario>
   },
   'dependency-outage': dependencyOutage,
   'disk-full': dependencyOutage,
+  'worker-crash': workerCrash,
   'aborted-input': { triggers: ['delivery'], act: abortedInput, checkDelivery: checkIsolation },
   'crash-before-commit': { triggers: ['commit'], act: async fault => fault.crash() },
   'crash-after-commit': { triggers: ['commit'], respond: crashAfterCommit },

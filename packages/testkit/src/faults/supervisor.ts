@@ -44,6 +44,8 @@ export class Supervisor {
 
   async run(application: Application<unknown> | CommandApplication): Promise<unknown> {
     const service = await this.#createService(application)
+    if (this.#setup.scenario?.trigger === 'startup')
+      await channelOf(this.#cluster).call('beforeCall')
     if (this.#isClosed) throw new TypeError('run: the test has ended')
     this.services.push(service)
     return service.start()

@@ -210,8 +210,13 @@ export class Sweep {
     const plan = this.#plan ?? (await this.#planAlone(test, fault))
     if ('outcome' in plan) return plan
     const { baseline, singleRunReason } = plan
-    const isNamed = this.#isNamed(fault.name)
-    const planned = planScenarios(fault, { baseline, scope: this.#scope, isNamed })
+    const planned = planScenarios(fault, {
+      baseline,
+      scope: this.#scope,
+      isNamed: this.#isNamed(fault.name),
+      namesCrashInFlight: this.#isNamed('crash-in-flight'),
+      except: this.#options.except,
+    })
     if (typeof planned === 'string') return inapplicable(fault, planned)
     const scenarios = singleRunReason === null ? planned : planned.slice(0, 1)
     for (const [index, scenario] of scenarios.entries()) {
@@ -292,7 +297,7 @@ export class Sweep {
       (isSlow ? defaultTimersMs : 0) +
       (setup.scenario?.extraMs ?? 0) +
       // A client's backoff grows with the outage.
-      2 * outageMs +
+      (setup.scenario?.overlap ? 4 : 2) * outageMs +
       Math.round(baselineRepeatsMax * (baseline?.durationMs ?? 0))
     await this.#reset(test)
     test.isClusterUsed = true

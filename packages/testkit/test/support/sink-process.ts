@@ -10,7 +10,7 @@ database?.exec('PRAGMA journal_mode = WAL; CREATE TABLE IF NOT EXISTS orders (id
 
 async function store(id: string): Promise<void> {
   try {
-    database?.prepare('INSERT INTO orders VALUES (?)').run(id)
+    if (!process.env.SCHEMA_ONLY) database?.prepare('INSERT INTO orders VALUES (?)').run(id)
     appendFileSync(`${path}.log`, `${id}\n`)
   } catch (error) {
     console.error(error.message)

@@ -1,0 +1,90 @@
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import fc from 'fast-check'
+import { expect, onTestFinished, test } from 'vitest'
+import { httpMethodOf } from '../src/dependencies/http-errors.ts'
+import { TcpProxy } from '../src/dependencies/tcp-proxy.ts'
+import { findWorkers } from '../src/dependencies/workers.ts'
+import { dependencyOutages } from '../src/faults/dependency-plan.ts'
+
+async function startProxy() {
+  const executed: number[] = []
+  const server = createServer((request, response) => {
+    executed.push(Number(request.url.slice(1)))
+    request.resume().on('end', () => response.end())
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const proxy = new TcpProxy('api', { host: '127.0.0.1', port: server.address().port })
+  onTestFinished(() => {
+    proxy.close()
+    server.close()
+  })
+  const { address } = await proxy.start()
+  // The body spans several chunks, which must count as one request.
+  const init = { method: 'POST', body: Buffer.alloc(200_000) }
+  const post = async (id: number) => (await fetch(`http://${address}/${id}`, init)).status
+  return { proxy, executed, post }
+}
+
+test('intermittent errors rotate the status, and do not execute the request', async () => {
+  const { proxy, executed, post } = await startProxy()
+  proxy.fail('intermittent')
+  const statuses = []
+  for (let id = 1; id <= 9; id++) statuses.push(await post(id))
+  expect(statuses).toEqual([200, 503, 200, 200, 429, 200, 200, 200, 500])
+  expect(executed).toEqual([1, 3, 4, 6, 7, 8])
+})
+
+test.for([
+  ['stalled request', [2]],
+  ['stalled response', [1, 2]],
+])('a %s leaves other connections working', async ([failure, ids]) => {
+  const { proxy, executed, post } = await startProxy()
+  const outage = proxy.fail(failure)
+  const stalled = post(1).catch(() => 'closed')
+  await expect.poll(outage.poll, { interval: 5, timeout: 4000 }).toBe(true)
+  expect(await post(2)).toBe(200)
+  expect(await outage.end()).toBeNull()
+  expect(await stalled).toBe('closed')
+  expect(executed).toEqual(ids)
+})
+
+test('only an HTTP/1 request line is recognized', () => {
+  const methods = fc.constantFrom('GET', 'HEAD', 'POST')
+  const property = fc.property(methods, fc.base64String(), fc.uint8Array(), (method, path, rest) => {
+    const parse = (line: string) => httpMethodOf(Buffer.concat([Buffer.from(line), rest]))
+    expect(parse(`${method} /${path} HTTP/1.1\r\n`)).toBe(method)
+    for (const line of ['', `${method} /${path}\r\n`, 'PRI * HTTP/2.0\r\n'])
+      expect(parse(line)).toBeNull()
+  })
+  fc.assert(property, { seed: 1 })
+})
+
+test.for([
+  ['sh npm sh node', []],
+  ['go main', []],
+  ['python python', [[2]]],
+  ['npm sh node sh sleep', [[4, 5]]],
+])('the workers of the process chain "%s" are %j', ([chain, workers]) => {
+  const processes = chain
+    .split(' ')
+    .map((name, at) => ({ pid: at + 1, parentPid: at, readProgram: () => name }))
+  expect(findWorkers(processes)).toEqual(workers)
+})
+
+test.for([
+  ['delivery', {}, ['graceful', 'crash', 'rebalance']],
+  ['delivery', { except: ['crash-in-flight', 'eviction'] }, ['graceful']],
+  ['call', {}, []],
+  ['call', { namesCrashInFlight: true }, ['graceful', 'crash']],
+])('an outage at a %s with %j overlaps %j', ([trigger, options, overlaps]) => {
+  const baseline = {
+    supervision: 'command',
+    canStopGracefully: true,
+    groups: [{ protocol: 'classic' }],
+    dependencies: [{ kind: 'disk' }],
+  }
+  const points = { all: [], first: [], last: [{ trigger }] }
+  const scenarios = dependencyOutages({ baseline, ...options }, points, ['disk'])
+  expect(scenarios.map(({ overlap }) => overlap)).toEqual(overlaps)
+})
