@@ -1,6 +1,6 @@
 import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { UsageError } from '@trimaran/common/tool'
+import { exitCodes, UsageError } from '@trimaran/common/tool'
 import { onInterrupt } from '@trimaran/runtime/platform/interrupts'
 import { writeStdout } from '@trimaran/terminal/output'
 import { readText } from '@trimaran/terminal/read-text'
@@ -12,6 +12,7 @@ import { interruptedVerdict, verdictOf } from '../spec-test/sweep-verdict.ts'
 
 interface Options {
   readonly fault: readonly string[]
+  readonly allFaults?: boolean
   readonly bail?: boolean
   readonly junit?: string
   readonly jobs: number
@@ -33,7 +34,7 @@ function clearReport(file: string): void {
 export async function runTest(
   file: string,
   command: readonly string[],
-  { fault: only, bail = false, junit, jobs }: Options,
+  { fault: only, allFaults: runsAll = false, bail = false, junit, jobs }: Options,
 ): Promise<void> {
   const spec = readSpec(file, readText(file))
   const interrupt = new AbortController()
@@ -41,10 +42,11 @@ export async function runTest(
   const sweep = new SpecSweep(spec, {
     command,
     only,
+    runsAll,
     bail,
     jobs,
     signal: interrupt.signal,
-    rerun: fault => rerunCommand(file, fault, command),
+    rerun: fault => rerunCommand([file, ...(runsAll ? ['--all-faults'] : [])], fault, command),
     onStatus: (fault, status) => screen.setStatus(fault, status),
     onReport: report => screen.printReport(report),
   })
@@ -54,6 +56,7 @@ export async function runTest(
   const reports = await sweep.run().finally(() => screen.stop())
   const verdict = interrupt.signal.aborted ? interruptedVerdict : verdictOf(reports)
   screen.printSummary(reports, verdict.text)
+  if (verdict.exitCode === exitCodes.done) screen.printSuggestion(sweep.suggestedFaults)
   if (junit !== undefined) writeFileSync(junit, formatJunit(spec.name, reports))
   // An abandoned scenario may still be waiting for its timeout.
   await writeStdout('')

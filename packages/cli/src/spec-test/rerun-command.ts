@@ -19,12 +19,12 @@ function launcher(): string[] {
 }
 
 export function rerunCommand(
-  file: string,
+  args: readonly string[],
   fault: string | null,
   command: readonly string[],
 ): string {
   const selection = fault === null ? [] : ['--fault', fault]
-  return [...launcher(), 'test', file, ...selection, '--', ...command]
+  return [...launcher(), 'test', ...args, ...selection, '--', ...command]
     .map(isWindows() ? windowsQuote : printableShellQuote)
     .join(' ')
 }

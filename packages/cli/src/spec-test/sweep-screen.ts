@@ -71,6 +71,11 @@ export class SweepScreen {
     this.#print(`\n${counts.join(', ')} (${elapsed})\n${bold(verdict)}`)
   }
 
+  printSuggestion(faults: readonly string[]): void {
+    if (faults.length > 0)
+      this.#print(`Opt-in faults that did not run: ${faults.join(', ')}. Add --all-faults.`)
+  }
+
   #showStatus(): void {
     if (this.#statuses.size === 0) return
     const elapsed = `${Math.round((performance.now() - this.#startMs) / 1000)} s`.padStart(5)

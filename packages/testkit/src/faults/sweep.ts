@@ -3,7 +3,7 @@ import { sleepFor } from '@trimaran/common'
 import { realClock } from '../in-process/real-clock.ts'
 import type { TestCluster } from '../test-cluster.ts'
 import { warn } from '../warnings.ts'
-import { type FaultName, type NamedFault, needsPlan } from './catalog.ts'
+import { type FaultName, isOptIn, type NamedFault, needsPlan } from './catalog.ts'
 import { assertionError } from './fault-report.ts'
 import { inconclusiveReason } from './inconclusive.ts'
 import { dependencyOutageMs, lossTimeoutMs, planScenarios } from './plan.ts'
@@ -259,9 +259,11 @@ export class Sweep {
 
   #judge({ name }: NamedFault, result: RunResult): Verdict {
     if (result.outcome !== 'failed') return result.outcome === 'passed' ? passed : result
-    const reason = this.#isNamed(name)
-      ? null
-      : inconclusiveReason(name, result, this.#plan?.baseline, this.#options.except ?? [])
+    // An opt-in fault runs only if it is named, so its name does not request a stricter check.
+    const reason =
+      this.#isNamed(name) && !isOptIn(name)
+        ? null
+        : inconclusiveReason(name, result, this.#plan?.baseline, this.#options.except ?? [])
     return reason === null ? failed(result.error) : { outcome: 'warned', message: reason }
   }
 

@@ -11,6 +11,8 @@ import { planDuplicateInput, planLargeRecord, planMalformedInput } from './unusu
 export const defaultInputFaults: readonly FaultName[] = ['offset-gaps', 'backlog']
 
 const topicPlanners: Partial<Record<FaultName, (spec: Spec) => InputPlan>> = {
+  // The cluster plans its scenarios, but they too need a topic that the spec writes.
+  tombstone: () => [],
   'offset-gaps': planOffsetGaps,
   'malformed-input': planMalformedInput,
   'duplicate-input': planDuplicateInput,

@@ -12,7 +12,8 @@ import { realClock } from '../in-process/real-clock.ts'
 import { ClusterPool } from '../pool.ts'
 import { warn } from '../warnings.ts'
 import { StaleEffectsError } from './effects.ts'
-import { defaultInputFaults, InputFaults } from './input-faults.ts'
+import { InputFaults } from './input-faults.ts'
+import { furtherFaults, selectFaults } from './select-faults.ts'
 import { describeChoices } from './spec-node.ts'
 import { runScenario } from './spec-scenario.ts'
 import type { Spec } from './spec-types.ts'
@@ -30,6 +31,8 @@ export interface SweepOptions {
   readonly command: readonly string[]
   /** If not empty, only these faults run. */
   readonly only: readonly string[]
+  /** Adds the opt-in faults. */
+  readonly runsAll: boolean
   readonly bail: boolean
   readonly jobs: number
   readonly signal: AbortSignal
@@ -70,23 +73,12 @@ export class SpecSweep {
     this.#spec = spec
     this.#options = options
     const only = options.only.map(requireFaultName)
-    const define = (selection: Spec['options']): FaultTest[] =>
-      faultTests(
-        [spec.name, { ...spec.options, ...selection, repeat: true }, each => this.#runBody(each)],
-        spec.cluster,
-        (_, fault) => options.rerun(fault),
-      )
-    // Naming a fault makes it stricter, so a rerun names only those that the spec leaves out.
-    const selected = define({}).map(({ fault }) => fault)
-    const { include = [], except = [] } = spec.options
-    this.#tests = define({
-      include: [
-        ...include,
-        ...(spec.options.faults ? [] : defaultInputFaults),
-        ...only.filter(name => !selected.includes(name)),
-      ],
-      except: except.filter(name => !only.includes(name)),
-    }).filter(({ fault }) => fault === null || only.length === 0 || only.includes(fault))
+    const selection = selectFaults(spec.options, { only, runsAll: options.runsAll })
+    this.#tests = faultTests(
+      [spec.name, { ...selection, repeat: true }, each => this.#runBody(each)],
+      spec.cluster,
+      (_, fault) => options.rerun(fault),
+    ).filter(({ fault }) => fault === null || only.length === 0 || only.includes(fault))
     this.#inputFaults = new InputFaults(
       spec,
       this.#tests.flatMap(({ fault }) => fault ?? []),
@@ -95,6 +87,12 @@ export class SpecSweep {
 
   get testCount(): number {
     return this.#tests.length
+  }
+
+  /** The opt-in faults to suggest, if the command line has not selected any faults. */
+  get suggestedFaults(): FaultName[] {
+    const { only, runsAll } = this.#options
+    return runsAll || only.length > 0 ? [] : furtherFaults(this.#spec.options)
   }
 
   /** Resolves with a report for every test, including those that did not run. */

@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest'
+import { allFaults } from '../src/faults/catalog.ts'
+import { faultTests } from '../src/faults/under-faults.ts'
+import { furtherFaults, selectFaults } from '../src/spec/select-faults.ts'
+
+const all = { only: [], runsAll: true }
+const faultsOf = options => faultTests(['a', options, () => {}], {}, String).map(each => each.fault)
+
+test('--all-faults leaves out only duplicate-input and the exceptions of the spec', () => {
+  const selected = faultsOf(selectFaults({ except: ['aborted-input', 'tombstone'] }, all))
+  const omitted = allFaults().flatMap(({ name }) => (selected.includes(name) ? [] : name))
+  expect(omitted.sort()).toEqual(['aborted-input', 'duplicate-input', 'tombstone'])
+})
+
+test('--all-faults names a default fault only if the spec selects it', () => {
+  expect(selectFaults({}, all).include).toContain('aborted-input')
+  expect(faultsOf(selectFaults({ faults: ['eviction'] }, all))).not.toContain('aborted-input')
+})
+
+test('the suggested faults are exactly those that --all-faults adds', () => {
+  const options = { include: ['large-record'], except: ['tombstone'] } as const
+  const usual = faultsOf(selectFaults(options, { ...all, runsAll: false }))
+  const added = faultsOf(selectFaults(options, all)).filter(name => !usual.includes(name))
+  expect(added).toContain('malformed-input')
+  expect(furtherFaults(options)).toEqual(added)
+})
