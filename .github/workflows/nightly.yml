@@ -31,6 +31,7 @@ jobs:
           - trial rolling-upgrade link-credentials released-types cached-directory
           - kafka-launcher client-progress mutations/run seed-runner shrink election-model
           - differential expired-tombstone
+          - input-history
           - soak
           - steady-state
     steps:

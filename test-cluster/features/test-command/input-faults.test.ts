@@ -5,7 +5,7 @@ const violations = {
   'offset-gaps': /Missing.*Scenario: gaps/s,
   backlog: /Missing.*Scenario: growing bursts/s,
   'duplicate-input': /Repeated \(\d\)/,
-  'large-record': /Missing \(1\):\s+\{ line: '5' \}/,
+  'large-record': /Missing \(5\):\s+\{ line: '4' \}/,
   'malformed-input': /Missing.*Scenario: empty/s,
 }
 const options = { timeout: 240_000 }

@@ -22,7 +22,13 @@ const ofSpec = {
   'offset-gaps': 'The input has offset gaps, as after retention, compaction and transactions.',
   backlog: 'Up to thousands of records arrive at once.',
   'duplicate-input': 'Each input record is repeated, as by an upstream retry.',
-  'large-record': 'One input record is valid, but close to the size limit.',
+  'large-record': 'Some input records are valid, but close to the size limit.',
+  'idle-input': 'The input starts late and pauses, and idle connections are closed.',
+  'sparse-input': 'Input pauses until the output of the earlier records is complete.',
+  'offset-out-of-range': "Retention overtakes the stopped application's position.",
+  'added-partitions': 'An input topic gets more partitions, which receive records.',
+  'unusual-records': 'Valid records have unusual timestamps, headers and fields.',
+  'compressed-input': 'The input is compressed with gzip, snappy, lz4 and zstd.',
 } as const
 
 /** These need a plan or a supervisor, so `faults.inject` does not offer them. */

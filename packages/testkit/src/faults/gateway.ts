@@ -40,6 +40,15 @@ export class Gateway {
     for (const socket of this.#sockets) socket.destroy()
   }
 
+  /** Returns a function that closes the connections which have had no traffic since this call. */
+  watchIdle(): () => void {
+    const trafficOf = (socket: Socket): number => socket.bytesRead + socket.bytesWritten
+    const before = [...this.#sockets].map(socket => [socket, trafficOf(socket)] as const)
+    return () => {
+      for (const [socket, bytes] of before) if (trafficOf(socket) === bytes) socket.destroy()
+    }
+  }
+
   close(): void {
     this.setOpen(false)
     for (const socket of this.#reservation) socket.destroy()

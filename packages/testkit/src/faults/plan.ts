@@ -204,6 +204,12 @@ const planners: Record<FaultName, readonly [(facts: Facts) => Scenario[], string
   backlog: [() => [], noSpec],
   'duplicate-input': [() => [], noSpec],
   'large-record': [() => [], noSpec],
+  'idle-input': [() => [], noSpec],
+  'sparse-input': [() => [], noSpec],
+  'offset-out-of-range': [() => [], noSpec],
+  'added-partitions': [() => [], noSpec],
+  'unusual-records': [() => [], noSpec],
+  'compressed-input': [() => [], noSpec],
 }
 
 /** Returns the scenarios of a fault, or the reason why it does not apply. */

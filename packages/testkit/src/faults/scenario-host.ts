@@ -26,6 +26,7 @@ import { findStoppedGroups, stalledMs } from './stopped-groups.ts'
 import { memberApis, type ObservedGroup, Traffic } from './traffic.ts'
 
 const tickMs = 10
+const closeNoticeMs = 500
 const startMsMin = 1000
 const sharedFetchWaitMs = 5
 /** A test may wait for its application's progress before it asserts anything. */
@@ -227,6 +228,26 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
 
   offer(scenarios: OfferedScenarios): void {
     this.#offered = scenarios
+  }
+
+  note(text: string): void {
+    this.fault?.note(text)
+  }
+
+  miss(reason: string): void {
+    if (this.fault !== null) this.fault.missReason = reason
+  }
+
+  async closeIdleConnections(idleMs: number): Promise<void> {
+    // The first half lets the application finish its writes.
+    await this.fault?.sleep(idleMs / 2)
+    const gateways = this.instances.all.flatMap(each => [...each.gateways.values()])
+    const closers = gateways.map(each => each.watchIdle())
+    await this.fault?.sleep(idleMs / 2)
+    for (const close of closers) close()
+    this.note('the brokers close the idle connections')
+    // A request that races with the close would be a lost write, which other faults cover.
+    await this.fault?.sleep(closeNoticeMs)
   }
 
   observe(): Observation {

@@ -130,7 +130,7 @@ export class ScenarioRun {
     const fixtures: ScenarioFixtures = {
       cluster,
       fault,
-      run: supervisor.run.bind(supervisor) as ScenarioFixtures['run'],
+      run: supervisor.createFixture() as ScenarioFixtures['run'],
       send: async (items, deliver) => {
         await sendInput({ channel, supervisor, setup, isOver }, items, deliver)
         this.#callCount = Math.max(this.#callCount, items.length)

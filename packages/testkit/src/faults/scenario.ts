@@ -26,6 +26,8 @@ export interface Usage {
   })[]
   readonly hasConnected: boolean
   readonly usesTransactions: boolean
+  /** True if all fetches use read_committed. */
+  readonly readsCommitted: boolean
   readonly commitsAllInput: boolean
   readonly writesAfterCommit: boolean
   /** The longest times from a delivery to its commit, and to the next write. */
@@ -154,6 +156,12 @@ export interface ScenarioCalls {
   continueOutage(wasHit: boolean | null): boolean
   endOutage(missReason: string | null): void
   offer(scenarios: OfferedScenarios): void
+  /** Adds a step of the test body to the timeline. */
+  note(text: string): void
+  /** Reports why a fault that the test body carries out affected nothing. */
+  miss(reason: string): void
+  /** Waits, and then closes the unused connections, as `connections.max.idle.ms` does. */
+  closeIdleConnections(idleMs: number): Promise<void>
   observe(): Observation
   end(): void
 }

@@ -203,6 +203,12 @@ const scripts: Readonly<Record<FaultName, Script | ((scenario: Partial<Scenario>
   backlog,
   'duplicate-input': changedInput,
   'large-record': changedInput,
+  'idle-input': changedInput,
+  'sparse-input': changedInput,
+  'offset-out-of-range': changedInput,
+  'added-partitions': changedInput,
+  'unusual-records': changedInput,
+  'compressed-input': changedInput,
 }
 
 export function scriptOf(name: FaultName, scenario: Partial<Scenario> = {}): Script {

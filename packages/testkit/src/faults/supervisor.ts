@@ -1,3 +1,4 @@
+import { must } from '@trimaran/common'
 import type { CommandApplication } from '../process/types.ts'
 import type { TestCluster } from '../test-cluster.ts'
 import type { Application } from './application.ts'
@@ -19,6 +20,12 @@ export interface Service {
   /** Returns the paragraphs for a failure message. */
   describe(): string[]
 }
+
+const supervisors = new WeakMap<object, Supervisor>()
+
+/** Gives the body of a spec the control that the public fixture `run` does not offer. */
+export const supervisorOf = (run: object): Supervisor =>
+  must(supervisors.get(run), 'the fixture has no supervisor')
 
 /** Runs the applications of one test, and restarts them when the fault requires it. */
 export class Supervisor {
@@ -69,6 +76,19 @@ export class Supervisor {
         throw error
       })
     await this.restarting
+  }
+
+  /** Returns the fixture `run`. */
+  createFixture(): Supervisor['run'] {
+    const run = this.run.bind(this)
+    supervisors.set(run, this)
+    return run
+  }
+
+  async restartAround(whileStopped: () => Promise<void>): Promise<void> {
+    await Promise.all(this.services.map(each => each.stop('graceful')))
+    await whileStopped()
+    for (const service of this.services) if (!this.#isClosed) await service.start()
   }
 
   async untilReady(): Promise<void> {

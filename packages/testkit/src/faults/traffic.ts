@@ -59,6 +59,7 @@ export class Traffic {
   readonly #offsetsByTransaction = new Map<unknown, CommittedOffset[]>()
   readonly #delays = { commitDelayMs: 0, writeDelayMs: 0, writesAfterCommit: false }
   #hasCommittedAll = false
+  #readsCommitted = true
   #uncommittedSinceMs: number | null = null
   #unwrittenSinceMs: number | null = null
 
@@ -118,6 +119,7 @@ export class Traffic {
     const { api, groups, topics, transactionalIds, atMs } = exchange.entry
     this.hasConnected = true
     this.usesTransactions ||= transactionalIds.length > 0
+    if (api === 'fetch') this.#readsCommitted &&= exchange.body['isolationLevel'] === 1
     if (api === 'produce') this.#onWrite(exchange)
     if (isCommit(exchange) && this.advances(exchange)) this.lastCommitMs = realClock.monotonicMs()
     if (!memberApis.has(api) && !offsetApis.has(api)) return
@@ -207,6 +209,7 @@ export class Traffic {
       })),
       hasConnected: this.hasConnected,
       usesTransactions: this.usesTransactions,
+      readsCommitted: this.#readsCommitted,
       commitsAllInput: this.#hasCommittedAll,
     }
   }

@@ -1,22 +1,37 @@
 import type { FaultName } from '../faults/catalog.ts'
 import type { OfferedScenarios, Usage } from '../faults/scenario.ts'
 import { Backlog } from './backlog.ts'
+import { planIdleInput, planSparseInput } from './idle-input.ts'
 import type { InputPlan, InputScenario } from './input-scenario.ts'
+import { planMalformedInput, planTombstones } from './invalid-input.ts'
 import { multiplyInput } from './multiply-input.ts'
 import { planOffsetGaps } from './offset-gaps.ts'
 import type { Spec } from './spec-types.ts'
-import { planDuplicateInput, planLargeRecord, planMalformedInput } from './unusual-input.ts'
+import { planAddedPartitions, planDuplicateInput, planOffsetOutOfRange } from './topic-changes.ts'
+import { planCompressedInput, planLargeRecord, planUnusualRecords } from './unusual-input.ts'
 
 /** They are opt-in for `test.underFaults`, where they cannot apply. */
-export const defaultInputFaults: readonly FaultName[] = ['offset-gaps', 'backlog']
+export const defaultInputFaults: readonly FaultName[] = ['offset-gaps', 'backlog', 'idle-input']
 
-const topicPlanners: Partial<Record<FaultName, (spec: Spec) => InputPlan>> = {
-  // The cluster plans its scenarios, but they too need a topic that the spec writes.
-  tombstone: () => [],
-  'offset-gaps': planOffsetGaps,
-  'malformed-input': planMalformedInput,
-  'duplicate-input': planDuplicateInput,
+type Planner = (spec: Spec, usage: Usage) => InputPlan
+
+const forTopics =
+  (plan: Planner): Planner =>
+  (spec, usage) =>
+    spec.inputs.some(each => 'topic' in each) ? plan(spec, usage) : 'no input is a topic'
+
+const planners: Partial<Record<FaultName, Planner>> = {
+  'offset-gaps': forTopics(planOffsetGaps),
+  tombstone: forTopics(planTombstones),
+  'malformed-input': forTopics(planMalformedInput),
+  'duplicate-input': forTopics(planDuplicateInput),
   'large-record': planLargeRecord,
+  'idle-input': planIdleInput,
+  'sparse-input': planSparseInput,
+  'offset-out-of-range': planOffsetOutOfRange,
+  'added-partitions': planAddedPartitions,
+  'unusual-records': planUnusualRecords,
+  'compressed-input': forTopics(planCompressedInput),
 }
 
 /** Plans the selected faults that change a spec's input, and keeps their scenarios. */
@@ -50,12 +65,7 @@ export class InputFaults {
 
   #planFault(fault: FaultName, usage: Usage): InputPlan | undefined {
     const spec = this.#spec
-    if (fault !== 'backlog') {
-      const plan = topicPlanners[fault]
-      return (
-        plan && (spec.inputs.some(each => 'topic' in each) ? plan(spec) : 'no input is a topic')
-      )
-    }
+    if (fault !== 'backlog') return planners[fault]?.(spec, usage)
     const extended = multiplyInput(spec)
     if (typeof extended === 'string') return extended
     this.backlog = new Backlog(spec, extended)

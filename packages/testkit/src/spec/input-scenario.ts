@@ -2,11 +2,14 @@
 import type { Scenario } from '../faults/scenario.ts'
 import { encodeRecord, type Seed } from '../record.ts'
 import type { TestCluster } from '../test-cluster.ts'
+import type { InputRun } from './input-run.ts'
 import type { PlacedRecord } from './partitioning.ts'
 import type { Spec } from './spec-types.ts'
 
 /** `produce` takes records as arguments, whose number the stack limits. */
 const recordsPerCall = 10_000
+/** The lowest default limit of the common producers, that of librdkafka and sarama. */
+const messageBytesMax = 1_000_000
 
 export interface InputScenario {
   /** With the trigger `accepted`, the fault fires when the topic input has been written. */
@@ -15,6 +18,12 @@ export interface InputScenario {
   readonly write?: (cluster: TestCluster, topic: string, records: PlacedRecord[]) => Promise<void>
   /** The records whose output may appear once more. */
   readonly copied?: readonly Seed[]
+  /** Replaces the input records and the expected output. */
+  readonly spec?: Spec
+  /** Writes one topic's input and starts the application, after the other topics are written. */
+  readonly steps?: { readonly topic: string; readonly run: (run: InputRun) => Promise<void> }
+  /** A pause in the middle of the calls, after which idle connections are closed. */
+  readonly idleMs?: number
 }
 
 /** The scenarios of a fault, or the reason why it does not apply. */
@@ -28,6 +37,22 @@ export async function writeRecords(
   for (let at = 0; at < records.length; at += recordsPerCall)
     await cluster.produce(topic, ...records.slice(at, at + recordsPerCall))
 }
+
+export const edited = (
+  label: string,
+  edit: (records: PlacedRecord[]) => readonly Seed[],
+): InputScenario => ({
+  scenario: { label, trigger: 'accepted' },
+  write: (cluster, topic, records) => writeRecords(cluster, topic, edit(records)),
+})
+
+export const middleOf = (items: readonly unknown[]): number => Math.floor((items.length - 1) / 2)
+
+export const recordBytesMax = ({ topics }: Spec): number =>
+  Math.min(
+    messageBytesMax,
+    ...topics.map(({ configs }) => Number(configs?.['max.message.bytes'] ?? Infinity)),
+  )
 
 /** The bytes of a record's key, value and headers. */
 export function sizeOf(record: Seed): number {

@@ -1,52 +1,29 @@
 /** Stores the input as in a log that retention and transactions have shaped. */
-import { byLeader, ClusterClient, TransactionalProducer } from '@trimaran/client'
-import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
+import { type ClusterClient, TransactionalProducer } from '@trimaran/client'
+import type { Usage } from '../faults/scenario.ts'
 import { testkitClientId } from '../in-process/client-id.ts'
 import { type EncodedRecord, encodeRecord } from '../record.ts'
 import type { TestCluster } from '../test-cluster.ts'
+import { advanceLogStart, type Target, withClient } from './input-admin.ts'
 import {
   canRepartition,
   inFirstPartition,
   type InputPlan,
+  type InputScenario,
   isCompacted,
   sizeOf,
-  writeRecords,
 } from './input-scenario.ts'
 import { partitionCountOf, type PlacedRecord } from './partitioning.ts'
 import type { Spec } from './spec-types.ts'
+import { findStream, split, stepped } from './stream.ts'
 
 const transactionCount = 3
 /** The default `batch.size` of the Java client. */
 const batchBytes = 16_384
-/** Start offsets are far apart, which exposes a position that is shared between partitions. */
-const startOffsetOf = (partition: number): number => 100 * (3 - (partition % 3))
-
-interface Target {
-  readonly cluster: TestCluster
-  readonly client: ClusterClient
-  readonly topic: string
-}
-
-async function advanceLogStart(
-  { cluster, client, topic }: Target,
-  indexes: number[],
-): Promise<void> {
-  const expired = indexes.flatMap(partition =>
-    Array.from({ length: startOffsetOf(partition) }, () => ({ partition, value: '' })),
-  )
-  await writeRecords(cluster, topic, expired)
-  for (const [leaderId, led] of byLeader(await client.topic(topic), indexes)) {
-    const partitions = led.map(each => ({ partitionIndex: each, offset: startOffsetOf(each) }))
-    const leader = await client.broker(leaderId)
-    const request = { topics: [{ name: topic, partitions }], timeoutMs: cluster.waitMs }
-    const { topics } = await leader.request(apis.deleteRecords, request, cluster.waitMs)
-    for (const { errorCode } of topics.flatMap(each => each.partitions))
-      if (errorCode !== errorCodes.NONE)
-        throw new Error(
-          `Cannot advance the log start offset of ${topic}: ${errorInfo(errorCode).name}`,
-        )
-  }
-}
+/** Exceeds the default commit interval and the fetch wait of kafkajs, both 5 s. */
+const openMs = 6000
+/** The highest that brokers allow by default, because the application's startup counts too. */
+const transactionTimeoutMs = 900_000
 
 function* toBatches(records: readonly PlacedRecord[], nowMs: number): Generator<EncodedRecord[]> {
   const batch: EncodedRecord[] = []
@@ -64,7 +41,8 @@ function* toBatches(records: readonly PlacedRecord[], nowMs: number): Generator<
 }
 
 async function writeInTransactions(
-  { cluster, client, topic }: Target,
+  client: ClusterClient,
+  { cluster, topic }: Target,
   records: readonly PlacedRecord[],
 ): Promise<void> {
   const producer = await TransactionalProducer.open(client, { transactionalId: testkitClientId })
@@ -87,31 +65,48 @@ async function writeWithGaps(
   topic: string,
   records: readonly PlacedRecord[],
 ): Promise<void> {
-  const client = new ClusterClient({
-    bootstrapServers: cluster.brokers.join(),
-    clientId: testkitClientId,
-    retryTimeoutMs: cluster.waitMs,
-  })
-  try {
-    // If partition 1 gets no input, all its records have expired. Others have never had any.
-    const used = new Set([
-      1 % partitionCountOf(spec, topic),
-      ...records.map(each => each.partition),
-    ])
-    // An earlier input of the spec may have written to the same topic.
-    if (!isCompacted(spec, topic) && (await cluster.records(topic)).length === 0)
-      await advanceLogStart({ cluster, client, topic }, [...used])
-    await writeInTransactions({ cluster, client, topic }, records)
-  } finally {
-    await client.close()
-  }
+  // If partition 1 gets no input, all its records have expired. Others have never had any.
+  const used = new Set([1 % partitionCountOf(spec, topic), ...records.map(each => each.partition)])
+  // An earlier input of the spec may have written to the same topic.
+  if (!isCompacted(spec, topic) && (await cluster.records(topic)).length === 0)
+    await advanceLogStart({ cluster, topic }, [...used])
+  await withClient(cluster, client => writeInTransactions(client, { cluster, topic }, records))
 }
 
-export function planOffsetGaps(spec: Spec): InputPlan {
+/** Only with read_committed does a consumer have to wait below the high watermark. */
+function planOpenTransaction(spec: Spec, usage: Usage): InputScenario[] {
+  const stream = findStream(spec, usage)
+  if (typeof stream === 'string' || !usage.readsCommitted) return []
+  const [first, rest] = split(stream)
+  const partitions = Map.groupBy(
+    rest.map(({ record }) => record),
+    ({ partition }) => partition,
+  )
+  const scenario = stepped('an upstream transaction stays open, then commits', stream, run =>
+    withClient(run.cluster, async client => {
+      await run.write(first)
+      const producer = await TransactionalProducer.open(client, {
+        transactionalId: testkitClientId,
+        transactionTimeoutMs,
+      })
+      for (const [partition, records] of partitions)
+        for (const batch of toBatches(records, run.cluster.clock.nowMs()))
+          await producer.send(run.topic, partition, batch)
+      await run.start()
+      await run.note('the rest of the input is in an open transaction')
+      await run.sleep(openMs)
+      await run.note('the transaction commits')
+      await producer.commit()
+    }),
+  )
+  return [scenario]
+}
+
+export function planOffsetGaps(spec: Spec, usage: Usage): InputPlan {
   const hasPartitions = spec.inputs.some(
     each => 'topic' in each && partitionCountOf(spec, each.topic) > 1,
   )
-  const plan: InputPlan = [
+  const plan: InputScenario[] = [
     {
       scenario: { label: 'gaps before, within and after the input', trigger: 'accepted' },
       write: (cluster, topic, records) => writeWithGaps(spec, cluster, topic, records),
@@ -122,5 +117,8 @@ export function planOffsetGaps(spec: Spec): InputPlan {
         writeWithGaps(spec, cluster, topic, inFirstPartition(records)),
     },
   ]
-  return hasPartitions && canRepartition(spec) ? plan : plan.slice(0, 1)
+  return [
+    ...plan.slice(0, hasPartitions && canRepartition(spec) ? 2 : 1),
+    ...planOpenTransaction(spec, usage),
+  ]
 }

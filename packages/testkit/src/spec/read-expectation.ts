@@ -31,6 +31,7 @@ const fieldNames = [
   'records',
   'items',
   'key',
+  'partitioner',
   'allowOthers',
   'timeoutMs',
 ] as const
@@ -94,7 +95,9 @@ export function readExpectation(node: SpecNode, inputs: readonly Input[]): Expec
   if (key !== undefined && output === topic) checkRecordPath(key, key.text())
   const isOrdered = selected.includes('orderedByKey')
   if (!isOrdered) key?.fail('key applies only to ordered-by-key.')
+  if (output !== topic) fields.partitioner?.fail('partitioner applies only to a topic.')
   return {
+    partitioner: fields.partitioner?.choice(['java'] as const),
     usesInputKey: isOrdered && readKeySource(guarantee, fields, items) === 'input',
     output:
       output === topic

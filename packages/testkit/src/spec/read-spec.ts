@@ -35,6 +35,7 @@ const fieldNames = [
   'outageMs',
   'startTimeoutMs',
   'stopTimeoutMs',
+  'discoveryTimeoutMs',
 ] as const
 
 type Fields = Partial<Record<(typeof fieldNames)[number], SpecNode>>
@@ -151,6 +152,7 @@ export function readSpec(file: string, text: string): Spec {
     dependencies,
     reset: reset && readCommand(reset),
     ready: ready && readReadiness(ready, variables),
+    discoveryTimeoutMs: fields.discoveryTimeoutMs && readDuration(fields.discoveryTimeoutMs),
     timeouts: {
       startTimeoutMs: startTimeoutMs && readDuration(startTimeoutMs),
       stopTimeoutMs: stopTimeoutMs && readDuration(stopTimeoutMs),

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { assertionError } from '../faults/fault-report.ts'
 import { itemOrigins } from '../faults/guarantees.ts'
 import { channelOf } from '../faults/scenario.ts'
+import { supervisorOf } from '../faults/supervisor.ts'
 import type { Output } from '../faults/types.ts'
 import type { ScenarioFixtures } from '../faults/under-faults.ts'
 import type { Readiness } from '../process/types.ts'
@@ -13,8 +14,10 @@ import { Caller } from './caller.ts'
 import { checkEffects, rejectStaleEffects } from './effects.ts'
 import { reservePort } from './free-port.ts'
 import type { InputFaults } from './input-faults.ts'
-import { isDerived, writeRecords } from './input-scenario.ts'
-import { isOrdered, originsOf, placeRecords } from './partitioning.ts'
+import { InputRun } from './input-run.ts'
+import { isDerived, middleOf, writeRecords } from './input-scenario.ts'
+import { checkJavaPartitioning } from './output-partitions.ts'
+import { isOrdered, originsOf, partitionCountOf, placeRecords } from './partitioning.ts'
 import { runHelper, type ScenarioContext, toCommand } from './scenario-context.ts'
 import type { Spec } from './spec-types.ts'
 import { addressVariables, expandVariables, withEnv } from './variables.ts'
@@ -91,10 +94,20 @@ async function checkOutputs(
         await cluster.assert[kind](source, expected, { ...options, ...order, uncertain })
     }
     await (typeof output === 'string' ? check(output) : checkEffects(output, context, check))
+    if (typeof output === 'string' && expectation.partitioner === 'java')
+      checkJavaPartitioning(output, await cluster.records(output), partitionCountOf(spec, output))
   }
   if (!hasChecked)
     throw assertionError('The application acknowledged no record that the spec expects output for.')
 }
+
+const withPause =
+  (send: ScenarioFixtures['send'], pause: () => Promise<void>): ScenarioFixtures['send'] =>
+  (items, deliver) =>
+    send(items, async item => {
+      await deliver(item)
+      if (item === items[middleOf(items)]) await pause()
+    })
 
 export async function runScenario(
   spec: Spec,
@@ -106,6 +119,9 @@ export async function runScenario(
     scenario,
     write = writeRecords,
     copied = [],
+    spec: changed = spec,
+    steps,
+    idleMs,
   } = inputFaults.find(fault, options.scenario) ?? {}
   const backlog = fault === 'backlog' ? inputFaults.backlog : null
   const timeoutMs = cluster.waitMs - (scenario?.extraMs ?? 0)
@@ -120,22 +136,37 @@ export async function runScenario(
     await runHelper(spec.reset, context)
   }
   for (const expectation of spec.expectations) await rejectStaleEffects(expectation, context)
-  const { inputs } = (scenario && backlog?.initialSpec(scenario)) ?? spec
+  const { inputs } = (scenario && backlog?.initialSpec(scenario)) ?? changed
   for (const input of inputs)
-    if ('topic' in input) await write(cluster, input.topic, placeRecords(spec, input))
+    if ('topic' in input && input.topic !== steps?.topic)
+      await write(cluster, input.topic, placeRecords(spec, input))
   if (scenario?.trigger === 'accepted') await channel.call('onInputAccepted')
   context.signal.throwIfAborted()
-  context.onStep('starting the application')
-  await run({
-    ...toCommand(options.command, await applicationContext(spec, context, dependencies)),
-    ...spec.timeouts,
-    ready: readinessOf(spec, context),
-  })
+  const start = async (): Promise<void> => {
+    context.onStep('starting the application')
+    await run({
+      ...toCommand(options.command, await applicationContext(spec, context, dependencies)),
+      ...spec.timeouts,
+      ready: readinessOf(spec, context),
+    })
+  }
+  const supervisor = supervisorOf(run)
+  await (steps?.run(
+    new InputRun(steps.topic, { spec, cluster, context, supervisor, timeoutMs, start }),
+  ) ?? start())
+  const stage =
+    idleMs === undefined
+      ? send
+      : withPause(send, async () => {
+          context.onStep(`no input arrives for ${idleMs} ms`)
+          await channel.call('closeIdleConnections', idleMs)
+          onProgress()
+        })
   const caller = new Caller(context, { mayGiveUp: fault !== null && isDerived(spec) })
   for (const record of copied) caller.allowCopy(record)
-  for (const input of spec.inputs) if ('target' in input) await caller.send(input, send)
+  for (const input of changed.inputs) if ('target' in input) await caller.send(input, stage)
   const sent = scenario && (await backlog?.run(scenario, { cluster, context, caller, onProgress }))
   context.onStep('checking the output')
-  await checkOutputs(sent ?? spec, cluster, caller, context)
+  await checkOutputs(sent ?? changed, cluster, caller, context)
   if (fault === null) await channel.call('offer', inputFaults.plan(await channel.call('observe')))
 }

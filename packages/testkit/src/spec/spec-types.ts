@@ -47,6 +47,7 @@ export interface Expectation {
   }[]
   /** True if `ordered-by-key` groups the items by the keys of their input records. */
   readonly usesInputKey: boolean
+  readonly partitioner: 'java' | undefined
   /** `source` is the input record that causes the item, or null if the spec lists the item. */
   readonly items: readonly { readonly item: unknown; readonly source: Seed | null }[]
 }
@@ -64,5 +65,6 @@ export interface Spec {
   readonly dependencies: Readonly<Record<string, string>>
   readonly reset: CommandLine | undefined
   readonly ready: { readonly kind: 'output' | 'port' | 'url'; readonly text: string } | undefined
+  readonly discoveryTimeoutMs: number | undefined
   readonly timeouts: Pick<CommandApplication, 'startTimeoutMs' | 'stopTimeoutMs'>
 }

@@ -1,111 +1,160 @@
-/** The opt-in faults that add records to a spec's topic input, or enlarge them. */
-import type { Seed } from '../record.ts'
-import { ExactNumber } from '../records/exact-json.ts'
-import { isStruct } from '../records/fingerprint.ts'
+/** The opt-in faults whose records are valid, but unlike those of the spec. */
+import { Producer } from '@trimaran/client'
+import type { Usage } from '../faults/scenario.ts'
+import { encodeRecord, type Seed } from '../record.ts'
+import { isStruct, type Struct } from '../records/fingerprint.ts'
+import { fieldAt } from './derive-items.ts'
+import { withClient } from './input-admin.ts'
 import {
   type InputPlan,
   type InputScenario,
-  isCompacted,
   isDerived,
+  middleOf,
+  recordBytesMax,
   sizeOf,
-  writeRecords,
 } from './input-scenario.ts'
-import { isOrdered, type PlacedRecord } from './partitioning.ts'
-import type { Spec } from './spec-types.ts'
+import type { Input, Spec } from './spec-types.ts'
+import { type Entry, findRestartableStream, findStream, split, stepped } from './stream.ts'
 
-/** The lowest default limit of the common producers, that of librdkafka and sarama. */
-const messageBytesMax = 1_000_000
-/** Leaves room for what the application adds when it forwards the record. */
+/** Leaves space for what the application adds when it forwards the record. */
 const largeShare = 0.9
-const wrongValues = ['', '{"id":', 'null', '[]', '42', '{}']
-const invalidFieldsMax = 20
+/** With three partitions, some of them share an input partition, and some an output partition. */
+const largeCount = 5
+/** Small enough for an application that delays each record until its timestamp. */
+const futureMs = 10_000
+/** Within the default retention of seven days. */
+const oldestMs = 3 * 86_400_000
+const codecs = ['gzip', 'snappy', 'lz4', 'zstd'] as const
+const extraFields = { _unknown: 'Grüße, 世界 🌍 "it\'s" \\\n\u2028.' }
+const extraHeaders = [
+  { key: 'x-null', value: null },
+  { key: 'x-binary', value: Uint8Array.of(0xff, 0x00, 0xfe) },
+  { key: 'x-repeated', value: '' },
+  { key: 'x-repeated', value: 'é' },
+]
 
-const middleOf = (records: readonly Seed[]): number => Math.floor((records.length - 1) / 2)
+/** A further field would change a line that is the whole value. */
+const matchesJsonText = ({ expectations }: Spec): boolean =>
+  expectations.some(({ items }) =>
+    items.some(({ item }) => {
+      const line = fieldAt(item, 'line')
+      return typeof line === 'string' && line.startsWith('{')
+    }),
+  )
 
-const edited = (
-  label: string,
-  edit: (records: PlacedRecord[]) => readonly Seed[],
-): InputScenario => ({
-  scenario: { label, trigger: 'accepted' },
-  write: (cluster, topic, records) => writeRecords(cluster, topic, edit(records)),
+const withFields = <Record extends Seed>(record: Record, fields: Struct): Record =>
+  isStruct(record.value) ? { ...record, value: { ...record.value, ...fields } } : record
+
+/** Returns a spec that expects the same output from the replaced records. */
+const withReplaced = (spec: Spec, replaced: ReadonlyMap<Seed | null, Seed>): Spec => ({
+  ...spec,
+  inputs: spec.inputs.map(input => ({
+    ...input,
+    records: input.records.map(each => replaced.get(each) ?? each),
+  })),
+  expectations: spec.expectations.map(each => ({
+    ...each,
+    items: each.items.map(({ item, source }) => ({ item, source: replaced.get(source) ?? source })),
+  })),
 })
 
-const midStream = (label: string, replace: (record: PlacedRecord) => Seed[]): InputScenario =>
-  edited(label, all => all.flatMap((each, at) => (at === middleOf(all) ? replace(each) : [each])))
+/** A service may reject a call, and must acknowledge the next one, so only one call is changed. */
+function middleCall(spec: Spec, input: Input): Seed[] {
+  const { records } = input
+  const mayBeRejected =
+    'target' in input && 'url' in input.target && isDerived(spec) && records.length > 1
+  return mayBeRejected ? records.slice(middleOf(records), middleOf(records) + 1) : []
+}
 
-/** Returns copies in which one field is missing, or one number is negative. */
-function withInvalidFields(record: Seed): Seed[] {
-  const { value } = record
-  if (!isStruct(value)) return []
-  return Object.keys(value)
-    .slice(0, invalidFieldsMax)
-    .flatMap(name => {
-      const { [name]: field, ...others } = value
-      const isNumber = typeof field === 'number' || field instanceof ExactNumber
-      return [others, ...(isNumber ? [{ ...value, [name]: -1 }] : [])].map(each => ({
-        ...record,
-        value: each,
-      }))
+export function planLargeRecord(spec: Spec): InputPlan {
+  if (matchesJsonText(spec)) return 'the output is matched by the text of a whole value'
+  const records = spec.inputs
+    .flatMap(input => {
+      const from = Math.floor(input.records.length / 3)
+      return 'topic' in input
+        ? input.records.slice(from, from + largeCount)
+        : middleCall(spec, input)
     })
+    .filter(({ value }) => isStruct(value))
+  if (records.length === 0) return 'no value in the middle of a topic or HTTP input can be padded'
+  const bytes = Math.floor(largeShare * recordBytesMax(spec))
+  const pad = (record: Seed): Seed =>
+    withFields(record, { _padding: 'x'.repeat(Math.max(0, bytes - sizeOf(record))) })
+  return [
+    {
+      scenario: { label: `records of ${bytes} bytes, mid-stream`, trigger: 'accepted' },
+      spec: withReplaced(spec, new Map(records.map(each => [each, pad(each)]))),
+    },
+  ]
 }
 
-export function planMalformedInput(spec: Spec): InputPlan {
-  const inputs = spec.inputs.filter(each => 'topic' in each)
-  const wrong = midStream('empty, truncated and unexpected JSON values, mid-stream', record => [
-    // With the same key, a forwarded record would count as the output of the valid one.
-    ...wrongValues.map((value, at) => ({ ...record, key: `malformed-${at + 1}`, value })),
-    record,
-  ])
-  const middles = inputs.flatMap(({ records }) => records[middleOf(records)] ?? [])
-  const copied = middles.flatMap(record => withInvalidFields(record).map(() => record))
-  const invalid: InputScenario = {
-    ...midStream('copies with a missing field or a negative number, mid-stream', record => [
-      record,
-      ...withInvalidFields(record),
-    ]),
-    copied,
+function planUnusualCalls(spec: Spec, fields: Struct): InputScenario[] {
+  const calls = spec.inputs
+    .flatMap(each => middleCall(spec, each))
+    .filter(({ value }) => isStruct(value))
+  if (calls.length === 0 || matchesJsonText(spec)) return []
+  return [
+    {
+      scenario: { label: 'an unknown field in a call', trigger: 'accepted' },
+      spec: withReplaced(spec, new Map(calls.map(each => [each, withFields(each, fields)]))),
+    },
+  ]
+}
+
+export function planUnusualRecords(spec: Spec, usage: Usage): InputPlan {
+  const fields = matchesJsonText(spec) ? {} : extraFields
+  const calls = planUnusualCalls(spec, fields)
+  const stream = findStream(spec, usage)
+  if (typeof stream === 'string') return calls.length > 0 ? calls : stream
+  // Windows, retention and timestamp validation give the time a meaning.
+  const keepsTime =
+    !isDerived(spec) ||
+    stream.entries.some(({ record }) => record.timestamp !== undefined) ||
+    spec.topics.some(({ configs = {} }) =>
+      /retention\.ms|timestamp/.test(Object.keys(configs).join()),
+    )
+  const change = ({ record, source }: Entry, timestamp: number): Entry => {
+    const { headers: _, ...others } = withFields(record, fields)
+    const headerList = [...encodeRecord(record).headers, ...extraHeaders]
+    return { source, record: { ...others, headerList, ...(!keepsTime && { timestamp }) } }
   }
-  const keyless: InputScenario = {
-    ...midStream('a copy without a key or headers, mid-stream', record => [
-      record,
-      { value: record.value ?? null, partition: record.partition },
-    ]),
-    copied: middles,
-  }
-  const allowsKeyless =
-    isDerived(spec) &&
-    !spec.expectations.some(isOrdered) &&
-    !inputs.some(({ topic }) => isCompacted(spec, topic))
-  return [
-    wrong,
-    ...(isDerived(spec) && copied.length > 0 ? [invalid] : []),
-    ...(allowsKeyless ? [keyless] : []),
-  ]
+  const canRestart = typeof findRestartableStream(spec, usage) !== 'string'
+  const [first, rest] = split(stream)
+  const scenario = stepped('unusual timestamps, headers and fields', stream, async run => {
+    await run.start()
+    const latestMs = run.cluster.clock.nowMs() + futureMs
+    await run.write(first.map(each => change(each, latestMs)))
+    await run.untilProcessed()
+    const stepMs = Math.floor(oldestMs / Math.max(1, rest.length - 1))
+    const writeRest = (): Promise<void> =>
+      run.write(rest.map((each, at) => change(each, latestMs - at * stepMs)))
+    await (canRestart ? run.restart(writeRest) : writeRest())
+  })
+  return [scenario, ...calls]
 }
 
-export function planDuplicateInput({ expectations }: Spec): InputPlan {
-  if (!expectations.some(({ guarantees }) => guarantees.some(each => each.kind === 'exactlyOnce')))
-    return 'no output is exactly-once'
-  return [
-    edited('each record twice, then all again', all => [
-      ...all.flatMap(each => [each, each]),
-      ...all,
-    ]),
-  ]
-}
+const writeCompressed: NonNullable<InputScenario['write']> = (cluster, topic, records) =>
+  withClient(cluster, async client => {
+    const boundary = (at: number): number => Math.ceil((at * records.length) / codecs.length)
+    for (const [at, compression] of codecs.entries()) {
+      const producer = new Producer(client, {
+        topic,
+        acks: -1,
+        compression,
+        onDelivery: ({ error }) => {
+          if (error !== null) throw new Error(`Cannot write ${compression} to ${topic}: ${error}`)
+        },
+      })
+      await producer.open()
+      for (const record of records.slice(boundary(at), boundary(at + 1)))
+        await producer.send(
+          encodeRecord({ timestamp: cluster.clock.nowMs(), ...record }),
+          record.partition,
+        )
+      await producer.flush()
+    }
+  })
 
-export function planLargeRecord({ inputs, topics }: Spec): InputPlan {
-  if (
-    !inputs.some(each => 'topic' in each && isStruct(each.records[middleOf(each.records)]?.value))
-  )
-    return 'the value in the middle of the input is not a mapping'
-  const limits = topics.map(({ configs }) => Number(configs?.['max.message.bytes'] ?? Infinity))
-  const bytes = Math.floor(largeShare * Math.min(messageBytesMax, ...limits))
-  return [
-    midStream(`a record of ${bytes} bytes, mid-stream`, record => {
-      const padding = 'x'.repeat(Math.max(0, bytes - sizeOf(record)))
-      const { value } = record
-      return [isStruct(value) ? { ...record, value: { ...value, _padding: padding } } : record]
-    }),
-  ]
-}
+export const planCompressedInput = (): InputPlan => [
+  { scenario: { label: codecs.join(', '), trigger: 'accepted' }, write: writeCompressed },
+]
