@@ -6,7 +6,7 @@ import type { Scenario } from './scenario.ts'
 
 type Variation = Pick<Scenario, 'label' | 'failure' | 'skip' | 'overlap'>
 
-/** A test that excludes one of these faults does not tolerate that event during an outage either. */
+/** A test that excludes one of these faults does not tolerate it during an outage either. */
 const faultsByOverlap: Record<NonNullable<Scenario['overlap']>, readonly FaultName[]> = {
   crash: ['crash-before-commit', 'crash-after-commit', 'crash-in-flight'],
   // A handler that is blocked until the stop times out is killed with uncommitted work.

@@ -1,4 +1,4 @@
-/** Posts orders to the HTTP service at API, which also stores deduplication marks. BUG adds a bug. */
+/** Posts orders to the service at API, which also stores deduplication marks. BUG adds a bug. */
 import { execFile } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'

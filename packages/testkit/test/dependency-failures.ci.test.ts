@@ -51,12 +51,17 @@ test.for([
 
 test('only an HTTP/1 request line is recognized', () => {
   const methods = fc.constantFrom('GET', 'HEAD', 'POST')
-  const property = fc.property(methods, fc.base64String(), fc.uint8Array(), (method, path, rest) => {
-    const parse = (line: string) => httpMethodOf(Buffer.concat([Buffer.from(line), rest]))
-    expect(parse(`${method} /${path} HTTP/1.1\r\n`)).toBe(method)
-    for (const line of ['', `${method} /${path}\r\n`, 'PRI * HTTP/2.0\r\n'])
-      expect(parse(line)).toBeNull()
-  })
+  const property = fc.property(
+    methods,
+    fc.base64String(),
+    fc.uint8Array(),
+    (method, path, rest) => {
+      const parse = (line: string) => httpMethodOf(Buffer.concat([Buffer.from(line), rest]))
+      expect(parse(`${method} /${path} HTTP/1.1\r\n`)).toBe(method)
+      for (const line of ['', `${method} /${path}\r\n`, 'PRI * HTTP/2.0\r\n'])
+        expect(parse(line)).toBeNull()
+    },
+  )
   fc.assert(property, { seed: 1 })
 })
 
