@@ -30,7 +30,7 @@ jobs:
           - installs releases runtimes
           - trial rolling-upgrade link-credentials released-types cached-directory
           - kafka-launcher client-progress mutations/run seed-runner shrink election-model
-          - differential expired-tombstone
+          - differential expired-tombstone command-faults
           - input-history
           - soak
           - steady-state

@@ -8,4 +8,16 @@ const body = versions[name]
 if (body === undefined) throw new Error(`APP must be one of ${Object.keys(versions).join(', ')}`)
 
 // These applications run in the test's process, and have no database server.
-test.underFaults(name, { except: ['scale-out', 'dependency-outage'] }, body)
+test.underFaults(
+  name,
+  {
+    except: [
+      'scale-out',
+      'dependency-outage',
+      'produce-outage',
+      'rolling-restart',
+      'transaction-timeout',
+    ],
+  },
+  body,
+)

@@ -7,6 +7,7 @@ import {
   decideAdd,
   decideEnd,
   decideInit,
+  decideTimeout,
   hasAllPartitions,
   producerIdErrorResponse,
   listTransactionsError,
@@ -119,6 +120,21 @@ export class TransactionCoordinator {
       (current, context) => decideEnd(current, request, context),
       producerIdErrorResponse,
     )
+  }
+
+  /** Aborts an ongoing transaction as its timeout would. Resolves with false if there is none. */
+  async timeOut(transactionalId: string): Promise<boolean> {
+    const shard = this.#shardOf(transactionalId)
+    if (typeof shard === 'number') return false
+    const result = await shard.serve<false | void>(
+      { transactionalId },
+      (current, context) =>
+        current?.state === 'Ongoing'
+          ? decideTimeout(current, context)
+          : { kind: 'respond', response: false },
+      () => false,
+    )
+    return result !== false
   }
 
   describe(transactionalId: string): DescribeTransactionResponse {

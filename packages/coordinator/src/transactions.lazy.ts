@@ -3,6 +3,7 @@ export {
   decideAdd,
   decideEnd,
   decideInit,
+  decideTimeout,
   hasAllPartitions,
   producerIdErrorResponse,
 } from './transaction/decisions.ts'

@@ -14,7 +14,13 @@ const pool = new ClusterPool(8)
 afterAll(() => pool.stop())
 
 /** The examples run in the test's process, and declare no dependencies. */
-const needsSetup = new Set(['scale-out', 'dependency-outage'])
+const needsSetup = new Set([
+  'scale-out',
+  'dependency-outage',
+  'produce-outage',
+  'rolling-restart',
+  'transaction-timeout',
+])
 /** A publisher consumes nothing, and payments produces nothing. */
 const inapplicable = {
   publisher: /^(eviction|redelivery|aborted|crash|rebalance|graceful)/,

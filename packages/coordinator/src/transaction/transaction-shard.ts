@@ -48,7 +48,7 @@ export class TransactionShard extends Shard<TransactionRecord, TransactionStateM
    * code.
    */
   serve<R>(
-    { transactionalId, connection }: TransactionRequest,
+    { transactionalId, connection }: Pick<TransactionRequest, 'transactionalId' | 'connection'>,
     decide: WaitingRequest<R>['decide'],
     errorResponse: (errorCode: number) => R,
   ): Promise<R> {

@@ -35,6 +35,10 @@ const ofSpec = {
 const planned = {
   rebalance: 'The group rebalances while its consumers are processing records.',
   'scale-out': 'Another member joins the group, takes partitions for a while, and leaves.',
+  'produce-outage': 'Writes to a topic or partition keep failing, while other requests succeed.',
+  'rolling-restart': 'The nodes restart in turn, and leaders and coordinators are unavailable.',
+  'transaction-timeout': 'The coordinator aborts an open transaction, as on its timeout.',
+  'unknown-topic': 'The topics are unknown for the first seconds after the application starts.',
   'failed-commit': 'An offset commit fails with UNKNOWN_SERVER_ERROR, without a rebalance.',
   'graceful-restart': 'The application is stopped during its work and started again.',
   'crash-in-flight': 'The application crashes with work in flight, after a chance to commit it.',
@@ -74,13 +78,14 @@ export const isOptIn = (name: FaultName): boolean =>
   isUnusualInput(name) ||
   name === 'disk-full' ||
   name === 'worker-crash' ||
-  name === 'failed-commit'
+  name === 'failed-commit' ||
+  name === 'unknown-topic'
 
 export const allFaults = (): NamedFault[] =>
   (Object.keys(descriptions) as FaultName[]).map(name => ({
     name,
     description: descriptions[name],
-    nodesMin: name === 'slow-failover' || name === 'bootstrap-node-down' ? 3 : 1,
+    nodesMin: ['slow-failover', 'bootstrap-node-down', 'rolling-restart'].includes(name) ? 3 : 1,
     needsRestart: name.startsWith('crash-') || name === 'graceful-restart',
   }))
 

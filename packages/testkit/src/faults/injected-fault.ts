@@ -52,7 +52,10 @@ export class InjectedFault {
   produceCount = 0
   /** Lets a script handle the produce requests around its trigger. */
   onProduce: ((call: Call) => Promise<Response>) | null = null
+  /** Lets a script handle all other requests. */
+  onRequest: ((call: Call) => Promise<Response>) | null = null
   readonly #script: Script
+  #continuesAfterRestart = false
   #isDisarmed = false
   #isPreparing = false
   #killDeadlineMs = Infinity
@@ -140,14 +143,35 @@ export class InjectedFault {
     this.host.restart.resolve('crash')
   }
 
+  /** Resolves when the next instance is about to start. The fault stays active. */
+  async restartGracefully(): Promise<void> {
+    if (this.#isDisarmed) return
+    const hasStopped = (): boolean => !this.#continuesAfterRestart
+    this.#continuesAfterRestart = true
+    this.note('the application is asked to stop')
+    this.host.restart.resolve('graceful')
+    await this.until(hasStopped, 2 * restartMsMax)
+    // The supervisor first waits until the instance is ready, for which it may need all its input.
+    if (!hasStopped()) this.host.input.releaseAll()
+    await this.until(hasStopped)
+  }
+
+  /** With exponential backoff, the next retry may be as far away as the start of the errors. */
+  allowBackoff(startMs: number): void {
+    this.host.dependencyOutage.backoffEndMs = 2 * realClock.monotonicMs() - startMs
+  }
+
   async recover(): Promise<void> {
     // This saves waiting for the sessions of the crashed members to expire.
     await this.evictMembers([...this.host.traffic.groups.keys()])
-    if (this.host.input.isWithholding) this.note('the rest of the input arrives')
-    this.host.input.releaseAll()
+    if (!this.#continuesAfterRestart) {
+      if (this.host.input.isWithholding) this.note('the rest of the input arrives')
+      this.host.input.releaseAll()
+      this.state = 'fired'
+    }
+    this.#continuesAfterRestart = false
     this.note('the application restarts')
     this.#expectRestart()
-    this.state = 'fired'
   }
 
   onInstanceEnded(): void {
@@ -248,7 +272,7 @@ export class InjectedFault {
       this.produceCount++
       return (this.onProduce?.(call) ?? call.execute()).finally(() => this.produceCount++)
     }
-    const response = await call.execute()
+    const response = await (this.onRequest?.(call) ?? call.execute())
     const topics = [...call.delivered].filter(topic => this.placement.hasTopic(topic))
     if (this.#isArmed && this.placement.matchesDelivery(topics)) {
       const acting = this.#act(exchange, topics)

@@ -4,7 +4,7 @@ import { baselineIndexOf, type Trigger } from './scenario.ts'
 import { isCommit, offsetApis } from './traffic.ts'
 
 /** The first stage of the input in which a fault may fire. */
-const firstStages = { early: 0, 'mid-stream': 1, 'commit timer': 2 }
+const firstStages = { early: 0, 'mid-stream': 1, 'commit timer': 2, rounds: 0, restarts: 0 }
 /** A consumer that stores its own offsets starts with a fetch. */
 const positionApis = new Set(['offsetFetch', 'listOffsets', 'fetch'])
 
@@ -57,6 +57,7 @@ export class Placement {
     if (this.has('request')) return true
     if (this.has('position')) return positionApis.has(api)
     if (api === 'produce') return this.has('produce') && this.#matchesWrite(exchange)
+    if (this.has('transaction commit')) return api === 'endTxn' && isCommit(exchange)
     // Some consumers commit their initial position, where a fault would have no effect.
     if (!traffic.hasDelivered) return false
     if (api === 'heartbeat')

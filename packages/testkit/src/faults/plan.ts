@@ -1,7 +1,7 @@
 /** Derives the scenarios of each fault, and their delays, from the run without faults. */
 import type { FaultName, NamedFault } from './catalog.ts'
 import { dependencyOutages, type InputPoints, workerCrashes } from './dependency-plan.ts'
-import type { Baseline, Resource, Scenario, Trigger } from './scenario.ts'
+import type { Baseline, Resource, Scenario, Trigger, Variant } from './scenario.ts'
 import type { FaultScope } from './types.ts'
 
 export interface Facts {
@@ -132,6 +132,98 @@ function inputPoints(facts: Facts): InputPoints {
   return { all, first: all.filter(isEarly), last: latest(all) }
 }
 
+/** The time for the several restarts or rebalances of one scenario. */
+const roundsMs = 90_000
+/** The default `metadata.max.age.ms`, after which a client finds a new topic at the latest. */
+const metadataAgeMs = 300_000
+
+/** Derives one scenario from the first of `scenarios`. */
+const vary = (
+  scenarios: Scenario[],
+  variant: Variant,
+  phase: NonNullable<Scenario['phase']>,
+): Scenario[] =>
+  scenarios
+    .slice(0, 1)
+    .map(each => ({ ...each, label: variant, variant, phase, extraMs: roundsMs }))
+
+/** An application may read a lookup table long before it starts on its stream. */
+const streamDeliveries = (facts: Facts): Scenario[] =>
+  firstOf(
+    forEach('inputs', facts, 'delivery', ({ isStream }) => isStream),
+    facts.baseline.callCount === 0 ? deliveries(facts) : [],
+  )
+
+function produceOutages(facts: Facts): Scenario[] {
+  const { canStopGracefully, callCount } = facts.baseline
+  const ofPartitions = forEach('outputs', facts, 'produce', ({ records }) => records > 1)
+    .filter(isEarly)
+    .flatMap(each =>
+      (['lowest partition', 'highest partition'] as const).map(variant => ({
+        ...each,
+        label: `${each.label}, ${variant}`,
+        variant,
+      })),
+    )
+  // Only input from a topic can be read again after a failed flush.
+  const canRestart = canStopGracefully && callCount === 0 && writes(facts).length > 0
+  const atShutdown = vary(canRestart ? streamDeliveries(facts) : [], 'final flush', 'early')
+  return [...ofPartitions, ...latest(writes(facts)), ...atShutdown]
+}
+
+function rollingRestarts(facts: Facts): Scenario[] {
+  const reads = streamDeliveries(facts)
+  const points = firstOf(
+    reads.map(each => ({ ...each, phase: 'rounds' })),
+    writes(facts),
+  )
+  return [
+    ...points.slice(0, 1).map(each => ({ ...each, label: 'each node in turn', extraMs: roundsMs })),
+    ...vary(facts.baseline.canStopGracefully ? reads : [], 'application restart', 'restarts'),
+  ]
+}
+
+const transactionCommits = ({ baseline }: Facts): Scenario[] =>
+  baseline.usesTransactions
+    ? [{ label: 'the commit of a transaction', trigger: 'transaction commit', phase: 'early' }]
+    : []
+
+const transactionTimeouts = (facts: Facts): Scenario[] => [
+  ...transactionCommits(facts),
+  ...vary(facts.baseline.usesTransactions ? writes(facts) : [], 'after a write', 'mid-stream'),
+]
+
+function unknownTopics(facts: Facts): Scenario[] {
+  const startup = { trigger: 'request', extraMs: metadataAgeMs } as const
+  const variant = 'output topics'
+  return [
+    ...(deliveries(facts).length > 0 ? [{ ...startup, label: 'input topics' }] : []),
+    ...(writes(facts).length > 0 ? [{ ...startup, label: variant, variant } as const] : []),
+  ]
+}
+
+/** These take seconds, and an application may handle them by exiting, so they need a command. */
+const commandFaults = new Set<FaultName>([
+  'produce-outage',
+  'rolling-restart',
+  'transaction-timeout',
+  'unknown-topic',
+])
+
+/** The further scenarios of the other faults for a command. */
+const commandPlanners: Partial<Record<FaultName, (facts: Facts) => Scenario[]>> = {
+  'lost-produce-response': transactionCommits,
+  eviction: facts =>
+    vary(
+      forEach('groups', facts, 'group delivery', ({ protocol }) => protocol === 'classic'),
+      'repeated evictions',
+      'rounds',
+    ),
+  'scale-out': facts => vary(scaleOuts(facts), 'all partitions move', 'rounds'),
+  'graceful-restart': facts => vary(streamDeliveries(facts), 'repeated restarts', 'restarts'),
+  'crash-in-flight': facts => vary(scaleOuts(facts), 'after a revocation', 'mid-stream'),
+}
+
 const noWrites = 'writes no records'
 const noReads = 'fetches no input records'
 const noCommits = 'commits no offsets'
@@ -175,6 +267,10 @@ const planners: Record<FaultName, readonly [(facts: Facts) => Scenario[], string
   'failed-commit': [memberCommits, `${noCommits} as a group member`],
   rebalance: [rebalances, 'fetches too few records as a member of a classic group'],
   'scale-out': [scaleOuts, 'fetches too few records in a classic group with a standard assignor'],
+  'produce-outage': [produceOutages, noWrites],
+  'rolling-restart': [rollingRestarts, noWork],
+  'transaction-timeout': [transactionTimeouts, 'uses no transactions'],
+  'unknown-topic': [unknownTopics, noWork],
   'dependency-outage': [
     facts => dependencyOutages(facts, inputPoints(facts), ['tcp', 'sqlite']),
     'handles no input with a declared dependency or a SQLite database in its test directory',
@@ -221,10 +317,13 @@ export function planScenarios(fault: NamedFault, facts: Facts): Scenario[] | str
     return 'Windows has no SIGTERM'
   if (fault.name === 'scale-out' && baseline.supervision !== 'command' && !facts.isNamed)
     return 'it is opt-in unless the application is a command'
+  const isCommand = baseline.supervision === 'command'
+  if (commandFaults.has(fault.name) && !isCommand) return 'the application is not a command'
+  const further = (isCommand && commandPlanners[fault.name]?.(facts)) || []
   const [plan, lack] = planners[fault.name]
   const offered = baseline.offered?.[fault.name] ?? []
   if (typeof offered === 'string') return offered
-  const scenarios = [...plan(facts), ...offered]
+  const scenarios = [...plan(facts), ...further, ...offered]
   if (scenarios.length > 0) return scenarios
   const isScoped = Object.values(scope).some(value => value !== undefined)
   return `the application ${lack}${isScoped ? " in the test's scope" : ''}`

@@ -1,11 +1,11 @@
 /** The faults that end the application's instances. */
-import { must } from '@trimaran/common'
 import { realTimers } from '@trimaran/runtime/real-timers'
 import { realClock } from '../in-process/real-clock.ts'
 import type { Response } from '../requests/exchange.ts'
 import type { Call, InjectedFault } from './injected-fault.ts'
 import { commitTimeoutMs } from './plan.ts'
-import type { Baseline, Scenario } from './scenario.ts'
+import { baselineOf } from './rounds.ts'
+import type { Scenario } from './scenario.ts'
 import type { Script } from './scripts.ts'
 
 const delays = {
@@ -21,8 +21,6 @@ const roundInterval = (ms: number): number => {
   return Math.round(ms / stepMs) * stepMs
 }
 
-const baselineOf = ({ host }: InjectedFault): Baseline =>
-  must(host.setup.baseline, 'the fault has no plan')
 const delaysOf = (fault: InjectedFault): (typeof delays)['command'] =>
   delays[baselineOf(fault).supervision ?? 'in-process']
 

@@ -35,11 +35,22 @@ const assertionTimeoutMs = 500
 const processResumeMs = 45_000
 
 const third: Stage = records => Math.max(1, Math.round(records / 3))
+const sixth: Stage = records => Math.floor(records / 6)
 const stagesByPhase: Readonly<Record<string, readonly Stage[]>> = {
   early: [records => Math.max(1, records - third(records))],
   'mid-stream': [third, third],
+  rounds: [records => Math.ceil(records / 4), sixth, sixth, sixth],
+  restarts: [third, () => 1],
   // Two records measure the timer. The others arrive shortly before it expires.
   'commit timer': [() => 1, () => 1, records => (records > 4 ? 1 : 0), third],
+}
+
+/** The only input of a consumer that keeps its own checkpoints is a stream, without any group. */
+function inputsToStage({ baseline, scenario }: Setup): Observation['inputs'] {
+  const { inputs = [], callCount } = baseline ?? {}
+  const hasRounds = scenario?.phase === 'rounds' || scenario?.phase === 'restarts'
+  const isOnlyInput = inputs.length === 1 && callCount === 0
+  return hasRounds && isOnlyInput ? inputs.map(each => ({ ...each, isStream: true })) : inputs
 }
 
 /** The cluster's side of one run: it observes the application, stages input and hosts the fault. */
@@ -48,7 +59,7 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
   readonly parts: Internals
   readonly instances: Instances
   readonly input: StagedInput
-  readonly restart = Promise.withResolvers<RestartKind | null>()
+  restart = Promise.withResolvers<RestartKind | null>()
   readonly dependencyOutage = new OutageHandshake()
   setup: Setup
   fault: InjectedFault | null = null
@@ -73,7 +84,7 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
       warn(`run: an address of the application is unavailable: ${error.message}`),
     )
     const stages = setup.awaitsAssertion ? [() => 0] : stagesByPhase[setup.scenario?.phase ?? '']
-    this.input = new StagedInput(stages ?? [], setup.baseline?.inputs ?? [], topic =>
+    this.input = new StagedInput(stages ?? [], inputsToStage(setup), topic =>
       this.traffic.isInput(topic),
     )
     this.inject(setup)
@@ -198,6 +209,7 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
 
   async completeRestart(): Promise<void> {
     this.#startDeadlineMs = Infinity
+    this.restart = Promise.withResolvers()
     await this.fault?.recover()
   }
 

@@ -78,12 +78,25 @@ export type Trigger =
   | 'offsets'
   | 'commit'
   | 'full commit'
+  | 'transaction commit'
   | 'delivery'
   | 'group delivery'
   | 'heartbeat'
   | 'input'
   | 'accepted'
   | 'call'
+
+export type Variant =
+  | 'lowest partition'
+  | 'highest partition'
+  | 'final flush'
+  | 'application restart'
+  | 'repeated restarts'
+  | 'repeated evictions'
+  | 'all partitions move'
+  | 'after a revocation'
+  | 'after a write'
+  | 'output topics'
 
 /** One placement of a fault. */
 export interface Scenario {
@@ -98,11 +111,13 @@ export interface Scenario {
   readonly overlap?: 'crash' | 'graceful' | 'rebalance'
   /** Replaces the fault's usual triggers. */
   readonly trigger?: Trigger
+  /** Replaces the fault's usual script. */
+  readonly variant?: Variant
   /** Selects how the input is staged. Without it, all input is available at once. */
-  readonly phase?: 'early' | 'mid-stream' | 'commit timer'
+  readonly phase?: 'early' | 'mid-stream' | 'commit timer' | 'rounds' | 'restarts'
   /** For `commit timer`: how long before the commit each of the last three stages arrives. */
   readonly leadsMs?: readonly number[]
-  /** Extends the timeout, for a body that detects a stall itself. */
+  /** Extends the timeout, for a long script or a body that detects a stall itself. */
   readonly extraMs?: number
 }
 

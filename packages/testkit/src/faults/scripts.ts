@@ -8,6 +8,7 @@ import type { FaultName } from './catalog.ts'
 import { dependencyOutage, workerCrash } from './dependency-script.ts'
 import type { Call, InjectedFault } from './injected-fault.ts'
 import { hideMarkers } from './marker-gaps.ts'
+import { failTopic } from './produce-outage.ts'
 import {
   failPermanently,
   failTemporarily,
@@ -15,8 +16,13 @@ import {
   loseUnreplicated,
 } from './produce-scripts.ts'
 import { crashAfterCommit, crashInFlight, gracefulRestart } from './restart-scripts.ts'
-import { scaleOut } from './scale-out.ts'
+import { restartNodes } from './rolling-restart.ts'
+import { awaitHeartbeat, fetchMs } from './rounds.ts'
+import { atHeartbeat, scaleOut } from './scale-out.ts'
 import type { Scenario, Trigger } from './scenario.ts'
+import { timeOutTransaction } from './transaction-timeout.ts'
+import { hideInputs } from './unknown-topic.ts'
+import { variantScripts } from './variants.ts'
 
 export interface Script {
   /** The triggers if the scenario names none. */
@@ -50,22 +56,11 @@ export interface Script {
   readonly rewriteDelivery?: (exchange: Exchange, response: readonly Uint8Array[]) => Response
 }
 
-/** The time for a consumer to fetch released records and start on them. */
-const fetchMs = 30
-/** Exceeds the default heartbeat interval of 3 s, and the 5 s of a kafkajs fetch. */
-const heartbeatMsMax = 6000
 /** Invalid as UTF-8, JSON, Protobuf and the schema registry's wire format. */
 const malformedValue = Uint8Array.of(0xff, 0xfe, 0x7b, 0xff)
 
 async function evict(fault: InjectedFault, exchange: Exchange): Promise<void> {
   if ((await fault.evictMembers(fault.placement.groups)) === 0) fault.rearm(exchange)
-}
-
-/** Keeps input in reserve, because a consumer learns of a rebalance only from a heartbeat. */
-async function awaitHeartbeat(fault: InjectedFault): Promise<void> {
-  await fault.until(() => fault.host.traffic.hasDelivered)
-  if (fault.state === 'armed') fault.expect([{ api: 'heartbeat' }], heartbeatMsMax)
-  await fault.until(() => fault.state !== 'armed', heartbeatMsMax)
 }
 
 /** Unlike an evicted member, this one can still commit when its partitions are revoked. */
@@ -179,16 +174,11 @@ const scripts: Readonly<Record<FaultName, Script | ((scenario: Partial<Scenario>
     respond: rebalance,
     causesRejoin: true,
   },
-  'scale-out': {
-    triggers: ['heartbeat'],
-    prepare: awaitHeartbeat,
-    start: fault => {
-      fault.host.input.advance()
-      return scaleOut(fault)
-    },
-    holdMs: fetchMs,
-    causesRejoin: true,
-  },
+  'scale-out': atHeartbeat(scaleOut),
+  'produce-outage': { triggers: [], start: failTopic },
+  'rolling-restart': { triggers: [], start: restartNodes },
+  'transaction-timeout': { triggers: [], act: timeOutTransaction },
+  'unknown-topic': { triggers: [], start: hideInputs },
   'dependency-outage': dependencyOutage,
   'disk-full': dependencyOutage,
   'worker-crash': workerCrash,
@@ -212,6 +202,6 @@ const scripts: Readonly<Record<FaultName, Script | ((scenario: Partial<Scenario>
 }
 
 export function scriptOf(name: FaultName, scenario: Partial<Scenario> = {}): Script {
-  const script = scripts[name]
+  const script = scenario.variant === undefined ? scripts[name] : variantScripts[scenario.variant]
   return typeof script === 'function' ? script(scenario) : script
 }

@@ -76,6 +76,7 @@ export class Supervisor {
         throw error
       })
     await this.restarting
+    if (!this.#isClosed) await this.restartOnRequest(around)
   }
 
   /** Returns the fixture `run`. */

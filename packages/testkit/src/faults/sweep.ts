@@ -280,7 +280,7 @@ export class Sweep {
       scope: this.#scope,
       scenario,
       baseline,
-      ...(name === 'cluster-outage' && { outageMs }),
+      ...((name === 'cluster-outage' || name === 'produce-outage') && { outageMs }),
       ...(scenario.dependency &&
         baseline && { outageMs: this.#options.outageMs ?? dependencyOutageMs(baseline) }),
       // The effects can be read at the crash only if an assertion has named them.

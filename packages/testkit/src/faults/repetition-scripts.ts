@@ -1,0 +1,33 @@
+/** The scenarios that repeat a fault, for recovery code that works only once. */
+import type { InjectedFault } from './injected-fault.ts'
+import { awaitCommit, deliverStage, rebalanceAt, rejoinMsMax } from './rounds.ts'
+
+/** The time for an instance that has fetched nothing to finish its startup. */
+const idleMs = 500
+
+/** The second instance has a record in only one partition, and the third has none. */
+export async function restartRepeatedly(fault: InjectedFault): Promise<void> {
+  const restart = async (): Promise<void> => {
+    await fault.restartGracefully()
+    await fault.until(() => !fault.expectsRestart)
+  }
+  await awaitCommit(fault)
+  await restart()
+  await deliverStage(fault)
+  await awaitCommit(fault)
+  await restart()
+  await fault.sleep(idleMs)
+  await fault.restartGracefully()
+}
+
+export async function evictRepeatedly(fault: InjectedFault): Promise<void> {
+  const evict = async (): Promise<void> => {
+    await fault.evictMembers(fault.placement.groups)
+    await rebalanceAt(fault, [], rejoinMsMax)
+  }
+  await evict()
+  await deliverStage(fault)
+  await evict()
+  await deliverStage(fault)
+  await rebalanceAt(fault, ['heartbeat', 'syncGroup'], 2 * rejoinMsMax)
+}
