@@ -117,8 +117,7 @@ async function runOutage(fault: InjectedFault, course: Course): Promise<void> {
     if (outage.isInEffect) outage.state = 'ending'
   }
   await fault.until(() => outage.state === 'ended')
-  const endMs = realClock.monotonicMs()
-  outage.backoffEndMs = endMs + (endMs - startMs)
+  fault.allowBackoff(startMs)
 }
 
 const holdInput = (fault: InjectedFault): Promise<void> =>
