@@ -4,6 +4,8 @@ import { errorCodes, type MarkerResult } from '@trimaran/protocol'
 
 /** The response deadline, so that a stuck partition does not hold back the other results. */
 const responseWaitMs = 200
+/** A coordinator retries much sooner, unless it has resigned. */
+const unreportedRetentionMs = 30_000
 
 /**
  * Appends synchronously, and resolves when the marker is below the high watermark or has failed.
@@ -11,8 +13,8 @@ const responseWaitMs = 200
 type Append = (write: MarkerWrite) => Promise<MarkerResult>
 
 interface PendingMarker {
-  /** Only the latest call that requested the marker gets its result. */
-  report: (result: MarkerResult) => void
+  /** Only the latest call that requested the marker gets its result. False if it has ended. */
+  report: (result: MarkerResult) => boolean
 }
 
 type CallOrder = Pick<WriteMarkersRequest, 'brokerEpoch' | 'sequence'>
@@ -27,6 +29,11 @@ export class MarkerReceiver {
    * of appending another.
    */
   readonly #pending = new Map<string, PendingMarker>()
+  /**
+   * The expiry times of markers that committed between a response and its retry. If the retry
+   * appended another, a steady replication latency could keep the transaction from ever completing.
+   */
+  readonly #unreported = new Map<string, number>()
   readonly #lastCalls = new Map<BrokerId, CallOrder>()
 
   constructor(clock: Clock, append: Append) {
@@ -40,8 +47,11 @@ export class MarkerReceiver {
     const results = writes.map((): MarkerResult => ({ errorCode: errorCodes.REQUEST_TIMED_OUT }))
     if (this.#isSuperseded(request)) return Promise.resolve({ results })
     this.#lastCalls.set(brokerId, { brokerEpoch, sequence })
+    this.#expireUnreported()
+    let hasResponded = false
     const { promise, resolve } = Promise.withResolvers<WriteMarkersResponse>()
     const respond = (): void => {
+      hasResponded = true
       this.#timers.cancel(deadline)
       resolve({ results: [...results] })
     }
@@ -50,8 +60,10 @@ export class MarkerReceiver {
     for (const [index, write] of writes.entries()) {
       const key = `${brokerId} ${brokerEpoch} ${write.id} ${write.topicId} ${write.leaderEpoch}`
       this.#write(key, write, result => {
+        if (hasResponded) return false
         results[index] = result
         if (--remainingCount === 0) respond()
+        return true
       })
     }
     return promise
@@ -74,7 +86,15 @@ export class MarkerReceiver {
       : brokerEpoch < last.brokerEpoch
   }
 
+  #expireUnreported(): void {
+    for (const [key, expiryMs] of this.#unreported) {
+      if (expiryMs > this.#clock.monotonicMs()) return
+      this.#unreported.delete(key)
+    }
+  }
+
   #write(key: string, write: MarkerWrite, report: PendingMarker['report']): void {
+    if (this.#unreported.delete(key)) return void report({ errorCode: errorCodes.NONE })
     const existing = this.#pending.get(key)
     if (existing !== undefined) {
       existing.report = report
@@ -84,7 +104,8 @@ export class MarkerReceiver {
     this.#pending.set(key, pending)
     void this.#append(write).then(result => {
       this.#pending.delete(key)
-      pending.report(result)
+      if (!pending.report(result) && result.errorCode === errorCodes.NONE)
+        this.#unreported.set(key, this.#clock.monotonicMs() + unreportedRetentionMs)
     })
   }
 }
