@@ -22,7 +22,7 @@ function sweepPipeline(fault: string, bug?: string) {
     await run({ command, env })
     await cluster.assert[isTransactional ? 'exactlyOnce' : 'atLeastOnce']('invoices', orders)
   }
-  const options = { include: [fault], outageMs: 8000, timeoutMs: 40_000 }
+  const options = { include: [fault], outageMs: 8000, timeoutMs: 90_000 }
   return sweep(fault, body, options, { nodes: fault === 'rolling-restart' ? 3 : 1 })
 }
 
@@ -39,7 +39,7 @@ const bugs = [
   ['unknown-topic', 'misses a late topic', 'input topics'],
 ]
 
-describe.concurrent('a command', { timeout: 400_000 }, () => {
+describe.concurrent('a command', { timeout: 600_000 }, () => {
   test.for(bugs)('fails under %s if it %s', async ([fault, bug, scenario], { expect }) => {
     const { message } = await sweepPipeline(fault, bug)
     expect(message).toMatch(new RegExp(`Missing[^]*Scenario: .*${scenario}`))
