@@ -9,6 +9,8 @@ const kafka = new Kafka({ brokers: brokers.split(','), retry: { retries: 2 } })
 const producer = kafka.producer(transactionalId ? { transactionalId, idempotent: true } : {})
 const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 100, heartbeatInterval: 500 })
 const ignore = (): void => {}
+const endOffset = '6'
+let handling: Promise<unknown> = Promise.resolve()
 const checkpoint = {}
 const pending = []
 let [joinCount, isStopping, isClosed] = [0, false, false]
@@ -60,20 +62,21 @@ consumer.on(consumer.events.GROUP_JOIN, ({ payload }) => {
 process.on('SIGTERM', async () => {
   isStopping = true
   // Lets the current batch end, because kafkajs ignores a commit once it is stopping.
-  await sleep(4000)
+  await handling.catch(ignore)
   await consumer.disconnect()
   writeFileSync(path, JSON.stringify(checkpoint))
   process.exit(0)
 })
 
-/** Returns the offsets that replace the committed ones. -1 is the latest. */
+/** Returns the offsets that replace the committed ones. */
 async function startOffsets(): Promise<string[]> {
   if (!existsSync(path)) return []
   const saved = JSON.parse(readFileSync(path, 'utf8'))
-  if (bug === 'saves only active partitions') return [0, 1, 2].map(index => saved[index] ?? '-1')
+  if (bug === 'saves only active partitions')
+    return [0, 1, 2].map(index => saved[index] ?? endOffset)
   if (bug !== 'falls back to latest') return []
   const lookup = kafka.admin().fetchOffsets({ groupId, topics: [topic] })
-  return (await lookup.catch(ignore)) ? [] : ['-1', '-1', '-1']
+  return (await lookup.catch(ignore)) ? [] : Array(3).fill(endOffset)
 }
 
 await producer.connect()
@@ -83,5 +86,5 @@ await consumer.subscribe({ topic, fromBeginning: true }).catch(error => {
   return sleep(6000).then(() => consumer.subscribe({ topic, fromBeginning: true }))
 })
 const offsets = await startOffsets()
-await consumer.run({ autoCommit: false, eachBatch })
+await consumer.run({ autoCommit: false, eachBatch: batch => (handling = eachBatch(batch)) })
 for (const [partition, offset] of offsets.entries()) consumer.seek({ topic, partition, offset })
