@@ -28,29 +28,29 @@ function run(faults: readonly string[], bug: string, spec = 'ledger.yaml') {
   return startTrimaran([...args, '--', 'node', 'ledger.ts', bug], { cwd }).ended
 }
 
-test.concurrent('a correct application passes', options, async ({ expect }) => {
+test('a correct application passes', options, async ({ expect }) => {
   const { code, stdout } = await run([...new Set(bugs.map(([fault]) => fault))], 'none')
   expect(stdout).toMatch(/did not discover the new partitions.*\n9 passed/s)
   expect(code).toBe(0)
 })
 
-test.concurrent.for(bugs)('%s finds %s', options, async ([fault, bug, text], { expect }) => {
+test.for(bugs)('%s finds %s', options, async ([fault, bug, text], { expect }) => {
   const { code, stdout } = await run([fault], bug)
   expect(stdout).toMatch(text)
   expect(code).toBe(4)
 })
 
-test.concurrent('idle-input lets an application wait for records', options, async ({ expect }) => {
+test('idle-input lets an application wait for records', options, async ({ expect }) => {
   expect((await run(['idle-input'], 'needs-full-batch')).stdout).toContain('\n2 passed')
 })
 
-test.concurrent('compressed-input finds a missing codec', options, async ({ expect }) => {
+test('compressed-input finds a missing codec', options, async ({ expect }) => {
   const { code, stdout } = await run(['compressed-input'], 'none')
   expect(stdout).toContain('compression not implemented')
   expect(code).toBe(4)
 })
 
-test.concurrent('discoveryTimeoutMs requires the discovery', options, async ({ expect }) => {
+test('discoveryTimeoutMs requires the discovery', options, async ({ expect }) => {
   const spec = join(scratch, 'spec.yaml')
   writeFileSync(spec, `${readFileSync(join(cwd, 'ledger.yaml'))}discoveryTimeoutMs: 3000\n`)
   const { code, stdout } = await run(['added-partitions'], 'none', spec)

@@ -29,9 +29,7 @@ export function planIdleInput(spec: Spec, usage: Usage): InputPlan {
   if (typeof stream === 'string') {
     if (!spec.inputs.some(each => 'target' in each && each.records.length > 1)) return stream
     const label = 'an idle period between calls'
-    return [
-      { scenario: { label, trigger: 'accepted', extraMs: spec.inputs.length * idleMs }, idleMs },
-    ]
+    return [{ scenario: { label, trigger: 'accepted' }, idleMs }]
   }
   const [first, rest] = split(stream)
   return [

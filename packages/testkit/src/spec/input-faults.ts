@@ -13,6 +13,9 @@ import { planCompressedInput, planLargeRecord, planUnusualRecords } from './unus
 /** They are opt-in for `test.underFaults`, where they cannot apply. */
 export const defaultInputFaults: readonly FaultName[] = ['offset-gaps', 'backlog', 'idle-input']
 
+/** The body restarts the usual timeout after it has written the input, and at each later step. */
+const extraMs = 3_600_000
+
 type Planner = (spec: Spec, usage: Usage) => InputPlan
 
 const forTopics =
@@ -53,8 +56,9 @@ export class InputFaults {
       const plan = this.#planFault(fault, usage)
       if (typeof plan === 'string') offered[fault] = plan
       if (typeof plan !== 'object') continue
-      offered[fault] = plan.map(({ scenario }) => scenario)
-      for (const each of plan) this.#scenarios.set(`${fault} ${each.scenario.label}`, each)
+      const extended = plan.map(each => ({ ...each, scenario: { extraMs, ...each.scenario } }))
+      offered[fault] = extended.map(({ scenario }) => scenario)
+      for (const each of extended) this.#scenarios.set(`${fault} ${each.scenario.label}`, each)
     }
     return offered
   }

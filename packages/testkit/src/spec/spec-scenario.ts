@@ -22,6 +22,9 @@ import { runHelper, type ScenarioContext, toCommand } from './scenario-context.t
 import type { Spec } from './spec-types.ts'
 import { addressVariables, expandVariables, withEnv } from './variables.ts'
 
+/** On a busy machine, writing transactions or large records must not use the application's time. */
+const inputWriteMs = 300_000
+
 export interface ScenarioOptions extends Pick<ScenarioContext, 'signal' | 'onStep'> {
   readonly command: readonly string[]
   readonly inputFaults: InputFaults
@@ -137,6 +140,8 @@ export async function runScenario(
   }
   for (const expectation of spec.expectations) await rejectStaleEffects(expectation, context)
   const { inputs } = (scenario && backlog?.initialSpec(scenario)) ?? changed
+  context.onStep('writing the input')
+  if (scenario !== undefined) cluster.endWaitsIn(timeoutMs + inputWriteMs)
   for (const input of inputs)
     if ('topic' in input && input.topic !== steps?.topic)
       await write(cluster, input.topic, placeRecords(spec, input))
@@ -144,6 +149,7 @@ export async function runScenario(
   context.signal.throwIfAborted()
   const start = async (): Promise<void> => {
     context.onStep('starting the application')
+    if (scenario !== undefined) onProgress()
     await run({
       ...toCommand(options.command, await applicationContext(spec, context, dependencies)),
       ...spec.timeouts,

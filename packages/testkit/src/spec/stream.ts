@@ -17,9 +17,6 @@ export interface Stream {
   readonly entries: readonly Entry[]
 }
 
-/** Each step restarts the scenario's usual timeout. */
-const steppedExtraMs = 3_600_000
-
 /** Returns the reason if there is none. A lookup table must be complete at startup. */
 export function findStream(spec: Spec, usage: Usage): Stream | string {
   const sources = new Set(spec.expectations.flatMap(({ items }) => items.map(each => each.source)))
@@ -56,6 +53,6 @@ export const stepped = (
   { topic }: Stream,
   run: (run: InputRun) => Promise<void>,
 ): InputScenario => ({
-  scenario: { label, trigger: 'accepted', extraMs: steppedExtraMs },
+  scenario: { label, trigger: 'accepted' },
   steps: { topic, run },
 })
