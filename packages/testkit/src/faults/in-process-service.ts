@@ -5,6 +5,7 @@ import type { TestCluster } from '../test-cluster.ts'
 import type { Application } from './application.ts'
 import { channelOf, type RestartKind, type ScenarioChannel, type Setup } from './scenario.ts'
 import type { Service } from './supervisor.ts'
+import { SuspendableTimers } from './suspendable-timers.ts'
 
 const turnMs = 10
 const turnsBeforeStop = 5
@@ -13,6 +14,11 @@ const stopTimeoutMs = 10_000
 /** After a crash, `stop` may wait for a 5 s fetch, or forever for a request that is fenced. */
 const crashedStopTimeoutMs = 6000
 const restartDelayMs = 100
+
+interface Started {
+  readonly id: number
+  readonly starting: Promise<unknown>
+}
 
 /** Implements `run({ start, stop })`. Each call of `start` is one instance. */
 export class InProcessService implements Service {
@@ -24,7 +30,9 @@ export class InProcessService implements Service {
   readonly #setup: Setup
   readonly #pendingCalls = { start: 0, stop: 0 }
   readonly #notes: string[] = []
-  #current: { readonly id: number; readonly starting: Promise<unknown> } | null = null
+  readonly #timers: SuspendableTimers | null
+  #current: Started | null = null
+  #suspended: Started | null = null
   /** The latest instance that has read its addresses. */
   #addressedId: number | null = null
   #stopping: Promise<unknown> = Promise.resolve()
@@ -35,6 +43,7 @@ export class InProcessService implements Service {
     this.#clusterId = cluster.clusterId
     this.#channel = channelOf(cluster)
     this.#setup = setup
+    this.#timers = setup.suspendsOnCrash ? new SuspendableTimers() : null
   }
 
   start(): Promise<unknown> {
@@ -62,22 +71,25 @@ export class InProcessService implements Service {
 
   async stop(kind: RestartKind): Promise<void> {
     const id = this.#current?.id
+    if (this.#timers !== null && id !== undefined) {
+      this.#timers.suspend()
+      this.#suspended = this.#takeCurrent()
+      return this.#channel.call('retireInstance', id)
+    }
     // A handler must fail on its interrupted request, or a graceful stop would let it finish.
     // Several short sleeps leave time for I/O even if the event loop is busy.
     if (kind === 'crash')
       for (let turn = 0; turn < turnsBeforeStop; turn++) await sleepFor(realClock, turnMs)
-    // A deployment replaces an instance whether or not its shutdown succeeds.
-    const stopping = this.#stopInstance().catch((error: unknown) =>
-      this.#notes.push(`run: before the restart, stop failed with ${String(error)}`),
-    )
-    const timeoutMs = kind === 'crash' ? crashedStopTimeoutMs : stopTimeoutMs
-    await (this.#stopping = waitAtMost(realClock, timeoutMs, stopping))
+    await (this.#stopping = this.#stopReplaced(this.#takeCurrent(), kind))
     if (id !== undefined && !this.#isClosed) await this.#channel.call('retireInstance', id)
   }
 
   async close(): Promise<void> {
     this.#isClosed = true
-    await waitAtMost(realClock, stopTimeoutMs, Promise.all([this.#stopping, this.#stopInstance()]))
+    this.#timers?.release()
+    if (this.#suspended !== null) this.#stopping = this.#stopReplaced(this.#suspended, 'crash')
+    const stopping = this.#stopInstance(this.#takeCurrent())
+    await waitAtMost(realClock, stopTimeoutMs, Promise.all([this.#stopping, stopping]))
   }
 
   diagnose(): null {
@@ -108,8 +120,9 @@ export class InProcessService implements Service {
       if (isSharing) setSharing(false)
       return [...brokers]
     }
-    const starting = instanceContext.run({ clusterId: this.#clusterId, takeBrokers }, async () =>
-      this.#application.start(),
+    const start = async (): Promise<unknown> => this.#application.start()
+    const starting = instanceContext.run({ clusterId: this.#clusterId, takeBrokers }, () =>
+      this.#timers !== null && this.#suspended === null ? this.#timers.track(start) : start(),
     )
     this.#current = { id, starting }
     // Until `start` reads its addresses, it may be reusing the previous instance's client.
@@ -117,11 +130,23 @@ export class InProcessService implements Service {
     return starting
   }
 
-  async #stopInstance(): Promise<void> {
+  #takeCurrent(): Started | null {
     const current = this.#current
     this.#current = null
+    return current
+  }
+
+  /** A deployment replaces an instance whether or not its shutdown succeeds. */
+  #stopReplaced(started: Started | null, kind: RestartKind): Promise<unknown> {
+    const stopping = this.#stopInstance(started).catch((error: unknown) =>
+      this.#notes.push(`run: before the restart, stop failed with ${String(error)}`),
+    )
+    return waitAtMost(realClock, kind === 'crash' ? crashedStopTimeoutMs : stopTimeoutMs, stopping)
+  }
+
+  async #stopInstance(started: Started | null): Promise<void> {
     // The caller receives the error of a failed start, which leaves nothing to stop.
-    await current?.starting.then(
+    await started?.starting.then(
       instance => this.#track('stop', () => this.#application.stop(instance)),
       () => {},
     )

@@ -12,6 +12,9 @@ const relatedFaults: Partial<Record<FaultName, readonly FaultName[]>> = {
   'crash-in-flight': ['crash-before-commit', 'crash-after-commit'],
 }
 
+export const unconfirmedLossMessage =
+  "Effects appeared after the crash, although their input was already committed. That is safe only if the work waits in durable storage. If it does not, a real crash loses it: use include: ['crash-in-flight'] to fail this test, or run({ command }) to kill a real process."
+
 /** Returns the warning for a failure under a fault that the test does not name, or null. */
 export function inconclusiveReason(
   fault: FaultName,

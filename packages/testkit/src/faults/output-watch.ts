@@ -65,7 +65,7 @@ export class OutputWatch {
     if (typeof output === 'string') return read
     const effects = this.#effects.get(output) ?? { read, discounted: [] }
     this.#effects.set(output, effects)
-    return async () => (this.#isDiscounting ? subtract(await read(), effects.discounted) : read())
+    return async () => (this.isDiscounting ? subtract(await read(), effects.discounted) : read())
   }
 
   async onFirstRead(output: Output, isComplete: boolean): Promise<void> {
@@ -109,7 +109,7 @@ export class OutputWatch {
       paragraphs.push(
         `For ${Math.round(lossTimeoutMs(this.#setup.baseline))} ms, the application had no uncommitted input and no pending write. If its output can come later than that, set timeoutMs for this check.`,
       )
-    if (this.#isDiscounting)
+    if (this.isDiscounting)
       paragraphs.push(
         'Effects that appeared after the crash, such as from a flush in stop, do not count: their input was already committed. If the application keeps unfinished work in durable storage, test it with run({ command }).',
       )
@@ -117,7 +117,7 @@ export class OutputWatch {
   }
 
   /** An idempotent sink skips a redelivered record whose effect exists, so that effect counts. */
-  get #isDiscounting(): boolean {
+  get isDiscounting(): boolean {
     return (
       [...this.#effects.values()].some(({ discounted }) => discounted.length > 0) &&
       this.#channel.progress().redeliveryCount === this.#redeliveryCountAtCrash

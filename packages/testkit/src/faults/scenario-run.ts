@@ -36,6 +36,8 @@ export interface RunFailure {
   readonly outcome: 'failed'
   readonly error: Error
   readonly violation: OutputWatch['violation']
+  /** True if the assertions ignored effects that appeared after a crash. */
+  readonly hasDiscounted: boolean
   readonly hasTimedOut: boolean
   /** True if the fault was active, or the application was restarting. */
   readonly wasDisrupted: boolean
@@ -180,10 +182,10 @@ export class ScenarioRun {
   }
 
   async #stopInstances(stop: () => Promise<void>): Promise<void> {
-    const { fault, baseline } = this.#setup
+    const { fault, baseline, suspendsOnCrash } = this.#setup
     // The effects of a downstream consumer are not those of the crashed instance.
     const isDiscounted = baseline?.supervision === 'in-process' && !baseline.isOutputConsumed
-    if (fault !== 'crash-in-flight' || !isDiscounted) return stop()
+    if (fault !== 'crash-in-flight' || !isDiscounted || suspendsOnCrash) return stop()
     // Effects from before the crash may still be in a pipe or socket.
     await sleepFor(realClock, 1)
     return this.#watch.discountDuring(stop)
@@ -219,6 +221,7 @@ export class ScenarioRun {
       outcome: 'failed',
       error: replaceMessage(error, paragraphs.join('\n\n')),
       violation,
+      hasDiscounted: this.#watch.isDiscounting,
       hasTimedOut: this.#hasTimedOut,
       wasDisrupted: (isFaultActive || isRestarting) && !this.#supervisor.hasRestartFailed,
       problem: status?.problem ?? null,

@@ -130,6 +130,8 @@ export interface Setup {
   readonly outageMs?: number
   /** Withholds the input until an assertion has read the initial effects. */
   readonly awaitsAssertion?: boolean
+  /** A crash suspends the timers of an in-process instance, and `stop` follows the test. */
+  readonly suspendsOnCrash?: boolean
 }
 
 export interface Progress {

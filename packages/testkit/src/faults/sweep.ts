@@ -5,9 +5,15 @@ import type { TestCluster } from '../test-cluster.ts'
 import { warn } from '../warnings.ts'
 import { type FaultName, isOptIn, type NamedFault, needsPlan } from './catalog.ts'
 import { assertionError } from './fault-report.ts'
-import { inconclusiveReason } from './inconclusive.ts'
+import { inconclusiveReason, unconfirmedLossMessage } from './inconclusive.ts'
 import { dependencyOutageMs, lossTimeoutMs, planScenarios } from './plan.ts'
-import { type RunOptions, type RunResult, ScenarioRun, toError } from './scenario-run.ts'
+import {
+  type RunFailure,
+  type RunOptions,
+  type RunResult,
+  ScenarioRun,
+  toError,
+} from './scenario-run.ts'
 import type { Baseline, Scenario, Setup } from './scenario.ts'
 import type { FaultScope } from './types.ts'
 import type { UnderFaultsOptions } from './under-faults.ts'
@@ -73,6 +79,9 @@ const inapplicable = ({ name }: NamedFault, reason: string): Verdict => ({
   outcome: 'inapplicable',
   message: `The fault ${name} does not apply and never fired, because ${reason}.`,
 })
+
+const isLoss = (result: RunResult): result is RunFailure & { readonly violation: 'loss' } =>
+  result.outcome === 'failed' && result.violation === 'loss'
 
 type Expect = { getState?(): { readonly expectedAssertionsNumber?: number | null } } | undefined
 
@@ -221,8 +230,8 @@ export class Sweep {
     const scenarios = singleRunReason === null ? planned : planned.slice(0, 1)
     for (const [index, scenario] of scenarios.entries()) {
       const position = { scenario: scenario.label, index, count: scenarios.length }
-      const { outcome } = await this.#report(test, position, async () =>
-        this.#judge(fault, await this.#runScenario(test, fault, scenario, baseline)),
+      const { outcome } = await this.#report(test, position, () =>
+        this.#checkScenario(test, fault, scenario, plan),
       )
       if (outcome === 'failed') break
     }
@@ -237,7 +246,7 @@ export class Sweep {
     const first =
       needsPlan(fault.name) || this.#options.repeat
         ? null
-        : await this.#runScenario(test, fault, { label: 'first opportunity' }, undefined)
+        : await this.#run(test, this.#setupOf(fault, { label: 'first opportunity' }, undefined))
     const verdict: Verdict =
       first === null
         ? {
@@ -257,6 +266,23 @@ export class Sweep {
     return plan.singleRunReason !== null || isConfirmed ? verdict : plan
   }
 
+  async #checkScenario(
+    test: ActiveTest,
+    fault: NamedFault,
+    scenario: Scenario,
+    { baseline, singleRunReason }: Plan,
+  ): Promise<Verdict> {
+    const setup = this.#setupOf(fault, scenario, baseline)
+    const result = await this.#run(test, setup)
+    const verdict = this.#judge(fault, result)
+    const isInferred = isLoss(result) && result.hasDiscounted
+    if (verdict.outcome !== 'failed' || !isInferred || this.#isNamed(fault.name)) return verdict
+    // The crashed instance may have drained a durable queue, which it must leave to its successor.
+    const isConfirmed =
+      singleRunReason === null && isLoss(await this.#run(test, { ...setup, suspendsOnCrash: true }))
+    return isConfirmed ? verdict : { outcome: 'warned', message: unconfirmedLossMessage }
+  }
+
   #judge({ name }: NamedFault, result: RunResult): Verdict {
     if (result.outcome !== 'failed') return result.outcome === 'passed' ? passed : result
     // An opt-in fault runs only if it is named, so its name does not request a stricter check.
@@ -267,15 +293,10 @@ export class Sweep {
     return reason === null ? failed(result.error) : { outcome: 'warned', message: reason }
   }
 
-  #runScenario(
-    test: ActiveTest,
-    { name }: NamedFault,
-    scenario: Scenario,
-    baseline: Baseline | undefined,
-  ): Promise<RunResult> {
+  #setupOf({ name }: NamedFault, scenario: Scenario, baseline: Baseline | undefined): Setup {
     const hasDefaultTimers = this.#hasKafkaTiming || baseline?.supervision === 'command'
     const { outageMs = hasDefaultTimers ? longOutageMs : shortOutageMs } = this.#options
-    return this.#run(test, {
+    return {
       fault: name,
       scope: this.#scope,
       scenario,
@@ -285,7 +306,7 @@ export class Sweep {
         baseline && { outageMs: this.#options.outageMs ?? dependencyOutageMs(baseline) }),
       // The effects can be read at the crash only if an assertion has named them.
       awaitsAssertion: scenario.trigger === 'full commit' && baseline?.asserts === 'effects',
-    })
+    }
   }
 
   async #run(test: ActiveTest, setup: Setup): Promise<RunResult> {
