@@ -25,7 +25,7 @@ jobs:
           - tier-recovery-seeds
           - disk-seeds registry-seeds registry
           - old-clients test-server apache-tools streams on-top migration import
-          - any-language
+          - any-language test-command/backpressure
           - manual tutorials images zookeeper more-console bench-tests
           - installs releases runtimes
           - trial rolling-upgrade link-credentials released-types cached-directory

@@ -308,6 +308,17 @@ const planners: Record<FaultName, readonly [(facts: Facts) => Scenario[], string
   'compressed-input': [() => [], noSpec],
 }
 
+/** The body that offers a stall does not know which outputs and dependencies were used. */
+function placeStall(scenario: Scenario, { dependencies, outputs }: Baseline): Scenario[] {
+  if (scenario.stall === undefined) return [scenario]
+  const dependency = dependencies.find(({ kind }) => kind === 'tcp' || kind === 'sqlite')
+  if (dependency && scenario.stall.dependencyMs > 0)
+    return [
+      { ...scenario, dependency, ...(dependency.kind === 'tcp' && { failure: 'stalled request' }) },
+    ]
+  return outputs.length > 0 ? [scenario] : []
+}
+
 /** Returns the scenarios of a fault, or the reason why it does not apply. */
 export function planScenarios(fault: NamedFault, facts: Facts): Scenario[] | string {
   const { baseline, scope } = facts
@@ -323,7 +334,11 @@ export function planScenarios(fault: NamedFault, facts: Facts): Scenario[] | str
   const [plan, lack] = planners[fault.name]
   const offered = baseline.offered?.[fault.name] ?? []
   if (typeof offered === 'string') return offered
-  const scenarios = [...plan(facts), ...further, ...offered]
+  const scenarios = [
+    ...plan(facts),
+    ...further,
+    ...offered.flatMap(each => placeStall(each, baseline)),
+  ]
   if (scenarios.length > 0) return scenarios
   const isScoped = Object.values(scope).some(value => value !== undefined)
   return `the application ${lack}${isScoped ? " in the test's scope" : ''}`

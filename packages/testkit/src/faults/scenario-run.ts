@@ -41,6 +41,7 @@ export interface RunFailure {
   readonly hasTimedOut: boolean
   /** True if the fault was active, or the application was restarting. */
   readonly wasDisrupted: boolean
+  readonly hasFailedDependency: boolean
   readonly problem: string | null
   readonly observed: Observation
 }
@@ -224,6 +225,7 @@ export class ScenarioRun {
       hasDiscounted: this.#watch.isDiscounting,
       hasTimedOut: this.#hasTimedOut,
       wasDisrupted: (isFaultActive || isRestarting) && !this.#supervisor.hasRestartFailed,
+      hasFailedDependency: scenario?.dependency !== undefined,
       problem: status?.problem ?? null,
       observed: await channel.call('observe'),
     }

@@ -119,6 +119,8 @@ export interface Scenario {
   readonly leadsMs?: readonly number[]
   /** Extends the timeout, for a long script or a body that detects a stall itself. */
   readonly extraMs?: number
+  /** Stalls the output. A dependency is blocked for `dependencyMs`, or spared if that is 0. */
+  readonly stall?: { readonly dependencyMs: number }
 }
 
 export interface Setup {

@@ -4,6 +4,7 @@ import { errorCodes } from '@trimaran/protocol'
 import type { EncodedRecord } from '../record.ts'
 import type { Exchange, Response } from '../requests/exchange.ts'
 import { errorResponse } from '../requests/injected-response.ts'
+import { rebalanceInBacklog, stalledOutput } from './backpressure.ts'
 import type { FaultName } from './catalog.ts'
 import { dependencyOutage, workerCrash } from './dependency-script.ts'
 import type { Call, InjectedFault } from './injected-fault.ts'
@@ -151,6 +152,9 @@ const changedInput: Script = { triggers: ['accepted'] }
 
 function backlog(scenario: Partial<Scenario>): Script {
   if (scenario.trigger === 'accepted') return changedInput
+  if (scenario.stall !== undefined) return stalledOutput(scenario)
+  if (scenario.trigger === 'heartbeat')
+    return { triggers: [], prepare: awaitHeartbeat, respond: rebalanceInBacklog }
   return scenario.trigger === 'commit' ? crashInFlight(scenario) : gracefulRestart(scenario)
 }
 

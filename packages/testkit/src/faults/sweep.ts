@@ -304,6 +304,7 @@ export class Sweep {
       ...((name === 'cluster-outage' || name === 'produce-outage') && { outageMs }),
       ...(scenario.dependency &&
         baseline && { outageMs: this.#options.outageMs ?? dependencyOutageMs(baseline) }),
+      ...(scenario.stall && { outageMs: scenario.stall.dependencyMs }),
       // The effects can be read at the crash only if an assertion has named them.
       awaitsAssertion: scenario.trigger === 'full commit' && baseline?.asserts === 'effects',
     }

@@ -4,10 +4,10 @@ import { must } from '@trimaran/common'
 import type { FaultName } from '../faults/catalog.ts'
 import { Guarantee } from '../faults/guarantees.ts'
 import { currentWatch } from '../faults/output-watch.ts'
-import type { Scenario, Usage } from '../faults/scenario.ts'
+import { channelOf, type Scenario, type Usage } from '../faults/scenario.ts'
 import type { TestCluster } from '../test-cluster.ts'
 import type { Caller } from './caller.ts'
-import { checkEffects } from './effects.ts'
+import { checkEffects, rejectStaleEffects } from './effects.ts'
 import {
   canRepartition,
   inFirstPartition,
@@ -19,7 +19,9 @@ import type { ScenarioContext } from './scenario-context.ts'
 import type { Expectation, Input, Spec } from './spec-types.ts'
 
 /** A burst of records outlasts the 30 s session of kafkajs and kafka-go. */
-const targetMs = { records: 35_000, calls: 10_000, restart: 8000 }
+const targetMs = { records: 35_000, calls: 10_000, disrupted: 8000 }
+/** Within the busy timeout of 5 s that many SQLite drivers have, so that a write only blocks. */
+const blockedDependencyMs = 4000
 const firstBurst = 30
 /** A small burst measures the rate only roughly. */
 const growthMax = 40
@@ -35,6 +37,7 @@ const restartFaults: readonly FaultName[] = [
   'crash-after-commit',
   'crash-in-flight',
 ]
+const rebalanceFaults: readonly FaultName[] = ['rebalance', 'eviction', 'redelivery']
 
 export interface BacklogRun {
   readonly cluster: TestCluster
@@ -103,28 +106,44 @@ export class Backlog {
   }
 
   plan({ groups, inputs }: Usage): InputScenario[] {
-    const { except = [] } = this.#extended.options
-    const restarts: Scenario[] = []
-    const canRestart = inputs.length > 0 && !restartFaults.some(name => except.includes(name))
-    if (canRestart && 'topic' in inputOf(this.#extended)) {
+    const { except = [], outageMs = Infinity } = this.#extended.options
+    const allows = (faults: readonly FaultName[]): boolean =>
+      !faults.some(name => except.includes(name))
+    const dependencyMs = allows(['dependency-outage']) ? Math.min(outageMs, blockedDependencyMs) : 0
+    const disruptions: Scenario[] = [{ label: 'stalled output', stall: { dependencyMs } }]
+    const consumes = inputs.length > 0 && 'topic' in inputOf(this.#extended)
+    if (consumes && allows(rebalanceFaults) && groups.some(each => each.protocol === 'classic'))
+      disruptions.push({ label: 'a rebalance', trigger: 'heartbeat', phase: 'early' })
+    if (consumes && allows(restartFaults)) {
       if (groups.some(({ commits }) => commits))
-        restarts.push({ label: 'a crash after the first commit', trigger: 'commit', extraMs })
+        disruptions.push({ label: 'a crash after the first commit', trigger: 'commit' })
       if (process.platform !== 'win32')
-        restarts.push({ label: 'a graceful restart', trigger: 'delivery', extraMs })
+        disruptions.push({ label: 'a graceful restart', trigger: 'delivery' })
     }
+    const write: InputScenario['write'] = (cluster, topic, records) =>
+      writeRecords(cluster, topic, this.#skew(records))
     return [
-      {
-        scenario: { label: 'growing bursts', trigger: 'accepted', extraMs },
-        write: (cluster, topic, records) => writeRecords(cluster, topic, this.#skew(records)),
-      },
-      ...restarts.map(scenario => ({ scenario })),
+      { scenario: { label: 'growing bursts', trigger: 'accepted', extraMs }, write },
+      ...disruptions.map(scenario => ({
+        scenario: { ...scenario, extraMs },
+        // A key must stay in the partition that the burst uses.
+        ...(scenario.stall && { write }),
+      })),
     ]
   }
 
   /** Returns the spec whose input is written before the application starts. */
-  initialSpec({ trigger }: Scenario): Spec {
-    const added = trigger === 'accepted' ? 0 : Math.ceil(this.#recordsPerMs * targetMs.restart)
-    return this.#upTo(this.#ownCount + added)
+  initialSpec({ trigger, stall }: Scenario): Spec {
+    return trigger === 'accepted' || stall ? this.#upTo(this.#ownCount) : this.#disruptedSpec()
+  }
+
+  /** A `reset` may remove only the effects of the records that the spec lists. */
+  async rejectStaleEffects(context: ScenarioContext): Promise<void> {
+    const added = new Set<unknown>(inputOf(this.#extended).records.slice(this.#ownCount))
+    for (const expectation of this.#extended.expectations) {
+      const items = expectation.items.filter(({ source }) => added.has(source))
+      await rejectStaleEffects({ ...expectation, items }, context, { areGenerated: true })
+    }
   }
 
   /** Resolves with the spec of all input that was sent, once the output is complete or stalls. */
@@ -134,6 +153,7 @@ export class Backlog {
     let spec = this.initialSpec(scenario)
     let startMs = performance.now()
     let isDrained = await drain(spec, run)
+    if (isDrained && scenario.stall) return this.#sendDuringStall(run)
     let sent = this.#ownCount
     let size = Math.min(firstBurst, Math.ceil((sent * burstMs) / (performance.now() - startMs)))
     const lastStartMs = scenario.trigger === 'accepted' ? performance.now() + burstMs / 2 : 0
@@ -151,6 +171,19 @@ export class Backlog {
       size = Math.min(size * growthMax, Math.ceil(this.#recordsPerMs * burstMs))
       sent = end
     }
+    return spec
+  }
+
+  #disruptedSpec(): Spec {
+    return this.#upTo(this.#ownCount + Math.ceil(this.#recordsPerMs * targetMs.disrupted))
+  }
+
+  async #sendDuringStall(run: BacklogRun): Promise<Spec> {
+    const spec = this.#disruptedSpec()
+    const input = inputOf(spec)
+    await channelOf(run.cluster).call('beforeCall')
+    await this.#send({ ...input, records: input.records.slice(this.#ownCount) }, run)
+    await drain(spec, run)
     return spec
   }
 

@@ -66,6 +66,7 @@ function throttle(run: () => Promise<string>): () => Promise<string> {
 export async function rejectStaleEffects(
   { output, items }: Expectation,
   context: ScenarioContext,
+  { areGenerated = false }: { readonly areGenerated?: boolean } = {},
 ): Promise<void> {
   if (typeof output === 'string') return
   let listed: unknown[]
@@ -76,14 +77,20 @@ export async function rejectStaleEffects(
     if (error instanceof CommandError && error.reason === 'failed') return
     throw error
   }
+  if (listed.length === 0) return
   const guarantee = new Guarantee(
     'atLeastOnce',
     items.map(({ item }) => item),
     { allowOthers: true },
   )
-  if (guarantee.compare(listed).problems.length > 0) return
+  const { missingCount } = guarantee.compare(listed)
+  // An earlier scenario may have sent any number of the generated records.
+  if (areGenerated ? missingCount === items.length : missingCount > 0) return
+  const stale = areGenerated
+    ? 'effects of the records that backlog generates'
+    : 'all expected effects'
   throw new StaleEffectsError(
-    `${describeCommand(output)} lists all expected effects before the application starts, so no loss could be detected. Remove them with a reset command in the spec, or store them in $TEST_DIR.`,
+    `${describeCommand(output)} lists ${stale} before the application starts, so no loss could be detected. Remove them with a reset command in the spec, or store them in $TEST_DIR.`,
   )
 }
 

@@ -139,6 +139,7 @@ export async function runScenario(
     await runHelper(spec.reset, context)
   }
   for (const expectation of spec.expectations) await rejectStaleEffects(expectation, context)
+  await backlog?.rejectStaleEffects(context)
   const { inputs } = (scenario && backlog?.initialSpec(scenario)) ?? changed
   context.onStep('writing the input')
   if (scenario !== undefined) cluster.endWaitsIn(timeoutMs + inputWriteMs)
