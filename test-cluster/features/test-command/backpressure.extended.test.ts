@@ -1,12 +1,28 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { afterAll, describe, expect, test } from 'vitest'
 import { startTrimaran } from '@trimaran/test-support/cli/local-cli'
 
 const run = (...args: string[]) =>
   startTrimaran(['test', ...args], { cwd: import.meta.dirname }).ended
 const relay = (bug: string) => ['--', 'node', 'queueing-relay.ts', bug]
+
+const scratch = mkdtempSync(join(tmpdir(), 'trimaran-effects-'))
+afterAll(() => rmSync(scratch, { recursive: true }))
+
+function copierSpec(directory: string, reset: string): string {
+  const file = join(scratch, `${directory}.json`)
+  const effects = { command: ['cat', `$${directory}/ids`], match: { line: 'value.id' } }
+  const spec = {
+    reset,
+    env: { SHARED: scratch },
+    input: { topic: 'orders', count: 9 },
+    expect: { ...effects, guarantee: 'at-least-once', allowOthers: true },
+  }
+  writeFileSync(file, JSON.stringify(spec))
+  return file
+}
 
 describe.concurrent('trimaran test', { timeout: 300_000 }, () => {
   test.for([
@@ -26,23 +42,18 @@ describe.concurrent('trimaran test', { timeout: 300_000 }, () => {
     expect(stdout).toMatch(/inapplicable +tombstone/)
   })
 
-  test('backlog rejects a stale effect of a generated record', async ({ onTestFinished }) => {
-    const directory = mkdtempSync(join(tmpdir(), 'trimaran-stale-'))
-    onTestFinished(() => rmSync(directory, { recursive: true }))
-    const file = join(directory, 'spec.json')
-    const spec = {
-      reset: 'echo 20 > "$TEST_DIR/ids"',
-      input: { topic: 'orders', count: 9 },
-      expect: {
-        command: ['cat', '$TEST_DIR/ids'],
-        guarantee: 'at-least-once',
-        match: { line: 'value.id' },
-        allowOthers: true,
-      },
-    }
-    writeFileSync(file, JSON.stringify(spec))
+  test('backlog rejects a stale effect of a generated record', async () => {
+    const file = copierSpec('TEST_DIR', 'echo 20 > "$TEST_DIR/ids"')
     const { code, stdout } = await run(file, '--fault', 'backlog', '--', 'node', 'copier.ts')
     expect(stdout).toContain('lists effects of the records that backlog generates')
     expect(code).toBe(3)
+  })
+
+  test('--jobs does not overlap scenarios that share their effects', async () => {
+    const file = copierSpec('SHARED', ': > "$SHARED/ids" && ln -s "$SHARED/ids" "$TEST_DIR"')
+    const args = ['--jobs', '2', '--fault', 'aborted-input', '--fault', 'unreplicated-write']
+    const { stdout, stderr } = await run(file, ...args, '--', 'node', 'copier.ts')
+    expect(stderr).toContain('one at a time despite --jobs 2')
+    expect(stdout).toMatch(/passed +aborted-input.*inapplicable +unreplicated-write/s)
   })
 })

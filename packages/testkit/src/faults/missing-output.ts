@@ -4,8 +4,9 @@ import type { TestCluster } from '../test-cluster.ts'
 
 const setupAdvice =
   "There is no output at all. Check that the application connects to the test cluster's " +
-  'addresses, and that its consumers start at the earliest offset (fromBeginning or ' +
-  'auto.offset.reset). By default, most skip the input that was written before they started.'
+  'addresses, that it uses the same topic names, and that its consumers start at the earliest ' +
+  'offset (fromBeginning or auto.offset.reset). By default, most skip the input that was written ' +
+  'before they started.'
 
 function describeGroup(cluster: TestCluster, id: string): string {
   const lag = cluster.lagOf(id)

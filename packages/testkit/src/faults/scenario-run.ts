@@ -213,6 +213,9 @@ export class ScenarioRun {
           ]
         : []),
       ...(status === null || message.includes(faultHeading(status)) ? [] : [formatFault(status)]),
+      ...(this.#hasTimedOut && !hasFired
+        ? ['If the application or the machine is only slow, raise timeoutMs.']
+        : []),
       ...(scenario === undefined ? [] : [`Scenario: ${scenario.label}`]),
       ...(name === 'CommandError' && !hasFired ? [] : services.flatMap(each => each.describe())),
       ...this.#dependencies.describe(),

@@ -1,5 +1,6 @@
 /** Runs a test body without faults, and then under the scenarios that are planned from that run. */
 import { sleepFor } from '@trimaran/common'
+import type { StartClusterOptions } from '../in-process/options.ts'
 import { realClock } from '../in-process/real-clock.ts'
 import type { TestCluster } from '../test-cluster.ts'
 import { warn } from '../warnings.ts'
@@ -40,6 +41,11 @@ export interface ScenarioEvent {
   readonly count: number
   /** Null when the scenario starts. */
   readonly result: ScenarioResult | null
+}
+
+export interface SweepTiming extends Pick<StartClusterOptions, 'timing'> {
+  /** The default timeout of the run without faults. */
+  readonly baselineTimeoutMs?: number
 }
 
 interface TestRun extends Pick<RunOptions, 'signal'> {
@@ -112,6 +118,7 @@ export class Sweep {
   readonly #options: UnderFaultsOptions
   readonly #scope: FaultScope
   readonly #hasKafkaTiming: boolean
+  readonly #baselineTimeoutMs: number
   #plan: Plan | null = null
   #planning: Promise<unknown> = Promise.resolve()
   /** How the run without faults failed, if every fault would be blamed for the same failure. */
@@ -121,7 +128,7 @@ export class Sweep {
     title: string,
     options: UnderFaultsOptions,
     body: RunOptions['body'],
-    hasKafkaTiming: boolean,
+    { timing, baselineTimeoutMs = defaultTimeoutMs }: SweepTiming,
   ) {
     const { topics, group, clientId } = options
     this.#title = title
@@ -132,7 +139,8 @@ export class Sweep {
       ...(group && { group }),
       ...(clientId && { clientId }),
     }
-    this.#hasKafkaTiming = hasKafkaTiming
+    this.#hasKafkaTiming = timing === 'kafka'
+    this.#baselineTimeoutMs = baselineTimeoutMs
   }
 
   #isNamed(fault: FaultName): boolean {
@@ -317,7 +325,7 @@ export class Sweep {
       baseline?.supervision === 'command' && baseline.groups.length > 0 && givenMs === undefined
     const isSlow = this.#hasKafkaTiming || fault === 'slow-failover' || mayAwaitSession
     const timeoutMs =
-      (givenMs ?? defaultTimeoutMs) +
+      (givenMs ?? (fault === null ? this.#baselineTimeoutMs : defaultTimeoutMs)) +
       (isSlow ? defaultTimersMs : 0) +
       (setup.scenario?.extraMs ?? 0) +
       // A client's backoff grows with the outage.

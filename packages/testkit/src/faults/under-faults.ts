@@ -7,7 +7,6 @@ import {
   optional,
   reportProblems,
 } from '../in-process/arguments.ts'
-import type { StartClusterOptions } from '../in-process/options.ts'
 import type { CommandApplication } from '../process/types.ts'
 import type { TestCluster } from '../test-cluster.ts'
 import { warn } from '../warnings.ts'
@@ -15,7 +14,7 @@ import type { Application } from './application.ts'
 import { allFaults, type FaultName, isOptIn, type NamedFault, requireFault } from './catalog.ts'
 import { assertionError } from './fault-report.ts'
 import { scopeRules } from './scope.ts'
-import { type FaultResult, type ScenarioEvent, Sweep } from './sweep.ts'
+import { type FaultResult, type ScenarioEvent, Sweep, type SweepTiming } from './sweep.ts'
 import type { FaultScope } from './types.ts'
 
 export type { FaultResult } from './sweep.ts'
@@ -124,14 +123,14 @@ function selectFaults(options: UnderFaultsOptions): NamedFault[] {
 /** `rerun` formats the runner's command for a quoted test name pattern. */
 export function faultTests(
   [title, ...rest]: Parameters<UnderFaults>,
-  { timing }: StartClusterOptions,
+  timing: SweepTiming,
   rerun: (pattern: string, fault: FaultName | null) => string,
 ): FaultTest[] {
   const [options, body] = rest.length === 1 ? [{}, rest[0]] : rest
   if (typeof body !== 'function')
     reportProblems(method, ['expected (name, body) or (name, options, body)'])
   const selected = selectFaults(options)
-  const sweep = new Sweep(title, options, body, timing === 'kafka')
+  const sweep = new Sweep(title, options, body, timing)
   return [null, ...selected].map(definition => {
     const fault = definition?.name ?? null
     const name = `${title} ${fault === null ? 'without faults' : `under ${fault}`}`

@@ -46,6 +46,6 @@ function explainSpawnError({ command, cwd }: Invocation, code: string): string {
   if (command.length === 1 && program.includes(' '))
     return `${program} was not found. Pass the program and each argument separately.`
   return /[\\/]/.test(program)
-    ? `${program}, or the interpreter in its #! line, was not found. The working directory is ${cwd}.`
+    ? `${program}, or the interpreter in its #! line, was not found. The working directory is ${cwd}. A script must have LF line endings, not CRLF.`
     : `${program} is not on the PATH. Install it, or give its path.`
 }

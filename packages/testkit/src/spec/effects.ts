@@ -8,7 +8,7 @@ import { isStruct } from '../records/fingerprint.ts'
 import { backOff, HelperError, runHelper, type ScenarioContext } from './scenario-context.ts'
 import type { EffectsCommand, Expectation } from './spec-types.ts'
 
-const pauseMsMax = 500
+const pauseMsMax = { changed: 500, unchanged: 1000 }
 
 export class StaleEffectsError extends Error {
   override readonly name = 'StaleEffectsError'
@@ -49,16 +49,30 @@ export function parseEffects(stdout: string, effects: EffectsCommand): unknown[]
   })
 }
 
-/** Pauses for as long as the last run took, so that polling leaves CPU time to the application. */
-function throttle(run: () => Promise<string>): () => Promise<string> {
+/**
+ * Pauses for as long as the last run took, so that polling leaves CPU time to the application. The
+ * pause grows while the output stays the same, as during a startup or an outage.
+ */
+function throttle(run: () => Promise<string>, context: ScenarioContext): () => Promise<string> {
   let nextMs = 0
+  let changed = { output: '', atMs: performance.now() }
   return async () => {
-    await sleep(Math.max(0, nextMs - performance.now()))
+    await sleep(Math.max(0, Math.min(nextMs - performance.now(), context.cluster.waitMs)))
     const startMs = performance.now()
-    return run().finally(() => {
+    try {
+      const output = await run()
+      if (output !== changed.output) changed = { output, atMs: performance.now() }
+      return output
+    } finally {
       const endMs = performance.now()
-      nextMs = endMs + Math.min(endMs - startMs, pauseMsMax)
-    })
+      const backoffMs = context.mayPollSlowly ? (endMs - changed.atMs) / 2 : 0
+      nextMs =
+        endMs +
+        Math.max(
+          Math.min(endMs - startMs, pauseMsMax.changed),
+          Math.min(backoffMs, pauseMsMax.unchanged),
+        )
+    }
   }
 }
 
@@ -100,7 +114,7 @@ export async function checkEffects(
   context: ScenarioContext,
   check: (list: () => Promise<unknown[]>) => Promise<void>,
 ): Promise<void> {
-  const poll = throttle(() => runHelper(effects.command, context))
+  const poll = throttle(() => runHelper(effects.command, context), context)
   let hasListed = false
   let failure: CommandError | undefined
   const list = async (retry = 0): Promise<unknown[]> => {

@@ -11,6 +11,8 @@ export interface ScenarioContext {
   readonly variables: Readonly<Record<string, string>>
   /** Aborted when the scenario ends, so that no call reaches the next one. */
   readonly signal: AbortSignal
+  /** False in the run without faults, which measures how late the effects appear. */
+  readonly mayPollSlowly?: boolean
   /** Reports what the scenario is waiting for. */
   readonly onStep: (step: string) => void
 }

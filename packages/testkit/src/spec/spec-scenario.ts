@@ -11,7 +11,7 @@ import type { ScenarioFixtures } from '../faults/under-faults.ts'
 import type { Readiness } from '../process/types.ts'
 import type { TestCluster } from '../test-cluster.ts'
 import { Caller } from './caller.ts'
-import { checkEffects, rejectStaleEffects } from './effects.ts'
+import { checkEffects, rejectStaleEffects, StaleEffectsError } from './effects.ts'
 import { reservePort } from './free-port.ts'
 import type { InputFaults } from './input-faults.ts'
 import { InputRun } from './input-run.ts'
@@ -25,7 +25,10 @@ import { addressVariables, expandVariables, withEnv } from './variables.ts'
 /** On a busy machine, writing transactions or large records must not use the application's time. */
 const inputWriteMs = 300_000
 
-export interface ScenarioOptions extends Pick<ScenarioContext, 'signal' | 'onStep'> {
+export interface ScenarioOptions extends Pick<
+  ScenarioContext,
+  'signal' | 'onStep' | 'mayPollSlowly'
+> {
   readonly command: readonly string[]
   readonly inputFaults: InputFaults
   /** The scenario's label. */
@@ -48,7 +51,7 @@ function readinessOf({ ready }: Spec, { variables }: ScenarioContext): Readiness
 async function openContext(
   spec: Spec,
   cluster: TestCluster,
-  { signal, onStep, defer }: ScenarioOptions,
+  { signal, onStep, defer, mayPollSlowly = false }: ScenarioOptions,
 ): Promise<OpenContext> {
   const directory = await mkdtemp(join(tmpdir(), 'trimaran-test-'))
   // Windows keeps the files of a killed process locked for a moment.
@@ -63,7 +66,7 @@ async function openContext(
   const variablesFor: OpenContext['variablesFor'] = addresses =>
     withEnv({ ...own, ...addressVariables(addresses) }, spec.env)
   const variables = variablesFor(spec.dependencies)
-  return { cluster, signal, onStep, directory, variables, variablesFor }
+  return { cluster, signal, onStep, mayPollSlowly, directory, variables, variablesFor }
 }
 
 /** Only the application gets the proxies, so that the other commands work during an outage. */
@@ -111,6 +114,22 @@ const withPause =
       await deliver(item)
       if (item === items[middleOf(items)]) await pause()
     })
+
+/** Call it after a scenario. True if its effects are visible with another `TEST_DIR` and `PORT`. */
+export async function sharesEffects(
+  spec: Spec,
+  cluster: TestCluster,
+  options: ScenarioOptions,
+): Promise<boolean> {
+  const context = await openContext(spec, cluster, options)
+  try {
+    for (const expectation of spec.expectations) await rejectStaleEffects(expectation, context)
+    return false
+  } catch (error) {
+    if (error instanceof StaleEffectsError) return true
+    throw error
+  }
+}
 
 export async function runScenario(
   spec: Spec,

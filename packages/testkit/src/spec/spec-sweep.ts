@@ -1,6 +1,7 @@
 /** Runs a spec without faults and then under each fault, as `test.underFaults` does. */
 import { must } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
+import type { Lease } from '../cluster-provider.ts'
 import { allFaults, type FaultName } from '../faults/catalog.ts'
 import {
   type ScenarioFixtures,
@@ -15,7 +16,7 @@ import { StaleEffectsError } from './effects.ts'
 import { InputFaults } from './input-faults.ts'
 import { furtherFaults, selectFaults } from './select-faults.ts'
 import { describeChoices } from './spec-node.ts'
-import { runScenario } from './spec-scenario.ts'
+import { runScenario, type ScenarioOptions, sharesEffects } from './spec-scenario.ts'
 import type { Spec } from './spec-types.ts'
 
 export { readSpec } from './read-spec.ts'
@@ -40,6 +41,9 @@ export interface SweepOptions {
   readonly onStatus: (fault: FaultName | null, status: string) => void
   readonly onReport: (report: TestReport) => void
 }
+
+/** Later timeouts scale with this run, but nothing shows yet how slowly the command starts. */
+const baselineTimeoutMs = 60_000
 
 function requireFaultName(name: string): FaultName {
   const names = allFaults().map(fault => fault.name)
@@ -68,6 +72,8 @@ export class SpecSweep {
   readonly #inputFaults: InputFaults
   readonly #pool = new ClusterPool()
   readonly #running = new Map<FaultName | null, Running>()
+  #sharesEffects = false
+  #leasing: Promise<unknown> = Promise.resolve()
 
   constructor(spec: Spec, options: SweepOptions) {
     this.#spec = spec
@@ -76,7 +82,7 @@ export class SpecSweep {
     const selection = selectFaults(spec.options, { only, runsAll: options.runsAll })
     this.#tests = faultTests(
       [spec.name, { ...selection, repeat: true }, each => this.#runBody(each)],
-      spec.cluster,
+      { ...spec.cluster, baselineTimeoutMs },
       (_, fault) => options.rerun(fault),
     ).filter(({ fault }) => fault === null || only.length === 0 || only.includes(fault))
     this.#inputFaults = new InputFaults(
@@ -97,11 +103,7 @@ export class SpecSweep {
 
   /** Resolves with a report for every test, including those that did not run. */
   async run(): Promise<TestReport[]> {
-    const { bail, jobs, signal, onReport } = this.#options
-    if (jobs > 1 && this.#spec.reset !== undefined)
-      warn(
-        '--jobs runs the reset command during other scenarios. If they share a database, the results are wrong.',
-      )
+    const { bail, signal, onReport } = this.#options
     const reports = new Map<FaultTest, TestReport>()
     let stopReason: string | null = null
     const work = async (queue: Iterable<FaultTest>): Promise<void> => {
@@ -119,6 +121,7 @@ export class SpecSweep {
     }
     try {
       await work(this.#tests.slice(0, 1))
+      const jobs = this.#jobCount()
       // These take longest, and would otherwise run alone at the end.
       const priority = ({ fault }: FaultTest): number =>
         Number(jobs > 1 && (fault?.endsWith('-outage') === true || fault === 'backlog'))
@@ -135,6 +138,34 @@ export class SpecSweep {
     return this.#tests.map(test => reports.get(test) ?? { ...notRun, fault: test.fault })
   }
 
+  #jobCount(): number {
+    const { jobs } = this.#options
+    const { reset, expectations } = this.#spec
+    if (this.#sharesEffects) {
+      warn(
+        `The faults run one at a time despite --jobs ${jobs}, because all scenarios see the same effects, and one would hide another's loss. Store the effects in $TEST_DIR, or in a database whose name contains $PORT.`,
+      )
+      return 1
+    }
+    // Without an effects command, nothing shows whether the state is shared.
+    if (
+      jobs > 1 &&
+      reset !== undefined &&
+      expectations.every(each => typeof each.output === 'string')
+    )
+      warn(
+        '--jobs runs the reset command during other scenarios. If they share a database, the results are wrong.',
+      )
+    return jobs
+  }
+
+  /** On a busy machine, clusters that start together make each other's elections time out. */
+  #lease(): Promise<Lease> {
+    const leasing = this.#leasing.then(() => this.#pool.lease(this.#spec.cluster))
+    this.#leasing = Promise.allSettled([leasing])
+    return leasing
+  }
+
   async #execute(test: FaultTest): Promise<TestReport> {
     const { signal, onStatus } = this.#options
     const { fault } = test
@@ -142,7 +173,7 @@ export class SpecSweep {
     const running: Running = { scenario: '', label: '', cleanUps: [] }
     this.#running.set(fault, running)
     onStatus(fault, 'starting the cluster')
-    const lease = await this.#pool.lease(this.#spec.cluster)
+    const lease = await this.#lease()
     const result = await test.execute(
       lease.begin(test.timeoutMs),
       ({ scenario, index, count }) => {
@@ -160,14 +191,15 @@ export class SpecSweep {
   }
 
   async #runBody(fixtures: ScenarioFixtures): Promise<void> {
-    const { command, onStatus } = this.#options
+    const { command, jobs, onStatus } = this.#options
     const running = must(this.#running.get(fixtures.fault), 'the test is not running')
     await cleanUp(running)
     const ended = new AbortController()
     running.cleanUps.push(() => ended.abort())
     const signal = AbortSignal.any([this.#options.signal, ended.signal])
     signal.throwIfAborted()
-    await runScenario(this.#spec, fixtures, {
+    const options: ScenarioOptions = {
+      mayPollSlowly: fixtures.fault !== null,
       command,
       inputFaults: this.#inputFaults,
       scenario: running.scenario,
@@ -176,6 +208,9 @@ export class SpecSweep {
         if (!signal.aborted) onStatus(fixtures.fault, running.label + step)
       },
       defer: step => running.cleanUps.push(step),
-    })
+    }
+    await runScenario(this.#spec, fixtures, options)
+    if (fixtures.fault === null && jobs > 1 && this.#spec.reset !== undefined)
+      this.#sharesEffects = await sharesEffects(this.#spec, fixtures.cluster, options)
   }
 }
