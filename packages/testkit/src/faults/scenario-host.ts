@@ -26,6 +26,8 @@ import { findStoppedGroups, stalledMs } from './stopped-groups.ts'
 import { memberApis, type ObservedGroup, Traffic } from './traffic.ts'
 
 const tickMs = 10
+/** The scenarios of a command mostly wait for its timers, with no stage of the input to end. */
+const idleTickMs = 50
 const closeNoticeMs = 500
 const startMsMin = 1000
 const sharedFetchWaitMs = 5
@@ -357,7 +359,10 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
   #tick(): void {
     this.instances.updateGateways(this.#isOutage)
     if (this.#isStageOver()) this.input.advance()
-    this.#cancelTick = realClock.wakeAt(realClock.monotonicMs() + tickMs, () => this.#tick())
+    const mayAdvance = this.input.isWithholding && !this.fault?.controlsInput
+    const delayMs =
+      this.setup.baseline?.supervision === 'command' && !mayAdvance ? idleTickMs : tickMs
+    this.#cancelTick = realClock.wakeAt(realClock.monotonicMs() + delayMs, () => this.#tick())
   }
 
   /** A stage also ends without a commit, because an application may wait for a full batch. */

@@ -24,6 +24,8 @@ const reportMs = 2000
 /** Timeouts are rounded, so a wait can end slightly before the test's deadline. */
 const roundingMs = 10
 const unwindMs = 1000
+const leftoverStateAdvice =
+  'The run without faults passed, and the fault had not fired. If the application keeps state from an earlier scenario, such as a table of processed IDs, reset it in the test function, or with the reset command of a spec.'
 
 export interface RunOptions {
   readonly body: (fixtures: ScenarioFixtures) => unknown
@@ -213,6 +215,9 @@ export class ScenarioRun {
           ]
         : []),
       ...(status === null || message.includes(faultHeading(status)) ? [] : [formatFault(status)]),
+      ...(this.#setup.baseline && fault !== null && violation !== null && !hasFired
+        ? [leftoverStateAdvice]
+        : []),
       ...(this.#hasTimedOut && !hasFired
         ? ['If the application or the machine is only slow, raise timeoutMs.']
         : []),

@@ -10,6 +10,8 @@ import { trackWindowsTree } from './windows-members.ts'
 
 /** Scanning a running tree records descendants while their parents still identify them. */
 const runningScanIntervalMs = 1000
+/** A graceful stop can take seconds, and each scan reads every process of the machine. */
+const terminatingScanIntervalMs = 100
 const endingScanIntervalMs = 10
 /** Only a process in uninterruptible I/O survives SIGKILL for this long. */
 const killTimeoutMs = 30_000
@@ -97,7 +99,9 @@ export class ProcessTree {
   async #supervise(scan: () => Promise<readonly Member[]>): Promise<void> {
     const terminated = new Set<number>()
     for (;;) {
-      await this.#sleep(this.#state === 'running' ? runningScanIntervalMs : endingScanIntervalMs)
+      const isStopping = this.#state === 'terminating' && terminated.size > 0
+      const endingMs = isStopping ? terminatingScanIntervalMs : endingScanIntervalMs
+      await this.#sleep(this.#state === 'running' ? runningScanIntervalMs : endingMs)
       const hadExited = this.#exit !== null
       const members = await scan()
       if (hadExited && members.length === 0) return

@@ -44,6 +44,20 @@ export interface SweepOptions {
 
 /** Later timeouts scale with this run, but nothing shows yet how slowly the command starts. */
 const baselineTimeoutMs = 60_000
+const leaseAttemptsMax = 5
+/** By increasing duration. They start first, or they would run alone at the end. */
+const longFaults: readonly (FaultName | null)[] = [
+  'idle-input',
+  'malformed-input',
+  'graceful-restart',
+  'disk-full',
+  'crash-in-flight',
+  'scale-out',
+  'cluster-outage',
+  'added-partitions',
+  'backlog',
+  'dependency-outage',
+]
 
 function requireFaultName(name: string): FaultName {
   const names = allFaults().map(fault => fault.name)
@@ -122,9 +136,7 @@ export class SpecSweep {
     try {
       await work(this.#tests.slice(0, 1))
       const jobs = this.#jobCount()
-      // These take longest, and would otherwise run alone at the end.
-      const priority = ({ fault }: FaultTest): number =>
-        Number(jobs > 1 && (fault?.endsWith('-outage') === true || fault === 'backlog'))
+      const priority = ({ fault }: FaultTest): number => (jobs > 1 ? longFaults.indexOf(fault) : 0)
       const queue = this.#tests
         .slice(1)
         .sort((a, b) => priority(b) - priority(a))
@@ -161,9 +173,21 @@ export class SpecSweep {
 
   /** On a busy machine, clusters that start together make each other's elections time out. */
   #lease(): Promise<Lease> {
-    const leasing = this.#leasing.then(() => this.#pool.lease(this.#spec.cluster))
+    const leasing = this.#leasing.then(() => this.#leaseWithRetries())
     this.#leasing = Promise.allSettled([leasing])
     return leasing
+  }
+
+  /** A retry can take the cluster of a fault that has ended meanwhile. */
+  async #leaseWithRetries(): Promise<Lease> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await this.#pool.lease(this.#spec.cluster)
+      } catch (error) {
+        if (attempt === leaseAttemptsMax || this.#options.signal.aborted) throw error
+        warn(`${String(error).split('\n')[0]}. Retrying. On a busy machine, use fewer --jobs.`)
+      }
+    }
   }
 
   async #execute(test: FaultTest): Promise<TestReport> {
