@@ -21,7 +21,7 @@ export function verdictOf(reports: readonly TestReport[]): Verdict {
       .flatMap(({ fault, outcome }) => (outcomes.includes(outcome) ? (fault ?? []) : []))
       .join(', ')
   if (reports.some(({ error }) => error?.name === 'StaleEffectsError'))
-    return { exitCode: exitCodes.unreachable, text: 'The effects are not reset between scenarios.' }
+    return { exitCode: exitCodes.unreachable, text: 'State is not reset between scenarios.' }
   if (reports.some(isSetupFailure))
     return {
       exitCode: exitCodes.unreachable,

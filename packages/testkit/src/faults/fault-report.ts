@@ -19,3 +19,8 @@ export function formatFault(status: FaultStatus): string {
   const heading = `${faultHeading(status)}${status.state === 'armed' ? ', which has not fired' : ''}`
   return [`${heading}: ${status.description}`, ...status.timeline].join('\n')
 }
+
+/** State from an earlier scenario invalidates the results of the later ones. */
+export class StaleEffectsError extends Error {
+  override readonly name = 'StaleEffectsError'
+}

@@ -293,7 +293,10 @@ const planners: Record<FaultName, readonly [(facts: Facts) => Scenario[], string
   'crash-before-commit': [commits, noCommits],
   'crash-after-commit': [commits, noCommits],
   'graceful-restart': [gracefulRestarts, noWork],
-  'crash-in-flight': [crashesInFlight, noReads],
+  'crash-in-flight': [
+    crashesInFlight,
+    `${noReads} (to crash a service that only produces, use include or --all-faults)`,
+  ],
   tombstone: [unusualInputs, noReads],
   'malformed-input': [unusualInputs, noReads],
   'offset-gaps': [() => [], noSpec],

@@ -24,8 +24,6 @@ const reportMs = 2000
 /** Timeouts are rounded, so a wait can end slightly before the test's deadline. */
 const roundingMs = 10
 const unwindMs = 1000
-const leftoverStateAdvice =
-  'The run without faults passed, and the fault had not fired. If the application keeps state from an earlier scenario, such as a table of processed IDs, reset it in the test function, or with the reset command of a spec.'
 
 export interface RunOptions {
   readonly body: (fixtures: ScenarioFixtures) => unknown
@@ -40,6 +38,7 @@ export interface RunFailure {
   readonly violation: OutputWatch['violation']
   /** True if the assertions ignored effects that appeared after a crash. */
   readonly hasDiscounted: boolean
+  readonly hasFired: boolean
   readonly hasTimedOut: boolean
   /** True if the fault was active, or the application was restarting. */
   readonly wasDisrupted: boolean
@@ -215,9 +214,6 @@ export class ScenarioRun {
           ]
         : []),
       ...(status === null || message.includes(faultHeading(status)) ? [] : [formatFault(status)]),
-      ...(this.#setup.baseline && fault !== null && violation !== null && !hasFired
-        ? [leftoverStateAdvice]
-        : []),
       ...(this.#hasTimedOut && !hasFired
         ? ['If the application or the machine is only slow, raise timeoutMs.']
         : []),
@@ -231,6 +227,7 @@ export class ScenarioRun {
       error: replaceMessage(error, paragraphs.join('\n\n')),
       violation,
       hasDiscounted: this.#watch.isDiscounting,
+      hasFired,
       hasTimedOut: this.#hasTimedOut,
       wasDisrupted: (isFaultActive || isRestarting) && !this.#supervisor.hasRestartFailed,
       hasFailedDependency: scenario?.dependency !== undefined,

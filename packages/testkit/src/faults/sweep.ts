@@ -5,7 +5,7 @@ import { realClock } from '../in-process/real-clock.ts'
 import type { TestCluster } from '../test-cluster.ts'
 import { warn } from '../warnings.ts'
 import { type FaultName, isOptIn, type NamedFault, needsPlan } from './catalog.ts'
-import { assertionError } from './fault-report.ts'
+import { assertionError, StaleEffectsError } from './fault-report.ts'
 import { inconclusiveReason, unconfirmedLossMessage } from './inconclusive.ts'
 import { dependencyOutageMs, lossTimeoutMs, planScenarios } from './plan.ts'
 import {
@@ -282,6 +282,9 @@ export class Sweep {
   ): Promise<Verdict> {
     const setup = this.#setupOf(fault, scenario, baseline)
     const result = await this.#run(test, setup)
+    // With `repeat: true`, no second run has shown that the body can be repeated.
+    if (this.#options.repeat && isLoss(result) && !result.hasFired)
+      await this.#rejectStaleState(test)
     const verdict = this.#judge(fault, result)
     const isInferred = isLoss(result) && result.hasDiscounted
     if (verdict.outcome !== 'failed' || !isInferred || this.#isNamed(fault.name)) return verdict
@@ -289,6 +292,14 @@ export class Sweep {
     const isConfirmed =
       singleRunReason === null && isLoss(await this.#run(test, { ...setup, suspendsOnCrash: true }))
     return isConfirmed ? verdict : { outcome: 'warned', message: unconfirmedLossMessage }
+  }
+
+  async #rejectStaleState(test: ActiveTest): Promise<void> {
+    const control = await this.#run(test, { fault: null, scope: this.#scope })
+    if (!isLoss(control)) return
+    throw new StaleEffectsError(
+      `The first run without faults passed, but a second one fails, so the fault is not the cause. If the application keeps state between scenarios, such as a table of processed IDs, remove it with a reset command in the spec, or in the test function.\n\n${control.error.message.split('\n\n')[0]}`,
+    )
   }
 
   #judge({ name }: NamedFault, result: RunResult): Verdict {

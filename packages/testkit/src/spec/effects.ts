@@ -1,5 +1,6 @@
 /** Lists an application's effects, such as database rows, with a command of the spec. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { StaleEffectsError } from '../faults/fault-report.ts'
 import { Guarantee } from '../faults/guarantees.ts'
 import { CommandError } from '../process/command-error.ts'
 import { describeCommand } from '../process/descriptions.ts'
@@ -9,10 +10,6 @@ import { backOff, HelperError, runHelper, type ScenarioContext } from './scenari
 import type { EffectsCommand, Expectation } from './spec-types.ts'
 
 const pauseMsMax = { changed: 500, unchanged: 1000 }
-
-export class StaleEffectsError extends Error {
-  override readonly name = 'StaleEffectsError'
-}
 
 function tryParse(text: string): unknown {
   try {

@@ -72,7 +72,7 @@ export class InputFaults {
     if (fault !== 'backlog') return planners[fault]?.(spec, usage)
     const extended = multiplyInput(spec)
     if (typeof extended === 'string') return extended
-    this.backlog = new Backlog(spec, extended)
+    this.backlog ??= new Backlog(spec, extended)
     return this.backlog.plan(usage)
   }
 }

@@ -3,6 +3,7 @@ import { must } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
 import type { Lease } from '../cluster-provider.ts'
 import { allFaults, type FaultName } from '../faults/catalog.ts'
+import { StaleEffectsError } from '../faults/fault-report.ts'
 import {
   type ScenarioFixtures,
   type FaultResult,
@@ -12,7 +13,6 @@ import {
 import { realClock } from '../in-process/real-clock.ts'
 import { ClusterPool } from '../pool.ts'
 import { warn } from '../warnings.ts'
-import { StaleEffectsError } from './effects.ts'
 import { InputFaults } from './input-faults.ts'
 import { furtherFaults, selectFaults } from './select-faults.ts'
 import { describeChoices } from './spec-node.ts'

@@ -1,3 +1,4 @@
+import { Kafka } from 'kafkajs'
 import { expect, test } from 'vitest'
 import { orders, startService, stop, sweep } from './support/sweeps.ts'
 
@@ -26,5 +27,21 @@ test('crash-in-flight does not fail an in-process durable queue', { timeout: 60_
   expect(await sweep('crash-in-flight', queueingSink)).toMatchObject({
     outcome: 'warned',
     message: expect.stringContaining('durable storage'),
+  })
+})
+
+test('a fault is not blamed for state that an earlier run left', { timeout: 60_000 }, async () => {
+  const sent = new Set()
+  const { error } = await sweep('lost-produce-response', async ({ cluster }) => {
+    await cluster.createTopic({ name: 'invoices' })
+    const producer = cluster.connect(Kafka).producer()
+    await producer.connect()
+    if (!sent.has(orders)) await producer.send({ topic: 'invoices', messages: orders })
+    sent.add(orders)
+    await cluster.assert.atLeastOnce('invoices', orders, { timeoutMs: 200 })
+  })
+  expect(error).toMatchObject({
+    name: 'StaleEffectsError',
+    message: expect.stringContaining('reset'),
   })
 })
