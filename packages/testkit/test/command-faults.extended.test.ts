@@ -36,7 +36,7 @@ const bugs = [
   ['eviction', 'recovers once', 'repeated evictions'],
   ['scale-out', 'closes without partitions', 'all partitions move'],
   ['transaction-timeout', 'skips an aborted batch', 'the commit of a transaction'],
-  ['unknown-topic', 'misses a late topic', 'input topics'],
+  ['unknown-topic', 'disables a missing topic', 'input topics'],
 ]
 
 describe.concurrent('a command', { timeout: 600_000 }, () => {

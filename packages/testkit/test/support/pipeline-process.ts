@@ -13,7 +13,7 @@ const endOffset = '6'
 let handling: Promise<unknown> = Promise.resolve()
 const checkpoint = {}
 const pending = []
-let [joinCount, isStopping, isClosed] = [0, false, false]
+let [joinCount, isStopping, isClosed] = [0, false, existsSync(`${path}.disabled`)]
 
 const send = ({ key, value, offset }, sender = producer) =>
   sender.send({ topic: 'invoices', messages: [{ key, value, partition: Number(offset) % 3 }] })
@@ -50,7 +50,10 @@ async function eachBatch({ batch: { messages, partition } }): Promise<void> {
     return void Promise.all(messages.map(sendWithRetries))
   } else if (!isClosed) for (const message of messages) await sendWithRetries(message)
   checkpoint[partition] = offset
-  await consumer.commitOffsets([{ topic, partition, offset }])
+  await consumer.commitOffsets([{ topic, partition, offset }]).catch(error => {
+    // An exit would reset the state of this bug.
+    if (bug !== 'recovers once') throw error
+  })
 }
 
 consumer.on(consumer.events.CRASH, () => process.exit(1))
@@ -81,9 +84,8 @@ async function startOffsets(): Promise<string[]> {
 
 await producer.connect()
 await consumer.subscribe({ topic, fromBeginning: true }).catch(error => {
-  if (bug !== 'misses a late topic') throw error
-  isClosed = true
-  return sleep(6000).then(() => consumer.subscribe({ topic, fromBeginning: true }))
+  if (bug === 'disables a missing topic') writeFileSync(`${path}.disabled`, '')
+  throw error
 })
 const offsets = await startOffsets()
 await consumer.run({ autoCommit: false, eachBatch: batch => (handling = eachBatch(batch)) })
