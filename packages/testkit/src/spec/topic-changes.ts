@@ -64,9 +64,20 @@ async function awaitDiscovery(run: InputRun, spec: Spec, partition: number): Pro
     await run.note(`the leader of ${topic}-0 moves`)
     await cluster.moveLeader(topic, 0)
   }
-  // librdkafka skips the refresh if the error names the new leader, which this one does not.
-  cluster.failNext({ api: 'fetch', topic, error: 'NOT_LEADER_OR_FOLLOWER', times: 3 })
   return run.until(() => run.hasFetched({ partition }), spec.discoveryTimeoutMs)
+}
+
+/** librdkafka and sarama assign new partitions only on a timer of minutes, or in a rebalance. */
+async function forceDiscovery(run: InputRun, partition: number): Promise<void> {
+  const { cluster } = run
+  const groups = cluster.groupIds().filter(id => cluster.membersOf(id) > 0)
+  for (const id of groups) {
+    await run.note(`group ${id} rebalances`)
+    await cluster.evict(id)
+  }
+  const isFound = groups.length > 0 && (await run.until(() => run.hasFetched({ partition })))
+  const reason = `the application did not discover the new partitions before a ${isFound ? 'rebalance' : 'restart'}. Its client may check only every few minutes, or never. To require the discovery, set discoveryTimeoutMs`
+  await (isFound ? run.miss(reason) : run.restart(() => run.miss(reason)))
 }
 
 export function planAddedPartitions(spec: Spec, usage: Usage): InputPlan {
@@ -98,11 +109,7 @@ export function planAddedPartitions(spec: Spec, usage: Usage): InputPlan {
       throw assertionError(
         `The application did not discover the new partitions of ${run.topic} within ${spec.discoveryTimeoutMs} ms (discoveryTimeoutMs).`,
       )
-    await run.restart(() =>
-      run.miss(
-        'the application did not discover the new partitions until it was restarted. Its client may check only every few minutes, or never. To require the discovery, set discoveryTimeoutMs',
-      ),
-    )
+    await forceDiscovery(run, count - 1)
   })
   return [whileStopped, whileRunning]
 }
