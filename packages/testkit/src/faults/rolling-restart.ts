@@ -16,8 +16,17 @@ const transientErrors: Partial<Record<ApiName, number>> = {
   offsetCommit: errorCodes.NOT_COORDINATOR,
 }
 const errorsMs = 1000
-/** The offset lookups outlast a timeout of 5 s. */
-const startupErrorsMs = { metadata: 3000, listOffsets: 6000, offsetFetch: 6000 }
+/**
+ * The offset lookups outlast a timeout of 5 s. Later requests succeed, because an exit on their
+ * errors would discard a wrong position.
+ */
+const startupErrorsMs = {
+  metadata: 3000,
+  listOffsets: 6000,
+  offsetFetch: 6000,
+  fetch: 0,
+  offsetCommit: 0,
+}
 /** Keeps a client that retries without backoff from starving the test. */
 const errorDelayMs = 20
 const resumeMsMax = { afterNode: 10_000, afterStartup: 40_000 }

@@ -79,7 +79,7 @@ async function startOffsets(): Promise<string[]> {
     return [0, 1, 2].map(index => saved[index] ?? endOffset)
   if (bug !== 'falls back to latest') return []
   const lookup = kafka.admin().fetchOffsets({ groupId, topics: [topic] })
-  return (await lookup.catch(ignore)) ? [] : Array(3).fill(endOffset)
+  return (await lookup.catch(ignore)) ? [] : sleep(7000, Array(3).fill(endOffset))
 }
 
 await producer.connect()
@@ -90,3 +90,5 @@ await consumer.subscribe({ topic, fromBeginning: true }).catch(error => {
 const offsets = await startOffsets()
 await consumer.run({ autoCommit: false, eachBatch: batch => (handling = eachBatch(batch)) })
 for (const [partition, offset] of offsets.entries()) consumer.seek({ topic, partition, offset })
+if (offsets.length > 0)
+  await consumer.commitOffsets(offsets.map((offset, partition) => ({ topic, partition, offset })))
