@@ -11,7 +11,7 @@ const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 100, heartbeatInterv
 const ignore = (): void => {}
 const endOffset = '6'
 let handling: Promise<unknown> = Promise.resolve()
-const checkpoint = {}
+const checkpoint = existsSync(path) ? {} : { 0: '0', 1: '0', 2: '0' }
 const pending = []
 let [joinCount, isStopping, isClosed] = [0, false, existsSync(`${path}.disabled`)]
 
