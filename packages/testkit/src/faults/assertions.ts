@@ -127,7 +127,10 @@ export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): 
         ...errors.report(),
         ...(status === null ? [] : [formatFault(status)]),
       ]
-      if (watch !== undefined) watch.violation = result.isFinal ? 'other' : 'loss'
+      if (watch !== undefined) {
+        watch.violation = result.isFinal ? 'other' : 'loss'
+        watch.missingCount = result.missingCount
+      }
       throw assertionError(paragraphs.join('\n\n'))
     }
   return {

@@ -34,13 +34,19 @@ export interface InputPoints {
   readonly last: readonly Scenario[]
 }
 
+export const allowsOverlap = (
+  overlap: NonNullable<Scenario['overlap']>,
+  { baseline, except = [] }: Facts,
+): boolean =>
+  !faultsByOverlap[overlap].some(name => except.includes(name)) &&
+  (overlap !== 'graceful' || baseline.canStopGracefully)
+
 function isTolerated({ overlap, trigger }: Scenario, facts: Facts): boolean {
-  const { baseline, namesCrashInFlight = false, except = [] } = facts
+  const { baseline, namesCrashInFlight = false } = facts
   if (overlap === undefined) return true
   // In the test's process, a handler that retries would outlive its instance.
   if (baseline.supervision !== 'command') return false
-  if (faultsByOverlap[overlap].some(name => except.includes(name))) return false
-  if (overlap === 'graceful' && !baseline.canStopGracefully) return false
+  if (!allowsOverlap(overlap, facts)) return false
   if (overlap === 'rebalance')
     return trigger === 'delivery' && baseline.groups.some(({ protocol }) => protocol !== null)
   // As under crash-in-flight: many services accept that they lose their buffer in a crash.

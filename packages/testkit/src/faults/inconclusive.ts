@@ -32,8 +32,7 @@ export function inconclusiveReason(
   }
   const because = (reason: string): string =>
     `${reason}, so this failure is only a warning: ${error.message.split('\n\n')[0]}`
-  const hasNewOutput = observed.outputs.length > (baseline?.outputs.length ?? Infinity)
-  if (failure.hasFailedDependency && hasNewOutput && violation === 'loss' && !hasTimedOut)
+  if (failure.mayBeDeadLetters)
     return because('The application wrote to a further topic, which may be a dead-letter topic')
   const isRestart = fault === 'graceful-restart' || fault === 'crash-in-flight'
   const isInterrupted = wasDisrupted && violation === null && !hasTimedOut

@@ -34,6 +34,7 @@ export class OutputWatch {
   #hasSeenMissingEffects = false
   /** Why an assertion failed. */
   violation: 'loss' | 'other' | null = null
+  missingCount = 0
   readonly #channel: ScenarioChannel
   readonly #setup: Setup
   readonly #effects = new Map<Output, { readonly read: Read; discounted: readonly string[] }>()

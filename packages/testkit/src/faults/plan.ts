@@ -1,6 +1,11 @@
 /** Derives the scenarios of each fault, and their delays, from the run without faults. */
 import type { FaultName, NamedFault } from './catalog.ts'
-import { dependencyOutages, type InputPoints, workerCrashes } from './dependency-plan.ts'
+import {
+  allowsOverlap,
+  dependencyOutages,
+  type InputPoints,
+  workerCrashes,
+} from './dependency-plan.ts'
 import type { Baseline, Resource, Scenario, Trigger, Variant } from './scenario.ts'
 import type { FaultScope } from './types.ts'
 
@@ -155,7 +160,7 @@ const streamDeliveries = (facts: Facts): Scenario[] =>
   )
 
 function produceOutages(facts: Facts): Scenario[] {
-  const { canStopGracefully, callCount } = facts.baseline
+  const { callCount } = facts.baseline
   const ofPartitions = forEach('outputs', facts, 'produce', ({ records }) => records > 1)
     .filter(isEarly)
     .flatMap(each =>
@@ -166,7 +171,7 @@ function produceOutages(facts: Facts): Scenario[] {
       })),
     )
   // Only input from a topic can be read again after a failed flush.
-  const canRestart = canStopGracefully && callCount === 0 && writes(facts).length > 0
+  const canRestart = allowsOverlap('graceful', facts) && callCount === 0 && writes(facts).length > 0
   const atShutdown = vary(canRestart ? streamDeliveries(facts) : [], 'final flush', 'early')
   return [...ofPartitions, ...latest(writes(facts)), ...atShutdown]
 }
@@ -179,7 +184,7 @@ function rollingRestarts(facts: Facts): Scenario[] {
   )
   return [
     ...points.slice(0, 1).map(each => ({ ...each, label: 'each node in turn', extraMs: roundsMs })),
-    ...vary(facts.baseline.canStopGracefully ? reads : [], 'application restart', 'restarts'),
+    ...vary(allowsOverlap('graceful', facts) ? reads : [], 'application restart', 'restarts'),
   ]
 }
 
@@ -221,7 +226,12 @@ const commandPlanners: Partial<Record<FaultName, (facts: Facts) => Scenario[]>> 
     ),
   'scale-out': facts => vary(scaleOuts(facts), 'all partitions move', 'rounds'),
   'graceful-restart': facts => vary(streamDeliveries(facts), 'repeated restarts', 'restarts'),
-  'crash-in-flight': facts => vary(scaleOuts(facts), 'after a revocation', 'mid-stream'),
+  'crash-in-flight': facts =>
+    vary(
+      facts.except?.includes('scale-out') ? [] : scaleOuts(facts),
+      'after a revocation',
+      'mid-stream',
+    ),
 }
 
 const noWrites = 'writes no records'

@@ -7,7 +7,7 @@ import { injectedResponse } from '../requests/injected-response.ts'
 import type { Selector } from '../requests/selector.ts'
 import type { Call, InjectedFault } from './injected-fault.ts'
 import { baselineOf, heartbeatMsMax, rebalanceAt } from './rounds.ts'
-import { baselineIndexOf } from './scenario.ts'
+import { isNewResource } from './scenario.ts'
 
 /** Keeps a client that retries without backoff from starving the test. */
 const errorDelayMs = 10
@@ -21,7 +21,7 @@ const bufferMs = 300
 /** Exceeds a flush timeout of 5 s, and leaves time to commit before the default SIGKILL. */
 const flushTimeoutMs = 7000
 
-/** Most clients hide a retriable error from the application for minutes, so the default is fatal. */
+/** Most clients hide retriable errors from the application for minutes, so the default is fatal. */
 async function fail(
   fault: InjectedFault,
   { exchange }: Call,
@@ -40,11 +40,11 @@ function targetPartitionsIn(fault: InjectedFault, { exchange }: Call): readonly 
   return exchange.entry.topics.find(({ topic }) => topic === target)?.partitions ?? []
 }
 
-/** A topic that is written only under the fault fails too, so no record ends as a dead letter. */
+/** A topic that is written only under the fault fails too, which tests the dead-letter path. */
 function failTarget(fault: InjectedFault, call: Call, partition?: number): Promise<Response> {
   const { outputs } = baselineOf(fault)
   const written = [...fault.host.traffic.outputs.keys()]
-  const isNew = (name: string): boolean => baselineIndexOf(name, outputs, written) >= outputs.length
+  const isNew = (name: string): boolean => isNewResource(name, outputs, written)
   if (call.exchange.entry.topics.some(({ topic }) => isNew(topic))) return fail(fault, call, {})
   const topic = fault.placement.targetTopicIn(call.exchange)
   if (topic === undefined) return call.execute()

@@ -22,7 +22,8 @@ export async function restartRepeatedly(fault: InjectedFault): Promise<void> {
 
 export async function evictRepeatedly(fault: InjectedFault): Promise<void> {
   const evict = async (): Promise<void> => {
-    await fault.evictMembers(fault.placement.groups)
+    if ((await fault.evictMembers(fault.placement.groups)) === 0)
+      fault.missReason = 'the application was not a group member at each eviction'
     await rebalanceAt(fault, [], rejoinMsMax)
   }
   await evict()

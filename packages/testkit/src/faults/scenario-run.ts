@@ -13,7 +13,13 @@ import {
   neverFiredMessage,
 } from './fault-report.ts'
 import { OutputWatch } from './output-watch.ts'
-import { type Baseline, channelOf, type Observation, type Setup } from './scenario.ts'
+import {
+  type Baseline,
+  channelOf,
+  isNewResource,
+  type Observation,
+  type Setup,
+} from './scenario.ts'
 import { unmatchedScope } from './scope.ts'
 import { sendInput } from './send-input.ts'
 import { Supervisor } from './supervisor.ts'
@@ -42,7 +48,8 @@ export interface RunFailure {
   readonly hasTimedOut: boolean
   /** True if the fault was active, or the application was restarting. */
   readonly wasDisrupted: boolean
-  readonly hasFailedDependency: boolean
+  /** True if an outage made the application store at least as many records as are missing. */
+  readonly mayBeDeadLetters: boolean
   readonly problem: string | null
   readonly observed: Observation
 }
@@ -193,6 +200,27 @@ export class ScenarioRun {
     return this.#watch.discountDuring(stop)
   }
 
+  #mayBeDeadLetters({ outputs }: Observation): boolean {
+    const { fault, scenario, baseline } = this.#setup
+    const { violation, missingCount } = this.#watch
+    const isOutage = scenario?.dependency !== undefined || fault === 'produce-outage'
+    if (!isOutage || baseline === undefined || violation !== 'loss' || this.#hasTimedOut)
+      return false
+    // An application that reads a topic itself, such as a retry topic, still owes its records.
+    const added = outputs.filter(
+      ({ name, isConsumed }) =>
+        !isConsumed &&
+        isNewResource(
+          name,
+          baseline.outputs,
+          outputs.map(each => each.name),
+        ),
+    )
+    return (
+      added.length > 0 && added.reduce((sum, each) => sum + each.storedCount, 0) >= missingCount
+    )
+  }
+
   async #describeFailure(thrown: Error): Promise<RunFailure> {
     const { services } = this.#supervisor
     const { fault, scenario } = this.#setup
@@ -222,6 +250,7 @@ export class ScenarioRun {
       ...this.#dependencies.describe(),
       `Rerun this test: ${this.#options.rerunCommand}`,
     ]
+    const observed = await channel.call('observe')
     return {
       outcome: 'failed',
       error: replaceMessage(error, paragraphs.join('\n\n')),
@@ -230,9 +259,9 @@ export class ScenarioRun {
       hasFired,
       hasTimedOut: this.#hasTimedOut,
       wasDisrupted: (isFaultActive || isRestarting) && !this.#supervisor.hasRestartFailed,
-      hasFailedDependency: scenario?.dependency !== undefined,
+      mayBeDeadLetters: this.#mayBeDeadLetters(observed),
       problem: status?.problem ?? null,
-      observed: await channel.call('observe'),
+      observed,
     }
   }
 }

@@ -11,7 +11,13 @@ export interface Resource {
 
 /** The application's use of the cluster. Resources are in the order of their first use. */
 export interface Usage {
-  readonly outputs: readonly (Resource & { readonly awaitsReplication: boolean })[]
+  readonly outputs: readonly (Resource & {
+    readonly awaitsReplication: boolean
+    /** Unlike `records`, this excludes the writes that are pending or that a fault has failed. */
+    readonly storedCount: number
+    /** True if the application also reads the topic. */
+    readonly isConsumed: boolean
+  })[]
   readonly inputs: readonly (Resource & {
     readonly partitions: number
     readonly isCommitted: boolean
@@ -208,4 +214,15 @@ export function baselineIndexOf(
 ): number {
   const index = baseline.findIndex(each => each.name === name)
   return index >= 0 ? index : usedNames.indexOf(name)
+}
+
+/** True if the baseline has no counterpart of the resource, also not under another random name. */
+export function isNewResource(
+  name: string,
+  baseline: readonly Resource[],
+  usedNames: readonly string[],
+): boolean {
+  const known = new Set(baseline.map(each => each.name))
+  const others = usedNames.filter(each => !known.has(each))
+  return others.indexOf(name) >= known.size - (usedNames.length - others.length)
 }

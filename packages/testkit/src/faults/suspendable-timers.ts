@@ -1,4 +1,4 @@
-/** Suspends the timers of an in-process instance, which is the closest that it can get to a kill. */
+/** Suspends the timers of an in-process instance, to approximate a kill. */
 import { AsyncLocalStorage, createHook } from 'node:async_hooks'
 
 /** Node has no public way to intercept all timers, including those of `timers/promises`. */

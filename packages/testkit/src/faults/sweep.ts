@@ -289,9 +289,14 @@ export class Sweep {
     const isInferred = isLoss(result) && result.hasDiscounted
     if (verdict.outcome !== 'failed' || !isInferred || this.#isNamed(fault.name)) return verdict
     // The crashed instance may have drained a durable queue, which it must leave to its successor.
-    const isConfirmed =
-      singleRunReason === null && isLoss(await this.#run(test, { ...setup, suspendsOnCrash: true }))
-    return isConfirmed ? verdict : { outcome: 'warned', message: unconfirmedLossMessage }
+    if (singleRunReason !== null) return { outcome: 'warned', message: unconfirmedLossMessage }
+    const second = await this.#run(test, { ...setup, suspendsOnCrash: true })
+    if (isLoss(second)) return verdict
+    const detail =
+      second.outcome === 'failed'
+        ? ` A second run, which restarts the application without calling stop, failed with "${second.error.message.split('\n')[0]}".`
+        : ''
+    return { outcome: 'warned', message: unconfirmedLossMessage + detail }
   }
 
   async #rejectStaleState(test: ActiveTest): Promise<void> {

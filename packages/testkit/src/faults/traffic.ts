@@ -53,6 +53,7 @@ export class Traffic {
   commitCount = 0
   lastCommitMs = 0
   readonly #parts: Internals
+  readonly #storedCounts = new Map<string, number>()
   readonly #latestDeliveries = new Map<string, Delivery>()
   /** The topics whose first use was a write that followed the delivery of some input. */
   readonly #derivedTopics = new Set<string>()
@@ -158,6 +159,8 @@ export class Traffic {
       if (api === 'produce') this.#countRecords(exchange, -1)
       return
     }
+    for (const { topic, lastOffsetDelta } of api === 'produce' ? producedBatches(exchange) : [])
+      this.#storedCounts.set(topic, (this.#storedCounts.get(topic) ?? 0) + lastOffsetDelta + 1)
     const transaction = exchange.body['transactionalId']
     if (isCommit(exchange)) this.#onCommitted(exchange)
     if (api === 'endTxn') this.#offsetsByTransaction.delete(transaction)
@@ -189,7 +192,12 @@ export class Traffic {
     const recordsOf = (topic: string): number => this.fetched.get(topic) ?? 0
     return {
       ...this.#delays,
-      outputs: [...this.outputs].map(([name, output]) => ({ name, ...output })),
+      outputs: [...this.outputs].map(([name, output]) => ({
+        name,
+        ...output,
+        storedCount: this.#storedCounts.get(name) ?? 0,
+        isConsumed: this.fetched.has(name),
+      })),
       inputs: this.inputNames.map(name => ({
         name,
         records: recordsOf(name),

@@ -73,22 +73,25 @@ function throttle(run: () => Promise<string>, context: ScenarioContext): () => P
   }
 }
 
-/** Effects that outlive their scenario would hide every loss in the next one. */
+/**
+ * Effects that outlive their scenario would hide every loss in the next one. Resolves with true if
+ * the effects could be listed.
+ */
 export async function rejectStaleEffects(
   { output, items }: Expectation,
   context: ScenarioContext,
   { areGenerated = false }: { readonly areGenerated?: boolean } = {},
-): Promise<void> {
-  if (typeof output === 'string') return
+): Promise<boolean> {
+  if (typeof output === 'string') return false
   let listed: unknown[]
   try {
     listed = parseEffects(await runHelper(output.command, context), output)
   } catch (error) {
     // The table or file may not exist before the application starts.
-    if (error instanceof CommandError && error.reason === 'failed') return
+    if (error instanceof CommandError && error.reason === 'failed') return false
     throw error
   }
-  if (listed.length === 0) return
+  if (listed.length === 0) return true
   const guarantee = new Guarantee(
     'atLeastOnce',
     items.map(({ item }) => item),
@@ -96,7 +99,7 @@ export async function rejectStaleEffects(
   )
   const { missingCount } = guarantee.compare(listed)
   // An earlier scenario may have sent any number of the generated records.
-  if (areGenerated ? missingCount === items.length : missingCount > 0) return
+  if (areGenerated ? missingCount === items.length : missingCount > 0) return true
   const stale = areGenerated
     ? 'effects of the records that backlog generates'
     : 'all expected effects'

@@ -17,7 +17,7 @@ import {
 } from './input-scenario.ts'
 import { isOrdered, type PlacedRecord, placeRecords } from './partitioning.ts'
 import type { Expectation, Spec } from './spec-types.ts'
-import { type Entry, findStream, stepped, type Stream } from './stream.ts'
+import { type Entry, findRestartableStream, findStream, stepped, type Stream } from './stream.ts'
 
 const invalidUtf8 = Buffer.from('\xff\xfe', 'latin1')
 const truncated = '{"id":'
@@ -92,16 +92,22 @@ function planCopies(
   return [{ ...edited(label, all => replaceMidBatch(all, each => [each, ...copy(each)])), copied }]
 }
 
-/** An application may skip the last records without a commit, but must commit the earlier ones. */
-async function requireCommits(run: InputRun, usage: Usage, skippedCount: number): Promise<void> {
-  const { cluster, topic, timeoutMs } = run
+/** An application may skip the last record without a commit, but must commit the earlier ones. */
+async function requireCommits(run: InputRun, spec: Spec, usage: Usage): Promise<void> {
+  const { cluster, topic } = run
   const commits =
     usage.commitsAllInput && usage.inputs.some(each => each.name === topic && each.isCommitted)
   if (!(await run.untilProcessed()) || !commits) return
   await run.note('waiting for commits')
-  if (await run.until(() => lowestLag(cluster, topic) <= skippedCount, timeoutMs)) return
+  const isCommitted = (): boolean => lowestLag(cluster, topic) <= 1
+  if (await run.until(isCommitted)) return
+  // An application that commits after a number of records commits the remainder when it stops.
+  const stream = findRestartableStream(spec, usage)
+  if (typeof stream === 'string') return run.miss(`some input stays uncommitted, and ${stream}`)
+  await run.restart(async () => {})
+  if (isCommitted()) return
   throw assertionError(
-    `The commits stalled: after ${Math.round(timeoutMs)} ms, the lag on ${topic} is still ${lowestLag(cluster, topic)}, although the valid records were processed. Mark a skipped record as done, and commit the rest of its batch.`,
+    `The commits stalled: even after a graceful stop, the lag on ${topic} is still ${lowestLag(cluster, topic)}, although the valid records were processed. Mark a skipped record as done, and commit the rest of its batch.`,
   )
 }
 
@@ -128,7 +134,7 @@ function planWrongValues(spec: Spec, usage: Usage): InputScenario {
         edit([...sources.keys()]).map(record => ({ record, source: sources.get(record) ?? null })),
       )
       await run.start()
-      await requireCommits(run, usage, 1)
+      await requireCommits(run, spec, usage)
     }),
   }
 }
@@ -177,7 +183,8 @@ export function planTombstones(spec: Spec, usage: Usage): InputPlan {
   if (typeof stream === 'string' || !isDerived(spec)) return []
   const { entries } = stream
   const candidates = firstOfEachKey(stream)
-  const last = candidates.pop()
+  // A forwarded tombstone can pass for the output of its key, so another key must follow.
+  const [last] = candidates.splice(-2)
   const middle = candidates[midBatchIndex(candidates.map(({ record }) => record))]
   if (last === undefined || middle === undefined) return []
   const tombstoneOf = ({ record }: Entry): Entry => ({
@@ -191,7 +198,7 @@ export function planTombstones(spec: Spec, usage: Usage): InputPlan {
       tombstoneOf(last),
     ])
     await run.start()
-    await requireCommits(run, usage, 1)
+    await requireCommits(run, spec, usage)
     await run.write(entries.slice(first.length))
   })
   return [{ ...scenario, copied: [middle, last].flatMap(({ source }) => source ?? []) }]

@@ -6,15 +6,18 @@ import type { Spec } from './spec-types.ts'
 /** These run by default, but leave out a check that depends on the application's contract. */
 const stricterIfNamed: readonly FaultName[] = ['aborted-input', 'crash-in-flight']
 
+/** Correct applications commonly fail these: kafkajs, for example, includes only gzip. */
+const onlyIfNamed: readonly FaultName[] = ['duplicate-input', 'compressed-input']
+
 const isSelected = ({ faults, include, except }: Spec['options'], name: FaultName): boolean =>
   !except?.includes(name) && (include?.includes(name) || (faults?.includes(name) ?? !isOptIn(name)))
 
-/** Returns the faults that `--all-faults` adds. `duplicate-input` would change the guarantee. */
+/** Returns the faults that `--all-faults` adds. */
 export const furtherFaults = (options: Spec['options']): FaultName[] =>
   allFaults()
     .map(({ name }) => name)
     .filter(name => isOptIn(name) && !defaultInputFaults.includes(name))
-    .filter(name => name !== 'duplicate-input')
+    .filter(name => !onlyIfNamed.includes(name))
     .filter(name => !isSelected(options, name) && !options.except?.includes(name))
 
 export function selectFaults(

@@ -115,16 +115,20 @@ const withPause =
       if (item === items[middleOf(items)]) await pause()
     })
 
-/** Call it after a scenario. True if its effects are visible with another `TEST_DIR` and `PORT`. */
+/**
+ * Call it after a scenario. True if its effects are visible with another `TEST_DIR` and `PORT`, and
+ * null if no command can list them there.
+ */
 export async function sharesEffects(
   spec: Spec,
   cluster: TestCluster,
   options: ScenarioOptions,
-): Promise<boolean> {
+): Promise<boolean | null> {
   const context = await openContext(spec, cluster, options)
   try {
-    for (const expectation of spec.expectations) await rejectStaleEffects(expectation, context)
-    return false
+    const listed: boolean[] = []
+    for (const each of spec.expectations) listed.push(await rejectStaleEffects(each, context))
+    return listed.includes(true) ? false : null
   } catch (error) {
     if (error instanceof StaleEffectsError) return true
     throw error

@@ -55,6 +55,8 @@ const longFaults: readonly (FaultName | null)[] = [
   'scale-out',
   'cluster-outage',
   'added-partitions',
+  'rolling-restart',
+  'produce-outage',
   'backlog',
   'dependency-outage',
 ]
@@ -86,7 +88,7 @@ export class SpecSweep {
   readonly #inputFaults: InputFaults
   readonly #pool = new ClusterPool()
   readonly #running = new Map<FaultName | null, Running>()
-  #sharesEffects = false
+  #sharesEffects: boolean | null = false
   #leasing: Promise<unknown> = Promise.resolve()
 
   constructor(spec: Spec, options: SweepOptions) {
@@ -152,19 +154,13 @@ export class SpecSweep {
 
   #jobCount(): number {
     const { jobs } = this.#options
-    const { reset, expectations } = this.#spec
     if (this.#sharesEffects) {
       warn(
         `The faults run one at a time despite --jobs ${jobs}, because all scenarios see the same effects, and one would hide another's loss. Store the effects in $TEST_DIR, or in a database whose name contains $PORT.`,
       )
       return 1
     }
-    // Without an effects command, nothing shows whether the state is shared.
-    if (
-      jobs > 1 &&
-      reset !== undefined &&
-      expectations.every(each => typeof each.output === 'string')
-    )
+    if (this.#sharesEffects === null)
       warn(
         '--jobs runs the reset command during other scenarios. If they share a database, the results are wrong.',
       )

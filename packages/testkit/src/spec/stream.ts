@@ -23,9 +23,14 @@ export function findStream(spec: Spec, usage: Usage): Stream | string {
   const inputs = spec.inputs.filter(each => 'topic' in each)
   const { topic } =
     inputs.find(({ records }) => records.some(each => sources.has(each))) ??
-    inputs.findLast(each => usage.inputs.some(used => used.name === each.topic && used.isStream)) ??
+    // Without derived output, nothing shows which of several inputs is the stream.
+    inputs.find(
+      each =>
+        spec.inputs.every(other => 'topic' in other && other.topic === each.topic) &&
+        usage.inputs.some(used => used.name === each.topic && used.isStream),
+    ) ??
     {}
-  if (topic === undefined) return 'no input topic is consumed as a stream'
+  if (topic === undefined) return 'no input topic is known to be consumed as a stream'
   const entries = inputs
     .filter(each => each.topic === topic)
     .flatMap(input =>
@@ -38,6 +43,7 @@ export function findStream(spec: Spec, usage: Usage): Stream | string {
 }
 
 export function findRestartableStream(spec: Spec, usage: Usage): Stream | string {
+  if (process.platform === 'win32') return 'Windows has no SIGTERM'
   const excluded = spec.options.except?.find(name => name === 'graceful-restart')
   return excluded ? `the spec excludes ${excluded}` : findStream(spec, usage)
 }

@@ -22,6 +22,8 @@ export function planOffsetOutOfRange(spec: Spec, usage: Usage): InputPlan {
   const stream = findRestartableStream(spec, usage)
   if (typeof stream === 'string') return stream
   if (isCompacted(spec, stream.topic)) return `topic ${stream.topic} is compacted`
+  if (!isDerived(spec) && usage.groups.length > 1)
+    return 'with listed output and several groups, it is unknown when a record is processed'
   const [first, rest] = split(stream)
   const partitions = [...new Set(stream.entries.map(({ record }) => record.partition))]
   return [
