@@ -3,6 +3,7 @@ import type { Clock, ClusterEvent, LogEvent, NodeId, Random } from '@trimaran/co
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import type { VoterAddress } from '@trimaran/config/listeners'
+import { emptyImage, type Image } from '@trimaran/metadata'
 import { InternalErrors } from '@trimaran/server/internal-errors'
 import type { ClusterNode } from '@trimaran/server/node'
 import { NodeHost, type NodeStorage } from '@trimaran/server/node-host'
@@ -195,6 +196,8 @@ export class NodeHandle {
     links.revealCrash(nodeId)
     const gate = new PauseGate()
     this.#gate = gate
+    // Request faults must also see the requests to a node that is starting or shutting down.
+    const image = (): Image => (this.#host ?? this.#draining?.host)?.node?.image ?? emptyImage
     const host = await NodeHost.open({
       config: this.#ports.node === 0 ? this.#config : withPorts(this.#config, this.#ports),
       clusterId,
@@ -215,7 +218,7 @@ export class NodeHandle {
         clock: gate.wrapClock(clock),
         links: real => links.wrap(nodeId, real, gate),
         handle: (connection, frame, node) =>
-          requests.handle({ nodeId, gate, connection, frame, node, image: () => this.node?.image }),
+          requests.handle({ nodeId, gate, connection, frame, node, image }),
       },
     })
     this.#ports = {

@@ -29,7 +29,7 @@ export interface IncomingRequest {
   readonly connection: ConnectionContext
   readonly frame: Uint8Array
   readonly node: HandlesRequests
-  readonly image: () => Image | undefined
+  readonly image: () => Image
 }
 
 /** Passes client requests to the interceptor, if there is one, and holds those to a paused node. */

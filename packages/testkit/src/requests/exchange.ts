@@ -62,7 +62,7 @@ export class Exchange {
       const header = decodeRequestHeader(reader)
       const { clientId, apiVersion: version } = header
       const api = apiNameOf(header.apiKey)
-      if (api === undefined || metadata === undefined || clientId === testkitClientId) return null
+      if (api === undefined || clientId === testkitClientId) return null
       // An unauthenticated client must not get a response to any other API, even an injected one.
       if (connection.principal === null && !authenticationApis.has(api)) return null
       const definition: Api = apis[api]
