@@ -5,6 +5,10 @@ import { httpErrorResponse, httpMethodOf } from './http-errors.ts'
 import type { Outage, PartialFailure, ProxyAddress } from './types.ts'
 
 const host = '127.0.0.1'
+/** A prime, so that each of a record's requests has its turn. */
+const slowRequestPeriod = 5
+/** Exceeds a polling interval of a second or two, but few request timeouts. */
+const slowRequestMs = 2500
 
 /** Returns null unless the text is `host:port` or `[IPv6]:port`. */
 export function parseTarget(text: string): HostPort | null {
@@ -28,6 +32,8 @@ export class TcpProxy {
   readonly #sockets = new Set<Socket>()
   /** The clients whose data is discarded in both directions. */
   readonly #detached = new WeakSet<Socket>()
+  /** The data of each client's delayed request. */
+  readonly #delayed = new WeakMap<Socket, Buffer[]>()
   #stalled: Socket | null = null
   #failing: PartialFailure | 'reset' | null = null
   /** The requests or responses to forward before the next failure. */
@@ -53,7 +59,7 @@ export class TcpProxy {
       poll: async () => this.#hitCount > 0,
       end: async () => {
         this.#failing = null
-        this.#stalled?.destroy()
+        if (failure !== 'hung request') this.#stalled?.destroy()
         return this.#hitCount > 0 ? null : `the application sent too few requests to ${this.name}`
       },
     }
@@ -74,7 +80,7 @@ export class TcpProxy {
     this.#relay(client, upstream, client, chunk => {
       // An idle connection stays open until it is used, so that a reset proves a failed request.
       if (this.#failing === 'reset') this.#reset(client)
-      else if (!hasRequest) this.#onRequest(client, httpMethodOf(chunk))
+      else if (!hasRequest) this.#onRequest(client, upstream, httpMethodOf(chunk))
       hasRequest = true
     })
     this.#relay(upstream, client, client, () => {
@@ -83,11 +89,12 @@ export class TcpProxy {
     })
   }
 
-  #onRequest(client: Socket, httpMethod: string | null): void {
+  #onRequest(client: Socket, upstream: Socket, httpMethod: string | null): void {
     const failure = this.#failing
     this.requestCount++
     this.isHttp ||= httpMethod !== null
-    if (failure === 'stalled request') return this.#stall(client)
+    if (failure === 'stalled request' || failure === 'hung request') return this.#stall(client)
+    if (failure === 'slow requests' && this.#skip-- === 0) return this.#delay(client, upstream)
     if ((failure !== 'error status' && failure !== 'intermittent') || this.#skip-- > 0) return
     if (httpMethod === null || !client.writable) this.#reset(client)
     else {
@@ -112,6 +119,8 @@ export class TcpProxy {
     from.on('data', (chunk: Buffer) => {
       if (!this.#detached.has(client)) beforeData(chunk)
       if (this.#detached.has(client)) return
+      const delayed = this.#delayed.get(from)
+      if (delayed !== undefined) return void delayed.push(chunk)
       if (!from.destroyed && to.writable && !to.write(chunk)) from.pause()
     })
     to.on('drain', () => from.resume())
@@ -120,6 +129,18 @@ export class TcpProxy {
       this.#sockets.delete(from)
       if (forwardsClose()) to.destroySoon()
     })
+  }
+
+  #delay(client: Socket, upstream: Socket): void {
+    const chunks: Buffer[] = []
+    this.#hitCount++
+    this.#skip = slowRequestPeriod - 1
+    this.#delayed.set(client, chunks)
+    setTimeout(() => {
+      this.#delayed.delete(client)
+      // A client that has timed out has closed both connections, so the request is dropped.
+      if (upstream.writable) upstream.write(Buffer.concat(chunks))
+    }, slowRequestMs).unref()
   }
 
   #stall(client: Socket): void {

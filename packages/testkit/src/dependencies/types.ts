@@ -34,6 +34,8 @@ export type PartialFailure =
   | 'error status'
   | 'intermittent'
   | 'lost response'
+  | 'slow requests'
+  | 'hung request'
   | 'stalled request'
   | 'stalled response'
   | 'one worker'

@@ -43,7 +43,7 @@ export function stalledOutput(scenario: Partial<Scenario>): Script {
     ...outage,
     triggers: [],
     start: async fault => {
-      const hasWrites = fault.host.traffic.outputs.size > 0
+      const hasWrites = fault.host.traffic.outputs.size > 0 && scenario.failure !== 'slow requests'
       await Promise.all([outage?.start?.(fault), hasWrites && stallWrites(fault)])
     },
   }

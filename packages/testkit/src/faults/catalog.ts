@@ -43,6 +43,7 @@ const planned = {
   'graceful-restart': 'The application is stopped during its work and started again.',
   'crash-in-flight': 'The application crashes with work in flight, after a chance to commit it.',
   'dependency-outage': 'A database or another dependency fails while input arrives.',
+  'dependency-hang': 'A request to a dependency never gets a response.',
   'disk-full': "The application's file writes fail for a while.",
   'worker-crash': 'A child process of the application is killed, and its parent survives.',
   'cluster-outage': 'No node is reachable for a while.',
@@ -77,6 +78,7 @@ export const isOptIn = (name: FaultName): boolean =>
   name in ofSpec ||
   isUnusualInput(name) ||
   name === 'disk-full' ||
+  name === 'dependency-hang' ||
   name === 'worker-crash' ||
   name === 'failed-commit' ||
   name === 'unknown-topic'

@@ -93,6 +93,20 @@ export const dependencyOutages = (
     )
     .filter(scenario => isTolerated(scenario, facts))
 
+/** The longest request timeout that `dependency-hang` waits for. */
+export const requestTimeoutMsMax = 60_000
+
+export const dependencyHangs = ({ baseline }: Facts, { last }: InputPoints): Scenario[] =>
+  baseline.dependencies
+    .filter(({ kind }) => kind === 'tcp')
+    .flatMap(dependency =>
+      vary(last, [{ label: dependency.name, failure: 'hung request' }]).map(each => ({
+        ...each,
+        dependency,
+        extraMs: requestTimeoutMsMax,
+      })),
+    )
+
 /** One worker may be idle, but a parent that ignores the loss of one may notice the loss of all. */
 export function workerCrashes({ baseline }: Facts, { first, last }: InputPoints): Scenario[] {
   if (baseline.supervision !== 'command') return []

@@ -1,6 +1,7 @@
 /** The cluster's side of a dependency's outage. The test's process carries it out. */
 import { must } from '@trimaran/common'
 import { realClock } from '../in-process/real-clock.ts'
+import { requestTimeoutMsMax } from './dependency-plan.ts'
 import type { InjectedFault } from './injected-fault.ts'
 import type { Scenario } from './scenario.ts'
 import type { Script } from './scripts.ts'
@@ -131,6 +132,16 @@ export const dependencyOutage = (scenario: Partial<Scenario>): Script => ({
     fault.note('the dependency works again')
   },
 })
+
+export const dependencyHang: Script = {
+  triggers: [],
+  holdInput,
+  start: async fault => {
+    await runOutage(fault, awaitHit)
+    fault.allowBackoff(realClock.monotonicMs() - requestTimeoutMsMax)
+    if (fault.missReason === null) fault.note('one request hangs, and other connections work')
+  },
+}
 
 export const workerCrash: Script = {
   triggers: [],

@@ -2,6 +2,7 @@
 import type { FaultName, NamedFault } from './catalog.ts'
 import {
   allowsOverlap,
+  dependencyHangs,
   dependencyOutages,
   type InputPoints,
   workerCrashes,
@@ -285,6 +286,10 @@ const planners: Record<FaultName, readonly [(facts: Facts) => Scenario[], string
     facts => dependencyOutages(facts, inputPoints(facts), ['tcp', 'sqlite']),
     'handles no input with a declared dependency or a SQLite database in its test directory',
   ],
+  'dependency-hang': [
+    facts => dependencyHangs(facts, inputPoints(facts)),
+    'handles no input with a declared dependency',
+  ],
   'disk-full': [
     facts => dependencyOutages(facts, inputPoints(facts), ['disk']),
     'handles no input by writing files in its test directory',
@@ -324,6 +329,11 @@ const planners: Record<FaultName, readonly [(facts: Facts) => Scenario[], string
 /** The body that offers a stall does not know which outputs and dependencies were used. */
 function placeStall(scenario: Scenario, { dependencies, outputs }: Baseline): Scenario[] {
   if (scenario.stall === undefined) return [scenario]
+  if (scenario.failure === 'slow requests')
+    return dependencies
+      .filter(({ kind }) => kind === 'tcp')
+      .slice(0, 1)
+      .map(dependency => ({ ...scenario, dependency }))
   const dependency = dependencies.find(({ kind }) => kind === 'tcp' || kind === 'sqlite')
   if (dependency && scenario.stall.dependencyMs > 0)
     return [

@@ -294,6 +294,7 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
       connectedIds: this.#hasOtherClients ? [0, ...connected] : connected,
       writeCount: this.#allTraffic.writeCount,
       commitCount: traffic.commitCount,
+      generationCount: traffic.generations.size,
       redeliveryCount: traffic.redeliveryCount,
     }
   }

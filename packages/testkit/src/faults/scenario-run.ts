@@ -45,6 +45,8 @@ export interface RunFailure {
   /** True if the assertions ignored effects that appeared after a crash. */
   readonly hasDiscounted: boolean
   readonly hasFired: boolean
+  /** True if a cluster operation failed before the application was started. */
+  readonly isSetupFailure: boolean
   readonly hasTimedOut: boolean
   /** True if the fault was active, or the application was restarting. */
   readonly wasDisrupted: boolean
@@ -257,6 +259,7 @@ export class ScenarioRun {
       violation,
       hasDiscounted: this.#watch.isDiscounting,
       hasFired,
+      isSetupFailure: name === 'ClusterError' && services.length === 0,
       hasTimedOut: this.#hasTimedOut,
       wasDisrupted: (isFaultActive || isRestarting) && !this.#supervisor.hasRestartFailed,
       mayBeDeadLetters: this.#mayBeDeadLetters(observed),

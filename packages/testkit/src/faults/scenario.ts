@@ -30,6 +30,8 @@ export interface Usage {
     readonly commits: boolean
     readonly hasStandardAssignor: boolean
   })[]
+  /** The generations of classic groups in which the application got an assignment. */
+  readonly generationCount: number
   readonly hasConnected: boolean
   readonly usesTransactions: boolean
   /** True if all fetches use read_committed. */
@@ -158,6 +160,7 @@ export interface Progress {
   readonly writeCount: number
   readonly commitCount: number
   readonly redeliveryCount: number
+  readonly generationCount: number
 }
 
 export type RestartKind = 'crash' | 'graceful'

@@ -6,7 +6,7 @@ import type { Exchange, Response } from '../requests/exchange.ts'
 import { errorResponse } from '../requests/injected-response.ts'
 import { rebalanceInBacklog, stalledOutput } from './backpressure.ts'
 import type { FaultName } from './catalog.ts'
-import { dependencyOutage, workerCrash } from './dependency-script.ts'
+import { dependencyHang, dependencyOutage, workerCrash } from './dependency-script.ts'
 import type { Call, InjectedFault } from './injected-fault.ts'
 import { hideMarkers } from './marker-gaps.ts'
 import { failTopic } from './produce-outage.ts'
@@ -185,6 +185,7 @@ const scripts: Readonly<Record<FaultName, Script | ((scenario: Partial<Scenario>
   'unknown-topic': { triggers: [], start: hideInputs },
   'dependency-outage': dependencyOutage,
   'disk-full': dependencyOutage,
+  'dependency-hang': dependencyHang,
   'worker-crash': workerCrash,
   'aborted-input': { triggers: ['delivery'], act: abortedInput, checkDelivery: checkIsolation },
   'crash-before-commit': { triggers: ['commit'], act: async fault => fault.crash() },

@@ -281,7 +281,13 @@ export class Sweep {
     { baseline, singleRunReason }: Plan,
   ): Promise<Verdict> {
     const setup = this.#setupOf(fault, scenario, baseline)
-    const result = await this.#run(test, setup)
+    let result = await this.#run(test, setup)
+    // An overloaded machine can cause a controller failover, for which the command is not to blame.
+    const mayRetry = baseline.supervision === 'command' && singleRunReason === null
+    if (mayRetry && result.outcome === 'failed' && result.isSetupFailure) {
+      warn(`${fault.name}: retrying the setup after "${result.error.message.split('\n')[0]}"`)
+      result = await this.#run(test, setup)
+    }
     // With `repeat: true`, no second run has shown that the body can be repeated.
     if (this.#options.repeat && isLoss(result) && !result.hasFired)
       await this.#rejectStaleState(test)

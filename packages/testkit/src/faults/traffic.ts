@@ -43,6 +43,7 @@ export class Traffic {
   readonly outputs = new Map<string, { records: number; awaitsReplication: boolean }>()
   /** The number of distinct delivered records, for each topic. */
   readonly fetched = new Map<string, number>()
+  readonly generations = new Set<string>()
   hasConnected = false
   usesTransactions = false
   /** Increases when a produce request starts or completes. */
@@ -150,6 +151,8 @@ export class Traffic {
         group.topics.add(topic)
       // The test may read a dead group's offsets.
       if (!memberApis.has(api) && !offsetApis.has(api)) continue
+      if (api === 'syncGroup')
+        this.generations.add(`${group.id} ${Number(exchange.body['generationId'])}`)
       group.responseCount++
       group.lastResponseMs = nowMs
     }
@@ -215,6 +218,7 @@ export class Traffic {
         commits: offsets.size > 0,
         hasStandardAssignor: standardAssignor.test(firstJoin?.protocols[0]?.name ?? ''),
       })),
+      generationCount: this.generations.size,
       hasConnected: this.hasConnected,
       usesTransactions: this.usesTransactions,
       readsCommitted: this.#readsCommitted,

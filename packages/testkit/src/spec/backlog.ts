@@ -15,6 +15,7 @@ import {
   writeRecords,
 } from './input-scenario.ts'
 import { isOrdered, type PlacedRecord, placeRecords } from './partitioning.ts'
+import { rejectRedeliveryLoop } from './rebalance-loops.ts'
 import type { ScenarioContext } from './scenario-context.ts'
 import type { Expectation, Input, Spec } from './spec-types.ts'
 
@@ -22,7 +23,10 @@ import type { Expectation, Input, Spec } from './spec-types.ts'
 const targetMs = { records: 35_000, calls: 10_000, disrupted: 8000 }
 /** Within the busy timeout of 5 s that many SQLite drivers have, so that a write only blocks. */
 const blockedDependencyMs = 4000
+const slowDependencyMs = 8000
 const firstBurst = 30
+/** During a stall, records arrive in many fetches, because a queue may count those. */
+const stallWrites = { count: 20, intervalMs: 100 }
 /** A small burst measures the rate only roughly. */
 const growthMax = 40
 const concurrentCalls = 8
@@ -99,18 +103,24 @@ export class Backlog {
   readonly #ownCount: number
   /** Measured by the first scenario, for those that follow. */
   #recordsPerMs = 0
+  #commitsAllInput = false
 
   constructor(spec: Spec, extended: Spec) {
     this.#extended = extended
     this.#ownCount = inputOf(spec).records.length
   }
 
-  plan({ groups, inputs }: Usage): InputScenario[] {
+  plan({ groups, inputs, commitsAllInput }: Usage): InputScenario[] {
+    this.#commitsAllInput = commitsAllInput
     const { except = [], outageMs = Infinity } = this.#extended.options
     const allows = (faults: readonly FaultName[]): boolean =>
       !faults.some(name => except.includes(name))
     const dependencyMs = allows(['dependency-outage']) ? Math.min(outageMs, blockedDependencyMs) : 0
     const disruptions: Scenario[] = [{ label: 'stalled output', stall: { dependencyMs } }]
+    if (dependencyMs > 0) {
+      const stall = { dependencyMs: Math.min(outageMs, slowDependencyMs) }
+      disruptions.push({ label: 'slow requests', failure: 'slow requests', stall })
+    }
     const consumes = inputs.length > 0 && 'topic' in inputOf(this.#extended)
     if (consumes && allows(rebalanceFaults) && groups.some(each => each.protocol === 'classic'))
       disruptions.push({ label: 'a rebalance', trigger: 'heartbeat', phase: 'early' })
@@ -171,18 +181,28 @@ export class Backlog {
       size = Math.min(size * growthMax, Math.ceil(this.#recordsPerMs * burstMs))
       sent = end
     }
+    if (isDrained && scenario.trigger === 'accepted' && this.#commitsAllInput && 'topic' in input)
+      await rejectRedeliveryLoop(run, input.topic, performance.now() - startMs)
     return spec
   }
 
   #disruptedSpec(): Spec {
-    return this.#upTo(this.#ownCount + Math.ceil(this.#recordsPerMs * targetMs.disrupted))
+    const count = Math.ceil(this.#recordsPerMs * targetMs.disrupted)
+    // Calls are concurrent, so even a slow service needs enough of them to overlap.
+    const countMin = 'topic' in inputOf(this.#extended) ? 0 : firstBurst
+    return this.#upTo(this.#ownCount + Math.max(count, countMin))
   }
 
   async #sendDuringStall(run: BacklogRun): Promise<Spec> {
     const spec = this.#disruptedSpec()
     const input = inputOf(spec)
     await channelOf(run.cluster).call('beforeCall')
-    await this.#send({ ...input, records: input.records.slice(this.#ownCount) }, run)
+    const records = input.records.slice(this.#ownCount)
+    const size = Math.ceil(records.length / ('topic' in input ? stallWrites.count : 1))
+    for (let at = 0; at < records.length; at += size) {
+      await this.#send({ ...input, records: records.slice(at, at + size) }, run)
+      await sleep(stallWrites.intervalMs, null, { signal: run.context.signal })
+    }
     await drain(spec, run)
     return spec
   }

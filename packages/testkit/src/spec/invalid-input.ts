@@ -16,6 +16,7 @@ import {
   recordBytesMax,
 } from './input-scenario.ts'
 import { isOrdered, type PlacedRecord, placeRecords } from './partitioning.ts'
+import { rejectRebalancePerRecord } from './rebalance-loops.ts'
 import type { Expectation, Spec } from './spec-types.ts'
 import { type Entry, findRestartableStream, findStream, stepped, type Stream } from './stream.ts'
 
@@ -135,6 +136,7 @@ function planWrongValues(spec: Spec, usage: Usage): InputScenario {
       )
       await run.start()
       await requireCommits(run, spec, usage)
+      rejectRebalancePerRecord(run.cluster, usage, wrongValues.length + 2)
     }),
   }
 }
