@@ -6,7 +6,7 @@ import { describe, test } from 'vitest'
 import { keys, orders, sweep } from './support/sweeps.ts'
 
 const program = join(import.meta.dirname, 'support/forwarder-process.ts')
-const options = { outageMs: 2000, include: ['worker-crash'] }
+const options = { outageMs: 2000, include: ['worker-crash', 'dependency-hang'] }
 
 const forwarder =
   env =>
@@ -45,6 +45,16 @@ describe.concurrent('dependency-outage', { timeout: 400_000 }, () => {
   ])('finds the bug "%s"', async ([BUG, scenario], { expect }) => {
     const { message } = await sweep('dependency-outage', forwarder({ BUG }), options)
     expect(message).toMatch(new RegExp(`Missing.*Scenario: \\S+ ${scenario}`, 's'))
+  })
+})
+
+describe.concurrent('dependency-hang', { timeout: 240_000 }, () => {
+  test.for([
+    [{ BUG: 'no timeout' }, /Missing.*one request hangs/s],
+    [{}, /^$/],
+  ])('with %j reports %s', async ([env, text], { expect }) => {
+    const settings = { ...options, timeoutMs: 20_000 }
+    expect((await sweep('dependency-hang', forwarder(env), settings)).message).toMatch(text)
   })
 })
 

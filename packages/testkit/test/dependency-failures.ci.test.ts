@@ -49,6 +49,15 @@ test.for([
   expect(executed).toEqual(ids)
 })
 
+test('a slow request is executed after later ones', async () => {
+  const { proxy, executed, post } = await startProxy()
+  const outage = proxy.fail('slow requests')
+  const slow = post(1)
+  await expect.poll(outage.poll, { interval: 5 }).toBe(true)
+  expect([await post(2), await slow]).toEqual([200, 200])
+  expect(executed).toEqual([2, 1])
+})
+
 test('only an HTTP/1 request line is recognized', () => {
   const methods = fc.constantFrom('GET', 'HEAD', 'POST')
   const property = fc.property(

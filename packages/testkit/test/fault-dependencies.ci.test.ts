@@ -117,6 +117,26 @@ describe.concurrent('a fault', { timeout: 120_000 }, () => {
     })
   })
 
+  test('fails if a further topic has fewer records than are missing', async ({ expect }) => {
+    const alertingOnce = async fixtures => {
+      let alerting
+      await fixtures.cluster.createTopic({ name: 'orders-dlq' })
+      await httpSink((call, alert) => call().catch(() => (alerting ??= alert())))(fixtures)
+    }
+    const { error } = await sweep('dependency-outage', alertingOnce, options)
+    expect(error.message).toMatch(/Missing \(2\)/)
+  })
+
+  test('retries a failed setup of a command once', async ({ expect }) => {
+    let runCount = 0
+    const body = async fixtures => {
+      if (++runCount === 2) await fixtures.cluster.createTopic({ name: 'orders' })
+      await localSink('rows', false)(fixtures)
+    }
+    expect(await sweep('aborted-input', body)).toMatchObject(passed(1))
+    expect(runCount).toBe(3)
+  })
+
   test('finds a retry that is not idempotent', async ({ expect }) => {
     const { error } = await sweep('dependency-outage', httpSink(retry, 'exactlyOnce'), options)
     expect(error.message).toMatch(/'o2', 2 times.*Scenario: .*lost response/s)

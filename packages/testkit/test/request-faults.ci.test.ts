@@ -2,6 +2,7 @@ import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
 import { Kafka } from 'kafkajs'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { HostProvider, type Lease, openProvider } from '../src/cluster-provider.ts'
+import { startCluster } from '../src/local-cluster.ts'
 import type { TestCluster } from '../src/test-cluster.ts'
 import { clientOf, start, within } from '@trimaran/test-support/testkit/clusters'
 import { watchWarnings } from './support/warnings.ts'
@@ -225,4 +226,18 @@ test('a fetch fault ends a session, and fails the full fetch that follows', asyn
   const repeated = local.failNext({ api: 'fetch', error, times: 1000 })
   for (const endMs = performance.now() + 200; performance.now() < endMs;) await fetch({})
   expect(repeated.hits).toBeLessThan(30)
+})
+
+test('faults apply to a node during its controlled shutdown', async () => {
+  await using own = await startCluster({ nodes: 3 })
+  const client = clientOf(own, 1)
+  const listGroups = () => client.request(apis.listGroups, 0, {})
+  await listGroups()
+  own.requests.record()
+  // Without a quorum, the shutdown cannot complete.
+  own.partition([1])
+  const stopping = own.stopNode(1)
+  await listGroups()
+  expect(own.requests.all({ api: 'listGroups' })).toHaveLength(1)
+  await Promise.all([own.kill(1), stopping])
 })

@@ -6,10 +6,15 @@ import { furtherFaults, selectFaults } from '../src/spec/select-faults.ts'
 const all = { only: [], runsAll: true }
 const faultsOf = options => faultTests(['a', options, () => {}], {}, String).map(each => each.fault)
 
-test('--all-faults leaves out only duplicate-input and the exceptions of the spec', () => {
+test('--all-faults leaves out only two input faults and the exceptions of the spec', () => {
   const selected = faultsOf(selectFaults({ except: ['aborted-input', 'tombstone'] }, all))
   const omitted = allFaults().flatMap(({ name }) => (selected.includes(name) ? [] : name))
-  expect(omitted.sort()).toEqual(['aborted-input', 'duplicate-input', 'tombstone'])
+  expect(omitted.sort()).toEqual([
+    'aborted-input',
+    'compressed-input',
+    'duplicate-input',
+    'tombstone',
+  ])
 })
 
 test('--all-faults names a default fault only if the spec selects it', () => {

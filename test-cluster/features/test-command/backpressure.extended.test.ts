@@ -35,6 +35,17 @@ describe.concurrent('trimaran test', { timeout: 300_000 }, () => {
     expect(result.code).toBe(code)
   })
 
+  test.for([
+    ['backlog', 'no-heartbeats', 'in a rebalance loop'],
+    ['backlog', 'none', 'Passed.'],
+    ['malformed-input', 'rejoins-after-invalid', 'invalid records caused'],
+    ['malformed-input', 'none', 'Passed.'],
+  ])('%s with the bug %s reports "%s"', async ([fault, bug, text]) => {
+    const command = ['node', 'rebalancing-sink.ts', bug]
+    const { stdout } = await run('rebalancing-sink.yaml', '--fault', fault, '--', ...command)
+    expect(stdout).toContain(text)
+  })
+
   test('--all-faults crashes a service after it has acknowledged calls', async () => {
     const args = ['--all-faults', '--fault', 'crash-in-flight', '--fault', 'tombstone']
     const { stdout } = await run('queueing-api.yaml', ...args, ...relay('acknowledges-early'))

@@ -124,7 +124,10 @@ export class TcpProxy {
       if (!from.destroyed && to.writable && !to.write(chunk)) from.pause()
     })
     to.on('drain', () => from.resume())
-    from.on('end', () => forwardsClose() && to.end())
+    from.on('end', () => {
+      this.#flush(from, to)
+      if (forwardsClose()) to.end()
+    })
     from.on('close', () => {
       this.#sockets.delete(from)
       if (forwardsClose()) to.destroySoon()
@@ -132,15 +135,16 @@ export class TcpProxy {
   }
 
   #delay(client: Socket, upstream: Socket): void {
-    const chunks: Buffer[] = []
     this.#hitCount++
     this.#skip = slowRequestPeriod - 1
-    this.#delayed.set(client, chunks)
-    setTimeout(() => {
-      this.#delayed.delete(client)
-      // A client that has timed out has closed both connections, so the request is dropped.
-      if (upstream.writable) upstream.write(Buffer.concat(chunks))
-    }, slowRequestMs).unref()
+    this.#delayed.set(client, [])
+    setTimeout(() => this.#flush(client, upstream), slowRequestMs).unref()
+  }
+
+  #flush(from: Socket, to: Socket): void {
+    const chunks = this.#delayed.get(from)
+    this.#delayed.delete(from)
+    if (chunks !== undefined && to.writable) to.write(Buffer.concat(chunks))
   }
 
   #stall(client: Socket): void {

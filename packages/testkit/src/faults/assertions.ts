@@ -103,7 +103,12 @@ export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): 
         isLost = idleTimer?.hasExpired() === true && options.timeoutMs === undefined
         await sleepFor(realClock, Math.min(intervalMs, leftMs()))
         intervalMs = Math.min(intervalMs * 1.2, pollIntervalMs.max)
-        result = guarantee.compare(await readOutput())
+        try {
+          result = guarantee.compare(await readOutput())
+        } catch (error) {
+          // On a busy machine the last read can time out, but the previous one shows the problem.
+          if (leftMs() > 0 || (error as Partial<ClusterError>).code !== 'RPC_TIMEOUT') throw error
+        }
       }
       if (result.problems.length === 0) {
         // Duplicates come after the complete output, and so may the fault itself.
@@ -130,6 +135,7 @@ export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): 
       if (watch !== undefined) {
         watch.violation = result.isFinal ? 'other' : 'loss'
         watch.missingCount = result.missingCount
+        watch.expectedCount = expected.length
       }
       throw assertionError(paragraphs.join('\n\n'))
     }

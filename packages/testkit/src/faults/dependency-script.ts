@@ -48,7 +48,9 @@ const crash: Course = async (fault, outageMs) => {
   if (setup.scenario?.failure !== 'stalled response') {
     // Later records let the application commit past the unfinished one.
     input.releaseAll()
-    await fault.sleep(outageMs)
+    await fault.sleep(blockMs)
+    // Once that has happened, waiting would only give a retry the time to hide the loss.
+    await fault.until(() => fault.host.traffic.isCommitted(), outageMs - blockMs)
   }
   fault.crash()
   await awaitRestart(fault)

@@ -35,6 +35,7 @@ export class OutputWatch {
   /** Why an assertion failed. */
   violation: 'loss' | 'other' | null = null
   missingCount = 0
+  expectedCount = 0
   readonly #channel: ScenarioChannel
   readonly #setup: Setup
   readonly #effects = new Map<Output, { readonly read: Read; discounted: readonly string[] }>()

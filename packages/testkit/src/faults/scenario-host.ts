@@ -294,7 +294,7 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
       connectedIds: this.#hasOtherClients ? [0, ...connected] : connected,
       writeCount: this.#allTraffic.writeCount,
       commitCount: traffic.commitCount,
-      generationCount: traffic.generations.size,
+      generationCount: traffic.generationCount,
       redeliveryCount: traffic.redeliveryCount,
     }
   }

@@ -202,9 +202,9 @@ export class ScenarioRun {
     return this.#watch.discountDuring(stop)
   }
 
-  #mayBeDeadLetters({ outputs }: Observation): boolean {
+  async #mayBeDeadLetters({ inputs, outputs }: Observation): Promise<boolean> {
     const { fault, scenario, baseline } = this.#setup
-    const { violation, missingCount } = this.#watch
+    const { violation, missingCount, expectedCount } = this.#watch
     const isOutage = scenario?.dependency !== undefined || fault === 'produce-outage'
     if (!isOutage || baseline === undefined || violation !== 'loss' || this.#hasTimedOut)
       return false
@@ -218,9 +218,11 @@ export class ScenarioRun {
           outputs.map(each => each.name),
         ),
     )
-    return (
-      added.length > 0 && added.reduce((sum, each) => sum + each.storedCount, 0) >= missingCount
-    )
+    const existing = added.filter(({ name }) => this.#cluster.topicNames().includes(name))
+    const stored = await Promise.all(existing.map(({ name }) => this.#cluster.records(name)))
+    const inputCount = Math.max(1, baseline.callCount, ...inputs.map(({ records }) => records))
+    const itemsPerRecord = Math.ceil(expectedCount / inputCount)
+    return stored.flat().length * itemsPerRecord >= Math.max(1, missingCount)
   }
 
   async #describeFailure(thrown: Error): Promise<RunFailure> {
@@ -262,7 +264,7 @@ export class ScenarioRun {
       isSetupFailure: name === 'ClusterError' && services.length === 0,
       hasTimedOut: this.#hasTimedOut,
       wasDisrupted: (isFaultActive || isRestarting) && !this.#supervisor.hasRestartFailed,
-      mayBeDeadLetters: this.#mayBeDeadLetters(observed),
+      mayBeDeadLetters: await this.#mayBeDeadLetters(observed),
       problem: status?.problem ?? null,
       observed,
     }

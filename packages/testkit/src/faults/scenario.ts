@@ -13,8 +13,6 @@ export interface Resource {
 export interface Usage {
   readonly outputs: readonly (Resource & {
     readonly awaitsReplication: boolean
-    /** Unlike `records`, this excludes the writes that are pending or that a fault has failed. */
-    readonly storedCount: number
     /** True if the application also reads the topic. */
     readonly isConsumed: boolean
   })[]
@@ -30,7 +28,7 @@ export interface Usage {
     readonly commits: boolean
     readonly hasStandardAssignor: boolean
   })[]
-  /** The generations of classic groups in which the application got an assignment. */
+  /** The most generations of one classic group in which the application got an assignment. */
   readonly generationCount: number
   readonly hasConnected: boolean
   readonly usesTransactions: boolean

@@ -23,6 +23,7 @@ export interface ObservedGroup {
   protocol: 'classic' | 'consumer' | null
   /** It claims no partitions yet, so it is also what a further instance would send. */
   firstJoin?: JoinRequest
+  readonly generations: Set<unknown>
   responseCount: number
   /** By the cluster's clock, which also expires sessions. */
   lastResponseMs: number
@@ -43,7 +44,6 @@ export class Traffic {
   readonly outputs = new Map<string, { records: number; awaitsReplication: boolean }>()
   /** The number of distinct delivered records, for each topic. */
   readonly fetched = new Map<string, number>()
-  readonly generations = new Set<string>()
   hasConnected = false
   usesTransactions = false
   /** Increases when a produce request starts or completes. */
@@ -54,7 +54,6 @@ export class Traffic {
   commitCount = 0
   lastCommitMs = 0
   readonly #parts: Internals
-  readonly #storedCounts = new Map<string, number>()
   readonly #latestDeliveries = new Map<string, Delivery>()
   /** The topics whose first use was a write that followed the delivery of some input. */
   readonly #derivedTopics = new Set<string>()
@@ -71,6 +70,10 @@ export class Traffic {
 
   get hasDelivered(): boolean {
     return this.fetched.size > 0
+  }
+
+  get generationCount(): number {
+    return Math.max(0, ...[...this.groups.values()].map(each => each.generations.size))
   }
 
   get inputNames(): string[] {
@@ -133,6 +136,7 @@ export class Traffic {
         topics: new Set(),
         offsets: new Map(),
         protocol: null,
+        generations: new Set(),
         responseCount: 0,
         lastResponseMs: atMs,
       }
@@ -151,8 +155,7 @@ export class Traffic {
         group.topics.add(topic)
       // The test may read a dead group's offsets.
       if (!memberApis.has(api) && !offsetApis.has(api)) continue
-      if (api === 'syncGroup')
-        this.generations.add(`${group.id} ${Number(exchange.body['generationId'])}`)
+      if (api === 'syncGroup') group.generations.add(exchange.body['generationId'])
       group.responseCount++
       group.lastResponseMs = nowMs
     }
@@ -162,8 +165,6 @@ export class Traffic {
       if (api === 'produce') this.#countRecords(exchange, -1)
       return
     }
-    for (const { topic, lastOffsetDelta } of api === 'produce' ? producedBatches(exchange) : [])
-      this.#storedCounts.set(topic, (this.#storedCounts.get(topic) ?? 0) + lastOffsetDelta + 1)
     const transaction = exchange.body['transactionalId']
     if (isCommit(exchange)) this.#onCommitted(exchange)
     if (api === 'endTxn') this.#offsetsByTransaction.delete(transaction)
@@ -198,7 +199,6 @@ export class Traffic {
       outputs: [...this.outputs].map(([name, output]) => ({
         name,
         ...output,
-        storedCount: this.#storedCounts.get(name) ?? 0,
         isConsumed: this.fetched.has(name),
       })),
       inputs: this.inputNames.map(name => ({
@@ -218,7 +218,7 @@ export class Traffic {
         commits: offsets.size > 0,
         hasStandardAssignor: standardAssignor.test(firstJoin?.protocols[0]?.name ?? ''),
       })),
-      generationCount: this.generations.size,
+      generationCount: this.generationCount,
       hasConnected: this.hasConnected,
       usesTransactions: this.usesTransactions,
       readsCommitted: this.#readsCommitted,

@@ -216,7 +216,7 @@ export class SupervisedCommand {
     if (this.#hasEverConnected()) return null
     return this.#commandError(
       'never-connected',
-      `never connected to the test cluster${limit}. It must take its bootstrap servers from KAFKA_BROKERS or KAFKA_BOOTSTRAP_SERVERS, or from {brokers} in an argument or a value of env.`,
+      `never connected to the test cluster${limit}. It must take its bootstrap servers from KAFKA_BROKERS or KAFKA_BOOTSTRAP_SERVERS, or from {brokers} in an argument or a value of env. If it starts slowly, raise timeoutMs and startTimeoutMs.`,
     )
   }
 

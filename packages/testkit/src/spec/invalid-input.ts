@@ -98,7 +98,10 @@ async function requireCommits(run: InputRun, spec: Spec, usage: Usage): Promise<
   const { cluster, topic } = run
   const commits =
     usage.commitsAllInput && usage.inputs.some(each => each.name === topic && each.isCommitted)
-  if (!(await run.untilProcessed()) || !commits) return
+  const isProcessed = await run.untilProcessed()
+  if (!commits) return
+  if (!isProcessed && isDerived(spec))
+    return run.miss('the output came too late to check the commits')
   await run.note('waiting for commits')
   const isCommitted = (): boolean => lowestLag(cluster, topic) <= 1
   if (await run.until(isCommitted)) return
@@ -185,8 +188,8 @@ export function planTombstones(spec: Spec, usage: Usage): InputPlan {
   if (typeof stream === 'string' || !isDerived(spec)) return []
   const { entries } = stream
   const candidates = firstOfEachKey(stream)
-  // A forwarded tombstone can pass for the output of its key, so another key must follow.
-  const [last] = candidates.splice(-2)
+  // A forwarded tombstone can pass for the output of its key, so another key should follow.
+  const [last] = candidates.splice(candidates.length > 2 ? -2 : -1)
   const middle = candidates[midBatchIndex(candidates.map(({ record }) => record))]
   if (last === undefined || middle === undefined) return []
   const tombstoneOf = ({ record }: Entry): Entry => ({

@@ -11,14 +11,24 @@ const pollIntervalMs = 100
 /** An overloaded machine can cost a correct consumer one session. */
 const passesMax = 2
 
+interface Run {
+  readonly cluster: TestCluster
+  readonly context: ScenarioContext
+  readonly onProgress: () => void
+}
+
 /** Rejects if the consumer keeps losing its session during a burst, which takes `passMs`. */
 export async function rejectRedeliveryLoop(
-  { context, onProgress }: { readonly context: ScenarioContext; readonly onProgress: () => void },
+  { cluster, context, onProgress }: Run,
   topic: string,
   passMs: number,
 ): Promise<void> {
-  const { cluster, signal } = context
-  const observe = () => ({ ...channelOf(cluster).progress(), atMs: performance.now() })
+  const { signal } = context
+  const observe = () => ({
+    ...channelOf(cluster).progress(),
+    lag: lowestLag(cluster, topic),
+    atMs: performance.now(),
+  })
   let last = observe()
   let passes = 0
   while (lowestLag(cluster, topic) > 0) {
@@ -26,7 +36,7 @@ export async function rejectRedeliveryLoop(
     await sleep(pollIntervalMs, null, { signal })
     onProgress()
     const now = observe()
-    if (now.commitCount > last.commitCount) return
+    if (now.lag < last.lag) [last, passes] = [now, 0]
     if (
       now.generationCount === last.generationCount ||
       now.redeliveryCount === last.redeliveryCount
@@ -50,12 +60,7 @@ export function rejectRebalancePerRecord(
 ): void {
   const count = channelOf(cluster).progress().generationCount
   // An application that rejoins without faults, such as for each batch, does so by design.
-  if (
-    usage.generationCount > usage.groups.length ||
-    count < invalidCount * usage.groups.length ||
-    count === 0
-  )
-    return
+  if (usage.generationCount > 1 || count < invalidCount) return
   throw assertionError(
     `${invalidCount} invalid records caused ${count} rebalances, so a stream of them stalls the whole group. Skip an invalid record without ending the consumer's session.`,
   )

@@ -7,7 +7,7 @@ import { Kafka } from 'kafkajs'
 const { API: api, BUG: bug, WORKER: worker, KAFKA_BROKERS: brokers } = process.env
 const kafka = new Kafka({ brokers: brokers.split(',') })
 const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100, heartbeatInterval: 50 })
-const timeoutMs = bug === 'timeout as success' ? 1000 : 60_000
+const timeoutMs = { 'timeout as success': 1000, 'no timeout': 3_600_000 }[bug] ?? 20_000
 let isStopping = false
 
 async function post(path: string): Promise<string> {
