@@ -236,7 +236,7 @@ test('faults apply to a node during its controlled shutdown', async () => {
   own.requests.record()
   // Without a quorum, the shutdown cannot complete.
   own.partition([1])
-  const stopping = own.stopNode(1)
+  const stopping = own.stop(1)
   await listGroups()
   expect(own.requests.all({ api: 'listGroups' })).toHaveLength(1)
   await Promise.all([own.kill(1), stopping])
