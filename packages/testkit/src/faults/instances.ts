@@ -85,6 +85,8 @@ export class Instance {
   }
 
   close(): void {
+    // A request queued behind a fetch could otherwise create a topic after the cluster's reset.
+    this.isFenced ||= this.isProcess
     for (const gateway of this.gateways.values()) gateway.close()
     this.gateways.clear()
     this.#closed.resolve()
