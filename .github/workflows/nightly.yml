@@ -31,7 +31,7 @@ jobs:
           - trial rolling-upgrade link-credentials released-types cached-directory
           - kafka-launcher client-progress mutations/run seed-runner shrink election-model
           - differential expired-tombstone command-faults
-          - input-history
+          - input-history overloaded-sweep
           - soak
           - steady-state
     steps:

@@ -134,6 +134,7 @@ export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): 
       ]
       if (watch !== undefined) {
         watch.violation = result.isFinal ? 'other' : 'loss'
+        watch.isProven = result.isFinal || isLost
         watch.missingCount = result.missingCount
         watch.expectedCount = expected.length
       }

@@ -34,6 +34,8 @@ export class OutputWatch {
   #hasSeenMissingEffects = false
   /** Why an assertion failed. */
   violation: 'loss' | 'other' | null = null
+  /** True if more time could not have satisfied the failed assertion. */
+  isProven = false
   missingCount = 0
   expectedCount = 0
   readonly #channel: ScenarioChannel

@@ -47,6 +47,7 @@ export interface RunFailure {
   readonly hasFired: boolean
   /** True if a cluster operation failed before the application was started. */
   readonly isSetupFailure: boolean
+  readonly isProven: boolean
   readonly hasTimedOut: boolean
   /** True if the fault was active, or the application was restarting. */
   readonly wasDisrupted: boolean
@@ -261,6 +262,7 @@ export class ScenarioRun {
       violation,
       hasDiscounted: this.#watch.isDiscounting,
       hasFired,
+      isProven: this.#watch.isProven,
       isSetupFailure: name === 'ClusterError' && services.length === 0,
       hasTimedOut: this.#hasTimedOut,
       wasDisrupted: (isFaultActive || isRestarting) && !this.#supervisor.hasRestartFailed,

@@ -24,6 +24,8 @@ interface Verdict {
   /** Empty if the outcome is `passed`. */
   readonly message: string
   readonly error?: Error
+  /** True for duplicates, reordering and a loss of committed input, but not for a timeout. */
+  readonly isProven?: boolean
 }
 
 interface ScenarioResult extends Verdict {
@@ -102,7 +104,7 @@ function combine(results: readonly ScenarioResult[]): Verdict {
   const others = results.filter(({ outcome }) => outcome !== 'passed')
   const last = others.at(-1)
   if (last === undefined) return passed
-  if (last.error !== undefined) return failed(last.error)
+  if (last.error !== undefined) return { ...failed(last.error), isProven: last.isProven ?? false }
   if (results.every(({ outcome }) => outcome === 'inapplicable' || outcome === 'never-fired')) {
     const { outcome, message } = results.findLast(each => each.outcome === 'never-fired') ?? last
     return { outcome, message }
@@ -320,7 +322,9 @@ export class Sweep {
       this.#isNamed(name) && !isOptIn(name)
         ? null
         : inconclusiveReason(name, result, this.#plan?.baseline, this.#options.except ?? [])
-    return reason === null ? failed(result.error) : { outcome: 'warned', message: reason }
+    return reason === null
+      ? { ...failed(result.error), isProven: result.isProven }
+      : { outcome: 'warned', message: reason }
   }
 
   #setupOf({ name }: NamedFault, scenario: Scenario, baseline: Baseline | undefined): Setup {

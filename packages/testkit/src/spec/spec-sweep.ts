@@ -14,6 +14,7 @@ import { realClock } from '../in-process/real-clock.ts'
 import { ClusterPool } from '../pool.ts'
 import { warn } from '../warnings.ts'
 import { InputFaults } from './input-faults.ts'
+import { LoadMonitor, runInParallel } from './parallel-jobs.ts'
 import { furtherFaults, selectFaults } from './select-faults.ts'
 import { describeChoices } from './spec-node.ts'
 import { runScenario, type ScenarioOptions, sharesEffects } from './spec-scenario.ts'
@@ -81,6 +82,14 @@ async function cleanUp({ cleanUps }: Running): Promise<void> {
     if (result.status === 'rejected') warn(`cannot clean up after a scenario: ${result.reason}`)
 }
 
+/** The first failure may also have been a rare bug, so it stays visible. */
+function afterRerun(report: TestReport, first: TestReport | undefined): TestReport {
+  if (first === undefined || report.outcome === 'failed') return report
+  const message = `It did not fail alone, but did while the test cluster was overloaded. Use fewer --jobs. The failure was: ${first.message.split('\n\n')[0]}`
+  const outcome = report.outcome === 'never-fired' ? report.outcome : 'warned'
+  return { ...report, outcome, message: `${report.message}\n${message}`.trim() }
+}
+
 export class SpecSweep {
   readonly #spec: Spec
   readonly #options: SweepOptions
@@ -122,29 +131,36 @@ export class SpecSweep {
     const { bail, signal, onReport } = this.#options
     const reports = new Map<FaultTest, TestReport>()
     let stopReason: string | null = null
-    const work = async (queue: Iterable<FaultTest>): Promise<void> => {
-      for (const test of queue) {
-        const report = stopReason === null && !signal.aborted ? await this.#execute(test) : null
-        if (report === null || signal.aborted) return
-        reports.set(test, report)
-        onReport(report)
-        if (report.outcome !== 'failed') continue
-        if (test.fault === null) stopReason = 'The run without faults failed.'
-        else if (report.error instanceof StaleEffectsError)
-          stopReason = 'The effects are not reset.'
-        else if (bail) stopReason = `--bail stopped the run after ${test.fault}.`
+    const load = new LoadMonitor()
+    const suspects = new Map<FaultTest, TestReport>()
+    const runTest = async (test: FaultTest, isParallel = false): Promise<void> => {
+      const { overloadCount } = load
+      const result = stopReason === null && !signal.aborted ? await this.#execute(test) : null
+      if (result === null || signal.aborted) return
+      const mayBeOverload = load.overloadCount > overloadCount && !result.isProven
+      if (isParallel && result.outcome === 'failed' && mayBeOverload) {
+        warn(
+          `${test.fault} failed while the test cluster was overloaded, and will run again alone.`,
+        )
+        return void suspects.set(test, result)
       }
+      const report = afterRerun(result, suspects.get(test))
+      reports.set(test, report)
+      onReport(report)
+      if (report.outcome !== 'failed') return
+      if (test.fault === null) stopReason = 'The run without faults failed.'
+      else if (report.error instanceof StaleEffectsError) stopReason = 'The effects are not reset.'
+      else if (bail) stopReason = `--bail stopped the run after ${test.fault}.`
     }
     try {
-      await work(this.#tests.slice(0, 1))
+      await runTest(must(this.#tests[0], 'the run without faults comes first'))
       const jobs = this.#jobCount()
       const priority = ({ fault }: FaultTest): number => (jobs > 1 ? longFaults.indexOf(fault) : 0)
-      const queue = this.#tests
-        .slice(1)
-        .sort((a, b) => priority(b) - priority(a))
-        .values()
-      await Promise.all(this.#tests.slice(0, jobs).map(() => work(queue)))
+      const queue = this.#tests.slice(1).sort((a, b) => priority(b) - priority(a))
+      await runInParallel(queue, jobs, load, test => runTest(test, jobs > 1 && queue.length > 1))
+      for (const test of suspects.keys()) await runTest(test)
     } finally {
+      load.stop()
       await this.#pool.stop()
     }
     const message = stopReason ?? 'The run was interrupted.'
