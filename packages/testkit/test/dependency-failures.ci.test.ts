@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
+import { connect } from 'node:net'
 import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import { httpMethodOf } from '../src/dependencies/http-errors.ts'
@@ -19,11 +20,11 @@ async function startProxy() {
     proxy.close()
     server.close()
   })
-  const { address } = await proxy.start()
+  const { address, port } = await proxy.start()
   // The body spans several chunks, which must count as one request.
   const init = { method: 'POST', body: Buffer.alloc(200_000) }
   const post = async (id: number) => (await fetch(`http://${address}/${id}`, init)).status
-  return { proxy, executed, post }
+  return { proxy, executed, post, port }
 }
 
 test('intermittent errors rotate the status, and do not execute the request', async () => {
@@ -56,6 +57,14 @@ test('a slow request is executed after later ones', async () => {
   await expect.poll(outage.poll, { interval: 5 }).toBe(true)
   expect([await post(2), await slow]).toEqual([200, 200])
   expect(executed).toEqual([2, 1])
+})
+
+test('a slow request is not lost if its client closes the connection', async () => {
+  const { proxy, executed, port } = await startProxy()
+  proxy.fail('slow requests')
+  const socket = connect(port, '127.0.0.1').end('GET /7 HTTP/1.1\r\nHost: api\r\n\r\n')
+  await once(socket.resume(), 'close')
+  expect(executed).toEqual([7])
 })
 
 test('only an HTTP/1 request line is recognized', () => {

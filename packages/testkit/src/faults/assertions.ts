@@ -98,9 +98,11 @@ export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): 
       const idleTimer = watch?.startIdleTimer()
       let intervalMs = pollIntervalMs.first
       let isLost = false
+      let isIdle = false
       while (result.problems.length > 0 && !result.isFinal && !isLost && leftMs() > 0) {
+        isIdle = idleTimer?.hasExpired() === true
         // An explicit timeout states how late the output may be.
-        isLost = idleTimer?.hasExpired() === true && options.timeoutMs === undefined
+        isLost = isIdle && options.timeoutMs === undefined
         await sleepFor(realClock, Math.min(intervalMs, leftMs()))
         intervalMs = Math.min(intervalMs * 1.2, pollIntervalMs.max)
         try {
@@ -134,7 +136,7 @@ export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): 
       ]
       if (watch !== undefined) {
         watch.violation = result.isFinal ? 'other' : 'loss'
-        watch.isProven = result.isFinal || isLost
+        watch.isProven = result.isFinal || isIdle
         watch.missingCount = result.missingCount
         watch.expectedCount = expected.length
       }

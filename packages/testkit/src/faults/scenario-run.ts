@@ -219,11 +219,13 @@ export class ScenarioRun {
           outputs.map(each => each.name),
         ),
     )
-    const existing = added.filter(({ name }) => this.#cluster.topicNames().includes(name))
-    const stored = await Promise.all(existing.map(({ name }) => this.#cluster.records(name)))
-    const inputCount = Math.max(1, baseline.callCount, ...inputs.map(({ records }) => records))
-    const itemsPerRecord = Math.ceil(expectedCount / inputCount)
-    return stored.flat().length * itemsPerRecord >= Math.max(1, missingCount)
+    // A topic that cannot be read excuses nothing, and its error must not replace the violation.
+    const reads = await Promise.allSettled(added.map(({ name }) => this.#cluster.records(name)))
+    const { length } = reads.flatMap(each => (each.status === 'fulfilled' ? each.value : []))
+    const streams = inputs.filter(({ isStream }) => isStream || inputs.length === 1)
+    const inputCount = streams.reduce((sum, { records }) => sum + records, baseline.callCount)
+    const itemsPerRecord = Math.max(1, expectedCount / (inputCount || expectedCount))
+    return length > 0 && Math.round(length * itemsPerRecord) >= missingCount
   }
 
   async #describeFailure(thrown: Error): Promise<RunFailure> {

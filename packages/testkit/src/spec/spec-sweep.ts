@@ -159,6 +159,11 @@ export class SpecSweep {
       const queue = this.#tests.slice(1).sort((a, b) => priority(b) - priority(a))
       await runInParallel(queue, jobs, load, test => runTest(test, jobs > 1 && queue.length > 1))
       for (const test of suspects.keys()) await runTest(test)
+      for (const [test, report] of suspects) {
+        if (reports.has(test)) continue
+        reports.set(test, report)
+        onReport(report)
+      }
     } finally {
       load.stop()
       await this.#pool.stop()

@@ -1,19 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Kafka } from 'kafkajs'
-import { faultTests } from '../../src/faults/under-faults.ts'
-import { startCluster } from '../../src/local-cluster.ts'
+import { orders } from '@trimaran/test-support/testkit/sweep'
 
-export const keys = ['o1', 'o2', 'o3']
-export const orders = keys.map(key => ({ key, value: key }))
-
-/** Runs a body without faults and then under one fault, which the test does not name. */
-export async function sweep(fault: string, body, options = {}, clusterOptions = {}) {
-  await using cluster = await startCluster({ nodes: 1, ...clusterOptions })
-  const tests = faultTests(['a', { repeat: true, ...options }, body], {}, String)
-  await tests[0].run(cluster)
-  await cluster.reset()
-  return await tests.find(each => each.fault === fault).execute(cluster)
-}
+export { keys, orders, sweep } from '@trimaran/test-support/testkit/sweep'
 
 /** Starts a consumer of `orders` with a producer, and resolves with a function that stops both. */
 export async function startService(cluster, handlers, options = {}) {

@@ -3,9 +3,9 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { describe, test } from 'vitest'
-import { keys, orders, sweep } from './support/sweeps.ts'
+import { keys, orders, sweep } from '@trimaran/test-support/testkit/sweep'
 
-const program = join(import.meta.dirname, 'support/forwarder-process.ts')
+const program = join(import.meta.dirname, 'forwarder-process.ts')
 const options = { outageMs: 2000, include: ['worker-crash', 'dependency-hang'] }
 
 const forwarder =

@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, test } from 'vitest'
-import { sweep } from './support/sweeps.ts'
+import { sweep } from '@trimaran/test-support/testkit/sweep'
 
 const root = mkdtempSync(join(tmpdir(), 'trimaran-command-faults-'))
 afterAll(() => rmSync(root, { recursive: true }))
 
-const command = [process.execPath, join(import.meta.dirname, 'support/pipeline-process.ts')]
+const command = [process.execPath, join(import.meta.dirname, 'pipeline-process.ts')]
 const orders = Array.from({ length: 18 }, (_, at) => ({ key: `o${at}`, value: `o${at}` }))
 
 function sweepPipeline(fault: string, bug?: string) {

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { readSpec, SpecSweep } from '../src/spec/spec-sweep.ts'
+import { readSpec, SpecSweep } from '@trimaran/testkit/spec'
 
-const program = join(import.meta.dirname, 'support/sink-process.ts')
+const program = join(import.meta.dirname, 'rebalancing-sink.ts')
 
 test.for([
   ['once', 'warned'],
@@ -17,13 +17,13 @@ test.for([
     onTestFinished(() => rmSync(directory, { recursive: true }))
     const marker = join(directory, 'fails')
     const spec = {
-      env: { STORE: '$TEST_DIR/rows', MARKER: marker },
+      env: { MARKER: marker },
       reset: kind === 'once' ? 'sleep 2; ! rm "$MARKER"' : 'sleep 2; ! test -e "$MARKER"',
       input: { topic: 'orders', count: 3 },
       expect: {
-        command: ['cat', '$STORE.log'],
+        command: ['cat', '$TEST_DIR/ids'],
         guarantee: 'at-least-once',
-        match: { line: 'key' },
+        match: { line: 'value.id' },
       },
     }
     let attempts = 0
