@@ -86,7 +86,7 @@ test('node:test reports the fault, the records, a timeline and the command to re
     ['--input-type=module-typescript', '--test-reporter=tap', '-e', program],
     { cwd: import.meta.dirname, timeout: 55_000 },
   ).catch(error => error)
-  expect(stdout).toMatch(/^# pass 4\n# fail 1\n# cancelled 0\n# skipped 12/m)
+  expect(stdout).toMatch(/^# pass 4\n# fail 1\n# cancelled 0\n# skipped 15/m)
   expect(stdout).toMatch(
     /{ value: 'a' }, 2 times.*Fault lost-produce-response: .*ms {2}produce orders-0, from test to node 1: connection closed/s,
   )
