@@ -30,6 +30,8 @@ function store(id: string, { timestamp, headers = {} }: KafkaMessage): void {
   appendFileSync(file('times'), `${timestamp}\n`)
 }
 
+// Like a health endpoint, this keeps the process from exiting when its consumer has stopped.
+setInterval(() => {}, 60_000)
 await consumer.subscribe({ topic: 'orders', fromBeginning: bug !== 'resets-to-end' || !isRestart })
 await consumer.run({
   autoCommit: false,

@@ -15,12 +15,12 @@ const consumer = kafka.consumer({
 
 await consumer.subscribe({ topic: 'orders', fromBeginning: true })
 await consumer.run({
-  eachBatch: async ({ batch: { topic, partition, messages }, heartbeat }) => {
+  eachBatch: async ({ batch: { messages }, heartbeat, resolveOffset }) => {
     for (const { value, offset } of messages) {
       const id = /"id":(\d+)/.exec(String(value))?.[1]
       if (id !== undefined) appendFileSync(`${process.env['TEST_DIR']}/ids`, `${id}\n`)
       else if (bug === 'rejoins-after-invalid') {
-        await consumer.commitOffsets([{ topic, partition, offset: String(Number(offset) + 1) }])
+        resolveOffset(offset)
         throw new Error('invalid record')
       }
       await sleep(10)

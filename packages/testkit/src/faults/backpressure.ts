@@ -57,5 +57,13 @@ export async function rebalanceInBacklog(fault: InjectedFault, call: Call): Prom
   input.releaseAll()
   await fault.until(() => input.deliveredStage === input.stage, deliveryMsMax)
   await fault.sleep(handoverMs)
+  // As on Kafka, every heartbeat fails until the member rejoins. A handler may send its own.
+  fault.onRequest = async ({ exchange, execute }) => {
+    if (exchange.body['memberId'] !== call.exchange.body['memberId']) return execute()
+    if (exchange.entry.api === 'joinGroup') fault.onRequest = null
+    return exchange.entry.api === 'heartbeat'
+      ? errorResponse(exchange, errorCodes.REBALANCE_IN_PROGRESS)
+      : execute()
+  }
   return errorResponse(call.exchange, errorCodes.REBALANCE_IN_PROGRESS)
 }
