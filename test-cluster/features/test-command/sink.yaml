@@ -1,6 +1,8 @@
 env: { DATABASE: $TEST_DIR/charges.db }
 # This fails unless each scenario has a new directory.
 reset: [node, sql.ts, CREATE TABLE charges (id INTEGER)]
+# With several partitions, the fetch order would decide which records are delivered again.
+topics: { orders: { partitions: 1 } }
 input:
   topic: orders
   records:
