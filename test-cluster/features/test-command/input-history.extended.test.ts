@@ -46,6 +46,7 @@ test('idle-input lets an application wait for records', options, async ({ expect
 
 test('compressed-input finds a missing codec', options, async ({ expect }) => {
   const { code, stdout } = await run(['compressed-input'], 'none')
+  // This is the error of kafkajs, which includes only gzip.
   expect(stdout).toContain('compression not implemented')
   expect(code).toBe(4)
 })

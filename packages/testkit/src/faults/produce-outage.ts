@@ -14,7 +14,7 @@ const errorDelayMs = 10
 /** The time for the requests of one flush to reach all leaders. */
 const flushMs = 200
 const partitionOutageMs = 2000
-/** Too short for the exits of a crash loop, because the fault is no longer active by then. */
+/** The second outage is brief, because exits after the fault count toward a crash loop. */
 const recurrenceMs = 500
 /** Shorter than most flush intervals, so that the shutdown finds records in the buffer. */
 const bufferMs = 300

@@ -1,6 +1,7 @@
 /** Gives the application as many records at once as it can process in about half a minute. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { must } from '@trimaran/common'
+import { isWindows } from '@trimaran/runtime/platform/system'
 import type { FaultName } from '../faults/catalog.ts'
 import { Guarantee } from '../faults/guarantees.ts'
 import { currentWatch } from '../faults/output-watch.ts'
@@ -127,8 +128,7 @@ export class Backlog {
     if (consumes && allows(restartFaults)) {
       if (groups.some(({ commits }) => commits))
         disruptions.push({ label: 'a crash after the first commit', trigger: 'commit' })
-      if (process.platform !== 'win32')
-        disruptions.push({ label: 'a graceful restart', trigger: 'delivery' })
+      if (!isWindows()) disruptions.push({ label: 'a graceful restart', trigger: 'delivery' })
     }
     const write: InputScenario['write'] = (cluster, topic, records) =>
       writeRecords(cluster, topic, this.#skew(records))

@@ -1,4 +1,5 @@
 /** Selects the input topic that a scenario writes in steps, while the application runs. */
+import { isWindows } from '@trimaran/runtime/platform/system'
 import type { Usage } from '../faults/scenario.ts'
 import type { Seed } from '../record.ts'
 import type { InputRun } from './input-run.ts'
@@ -43,7 +44,7 @@ export function findStream(spec: Spec, usage: Usage): Stream | string {
 }
 
 export function findRestartableStream(spec: Spec, usage: Usage): Stream | string {
-  if (process.platform === 'win32') return 'Windows has no SIGTERM'
+  if (isWindows()) return 'Windows has no SIGTERM'
   const excluded = spec.options.except?.find(name => name === 'graceful-restart')
   return excluded ? `the spec excludes ${excluded}` : findStream(spec, usage)
 }
