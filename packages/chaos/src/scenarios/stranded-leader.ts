@@ -19,7 +19,9 @@ export const strandedLeader: Scenario = {
     const leader = await nemesis.leader(random.between(0, partitions - 1))
     const others = nemesis.nodes.filter(node => node !== leader)
     for (const node of others) await nemesis.pause(node)
-    await wait(200, 800)
+    // The responses to fetches that are already in flight reach the followers when they resume.
+    // Only records written after the last of those responses are lost.
+    await wait(1500, 2000)
     await nemesis.kill(leader)
     for (const node of others) await nemesis.resume(node)
     await wait(500, 3000)
