@@ -42,6 +42,8 @@ export interface RunOptions extends Omit<LoadOptions, 'file'> {
 const quietPeriodMs = 1000
 /** Faults start after this time even if nothing was acknowledged. The run is then inconclusive. */
 const firstAckWaitMaxMs = 10_000
+/** The workload stops after this time even if a producer has committed no transaction. */
+const firstCommitWaitMaxMs = 30_000
 /** The range of the random pause after each round. */
 const pauseMsMin = 300
 const pauseMsMax = 1500
@@ -86,6 +88,7 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
     await progress.waitFor('the first acknowledgement', () => untilAcknowledged(load, options))
     inconclusiveReasons.push(...(await runRounds(options, nemesis)))
     if (!hasInjected) inconclusiveReasons.push('no node was struck')
+    await progress.waitFor('transactions to commit', () => untilCommitted(load, options))
     progress.reportEvent('starting the final read of all partitions')
     inconclusiveReasons.push(
       ...(await progress.waitFor('the last sends', update => load.finish(undefined, update))),
@@ -107,6 +110,15 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
 async function untilAcknowledged({ counters }: Load, { signal }: RunOptions): Promise<void> {
   const canStart = (): boolean => counters.acknowledgedCount > 0 || signal.aborted
   await until('a record is acknowledged', canStart, firstAckWaitMaxMs).catch(() => {})
+}
+
+/**
+ * The faults of a short run can abort every transaction of a producer. It must then get the time
+ * to commit one on the recovered cluster. `finish` reports a producer that still cannot.
+ */
+async function untilCommitted(load: Load, { signal }: RunOptions): Promise<void> {
+  const canFinish = (): boolean => load.haveAllCommitted || signal.aborted
+  await until('every producer has committed', canFinish, firstCommitWaitMaxMs).catch(() => {})
 }
 
 /**

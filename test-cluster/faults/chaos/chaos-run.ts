@@ -36,10 +36,18 @@ export async function faultsOfKeptRun(
     ...args,
   )
   const { code, stdout } = await running.outcome(timeout - 10_000)
-  const { evidence, doubts, lost, records, compaction, transactions, progress } = JSON.parse(
-    stdout,
-  ) as Verdict
-  expect({ code, lost, doubts, evidence }).toEqual({ code: 0, lost: 0, doubts: [], evidence: [] })
+  const verdict = JSON.parse(stdout) as Verdict & { readonly internalErrors: unknown }
+  const { evidence, doubts, lost, records, compaction, transactions, progress } = verdict
+  const { internalErrors } = verdict
+  const outcome = { code, lost, doubts, internalErrors, evidence }
+  // The summary of a tier shows the message, but not the diff.
+  expect(outcome, `verdict ${JSON.stringify(outcome).slice(0, 2000)}`).toEqual({
+    code: 0,
+    lost: 0,
+    doubts: [],
+    internalErrors: [],
+    evidence: [],
+  })
   expect(compaction.topics).toBe(2)
   expect(transactions.committed).toBeGreaterThan(0)
   measured(`chaos run: ${records.acknowledged} records through ${progress.faults} faults`)

@@ -72,6 +72,11 @@ export class Load {
     return !this.#stopWriting
   }
 
+  /** False while a transactional producer has yet to commit its first transaction. */
+  get haveAllCommitted(): boolean {
+    return this.#transactionWriters.every(writer => writer.inconclusiveReasons.length === 0)
+  }
+
   start(): void {
     const { topics, producers, consumers, acks, compression, transactions, file } = this.#options
     const recordsPerSecond = this.#options.recordsPerSecond / (transactions ? 2 : 1)
