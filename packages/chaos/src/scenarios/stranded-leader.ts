@@ -13,15 +13,20 @@ export const strandedLeader: Scenario = {
   words:
     'all nodes but one leader are paused; it continues alone and is killed as the others resume',
   needs: ['kill', 'pause'],
-  // With fast failure detection, an isolated leader does not acknowledge acks=1 writes.
-  settings: { 'silence.detection.enable': 'false', 'disconnect.detection.enable': 'true' },
+  settings: {
+    // With fast failure detection, an isolated leader does not acknowledge acks=1 writes.
+    'silence.detection.enable': 'false',
+    'disconnect.detection.enable': 'true',
+    // Up to 64 fetches of a follower wait one after another, and all must expire during the pause.
+    'replica.fetch.wait.max.ms': '5',
+  },
   async round({ nemesis, random, partitions, wait }) {
     const leader = await nemesis.leader(random.between(0, partitions - 1))
     const others = nemesis.nodes.filter(node => node !== leader)
     for (const node of others) await nemesis.pause(node)
     // The responses to fetches that are already in flight reach the followers when they resume.
     // Only records written after the last of those responses are lost.
-    await wait(1500, 2000)
+    await wait(3500, 4000)
     await nemesis.kill(leader)
     for (const node of others) await nemesis.resume(node)
     await wait(500, 3000)
