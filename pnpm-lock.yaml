@@ -597,6 +597,12 @@ importers:
 
   packages/kafka-import:
     dependencies:
+      '@trimaran/admin':
+        specifier: workspace:*
+        version: link:../admin
+      '@trimaran/client':
+        specifier: workspace:*
+        version: link:../client
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common

@@ -1,0 +1,34 @@
+import type { ClusterClient } from '@trimaran/client'
+import type { Clock } from '@trimaran/common'
+
+/** A sentence for the user. `progress` supersedes the previous event of that kind. */
+export interface MirrorEvent {
+  readonly kind: 'info' | 'warning' | 'progress'
+  readonly message: string
+}
+
+/** Everything that the mirror uses of its environment, so that the simulator can run it. */
+export interface MirrorContext {
+  readonly source: ClusterClient
+  readonly target: ClusterClient
+  readonly clock: Clock
+  readonly signal: AbortSignal
+  readonly onEvent: (event: MirrorEvent) => void
+}
+
+/** Resolves after the delay, or as soon as the signal is aborted. */
+export function pause(
+  { clock, signal }: Pick<MirrorContext, 'clock' | 'signal'>,
+  delayMs: number,
+): Promise<void> {
+  if (signal.aborted) return Promise.resolve()
+  return new Promise(resolve => {
+    const finish = (): void => {
+      cancel()
+      signal.removeEventListener('abort', finish)
+      resolve()
+    }
+    const cancel = clock.wakeAt(clock.monotonicMs() + delayMs, finish)
+    signal.addEventListener('abort', finish)
+  })
+}
