@@ -14,6 +14,10 @@ import { restoreCluster } from './32003-restore-cluster.ts'
 import { verifyReplica } from './32004-verify-replica.ts'
 import { updateSchemaIds } from './32005-update-schema-ids.ts'
 import { fetchSchemaBackup } from './32006-fetch-schema-backup.ts'
+import { describeMirrors } from './32007-describe-mirrors.ts'
+import { alterMirrors } from './32008-alter-mirrors.ts'
+import { appendAt } from './32009-append-at.ts'
+import { commitMirrorOffsets } from './32010-commit-mirror-offsets.ts'
 
 export const privateApis = {
   describeEvents,
@@ -23,6 +27,10 @@ export const privateApis = {
   verifyReplica,
   updateSchemaIds,
   fetchSchemaBackup,
+  describeMirrors,
+  alterMirrors,
+  appendAt,
+  commitMirrorOffsets,
 } as const
 
 const privateKeyMin = 32_000

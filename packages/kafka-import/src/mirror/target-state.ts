@@ -1,0 +1,217 @@
+/** Reads and changes the mirror's state on the target cluster. */
+import { ClientError, type ClusterClient, formatKafkaError, RetriableError } from '@trimaran/client'
+import type { MirrorState } from '@trimaran/metadata'
+import { errorCodes, errorInfo, type IncomingResponseOf, privateApis } from '@trimaran/protocol'
+
+/** A topic on the target, and its mirror state. */
+export interface Mirror {
+  readonly name: string
+  readonly topicId: string
+  readonly partitionCount: number
+  readonly sourceClusterId: string
+  readonly sourceTopicId: string
+  readonly state: MirrorState
+  /** 0 for a topic without a mirror state. */
+  readonly revision: number
+  readonly details: string
+}
+
+type LeaderState = IncomingResponseOf<typeof privateApis.appendAt>['partitions'][number]
+
+interface PartitionEnd extends LeaderState {
+  readonly topic: string
+  readonly partition: number
+}
+
+/** Another command has changed a mirror state. Describe the mirrors again before continuing. */
+export class MirrorConflictError extends ClientError {}
+
+function throwOnError(
+  { errorCode, errorMessage }: { errorCode: number; errorMessage?: string | null },
+  action: string,
+): void {
+  if (errorCode === errorCodes.NONE) return
+  if (errorCode === errorCodes.INVALID_UPDATE_VERSION)
+    throw new MirrorConflictError(`Cannot ${action}: another command has changed the mirror.`)
+  const message = `Cannot ${action}: ${formatKafkaError(errorCode, errorMessage)}`
+  throw errorInfo(errorCode).retriable ? new RetriableError(message, true) : new ClientError(message)
+}
+
+async function requireMirrorSupport(target: ClusterClient): Promise<void> {
+  const broker = await target.anyBroker()
+  if (broker.versionOf(privateApis.alterMirrors) !== null) return
+  throw new ClientError(
+    `The target broker ${broker.host}:${broker.port} does not support mirrors. All of the target's nodes must run Trimaran 0.6.0 or later.`,
+  )
+}
+
+/** Returns the current states of the topics that have one. Null selects all topics. */
+export function describeMirrors(
+  target: ClusterClient,
+  topics: readonly string[] | null = null,
+): Promise<Mirror[]> {
+  return target.retry(async () => {
+    await requireMirrorSupport(target)
+    const request = { topics, isLocal: false, includesDetails: true }
+    const response = await target.request(privateApis.describeMirrors, request)
+    throwOnError(response, 'describe the mirrors')
+    return response.topics.map(topic => ({ ...topic, state: topic.state as MirrorState }))
+  })
+}
+
+/**
+ * Atomically stores each topic's `state` and `details`, if its `revision` is still current, and
+ * returns the topics with their new revisions. Repeating a change succeeds. Brokers apply it
+ * asynchronously; see `awaitMirrors`.
+ * @throws MirrorConflictError
+ */
+export function alterMirrors(
+  target: ClusterClient,
+  changes: readonly Mirror[],
+  { validateOnly = false } = {},
+): Promise<Mirror[]> {
+  const topics = changes.map(change => ({ ...change, expectedRevision: change.revision }))
+  return target.retry(async () => {
+    await requireMirrorSupport(target)
+    const response = await target.request(privateApis.alterMirrors, { validateOnly, topics })
+    throwOnError(response, 'change the mirror state')
+    return changes.map((change, index) => ({ ...change, revision: response.revisions[index] as number }))
+  })
+}
+
+/** Queries the leaders of all partitions. Call it within `retry`. */
+async function queryEnds(target: ClusterClient, mirrors: readonly Mirror[]): Promise<PartitionEnd[]> {
+  const metadata = await target.metadata(mirrors.map(({ name }) => name))
+  const topicsByName = new Map(metadata.topics.map(topic => [topic.name, topic]))
+  const partitions = mirrors.flatMap(({ name: topic, topicId, partitionCount }) => {
+    const found = topicsByName.get(topic)
+    if (found !== undefined) throwOnError(found, `describe the topic "${topic}" on the target`)
+    if (found?.topicId !== topicId || found.partitions.length < partitionCount)
+      throw new RetriableError(`The topic "${topic}" has changed on the target.`, true)
+    return found.partitions.map(({ partitionIndex: partition, leaderId }) => {
+      if (leaderId < 0) throw new RetriableError(`${topic}-${partition} has no leader on the target.`, true)
+      return { topic, topicId, partition, leaderId }
+    })
+  })
+  const query = { expectedEndOffset: -1, records: null, padToOffset: -1, logStartOffset: -1 }
+  const ends: PartitionEnd[] = []
+  for (const [leaderId, led] of Map.groupBy(partitions, each => each.leaderId)) {
+    const request = { timeoutMs: 0, partitions: led.map(each => ({ ...each, ...query })) }
+    const response = await (await target.broker(leaderId)).request(privateApis.appendAt, request)
+    for (const [index, { topic, partition }] of led.entries()) {
+      const result = response.partitions[index] as LeaderState
+      throwOnError(result, `read the offsets of ${topic}-${partition} on the target`)
+      ends.push({ ...result, topic, partition })
+    }
+  }
+  return ends
+}
+
+/**
+ * Waits until all live brokers and all leaders enforce these revisions or later ones, and returns
+ * the offsets of every partition. For a read-only state other than `mirroring`, it also waits until
+ * the logs are fully replicated, so that only the markers of open transactions can follow.
+ */
+export function awaitMirrors(target: ClusterClient, mirrors: readonly Mirror[]): Promise<PartitionEnd[]> {
+  const byName = new Map(mirrors.map(mirror => [mirror.name, mirror]))
+  const request = { topics: [...byName.keys()], isLocal: false, includesDetails: false }
+  return target.retry(async () => {
+    // Any broker may be a group or transaction coordinator. This request makes it catch up.
+    for (const { nodeId } of (await target.metadata([])).brokers) {
+      const response = await (await target.broker(nodeId)).request(privateApis.describeMirrors, request)
+      throwOnError(response, `confirm the mirror state on broker ${nodeId}`)
+    }
+    const ends = await queryEnds(target, mirrors)
+    for (const end of ends) {
+      const { revision, state } = byName.get(end.topic) as Mirror
+      const name = `${end.topic}-${end.partition}`
+      if (end.revision < revision)
+        throw new RetriableError(`The leader of ${name} has not applied the mirror state.`, true)
+      const isFinal = end.revision === revision && ['preparing', 'frozen', 'returned'].includes(state)
+      if (isFinal && !end.isFullyReplicated)
+        throw new RetriableError(`${name} is not fully replicated on the target.`, true)
+    }
+    return ends
+  })
+}
+
+type NewMirror = Omit<Mirror, 'state' | 'revision'>
+
+const nonEmptyTopics = (ends: readonly PartitionEnd[]): Set<string> =>
+  new Set(ends.filter(end => end.logEndOffset > 0).map(end => end.topic))
+
+function rejectNonEmpty(names: ReadonlySet<string>): void {
+  if (names.size === 0) return
+  throw new ClientError(
+    `Only a topic that never had records can become a mirror. Stop the producers of these topics on the target, and delete or exclude the topics: ${[...names].join(', ')}.`,
+  )
+}
+
+async function tryStartMirrors(target: ClusterClient, topics: readonly NewMirror[]): Promise<Mirror[]> {
+  const names = topics.map(({ name }) => name)
+  const wanted = topics.map((topic): Mirror => ({ ...topic, state: 'preparing', revision: 0 }))
+  // The offsets are read before the states, so records of a concurrent copier are not mistaken for
+  // those of a producer. This first check avoids interrupting the producers of a topic in use.
+  const used = nonEmptyTopics(await target.retry(() => queryEnds(target, wanted)))
+  const existing = await describeMirrors(target, names)
+  const existingNames = new Set(existing.map(({ name }) => name))
+  rejectNonEmpty(new Set([...used].filter(name => !existingNames.has(name))))
+  const added = wanted.filter(({ name }) => !existingNames.has(name))
+  const preparing = [
+    ...existing.filter(({ state }) => state === 'preparing'),
+    ...(added.length === 0 ? [] : await alterMirrors(target, added)),
+  ]
+  if (preparing.length > 0) {
+    const written = nonEmptyTopics(await awaitMirrors(target, preparing))
+    const verified = preparing.map(
+      (mirror): Mirror => ({ ...mirror, state: written.has(mirror.name) ? 'none' : 'mirroring' }),
+    )
+    await alterMirrors(target, verified)
+    rejectNonEmpty(written)
+  }
+  const mirrors = await describeMirrors(target, names)
+  await awaitMirrors(target, mirrors)
+  return mirrors
+}
+
+/** A concurrent command can win each of the two state changes. The rest is a margin. */
+const startAttemptsMax = 5
+
+/**
+ * Turns empty topics into mirrors, and resumes an interrupted call. Emptiness is verified after the
+ * topics have become read-only. A topic that already has a later state is returned unchanged, so
+ * the caller must check its state and source.
+ */
+export async function startMirrors(target: ClusterClient, topics: readonly NewMirror[]): Promise<Mirror[]> {
+  await alterMirrors(target, [], { validateOnly: true })
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await tryStartMirrors(target, topics)
+    } catch (error) {
+      if (!(error instanceof MirrorConflictError) || attempt === startAttemptsMax) throw error
+    }
+  }
+}
+
+interface TopicOffsets extends Pick<Mirror, 'topicId' | 'revision'> {
+  readonly partitions: readonly { partition: number; offset: number; metadata: string }[]
+}
+
+/**
+ * Stores a group's offsets without leader epochs. `revision` fences delayed requests.
+ * @throws MirrorConflictError if a topic has a later revision or is not mirroring
+ */
+export function commitMirrorOffsets(
+  target: ClusterClient,
+  groupId: string,
+  topics: readonly TopicOffsets[],
+): Promise<void> {
+  const action = `store the offsets of the group "${groupId}" on the target`
+  return target.retry(async () => {
+    const coordinator = await target.coordinator(groupId)
+    const response = await coordinator.request(privateApis.commitMirrorOffsets, { groupId, topics })
+    if (response.errorCode === errorCodes.UNKNOWN_MEMBER_ID)
+      throw new ClientError(`Cannot ${action}: it has members there. Stop them first.`)
+    throwOnError(response, action)
+  })
+}

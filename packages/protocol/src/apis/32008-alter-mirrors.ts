@@ -1,0 +1,31 @@
+import { api, array, boolean, int16, int32, nullable, string, struct, uuid } from '../schema.ts'
+
+/** AlterMirrors, a private API, changes the mirror states of topics atomically. */
+export const alterMirrors = api({
+  key: 32_008,
+  name: 'AlterMirrors',
+  versions: '0',
+  flexible: '0+',
+  request: {
+    /** Without topics, this checks that the cluster can have mirrors. */
+    validateOnly: boolean,
+    topics: array(
+      struct({
+        topicId: uuid,
+        /** 0 if the topic has no mirror state. */
+        expectedRevision: int32,
+        sourceClusterId: string,
+        sourceTopicId: uuid,
+        state: string,
+        details: string,
+      }),
+    ),
+  },
+  response: {
+    /** INVALID_UPDATE_VERSION if a topic does not have the expected revision. */
+    errorCode: int16,
+    errorMessage: nullable(string),
+    /** The new revisions, in request order. */
+    revisions: array(int32),
+  },
+})

@@ -1,0 +1,27 @@
+import { api, array, int16, int32, int64, string, struct, uuid } from '../schema.ts'
+
+/** CommitMirrorOffsets, a private API, stores an empty group's offsets for mirroring topics. */
+export const commitMirrorOffsets = api({
+  key: 32_010,
+  name: 'CommitMirrorOffsets',
+  versions: '0',
+  flexible: '0+',
+  request: {
+    groupId: string,
+    topics: array(
+      struct({
+        topicId: uuid,
+        /** The revision of the mirror state when the caller read these offsets. */
+        revision: int32,
+        partitions: array(struct({ partition: int32, offset: int64, metadata: string })),
+      }),
+    ),
+  },
+  response: {
+    /**
+     * The first error. Besides those of OffsetCommit, it is INVALID_UPDATE_VERSION if a topic has a
+     * later revision or is not mirroring. In that case nothing is stored.
+     */
+    errorCode: int16,
+  },
+})
