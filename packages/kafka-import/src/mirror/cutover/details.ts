@@ -1,0 +1,48 @@
+/** The resume state of `promote` and `back`, which is stored with each topic on the target. */
+import { CliError } from '@trimaran/common/tool'
+
+const markerBytes = 78
+
+/**
+ * The topic configs that make the source reject all records. Kafka applies the size limit to
+ * transaction markers too, and its coordinator does not retry a rejected marker, so the limit must
+ * admit one. A tiny record would also fit, but not after conversion to gzip, which skips markers.
+ */
+export const fenceConfigs: Readonly<Record<string, string>> = {
+  'max.message.bytes': String(markerBytes),
+  'compression.type': 'gzip',
+}
+
+/** Also recognizes a lower limit, which users may set as their own fence. */
+export const isFence = (maxMessageBytes: string | null | undefined): boolean =>
+  Number(maxMessageBytes ?? Infinity) <= markerBytes
+
+export interface ConfigValue {
+  readonly value: string
+  /** False if the topic inherits the value from the broker. */
+  readonly isOverride: boolean
+}
+
+export interface CutoverDetails {
+  /** Set while a command is unfinished. */
+  readonly step?: 'promoting' | 'cancelling' | 'replaying' | undefined
+  /**
+   * The source's values before the fence. They outlive the fence, because a delayed request of an
+   * interrupted command can set it again.
+   */
+  readonly fence?: Readonly<Record<string, ConfigValue>> | undefined
+  /** The log end offsets at promotion, by partition. */
+  readonly ends?: readonly number[] | undefined
+  /** The producer that every `back` command uses for this topic. */
+  readonly producer?: { readonly producerId: number; readonly producerEpoch: number } | undefined
+}
+
+export function decodeDetails(details: string): CutoverDetails {
+  try {
+    return details === '' ? {} : { ...(JSON.parse(details) as CutoverDetails) }
+  } catch {
+    throw new CliError('The mirror state has an unknown format. Upgrade the trimaran command.')
+  }
+}
+
+export const encodeDetails = (details: CutoverDetails): string => JSON.stringify(details)
