@@ -1,11 +1,12 @@
 /** Formats numbers, durations and names for use in sentences. */
 import type { NodeId, PartitionRange, TopicPartitions } from '@trimaran/common'
+import { formatDuration } from '@trimaran/common/duration'
 import { capitalize, formatBytes, formatList, formatNodes } from '@trimaran/common/format'
 import { printable } from '@trimaran/common/printable'
 import { formatNumber } from '@trimaran/common/tool'
 import { countInRanges } from '@trimaran/journal/partition-ranges'
 
-export { formatNumber }
+export { formatDuration, formatNumber }
 
 export const pluralize = (value: number, singular: string, plural = `${singular}s`): string =>
   `${formatNumber(value)} ${value === 1 ? singular : plural}`
@@ -50,23 +51,6 @@ const lowercasableFirstWord = /^(?:A|An|The|No|Nodes?|Groups?|Topics?|Log|Retent
 /** Turns a sentence into a clause that can be embedded in another. */
 export const toClause = (sentence: string): string =>
   sentence.replace(lowercasableFirstWord, word => word.toLowerCase()).replace(/\.$/, '')
-
-/** Formats a duration as `52 ms`, `8.2 s`, `3 min 11 s`, `2 h 5 min` or `12 days`. */
-export function formatDuration(ms: number): string {
-  if (ms < 999.5) return `${Math.max(0, Math.round(ms))} ms`
-  if (ms < 9950) return `${Number((ms / 1000).toFixed(1))} s`
-  const seconds = Math.round(ms / 1000)
-  if (seconds < 60) return `${seconds} s`
-  const minutes = Math.floor(seconds / 60)
-  if (minutes < 60) return withRemainder(`${minutes} min`, seconds % 60, 's')
-  const hours = Math.floor(minutes / 60)
-  return hours < 48
-    ? withRemainder(`${hours} h`, minutes % 60, 'min')
-    : `${formatNumber(hours / 24)} days`
-}
-
-const withRemainder = (large: string, rest: number, unit: string): string =>
-  rest === 0 ? large : `${large} ${rest} ${unit}`
 
 /** Formats only the largest unit, for estimates. */
 export const formatApproximateDuration = (ms: number): string =>

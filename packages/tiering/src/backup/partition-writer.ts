@@ -6,11 +6,12 @@
 import type { LeaderEpoch, Offset, ProducerId } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import { type Fetched, offsetAfter, type PartitionLog } from '@trimaran/log'
+import { committedBatches } from '@trimaran/protocol/committed-batches'
 import type { Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { encodeChunk } from '../format/chunk.ts'
 import { encodeJson } from '../format/document.ts'
-import { committedBatches, trackTransactions } from './committed-batches.ts'
+import { trackTransactions } from './track-transactions.ts'
 import {
   type BackupChunk,
   backupSizeBytes,

@@ -1,21 +1,29 @@
-import { ClusterError, type Offset, type ProducerId, type Steps } from '@trimaran/common'
-import type { Fetched } from '@trimaran/log'
+import { ClusterError, type ProducerId, type Steps } from '@trimaran/common'
+import { int16At, setInt16 } from '../big-endian.ts'
 import {
   ATTRIBUTES_OFFSET,
-  int16At,
   readBatchHeader,
-  setInt16,
   transactionalBit,
   updateCrc,
   verifyBatchCrc,
-} from '@trimaran/protocol'
+} from './batch.ts'
+
+interface Fetched {
+  /** Complete batches. `forEachBatch` finds their end in a Fetch response. */
+  readonly records: Uint8Array
+  /** Every aborted transaction that overlaps the batches, including those that began earlier. */
+  readonly abortedTransactions:
+    | readonly { readonly producerId: number; readonly firstOffset: number }[]
+    | null
+}
 
 /** The producer ID, producer epoch and base sequence are adjacent in the batch header. */
 const producerFields = { from: 43, to: 57 }
 
 /**
  * Returns the batches that a read_committed consumer would see, as if a plain producer had written
- * them. A log built from them needs neither producer state nor transaction markers.
+ * them. A log built from them needs neither producer state nor transaction markers. A delete
+ * horizon is kept, because the record timestamps are relative to it.
  */
 export function* committedBatches(
   { records, abortedTransactions }: Fetched,
@@ -59,27 +67,4 @@ function removeProducer(batch: Uint8Array): void {
   batch.fill(0xff, producerFields.from, producerFields.to)
   setInt16(batch, ATTRIBUTES_OFFSET, int16At(batch, ATTRIBUTES_OFFSET) & ~transactionalBit)
   updateCrc(batch, 0, batch.length)
-}
-
-/**
- * Updates the first offsets of the open transactions with these batches. Returns the offset after
- * their last transaction marker, or null if they have none.
- */
-export function* trackTransactions(
-  records: Uint8Array,
-  open: Map<ProducerId, Offset>,
-): Steps<Offset | null> {
-  let endOffset = null
-  for (let position = 0; position < records.length;) {
-    const { producerId, baseOffset, isControl, isTransactional, sizeBytes } = readBatchHeader(
-      records,
-      position,
-    )
-    position += sizeBytes
-    if (isControl) endOffset = baseOffset + 1
-    if (isControl) open.delete(producerId)
-    else if (isTransactional && !open.has(producerId)) open.set(producerId, baseOffset)
-    yield
-  }
-  return endOffset
 }

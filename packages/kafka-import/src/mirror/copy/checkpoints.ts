@@ -1,0 +1,145 @@
+/**
+ * A checkpoint records what was read from a source partition. It is stored in a reserved group on
+ * the target before the batches are appended, so it also covers appends that arrive late.
+ */
+import { requireSuccess, retryUnlessSuccess } from '@trimaran/admin/client'
+import { groupByTopic } from '@trimaran/admin/partitions'
+import { splitIntoChunks } from '@trimaran/admin/request-round'
+import type { ClusterClient } from '@trimaran/client'
+import { partitionName } from '@trimaran/client/partition-name'
+import { noEpoch } from '@trimaran/common'
+import { mirrorGroupId } from '@trimaran/metadata'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { commitMirrorOffsets } from '../target-state.ts'
+import type { Route } from './routes.ts'
+import type { Stop } from './stops.ts'
+
+type OffsetRange = readonly [start: number, end: number]
+
+export interface Checkpoint {
+  /** Stored as the committed offset. The broker accepts each version once: a compare-and-set. */
+  readonly version: number
+  /** The end of the batches that were read, or null before the first fetch. */
+  readonly readEndOffset: number | null
+  /** The source's leader epoch of the batch before `readEndOffset`. */
+  readonly epoch: number
+  /** Sorted ranges with nothing to copy, such as markers, which the target's log end cannot show. */
+  readonly skipped: readonly OffsetRange[]
+  /** The source's last stable offset at a time. Later tombstones had not begun to expire then. */
+  readonly milestone: { readonly offset: number; readonly atMs: number } | null
+  /** No missing tombstone began to expire before this time. Null if the user accepted the risk. */
+  readonly completeAtMs: number | null
+  /** The lowest `delete.retention.ms` since `completeAtMs`, or null without compaction. */
+  readonly deleteRetentionMs: number | null
+  /** `offset` is the position at which the copy stopped. */
+  readonly stop: (Stop & { readonly offset: number }) | null
+}
+
+export const emptyCheckpoint: Checkpoint = {
+  version: 0,
+  readEndOffset: null,
+  epoch: noEpoch,
+  skipped: [],
+  milestone: null,
+  completeAtMs: null,
+  deleteRetentionMs: null,
+  stop: null,
+}
+
+/** Returns the source offset from which a target log with this end continues. */
+export const resumeOffset = ({ skipped }: Checkpoint, targetEndOffset: number): number =>
+  skipped.reduce(
+    (offset, [start, end]) => (start <= offset ? Math.max(offset, end) : offset),
+    targetEndOffset,
+  )
+
+/** Two are needed, unless appends fail repeatedly. A forgotten range is fetched again. */
+const skippedRangesMax = 8
+
+/** Adds a range, merges adjacent ones, and drops those that the target's log has passed. */
+export function addSkipped(
+  { skipped }: Checkpoint,
+  added: OffsetRange,
+  targetEndOffset: number,
+): OffsetRange[] {
+  const merged: [number, number][] = []
+  for (const [start, end] of [...skipped, added].toSorted((a, b) => a[0] - b[0])) {
+    if (end <= Math.max(start, targetEndOffset)) continue
+    const last = merged.at(-1)
+    if (last !== undefined && start <= last[1]) last[1] = Math.max(last[1], end)
+    else merged.push([start, end])
+  }
+  return merged.slice(0, skippedRangesMax)
+}
+
+function decodeCheckpoint(text: string, { mirror }: Route): Checkpoint {
+  try {
+    const stored = JSON.parse(text) as { topicId?: string; checkpoint: Checkpoint }
+    // Offsets are stored by name, and can briefly outlive a deleted topic.
+    return stored.topicId === mirror.topicId ? stored.checkpoint : emptyCheckpoint
+  } catch {
+    // A partition that has records but no readable checkpoint is reported as stopped.
+    return emptyCheckpoint
+  }
+}
+
+const singleGroupVersion = 7
+
+/** Returns the checkpoints in the order of `routes`. */
+export function readCheckpoints(
+  target: ClusterClient,
+  routes: readonly Route[],
+): Promise<Checkpoint[]> {
+  const topics = groupByTopic(routes, each => each.partition).map(({ name, partitions }) => ({
+    name,
+    partitionIndexes: partitions,
+  }))
+  return target.retry(async () => {
+    const coordinator = await target.coordinator(mirrorGroupId)
+    const request = { groupId: mirrorGroupId, topics }
+    const response = await coordinator.requestUpTo(apis.offsetFetch, singleGroupVersion, request)
+    retryUnlessSuccess({ ...response, groupId: mirrorGroupId })
+    const stored = new Map(
+      response.topics.flatMap(({ name, partitions }) =>
+        partitions.map(each => [partitionName(name, each.partitionIndex), each] as const),
+      ),
+    )
+    return routes.map(route => {
+      const {
+        errorCode = errorCodes.NONE,
+        metadata,
+        committedOffset = 0,
+      } = stored.get(route.name) ?? {}
+      requireSuccess({ errorCode, topic: route.topic })
+      return { ...decodeCheckpoint(metadata || '{}', route), version: Math.max(0, committedOffset) }
+    })
+  })
+}
+
+/** A commit must fit into a batch of 1 MiB, and a checkpoint with a stop can take 2 kB. */
+const checkpointsPerCommitMax = 400
+
+/**
+ * Each checkpoint must have the version after the one that it was derived from.
+ * @throws MirrorConflictError if another command was first
+ */
+export async function writeCheckpoints(
+  target: ClusterClient,
+  updates: readonly { readonly route: Route; readonly checkpoint: Checkpoint }[],
+): Promise<void> {
+  for (const chunk of splitIntoChunks(updates, checkpointsPerCommitMax)) {
+    const topics = Array.from(
+      Map.groupBy(chunk, each => each.route.mirror),
+      ([{ topicId, revision }, ofTopic]) => ({
+        topicId,
+        revision,
+        partitions: ofTopic.map(({ route, checkpoint: { version, ...checkpoint } }) => ({
+          partition: route.partition,
+          offset: version,
+          metadata: JSON.stringify({ topicId, checkpoint }),
+        })),
+      }),
+    )
+    await commitMirrorOffsets(target, mirrorGroupId, topics)
+  }
+}

@@ -1,0 +1,169 @@
+/**
+ * Schedules the pipeline: one fetch per source leader and one append per target leader at a time,
+ * so an unavailable broker delays only its own partitions.
+ */
+import { partitionKey, TokenBucket } from '@trimaran/common'
+import { type MirrorContext, pause } from '../context.ts'
+import { describeMirrors, type Mirror } from '../target-state.ts'
+import { PartitionCopy, type Session } from './partition-copy.ts'
+import { failureMessage } from './requests.ts'
+import { leaderPair, readRoutes, type Route } from './routes.ts'
+import { appendStage, fetchStage, openSessions } from './stages.ts'
+import type { StoppedPartition } from './stops.ts'
+
+interface CopierOptions {
+  readonly topics: readonly string[]
+  readonly bytesPerSecond?: number | undefined
+  readonly acceptsGap?: (route: Route) => boolean
+  readonly padOffsetOf?: (route: Route) => number
+}
+
+/** Large enough to amortize a checkpoint and a replicated append. */
+const fetchBytesMax = 8 * 1024 * 1024
+/** Per target leader: one append in flight, and the next one ready. */
+const queuedBytesMax = 1.5 * fetchBytesMax
+const queuedChunksMax = 2
+/** With a throttle, a fetch is worth this much time, so that the traffic is smooth. */
+const throttleSliceSeconds = 0.25
+const tickMs = 50
+const refreshIntervalMs = 5000
+const refreshAfterFailureMs = 500
+
+export class Copier {
+  /** The partitions of the topics that are mirroring. */
+  partitions: readonly PartitionCopy[] = []
+  /** The selected topics that still exist, or null until they are known. */
+  mirrors: readonly Mirror[] | null = null
+  /** Why the metadata could not be refreshed. */
+  problem: string | null = null
+  copiedBytes = 0
+  readonly #context: MirrorContext
+  readonly #options: CopierOptions
+  readonly #finished = new AbortController()
+  readonly #runningTasks = new Set<string>()
+  readonly #throttle: TokenBucket | null
+  readonly #fetchBytes: number
+  #refreshedAtMs = -Infinity
+  #failure: { readonly error: unknown } | null = null
+
+  constructor(context: MirrorContext, options: CopierOptions) {
+    const signal = AbortSignal.any([context.signal, this.#finished.signal])
+    this.#context = {
+      ...context,
+      signal,
+      onEvent: event => (signal.aborted ? undefined : context.onEvent(event)),
+    }
+    this.#options = options
+    const { bytesPerSecond = Infinity } = options
+    const sliceBytes = Math.ceil(bytesPerSecond * throttleSliceSeconds)
+    this.#fetchBytes = Math.min(fetchBytesMax, sliceBytes)
+    this.#throttle =
+      bytesPerSecond === Infinity
+        ? null
+        : new TokenBucket(bytesPerSecond, sliceBytes, context.clock.monotonicMs())
+  }
+
+  get stopped(): StoppedPartition[] {
+    return this.partitions.flatMap(({ route: { topic, partition }, stop }) =>
+      stop === null ? [] : { topic, partition, ...stop },
+    )
+  }
+
+  /**
+   * Copies until `poll` returns a result, or returns null if the context is aborted. Requests in
+   * flight are abandoned, which is as safe as a crash.
+   */
+  async run<T>(poll: () => T | null): Promise<T | null> {
+    try {
+      while (!this.#context.signal.aborted) {
+        if (this.#failure !== null) throw this.#failure.error
+        const result = poll()
+        if (result !== null) return result
+        this.#schedule()
+        await pause(this.#context, tickMs)
+      }
+      return null
+    } finally {
+      this.#finished.abort()
+    }
+  }
+
+  /** Starts a task unless one with this key is running. If it throws, so does `run`. */
+  startTask(key: string, task: (context: MirrorContext) => Promise<void>): void {
+    if (this.#runningTasks.has(key)) return
+    this.#runningTasks.add(key)
+    task(this.#context)
+      .then(() => {
+        this.#runningTasks.delete(key)
+        this.#schedule()
+      })
+      .catch((error: unknown) => (this.#failure ??= { error }))
+  }
+
+  #schedule(): void {
+    if (this.#context.signal.aborted) return
+    const { acceptsGap = () => false, padOffsetOf = () => -1 } = this.#options
+    const nowMs = this.#context.clock.monotonicMs()
+    const isFailing =
+      this.problem !== null ||
+      this.partitions.some(each => each.problem !== null && each.stop === null)
+    if (nowMs - this.#refreshedAtMs >= (isFailing ? refreshAfterFailureMs : refreshIntervalMs))
+      this.startTask('refresh', () => this.#refresh())
+    const closed = this.partitions.filter(
+      each => each.session === null && each.isRoutable && each.retryAtMs <= nowMs,
+    )
+    for (const [leaders, copies] of Map.groupBy(closed, each => leaderPair(each.route)))
+      this.startTask(`open ${leaders}`, context => openSessions(context, copies, acceptsGap))
+    const sessions = this.partitions.map(each => each.session).filter(each => each !== null)
+    const queued = sessions.filter(each => each.queue.length > 0)
+    const fullLeaders = new Set<number>()
+    for (const [leaderId, led] of Map.groupBy(queued, each => each.route.targetLeaderId)) {
+      const bytes = led
+        .flatMap(each => each.queue)
+        .reduce((sum, each) => sum + each.fetchedBytes, 0)
+      if (bytes >= queuedBytesMax) fullLeaders.add(leaderId)
+      this.startTask(`append ${leaderId}`, async context => {
+        const appendedBytes = await appendStage(context, leaderId, led, padOffsetOf)
+        this.copiedBytes += appendedBytes
+      })
+    }
+    if ((this.#throttle?.waitMs(nowMs) ?? 0) > 0) return
+    const due = sessions.filter(
+      ({ isClosing, fetchAtMs, queue, route }) =>
+        !isClosing &&
+        fetchAtMs <= nowMs &&
+        queue.length < queuedChunksMax &&
+        !fullLeaders.has(route.targetLeaderId),
+    )
+    for (const [leaderId, led] of Map.groupBy(due, each => each.route.sourceLeaderId))
+      this.startTask(`fetch ${leaderId}`, () => this.#fetch(leaderId, led))
+  }
+
+  async #fetch(leaderId: number, sessions: readonly Session[]): Promise<void> {
+    const bytes = await fetchStage(this.#context, leaderId, sessions, this.#fetchBytes)
+    this.#throttle?.take(bytes, this.#context.clock.monotonicMs())
+  }
+
+  async #refresh(): Promise<void> {
+    const { target, clock } = this.#context
+    const keyOf = ({ mirror, partition }: Route): string => partitionKey(mirror.topicId, partition)
+    try {
+      const mirrors = await describeMirrors(target, this.#options.topics)
+      const routes = await readRoutes(
+        this.#context,
+        mirrors.filter(each => each.state === 'mirroring'),
+      )
+      const known = new Map(this.partitions.map(each => [keyOf(each.route), each]))
+      this.partitions = routes.map(route => {
+        const copy = known.get(keyOf(route)) ?? new PartitionCopy(clock, route)
+        copy.reroute(route)
+        return copy
+      })
+      this.mirrors = mirrors
+      this.problem = null
+    } catch (error) {
+      this.problem = `Cannot refresh the metadata: ${failureMessage(error)}`
+    }
+    this.#refreshedAtMs = clock.monotonicMs()
+  }
+}

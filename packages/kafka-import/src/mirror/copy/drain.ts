@@ -1,0 +1,61 @@
+/** The final copy of a promotion. It is safe beside a running copier. */
+import { CliError } from '@trimaran/common/tool'
+import type { MirrorContext } from '../context.ts'
+import { MirrorConflictError } from '../target-state.ts'
+import { Copier } from './copier.ts'
+import { ProgressReporter, summarizeNames } from './progress.ts'
+import type { Route } from './routes.ts'
+import type { StoppedPartition } from './stops.ts'
+
+/** The source's end offsets, by topic and partition. */
+type Ends = ReadonlyMap<string, readonly number[]>
+
+/** Applications are stopped during a drain, so it outlasts a failover but not an outage. */
+const stallTimeoutMs = 60_000
+
+async function copyTo(
+  context: MirrorContext,
+  ends: Ends,
+  pads: boolean,
+): Promise<StoppedPartition[]> {
+  const endOf = ({ topic, partition }: Route): number => ends.get(topic)?.[partition] ?? -1
+  const copier = new Copier(context, {
+    topics: [...ends.keys()],
+    ...(pads ? { padOffsetOf: endOf } : {}),
+  })
+  const reporter = new ProgressReporter(context, copier)
+  const partitionCount = [...ends.values()].flat().length
+  let progress = { offsets: 0, atMs: context.clock.monotonicMs() }
+  const result = await copier.run(() => {
+    const { mirrors, stopped } = copier
+    if (mirrors !== null && mirrors.filter(each => each.state === 'mirroring').length < ends.size)
+      throw new MirrorConflictError(
+        'Another command has promoted or deleted a topic during the copy.',
+      )
+    if (stopped.length > 0) return stopped
+    const selected = copier.partitions.filter(each => endOf(each.route) >= 0)
+    const pending = selected.filter(each => each.completedOffset < endOf(each.route))
+    if (pending.length === 0 && selected.length === partitionCount) return []
+    reporter.poll()
+    const atMs = context.clock.monotonicMs()
+    const offsets = selected.reduce(
+      (sum, each) => sum + Math.min(each.position?.offset ?? 0, endOf(each.route)),
+      0,
+    )
+    if (offsets > progress.offsets) progress = { offsets, atMs }
+    if (atMs - progress.atMs < stallTimeoutMs) return null
+    const names = summarizeNames(pending.map(each => each.route.name)) || 'the topics'
+    const cause = pending[0]?.problem?.message ?? copier.problem ?? 'Run `trimaran mirror status`.'
+    throw new CliError(`The copy of ${names} has made no progress for a minute. ${cause}`)
+  })
+  if (result === null) throw new CliError('Interrupted. Run the command again to continue.')
+  return result
+}
+
+/** Copies records and log starts up to `ends`. Returns early with any partitions that stop. */
+export const drain = (context: MirrorContext, ends: Ends): Promise<StoppedPartition[]> =>
+  copyTo(context, ends, false)
+
+/** Like `drain`, but also pads the logs that end in markers, aborted or deleted records. */
+export const drainAndPad = (context: MirrorContext, ends: Ends): Promise<StoppedPartition[]> =>
+  copyTo(context, ends, true)

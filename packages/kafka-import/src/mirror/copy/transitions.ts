@@ -1,0 +1,103 @@
+/** Derives a partition's next checkpoint and append. This module performs no I/O. */
+import { noEpoch } from '@trimaran/common'
+import { addSkipped, type Checkpoint } from './checkpoints.ts'
+import type { Chunk } from './chunks.ts'
+import type { Position } from './positions.ts'
+import type { Route } from './routes.ts'
+import { type Stop, stops } from './stops.ts'
+
+export const recordStop = ({ checkpoint, offset }: Position, stop: Stop): Checkpoint => ({
+  ...checkpoint,
+  version: checkpoint.version + 1,
+  stop: { ...stop, offset },
+})
+
+/** Skips to the source's log start, and suspends the tombstone check until the copy catches up. */
+export function acceptGap({ checkpoint, offset, source, target }: Position): Checkpoint {
+  const isUnread = source.logStartOffset > (checkpoint.readEndOffset ?? 0)
+  return {
+    ...checkpoint,
+    ...(isUnread ? { readEndOffset: source.logStartOffset, epoch: noEpoch } : {}),
+    version: checkpoint.version + 1,
+    skipped: addSkipped(checkpoint, [offset, source.logStartOffset], target.logEndOffset),
+    milestone: null,
+    completeAtMs: null,
+    stop: null,
+  }
+}
+
+function trackTombstones(route: Route, { checkpoint, offset, target }: Position, chunk: Chunk) {
+  const newest = { offset: chunk.source.lastStableOffset, atMs: chunk.requestedAtMs }
+  const restart = { milestone: newest, deleteRetentionMs: route.deleteRetentionMs }
+  // A tombstone matters only if the target holds an earlier record that it could delete.
+  const isEmpty = target.logEndOffset <= chunk.source.logStartOffset
+  if (isEmpty || offset >= newest.offset)
+    return { ...restart, completeAtMs: newest.atMs, isExposed: false }
+  const milestone = checkpoint.milestone ?? newest
+  const isReached = offset >= milestone.offset
+  const completeAtMs = isReached ? milestone.atMs : checkpoint.completeAtMs
+  const lowestMs = Math.min(
+    checkpoint.deleteRetentionMs ?? Infinity,
+    route.deleteRetentionMs ?? Infinity,
+  )
+  const isExposed =
+    chunk.isCompacted && completeAtMs !== null && chunk.receivedAtMs - completeAtMs >= lowestMs
+  if (isReached && !isExposed) return { ...restart, completeAtMs, isExposed }
+  return {
+    milestone,
+    deleteRetentionMs: lowestMs === Infinity ? null : lowestMs,
+    completeAtMs,
+    isExposed,
+  }
+}
+
+/** An idle compacted partition records that it is complete this often. */
+const idleIntervalMs = ({ deleteRetentionMs }: Route): number =>
+  deleteRetentionMs === null ? Infinity : Math.max(1000, Math.min(deleteRetentionMs / 10, 60_000))
+
+/** Returns the checkpoint to store before appending the chunk, or the current one if it suffices. */
+export function nextCheckpoint(route: Route, position: Position, chunk: Chunk): Checkpoint {
+  const { checkpoint, offset, target } = position
+  const { logEndOffset } = target
+  if (chunk.stop !== null) return recordStop(position, chunk.stop)
+  // Batch boundaries change only if the log was rewritten.
+  if (chunk.range !== null && chunk.range[0] < logEndOffset)
+    return recordStop(position, stops.truncated(route, logEndOffset))
+  const { isExposed, ...tombstones } = trackTombstones(route, position, chunk)
+  if (isExposed)
+    return recordStop(position, stops.tombstones(route, offset, tombstones.deleteRetentionMs ?? 0))
+  const isNew = chunk.endOffset > (checkpoint.readEndOffset ?? -1)
+  const isDue =
+    (tombstones.completeAtMs ?? 0) - (checkpoint.completeAtMs ?? 0) >= idleIntervalMs(route)
+  if (chunk.endOffset === offset && !isNew && !isDue && checkpoint.stop === null) return checkpoint
+  const [start, end] = chunk.range ?? [offset, offset]
+  const skipped = addSkipped(checkpoint, [logEndOffset, Math.max(start, offset)], logEndOffset)
+  return {
+    ...checkpoint,
+    ...tombstones,
+    ...(isNew ? { readEndOffset: chunk.endOffset, epoch: chunk.epoch } : {}),
+    version: checkpoint.version + 1,
+    skipped: addSkipped({ ...checkpoint, skipped }, [end, chunk.endOffset], logEndOffset),
+    stop: null,
+  }
+}
+
+/** Returns null if the target needs no change. Padding covers only offsets that were read. */
+export function nextAppend(route: Route, { target }: Position, chunk: Chunk, padOffset: number) {
+  const recordsEndOffset = chunk.range?.[1] ?? target.logEndOffset
+  const needsPadding = recordsEndOffset < padOffset && padOffset <= chunk.endOffset
+  const startOffset = Math.min(
+    chunk.source.logStartOffset,
+    needsPadding ? padOffset : recordsEndOffset,
+  )
+  const movesStart = startOffset > target.logStartOffset
+  if (chunk.range === null && !needsPadding && !movesStart) return null
+  return {
+    topicId: route.mirror.topicId,
+    partition: route.partition,
+    expectedEndOffset: target.logEndOffset,
+    records: chunk.range === null ? null : chunk.records,
+    padToOffset: needsPadding ? padOffset : -1,
+    logStartOffset: movesStart ? startOffset : -1,
+  }
+}
