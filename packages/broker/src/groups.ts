@@ -9,6 +9,8 @@ import {
   type Delta,
   resolveGroupSettings,
   type Image,
+  isMigrating,
+  mirrorGroupId,
   consumerOffsetsTopic,
 } from '@trimaran/metadata'
 import { ReplicatedLog, type ReplicatedLogOptions } from './coordinator-log.ts'
@@ -40,6 +42,8 @@ export class Groups {
       log: this.#log,
       config: {
         ...config.groups,
+        retainsOffsets: name => isMigrating(image().topicsByName.get(name)),
+        hiddenGroupId: mirrorGroupId,
         topicIdOf: name => image().topicsByName.get(name)?.id,
         topics: () => (this.#topics ??= buildTopicsView(image())),
         settingsOf: groupId => resolveGroupSettings(image(), config.properties, groupId, nodeId),

@@ -3,7 +3,7 @@
  * are validated together in one job, which may run on a worker thread.
  */
 import type { JobPayload, TopicId } from '@trimaran/common'
-import { type TopicImage, internalTopics } from '@trimaran/metadata'
+import { type TopicImage, internalTopics, readOnlyReason } from '@trimaran/metadata'
 import {
   type apis,
   type BatchHeader,
@@ -120,9 +120,15 @@ const unknownPartition: Rejected = { errorCode: errorCodes.UNKNOWN_TOPIC_OR_PART
 /** A placeholder until the job returns. */
 const unchecked: Rejected = { errorCode: errorCodes.UNKNOWN_SERVER_ERROR }
 
-function validateAcksAndTopic({ acks }: Request, topic: TopicImage | undefined): Rejected | null {
+function validateAcksAndTopic(
+  { acks, transactionalId }: Request,
+  topic: TopicImage | undefined,
+): Rejected | null {
   if (acks !== 0 && acks !== 1 && acks !== -1)
     return { errorCode: errorCodes.INVALID_REQUIRED_ACKS }
+  // The leader checks every append, but verification would add the partition to the transaction.
+  const reason = transactionalId === null ? null : readOnlyReason(topic)
+  if (reason !== null) return { errorCode: errorCodes.POLICY_VIOLATION, errorMessage: reason }
   if (topic === undefined || !internalTopics.has(topic.name)) return null
   const errorMessage = `${topic.name} is an internal topic that only brokers can write to`
   return { errorCode: errorCodes.INVALID_TOPIC_EXCEPTION, errorMessage }

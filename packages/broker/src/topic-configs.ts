@@ -4,6 +4,7 @@ import {
   effectiveBrokerConfig,
   effectiveTopicConfig,
   type Image,
+  isMigrating,
   Settings,
   type TopicConfig,
 } from '@trimaran/metadata'
@@ -32,6 +33,17 @@ export function topicReplicaConfig(
   topicName: string,
 ): TopicReplicaConfig {
   const topic = topicConfig(image, config, brokerId, topicName)
+  const topicImage = image.topicsByName.get(topicName)
+  if (isMigrating(topicImage)) {
+    const suspended = { retentionMs: -1, retentionBytes: -1, uncleanLeaderElectionEnable: false }
+    const held = replicaConfig(
+      { ...topic, ...suspended },
+      producerIdExpirationMs(image, config, brokerId),
+    )
+    // A mirror can run for weeks, so it is compacted. Replaying a frozen topic needs every record.
+    const compactionHold = topicImage?.mirror?.state === 'frozen' ? 'all' : 'tombstones'
+    return { ...held, log: { ...held.log, compactionHold } }
+  }
   // Any change of a broker config yields a new `topic`, so the cached expiration is never stale.
   return replicaConfigs.get(config, topic, () =>
     replicaConfig(topic, producerIdExpirationMs(image, config, brokerId)),

@@ -15,6 +15,7 @@ import {
   dynamicSecurityProblem,
   effectiveBrokerConfig,
   enablesTiering,
+  isMigrating,
   isTieredTopic,
   type MetadataRecord,
   noConfigs,
@@ -49,6 +50,10 @@ type Change = Resource['changes'][number]
 
 const minInsyncKey = 'min.insync.replicas'
 const uncleanElectionKey = 'unclean.leader.election.enable'
+
+const conflictsWithMigration = ({ key, value }: ConfigRecord): boolean =>
+  [uncleanElectionKey, 'remote.storage.enable'].includes(key) &&
+  value?.trim().toLowerCase() === 'true'
 
 /** Validates a topic's config overrides: first each value, then the constraints between them. */
 export function checkTopicConfigs(
@@ -276,6 +281,11 @@ function alterResource(
     [...after].map(([name, value]) => ({ name, value })),
   )
   if (isFailure(outcome)) return rejected(outcome)
+  const conflict = records.find(conflictsWithMigration)
+  if (conflict && isFromClient && isMigrating(cluster.image.topicsByName.get(resourceName))) {
+    const message = `${conflict.key} cannot be enabled until "trimaran mirror" has finished moving ${resourceName}.`
+    return rejected(failure('INVALID_CONFIG', message))
+  }
   if (enablesTiering(before) === enablesTiering(after)) return { records, outcome }
   if (enablesTiering(after)) {
     // Check only client requests. After `quorum recover`, brokers re-enable tiering on topics whose

@@ -53,6 +53,7 @@ import { updateFeatures } from './features.ts'
 import { assertReadable, isNewCluster, upgradeFormatVersion } from './format-version.ts'
 import { bootstrapSecurity } from './initial-security.ts'
 import { updateLogDirState } from './log-dirs.ts'
+import { alterMirrors } from './mirror.lazy.ts'
 import { BrokerSessions } from './broker-sessions.ts'
 import { ReplicaReports } from './replica-reports.ts'
 import { SuspendedLeaders } from './suspended-leaders.ts'
@@ -372,6 +373,8 @@ export class Controller {
         return alterConfigs(cluster, command.request)
       case 'updateFeatures':
         return updateFeatures(cluster, command.request)
+      case 'alterMirrors':
+        return alterMirrors(cluster, command.request)
       case 'electLeaders':
         return electLeaders(cluster, command.request)
       case 'alterPartitionReassignments':

@@ -2,6 +2,7 @@ import { noLeader, type TopicId } from '@trimaran/common'
 import {
   type ControllerRequests,
   includesPartition,
+  isMigrating,
   type MetadataRecord,
   type CallOutcome,
   type PartitionImage,
@@ -60,6 +61,14 @@ function elect(
   kind: Kind,
   { topicId, topicName, partition }: NamedPartition,
 ): { readonly record: MetadataRecord | null; readonly outcome: CallOutcome } {
+  const isUnavailable = () =>
+    partition.leader === noLeader || isLedByCorruptReplica(cluster, topicId, partition)
+  if (kind === 'unclean' && isMigrating(cluster.image.topicsById.get(topicId)) && isUnavailable()) {
+    const message =
+      'An unclean election would lose records during a migration. Restore an in-sync replica. ' +
+      'Otherwise delete a mirror and copy it again, or cancel "trimaran mirror back".'
+    return { record: null, outcome: failure('POLICY_VIOLATION', message) }
+  }
   if (kind === 'unclean' && isLedByCorruptReplica(cluster, topicId, partition)) {
     // A new leader epoch with `recovering` set makes the leader continue without the corrupt
     // records.

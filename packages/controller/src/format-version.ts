@@ -6,6 +6,7 @@ import {
   type MetadataRecord,
   newestFormatVersion,
   packedTierFormatVersion,
+  untilAllAreUpgraded,
 } from '@trimaran/metadata'
 import type { Cluster } from './cluster.ts'
 
@@ -30,6 +31,19 @@ export function commonFormatVersion({ image, config, isBootstrapping }: Cluster)
   for (const brokerId of image.brokers.keys())
     common = Math.min(common, reported.get(brokerId) ?? 0)
   return Math.max(common, image.formatVersion)
+}
+
+/**
+ * Returns why a feature cannot raise the format to `version`, as the end of a sentence, or null.
+ * Every later format also changes the bucket format, which needs the operator's consent.
+ */
+export function formatUpgradeBlocker(cluster: Cluster, version: number): string | null {
+  const { image, config } = cluster
+  if (commonFormatVersion(cluster) < version) return untilAllAreUpgraded
+  const hasOldTier = image.tier !== null && image.formatVersion < packedTierFormatVersion
+  return hasOldTier && config.upgradesTierFormat !== true
+    ? 'until tiered storage is upgraded with remote.log.format.upgrade.enable=true'
+    : null
 }
 
 /** Returns the record that upgrades the metadata format, if all nodes support a newer one. */

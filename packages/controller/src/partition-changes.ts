@@ -1,5 +1,5 @@
 import { type BrokerId, noLeader, partitionKey, type TopicId } from '@trimaran/common'
-import { configKey, isInOfflineLogDir } from '@trimaran/metadata'
+import { configKey, isInOfflineLogDir, isMigrating } from '@trimaran/metadata'
 import type {
   Image,
   MetadataRecord,
@@ -353,7 +353,8 @@ export function defaultChangeOptions(
       cluster.suspendedLeaders.get(cluster, topicId, partition),
     isOffline: (id, topicId, partition) => isInOfflineLogDir(cluster.image, id, topicId, partition),
     minInsyncReplicas: isMinIsrStored(cluster.image, topicName) ? config.minInsyncReplicas : 1,
-    unclean: config.uncleanLeaderElectionEnable,
+    unclean:
+      config.uncleanLeaderElectionEnable && !isMigrating(cluster.image.topicsByName.get(topicName)),
     remoteLogs: cluster.image.tier === null ? undefined : cluster.image.remoteLogs,
     reportedLog: (topicId, partition, brokerId) =>
       cluster.replicaReports.reportedLog(cluster.image, topicId, partition, brokerId),

@@ -9,6 +9,7 @@ export const userOperations: ReadonlySet<RequestKind> = new Set([
   'createPartitions',
   'alterConfigs',
   'updateFeatures',
+  'alterMirrors',
   'alterPartitionReassignments',
   'beginRestore',
   'restoreMetadata',

@@ -7,6 +7,10 @@ import type { ShareStateOperation, ShareStateResult } from './share-state/operat
 export interface GroupConfig {
   /** Returns the current ID of the named topic, or undefined if it does not exist. */
   readonly topicIdOf: (topic: string) => TopicId | undefined
+  /** True if the topic's offsets must not expire, because no consumer can renew them. */
+  readonly retainsOffsets?: (topic: string) => boolean
+  /** A group whose offsets are not consumer positions. It is neither listed nor monitored. */
+  readonly hiddenGroupId?: string
   /** Returns a snapshot of the current topics. */
   readonly topics: () => TopicsView
   /** Returns the effective config of a consumer or share group. */

@@ -386,6 +386,7 @@ export class GroupCoordinator {
       if (errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS) return { errorCode, groups: [] }
       if (errorCode !== errorCodes.NONE) continue
       for (const group of shard.groups()) {
+        if (group.groupId === this.#options.config.hiddenGroupId) continue
         if (!group.isNonexistent && matchesFilter(group.summary))
           groups.push(toListedGroup(group.summary))
       }
@@ -443,6 +444,7 @@ export class GroupCoordinator {
     for (const shard of this.#shards.values()) {
       if (shard.availabilityErrorCode !== errorCodes.NONE) continue
       for (const group of shard.groups()) {
+        if (group.groupId === this.#options.config.hiddenGroupId) continue
         const { summary } = group
         yield {
           groupId: group.groupId,

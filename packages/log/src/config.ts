@@ -17,6 +17,8 @@ export interface LogConfig {
   /** The `delete` and `compact` values of `cleanup.policy`. Both may be set, or neither. */
   readonly cleanupDelete: boolean
   readonly cleanupCompact: boolean
+  /** What compaction must not remove for now. */
+  readonly compactionHold?: 'tombstones' | 'all'
   /**
    * `flush.messages`: number of unflushed offsets at which `isFlushRequired` becomes true. 1 means
    * fsync before each acknowledgement.

@@ -6,6 +6,7 @@ import {
   verifyBatchCrc,
 } from '@trimaran/protocol'
 import { corruptionError, readPlausibleHeader } from './segment/batch-scan.ts'
+import { relativeOffsetMax } from './segment/offset-index.ts'
 
 export interface FollowerBatch {
   readonly header: BatchHeader
@@ -68,20 +69,29 @@ function nextBatch(
   return verifyBatchCrc(records, position, header.sizeBytes) ? header : 'checksum mismatch'
 }
 
-/** Groups the batches into as few writes as the segment size allows. */
+/**
+ * Groups the batches into as few writes as a segment's size and relative offsets allow. A batch
+ * after a gap that exceeds them is written alone, and gets a segment of its own.
+ */
 export function groupIntoWrites(
   batches: readonly FollowerBatch[],
   segmentBytes: number,
+  logEndOffset: Offset,
 ): FollowerBatch[][] {
   const groups: FollowerBatch[][] = []
   let sizeBytes = Infinity
+  let baseOffset = logEndOffset
+  let endOffset = logEndOffset
   for (const batch of batches) {
-    if (sizeBytes + batch.header.sizeBytes > segmentBytes) {
+    const overflowsOffsets = batch.header.lastOffset - baseOffset > relativeOffsetMax
+    if (overflowsOffsets || sizeBytes + batch.header.sizeBytes > segmentBytes) {
+      baseOffset = endOffset
       groups.push([])
       sizeBytes = 0
     }
     groups.at(-1)?.push(batch)
     sizeBytes += batch.header.sizeBytes
+    endOffset = batch.header.lastOffset + 1
   }
   return groups
 }

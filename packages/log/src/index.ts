@@ -3,7 +3,7 @@ export type { LogDirectoryOptions } from './directory/context.ts'
 export type { LogDirs } from './jbod/log-dirs.ts'
 export type { LogConfig } from './config.ts'
 export { type CorruptionListener, LogDirectory } from './directory/log-directory.ts'
-export type { CorruptLog, DataLoss } from './directory/losses.ts'
+export { type CorruptLog, type DataLoss, padLogTo } from './directory/losses.ts'
 export type { MissingPrefix } from './directory/missing-prefixes.ts'
 
 export { type RecordPosition, sizeBytesFrom } from './segment/lookups.ts'

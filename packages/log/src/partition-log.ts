@@ -268,7 +268,7 @@ export class PartitionLog {
       this.truncateFullyAndStartAt(first.header.baseOffset)
       state.logStartOffset = logStartOffset
     }
-    for (const run of groupIntoWrites(batches, this.config.segmentBytes)) {
+    for (const run of groupIntoWrites(batches, this.config.segmentBytes, state.logEndOffset)) {
       const [head, last] = [run[0] as FollowerBatch, run.at(-1) as FollowerBatch]
       writeBatches(
         state,
@@ -516,10 +516,12 @@ export class PartitionLog {
     const state = this.#state
     if (state.segments === null || state.segments.isMoving) return null
     if (!config.cleanupCompact || this.#context.failed !== null) return null
+    if (config.compactionHold === 'all') return null
     const limits = compactionLimits(state, highWatermark, {
       config,
       nowWallMs,
-      canRemoveTombstones: canRemoveTombstones && this.tombstoneHolds === 0,
+      canRemoveTombstones:
+        canRemoveTombstones && this.tombstoneHolds === 0 && !config.compactionHold,
     })
     const plan = readSync(planCompaction(state, limits, includeCleanLog))
     return plan && new Compaction(state, limits, plan)

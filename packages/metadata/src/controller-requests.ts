@@ -26,6 +26,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { type ChangeOrigin, asker } from './change-origin.ts'
 import { outcome } from './call-outcome.ts'
 import { logDirState, topicPartitions } from './log-dir-state.ts'
+import { mirrorStates } from './mirror.ts'
 import { securityCalls } from './security-requests.ts'
 import { tierCalls } from './tier-requests.ts'
 
@@ -533,6 +534,22 @@ export const controllerCalls = {
         message(3, { floor: int(1), lostIdMax: int(2), checkpoints: list(3, schemaIdCheckpoint) }),
       ),
     },
+  },
+  alterMirrors: {
+    number: 60,
+    request: {
+      validateOnly: bool(1),
+      topics: list(2, {
+        topicId: text<TopicId>(1),
+        expectedRevision: int(2),
+        sourceClusterId: text(3),
+        sourceTopicId: text<TopicId>(4),
+        state: enumField(5, mirrorStates),
+        details: text(6),
+      }),
+      asker,
+    },
+    response: { ...outcome, revisions: ints(3) },
   },
   ...securityCalls,
   ...tierCalls,

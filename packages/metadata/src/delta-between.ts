@@ -1,5 +1,6 @@
 import { runToCompletion, type Steps } from '@trimaran/common'
 import { Delta } from './delta.ts'
+import { configKey } from './image.ts'
 import type { Image, ImageMap, TopicImage } from './image-types.ts'
 
 function* changedKeys<K, V>(
@@ -49,11 +50,14 @@ export function* deltaBetweenInSteps(from: Image, to: Image): Steps<Delta> {
   const topics = new Set<string>()
   const partitions = new Map<string, Set<number>>()
   const removedTopics = new Map<string, TopicImage>()
+  const configs = yield* changedKeys(from.configs, to.configs, isSameText)
   for (const [id, topic] of to.topicsById) {
     const before = from.topicsById.get(id)
     const changed = yield* changedPartitions(before, topic)
     yield
-    if (before !== undefined && changed.size === 0) continue
+    if (topic.mirror?.state !== before?.mirror?.state) configs.add(configKey('topic', topic.name))
+    const hasSameMirror = topic.mirror?.revision === before?.mirror?.revision
+    if (before !== undefined && changed.size === 0 && hasSameMirror) continue
     topics.add(id)
     partitions.set(id, changed)
   }
@@ -74,7 +78,7 @@ export function* deltaBetweenInSteps(from: Image, to: Image): Steps<Delta> {
         a.fenced === b.fenced &&
         a.inControlledShutdown === b.inControlledShutdown,
     ),
-    configs: yield* changedKeys(from.configs, to.configs, isSameText),
+    configs,
     deletions: yield* changedKeys(from.deletions, to.deletions, (a, b) => a.state === b.state),
     remoteLogs: yield* changedKeys(
       from.remoteLogs,

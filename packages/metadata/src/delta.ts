@@ -124,7 +124,7 @@ export class Delta {
   get changedBrokers(): ReadonlySet<BrokerId> {
     return this.#changes.brokers
   }
-  /** Keys of `Image.configs`. */
+  /** Keys of `Image.configs`. A new mirror state counts, because it overrides some configs. */
   get changedConfigs(): ReadonlySet<string> {
     return this.#changes.configs
   }
@@ -190,6 +190,8 @@ export class Delta {
         if (record.name === null) this.#mutableImage.deletedTieredTopics.delete(record.topicId)
         else this.#mutableImage.deletedTieredTopics.set(record.topicId, record.name)
         return
+      case 'mirror':
+        return this.#setMirror(record)
       case 'noOp':
         return
       default:
@@ -305,10 +307,19 @@ export class Delta {
     this.#changes.topics.add(topic.id)
   }
 
+  #setMirror({ topicId, mirror }: Extract<MetadataRecord, { kind: 'mirror' }>): void {
+    const topic = this.#builder(topicId)
+    assert(mirror.revision > (topic.mirror?.revision ?? 0), 'a mirror revision must increase')
+    this.#setTopic({ ...topic, mirror })
+    if (mirror.state !== topic.mirror?.state)
+      this.#changes.configs.add(configKey('topic', topic.name))
+  }
+
   /** No partition changes, so the topics are not listed as changed. */
   #clearNeverCompacted(topics: Iterable<TopicImage>): void {
-    for (const { id, name, partitions } of [...topics].filter(each => each.isNeverCompacted)) {
-      const topic = { id, name, partitions }
+    for (const before of [...topics].filter(each => each.isNeverCompacted)) {
+      const { isNeverCompacted: _cleared, ...topic } = before
+      const { id, name } = topic
       this.#builders.delete(id)
       this.#mutableImage.topicsById.set(id, topic)
       this.#mutableImage.topicsByName.set(name, topic)

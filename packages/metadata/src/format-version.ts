@@ -4,7 +4,7 @@ import type { MetadataRecord } from './records.ts'
  * The newest metadata format that this release supports. A node exits on a record that it cannot
  * read, so the controller writes a record only once all nodes have reported support for its format.
  */
-export const newestFormatVersion = 4
+export const newestFormatVersion = 5
 
 /**
  * The format that introduced tiered storage. A cluster upgrades only when it enables that feature.
@@ -16,6 +16,9 @@ export const tierFormatVersion = 3
  * that could not read those objects.
  */
 export const packedTierFormatVersion = 4
+
+/** The format that introduced mirror states. A cluster upgrades with its first mirror. */
+export const mirrorFormatVersion = 5
 
 /** A cluster upgrades to this format automatically, as soon as all nodes support it. */
 export const defaultFormatVersion = 2
@@ -51,6 +54,7 @@ const formatVersions: Readonly<Record<MetadataRecord['kind'], number>> = {
   remoteLog: 3,
   resetRemoteLogs: 3,
   deletedTieredTopic: 3,
+  mirror: 5,
 }
 
 /** The format that introduced consumer groups, share groups, group configs and feature levels. */

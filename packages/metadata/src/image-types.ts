@@ -8,6 +8,7 @@ import type {
   Uuid,
 } from '@trimaran/common'
 import type { LogDirState } from './log-dir-state.ts'
+import type { TopicMirror } from './mirror.ts'
 import type { Endpoint } from './records.ts'
 import type {
   Acl,
@@ -88,6 +89,8 @@ export interface TopicImage {
   readonly partitions: readonly PartitionImage[]
   /** Set if compaction has never been enabled. Absent if it has, or if that is unknown. */
   readonly isNeverCompacted?: true
+  /** Absent if the topic has never had a mirror state. */
+  readonly mirror?: TopicMirror
 }
 
 export interface ReplicaDeletionImage {

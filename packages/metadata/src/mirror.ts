@@ -9,7 +9,17 @@ import type { TopicId } from '@trimaran/common'
  * - `frozen`: read-only, while its newer records are replayed to the source.
  * - `returned`: read-only, because the applications use the source again.
  */
-export type MirrorState = 'none' | 'preparing' | 'mirroring' | 'promoted' | 'frozen' | 'returned'
+export type MirrorState = (typeof mirrorStates)[number]
+
+/** A state is stored as its index. */
+export const mirrorStates = [
+  'none',
+  'preparing',
+  'mirroring',
+  'promoted',
+  'frozen',
+  'returned',
+] as const
 
 export interface TopicMirror {
   readonly sourceClusterId: string
@@ -23,3 +33,30 @@ export interface TopicMirror {
 
 /** The group in whose offsets the mirror command keeps its state for each partition. */
 export const mirrorGroupId = '__trimaran_mirror'
+
+type Topic = { readonly name: string; readonly mirror?: TopicMirror } | undefined
+
+const untilPromoted =
+  'is a read-only mirror. Use the source cluster, or finish the migration with "trimaran mirror promote"'
+const readOnlyReasons: Partial<Record<MirrorState, string>> = {
+  preparing: untilPromoted,
+  mirroring: untilPromoted,
+  frozen:
+    'is read-only while "trimaran mirror back" moves it to its source cluster. Finish or cancel that command',
+  returned: 'is read-only, because "trimaran mirror back" has moved it. Use its source cluster',
+}
+
+/** Returns why clients cannot write to the topic or commit its offsets, or null if they can. */
+export function readOnlyReason(topic: Topic): string | null {
+  const reason = topic?.mirror && readOnlyReasons[topic.mirror.state]
+  return reason === undefined ? null : `The topic ${topic?.name} ${reason}.`
+}
+
+/**
+ * True while records move to or from the topic. Retention, offset expiration and unclean elections
+ * are suspended, because the other cluster would not lose the same data.
+ */
+export function isMigrating(topic: Topic): boolean {
+  const state = topic?.mirror?.state
+  return state === 'preparing' || state === 'mirroring' || state === 'frozen'
+}

@@ -9,6 +9,7 @@ import {
 } from '@trimaran/protocol'
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 import { newestFormatVersion } from './format-version.ts'
+import { mirrorStates } from './mirror.ts'
 import * as schemas from './record-schemas.ts'
 import type {
   ConfigResourceType,
@@ -328,6 +329,15 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     schemas.deletedTieredTopic,
     record => record,
     value => ({ kind: 'deletedTieredTopic', ...value }),
+  ),
+  mirror: codec<'mirror', (typeof schemas.mirror)['request']>(
+    schemas.mirror,
+    ({ topicId, mirror }) => ({ ...mirror, topicId, state: mirrorStates.indexOf(mirror.state) }),
+    ({ topicId, ...value }) => ({
+      kind: 'mirror',
+      topicId,
+      mirror: { ...value, state: enumValueAt(mirrorStates, value.state, 'mirror state') },
+    }),
   ),
   // `stamp` is the entry's audit header: when and why the entry was written.
   noOp: codec<'noOp', (typeof schemas.noOp)['request']>(

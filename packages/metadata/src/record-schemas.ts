@@ -249,3 +249,13 @@ export const deletedTieredTopic = record(107, 'DeletedTieredTopic', {
   topicId: uuid,
   name: nullable(string),
 })
+
+export const mirror = record(108, 'Mirror', {
+  topicId: uuid,
+  sourceClusterId: string,
+  sourceTopicId: uuid,
+  /** Index in `mirrorStates`. */
+  state: int8,
+  revision: int32,
+  details: string,
+})

@@ -7,6 +7,7 @@ import type {
   Uuid,
 } from '@trimaran/common'
 import type { LogDirState } from './log-dir-state.ts'
+import type { TopicMirror } from './mirror.ts'
 import type { SecurityRecord } from './security-records.ts'
 import type { AuditHeader } from './audit-header.ts'
 import type { TierRecord } from './tier-types.ts'
@@ -37,6 +38,7 @@ export type MetadataRecord =
   | ReplicaDeletionRecord
   | SecurityRecord
   | TierRecord
+  | { readonly kind: 'mirror'; readonly topicId: TopicId; readonly mirror: TopicMirror }
   /** All nodes support this format, so records that need it may follow. */
   | { readonly kind: 'formatVersion'; readonly version: number }
   /** An operator has set the level of a feature that can be turned off. */

@@ -24,6 +24,7 @@ function* topicRecords(topic: TopicImage): Iterable<MetadataRecord> {
   for (const partition of topic.partitions) {
     yield { kind: 'partition', topicId, ...partition }
   }
+  if (topic.mirror) yield { kind: 'mirror', topicId, mirror: topic.mirror }
 }
 
 function* configRecords(

@@ -5,7 +5,7 @@ import type { ReplicaFetchRequest } from './channels.ts'
 import { isInIsrOrElr } from './isr.ts'
 import type { Partition } from './partition.ts'
 import type { StorageErrors } from './storage-errors.ts'
-import type { AppendPartition } from './types.ts'
+import type { MirrorAppend } from './types.ts'
 
 interface DiskFullError {
   /** The broker whose disk is full. */
@@ -109,7 +109,10 @@ export class FullDisks {
   }
 
   /** Returns null if the leader may append the batch. */
-  checkAppend(partition: Partition, { batch, header }: AppendPartition): DiskFullError | null {
+  checkAppend(
+    partition: Partition,
+    { batch, header }: Pick<MirrorAppend, 'batch' | 'header'>,
+  ): DiskFullError | null {
     const isTooLarge = batch.length > partition.log.diskCapacity.availableBytesFor('replication')
     if (!isTooLarge && !this.isAnyFull) return null
     const usesReserve = header.isControl || internalTopics.has(partition.topicName)

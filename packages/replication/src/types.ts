@@ -16,6 +16,7 @@ import type {
   FetchedRecords,
   EpochStart,
   LogConfig,
+  PartitionLog,
   LogDirectory,
   LogDirs,
   ProducerEntry,
@@ -244,7 +245,7 @@ export interface AppendRequest {
    * replicas.
    */
   readonly timeoutMs: number | null
-  readonly partitions: readonly AppendPartition[]
+  readonly partitions: readonly (AppendPartition | MirrorAppend)[]
 }
 export interface AppendPartition extends PartitionName {
   /**
@@ -266,6 +267,11 @@ export interface AppendPartition extends PartitionName {
   readonly rejection?: { readonly errorCode: number; readonly errorMessage: string }
   /** The transaction version, set if the batch is a transaction marker. */
   readonly markerVersion?: number
+}
+/** The batches of an AppendAt request. `write` appends them if the leader can accept writes. */
+export interface MirrorAppend extends Omit<AppendPartition, 'header'> {
+  readonly header: Pick<BatchHeader, 'recordCount' | 'isControl'>
+  write(log: PartitionLog, leaderEpoch: LeaderEpoch): ReturnType<PartitionLog['appendAsLeader']>
 }
 /** One result per partition of the request, in request order. */
 export interface AppendResult {

@@ -5,9 +5,9 @@
  *
  * Internal topics fail with INVALID_TOPIC_EXCEPTION, because they hold coordinator state.
  * Compact-only topics fail with POLICY_VIOLATION, because any record may be the only value of its
- * key.
+ * key. So do topics that `trimaran mirror` is moving.
  */
-import { internalTopics } from '@trimaran/metadata'
+import { internalTopics, isMigrating } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEachTopic } from '../access/rules.ts'
 import { topicConfig } from '../topic-configs.ts'
@@ -79,7 +79,8 @@ async function deleteBelow(
   }
   if (internalTopics.has(topicName)) return failed(partition, errorCodes.INVALID_TOPIC_EXCEPTION)
   const { cleanupPolicy } = topicConfig(context.image(), context.config, context.nodeId, topicName)
-  if (!cleanupPolicy.includes('delete')) return failed(partition, errorCodes.POLICY_VIOLATION)
+  if (!cleanupPolicy.includes('delete') || isMigrating(topic))
+    return failed(partition, errorCodes.POLICY_VIOLATION)
   const result = await context.replicas.recordDeletions.delete({
     topicId: topic.id,
     partition: partitionIndex,

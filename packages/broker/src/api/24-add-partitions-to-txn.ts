@@ -9,7 +9,7 @@
  */
 import { must } from '@trimaran/common'
 import type { TransactionPartition } from '@trimaran/coordinator'
-import { consumerOffsetsTopic, internalTopics } from '@trimaran/metadata'
+import { consumerOffsetsTopic, internalTopics, readOnlyReason } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { respondWith, type AccessResult } from '../access/rules.ts'
 import { partitionOf } from '../topics.ts'
@@ -101,7 +101,9 @@ function partitionError(
   const isForOffsets =
     topic === consumerOffsetsTopic && context.header.apiVersion >= firstInterBrokerVersion
   if (internalTopics.has(topic) && !isForOffsets) return errorCodes.TOPIC_AUTHORIZATION_FAILED
-  const exists = partitionOf(context.image().topicsByName.get(topic), partition) !== undefined
+  const topicImage = context.image().topicsByName.get(topic)
+  if (readOnlyReason(topicImage) !== null) return errorCodes.POLICY_VIOLATION
+  const exists = partitionOf(topicImage, partition) !== undefined
   return exists ? undefined : errorCodes.UNKNOWN_TOPIC_OR_PARTITION
 }
 

@@ -50,7 +50,7 @@ export const alterShareGroupOffsets = handler({
  * request. A leader uses it to detect a log truncation between this reset and the group's next
  * fetch.
  */
-async function withCheckpoints(
+export async function withCheckpoints(
   { groupId, topics }: AlterShareOffsetsRequest,
   context: HandlerContext,
 ): Promise<AlterShareOffsetsRequest> {

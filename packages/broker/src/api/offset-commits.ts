@@ -1,16 +1,16 @@
 /**
- * OffsetCommit and TxnOffsetCommit pass only existing partitions to the coordinator, and fail the
- * others themselves.
+ * OffsetCommit and TxnOffsetCommit pass only the existing partitions of writable topics to the
+ * coordinator, and fail the others themselves.
  */
 import type { CommitOffsetsRequest } from '@trimaran/coordinator'
-import type { TopicImage } from '@trimaran/metadata'
+import { readOnlyReason, type TopicImage } from '@trimaran/metadata'
 import { type apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { partitionOf } from '../topics.ts'
 
 type RequestTopic = RequestOf<typeof apis.txnOffsetCommit>['topics'][number]
 
-const exists = (topicImage: TopicImage | undefined, partition: number): boolean =>
-  partitionOf(topicImage, partition) !== undefined
+const isAccepted = (topicImage: TopicImage | undefined, partition: number): boolean =>
+  partitionOf(topicImage, partition) !== undefined && readOnlyReason(topicImage) === null
 
 export const existingOffsets = (
   topic: RequestTopic,
@@ -19,7 +19,7 @@ export const existingOffsets = (
   name: topicImage?.name ?? topic.name,
   topicId: topicImage?.id,
   partitions: topic.partitions
-    .filter(partition => exists(topicImage, partition.partitionIndex))
+    .filter(partition => isAccepted(topicImage, partition.partitionIndex))
     .map(partition => ({
       partition: partition.partitionIndex,
       offset: partition.committedOffset,
@@ -39,10 +39,12 @@ export function partitionErrors(
   missingPartitionError: number = errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
 ): { readonly partitionIndex: number; readonly errorCode: number }[] {
   let next = 0
+  const rejection =
+    readOnlyReason(topicImage) === null ? missingPartitionError : errorCodes.POLICY_VIOLATION
   return topic.partitions.map(({ partitionIndex }) => ({
     partitionIndex,
-    errorCode: exists(topicImage, partitionIndex)
+    errorCode: isAccepted(topicImage, partitionIndex)
       ? (codeAt(next++) ?? errorCodes.UNKNOWN_SERVER_ERROR)
-      : missingPartitionError,
+      : rejection,
   }))
 }

@@ -1,5 +1,6 @@
 /** Helpers shared by ShareFetch and ShareAcknowledge. */
 import { TopicPartitionMap, type TopicId } from '@trimaran/common'
+import { readOnlyReason } from '@trimaran/metadata'
 import { type apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import type { CurrentLeader, PartitionName } from '@trimaran/replication'
 import type { AcknowledgementBatch } from '../share/acknowledgements.ts'
@@ -73,6 +74,7 @@ export function partitionError(
   const denial = context.caller.check('read', 'topic', topic.name)
   if (denial !== errorCodes.NONE) return denial
   if (partitionOf(topic, partition) === undefined) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+  if (readOnlyReason(topic) !== null) return errorCodes.POLICY_VIOLATION
   const isLeader = context.replicas.partition(topicId, partition)?.role === 'leader'
   return isLeader ? errorCodes.NONE : errorCodes.NOT_LEADER_OR_FOLLOWER
 }

@@ -80,6 +80,10 @@ import { restoreCluster } from './32003-restore-cluster.ts'
 import { verifyReplica } from './32004-verify-replica.ts'
 import { updateSchemaIds } from './32005-update-schema-ids.ts'
 import { fetchSchemaBackup } from './32006-fetch-schema-backup.ts'
+import { describeMirrors } from './32007-describe-mirrors.ts'
+import { alterMirrors } from './32008-alter-mirrors.ts'
+import { appendAt } from './32009-append-at.ts'
+import { commitMirrorOffsets } from './32010-commit-mirror-offsets.ts'
 import { withFeatureGate } from './feature-gate.ts'
 import type { AdminContext, RequestOrigin } from './context.ts'
 import type { Handler } from './handler.ts'
@@ -167,6 +171,10 @@ const brokerHandlers: readonly Handler[] = [
   verifyReplica,
   updateSchemaIds,
   fetchSchemaBackup,
+  describeMirrors,
+  alterMirrors,
+  appendAt,
+  commitMirrorOffsets,
 ]
 
 export const handlers: readonly Handler[] = brokerHandlers.map(withFeatureGate)

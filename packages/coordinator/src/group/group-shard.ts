@@ -286,7 +286,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
     this.timers.arm(this.#retentionTimer, this.config.offsetsRetentionCheckIntervalMs)
     const retentionMs = this.config.offsetsRetentionMs
     const expiryTombstones = (group: ClassicGroup) =>
-      expiredRecords(group, { nowMs: this.wallMs(), retentionMs })
+      expiredRecords(group, { nowMs: this.wallMs(), retentionMs }, this.config.retainsOffsets)
     for (const groupId of this.stored.groupIds()) {
       // Skip groups with nothing to expire, because this operation blocks the group until its
       // in-flight commits complete.

@@ -287,6 +287,7 @@ export function deleteOffsetsDecision(
 export function expiredRecords(
   group: ClassicGroup,
   clock: { readonly nowMs: number; readonly retentionMs: number },
+  retainsOffsets: GroupConfig['retainsOffsets'],
 ): readonly GroupRecord[] {
   const { stored, groupId } = group
   const isExpired = expiryPredicate(group, clock)
@@ -294,7 +295,11 @@ export function expiredRecords(
   let retainedCount = 0
   for (const [topic, partitions] of stored.offsets) {
     for (const [partition, offset] of partitions) {
-      if (isExpired(topic, offset) && !isPending(group, topic, partition))
+      if (
+        isExpired(topic, offset) &&
+        !isPending(group, topic, partition) &&
+        !retainsOffsets?.(topic)
+      )
         records.push(offsetTombstone(groupId, topic, partition))
       else retainedCount++
     }

@@ -34,7 +34,9 @@ function throwOnError(
   if (errorCode === errorCodes.INVALID_UPDATE_VERSION)
     throw new MirrorConflictError(`Cannot ${action}: another command has changed the mirror.`)
   const message = `Cannot ${action}: ${formatKafkaError(errorCode, errorMessage)}`
-  throw errorInfo(errorCode).retriable ? new RetriableError(message, true) : new ClientError(message)
+  throw errorInfo(errorCode).retriable
+    ? new RetriableError(message, true)
+    : new ClientError(message)
 }
 
 async function requireMirrorSupport(target: ClusterClient): Promise<void> {
@@ -75,12 +77,18 @@ export function alterMirrors(
     await requireMirrorSupport(target)
     const response = await target.request(privateApis.alterMirrors, { validateOnly, topics })
     throwOnError(response, 'change the mirror state')
-    return changes.map((change, index) => ({ ...change, revision: response.revisions[index] as number }))
+    return changes.map((change, index) => ({
+      ...change,
+      revision: response.revisions[index] as number,
+    }))
   })
 }
 
 /** Queries the leaders of all partitions. Call it within `retry`. */
-async function queryEnds(target: ClusterClient, mirrors: readonly Mirror[]): Promise<PartitionEnd[]> {
+async function queryEnds(
+  target: ClusterClient,
+  mirrors: readonly Mirror[],
+): Promise<PartitionEnd[]> {
   const metadata = await target.metadata(mirrors.map(({ name }) => name))
   const topicsByName = new Map(metadata.topics.map(topic => [topic.name, topic]))
   const partitions = mirrors.flatMap(({ name: topic, topicId, partitionCount }) => {
@@ -89,7 +97,8 @@ async function queryEnds(target: ClusterClient, mirrors: readonly Mirror[]): Pro
     if (found?.topicId !== topicId || found.partitions.length < partitionCount)
       throw new RetriableError(`The topic "${topic}" has changed on the target.`, true)
     return found.partitions.map(({ partitionIndex: partition, leaderId }) => {
-      if (leaderId < 0) throw new RetriableError(`${topic}-${partition} has no leader on the target.`, true)
+      if (leaderId < 0)
+        throw new RetriableError(`${topic}-${partition} has no leader on the target.`, true)
       return { topic, topicId, partition, leaderId }
     })
   })
@@ -112,13 +121,18 @@ async function queryEnds(target: ClusterClient, mirrors: readonly Mirror[]): Pro
  * the offsets of every partition. For a read-only state other than `mirroring`, it also waits until
  * the logs are fully replicated, so that only the markers of open transactions can follow.
  */
-export function awaitMirrors(target: ClusterClient, mirrors: readonly Mirror[]): Promise<PartitionEnd[]> {
+export function awaitMirrors(
+  target: ClusterClient,
+  mirrors: readonly Mirror[],
+): Promise<PartitionEnd[]> {
   const byName = new Map(mirrors.map(mirror => [mirror.name, mirror]))
   const request = { topics: [...byName.keys()], isLocal: false, includesDetails: false }
   return target.retry(async () => {
     // Any broker may be a group or transaction coordinator. This request makes it catch up.
     for (const { nodeId } of (await target.metadata([])).brokers) {
-      const response = await (await target.broker(nodeId)).request(privateApis.describeMirrors, request)
+      const response = await (
+        await target.broker(nodeId)
+      ).request(privateApis.describeMirrors, request)
       throwOnError(response, `confirm the mirror state on broker ${nodeId}`)
     }
     const ends = await queryEnds(target, mirrors)
@@ -127,7 +141,8 @@ export function awaitMirrors(target: ClusterClient, mirrors: readonly Mirror[]):
       const name = `${end.topic}-${end.partition}`
       if (end.revision < revision)
         throw new RetriableError(`The leader of ${name} has not applied the mirror state.`, true)
-      const isFinal = end.revision === revision && ['preparing', 'frozen', 'returned'].includes(state)
+      const isFinal =
+        end.revision === revision && ['preparing', 'frozen', 'returned'].includes(state)
       if (isFinal && !end.isFullyReplicated)
         throw new RetriableError(`${name} is not fully replicated on the target.`, true)
     }
@@ -147,7 +162,10 @@ function rejectNonEmpty(names: ReadonlySet<string>): void {
   )
 }
 
-async function tryStartMirrors(target: ClusterClient, topics: readonly NewMirror[]): Promise<Mirror[]> {
+async function tryStartMirrors(
+  target: ClusterClient,
+  topics: readonly NewMirror[],
+): Promise<Mirror[]> {
   const names = topics.map(({ name }) => name)
   const wanted = topics.map((topic): Mirror => ({ ...topic, state: 'preparing', revision: 0 }))
   // The offsets are read before the states, so records of a concurrent copier are not mistaken for
@@ -163,9 +181,10 @@ async function tryStartMirrors(target: ClusterClient, topics: readonly NewMirror
   ]
   if (preparing.length > 0) {
     const written = nonEmptyTopics(await awaitMirrors(target, preparing))
-    const verified = preparing.map(
-      (mirror): Mirror => ({ ...mirror, state: written.has(mirror.name) ? 'none' : 'mirroring' }),
-    )
+    const verified = preparing.map((mirror): Mirror => ({
+      ...mirror,
+      state: written.has(mirror.name) ? 'none' : 'mirroring',
+    }))
     await alterMirrors(target, verified)
     rejectNonEmpty(written)
   }
@@ -182,7 +201,10 @@ const startAttemptsMax = 5
  * topics have become read-only. A topic that already has a later state is returned unchanged, so
  * the caller must check its state and source.
  */
-export async function startMirrors(target: ClusterClient, topics: readonly NewMirror[]): Promise<Mirror[]> {
+export async function startMirrors(
+  target: ClusterClient,
+  topics: readonly NewMirror[],
+): Promise<Mirror[]> {
   await alterMirrors(target, [], { validateOnly: true })
   for (let attempt = 1; ; attempt++) {
     try {
@@ -205,11 +227,16 @@ export function commitMirrorOffsets(
   target: ClusterClient,
   groupId: string,
   topics: readonly TopicOffsets[],
+  { isShareGroup = false } = {},
 ): Promise<void> {
   const action = `store the offsets of the group "${groupId}" on the target`
   return target.retry(async () => {
     const coordinator = await target.coordinator(groupId)
-    const response = await coordinator.request(privateApis.commitMirrorOffsets, { groupId, topics })
+    const response = await coordinator.request(privateApis.commitMirrorOffsets, {
+      groupId,
+      isShareGroup,
+      topics,
+    })
     if (response.errorCode === errorCodes.UNKNOWN_MEMBER_ID)
       throw new ClientError(`Cannot ${action}: it has members there. Stop them first.`)
     throwOnError(response, action)

@@ -195,7 +195,8 @@ export class Compaction implements CompactionPass {
   /** Resumes the pass. Returns the next read or, at the end of a step, whether work remains. */
   #resume(outcome: ReadOutcome): DiskRead | boolean {
     const { compactionPass, log, context } = this.#state
-    const isDisabled = this.#wasEnabled && !log.config.cleanupCompact
+    const isDisabled =
+      (this.#wasEnabled && !log.config.cleanupCompact) || log.config.compactionHold === 'all'
     // Truncation or retention since the pass started invalidates what it has read.
     const isCurrent =
       compactionPass === this.#passNumber && !log.isClosed && context.failed === null && !isDisabled

@@ -178,6 +178,12 @@ export function skipLostOffsets(
     log.appendAsFollower(emptyPaddingBatch(endOffset - 1, options.leaderEpoch, options.nowWallMs))
 }
 
+/** Advances the log end offset without adding a record or a later timestamp. */
+export function padLogTo(log: PartitionLog, endOffset: Offset, leaderEpoch: LeaderEpoch): void {
+  if (endOffset > log.logEndOffset)
+    log.appendAsFollower(emptyPaddingBatch(endOffset - 1, leaderEpoch, log.newestTimestampMs))
+}
+
 /** The part of LogDirectory that `inventoryEntries` reads. */
 interface LogLookup {
   logs(): Iterable<PartitionLog>

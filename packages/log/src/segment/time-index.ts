@@ -1,6 +1,7 @@
 import type { Offset } from '@trimaran/common'
 import { int32At, int64At, setInt32, setInt64 } from '@trimaran/protocol'
 import type { IndexEntries } from './index-entries.ts'
+import { relativeOffsetMax } from './offset-index.ts'
 
 /**
  * An entry of Kafka's `.timeindex` has the largest timestamp so far (int64) and the relative last
@@ -24,13 +25,16 @@ export function lastOffsetOlderThan(
     : baseOffset + int32At(bytes, (count - 1) * timeEntryBytes + 8)
 }
 
-/** Does nothing when the largest timestamp has not grown since the last entry. */
+/**
+ * Does nothing if the largest timestamp has not grown since the last entry, or if a huge gap puts
+ * the offset out of range.
+ */
 export function appendTimeEntry(
   index: IndexEntries,
   timestampMs: number,
   relativeOffset: number,
 ): void {
-  if (timestampMs < 0) return
+  if (timestampMs < 0 || relativeOffset > relativeOffsetMax) return
   if (index.count > 0) {
     const last = (index.count - 1) * timeEntryBytes
     if (int64At(index.bytes, last) >= timestampMs) return

@@ -1,4 +1,4 @@
-import { api, array, int16, int32, int64, string, struct, uuid } from '../schema.ts'
+import { api, array, boolean, int16, int32, int64, string, struct, uuid } from '../schema.ts'
 
 /** CommitMirrorOffsets, a private API, stores an empty group's offsets for mirroring topics. */
 export const commitMirrorOffsets = api({
@@ -8,6 +8,8 @@ export const commitMirrorOffsets = api({
   flexible: '0+',
   request: {
     groupId: string,
+    /** Sets the start offsets of a share group. These have no metadata. */
+    isShareGroup: boolean,
     topics: array(
       struct({
         topicId: uuid,

@@ -15,7 +15,12 @@ import { type FetchPosition, type FollowerAction, FollowerState } from './follow
 import { type TruncationRequest, LogTruncator, type LogTruncatorServices } from './log-truncator.ts'
 import { LogComparison } from './log-comparison.ts'
 import type { UnverifiedLogs } from './unverified-logs.ts'
-import { hasGapBeforeMarkers, mayMissTombstone, oldOpenTransactions } from './missed-deletions.ts'
+import {
+  hasGapBeforeMarkers,
+  isMirrorWithAllTombstones,
+  mayMissTombstone,
+  oldOpenTransactions,
+} from './missed-deletions.ts'
 import type { ReplicaBootstrap } from '../tier/replica-bootstrap.ts'
 
 type Context = Services<
@@ -369,6 +374,8 @@ export class FollowerSide {
     const { log } = partition
     if (log.sizeBytes === 0) partition.mayHaveLostRecords = false
     if (!partition.mayHaveLostRecords) return null
+    if (isMirrorWithAllTombstones(this.#context.table.image.topicsById.get(partition.topicId)))
+      return null
     const mayMiss = mayMissTombstone(log, records, this.#context.clock.wallMs())
     return mayMiss ? 'the tombstone of a key that is stored here' : null
   }

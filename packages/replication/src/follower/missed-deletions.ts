@@ -6,6 +6,7 @@
  */
 import type { Offset, ProducerId } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
+import type { TopicImage } from '@trimaran/metadata'
 import { type BatchHeader, forEachBatch, ProtocolError } from '@trimaran/protocol'
 
 /**
@@ -17,6 +18,14 @@ const clockMarginMs = 2 * 3_600_000
 /** Tombstones and markers written before the returned time may have been removed by compaction. */
 const expiredBeforeMs = (log: PartitionLog, nowWallMs: number): number =>
   nowWallMs - log.config.deleteRetentionMs + clockMarginMs
+
+/**
+ * True for a mirror from which this cluster has never removed a tombstone. It has the gaps and the
+ * old timestamps of its source, which are no sign of a missed deletion.
+ */
+export const isMirrorWithAllTombstones = (topic: TopicImage | undefined): boolean =>
+  topic?.mirror !== undefined &&
+  (topic.mirror.state === 'mirroring' || topic.isNeverCompacted === true)
 
 /**
  * True if compaction has removed records beyond this log's end, and one of them may have been a

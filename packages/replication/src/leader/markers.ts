@@ -10,11 +10,14 @@ import type { Services } from '../services.ts'
 import type { AppendResult } from '../types.ts'
 import type { Produces } from './produce.ts'
 
-type Context = Services<'clock' | 'logEvent' | 'table'>
+type Context = Services<'clock' | 'lease' | 'logEvent' | 'table'>
+
+/** The coordinator sends the marker again after this timeout. */
+const confirmationTimeoutMs = 1000
 
 export interface AppendedMarker extends MarkerResult {
   /**
-   * −1 if the marker was rejected. With both an offset and an error, the marker may still commit.
+   * −1 if the marker was not appended. With both an offset and an error, it may still commit.
    */
   readonly offset: Offset
 }
@@ -27,6 +30,25 @@ export class Markers {
   constructor(context: Context, produces: Produces) {
     this.#context = context
     this.#produces = produces
+  }
+
+  #isMirroring(topicId: TopicId): boolean {
+    return this.#context.table.image.topicsById.get(topicId)?.mirror?.state === 'mirroring'
+  }
+
+  /**
+   * A transaction may have added a partition before it became a mirror, but has no records there.
+   * Its marker would take an offset of the source, and an error would block the transaction
+   * forever. The state must be confirmed, because a promoted topic does need the marker.
+   */
+  async #skip(topicId: TopicId): Promise<AppendedMarker> {
+    const { lease, clock } = this.#context
+    const isConfirmed = await lease.whenValid(confirmationTimeoutMs, clock.monotonicMs())
+    const isSkipped = isConfirmed && this.#isMirroring(topicId)
+    return {
+      errorCode: isSkipped ? errorCodes.NONE : errorCodes.NOT_LEADER_OR_FOLLOWER,
+      offset: -1,
+    }
   }
 
   /**
@@ -42,6 +64,7 @@ export class Markers {
     leaderEpoch?: LeaderEpoch,
   ): Promise<AppendedMarker> {
     const { clock, table, logEvent } = this.#context
+    if (this.#isMirroring(topicId)) return this.#skip(topicId)
     const hosted = table.get(topicId, partition)
     const entry = hosted?.producer(marker.producerId)
     const producer = {

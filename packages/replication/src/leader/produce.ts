@@ -1,9 +1,18 @@
 import { ClusterError, type Offset, type Timer, type TimerQueue } from '@trimaran/common'
+import { findDuplicate } from '@trimaran/log'
+import { readOnlyReason } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { Services } from '../services.ts'
 import type { ProducePart } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
-import type { Acks, AppendPartition, AppendRequest, AppendResult, PartitionName } from '../types.ts'
+import type {
+  Acks,
+  AppendPartition,
+  AppendRequest,
+  AppendResult,
+  MirrorAppend,
+  PartitionName,
+} from '../types.ts'
 import type { LeaderSide } from './leader-side.ts'
 import { RejectedWrites, type RejectedWritesServices } from './rejected-writes.ts'
 import { DirectoryRequestQuotas } from '../jbod.lazy.ts'
@@ -132,7 +141,25 @@ export class Produces {
     })
   }
 
-  #appendBatch(part: AppendPartition, { acks, holdsRequestMemory }: AppendRequest): AppendResult {
+  /** Checks what does not apply to the appends of a mirror. */
+  #checkProduce(partition: Partition, part: AppendPartition): AppendResult | null {
+    if (part.rejection) {
+      const { errorCode, errorMessage } = part.rejection
+      return { ...rejectedResult(errorCode), errorMessage }
+    }
+    const { header } = part
+    const reason = readOnlyReason(this.#context.table.image.topicsById.get(part.topicId))
+    // Open transactions must still end, and a retry must learn that its batch was appended.
+    if (reason !== null && !header.isControl && !isRetry(partition, part))
+      return { ...rejectedResult(errorCodes.POLICY_VIOLATION), errorMessage: reason }
+    const errorMessage = this.#context.tiering?.checkAppend(partition, part)
+    return errorMessage ? { ...rejectedResult(errorCodes.KAFKA_STORAGE_ERROR), errorMessage } : null
+  }
+
+  #appendBatch(
+    part: AppendPartition | MirrorAppend,
+    { acks, holdsRequestMemory }: AppendRequest,
+  ): AppendResult {
     const { table, clock, metrics } = this.#context
     const partition = table.get(part.topicId, part.partition)
     if (!partition) {
@@ -153,13 +180,8 @@ export class Produces {
     if (part.leaderEpoch !== undefined && part.leaderEpoch !== leading.leaderEpoch) {
       return rejectedResult(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)
     }
-    if (part.rejection)
-      return {
-        ...rejectedResult(part.rejection.errorCode),
-        errorMessage: part.rejection.errorMessage,
-      }
-    const errorMessage = this.#context.tiering?.checkAppend(partition, part)
-    if (errorMessage) return { ...rejectedResult(errorCodes.KAFKA_STORAGE_ERROR), errorMessage }
+    const rejection = 'write' in part ? null : this.#checkProduce(partition, part)
+    if (rejection !== null) return rejection
     const diskFull = this.#context.fullDisks.checkAppend(partition, part)
     const isUnderMinIsr = acks === -1 && !leading.hasEnoughReplicas
     if (diskFull || isUnderMinIsr)
@@ -175,7 +197,10 @@ export class Produces {
     const endBefore = log.logEndOffset
     const startMs = clock.monotonicMs()
     try {
-      const appended = log.appendAsLeader(part.batch, leading.leaderEpoch, part)
+      const appended =
+        'write' in part
+          ? part.write(log, leading.leaderEpoch)
+          : log.appendAsLeader(part.batch, leading.leaderEpoch, part)
       if (appended.kind === 'rejected') {
         return { ...rejectedResult(appended.errorCode), errorMessage: appended.errorMessage }
       }
@@ -239,6 +264,11 @@ function delayUnlessSatisfied(
   } else if (partition.durableEndOffset < endOffset) {
     partition.ensureWaiters().delayUntilDurable(endOffset, produce.waitFor(index))
   }
+}
+
+function isRetry(partition: Partition, { header }: AppendPartition): boolean {
+  const producer = partition.producer(header.producerId)
+  return producer !== undefined && findDuplicate(producer, header) !== undefined
 }
 
 function recordAcknowledged(partition: Partition, { lastOffset }: AppendResult): void {

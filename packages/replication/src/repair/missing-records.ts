@@ -72,7 +72,8 @@ export class MissingRecords {
   /**
    * After a power loss shared with the other replicas, the leader continues at its log end, as in
    * Kafka. Otherwise it skips the lost offsets instead of reusing them, because consumers that had
-   * read that far would miss the new records.
+   * read that far would miss the new records. A mirror never skips them: its log end is where the
+   * copy resumes, with the same records.
    */
   #leadDespite(loss: DataLoss, partition: Partition, image: PartitionImage): void {
     this.#context.emit({
@@ -87,8 +88,11 @@ export class MissingRecords {
       nowWallMs: this.#context.clock.wallMs(),
       hasOtherReplicas,
     }
+    const { mirror } = this.#context.table.image.topicsById.get(partition.topicId) ?? {}
+    const reusesOffsets =
+      mirror?.state === 'mirroring' || (hasOtherReplicas && loss.isUnsyncedTailLoss)
     try {
-      if (hasOtherReplicas && loss.isUnsyncedTailLoss) this.#logs.acceptLoss(loss)
+      if (reusesOffsets) this.#logs.acceptLoss(loss)
       else this.#logs.resumeAfterLoss(partition.log, options)
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error

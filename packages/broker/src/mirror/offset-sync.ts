@@ -1,0 +1,81 @@
+/**
+ * Serves CommitMirrorOffsets. The revisions are checked in the same turn in which the commit enters
+ * the group's queue. A delayed request therefore either fails, or precedes every commit that this
+ * coordinator accepts under a later revision.
+ */
+import { must } from '@trimaran/common'
+import { featureLevelOf } from '@trimaran/metadata'
+import { errorCodes, type privateApis, type RequestOf } from '@trimaran/protocol'
+import { withCheckpoints } from '../api/91-alter-share-group-offsets.ts'
+import type { HandlerContext } from '../api/context.ts'
+import { partitionOf } from '../topics.ts'
+
+type Request = RequestOf<typeof privateApis.commitMirrorOffsets>
+type Results = readonly { readonly partitions: readonly { readonly errorCode: number }[] }[]
+
+function checkRevisions({ topics }: Request, context: HandlerContext): number {
+  for (const { topicId, revision, partitions } of topics) {
+    const topic = context.image().topicsById.get(topicId)
+    if (topic === undefined) return errorCodes.UNKNOWN_TOPIC_ID
+    const { mirror } = topic
+    // This broker's metadata is behind, so the client must retry.
+    if ((mirror?.revision ?? 0) < revision) return errorCodes.COORDINATOR_LOAD_IN_PROGRESS
+    if (mirror?.revision !== revision || mirror.state !== 'mirroring')
+      return errorCodes.INVALID_UPDATE_VERSION
+    if (partitions.some(({ partition }) => partitionOf(topic, partition) === undefined))
+      return errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+  }
+  return errorCodes.NONE
+}
+
+const firstError = (topics: Results): number =>
+  topics.flatMap(topic => topic.partitions).find(each => each.errorCode !== errorCodes.NONE)
+    ?.errorCode ?? errorCodes.NONE
+
+const topicNameOf = (topicId: string, context: HandlerContext): string =>
+  must(context.image().topicsById.get(topicId), 'the topic was checked').name
+
+async function commitOffsets(
+  { groupId, topics }: Request,
+  context: HandlerContext,
+): Promise<number> {
+  const committed = await context.groups.commitOffsets({
+    groupId,
+    generationId: -1,
+    memberId: '',
+    groupInstanceId: null,
+    retentionTimeMs: -1,
+    supportsMemberEpoch: true,
+    topics: topics.map(({ topicId, partitions }) => ({
+      name: topicNameOf(topicId, context),
+      topicId,
+      // A Java consumer would wait for the target to reach an epoch of the source.
+      partitions: partitions.map(each => ({ ...each, leaderEpoch: -1 })),
+    })),
+  })
+  return firstError(committed.topics)
+}
+
+async function setShareOffsets(request: Request, context: HandlerContext): Promise<number> {
+  if (featureLevelOf(context.image(), 'share.version') === 0) return errorCodes.UNSUPPORTED_VERSION
+  const topics = request.topics.map(({ topicId, partitions }) => ({
+    topicName: topicNameOf(topicId, context),
+    partitions: partitions.map(each => ({
+      partitionIndex: each.partition,
+      startOffset: each.offset,
+    })),
+  }))
+  const change = await withCheckpoints({ groupId: request.groupId, topics }, context)
+  const errorCode = checkRevisions(request, context)
+  if (errorCode !== errorCodes.NONE) return errorCode
+  const response = await context.shareGroups.alterOffsets(change)
+  return response.errorCode || firstError(response.responses)
+}
+
+export async function syncOffsets(
+  request: Request,
+  context: HandlerContext,
+): Promise<{ errorCode: number }> {
+  const store = request.isShareGroup ? setShareOffsets : commitOffsets
+  return { errorCode: checkRevisions(request, context) || (await store(request, context)) }
+}

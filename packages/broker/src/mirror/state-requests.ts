@@ -1,0 +1,95 @@
+/** Serves DescribeMirrors and AlterMirrors. */
+import {
+  mirrorFormatVersion,
+  type MirrorState,
+  mirrorStates,
+  untilAllAreUpgraded,
+} from '@trimaran/metadata'
+import { errorCodes, type privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import { logChange } from '../api/audit-log.ts'
+import type { HandlerContext } from '../api/context.ts'
+import { forwardChange } from '../api/forward-change.ts'
+import { confirmMetadata } from '../api/stale-reads.ts'
+import { forward } from '../forward.ts'
+
+type Describe = typeof privateApis.describeMirrors
+type Alter = typeof privateApis.alterMirrors
+
+/** Long enough for a controller failover. The client retries after a timeout. */
+const forwardTimeoutMs = 10_000
+
+const describeQuorum = ({ controller }: HandlerContext) =>
+  forward(controller, 'describeQuorum', { isLocal: false }, forwardTimeoutMs)
+
+/** Resolves with true once the image has everything that was committed before the call. */
+async function catchUp(context: HandlerContext): Promise<boolean> {
+  // A deposed controller would report an old high watermark.
+  if (!(await confirmMetadata(context))) return false
+  const quorum = await describeQuorum(context)
+  if (quorum.kind === 'failed') return false
+  const isCurrent = (): boolean => context.image().endOffset >= quorum.response.highWatermark
+  await context.imageWaiters.waitUntil(isCurrent)
+  return isCurrent()
+}
+
+export async function describeStates(
+  request: RequestOf<Describe>,
+  context: HandlerContext,
+): Promise<ResponseOf<Describe>> {
+  if (!request.isLocal && !(await catchUp(context))) {
+    const errorMessage = 'The broker cannot confirm its metadata with the controller.'
+    return { errorCode: errorCodes.REQUEST_TIMED_OUT, errorMessage, topics: [] }
+  }
+  const { topicsByName } = context.image()
+  const topics = [...new Set(request.topics ?? topicsByName.keys())].toSorted().flatMap(name => {
+    const topic = topicsByName.get(name)
+    if (topic?.mirror === undefined || topic.mirror.state === 'none') return []
+    if (!context.caller.isAllowed('describe', 'topic', name)) return []
+    const { id: topicId, partitions, mirror } = topic
+    const details = request.includesDetails ? mirror.details : ''
+    return { ...mirror, name, topicId, partitionCount: partitions.length, details }
+  })
+  return { errorCode: errorCodes.NONE, errorMessage: null, topics }
+}
+
+const failed = (errorCode: number, errorMessage: string) => ({
+  errorCode,
+  errorMessage,
+  revisions: [],
+})
+
+export async function alterStates(
+  request: RequestOf<Alter>,
+  context: HandlerContext,
+): Promise<ResponseOf<Alter>> {
+  const topics = request.topics.map(topic => ({ ...topic, state: topic.state as MirrorState }))
+  if (topics.some(({ state }) => !mirrorStates.includes(state)))
+    return failed(errorCodes.INVALID_REQUEST, `The states are ${mirrorStates.join(', ')}.`)
+  if (context.image().formatVersion < mirrorFormatVersion) {
+    // The controller of an earlier release would never respond.
+    const quorum = await describeQuorum(context)
+    if (quorum.kind === 'failed') return failed(quorum.errorCode, quorum.errorMessage)
+    const { voters, leaderId } = quorum.response
+    if (voters.some(each => each.nodeId === leaderId && each.formatVersion < mirrorFormatVersion))
+      return failed(
+        errorCodes.UNSUPPORTED_VERSION,
+        `Mirrors are unavailable ${untilAllAreUpgraded}.`,
+      )
+  }
+  const forwarded = await forwardChange(
+    context,
+    'alterMirrors',
+    { ...request, topics },
+    forwardTimeoutMs,
+  )
+  if (forwarded.kind === 'failed') return failed(forwarded.errorCode, forwarded.errorMessage)
+  if (forwarded.response.errorCode === errorCodes.NONE && !request.validateOnly) {
+    await context.propagation.waitForAllBrokers()
+    const { topicsById } = context.image()
+    const names = topics.map(
+      ({ topicId, state }) => `${topicsById.get(topicId)?.name ?? topicId} ${state}`,
+    )
+    logChange(context, 'mirror states changed', names)
+  }
+  return forwarded.response
+}

@@ -1,0 +1,146 @@
+/** Changes the mirror states of topics. See docs/internals/mirror.md. */
+import { noLeader } from '@trimaran/common'
+import {
+  type CallOutcome,
+  type ControllerRequests,
+  internalTopics,
+  type MetadataRecord,
+  mirrorFormatVersion,
+  type MirrorState,
+  type TopicImage,
+  type TopicMirror,
+} from '@trimaran/metadata'
+import {
+  type Cluster,
+  type Decision,
+  failure,
+  findDuplicates,
+  isFailure,
+  recordsPerOperationMax,
+  resolveTopicConfig,
+  success,
+} from './cluster.ts'
+import { formatUpgradeBlocker } from './format-version.ts'
+
+type Call = ControllerRequests['alterMirrors']
+type Change = Call['request']['topics'][number]
+
+/** `none` to `frozen` undoes an import. A mirror is abandoned by deleting its topic. */
+const nextStates: Readonly<Record<MirrorState, readonly MirrorState[]>> = {
+  none: ['preparing', 'frozen'],
+  preparing: ['preparing', 'mirroring', 'none'],
+  mirroring: ['mirroring', 'promoted'],
+  promoted: ['promoted', 'frozen', 'none'],
+  frozen: ['frozen', 'returned', 'promoted', 'none'],
+  returned: ['returned', 'none'],
+}
+
+/** Enough for a few configs, and for three offsets of each partition. */
+const detailsLengthMax = (topic: TopicImage): number => 4096 + 64 * topic.partitions.length
+/** A request is one metadata entry, which is replicated and applied as a unit. */
+const requestLengthMax = 1024 * 1024
+/** Kafka's cluster IDs have 22 characters, but other services choose longer ones. */
+const clusterIdLengthMax = 255
+
+/** Revisions continue after the state `none`, so that a delayed request cannot match a new one. */
+const visibleRevision = ({ mirror }: TopicImage): number =>
+  mirror === undefined || mirror.state === 'none' ? 0 : mirror.revision
+
+const hasSameSource = (mirror: TopicMirror, change: Change): boolean =>
+  mirror.sourceClusterId === change.sourceClusterId && mirror.sourceTopicId === change.sourceTopicId
+
+/** True for a retry whose first attempt succeeded. */
+const isApplied = ({ mirror }: TopicImage, change: Change): boolean =>
+  mirror?.state === change.state &&
+  mirror.details === change.details &&
+  hasSameSource(mirror, change) &&
+  (change.expectedRevision === 0 || mirror.revision === change.expectedRevision + 1)
+
+function checkRequest(cluster: Cluster, changes: readonly Change[]): CallOutcome {
+  const blocker = formatUpgradeBlocker(cluster, mirrorFormatVersion)
+  if (blocker !== null) return failure('UNSUPPORTED_VERSION', `Mirrors are unavailable ${blocker}.`)
+  if (cluster.image.tier?.state === 'restoring')
+    return failure('POLICY_VIOLATION', 'Mirrors are unavailable while a restore is in progress.')
+  if (findDuplicates(changes.map(({ topicId }) => topicId)).size > 0)
+    return failure('INVALID_REQUEST', 'A topic is listed more than once.')
+  const length = changes.reduce(
+    (sum, each) => sum + each.details.length + each.sourceClusterId.length,
+    0,
+  )
+  return changes.length >= recordsPerOperationMax || length > requestLengthMax
+    ? failure('POLICY_VIOLATION', 'The change is too large to be atomic. Select fewer topics.')
+    : success
+}
+
+function changeProblem(cluster: Cluster, topic: TopicImage, change: Change): string | null {
+  const { name, mirror } = topic
+  const from = mirror?.state ?? 'none'
+  if (internalTopics.has(name)) return 'is internal, and cannot be mirrored'
+  if (!nextStates[from].includes(change.state))
+    return `cannot change from the mirror state ${from} to ${change.state}`
+  if (mirror !== undefined && from !== 'none' && !hasSameSource(mirror, change))
+    return 'is a mirror of another cluster or topic'
+  if (change.sourceClusterId.length > clusterIdLengthMax)
+    return `has a source cluster ID of more than ${clusterIdLengthMax} characters`
+  if (change.details.length > detailsLengthMax(topic))
+    return `can have at most ${detailsLengthMax(topic)} characters of mirror details`
+  if (change.state !== 'preparing') return null
+  const config = resolveTopicConfig(cluster, name)
+  if (config.remoteStorageEnable) return 'needs remote.storage.enable=false until it is promoted'
+  return config.uncleanLeaderElectionEnable
+    ? 'needs unclean.leader.election.enable=false until it is promoted'
+    : null
+}
+
+/**
+ * A new epoch makes the followers reconcile their logs with the leader's. An offline partition gets
+ * one at its election, and a recovering leader would mistake it for another unclean election.
+ */
+const epochBumps = ({ id: topicId, partitions }: TopicImage): MetadataRecord[] =>
+  partitions
+    .filter(({ leader, recovering }) => leader !== noLeader && !recovering)
+    .map(({ partition, leader }) => ({ kind: 'partitionChange', topicId, partition, leader }))
+
+const rejected = (outcome: CallOutcome): Decision<Call['response']> => ({
+  records: [],
+  response: { ...outcome, revisions: [] },
+})
+
+export function alterMirrors(
+  cluster: Cluster,
+  request: Call['request'],
+): Decision<Call['response']> {
+  const outcome = checkRequest(cluster, request.topics)
+  if (isFailure(outcome)) return rejected(outcome)
+  const records: MetadataRecord[] = []
+  const changedTopics: TopicImage[] = []
+  const revisions: number[] = []
+  for (const change of request.topics) {
+    const { topicId, expectedRevision, sourceClusterId, sourceTopicId, state, details } = change
+    const topic = cluster.image.topicsById.get(topicId)
+    if (topic === undefined)
+      return rejected(
+        failure('INVALID_UPDATE_VERSION', `There is no topic with the ID ${topicId}.`),
+      )
+    const storedRevision = topic.mirror?.revision ?? 0
+    if (isApplied(topic, change)) {
+      revisions.push(storedRevision)
+      continue
+    }
+    if (expectedRevision !== visibleRevision(topic))
+      return rejected(failure('INVALID_UPDATE_VERSION', `The mirror ${topic.name} has changed.`))
+    const problem = changeProblem(cluster, topic, change)
+    if (problem !== null)
+      return rejected(failure('POLICY_VIOLATION', `The topic ${topic.name} ${problem}.`))
+    const mirror = { sourceClusterId, sourceTopicId, state, revision: storedRevision + 1, details }
+    records.push({ kind: 'mirror', topicId, mirror })
+    revisions.push(mirror.revision)
+    if (state !== topic.mirror?.state) changedTopics.push(topic)
+  }
+  const response = { ...success, revisions }
+  if (request.validateOnly || records.length === 0) return { records: [], response }
+  if (cluster.image.formatVersion < mirrorFormatVersion)
+    records.unshift({ kind: 'formatVersion', version: mirrorFormatVersion })
+  // The states come first, so they share an entry even if the epoch bumps need several.
+  return { records: [...records, ...changedTopics.flatMap(epochBumps)], response }
+}
