@@ -116,7 +116,7 @@ export async function firstRecordTime(
   return { time: 'unknown', bytes }
 }
 
-async function fetchOneBatch(
+export async function fetchOneBatch(
   round: RequestRound,
   target: PartitionWithLeader,
   fetchOffset: number,

@@ -12,6 +12,7 @@ import { type HelpSection, topLevelHelp } from './program/top-level-help.ts'
 import { groups } from './program/groups.ts'
 import { importCommand } from './program/import.ts'
 import { lab } from './program/lab.ts'
+import { mirror } from './program/mirror.ts'
 import { perf } from './program/perf.ts'
 import { logDirs, reassign, rebalance } from './program/reassign.ts'
 import { restore } from './program/restore.ts'
@@ -47,7 +48,7 @@ const sections: readonly HelpSection[] = [
     commands: [why, verify, dumpLog, strays, restore],
   },
   { heading: 'Test', commands: [test, lab, chaos, perf, testServer] },
-  { heading: 'Move from Kafka', commands: [importCommand, scripts, script] },
+  { heading: 'Move from Kafka', commands: [mirror, importCommand, scripts, script] },
   { heading: 'Configure this tool', commands: [contexts, completion] },
 ]
 const commands = sections.flatMap(section => section.commands)

@@ -7,14 +7,18 @@ import { resolveClientProperties } from './provider-references.ts'
 import { parseCredentials } from './sasl/sasl-properties.ts'
 import { isSecurityProperty } from './security-keys.ts'
 import type { ClientSecurity } from './security.ts'
-import { loadClientTls, type PropertyReader } from './tls-properties.ts'
+import { loadClientTls, type PropertyReader, type TokenSupplier } from './tls-properties.ts'
 
 const badOption = (message: string): ClientError => new ClientError(message, { kind: 'badOption' })
 
-/** Implements `clientSecurityOf` for all protocols except PLAINTEXT. */
+/**
+ * Implements `clientSecurityOf` for all protocols except PLAINTEXT. With `supplyToken`, the result
+ * cannot be passed to a worker thread.
+ */
 export async function readSecurity(
   given: ReadonlyMap<string, string>,
   environment: Readonly<Record<string, string | undefined>>,
+  supplyToken?: TokenSupplier,
 ): Promise<ClientSecurity> {
   const properties = resolveClientProperties(given, isSecurityProperty, {
     isStrict: true,
@@ -31,6 +35,7 @@ export async function readSecurity(
     systemProperties: parseSystemProperties(environment),
     providers: new ConfigProviders(given, { ...process.env, ...environment }),
     warnings: [],
+    supplyToken,
   }
   try {
     return {

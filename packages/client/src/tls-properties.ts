@@ -14,7 +14,11 @@ export interface PropertyReader {
   readonly systemProperties: ReadonlyMap<string, string>
   readonly providers: ConfigProviders
   readonly warnings: string[]
+  readonly supplyToken?: TokenSupplier | undefined
 }
+
+/** Returns a new OAUTHBEARER token. Only code can provide one: no property does. */
+export type TokenSupplier = () => Promise<string>
 
 export const invalidProperty = (key: string, text: string): ClientError =>
   new ClientError(`${key}: ${text}`, { kind: 'badOption' })

@@ -46,6 +46,13 @@ export interface LoadedSchema extends RegisteredSchema {
   readonly source: SchemaSource
 }
 
+interface ExportedVersion {
+  readonly subject: string
+  readonly version: number
+  readonly id: number
+  readonly content: SchemaContent & { readonly metadata?: unknown; readonly ruleSet?: unknown }
+}
+
 interface ReadOptions {
   /** Includes soft-deleted subjects and versions. */
   readonly deleted?: boolean
@@ -156,9 +163,9 @@ export class RegistryClient {
   async lookUp(
     subject: string,
     content: SchemaContent,
-    { normalize = false } = {},
+    { normalize = false, deleted = false } = {},
   ): Promise<RegisteredSchema | null> {
-    const url = subjectPath(subject) + query({ normalize })
+    const url = subjectPath(subject) + query({ normalize, deleted })
     return this.#request('POST', url, content).then(toSchema, nullIfNotFound)
   }
 
@@ -208,8 +215,57 @@ export class RegistryClient {
   }
 
   /** Succeeds if the subject has no value of its own. */
-  async deleteSetting(setting: Setting, subject: string): Promise<void> {
+  async deleteSetting(setting: Setting, subject: string | null): Promise<void> {
     await this.#request('DELETE', settingPath(setting, subject)).catch(nullIfNotFound)
+  }
+
+  /** Returns all compatibility settings, or null if the subject has none of its own. */
+  async config(subject: string | null): Promise<Record<string, unknown> | null> {
+    return this.#request('GET', settingPath('compatibility', subject)).then(
+      fieldsOf,
+      nullIfNotFound,
+    )
+  }
+
+  /** Takes the fields that `config` returns. */
+  async setConfig(
+    subject: string | null,
+    config: Readonly<Record<string, unknown>>,
+  ): Promise<void> {
+    const { compatibilityLevel: compatibility, ...others } = config
+    await this.#request('PUT', settingPath('compatibility', subject), { compatibility, ...others })
+  }
+
+  /** A registry without this route has only the default context. */
+  async contexts(): Promise<string[]> {
+    const response = await this.#transport({ method: 'GET', url: '/contexts', body: '' })
+    return response.status === 404 ? ['.'] : listOf(parseResponse(response), isString)
+  }
+
+  /** Returns everything that determines the ID and GUID of a version, even a soft-deleted one. */
+  async exportVersion(subject: string, version: number): Promise<ExportedVersion> {
+    const body = await this.#request(
+      'GET',
+      versionPath(subject, version) + query({ deleted: true }),
+    )
+    const { id, schemaType, schema, references } = toSchema(body)
+    if (id === null) throw invalid("the registry's response contains no schema ID")
+    const { metadata, ruleSet } = fieldsOf(body)
+    const extras = { metadata: metadata ?? undefined, ruleSet: ruleSet ?? undefined }
+    return { subject, version, id, content: { schemaType, schema, references, ...extras } }
+  }
+
+  /** The subject must be in IMPORT mode. */
+  async importVersion({ subject, version, id, content }: ExportedVersion): Promise<void> {
+    const name = `version ${version} of ${subject}`
+    const url = `${subjectPath(subject)}/versions`
+    const body = await this.#request('POST', url, { ...content, id, version }).catch(
+      (error: Error) => {
+        error.message = `for ${name}, ${error.message}`
+        throw error
+      },
+    )
+    if (fieldsOf(body)['id'] !== id) throw invalid(`the registry did not keep ID ${id} of ${name}`)
   }
 
   async #request(method: string, url: string, content?: object): Promise<unknown> {

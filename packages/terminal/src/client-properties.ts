@@ -112,9 +112,17 @@ const recognizedKeys: readonly RegExp[] = [
   /^sasl\.(?:mechanisms?|username|password|jaas\.config|(?:client|login|oauthbearer)\..+)$/,
 ]
 
-/** Works like `clientSecurityOf`, with this process's KAFKA_OPTS, and prints the warnings. */
-export async function loadClientSecurity(properties: ClientProperties): Promise<ClientSecurity> {
-  const security = await clientSecurityOf(properties, process.env)
+/** Works like `clientSecurityOf`, by default with this process's KAFKA_OPTS, and prints warnings. */
+export async function loadClientSecurity(
+  properties: ClientProperties,
+  environment = process.env,
+): Promise<ClientSecurity> {
+  const security = await clientSecurityOf(properties, environment)
+  warnAboutSecurity(properties, security)
+  return security
+}
+
+export function warnAboutSecurity(properties: ClientProperties, security: ClientSecurity): void {
   for (const text of security.warnings ?? []) printWarning(text)
   const unused = [...properties.keys()].filter(
     key =>
@@ -132,5 +140,4 @@ export async function loadClientSecurity(properties: ClientProperties): Promise<
     printWarning(
       `Unknown or unsupported security properties are ignored: ${formatPropertyKeys(ignored)}.`,
     )
-  return security
 }

@@ -23,17 +23,19 @@ const isTlsKey = (key: string): boolean => key.startsWith(`${prefix}ssl.`)
 const withoutPrefix = (key: string): string =>
   key.startsWith(prefix) ? key.slice(prefix.length) : key
 
-export async function registrySecurity({
-  urls,
-  properties,
-  isBuiltIn,
-}: SelectedRegistry): Promise<HttpTransportOptions> {
+export async function registrySecurity(
+  { urls, properties, isBuiltIn }: SelectedRegistry,
+  environment = process.env,
+): Promise<HttpTransportOptions> {
   const usesTls = urls.some(url => /^https:/i.test(url))
   warnAboutIgnoredKeys([...properties.keys()].filter(isRegistryProperty), usesTls)
-  const kafka = isBuiltIn && usesTls ? await clientSecurityOf(properties, process.env) : {}
+  const kafka = isBuiltIn && usesTls ? await clientSecurityOf(properties, environment) : {}
   const hasTlsKeys = [...properties.keys()].some(isTlsKey)
-  const tls = usesTls && hasTlsKeys ? await loadTls(properties) : kafka.tls
-  return { userInfo: await readUserInfo(properties, kafka), tls: tls && buildTlsOptions(tls) }
+  const tls = usesTls && hasTlsKeys ? await loadTls(properties, environment) : kafka.tls
+  return {
+    userInfo: await readUserInfo(properties, kafka, environment),
+    tls: tls && buildTlsOptions(tls),
+  }
 }
 
 function warnAboutIgnoredKeys(keys: readonly string[], usesTls: boolean): void {
@@ -51,12 +53,17 @@ function warnAboutIgnoredKeys(keys: readonly string[], usesTls: boolean): void {
     )
 }
 
-async function loadTls(properties: ClientProperties): Promise<ClientTls | undefined> {
+async function loadTls(
+  properties: ClientProperties,
+  environment: NodeJS.ProcessEnv,
+): Promise<ClientTls | undefined> {
   const entries = [...properties]
     .filter(([key]) => isTlsKey(key) || isProviderKey(key))
     .map(([key, value]) => [withoutPrefix(key), value] as const)
   try {
-    return (await loadClientSecurity(new Map([...entries, ['security.protocol', 'SSL']]))).tls
+    return (
+      await loadClientSecurity(new Map([...entries, ['security.protocol', 'SSL']]), environment)
+    ).tls
   } catch (error) {
     if (!(error instanceof ClientError)) throw error
     throw new UsageError(error.message.replaceAll(/(?<=^|\s)ssl\./g, `${prefix}ssl.`))
@@ -67,6 +74,7 @@ async function loadTls(properties: ClientProperties): Promise<ClientTls | undefi
 async function readUserInfo(
   properties: ClientProperties,
   kafka: ClientSecurity,
+  environment: NodeJS.ProcessEnv,
 ): Promise<string | undefined> {
   const isSelected = (key: string): boolean => [userInfoKey, sourceKey].includes(withoutPrefix(key))
   const resolved = resolveClientProperties(properties, isSelected, { isStrict: true })
@@ -82,7 +90,7 @@ async function readUserInfo(
       if (userInfo?.includes(':')) return userInfo
       throw new UsageError(`${userInfoKey} must have the form user:password.`)
     case 'SASL_INHERIT': {
-      const inherited = saslUserInfo(await clientSecurityOf(properties, process.env))
+      const inherited = saslUserInfo(await clientSecurityOf(properties, environment))
       if (inherited !== undefined) return inherited
       throw new UsageError(`${sourceKey}=SASL_INHERIT requires PLAIN or SCRAM credentials.`)
     }

@@ -30,7 +30,10 @@ type Urls = readonly string[]
 const defaultUrl = 'http://localhost:8081'
 const urlKey = 'schema.registry.url'
 
-export async function selectRegistry(explicit: ExplicitOptions): Promise<SelectedRegistry> {
+export async function selectRegistry(
+  explicit: ExplicitOptions,
+  fallbackUrls = defaultUrls,
+): Promise<SelectedRegistry> {
   const { registry, bootstrapServer, context, dir } = explicit as Readonly<
     Record<string, string | undefined>
   >
@@ -53,7 +56,7 @@ export async function selectRegistry(explicit: ExplicitOptions): Promise<Selecte
     (hasExplicitCluster ? clusterUrls : null) ??
     environmentUrls ??
     clusterUrls ??
-    defaultUrls(dir, brokers)
+    fallbackUrls(dir, brokers)
   // Never send the credentials of a context or local cluster to a registry specified elsewhere.
   const properties = new Map([
     ...(areAllIn(urls, clusterUrls) ? inherited : []),
@@ -106,13 +109,13 @@ function defaultUrls(directory: string | undefined, brokers: string | undefined)
   return [defaultUrl]
 }
 
-function urlsInProperties(properties: ClientProperties): Urls | null {
+export function urlsInProperties(properties: ClientProperties): Urls | null {
   const resolved = resolveClientProperties(properties, key => key === urlKey, { isStrict: true })
   return parseUrls(urlKey, resolved.get(urlKey))
 }
 
 /** The error does not quote the text, because it may contain a password. */
-function parseUrls(source: string, text: string | undefined): Urls | null {
+export function parseUrls(source: string, text: string | undefined): Urls | null {
   if (text === undefined) return null
   const urls = splitList(text)
   if (urls.every(url => parseRegistryUrl(url) !== null)) return urls
@@ -130,5 +133,5 @@ const withLoopbackAddress = (address: string): string =>
 const addressOf = (url: string): string =>
   withLoopbackAddress(parseRegistryUrl(url)?.url.href ?? url).replace(/\/$/, '')
 
-const areAllIn = (urls: Urls, allowed: Urls | null): boolean =>
+export const areAllIn = (urls: Urls, allowed: Urls | null): boolean =>
   urls.every(url => allowed?.some(each => addressOf(each) === addressOf(url)))

@@ -39,13 +39,19 @@ export async function parseBearerCredentials(
     )
   }
   const url = nonBlank(settings(urlKey))?.value.trim()
+  const login = { mechanism: 'OAUTHBEARER', extensions: Object.fromEntries(extensions) } as const
+  if (reader.supplyToken !== undefined) {
+    if (url !== undefined) throw invalidProperty(urlKey, 'remove it to use a token command.')
+    // The public type omits suppliers, because it promises plain data.
+    return { ...login, token: reader.supplyToken as never }
+  }
   const token =
     url === undefined
       ? buildUnsecuredToken(jaas, config)
       : url.startsWith('file:')
         ? { file: fileURLToPath(url) }
         : await parseTokenEndpoint(url, reader, jaas)
-  return { mechanism: 'OAUTHBEARER', token, extensions: Object.fromEntries(extensions) }
+  return { ...login, token }
 }
 
 function rejectJwtAssertionSettings(settings: Settings): void {

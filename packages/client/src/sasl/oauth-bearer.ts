@@ -7,13 +7,15 @@ import { getAccessToken } from './token-endpoint.ts'
 
 const separator = '\u0001'
 
+export const isBearerToken = (text: string): boolean => /^[\w.~+/-]+=*$/.test(text)
+
 /**
  * SASL/OAUTHBEARER (RFC 7628) with extensions (KIP-342).
  * @throws ClientError if no token can be obtained
  */
 export async function oauthBearer({ token, extensions = {} }: BearerLogin): Promise<Mechanism> {
   const text =
-    'url' in token
+    typeof token === 'function' || 'url' in token
       ? await getAccessToken(token)
       : 'file' in token
         ? await readTokenFile(token.file)
@@ -35,7 +37,7 @@ async function readTokenFile(file: string): Promise<string> {
     )
   })
   const text = decodeTextFile(bytes).trim()
-  if (/^[\w.~+/-]+=*$/.test(text)) return text
+  if (isBearerToken(text)) return text
   throw authenticationError(`${file} must contain only an access token.`)
 }
 

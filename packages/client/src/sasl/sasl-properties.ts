@@ -29,6 +29,11 @@ export async function parseCredentials(
   const { settings } = reader
   const mechanismSetting = firstSetting(settings, 'sasl.mechanism', 'sasl.mechanisms')
   const mechanism = mechanisms.find(each => each === mechanismSetting?.value.trim().toUpperCase())
+  if (mechanismSetting?.value.trim().toUpperCase() === 'AWS_MSK_IAM')
+    throw invalidProperty(
+      mechanismSetting.key,
+      'AWS_MSK_IAM is not supported, but MSK accepts IAM tokens with OAUTHBEARER on the same port. Replace the sasl.* properties with sasl.mechanism=OAUTHBEARER, and supply the token with --source-token-command (trimaran mirror) or a file: URL in sasl.oauthbearer.token.endpoint.url.',
+    )
   if (mechanism === undefined) {
     const problem =
       mechanismSetting === undefined

@@ -1,10 +1,13 @@
-/** Fetches and caches OAuth access tokens with the client credentials grant. */
+/** Fetches and caches OAuth access tokens from the client credentials grant or a supplier. */
 import type { IncomingMessage } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { printable } from '@trimaran/common/printable'
 import { authenticationError, ClientError } from '../errors.ts'
 import { buildTlsOptions } from '../open-socket.ts'
 import type { TokenEndpoint } from '../security.ts'
+import type { TokenSupplier } from '../tls-properties.ts'
+
+type TokenSource = TokenEndpoint | TokenSupplier
 
 interface CachedToken {
   readonly token: string
@@ -25,14 +28,14 @@ const refreshFraction = 0.7
 /** The assumed lifetime of a token without an expiry time. */
 const unknownLifetimeMs = 60_000
 
-const cachedTokens = new WeakMap<TokenEndpoint, CachedToken>()
-const pendingRequests = new WeakMap<TokenEndpoint, Promise<CachedToken>>()
+const cachedTokens = new WeakMap<TokenSource, CachedToken>()
+const pendingRequests = new WeakMap<TokenSource, Promise<CachedToken>>()
 
 /**
  * Returns the token shared by all connections. If a refresh fails, the previous token is used until
  * it expires.
  */
-export async function getAccessToken(endpoint: TokenEndpoint): Promise<string> {
+export async function getAccessToken(endpoint: TokenSource): Promise<string> {
   const last = cachedTokens.get(endpoint)
   if (last !== undefined && Date.now() < last.renewMs) return last.token
   const pending =
@@ -49,7 +52,8 @@ export async function getAccessToken(endpoint: TokenEndpoint): Promise<string> {
   }
 }
 
-async function requestToken(endpoint: TokenEndpoint): Promise<CachedToken> {
+async function requestToken(endpoint: TokenSource): Promise<CachedToken> {
+  if (typeof endpoint === 'function') return withLifetime(await endpoint())
   // Other parts of the URL may contain secrets.
   const { origin, pathname } = new URL(endpoint.url)
   const name = `${origin}${pathname}`
@@ -119,12 +123,14 @@ function parseTokenResponse(name: string, { status, text }: HttpResponse): Cache
       `The response from ${name} has no access_token. Check sasl.oauthbearer.token.endpoint.url.`,
     )
   }
+  return withLifetime(token, Number(fields['expires_in']))
+}
+
+function withLifetime(token: string, expiresInSeconds = 0): CachedToken {
   const nowMs = Date.now()
   const { exp } = parseJsonObject(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString())
   const lifetimeMs =
-    typeof exp === 'number'
-      ? exp * 1000 - nowMs
-      : Number(fields['expires_in']) * 1000 || unknownLifetimeMs
+    typeof exp === 'number' ? exp * 1000 - nowMs : expiresInSeconds * 1000 || unknownLifetimeMs
   return { token, renewMs: nowMs + lifetimeMs * refreshFraction, expiryMs: nowMs + lifetimeMs }
 }
 

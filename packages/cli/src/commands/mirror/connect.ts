@@ -1,0 +1,147 @@
+/**
+ * Connects to both clusters. The source's settings come only from the `--source` options, and never
+ * from a context, `--command-config` or KAFKA_OPTS, so that neither side gets the other's secrets.
+ */
+import {
+  ClientError,
+  type ClientSecurity,
+  ClusterClient,
+  type KafkaConnection,
+  parseBootstrap,
+} from '@trimaran/client'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import type { MirrorContext } from '@trimaran/kafka-import/mirror/context'
+import { apis } from '@trimaran/protocol'
+import { systemClock } from '@trimaran/runtime/clock'
+import {
+  type ClientProperties,
+  loadClientSecurity,
+  warnAboutSecurity,
+} from '@trimaran/terminal/client-properties'
+import { stopSignal } from '@trimaran/terminal/stop-signal'
+import { commandLineProperties } from '../../program/command-line-properties.ts'
+import type { MirrorCommandOptions, SourceOptions } from '../../program/mirror-options.ts'
+import { runTokenCommand } from './token-command.ts'
+
+const clientId = 'trimaran-mirror'
+/** Longer than the client's default, because the source may be in another region. */
+const sourceQueryTimeoutMs = 10_000
+
+/** A properties file that is a pipe can be read only once. */
+const propertiesByOptions = new WeakMap<SourceOptions, ClientProperties>()
+
+export function sourceProperties(options: SourceOptions): ClientProperties {
+  const { sourceConfig: commandConfig } = options
+  if (commandConfig === undefined) return new Map()
+  const properties = propertiesByOptions.get(options) ?? commandLineProperties({ commandConfig })
+  propertiesByOptions.set(options, properties)
+  return properties
+}
+
+async function loadSourceSecurity(options: SourceOptions): Promise<ClientSecurity> {
+  const { sourceTokenCommand: command } = options
+  const properties = sourceProperties(options)
+  if (command === undefined) return loadClientSecurity(properties, {})
+  const { readSecurity } = await import('@trimaran/client/security-properties')
+  const withDefaults = new Map([['security.protocol', 'SASL_SSL'], ...properties])
+  if (!properties.has('sasl.mechanism') && !properties.has('sasl.mechanisms'))
+    withDefaults.set('sasl.mechanism', 'OAUTHBEARER')
+  const security = await readSecurity(withDefaults, {}, () => runTokenCommand(command))
+  if (security.sasl?.mechanism !== 'OAUTHBEARER')
+    throw new UsageError(
+      '--source-token-command requires a SASL security.protocol and sasl.mechanism=OAUTHBEARER in --source-config.',
+    )
+  warnAboutSecurity(withDefaults, security)
+  return security
+}
+
+/** Records its connection errors, whose usual advice would name the target's options. */
+class SourceClient extends ClusterClient {
+  readonly errors = new WeakSet<ClientError>()
+
+  override async retry<T>(attempt: () => Promise<T>): Promise<T> {
+    return super.retry(attempt).catch((error: unknown) => {
+      if (error instanceof ClientError && connectionProblems.has(error.problem.kind))
+        this.errors.add(error)
+      throw error
+    })
+  }
+}
+
+const connectionProblems = new Set([
+  'unreachable',
+  'notABroker',
+  'securityProtocol',
+  'authentication',
+])
+
+export async function withSource<T>(
+  options: SourceOptions,
+  work: (source: ClusterClient) => Promise<T>,
+): Promise<T> {
+  const security = await loadSourceSecurity(options).catch((error: unknown) => {
+    throw error instanceof ClientError ? new UsageError(`--source-config: ${error.message}`) : error
+  })
+  const source = new SourceClient({
+    bootstrapServers: options.source,
+    clientId,
+    security,
+    queryTimeoutMs: sourceQueryTimeoutMs,
+  })
+  try {
+    await requireOneCluster(source, options.source)
+    return await work(source)
+  } catch (error) {
+    if (!(error instanceof ClientError && source.errors.has(error))) throw error
+    throw new CliError(
+      `Cannot connect to the source. ${error.message} Check --source and --source-config.`,
+      error.exitCode,
+    )
+  } finally {
+    await source.close()
+  }
+}
+
+/** Otherwise a failover between the bootstrap servers would switch clusters. Some may be down. */
+async function requireOneCluster(source: ClusterClient, bootstrapServers: string): Promise<void> {
+  const addresses = parseBootstrap(bootstrapServers)
+  if (addresses.length === 1) return
+  const describe = (broker: KafkaConnection) =>
+    broker.request(apis.metadata, { topics: [] }, sourceQueryTimeoutMs)
+  const results = await Promise.allSettled(
+    addresses.map(each => source.nodeAt(each).then(describe)),
+  )
+  const ids = new Set(
+    results.flatMap(each => (each.status === 'fulfilled' ? (each.value.clusterId ?? []) : [])),
+  )
+  if (ids.size > 1)
+    throw new UsageError(
+      `A mirror has one source, but --source lists brokers of the clusters ${[...ids].join(' and ')}. Mirror one at a time.`,
+    )
+}
+
+/** SIGINT and SIGTERM abort the context's signal. */
+export const withMirror = <T>(
+  options: MirrorCommandOptions,
+  onEvent: MirrorContext['onEvent'],
+  work: (context: MirrorContext) => Promise<T>,
+): Promise<T> =>
+  withSource(options, async source => {
+    const { bootstrapServer: bootstrapServers, security } = options
+    const target = new ClusterClient({ bootstrapServers, clientId, security })
+    const controller = new AbortController()
+    try {
+      const result = work({
+        source,
+        target,
+        clock: systemClock,
+        signal: controller.signal,
+        onEvent,
+      })
+      if ((await stopSignal().race(result)) === 'stopped')
+        controller.abort(new CliError('Interrupted. Run the command again to continue.'))
+      return await result
+    } finally {
+      await target.close()
+    }
+  })

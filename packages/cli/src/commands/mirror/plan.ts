@@ -1,0 +1,126 @@
+import { formatBytes } from '@trimaran/common/format'
+import { printable } from '@trimaran/common/printable'
+import { exitCodes, formatCount, formatNumber } from '@trimaran/common/tool'
+import type { MirrorContext } from '@trimaran/kafka-import/mirror/context'
+import { type MirrorPlan, planMirror } from '@trimaran/kafka-import/mirror/plan/plan'
+import { blocksCopy, listNames } from '@trimaran/kafka-import/mirror/plan/plan-issues'
+import { prepareTarget } from '@trimaran/kafka-import/mirror/plan/prepare'
+import { printJson, printLine, red, table, yellow } from '@trimaran/terminal/output'
+import type {
+  MirrorCommandOptions,
+  SchemaOptions,
+  SelectionOptions,
+} from '../../program/mirror-options.ts'
+import { ProgressLine } from '../progress-line.ts'
+import { withMirror } from './connect.ts'
+import { checkSchemas } from './schemas.ts'
+
+type Options = MirrorCommandOptions & SelectionOptions & SchemaOptions
+
+async function planWithSchemas(context: MirrorContext, options: Options) {
+  const topicPlan = await planMirror(context, { ...options, topics: options.topic })
+  const schemaPlan = await checkSchemas(options, context.signal)
+  const schemas = schemaPlan && {
+    versionCount: schemaPlan.inventory.versions.size,
+    missingVersionCount: schemaPlan.imports.length,
+    changedSettingCount: schemaPlan.configs.length,
+  }
+  return { ...topicPlan, schemas, issues: [...topicPlan.issues, ...(schemaPlan?.issues ?? [])] }
+}
+
+export async function planAndPrepare(
+  context: MirrorContext,
+  options: Options,
+): Promise<MirrorPlan> {
+  const planned = await planWithSchemas(context, options)
+  // The schema copier prints its own warnings.
+  for (const { message } of planned.issues.filter(
+    each => !blocksCopy(each) && each.kind !== 'schemas',
+  ))
+    context.onEvent({ kind: 'warning', message })
+  for (const message of describeOmissions(planned)) context.onEvent({ kind: 'info', message })
+  await prepareTarget(context, planned)
+  return planned
+}
+
+export async function plan(options: Options): Promise<void> {
+  const line = new ProgressLine()
+  const planned = await withMirror(
+    options,
+    ({ message }) => line.update(message),
+    context => planWithSchemas(context, options),
+  ).finally(() => line.clear())
+  const { schemas, issues } = planned
+  const errorCount = issues.filter(({ level }) => level === 'error').length
+  if (errorCount > 0) process.exitCode = exitCodes.failed
+  if (options.json === true) return printJson(planned)
+  printLine(
+    printable(`From cluster ${planned.sourceClusterId} to cluster ${planned.targetClusterId}`),
+  )
+  if (planned.topics.length > 0) printTables(planned)
+  printLine()
+  for (const text of describeOmissions(planned)) printLine(printable(text))
+  if (schemas !== null)
+    printLine(
+      `Schemas: ${formatNumber(schemas.missingVersionCount)} of ${formatCount(schemas.versionCount, 'version')} and ${formatCount(schemas.changedSettingCount, 'compatibility setting')} to copy.`,
+    )
+  else if (options.skipSchemas !== true)
+    printLine('Schemas are not copied without --source-registry.')
+  printLine('ACLs and quotas are not copied. Review them with trimaran mirror export-access.\n')
+  for (const { level, message } of issues)
+    printLine(`${(level === 'error' ? red : yellow)(`${level}:`)} ${printable(message)}`)
+  printLine(
+    errorCount > 0
+      ? `The plan has ${formatCount(errorCount, 'error')}. Nothing was changed.`
+      : 'Nothing was changed. To start the copy, run trimaran mirror run with the same options.',
+  )
+}
+
+function printTables({ topics, groups }: MirrorPlan): void {
+  const rows = topics.map(each => [
+    each.name,
+    each.action,
+    each.partitionCount,
+    each.replicationFactor,
+    each.minInSyncReplicas,
+    each.offsetCount === null ? '-' : formatNumber(each.offsetCount),
+    each.sizeBytes === null ? '-' : formatBytes(each.sizeBytes, 'table'),
+  ])
+  printLine(
+    `\n${table(['TOPIC', 'ACTION', 'PARTITIONS', 'REPLICAS', 'MIN ISR', 'OFFSETS', 'SIZE'], rows)}\n`,
+  )
+  const total = (valueOf: (topic: (typeof topics)[number]) => number): number =>
+    topics.reduce((sum, each) => sum + valueOf(each), 0)
+  const size = topics.some(each => each.sizeBytes === null)
+    ? 'The source does not report all sizes.'
+    : `The target needs ${formatBytes(
+        total(each => (each.sizeBytes ?? 0) * each.replicationFactor),
+        'prose',
+      )} for all replicas, plus any records in the source's tiered storage.`
+  printLine(
+    `${formatCount(topics.length, 'topic')}, ${formatCount(
+      total(each => each.partitionCount),
+      'partition',
+    )}. ${size}`,
+  )
+  const groupRows = groups.map(each => [
+    each.groupId,
+    each.type,
+    each.state,
+    listNames(each.topics),
+    listNames(each.otherTopics) || '-',
+  ])
+  if (groups.length > 0)
+    printLine(`\n${table(['GROUP', 'TYPE', 'STATE', 'TOPICS', 'UNSELECTED TOPICS'], groupRows)}`)
+}
+
+function describeOmissions({ topics, skippedTopics }: MirrorPlan): string[] {
+  const dropped = topics.flatMap(({ name, droppedKeys }) => droppedKeys.map(key => ({ name, key })))
+  const lines = Array.from(
+    Map.groupBy(dropped, each => each.key),
+    ([key, uses]) => `Config ${key} is not copied: ${listNames(uses.map(each => each.name))}.`,
+  )
+  return skippedTopics.length === 0
+    ? lines
+    : [`Topics not selected: ${listNames(skippedTopics)}.`, ...lines]
+}

@@ -1,0 +1,63 @@
+/** The options that the `mirror` commands share. The usual client options name the target. */
+import { UsageError } from '@trimaran/common/tool'
+import { repeatable, required, wholeNumber } from './define-command.ts'
+import {
+  type ClientCommandOptions,
+  clientOptions,
+  registryOption,
+  type RegistryOptions,
+} from './options.ts'
+
+export const sourceOptions = {
+  '--source <host:port,…>': required<string>({
+    help: 'bootstrap servers of the source cluster',
+    configure: option =>
+      option.argParser((value, previous?: string) => {
+        if (previous === undefined) return value
+        throw new UsageError(
+          'A mirror has one source. Specify --source once, with brokers of one cluster.',
+        )
+      }),
+  }),
+  '--source-config <file>': 'Kafka client properties file for the source and its schema registry',
+  '--source-token-command <command>':
+    'a shell command that prints an OAUTHBEARER token for the source, as for MSK IAM',
+}
+export interface SourceOptions {
+  readonly source: string
+  readonly sourceConfig?: string
+  readonly sourceTokenCommand?: string
+}
+
+export const mirrorOptions = { ...sourceOptions, ...clientOptions }
+export interface MirrorCommandOptions extends SourceOptions, ClientCommandOptions {}
+
+export const selectionOptions = {
+  '-t, --topic <name>': repeatable(
+    'a topic, or a prefix that ends in *; without it, all topics, or those of the existing mirror',
+  ),
+  '--exclude <name>': repeatable('a topic or prefix to leave out'),
+  '--replication-factor <count>': wholeNumber(
+    "replicas of new topics; defaults to the higher of the source's and the target's default",
+    1,
+  ),
+  '--accept-unverified-source':
+    'accept a source without topic IDs or leader epochs, whose data loss could go unnoticed',
+}
+export interface SelectionOptions {
+  readonly topic: readonly string[]
+  readonly exclude: readonly string[]
+  readonly replicationFactor?: number
+  readonly acceptUnverifiedSource?: boolean
+}
+
+export const schemaOptions = {
+  '--source-registry <url,…>':
+    "the source's schema registry; defaults to schema.registry.url in --source-config",
+  ...registryOption,
+  '--skip-schemas': 'do not copy schemas',
+}
+export interface SchemaOptions extends RegistryOptions {
+  readonly sourceRegistry?: string
+  readonly skipSchemas?: boolean
+}

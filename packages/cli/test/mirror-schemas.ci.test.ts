@@ -1,0 +1,135 @@
+import { copySchemas, countChanges } from '@trimaran/kafka-import/mirror/schemas/copy-schemas'
+import { httpTransport, RegistryClient } from '@trimaran/registry/rest-client'
+import { startCluster } from '@trimaran/testkit'
+import { afterAll, beforeEach, expect, test } from 'vitest'
+
+const clusters = await Promise.all([0, 1].map(() => startCluster({ nodes: 1, registry: true })))
+afterAll(() => Promise.all(clusters.map(each => each.stop())))
+beforeEach(() => Promise.all(clusters.map(each => each.reset())))
+const [sourceHttp, targetHttp] = clusters.map(each => httpTransport(each.registryUrl))
+const [source, target] = [sourceHttp, targetHttp].map(each => new RegistryClient(each))
+
+const avro = (name, type = 'int', others = {}) => ({
+  schema: JSON.stringify({ type: 'record', name, fields: [{ name: 'f', type }] }),
+  ...others,
+})
+const copy = (options = {}, previous?) =>
+  copySchemas({ from: source, to: target, onProgress: () => {}, ...options }, previous)
+
+async function dump(transport) {
+  const get = async url => JSON.parse((await transport({ method: 'GET', url, body: '' })).body)
+  const scopes = ['', ...(await get('/subjects?deleted=true'))].map(encodeURIComponent)
+  const settings = scopes.flatMap(scope => [`/config/${scope}`, `/mode/${scope}`])
+  return Promise.all(['/schemas?deleted=true', ...settings].map(get))
+}
+const expectEqualRegistries = async () =>
+  expect(await dump(targetHttp)).toEqual(await dump(sourceHttp))
+
+/** A deleted subject references a deleted version of a subject that sorts after it. */
+async function populate() {
+  await source.setConfig(null, { compatibilityLevel: 'NONE' })
+  await source.register('z/item', avro('Item'))
+  await source.register(
+    'z/item',
+    avro('Item', 'string', { metadata: { properties: { owner: 'shop' } } }),
+  )
+  await source.register(
+    'order',
+    avro('Order', 'Item', { references: [{ name: 'Item', subject: 'z/item', version: 1 }] }),
+  )
+  await source.delete('order')
+  await source.delete('z/item', { version: 1 })
+  await source.setConfig('z/item', { compatibilityLevel: 'FULL', normalize: true })
+}
+
+async function importAs(registry, subject, id, content) {
+  await registry.setSetting('mode', subject, 'IMPORT')
+  await registry.importVersion({ subject, version: 1, id, content })
+  await registry.deleteSetting('mode', subject)
+}
+
+test('the registries become equal, and later passes copy only changes', async () => {
+  await populate()
+  const methods = new Set()
+  const from = new RegistryClient(request => methods.add(request.method) && sourceHttp(request))
+  const { inventory } = await copy({ from })
+  expect([...methods]).toEqual(['GET'])
+  await expectEqualRegistries()
+  expect(countChanges(await copy())).toBe(0)
+  await source.deleteSetting('compatibility', 'z/item')
+  await source.register('z/item', avro('Item', 'long'))
+  await source.delete('z/item', { version: 2 })
+  expect(countChanges(await copy({}, inventory))).toBe(3)
+  await expectEqualRegistries()
+})
+
+test('a copy that is killed after every write completes and restores the modes', async () => {
+  await populate()
+  let passCount = 0
+  for (let isDone = false; !isDone; passCount++) {
+    let isKilled = false
+    const to = new RegistryClient(async request => {
+      if (isKilled) throw new Error('killed')
+      isKilled = request.method !== 'GET'
+      return targetHttp(request)
+    })
+    isDone = await copy({ to }).then(
+      () => true,
+      error => void expect(error.message).toContain('killed'),
+    )
+  }
+  expect(passCount).toBeGreaterThan(8)
+  await expectEqualRegistries()
+})
+
+test('a copy continues after a concurrent one has ended IMPORT mode', async () => {
+  await populate()
+  let other
+  const to = new RegistryClient(async request => {
+    if (request.method === 'POST') await (other ??= copy())
+    return targetHttp(request)
+  })
+  await copy({ to })
+  await expectEqualRegistries()
+})
+
+test.each([
+  ['also belongs to a different schema', () => importAs(target, 'b', 500, avro('B'))],
+  ['has ID 500, but ID 501', () => importAs(target, 'a', 501, avro('A'))],
+  ['read-only', () => target.setSetting('mode', null, 'READONLY')],
+])('nothing is written after the error "%s"', async (message, prepare) => {
+  await importAs(source, 'a', 500, avro('A'))
+  await prepare()
+  const before = await dump(targetHttp)
+  await expect(copy()).rejects.toThrow(message)
+  expect(await dump(targetHttp)).toEqual(before)
+})
+
+test('differently formatted text is not a conflict', async () => {
+  await importAs(source, 'a', 600, avro('A'))
+  await importAs(target, 'a', 600, { schema: avro('A').schema.replaceAll(',', ', ') })
+  expect(countChanges(await copy())).toBe(0)
+})
+
+test('contexts are rejected, and a registry without that route is accepted', async () => {
+  const responding = response => ({
+    from: new RegistryClient(async request =>
+      request.url === '/contexts' ? response : sourceHttp(request),
+    ),
+  })
+  await expect(copy(responding({ status: 200, body: '[".",".staging"]' }))).rejects.toThrow(
+    'contexts .staging',
+  )
+  expect((await copy(responding({ status: 404, body: 'Not found' }))).issues).toEqual([])
+})
+
+test('the way back adds versions, but deletes and reconfigures nothing', async () => {
+  await populate()
+  expect((await copy({ isAddOnly: true })).issues).toMatchObject([
+    { level: 'warning' },
+    { level: 'warning' },
+  ])
+  expect(await target.versions('z/item')).toEqual([1, 2])
+  expect(await target.setting('compatibility', null)).toBe('BACKWARD')
+  expect(countChanges(await copy({ isAddOnly: true }))).toBe(0)
+})

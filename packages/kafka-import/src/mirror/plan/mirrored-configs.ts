@@ -1,0 +1,104 @@
+/** Reads topic configs, and decides which of the source's become overrides on the target. */
+import { retryUnlessSuccess } from '@trimaran/admin/client'
+import {
+  type ConfigChange,
+  configSources,
+  describeConfigs,
+  topicResource,
+} from '@trimaran/admin/configs'
+import { splitIntoChunks } from '@trimaran/admin/request-round'
+import type { ClusterClient } from '@trimaran/client'
+import { topicConfigs } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/protocol'
+import { checkConfig } from '../../config-rules.ts'
+import { fenceConfigs, isFence } from '../cutover/details.ts'
+
+interface ConfigEntry {
+  readonly name: string
+  readonly value: string | null
+  readonly configSource: number
+}
+
+export type Configs = readonly ConfigEntry[]
+
+export const minIsrKey = 'min.insync.replicas'
+
+/**
+ * These decide which records a topic accepts and keeps. They are copied even if they have Kafka's
+ * default, because any broker of the target could have another one.
+ */
+const alwaysCopiedKeys = new Set([
+  'cleanup.policy',
+  'retention.ms',
+  'retention.bytes',
+  'delete.retention.ms',
+  'min.compaction.lag.ms',
+  'max.message.bytes',
+  'message.timestamp.type',
+  'message.timestamp.after.max.ms',
+  'message.timestamp.before.max.ms',
+])
+
+/** Tiering, throttles and unclean election depend on the source's storage and brokers. */
+const clusterSpecificKey = /^(?:remote\.|local\.retention\.|unclean\.)|\.throttled\.replicas$/
+
+const isCopied = (key: string): boolean =>
+  topicConfigs.has(key) && key !== minIsrKey && !clusterSpecificKey.test(key)
+
+export const configValue = (configs: Configs, key: string): string | undefined =>
+  configs.find(({ name }) => name === key)?.value ?? undefined
+
+export const isFenced = (configs: Configs): boolean =>
+  isFence(configValue(configs, 'max.message.bytes'))
+
+export function translateConfigs(topic: string, source: Configs) {
+  const configs: Record<string, string> = {}
+  const droppedKeys: string[] = []
+  const problems: string[] = []
+  /** The target keeps its current value of these keys. */
+  const heldKeys = new Set(isFenced(source) ? Object.keys(fenceConfigs) : [])
+  for (const { name, value, configSource } of source) {
+    const defaultValue = topicConfigs.get(name)?.defaultValue ?? value
+    const isSet = configSource !== configSources.default || value !== defaultValue
+    if (name === minIsrKey || heldKeys.has(name) || !(isSet || alwaysCopiedKeys.has(name))) continue
+    if (!isCopied(name) || value === null) {
+      droppedKeys.push(name)
+      continue
+    }
+    const issue = checkConfig('topic', topic, name, value)
+    if (issue === null) configs[name] = value
+    else {
+      problems.push(issue.message)
+      heldKeys.add(name)
+    }
+  }
+  return { configs, droppedKeys: droppedKeys.toSorted(), problems, heldKeys }
+}
+
+export function diffConfigs(topic: string, source: Configs, target: Configs) {
+  const { configs, problems, heldKeys } = translateConfigs(topic, source)
+  const overrides = target.filter(({ configSource }) => configSource === configSources.topic)
+  const changes = source
+    .filter(({ name, value }) => isCopied(name) && value !== null && !heldKeys.has(name))
+    .filter(({ name }) => configs[name] !== configValue(overrides, name))
+    .map(({ name }): ConfigChange => [name, configs[name] ?? null])
+  return { changes, problems }
+}
+
+/** A topic has about 40 keys, so its configs stay below the controller's 10,000 records. */
+export const topicsPerRequest = 100
+
+/** Omits the topics whose configs the user may not describe. Call it within `retry`. */
+export async function readConfigs(
+  client: ClusterClient,
+  topics: readonly string[],
+): Promise<Map<string, Configs>> {
+  const found = new Map<string, Configs>()
+  for (const chunk of splitIntoChunks(topics, topicsPerRequest))
+    for (const result of await describeConfigs(client, chunk.map(topicResource))) {
+      if (result.errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED) continue
+      retryUnlessSuccess(result)
+      found.set(result.resourceName, result.configs)
+    }
+  return found
+}

@@ -1,0 +1,148 @@
+/**
+ * Creates the target's topics, and keeps their configs and partition counts equal to the source's.
+ * Every step is idempotent, so commands can be interrupted or run concurrently.
+ */
+import { type ItemStatus, ResponseError, retryUnlessSuccess } from '@trimaran/admin/client'
+import { alterConfigs, topicResource } from '@trimaran/admin/configs'
+import { splitIntoChunks } from '@trimaran/admin/request-round'
+import { createPartitions, createTopics } from '@trimaran/admin/topics'
+import { type ClusterClient, RetriableError } from '@trimaran/client'
+import { errorCodes, errorInfo } from '@trimaran/protocol'
+import type { MirrorContext } from '../context.ts'
+import { describeMirrors, startMirrors } from '../target-state.ts'
+import { isSameTopic, type PlannedTopic } from './decision.ts'
+import { diffConfigs, readConfigs, topicsPerRequest } from './mirrored-configs.ts'
+import { planError, PlanRejectedError, rejectIfBlocked } from './plan-issues.ts'
+import type { MirrorPlan } from './plan.ts'
+import { listTopics } from './source-facts.ts'
+
+/** @throws PlanRejectedError */
+export async function prepareTarget(context: MirrorContext, plan: MirrorPlan): Promise<void> {
+  const { target, signal, onEvent } = context
+  rejectIfBlocked(plan.issues)
+  const missing = plan.topics.filter(({ action }) => action === 'create')
+  let createdCount = 0
+  for (const chunk of splitIntoChunks(missing, topicsPerRequest)) {
+    signal.throwIfAborted()
+    await target.retry(() => create(target, chunk))
+    createdCount += chunk.length
+    onEvent({ kind: 'progress', message: `Created ${createdCount} of ${missing.length} topics.` })
+  }
+  const added = plan.topics.filter(({ action }) => action !== 'resume')
+  if (added.length > 0) await start(target, plan.sourceClusterId, added)
+  const { changes, problems } = await syncTopics(
+    context,
+    plan.topics.map(({ name }) => name),
+  )
+  for (const message of changes) onEvent({ kind: 'info', message })
+  for (const message of problems) onEvent({ kind: 'warning', message })
+}
+
+async function create(target: ClusterClient, topics: readonly PlannedTopic[]): Promise<void> {
+  const requested = topics.map(({ name, partitionCount, replicationFactor, configs }) => ({
+    name,
+    partitions: partitionCount,
+    replicationFactor,
+    configs: Object.entries(configs),
+  }))
+  for (const result of await createTopics(target, requested))
+    if (result.errorCode !== errorCodes.TOPIC_ALREADY_EXISTS) retryUnlessSuccess(result)
+}
+
+/** Starts all mirrors in one change, so that a rerun without `--topic` finds the whole selection. */
+async function start(
+  target: ClusterClient,
+  sourceClusterId: string,
+  planned: readonly PlannedTopic[],
+): Promise<void> {
+  const topics = await target.retry(async () => {
+    const existing = (await listTopics(target)).topics
+    return planned.map(({ name, sourceTopicId }) => {
+      const topic = existing.get(name)
+      if (topic === undefined) throw new RetriableError(`${name} is missing on the target.`, true)
+      const { topicId, partitions } = topic
+      return {
+        name,
+        topicId,
+        partitionCount: partitions.length,
+        sourceClusterId,
+        sourceTopicId,
+        details: '',
+      }
+    })
+  })
+  const other = (await startMirrors(target, topics)).find(
+    each => each.sourceClusterId !== sourceClusterId,
+  )
+  if (other === undefined) return
+  const message = `Another command has made ${other.name} a mirror of cluster ${other.sourceClusterId}. Mirror one source at a time.`
+  throw new PlanRejectedError([planError('severalSources', message)])
+}
+
+/**
+ * Applies the source's config changes and added partitions to the topics that are mirroring, and
+ * describes them. Skips deleted and recreated source topics, which the copier reports.
+ */
+export async function syncTopics(
+  context: MirrorContext,
+  topics: readonly string[],
+): Promise<{ changes: string[]; problems: string[] }> {
+  const { target } = context
+  const changes: string[] = []
+  return target.retry(async () => {
+    const problems: string[] = []
+    const record = (change: string, results: readonly ItemStatus[]): void => {
+      const failed = results.find(({ errorCode }) => errorCode !== errorCodes.NONE)
+      if (failed === undefined) changes.push(`Changed ${change}, as on the source.`)
+      else if (errorInfo(failed.errorCode).retriable) retryUnlessSuccess(failed)
+      else
+        problems.push(`Cannot change ${change} on the target: ${new ResponseError(failed).message}`)
+    }
+    for (const { name, partitionCount, count, from, to } of await readPairs(context, topics)) {
+      if (count > partitionCount) {
+        const results = await createPartitions(target, [{ name, count, assignments: null }])
+        // This error means that another command has added the partitions.
+        if (results[0]?.errorCode !== errorCodes.INVALID_PARTITIONS)
+          record(`${name} to ${count} partitions`, results)
+      } else if (count < partitionCount)
+        problems.push(
+          `${name} has ${partitionCount} partitions on the target, but ${count} on the source. If this persists, delete it on the target and copy it again.`,
+        )
+      if (from === undefined || to === undefined) {
+        problems.push(
+          `The ${from === undefined ? 'source' : 'target'} user needs DESCRIBE_CONFIGS on ${name}.`,
+        )
+        continue
+      }
+      const diff = diffConfigs(name, from, to)
+      problems.push(...diff.problems)
+      if (diff.changes.length === 0) continue
+      const text = diff.changes.map(([key, value]) => `${key}=${value ?? '(default)'}`).join(', ')
+      record(`${name} to ${text}`, await alterConfigs(target, [topicResource(name)], diff.changes))
+    }
+    return { changes, problems }
+  })
+}
+
+async function readPairs({ source, target }: MirrorContext, names: readonly string[]) {
+  const readExisting = async (client: ClusterClient) => {
+    const { topics } = await listTopics(client)
+    const existing = new Set(names.filter(name => topics.has(name)))
+    return { existing, configs: await readConfigs(client, [...existing]) }
+  }
+  const from = await readExisting(source)
+  const to = await readExisting(target)
+  // States and IDs are read last, which proves that the configs belong to neither a promoted nor a
+  // recreated topic.
+  const mirrors = await describeMirrors(target, names)
+  const { clusterId, topics } = await listTopics(source)
+  return mirrors.flatMap(mirror => {
+    const { name, state, sourceClusterId, partitionCount } = mirror
+    const topic = sourceClusterId === clusterId ? topics.get(name) : undefined
+    if (state !== 'mirroring' || topic === undefined || !isSameTopic(mirror, topic)) return []
+    if (!from.existing.has(name) || !to.existing.has(name))
+      throw new RetriableError(`A broker does not list the topic ${name}.`, true)
+    const count = topic.partitions.length
+    return { name, partitionCount, count, from: from.configs.get(name), to: to.configs.get(name) }
+  })
+}

@@ -1,0 +1,78 @@
+/** Decides which of the source's topics are mirrored. */
+import type { Mirror } from '../target-state.ts'
+import { planError, type PlanIssue, planWarning } from './plan-issues.ts'
+
+export interface TopicPatterns {
+  /**
+   * Names, or prefixes that end in `*`. If there are none, an existing mirror keeps its topics, and
+   * a new one gets all topics.
+   */
+  readonly topics: readonly string[]
+  readonly exclude?: readonly string[] | undefined
+}
+
+/** Their records refer to the source's producer IDs, topic IDs or brokers. */
+const brokerTopic =
+  /^__(?:consumer_offsets|transaction_state|share_group_state|cluster_metadata|remote_log_metadata)$/
+/** These usually belong to the vendor, but Debezium and ksqlDB use such names too. */
+const vendorTopic = /^(?:__|_confluent|_redpanda|_schemas$)/
+
+const matches = (pattern: string, name: string): boolean =>
+  pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern
+
+export const isCopying = ({ state }: Mirror): boolean =>
+  state === 'preparing' || state === 'mirroring'
+
+/** `mirrors` are the target's mirrors of this source. */
+export function selectTopics(
+  available: readonly { readonly name: string; readonly isInternal: boolean }[],
+  mirrors: readonly Mirror[],
+  { topics, exclude = [] }: TopicPatterns,
+): { names: string[]; skipped: string[]; issues: PlanIssue[] } {
+  const copying = new Set(mirrors.filter(isCopying).map(({ name }) => name))
+  const finished = new Set(mirrors.filter(each => !isCopying(each)).map(({ name }) => name))
+  const isInternal = (name: string): boolean => internal.has(name) || brokerTopic.test(name)
+  const internal = new Set(available.filter(each => each.isInternal).map(({ name }) => name))
+  const all = available.map(({ name }) => name).toSorted()
+  const isSelected = (name: string): boolean => {
+    if (isInternal(name) || exclude.some(pattern => matches(pattern, name))) return false
+    if (topics.includes(name)) return true
+    if (topics.length === 0) return mirrors.length > 0 ? copying.has(name) : !vendorTopic.test(name)
+    const patterns = vendorTopic.test(name) ? topics.filter(each => each !== '*') : topics
+    return !finished.has(name) && patterns.some(pattern => matches(pattern, name))
+  }
+  const names = all.filter(isSelected)
+  const skipped = all.filter(name => !isSelected(name) && !isInternal(name) && !finished.has(name))
+  const isUnmatched = (pattern: string): boolean => !all.some(name => matches(pattern, name))
+  const issues = topics.flatMap(pattern =>
+    isInternal(pattern)
+      ? planError(
+          'internalTopic',
+          `${pattern} is an internal topic, whose records are valid only on the source. Remove it from --topic; the promotion copies group offsets.`,
+        )
+      : isUnmatched(pattern)
+        ? unmatchedPattern(pattern)
+        : [],
+  )
+  if (names.length === 0 && issues.length === 0)
+    issues.push(
+      planError(
+        'selection',
+        'No topics are selected. Check --topic, --exclude, and that the source user has DESCRIBE on the topics.',
+      ),
+    )
+  for (const pattern of exclude.filter(isUnmatched))
+    issues.push(planWarning('selection', `--exclude ${pattern} matches no topic.`))
+  return { names, skipped, issues }
+}
+
+const unmatchedPattern = (pattern: string): PlanIssue =>
+  /[=:>]/.test(pattern)
+    ? planError(
+        'renaming',
+        `"${pattern}" is not a topic name. A mirror cannot rename topics, because stored offsets refer to them by name. Keep the name, or use MirrorMaker.`,
+      )
+    : planError(
+        'selection',
+        `No topic on the source matches "${pattern}". Specify one name, or a prefix that ends in *, and check that the source user has DESCRIBE on it.`,
+      )

@@ -1,0 +1,193 @@
+/** Compares two registries, and decides what to change in the destination. Only reads. */
+import { isDeepStrictEqual } from 'node:util'
+import { listNames, planError, type PlanIssue, planWarning } from '../plan/plan-issues.ts'
+import {
+  forEachSubject,
+  type Inventory,
+  readInventory,
+  type Registry,
+  type RegistryConfig,
+  type SchemaVersion,
+  versionName,
+} from './inventory.ts'
+
+export interface SchemaCopy {
+  readonly from: Registry
+  readonly to: Registry
+  /** Only adds missing versions. `mirror back` must not delete or reconfigure anything. */
+  readonly isAddOnly?: boolean
+  readonly onProgress: (message: string) => void
+}
+
+export interface SchemaPlan {
+  readonly inventory: Inventory
+  /** Referenced versions come first in `imports`, and last in `softDeletes`. */
+  readonly imports: readonly SchemaVersion[]
+  readonly softDeletes: readonly SchemaVersion[]
+  readonly configs: readonly (readonly [subject: string | null, config: RegistryConfig])[]
+  /** The destination's own mode of each subject. */
+  readonly modes: ReadonlyMap<string | null, string | null>
+  readonly issues: readonly PlanIssue[]
+}
+
+const copiedSettings = new Set([
+  'compatibilityLevel',
+  'compatibilityPolicy',
+  'normalize',
+  'validateNewSchemas',
+])
+
+export async function planSchemas(copy: SchemaCopy, previous?: Inventory): Promise<SchemaPlan> {
+  const { from, to, isAddOnly = false, onProgress } = copy
+  const inventory = await readInventory(from, previous, onProgress)
+  const existing = await readInventory(to, undefined, onProgress)
+  const scopes = [...inventory.configs.keys()]
+  const qualified = scopes.flatMap(subject => /^:(\.[^:]+):/.exec(subject ?? '')?.[1] ?? [])
+  const contexts = [...new Set([...(await from.contexts()), ...qualified])].filter(
+    each => each !== '.',
+  )
+  const modes = new Map<string | null, string | null>()
+  if (contexts.length > 0) {
+    const message = `The registry has the contexts ${listNames(contexts)}, whose schema IDs overlap. Trimaran has no contexts, so keep using that registry, and pass --skip-schemas.`
+    return {
+      inventory,
+      imports: [],
+      softDeletes: [],
+      configs: [],
+      modes,
+      issues: [planError('schemas', message)],
+    }
+  }
+  await forEachSubject(scopes, async scope => modes.set(scope, await to.setting('mode', scope)))
+  const issues = await findConflicts(copy, inventory, existing)
+  const { imports, softDeletes } = planVersions(inventory, existing, isAddOnly, issues)
+  const configs = isAddOnly ? [] : planConfigs(inventory, existing, issues)
+  const changed = [
+    ...[...imports, ...softDeletes].map(each => each.subject),
+    ...configs.map(([scope]) => scope),
+  ]
+  const readOnly = [...new Set([null, ...changed])].filter(scope =>
+    modes.get(scope)?.startsWith('READONLY'),
+  )
+  if (changed.length > 0 && readOnly.length > 0)
+    issues.push(
+      planError(
+        'schemas',
+        `The destination registry is read-only for ${listNames(readOnly.map(scopeName))}. Set the mode to READWRITE.`,
+      ),
+    )
+  return { inventory, imports, softDeletes, configs, modes, issues }
+}
+
+const scopeName = (subject: string | null): string => subject ?? 'all subjects'
+
+async function findConflicts(
+  { from, to }: SchemaCopy,
+  inventory: Inventory,
+  existing: Inventory,
+): Promise<PlanIssue[]> {
+  const owners = new Map(
+    [...existing.versions.values()].map(each => [each.id, { ...each, registry: to }]),
+  )
+  const conflicts: string[] = []
+  for (const [name, version] of inventory.versions) {
+    const { id, content } = version
+    const owner = owners.get(id) ?? { ...version, registry: from }
+    owners.set(id, owner)
+    const existingId = existing.versions.get(name)?.id ?? id
+    // Registries print the same schema differently, so only a lookup proves a difference.
+    const isSame =
+      isDeepStrictEqual(owner.content, content) ||
+      (await owner.registry.lookUp(owner.subject, content, { deleted: true }))?.id === id
+    if (existingId !== id)
+      conflicts.push(`${name} has ID ${id}, but ID ${existingId} in the destination`)
+    else if (!isSame)
+      conflicts.push(`ID ${id} of ${name} also belongs to a different schema in ${owner.subject}`)
+  }
+  const message = `Schema IDs conflict, so records would be decoded with the wrong schema: ${listNames(conflicts)}. Copy to an empty registry, or keep using the current one and pass --skip-schemas.`
+  return conflicts.length === 0 ? [] : [planError('schemas', message)]
+}
+
+/** Returns the names of the versions and of all that they reference, dependencies first. */
+function withReferences(
+  versions: Inventory['versions'],
+  roots: Iterable<SchemaVersion>,
+): Set<string> {
+  const visited = new Set<string>()
+  const ordered = new Set<string>()
+  const visit = (name: string): void => {
+    if (visited.has(name)) return
+    visited.add(name)
+    for (const each of versions.get(name)?.content.references ?? []) visit(versionName(each))
+    ordered.add(name)
+  }
+  for (const root of roots) visit(versionName(root))
+  return ordered
+}
+
+function planVersions(
+  { versions }: Inventory,
+  existing: Inventory,
+  isAddOnly: boolean,
+  issues: PlanIssue[],
+) {
+  const merged = new Map([...existing.versions, ...versions])
+  // A registry rejects the deletion of a version that a live one references.
+  const needed = withReferences(
+    merged,
+    [...merged.values()].filter(each => !each.isDeleted),
+  )
+  const imports: SchemaVersion[] = []
+  const softDeletes: SchemaVersion[] = []
+  for (const name of withReferences(merged, versions.values())) {
+    const version = merged.get(name)
+    if (version === undefined) {
+      issues.push(
+        planError(
+          'schemas',
+          `A schema references ${name}, which the registry does not list. Check that its user may read all subjects, and try again.`,
+        ),
+      )
+      continue
+    }
+    const current = existing.versions.get(name)
+    if (isAddOnly && current !== undefined) continue
+    if (current === undefined || (current.isDeleted && !version.isDeleted)) imports.push(version)
+    if (!version.isDeleted || current?.isDeleted === true) continue
+    if (isAddOnly || needed.has(name))
+      issues.push(planWarning('schemas', `The soft-deleted ${name} is copied as a live version.`))
+    else softDeletes.push(version)
+  }
+  return { imports, softDeletes: softDeletes.toReversed() }
+}
+
+function planConfigs(
+  inventory: Inventory,
+  existing: Inventory,
+  issues: PlanIssue[],
+): SchemaPlan['configs'] {
+  const own = ({ configs }: Inventory, scope: string | null): RegistryConfig =>
+    Object.fromEntries(
+      Object.entries(configs.get(scope) ?? {}).filter(
+        ([key, value]) => copiedSettings.has(key) && value !== null,
+      ),
+    )
+  // Some registries include the global settings in those of a subject, and others do not.
+  const comparable = (side: Inventory, scope: string | null): RegistryConfig | null =>
+    Object.keys(own(side, scope)).length === 0 ? null : { ...own(side, null), ...own(side, scope) }
+  const dropped = [...inventory.configs].flatMap(([scope, config]) =>
+    Object.keys(config ?? {})
+      .filter(key => !copiedSettings.has(key) && Boolean(config?.[key]))
+      .map(key => `${key} of ${scopeName(scope)}`),
+  )
+  if (dropped.length > 0)
+    issues.push(
+      planWarning(
+        'schemas',
+        `Unsupported registry settings are not copied: ${listNames(dropped)}.`,
+      ),
+    )
+  return [...inventory.configs.keys()]
+    .filter(scope => !isDeepStrictEqual(comparable(inventory, scope), comparable(existing, scope)))
+    .map(scope => [scope, own(inventory, scope)])
+}

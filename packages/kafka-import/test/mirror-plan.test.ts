@@ -1,0 +1,202 @@
+import { zeroUuid } from '@trimaran/common'
+import { describe, expect, test } from 'vitest'
+import { fenceConfigs } from '../src/mirror/cutover/details.ts'
+import { decidePlan } from '../src/mirror/plan/decision.ts'
+import { diffConfigs, translateConfigs } from '../src/mirror/plan/mirrored-configs.ts'
+import { blocksCopy } from '../src/mirror/plan/plan-issues.ts'
+import { selectTopics } from '../src/mirror/plan/selection.ts'
+
+const fromSource = configSource => values =>
+  Object.entries(values).map(([name, value]) => ({ name, value: String(value), configSource }))
+const [overrides, brokerValues, defaults] = [1, 4, 5].map(fromSource)
+const retention = {
+  'cleanup.policy': 'delete',
+  'retention.ms': '604800000',
+  'retention.bytes': '-1',
+}
+const withConfigs = values => ({ configs: [...defaults(retention), ...overrides(values)] })
+
+function decide({ source, target, mirror, groups = [], brokerCount = 3, options } = {}) {
+  const topic = {
+    name: 'orders',
+    topicId: 'id',
+    partitionCount: 2,
+    replicationFactor: 3,
+    hasLeaderEpochs: true,
+    mayAlterConfigs: true,
+    firstBatches: ['supported'],
+    ...withConfigs({}),
+    ...source,
+  }
+  const existing = {
+    partitionCount: 0,
+    replicationFactor: 1,
+    configs: [],
+    creationError: null,
+    ...target,
+  }
+  const state = { name: 'orders', sourceClusterId: 'old', sourceTopicId: 'id', state: 'mirroring' }
+  return decidePlan(
+    'old',
+    { topics: [topic], groups, mayDescribeCluster: true, unavailableBrokers: [] },
+    {
+      brokerCount,
+      topics: new Map([['orders', existing]]),
+      mirrors: mirror ? [{ ...state, ...mirror }] : [],
+    },
+    { topics: [], ...options },
+  )
+}
+const shareGroup = position => ({
+  groups: [
+    {
+      groupId: 'jobs',
+      type: 'share',
+      partitions: [{ topic: 'orders', offset: 3, end: 5, ...position }],
+    },
+  ],
+})
+
+describe('the decision', () => {
+  test.each([
+    ['nonEmptyTarget', 'delete it', { target: { hasRecords: true } }],
+    ['target', 'more partitions', { target: { partitionCount: 3, replicationFactor: 3 } }],
+    ['target', 'tiered', { target: withConfigs({ 'remote.storage.enable': true }) }],
+    ['target', 'unclean', { target: withConfigs({ 'unclean.leader.election.enable': 'TRUE' }) }],
+    ['target', 'collides', { target: { creationError: 'collides', configs: null } }],
+    ['severalSources', 'other', { mirror: { name: 'b', sourceClusterId: 'other' } }],
+    ['writesOnBothSides', 'promoted', { mirror: { state: 'promoted' } }],
+    ['writesOnBothSides', 'mirror back', { mirror: { state: 'returned' } }],
+    ['recreatedTopic', 'only copy', { mirror: { sourceTopicId: 'earlier' } }],
+    ['messageFormat', 'MirrorMaker', { source: { firstBatches: ['supported', 'oldFormat'] } }],
+    ['unverifiedSource', '--accept', { source: { topicId: zeroUuid } }],
+    ['unverifiedSource', '--accept', { source: { hasLeaderEpochs: false } }],
+    ['config', 'fenced', { source: withConfigs(fenceConfigs) }],
+    ['config', 'segment.bytes', { source: withConfigs({ 'segment.bytes': 100 }) }],
+    ['permission', 'READ', { source: { firstBatches: ['denied'] } }],
+    ['permission', 'DESCRIBE_CONFIGS', { source: { configs: null } }],
+    ['permission', 'target user', { target: { configs: null } }],
+    ['shareGroup', 'jobs', shareGroup({ shareLag: 2 })],
+    ['shareGroup', 'jobs', shareGroup({ shareLag: null, end: null })],
+  ])('rejects with %s: %s', (kind, text, facts) => {
+    const { issues } = decide(facts)
+    expect(issues).toEqual([{ level: 'error', kind, message: expect.stringContaining(text) }])
+    expect(blocksCopy(issues[0])).toBe(!['shareGroup', 'recreatedTopic'].includes(kind))
+  })
+
+  test.each([
+    ['a tiered source', { source: withConfigs({ 'remote.storage.enable': true }) }],
+    ['a mirror with records', { mirror: {}, target: { hasRecords: true } }],
+    ['the fence of a promotion', { mirror: {}, source: withConfigs(fenceConfigs) }],
+    ['an earlier source', { mirror: { name: 'b', sourceClusterId: 'other', state: 'promoted' } }],
+    [
+      'an accepted source',
+      { source: { topicId: zeroUuid }, options: { acceptUnverifiedSource: true } },
+    ],
+    ['a drained share group', shareGroup({ shareLag: 0 })],
+    ['a share group of another topic', shareGroup({ topic: 'other' })],
+  ])('accepts %s', (_, facts) => expect(decide(facts).issues).toEqual([]))
+
+  test.each([
+    [[3, 2], [1, 1], 3, [3, 2, '2']],
+    [[3, 2], [1, 1], 2, [2, 1, undefined]],
+    [[3, 2], [1, 1], 1, [1, 1, undefined]],
+    [[1, 1], [3, 2], 3, [3, 2, undefined]],
+    [[3, 3], [3, 2], 5, [3, 3, '3']],
+  ])(
+    'replicas and minimum ISR of %j, with defaults %j on %i brokers, become %j',
+    (from, to, brokerCount, expected) => {
+      const side = ([replicationFactor, minIsr]) => ({
+        replicationFactor,
+        ...withConfigs({ 'min.insync.replicas': minIsr }),
+      })
+      const [topic] = decide({ source: side(from), target: side(to), brokerCount }).topics
+      expect([
+        topic.replicationFactor,
+        topic.minInSyncReplicas,
+        topic.configs['min.insync.replicas'],
+      ]).toEqual(expected)
+    },
+  )
+})
+
+describe('configs', () => {
+  test('effective values are copied, and cluster-specific ones are listed', () => {
+    const dropped = {
+      'confluent.tier.enable': true,
+      'leader.replication.throttled.replicas': '*',
+      'local.retention.ms': 5,
+      'remote.storage.enable': true,
+      'unclean.leader.election.enable': true,
+    }
+    const { configs, droppedKeys } = translateConfigs('orders', [
+      ...defaults({
+        ...retention,
+        'segment.bytes': 2 ** 27,
+        preallocate: false,
+        'message.format.version': '3.0-IV1',
+      }),
+      ...brokerValues({ 'segment.ms': 604_800_000 }),
+      ...overrides(dropped),
+    ])
+    expect(configs).toEqual({
+      ...retention,
+      'segment.bytes': '134217728',
+      'segment.ms': '604800000',
+    })
+    expect(droppedKeys).toEqual(Object.keys(dropped))
+  })
+
+  test('the target keeps its value if the source has a fence, an invalid value or none', () => {
+    const source = [
+      ...overrides({ ...fenceConfigs, 'segment.bytes': 1, 'retention.ms': 7 }),
+      ...defaults({ preallocate: false }),
+    ]
+    const target = overrides({
+      'max.message.bytes': 5000,
+      'compression.type': 'lz4',
+      'segment.bytes': 2 ** 21,
+      'retention.bytes': 9,
+      preallocate: true,
+    })
+    expect(diffConfigs('orders', source, target)).toEqual({
+      changes: [
+        ['retention.ms', '7'],
+        ['preallocate', null],
+      ],
+      problems: [expect.stringContaining('segment.bytes')],
+    })
+  })
+})
+
+describe('selection', () => {
+  const available = ['a.1', 'a.2', 'ab', '_schemas', '__heartbeat', '__consumer_offsets'].map(
+    name => ({ name }),
+  )
+  const started = [
+    { name: 'a.1', state: 'promoted' },
+    { name: 'a.2', state: 'preparing' },
+  ]
+  test.each([
+    [[], [], [], ['a.1', 'a.2', 'ab']],
+    [['a.*'], ['a.2'], [], ['a.1']],
+    [['__*'], [], [], ['__heartbeat']],
+    [[], [], started, ['a.2']],
+    [['*'], [], started, ['a.2', 'ab']],
+  ])('%j without %j, given the mirrors %j, selects %j', (topics, exclude, mirrors, names) => {
+    expect(selectTopics(available, mirrors, { topics, exclude })).toMatchObject({
+      names,
+      issues: [],
+    })
+  })
+
+  test.each([
+    ['ab=cd', 'renaming'],
+    ['__consumer_offsets', 'internalTopic'],
+    ['a', 'selection'],
+  ])('%s is rejected as %s', (pattern, kind) => {
+    expect(selectTopics(available, [], { topics: ['ab', pattern] }).issues).toMatchObject([
+      { level: 'error', kind },
+    ])
+  })
+})
