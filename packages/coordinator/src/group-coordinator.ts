@@ -310,6 +310,8 @@ export class GroupCoordinator {
     }
     return this.#runInGroupQueue(request.groupId, errorResponse, operate, {
       requester: transaction?.requester,
+      // Versions are compared with the stored offsets, so no earlier commit may be in flight.
+      waitsForWrites: request.groupId === config.hiddenGroupId,
     })
   }
 

@@ -18,6 +18,15 @@ import type { StoredGroup } from './stored-groups.ts'
 
 // Validation, storage and expiry of committed offsets.
 
+/** The hidden group's offsets are versions that must increase, which gives a compare-and-set. */
+const hasStaleVersion = (stored: StoredGroup, { topics }: CommitOffsetsRequest): boolean =>
+  topics.some(({ name, topicId, partitions }) =>
+    partitions.some(({ partition, offset }) => {
+      const current = stored.offsets.get(name)?.get(partition)
+      return current !== undefined && !isForOtherTopic(current, topicId) && offset <= current.offset
+    }),
+  )
+
 /** Returns NONE if the sender may commit offsets for the group, and renews its session. */
 export function validateOffsetCommit(
   context: ClassicGroupContext,
@@ -30,6 +39,8 @@ export function validateOffsetCommit(
       modernGroup.offsetValidator?.validateOffsetCommit(request, context.config.topics()) ??
       errorCodes.GROUP_ID_NOT_FOUND
     )
+  if (request.groupId === context.config.hiddenGroupId && hasStaleVersion(group.stored, request))
+    return errorCodes.INVALID_UPDATE_VERSION
   const { generationId, memberId, groupInstanceId } = request
   if (group.isNonexistent && generationId >= 0) {
     return request.supportsMemberEpoch

@@ -23,7 +23,9 @@ export interface Checkpoint {
   readonly readEndOffset: number | null
   /** The source's leader epoch of the batch before `readEndOffset`. */
   readonly epoch: number
-  /** Sorted ranges with nothing to copy, such as markers, which the target's log end cannot show. */
+  /** The acknowledged log end of the target. It is lower later only if the target loses data. */
+  readonly targetEndOffset: number
+  /** Sorted ranges with nothing to copy, such as markers, which the target's log cannot show. */
   readonly skipped: readonly OffsetRange[]
   /** The source's last stable offset at a time. Later tombstones had not begun to expire then. */
   readonly milestone: { readonly offset: number; readonly atMs: number } | null
@@ -39,6 +41,7 @@ export const emptyCheckpoint: Checkpoint = {
   version: 0,
   readEndOffset: null,
   epoch: noEpoch,
+  targetEndOffset: 0,
   skipped: [],
   milestone: null,
   completeAtMs: null,
@@ -72,11 +75,9 @@ export function addSkipped(
   return merged.slice(0, skippedRangesMax)
 }
 
-function decodeCheckpoint(text: string, { mirror }: Route): Checkpoint {
+function decodeCheckpoint(text: string): Checkpoint {
   try {
-    const stored = JSON.parse(text) as { topicId?: string; checkpoint: Checkpoint }
-    // Offsets are stored by name, and can briefly outlive a deleted topic.
-    return stored.topicId === mirror.topicId ? stored.checkpoint : emptyCheckpoint
+    return { ...emptyCheckpoint, ...(JSON.parse(text) as Partial<Checkpoint>) }
   } catch {
     // A partition that has records but no readable checkpoint is reported as stopped.
     return emptyCheckpoint
@@ -111,7 +112,7 @@ export function readCheckpoints(
         committedOffset = 0,
       } = stored.get(route.name) ?? {}
       requireSuccess({ errorCode, topic: route.topic })
-      return { ...decodeCheckpoint(metadata || '{}', route), version: Math.max(0, committedOffset) }
+      return { ...decodeCheckpoint(metadata || '{}'), version: Math.max(0, committedOffset) }
     })
   })
 }
@@ -136,7 +137,7 @@ export async function writeCheckpoints(
         partitions: ofTopic.map(({ route, checkpoint: { version, ...checkpoint } }) => ({
           partition: route.partition,
           offset: version,
-          metadata: JSON.stringify({ topicId, checkpoint }),
+          metadata: JSON.stringify(checkpoint),
         })),
       }),
     )

@@ -20,6 +20,7 @@ export function acceptGap({ checkpoint, offset, source, target }: Position): Che
     ...(isUnread ? { readEndOffset: source.logStartOffset, epoch: noEpoch } : {}),
     version: checkpoint.version + 1,
     skipped: addSkipped(checkpoint, [offset, source.logStartOffset], target.logEndOffset),
+    targetEndOffset: target.logEndOffset,
     milestone: null,
     completeAtMs: null,
     stop: null,
@@ -33,9 +34,14 @@ function trackTombstones(route: Route, { checkpoint, offset, target }: Position,
   const isEmpty = target.logEndOffset <= chunk.source.logStartOffset
   if (isEmpty || offset >= newest.offset)
     return { ...restart, completeAtMs: newest.atMs, isExposed: false }
-  const milestone = checkpoint.milestone ?? newest
+  // Tombstones that the target has lost may be of any age.
+  const known =
+    target.logEndOffset < checkpoint.targetEndOffset
+      ? { milestone: null, completeAtMs: 0 }
+      : checkpoint
+  const milestone = known.milestone ?? newest
   const isReached = offset >= milestone.offset
-  const completeAtMs = isReached ? milestone.atMs : checkpoint.completeAtMs
+  const completeAtMs = isReached ? milestone.atMs : known.completeAtMs
   const lowestMs = Math.min(
     checkpoint.deleteRetentionMs ?? Infinity,
     route.deleteRetentionMs ?? Infinity,
@@ -77,6 +83,7 @@ export function nextCheckpoint(route: Route, position: Position, chunk: Chunk): 
     ...tombstones,
     ...(isNew ? { readEndOffset: chunk.endOffset, epoch: chunk.epoch } : {}),
     version: checkpoint.version + 1,
+    targetEndOffset: logEndOffset,
     skipped: addSkipped({ ...checkpoint, skipped }, [end, chunk.endOffset], logEndOffset),
     stop: null,
   }

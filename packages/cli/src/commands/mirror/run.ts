@@ -1,0 +1,55 @@
+import { formatBytes } from '@trimaran/common/format'
+import { printable } from '@trimaran/common/printable'
+import { exitCodes } from '@trimaran/common/tool'
+import type { MirrorEvent } from '@trimaran/kafka-import/mirror/context'
+import { type CopyResult, runMirror } from '@trimaran/kafka-import/mirror/run'
+import { printJson, printLine, printNotice, printWarning, red } from '@trimaran/terminal/output'
+import type {
+  MirrorCommandOptions,
+  SchemaOptions,
+  SelectionOptions,
+} from '../../program/mirror-options.ts'
+import { ProgressLine } from '../progress-line.ts'
+import { withMirror } from './connect.ts'
+import { planAndPrepare } from './plan.ts'
+import { schemaCopier } from './schemas.ts'
+
+interface Options extends MirrorCommandOptions, SelectionOptions, SchemaOptions {
+  readonly throttle?: number
+  readonly untilCaughtUp?: boolean
+  readonly acceptGap: readonly string[]
+}
+
+const conclusions: Record<CopyResult['outcome'], string> = {
+  'caught-up': 'The mirror has caught up. To switch over, run trimaran mirror promote.',
+  promoted: 'The topics have been promoted.',
+  stopped: 'Topics with a stopped partition cannot be promoted.',
+  interrupted: 'Interrupted. Run the command again to continue.',
+}
+
+export async function run(options: Options): Promise<void> {
+  const line = new ProgressLine()
+  const onEvent = ({ kind, message }: MirrorEvent): void => {
+    if (kind === 'progress') return line.update(printable(message))
+    line.clear()
+    if (kind === 'warning') printWarning(printable(message))
+    else printNotice(printable(message))
+  }
+  const result = await withMirror(options, onEvent, async context =>
+    runMirror(context, {
+      topics: options.topic,
+      bytesPerSecond: options.throttle,
+      untilCaughtUp: options.untilCaughtUp,
+      acceptedGaps: options.acceptGap,
+      copySchemas: await schemaCopier(options, context.signal),
+      prepare: () => planAndPrepare(context, options),
+    }),
+  ).finally(() => line.clear())
+  const { outcome, copiedBytes, stopped } = result
+  const isIncomplete = outcome === 'interrupted' && options.untilCaughtUp === true
+  if (stopped.length > 0 || isIncomplete) process.exitCode = exitCodes.failed
+  if (options.json === true) return printJson(result)
+  for (const message of new Set(stopped.map(each => each.message)))
+    printLine(`${red('stopped:')} ${printable(message)}`)
+  printLine(`Copied ${formatBytes(copiedBytes, 'prose')}. ${conclusions[outcome]}`)
+}

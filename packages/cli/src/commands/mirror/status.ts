@@ -1,0 +1,75 @@
+import { printable } from '@trimaran/common/printable'
+import { exitCodes, formatCount, formatNumber } from '@trimaran/common/tool'
+import { formatLag, summarizeNames } from '@trimaran/kafka-import/mirror/copy/progress'
+import { mirrorStatus, type TopicStatus } from '@trimaran/kafka-import/mirror/status'
+import { printJson, printLine, red, table } from '@trimaran/terminal/output'
+import type { MirrorCommandOptions } from '../../program/mirror-options.ts'
+import { withMirror } from './connect.ts'
+
+const unfinishedCommands = {
+  promoting: 'promote',
+  cancelling: 'promote --cancel',
+  replaying: 'back',
+}
+
+function toRow({ name, state, partitions }: TopicStatus) {
+  if (state !== 'mirroring') return [name, state, '-', '-']
+  const lag = partitions.reduce((sum, each) => sum + (each.lag ?? Number.NaN), 0)
+  const stoppedCount = partitions.filter(each => each.stop !== null).length
+  return [
+    name,
+    state,
+    Number.isNaN(lag) ? 'unknown' : formatNumber(lag),
+    `${stoppedCount} of ${partitions.length}`,
+  ]
+}
+
+function findErrors({ name, partitions }: TopicStatus): string[] {
+  const namesOf = (list: typeof partitions): string =>
+    summarizeNames(list.map(each => `${name}-${each.partition}`))
+  const errors = [...new Set(partitions.flatMap(each => each.stop?.message ?? []))]
+  for (const [problem, affected] of Map.groupBy(partitions, each => each.problem))
+    if (problem !== null) errors.push(`${namesOf(affected)}: ${problem}`)
+  for (const { partition, laterWrites, copiedOffset } of partitions) {
+    if (!laterWrites) continue
+    errors.push(
+      `${name}-${partition}: the source has grown by ${formatCount(laterWrites, 'offset')} since ` +
+        'the promotion. Move its producers to the target, and resend the records from offset ' +
+        `${copiedOffset} on.`,
+    )
+  }
+  return errors
+}
+
+export async function status(
+  options: MirrorCommandOptions & { readonly topic: readonly string[] },
+): Promise<void> {
+  const result = await withMirror(
+    options,
+    () => {},
+    context => mirrorStatus(context, options.topic),
+  )
+  const { topics, lag, remainingMs } = result
+  const errors = topics.flatMap(findErrors)
+  if (errors.length > 0) process.exitCode = exitCodes.failed
+  if (options.json === true) return printJson(result)
+  if (topics.length === 0)
+    return printLine('The target has no mirrors. Start one with trimaran mirror run.')
+  printLine(`${table(['TOPIC', 'STATE', 'LAG', 'STOPPED'], topics.map(toRow))}\n`)
+  for (const { name, state, step, partitions } of topics) {
+    const command = state === 'preparing' ? 'run' : step && unfinishedCommands[step]
+    if (command !== null)
+      printLine(
+        `${name}: trimaran mirror ${command} has not finished. Run it again if it was interrupted.`,
+      )
+    for (const { partition, blockingTransaction } of partitions)
+      if (blockingTransaction !== null)
+        printLine(printable(`${name}-${partition}: ${blockingTransaction}`))
+  }
+  for (const error of errors) printLine(`${red('error:')} ${printable(error)}`)
+  if (errors.length === 0 && topics.some(each => each.state === 'mirroring'))
+    printLine(
+      formatLag(lag, remainingMs) +
+        (remainingMs === null ? ' It did not decrease in the last second.' : ''),
+    )
+}
