@@ -1,4 +1,5 @@
 import { commandGroup, defineCommand, repeatable, wholeNumber } from './define-command.ts'
+import { cutoverCommands } from './mirror-cutover.ts'
 import { mirrorOptions, schemaOptions, selectionOptions, sourceOptions } from './mirror-options.ts'
 import { clientOptions } from './options.ts'
 
@@ -39,6 +40,7 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
     examples: ['trimaran mirror status --source old:9092 -b new:9092'],
     load: async () => (await import('../commands/mirror/status.ts')).status,
   }),
+  ...cutoverCommands,
   defineCommand('export-access', {
     description: "print the source's ACLs and quotas as JSON, for review",
     options: {

@@ -17,7 +17,7 @@ const brokerTopic =
 /** These usually belong to the vendor, but Debezium and ksqlDB use such names too. */
 const vendorTopic = /^(?:__|_confluent|_redpanda|_schemas$)/
 
-const matches = (pattern: string, name: string): boolean =>
+export const matchesTopic = (pattern: string, name: string): boolean =>
   pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern
 
 export const isCopying = ({ state }: Mirror): boolean =>
@@ -35,15 +35,15 @@ export function selectTopics(
   const internal = new Set(available.filter(each => each.isInternal).map(({ name }) => name))
   const all = available.map(({ name }) => name).toSorted()
   const isSelected = (name: string): boolean => {
-    if (isInternal(name) || exclude.some(pattern => matches(pattern, name))) return false
+    if (isInternal(name) || exclude.some(pattern => matchesTopic(pattern, name))) return false
     if (topics.includes(name)) return true
     if (topics.length === 0) return mirrors.length > 0 ? copying.has(name) : !vendorTopic.test(name)
     const patterns = vendorTopic.test(name) ? topics.filter(each => each !== '*') : topics
-    return !finished.has(name) && patterns.some(pattern => matches(pattern, name))
+    return !finished.has(name) && patterns.some(pattern => matchesTopic(pattern, name))
   }
   const names = all.filter(isSelected)
   const skipped = all.filter(name => !isSelected(name) && !isInternal(name) && !finished.has(name))
-  const isUnmatched = (pattern: string): boolean => !all.some(name => matches(pattern, name))
+  const isUnmatched = (pattern: string): boolean => !all.some(name => matchesTopic(pattern, name))
   const issues = topics.flatMap(pattern =>
     isInternal(pattern)
       ? planError(

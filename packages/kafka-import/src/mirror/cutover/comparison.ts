@@ -1,0 +1,101 @@
+/** Compares both clusters as a consumer sees them, independently of the copier's bookkeeping. */
+import { hash } from 'node:crypto'
+import { encodeBatch } from '@trimaran/protocol'
+import type { BoundsByName, ClusterLogs, LogBounds } from './cluster-logs.ts'
+import type { Cutover } from './cutover.ts'
+import { differingEnds } from './quiescence.ts'
+import { refuseIfAny } from './refusal.ts'
+
+interface Fingerprint {
+  readonly offset: number
+  readonly key: string | null
+  readonly isTombstone: boolean
+  /** Covers the timestamp, key, value and headers. */
+  readonly content: string
+}
+
+/** Applications are down during the comparison, so it should take one fetch per partition. */
+const comparedRecordsMax = 16
+
+async function lastRecords(
+  logs: ClusterLogs,
+  bounds: LogBounds,
+  from: number,
+): Promise<Fingerprint[]> {
+  const last: Fingerprint[] = []
+  for await (const record of logs.records(bounds, from, bounds.end)) {
+    const { offset, key, value } = record
+    const content = hash('sha256', encodeBatch({ records: [record] }))
+    last.push({ offset, key: key && hash('sha256', key), isTombstone: value === null, content })
+    if (last.length > comparedRecordsMax) last.shift()
+  }
+  return last
+}
+
+/** Each cluster compacts on its own schedule, and only the source removes tombstones. */
+function findDifference(
+  source: readonly Fingerprint[],
+  target: readonly Fingerprint[],
+): Fingerprint | undefined {
+  const from = Math.max(
+    ...[source, target].map(each => (each.length < comparedRecordsMax ? 0 : each[0]!.offset)),
+  )
+  const differs = (own: readonly Fingerprint[], other: readonly Fingerprint[]) =>
+    own.find(({ offset, key, content, isTombstone }) => {
+      if (offset < from) return false
+      const counterpart = other.find(each => each.offset === offset)
+      if (counterpart !== undefined) return counterpart.content !== content
+      const isSuperseded = own.some(each => each.offset > offset && each.key === key)
+      return key === null || !(isSuperseded || (isTombstone && own === target))
+    })
+  return differs(source, target) ?? differs(target, source)
+}
+
+export async function requireSameEnds(
+  logs: ClusterLogs,
+  expected: BoundsByName,
+): Promise<BoundsByName> {
+  const actual = await logs.bounds()
+  refuseIfAny(
+    'mismatch',
+    differingEnds(expected, actual).map(
+      ([name, wanted, end]) =>
+        `The end offset of ${name} on the ${logs.side} is ${end} instead of ${wanted}.`,
+    ),
+  )
+  return actual
+}
+
+export async function requireSameLogs(cutover: Cutover, drained: BoundsByName): Promise<void> {
+  const copies = await requireSameEnds(cutover.target, drained)
+  // Retention continues on the source, so the target's start must be between two of its starts.
+  const current = await requireSameEnds(cutover.source, drained)
+  const problems = await cutover.flatMap(
+    'Comparing partitions',
+    current,
+    async ([name, bounds]) => {
+      const { start } = copies.get(name)!
+      if (start < drained.get(name)!.start || start > bounds.start)
+        return [
+          `${name} starts at offset ${bounds.start} on the source, but at ${start} on the target.`,
+        ]
+      let from = bounds.end
+      let originals: Fingerprint[] = []
+      // A log can end with any number of markers and aborted records.
+      for (
+        let span = comparedRecordsMax;
+        originals.length === 0 && from > bounds.start;
+        span *= 4
+      ) {
+        from = Math.max(bounds.start, bounds.end - span)
+        originals = await lastRecords(cutover.source, bounds, from)
+      }
+      const different = findDifference(originals, await lastRecords(cutover.target, bounds, from))
+      if (different === undefined) return []
+      return [
+        `${name} differs between the clusters at offset ${different.offset}. Cancel the promotion, delete the topic on the target, and copy it again.`,
+      ]
+    },
+  )
+  refuseIfAny('mismatch', problems)
+}

@@ -1,0 +1,131 @@
+/** Sets and lifts the topic configs that make the source reject records. */
+import {
+  alterConfigsPerResource,
+  type ConfigChange,
+  configSources,
+  describeConfigs,
+  topicResource,
+} from '@trimaran/admin/configs'
+import { type ItemStatus, retryForwarding } from '@trimaran/admin/client'
+import { formatKafkaError, RetriableError } from '@trimaran/client'
+import { errorCodes } from '@trimaran/protocol'
+import type { ClusterLogs } from './cluster-logs.ts'
+import type { Cutover, CutoverTopic } from './cutover.ts'
+import { type ConfigValue, fenceConfigs } from './details.ts'
+import { refuseIfAny } from './refusal.ts'
+
+export type TopicConfigs = Readonly<Record<string, ConfigValue>>
+/** Config changes by topic name. */
+type Changes = ReadonlyMap<string, readonly ConfigChange[]>
+
+const overrideOf = (config: ConfigValue | undefined): string | null =>
+  config?.isOverride === true ? config.value : null
+
+export const fenceText = Object.entries(fenceConfigs)
+  .map(entry => entry.join('='))
+  .join(' and ')
+
+/** Waits until all brokers report the same overrides, because any of them may be behind. */
+export function readConfigs(
+  source: ClusterLogs,
+  keys: readonly string[] = Object.keys(fenceConfigs),
+): Promise<Map<string, TopicConfigs>> {
+  const { client } = source
+  const resources = Array.from(source.topicIds.keys(), topicResource)
+  return client.retry(async () => {
+    const found = new Map<string, TopicConfigs>()
+    for (const { nodeId } of (await client.metadata([])).brokers) {
+      for (const result of await describeConfigs(await client.broker(nodeId), resources, {
+        keys,
+      })) {
+        const topic = result.resourceName
+        source.check(`The configs of "${topic}"`, result)
+        const configs = Object.fromEntries(
+          result.configs.map(({ name, value, configSource }) => [
+            name,
+            { value: value ?? '', isOverride: configSource === configSources.topic },
+          ]),
+        )
+        const other = found.get(topic) ?? configs
+        if (keys.some(key => overrideOf(other[key]) !== overrideOf(configs[key])))
+          throw new RetriableError(
+            `Source broker ${nodeId} disagrees with others about the configs of "${topic}".`,
+            true,
+          )
+        found.set(topic, configs)
+      }
+    }
+    return found
+  })
+}
+
+/** Returns the changes that fence the topics whose earlier values are recorded. */
+export const fencing = (topics: readonly CutoverTopic[]): Changes =>
+  new Map(topics.filter(each => each.fence).map(each => [each.name, Object.entries(fenceConfigs)]))
+
+/** Given the current configs, it leaves out the keys that no longer have the fence's value. */
+export function lifting(
+  topics: readonly CutoverTopic[],
+  current?: ReadonlyMap<string, TopicConfigs>,
+): Changes {
+  const changes = topics.map(({ name, fence = {} }) => {
+    const isSet = (key: string) =>
+      current === undefined || overrideOf(current.get(name)?.[key]) === fenceConfigs[key]
+    return [
+      name,
+      Object.keys(fence)
+        .filter(isSet)
+        .map((key): ConfigChange => [key, overrideOf(fence[key])]),
+    ] as const
+  })
+  return new Map(changes.filter(([, keys]) => keys.length > 0))
+}
+
+/** Returns the reasons for which the source rejects the changes. */
+async function alter(
+  { client }: ClusterLogs,
+  changes: Changes,
+  validateOnly: boolean,
+): Promise<string[]> {
+  const alterations = Array.from(changes, ([name, keys]) => [topicResource(name), keys] as const)
+  const results = await retryForwarding(client, () =>
+    alterConfigsPerResource(client, alterations, { validateOnly }),
+  )
+  return results
+    .filter(({ errorCode }) => errorCode !== errorCodes.NONE)
+    .map(
+      ({ resourceName, errorCode, errorMessage }: ItemStatus) =>
+        `The source rejects changing the configs of "${resourceName}": ${formatKafkaError(errorCode, errorMessage)}`,
+    )
+}
+
+export const validateChanges = (source: ClusterLogs, changes: Changes): Promise<string[]> =>
+  alter(source, changes, true)
+
+/** Returns the topics on which the changes are not in effect. */
+export async function findUnapplied(source: ClusterLogs, changes: Changes): Promise<string[]> {
+  if (changes.size === 0) return []
+  const current = await readConfigs(source)
+  return [...changes]
+    .filter(([name, keys]) =>
+      keys.some(([key, value]) => overrideOf(current.get(name)?.[key]) !== value),
+    )
+    .map(([name]) => name)
+}
+
+/** Resolves when every live source broker has applied the changes. */
+export async function applyChanges(cutover: Cutover, changes: Changes): Promise<void> {
+  if (changes.size === 0) return
+  const { source } = cutover
+  // Configs are addressed by topic name, so this verifies the topic IDs first.
+  await source.partitions()
+  await cutover.requireOwnership()
+  cutover.hasAlteredConfigs = true
+  refuseIfAny('notReady', await alter(source, changes, false))
+  await source.client.retry(async () => {
+    const [topic] = await findUnapplied(source, changes)
+    if (topic === undefined) return
+    await cutover.requireOwnership()
+    throw new RetriableError(`The source has not applied the new configs of "${topic}".`, true)
+  })
+}

@@ -1,0 +1,149 @@
+import { alterConfigs, topicResource } from '@trimaran/admin/configs'
+import { deleteRecordsBefore } from '@trimaran/admin/records'
+import { createPartitions } from '@trimaran/admin/topics'
+import { errorCodes } from '@trimaran/protocol'
+import { begin } from '@trimaran/test-support/testkit/transactions'
+import { expect, test } from 'vitest'
+import { back, cancelBack } from '../../src/mirror/cutover/back.ts'
+import { fenceConfigs } from '../../src/mirror/cutover/details.ts'
+import { promote } from '../../src/mirror/cutover/promote.ts'
+import { crash, mirrorFactory } from './clusters.ts'
+
+const mirrored = await mirrorFactory()
+const limit = { 'max.message.bytes': '5000' }
+const configure = ({ client }, name, configs) =>
+  alterConfigs(client, [topicResource(name)], Object.entries(configs))
+
+/** The tail has more batches than the five that a broker remembers per producer. */
+async function promoted(configs = limit) {
+  const mirror = await mirrored(configs)
+  await promote(mirror.context, mirror.options)
+  for (const value of 'abcdefgh') await mirror.target.produce(value)
+  return mirror
+}
+
+test('it returns records, added partitions and group offsets, and restores the configs', async () => {
+  const { name, source, target, context, options } = await promoted()
+  await createPartitions(target.client, [{ name, count: 2, assignments: null }])
+  await configure(target, name, { 'message.timestamp.type': 'LogAppendTime' })
+  await expect.poll(() => target.produce('added', { partition: 1 })).toBe(errorCodes.NONE)
+  await target.commit(4)
+  expect(await back(context, options)).toEqual({ topics: [name], groups: [name] })
+  expect(await source.read()).toEqual(await target.read())
+  expect(await source.read(1)).toEqual(['0:added'])
+  expect(await source.committed()).toEqual([4, -1, 'at 4'])
+  expect(await source.overrides()).toEqual(limit)
+  expect(await target.produce('late')).not.toBe(errorCodes.NONE)
+
+  await source.commit(9)
+  await back(context, options)
+  expect(await source.committed()).toEqual([9, 7, 'at 9'])
+})
+
+test.for([
+  [
+    'the marker of the transaction',
+    async ({ name, target }) => (await begin(target.client, name, name)).commit(),
+  ],
+  [
+    'has deleted offsets 1 to 2',
+    ({ name, target }) => deleteRecordsBefore(target.client, name, new Map([[0, 3]])),
+  ],
+  [
+    'would reject offset 9',
+    async ({ name, target }) => {
+      await configure(target, name, { 'max.message.bytes': '9000' })
+      await target.produce('x'.repeat(6000))
+    },
+  ],
+  [
+    'as by compaction',
+    async ({ name, target }) => {
+      await configure(target, name, {
+        'cleanup.policy': 'compact',
+        'segment.ms': '1',
+        'min.cleanable.dirty.ratio': '0',
+      })
+      await expect
+        .poll(() => target.produce('newer').then(() => target.read()), { timeout: 30_000 })
+        .not.toContain('1:a')
+    },
+  ],
+  [
+    'The source has moved',
+    async ({ name, source }) => {
+      await configure(source, name, limit)
+      await source.produce('a')
+      await configure(source, name, fenceConfigs)
+    },
+  ],
+])(
+  'it refuses with "%s" before writing, and leaves the target writable',
+  async ([reason, arrange]) => {
+    const mirror = await promoted()
+    const { source, target, context, options } = mirror
+    await arrange(mirror)
+    const records = await source.read()
+    await expect(back(context, options)).rejects.toThrow(new RegExp(`${reason}.*MirrorMaker`, 's'))
+    expect([await source.read(), await source.overrides()]).toEqual([records, fenceConfigs])
+    expect(await target.produce('more')).toBe(errorCodes.NONE)
+  },
+)
+
+test('it needs consent, and a registry that accepts the schemas', async () => {
+  const { source, context, options, state } = await promoted()
+  await expect(back(context, { ...options, confirm: async () => false })).rejects.toMatchObject({
+    kind: 'declined',
+  })
+  await expect(
+    back(context, { ...options, schemas: { check: async () => {}, copy: crash } }),
+  ).rejects.toThrow('crashed')
+  expect([await state(), await source.overrides()]).toEqual(['promoted', fenceConfigs])
+})
+
+test('it resumes after a crash at each step, and after a cancellation', async () => {
+  const { name, source, target, context, options, before } = await promoted()
+  await target.commit(4)
+  for (const step of [
+    'Checking the new',
+    'Lifting',
+    '6 left',
+    '2 left',
+    'Copying group',
+    'target again',
+  ])
+    await expect(back(before(step, crash), options)).rejects.toThrow('crashed')
+  expect(await cancelBack(context, options)).toEqual([name])
+  expect(await source.overrides()).toEqual(fenceConfigs)
+  expect(await target.produce('more')).toBe(errorCodes.NONE)
+  await back(context, options)
+  expect(await source.read()).toEqual(await target.read())
+})
+
+test.for(['8 left', '2 left'])(
+  'a command that is overtaken with %s repeats and rewinds nothing',
+  async step => {
+    const { source, target, context, options, before } = await promoted()
+    await target.commit(4)
+    await back(
+      before(step, () => back(context, options).then(() => source.commit(9))),
+      options,
+    )
+    expect(await source.read()).toEqual(await target.read())
+    expect(await source.committed()).toEqual([9, 7, 'at 9'])
+  },
+)
+
+test('a foreign write stops the replay for good, which can be cancelled without the source', async () => {
+  const { name, source, target, context, options, before } = await promoted()
+  await expect(
+    back(
+      before('7 left', () => source.produce('foreign')),
+      options,
+    ),
+  ).rejects.toThrow(`stored offset 2 of ${name}-0 at 3`)
+  await expect(back(context, options)).rejects.toThrow('The source has moved')
+  expect(await source.read()).toEqual(['0:first', '1:a', '2:foreign', '3:b'])
+  await cancelBack({ ...context, source: null }, { ...options, fence: 'external' })
+  expect(await target.produce('more')).toBe(errorCodes.NONE)
+})

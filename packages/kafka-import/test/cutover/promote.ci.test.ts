@@ -1,0 +1,195 @@
+import { alterConfigs, topicResource } from '@trimaran/admin/configs'
+import { logOffsets } from '@trimaran/admin/log-offsets'
+import { deleteRecordsBefore } from '@trimaran/admin/records'
+import { alterShareOffsets, fetchShareOffsets } from '@trimaran/admin/share-offsets'
+import { earliest } from '@trimaran/client'
+import { apis, encodeBatch, errorCodes, privateApis } from '@trimaran/protocol'
+import { command } from '@trimaran/test-support/cli/in-process-cli'
+import { joinGroup } from '@trimaran/test-support/testkit/group-member'
+import { begin } from '@trimaran/test-support/testkit/transactions'
+import { expect, test } from 'vitest'
+import { cancelPromotion, promote } from '../../src/mirror/cutover/promote.ts'
+import { runMirror } from '../../src/mirror/run.ts'
+import { crash, mirrorFactory } from './clusters.ts'
+
+const mirrored = await mirrorFactory()
+const limit = { 'max.message.bytes': '5000' }
+
+test('it drains, pads, copies the log start and group offsets, and fences only the source', async () => {
+  const { name, source, target, context, options } = await mirrored(limit)
+  await (await begin(source.client, 'kept', name)).commit()
+  await (await begin(source.client, 'dropped', name)).abort()
+  await deleteRecordsBefore(source.client, name, new Map([[0, 1]]))
+  await source.commit(5)
+  expect(await promote(context, options)).toEqual({ topics: [name], groups: [name] })
+  expect(await source.produce('', { key: null })).toBe(errorCodes.MESSAGE_TOO_LARGE)
+  await target.produce('new')
+  expect(await target.read(0, 1)).toEqual(['1:kept', '5:new'])
+  expect([
+    ...(await logOffsets(target.client, [{ topic: name, partition: 0 }], earliest)).values(),
+  ]).toEqual([1])
+  expect(await target.committed()).toEqual([5, -1, 'at 5'])
+  expect(await target.overrides()).toMatchObject(limit)
+  expect((await target.overrides())['compression.type']).not.toBe('gzip')
+
+  await target.commit(6)
+  await promote(context, options)
+  expect(await target.committed()).toEqual([6, 7, 'at 6'])
+  await expect(cancelPromotion(context, options)).rejects.toThrow('is promoted')
+})
+
+test('an offset beyond the end is lowered, with a warning', async () => {
+  const { source, target, context, options, events } = await mirrored()
+  await source.commit(99)
+  await promote(context, options)
+  expect(await target.committed()).toEqual([1, -1, 'at 99'])
+  expect(events.join()).toContain('It continues at 1.')
+})
+
+test.for([
+  [
+    'has members on the source',
+    async ({ name, source }) =>
+      (await joinGroup(source.cluster, name, name)).commit(name, { 0: 1 }),
+  ],
+  [
+    'has members on the target',
+    ({ name, source, target }) =>
+      source.commit(1).then(() => joinGroup(target.cluster, name, name)),
+  ],
+  ['open transaction at offset 1', ({ name, source }) => begin(source.client, name, name)],
+  [
+    'unacknowledged records',
+    ({ name, source }) =>
+      alterShareOffsets(source.client, name, [{ topic: name, partition: 0, offset: 0 }]),
+  ],
+  [
+    '--accept-gap',
+    ({ name, source }) =>
+      source
+        .produce('lost')
+        .then(() => deleteRecordsBefore(source.client, name, new Map([[0, 2]]))),
+  ],
+  [
+    'was recreated',
+    async ({ name, source }) => {
+      const { topicId } = await source.client.topic(name)
+      await source.client.request(apis.deleteTopics, {
+        topics: [{ name: null, topicId }],
+        timeoutMs: 30_000,
+      })
+      await source.cluster.createTopic({ name })
+    },
+  ],
+])('it leaves the source alone when it refuses with "%s"', async ([reason, arrange]) => {
+  const mirror = await mirrored()
+  await arrange(mirror)
+  await expect(promote(mirror.context, mirror.options)).rejects.toThrow(reason)
+  expect([await mirror.state(), await mirror.source.overrides()]).toEqual(['mirroring', {}])
+})
+
+test('a group moves with all of its topics, unless the user allows a split', async () => {
+  const [a, b] = [await mirrored(), await mirrored()]
+  await a.source.commit(1)
+  await b.source.commit(1, a.name)
+  await expect(promote(a.context, a.options)).rejects.toThrow(`also reads ${b.name}`)
+  await promote(a.context, { ...a.options, allowsSplitGroups: true })
+  expect((await promote(b.context, b.options)).groups).toEqual([a.name])
+})
+
+test('a share group with only a marker left continues at the end', async () => {
+  const { name, source, target, context, options } = await mirrored()
+  await (await begin(source.client, name, name)).commit()
+  await alterShareOffsets(source.client, name, [{ topic: name, partition: 0, offset: 2 }])
+  await promote(context, options)
+  expect(await fetchShareOffsets(target.client, name)).toMatchObject([{ offset: 3 }])
+})
+
+test('after crashes at each step, it can be cancelled or finished', async () => {
+  const { name, source, target, context, options, before, state } = await mirrored(limit)
+  await source.commit(1)
+  for (const step of ['Fencing', 'Comparing', 'Copying group', 'source again', 'Promoting'])
+    await expect(promote(before(step, crash), options)).rejects.toThrow('crashed')
+  expect(await cancelPromotion(context, options)).toEqual([name])
+  expect([await state(), await source.overrides()]).toEqual(['mirroring', limit])
+  await source.produce('second')
+  await source.commit(2)
+  await expect(promote(before('Promoting', crash), options)).rejects.toThrow('crashed')
+  await promote(context, options)
+  expect(await target.read()).toEqual(['0:first', '1:second'])
+  expect(await target.committed()).toEqual([2, -1, 'at 2'])
+})
+
+test('a transaction that starts just before the fence can still commit', async () => {
+  const { name, source, target, context, options, before } = await mirrored()
+  let producer
+  const slipIn = async () => (producer = await begin(source.client, 'late', name))
+  await expect(promote(before('Fencing', slipIn), options)).rejects.toThrow('open transaction')
+  await producer.commit()
+  await promote(context, options)
+  expect(await target.read()).toEqual(['0:first', '1:late'])
+})
+
+test('a slow promotion beside a copier does not rewind a group after another has finished', async () => {
+  const { source, target, context, options, before } = await mirrored()
+  await source.commit(0)
+  const copier = runMirror(context, { topics: options.topics })
+  await promote(
+    before('Copying group', () => promote(context, options).then(() => target.commit(1))),
+    options,
+  )
+  expect(await target.committed()).toEqual([1, 7, 'at 1'])
+  expect(await copier).toMatchObject({ outcome: 'promoted' })
+})
+
+test('a cancellation stops a running promotion', async () => {
+  const { source, context, options, before, state } = await mirrored()
+  const cancelled = before('Promoting', () => cancelPromotion(context, options))
+  await expect(promote(cancelled, options)).rejects.toMatchObject({ kind: 'conflict' })
+  expect([await state(), await source.overrides()]).toEqual(['mirroring', {}])
+})
+
+test.for([
+  ['changed from 1 to 2', 'external', ({ source }) => source.produce('late')],
+  ['is still active', 'set', ({ source }) => source.commit(1)],
+  [
+    'was removed',
+    'set',
+    ({ name, source }) =>
+      alterConfigs(source.client, [topicResource(name)], [['max.message.bytes', null]]),
+  ],
+])('the last check of the source reports "%s"', async ([reason, fence, disturb]) => {
+  const mirror = await mirrored()
+  const disturbed = mirror.before('Copying schemas', () => disturb(mirror))
+  await expect(promote(disturbed, { ...mirror.options, fence })).rejects.toThrow(reason)
+  expect(await mirror.state()).toBe('mirroring')
+})
+
+test('it refuses a copy whose last record differs', async () => {
+  const { name, source, target, options, before } = await mirrored()
+  const { topicId } = await target.client.topic(name)
+  await (await begin(source.client, name, name)).abort()
+  const records = encodeBatch({
+    baseOffset: 1,
+    records: [{ value: Buffer.from('aborted'), timestampMs: 1 }],
+  })
+  const partitions = [
+    { topicId, partition: 0, expectedEndOffset: 1, records, padToOffset: -1, logStartOffset: -1 },
+  ]
+  const append = () =>
+    target.client.request(privateApis.appendAt, { timeoutMs: 30_000, partitions })
+  await expect(promote(before('Fencing', append), options)).rejects.toThrow(
+    'differs between the clusters at offset 1',
+  )
+})
+
+test('without a terminal, the command changes the source only with --yes', async () => {
+  const { name, source, target } = await mirrored()
+  const line = `mirror promote -t ${name} --source ${source.cluster.bootstrapServers} --bootstrap-server ${target.cluster.bootstrapServers}`
+  expect(await command(line)).toMatchObject({ code: 1, stderr: expect.stringContaining('--yes') })
+  expect(JSON.parse((await command(`${line} --source-fenced --json`)).stdout)).toEqual({
+    topics: [name],
+    groups: [],
+  })
+  expect(await source.overrides()).toEqual({})
+})
