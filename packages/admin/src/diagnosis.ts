@@ -350,12 +350,15 @@ function topicSnapshots(
         addingReplicas.map(each => [`${each.partition} ${name}`, each.nodes] as const),
       ),
   )
+  const newest = nodes.get(mostCurrentNode(nodes)?.id ?? -1) ?? [...nodes.values()].find(Boolean)
+  const mirrors = new Map(newest?.topics.map(({ name, mirror }) => [name, mirror]))
   return topics.map(({ name: nullableName, partitions }) => {
     const name = nullableName ?? ''
     const minInSync = minIsrByTopic.get(name) ?? null
     return {
       name,
       minInSync,
+      mirror: mirrors.get(name) ?? undefined,
       partitions: partitions
         // This error means that there is a leader, but it lacks the listener this client uses.
         .filter(({ errorCode }) => errorCode !== errorCodes.LISTENER_NOT_FOUND)

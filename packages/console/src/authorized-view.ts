@@ -40,6 +40,7 @@ export interface TopicStats {
   readonly leaderBytes: number | null
   /** The size in tiered storage. Also null if the topic is not tiered. */
   readonly remoteBytes: number | null
+  readonly mirror: { readonly state: string; readonly sourceClusterId: string } | null
   /**
    * The offsets between log start and high watermark. This overcounts because of compaction and
    * transaction markers.
@@ -322,6 +323,7 @@ export class AuthorizedView {
       sizeBytes: this.seesCluster ? total('sizeBytes') : null,
       leaderBytes: this.seesCluster ? total('leaderBytes') : null,
       remoteBytes: this.seesCluster && remoteBytes >= 0 ? remoteBytes : null,
+      mirror: nodeSamples.find(each => each.mirror)?.mirror ?? null,
       records: total('leaderRecords'),
       rates: sumRates(nodeSamples.map(each => each.rates)),
       traffic: nodeSamples.flatMap(each => each.traffic ?? []),

@@ -27,6 +27,7 @@ export interface TopicSample extends Pick<
   | 'leaderBytes'
   | 'leaderRecords'
   | 'remoteBytes'
+  | 'mirror'
   | 'traffic'
 > {
   /**
@@ -112,6 +113,7 @@ export async function sampleBroker(
         leaderBytes: sumSizeBytes(replicas.filter(each => highWatermarks.has(each.partition))),
         leaderRecords: sum(counts),
         remoteBytes: -1,
+        mirror: null,
         traffic: null,
         highWatermarks,
       },

@@ -346,6 +346,7 @@ export function defaultChangeOptions(
   isActive: (brokerId: BrokerId) => boolean = isAliveIn(cluster),
 ): PartitionChangeOptions {
   const config = resolveTopicConfig(cluster, topicName)
+  const topic = cluster.image.topicsByName.get(topicName)
   return {
     isActive,
     keepsLeader: partition => keepsAwaitedLeader(cluster, partition, isActive),
@@ -353,11 +354,12 @@ export function defaultChangeOptions(
       cluster.suspendedLeaders.get(cluster, topicId, partition),
     isOffline: (id, topicId, partition) => isInOfflineLogDir(cluster.image, id, topicId, partition),
     minInsyncReplicas: isMinIsrStored(cluster.image, topicName) ? config.minInsyncReplicas : 1,
-    unclean:
-      config.uncleanLeaderElectionEnable && !isMigrating(cluster.image.topicsByName.get(topicName)),
+    unclean: config.uncleanLeaderElectionEnable && !isMigrating(topic),
     remoteLogs: cluster.image.tier === null ? undefined : cluster.image.remoteLogs,
-    reportedLog: (topicId, partition, brokerId) =>
-      cluster.replicaReports.reportedLog(cluster.image, topicId, partition, brokerId),
+    reportedLog: (topicId, partition, brokerId) => {
+      const log = cluster.replicaReports.reportedLog(cluster.image, topicId, partition, brokerId)
+      return log && topic?.mirror?.state === 'mirroring' ? { ...log, isMirror: true } : log
+    },
   }
 }
 

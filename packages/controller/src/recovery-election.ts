@@ -190,8 +190,8 @@ function electAmongCorruptLogs(
 ): Candidate | undefined {
   if (best && corrupt.every(log => contains(best, log))) return best
   const withUnsyncedGaps = corrupt.filter(log => log.gaps?.needsUncleanElection === false)
-  const longest = withUnsyncedGaps.find(log =>
-    all.every(other => other === log || contains(log, other)),
+  const longest = withUnsyncedGaps.find(
+    log => !log.isMirror && all.every(other => other === log || contains(log, other)),
   )
   if (longest) return longest
   // If every corrupt log has only a gap in unsynced data, this was a power loss. Such a gap counts

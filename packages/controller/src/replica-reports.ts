@@ -15,7 +15,10 @@ import {
 } from '@trimaran/metadata'
 
 /** The reported state of a replica's log. Logs are compared by last epoch, then by end offset. */
-export type ReplicaLog = Omit<ReplicaReport, 'topicId' | 'partition' | 'leaderEpoch'>
+export type ReplicaLog = Omit<ReplicaReport, 'topicId' | 'partition' | 'leaderEpoch'> & {
+  /** A mirror resumes at its log end, so a hole that a salvage leaves would never be filled. */
+  readonly isMirror?: boolean
+}
 
 interface StoredReport extends ReplicaLog {
   readonly brokerEpoch: BrokerEpoch

@@ -103,8 +103,14 @@ export interface ReplicaProblem {
   readonly error?: string
 }
 
+export interface MirrorSnapshot {
+  readonly state: string
+  readonly sourceClusterId: string
+}
+
 export interface TopicSnapshot {
   readonly name: string
+  readonly mirror?: MirrorSnapshot | undefined
   /** Null if the caller may not describe the topic's configuration. */
   readonly minInSync: number | null
   readonly partitions: readonly PartitionSnapshot[]

@@ -152,6 +152,13 @@ test('only AppendAt writes to a mirror, and only producers after its promotion',
   await cluster.expire('orders')
   expect((await readHeaders(mirror)).map(each => each.baseOffset)).toEqual([5, 10])
 
+  const description = {
+    code: 0,
+    stdout: expect.stringContaining('read-only mirror of cluster old-cluster'),
+  }
+  for (const line of ['why --check', 'why orders-0', 'topics describe'])
+    expect(await run(line)).toMatchObject(description)
+
   await change(mirror, 'promoted')
   expect((await append(mirror, 11, [batch(11)])).error).toBe('POLICY_VIOLATION')
   expect(await produce(mirror)).toMatchObject({ error: 'NONE', baseOffset: 11 })

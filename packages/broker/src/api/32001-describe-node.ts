@@ -124,7 +124,7 @@ function describeTopicPage(
 }
 
 function describeTopic(
-  { id, name, partitions }: TopicImage,
+  { id, name, partitions, mirror }: TopicImage,
   from: number,
   to: number,
   request: Request,
@@ -157,6 +157,7 @@ function describeTopic(
     remoteBytes: tier?.remoteBytes({ id, name }, from, to) ?? -1,
     traffic: metrics.trafficOf(name, request.includeRates),
     electionBlockers,
+    mirror: mirror === undefined || mirror.state === 'none' ? null : mirror,
     addingReplicas: leaders.flatMap(({ partition }) => {
       const nodes = partitions[partition]?.addingReplicas ?? []
       return nodes.length > 0 ? { partition, nodes } : []

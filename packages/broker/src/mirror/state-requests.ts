@@ -36,7 +36,7 @@ export async function describeStates(
   request: RequestOf<Describe>,
   context: HandlerContext,
 ): Promise<ResponseOf<Describe>> {
-  if (!request.isLocal && !(await catchUp(context))) {
+  if (!(await catchUp(context))) {
     const errorMessage = 'The broker cannot confirm its metadata with the controller.'
     return { errorCode: errorCodes.REQUEST_TIMED_OUT, errorMessage, topics: [] }
   }
@@ -46,8 +46,7 @@ export async function describeStates(
     if (topic?.mirror === undefined || topic.mirror.state === 'none') return []
     if (!context.caller.isAllowed('describe', 'topic', name)) return []
     const { id: topicId, partitions, mirror } = topic
-    const details = request.includesDetails ? mirror.details : ''
-    return { ...mirror, name, topicId, partitionCount: partitions.length, details }
+    return { ...mirror, name, topicId, partitionCount: partitions.length }
   })
   return { errorCode: errorCodes.NONE, errorMessage: null, topics }
 }

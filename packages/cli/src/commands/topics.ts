@@ -1,5 +1,6 @@
 import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
 import { leaderlessLines } from '@trimaran/diagnostics/leaderless'
+import { describeMirror } from '@trimaran/diagnostics/mirror-summary'
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
 import { formatCount, CliError, UsageError, parseSetting } from '@trimaran/common/tool'
@@ -13,6 +14,7 @@ import {
   table,
   yellow,
 } from '@trimaran/terminal/output'
+import { describeNode } from '@trimaran/admin/nodes'
 import { nodeTimeoutMs } from '@trimaran/admin/query-all-nodes'
 import { findCorruptLeaders, findLeaderless } from './leaderless.ts'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -120,6 +122,7 @@ export async function describe(
     const explicitBootstrapServer = isExplicit ? options.bootstrapServer : null
     const reports = await findLeaderless(client, topics, explicitBootstrapServer)
     const leaderless = new Map(reports.map(each => [`${each.topic}/${each.partition}`, each]))
+    const mirrors = await fetchMirrors(client, names)
     const rows = topics.flatMap(topic =>
       topic.partitions
         .filter(partition => options.unavailablePartitions !== true || partition.leaderId < 0)
@@ -139,18 +142,18 @@ export async function describe(
           isr: partition.isrNodes,
           offline: partition.offlineReplicas,
           leaderless: leaderless.get(`${topic.name}/${partition.partitionIndex}`) ?? null,
+          mirror: mirrors.get(topic.topicId),
         })),
     )
     if (options.json === true) {
       printJson(rows)
       return
     }
-    if (names.length > 0) {
-      for (const topic of topics) {
-        printLine(
-          `${topic.name}  ${topic.topicId}  ${formatCount(topic.partitions.length, 'partition')}, replication factor ${topic.partitions[0]?.replicaNodes.length ?? 0}`,
-        )
-      }
+    for (const topic of topics) {
+      const mirror = mirrors.get(topic.topicId)
+      const isReadOnly = mirror !== undefined && mirror.state !== 'promoted'
+      if (names.length > 0 || (isReadOnly && !isFiltered(options)))
+        printLine(topicHeading(topic) + (mirror ? `, ${describeMirror(mirror)}` : ''))
     }
     if (rows.length === 0 && isFiltered(options)) {
       printLine('No matching partitions.')
@@ -177,6 +180,16 @@ export async function describe(
     )
     if (lines.length > 0) printLine(`\n${lines.join('\n')}`)
   })
+}
+
+const topicHeading = ({ name, topicId, partitions }: TopicMetadata): string =>
+  `${name}  ${topicId}  ${formatCount(partitions.length, 'partition')}, replication factor ${partitions[0]?.replicaNodes.length ?? 0}`
+
+/** Returns the mirror states by topic ID. This works without a controller. */
+async function fetchMirrors(client: ClusterClient, names: readonly string[]) {
+  const query = { topics: names.length === 0 ? null : names, range: { first: 0, count: 1 } }
+  const node = await client.retry(async () => describeNode(await client.quickestBroker(), query))
+  return new Map(node?.topics.map(({ topicId, mirror }) => [topicId, mirror ?? undefined]))
 }
 
 /** An unresponsive leader must not delay a description for long. */

@@ -20,6 +20,7 @@ import {
   type Subject,
 } from '@trimaran/diagnostics/incidents'
 import { incidentLines, treeLines } from '@trimaran/diagnostics/incident-text'
+import { mirroredTopics, mirrorSummary } from '@trimaran/diagnostics/mirror-summary'
 import { scrubStatuses, scrubSummary } from '@trimaran/diagnostics/scrub-summary'
 import { activeConditions } from '@trimaran/diagnostics/cluster-state'
 import {
@@ -119,6 +120,7 @@ const jsonDocument = (
   silent: unresponsive,
   isCut: isTruncated,
   scrub: scrubStatuses(snapshot),
+  mirrors: mirroredTopics(snapshot),
 })
 
 function parseSubject(
@@ -196,6 +198,9 @@ function formatDiagnosis(
     paragraph(stoppedSummary?.heading ?? ''),
     verdictLines(verdict),
     stateLines(report, subject),
+    mirrorSummary(snapshot, subject && 'topic' in subject ? subject.topic : undefined).flatMap(
+      line => paragraph(line),
+    ),
     shown.length === 0 && report.reportingNodes.length > 0
       ? paragraph(noEventsText, 'faint')
       : causeTrees,

@@ -1,4 +1,5 @@
 /** Builds the rows of the console's topic list: each topic's health, size, traffic and balance. */
+import { describeMirror } from '@trimaran/diagnostics/mirror-summary'
 import type { TopicMetadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import type { Points } from '../time-series.ts'
@@ -42,6 +43,8 @@ export interface TopicRow {
   readonly sizeBytes: number | null
   /** The size in tiered storage. Also null if the topic is not tiered. */
   readonly remoteBytes: number | null
+  /** Null for a topic that `trimaran mirror` has not moved. */
+  readonly mirror: { readonly isReadOnly: boolean; readonly text: string } | null
   /**
    * The offsets between start and high watermark, which count compacted records and markers too.
    */
@@ -89,6 +92,10 @@ export function buildTopicRow(view: AuthorizedView, topic: TopicMetadata): Topic
     minInSyncReplicas: stats.minInSyncReplicas,
     sizeBytes: stats.sizeBytes,
     remoteBytes: stats.remoteBytes,
+    mirror: stats.mirror && {
+      isReadOnly: stats.mirror.state !== 'promoted',
+      text: describeMirror(stats.mirror),
+    },
     records: stats.records,
     rates: stats.rates,
     curve: view.topicRateSeries(topic, sparklineSpanMs, sparklinePointCount).records,

@@ -54,8 +54,7 @@ export function describeMirrors(
 ): Promise<Mirror[]> {
   return target.retry(async () => {
     await requireMirrorSupport(target)
-    const request = { topics, isLocal: false, includesDetails: true }
-    const response = await target.request(privateApis.describeMirrors, request)
+    const response = await target.request(privateApis.describeMirrors, { topics })
     throwOnError(response, 'describe the mirrors')
     return response.topics.map(topic => ({ ...topic, state: topic.state as MirrorState }))
   })
@@ -126,7 +125,7 @@ export function awaitMirrors(
   mirrors: readonly Mirror[],
 ): Promise<PartitionEnd[]> {
   const byName = new Map(mirrors.map(mirror => [mirror.name, mirror]))
-  const request = { topics: [...byName.keys()], isLocal: false, includesDetails: false }
+  const request = { topics: [] }
   return target.retry(async () => {
     // Any broker may be a group or transaction coordinator. This request makes it catch up.
     for (const { nodeId } of (await target.metadata([])).brokers) {

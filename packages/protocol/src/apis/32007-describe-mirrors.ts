@@ -1,6 +1,9 @@
-import { api, array, boolean, int16, int32, nullable, string, struct, uuid } from '../schema.ts'
+import { api, array, int16, int32, nullable, string, struct, uuid } from '../schema.ts'
 
-/** DescribeMirrors, a private API, returns mirror states. See metadata/src/mirror.ts. */
+/**
+ * DescribeMirrors, a private API, returns mirror states (metadata/src/mirror.ts). The broker first
+ * catches up with the controller.
+ */
 export const describeMirrors = api({
   key: 32_007,
   name: 'DescribeMirrors',
@@ -9,9 +12,6 @@ export const describeMirrors = api({
   request: {
     /** Null selects all topics. Topics without a mirror state are omitted from the response. */
     topics: nullable(array(string)),
-    /** If false, the broker first catches up with the controller. */
-    isLocal: boolean,
-    includesDetails: boolean,
   },
   response: {
     errorCode: int16,

@@ -11,6 +11,7 @@ import {
   isBrokerActive,
   isCordoned,
   packedTierFormatVersion,
+  readOnlyReason,
   recoveryProducerIdMargin,
 } from '@trimaran/metadata'
 import {
@@ -188,6 +189,11 @@ function metadataWarnings(source: Image): string[] {
   if (brokerIds.length > 0)
     warnings.push(
       `The dynamic configs of individual brokers (${brokerIds.join(', ')}) are not restored.`,
+    )
+  const mirrors = [...source.topicsById.values()].filter(topic => readOnlyReason(topic) !== null)
+  if (mirrors.length > 0)
+    warnings.push(
+      `Mirror states are not restored, so these read-only topics become writable and may be incomplete: ${mirrors.map(({ name }) => name).join(', ')}. Exclude them, and mirror them again.`,
     )
   return warnings
 }

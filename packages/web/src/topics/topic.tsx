@@ -185,6 +185,7 @@ function TopicSubtitle({ topic }: { readonly topic: TopicDetails }): VNode {
     minInSyncReplicas !== null && `min ISR ${minInSyncReplicas}`,
     sizeBytes !== null && `${formatSize(sizeBytes)}${remoteBytes === null ? '' : ' local'}`,
     remoteBytes !== null && `${formatSize(remoteBytes)} remote`,
+    topic.mirror?.text,
   ]
   return (
     <span class="row">

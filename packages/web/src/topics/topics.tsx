@@ -59,7 +59,11 @@ const general: readonly Column<TopicRow>[] = [
   {
     title: 'State',
     sortKey: 'state',
-    cell: ({ state }) => <StatusLabel tone={state.tone}>{state.text}</StatusLabel>,
+    cell: ({ state, mirror }) => (
+      <StatusLabel tone={state.tone}>
+        {mirror?.isReadOnly ? `${state.text}, read-only mirror` : state.text}
+      </StatusLabel>
+    ),
   },
   numeric('Partitions', 'partitions', row => formatNumber(row.partitionCount)),
   numeric('Replicas', 'replicas', row => formatNumber(row.replicationFactor)),
