@@ -286,6 +286,17 @@ test('offsets without group management expire a while after their commit', async
   expect(world.coordinator.status().groups.classic.Empty).toBeUndefined()
 })
 
+test("a mirror's offsets expire only after its promotion", async () => {
+  let isMirroring = true
+  world = await new World({ config: { retainsOffsets: () => isMirroring } }).start()
+  await world.commit(1)
+  await world.clock.run(8 * dayMs)
+  expect(fetched()).toBe(1)
+  isMirroring = false
+  await world.clock.run(dayMs)
+  expect(fetched()).toBe(-1)
+})
+
 test("the retention time that an old client sends with a commit counts instead of the broker's", async () => {
   await world.commit(1, { retentionTimeMs: dayMs })
   await world.commit(2, { partition: 1, retentionTimeMs: 20 * dayMs })

@@ -17,36 +17,41 @@ const batchAt = (baseOffset: number, partitionLeaderEpoch: number) =>
 test('a log with gaps of any size ends at its last batch after truncations and crashes', async () => {
   for (let seed = 1; seed <= 15; seed++) {
     const random = new Prng(seed)
-    const pick = <T>(items: readonly T[]): T => items[random.int(0, items.length - 1)]
     const bench = new Bench()
     let offsets: number[] = []
     const endOffset = () => (offsets.at(-1) ?? -1) + 1
     for (let step = 0; step < 20; step++) {
-      const action = pick(['append', 'append', 'append', 'truncate', 'clean', 'process', 'power'])
+      const action = random.pick([
+        'append',
+        'append',
+        'append',
+        'truncate',
+        'clean',
+        'process',
+        'lose-all',
+      ])
       if (action === 'append') {
-        const batches = Array.from({ length: pick([1, 3]) }, () => {
-          offsets.push(endOffset() + pick(gaps))
+        const batches = Array.from({ length: random.pick([1, 3]) }, () => {
+          offsets.push(endOffset() + random.pick(gaps))
           return batchAt(endOffset() - 1, step >> 2)
         })
         bench.log.appendAsFollower(Buffer.concat(batches))
       } else if (action === 'truncate') {
-        offsets = offsets.slice(0, -pick([1, 2]))
+        offsets = offsets.slice(0, -random.pick([1, 2]))
         bench.log.truncateTo(endOffset())
       } else if (action === 'clean') await bench.restart()
       else {
-        if (action === 'power') await bench.log.flush()
         bench.kill(action)
+        if (action === 'lose-all') offsets = offsets.filter(each => each < bench.log.logEndOffset)
       }
-      const label = `seed ${seed}, step ${step}: ${action}`
-      expect(bench.log.logEndOffset, label).toBe(endOffset())
-      expect(
-        headersIn(bench.readAll()).map(each => each.baseOffset),
-        label,
-      ).toEqual(offsets)
-      expect(
-        offsets.map(each => bench.log.offsetForTimestamp(each)?.offset),
-        label,
-      ).toEqual(offsets)
+      expect({
+        seed,
+        step,
+        action,
+        endOffset: bench.log.logEndOffset,
+        read: headersIn(bench.readAll()).map(each => each.baseOffset),
+        found: offsets.map(each => bench.log.offsetForTimestamp(each)?.offset),
+      }).toEqual({ seed, step, action, endOffset: endOffset(), read: offsets, found: offsets })
     }
   }
 })

@@ -61,3 +61,21 @@ test.each([
   })
   expect(cluster.log(1).logEndOffset).toBe(endOffset)
 })
+
+// A marker could otherwise take offset 0 after the command has verified that the topic is empty.
+test.each([
+  [[], 0],
+  [[0], 2],
+])('a preparing topic with records at %j ends at %i after a marker', async (offsets, endOffset) => {
+  const cluster = await start('preparing', true, [offsets, offsets, offsets])
+  const marker = {
+    producerId: 1,
+    producerEpoch: 0,
+    coordinatorEpoch: 0,
+    isCommit: true,
+    transactionVersion: 0,
+  }
+  const result = cluster.node(1).manager.markers.append(topicId, 0, marker)
+  await cluster.clock.run(100)
+  expect([(await result).errorCode, cluster.log(1).logEndOffset]).toEqual([0, endOffset])
+})

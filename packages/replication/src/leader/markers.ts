@@ -32,8 +32,15 @@ export class Markers {
     this.#produces = produces
   }
 
-  #isMirroring(topicId: TopicId): boolean {
-    return this.#context.table.image.topicsById.get(topicId)?.mirror?.state === 'mirroring'
+  /** An empty `preparing` log must stay empty, because it may already have been verified. */
+  #actionFor(topicId: TopicId, partition: number): 'append' | 'skip' | 'retry' {
+    const { table } = this.#context
+    const state = table.image.topicsById.get(topicId)?.mirror?.state
+    if (state !== 'preparing') return state === 'mirroring' ? 'skip' : 'append'
+    const hosted = table.get(topicId, partition)
+    if (!hosted?.leading || hosted.logEndOffset > 0) return 'append'
+    // A follower that has not fetched yet may have records of the transaction.
+    return hosted.followers.every(each => each.logEndOffset === 0) ? 'skip' : 'retry'
   }
 
   /**
@@ -41,10 +48,10 @@ export class Markers {
    * Its marker would take an offset of the source, and an error would block the transaction
    * forever. The state must be confirmed, because a promoted topic does need the marker.
    */
-  async #skip(topicId: TopicId): Promise<AppendedMarker> {
+  async #skip(topicId: TopicId, partition: number): Promise<AppendedMarker> {
     const { lease, clock } = this.#context
     const isConfirmed = await lease.whenValid(confirmationTimeoutMs, clock.monotonicMs())
-    const isSkipped = isConfirmed && this.#isMirroring(topicId)
+    const isSkipped = isConfirmed && this.#actionFor(topicId, partition) === 'skip'
     return {
       errorCode: isSkipped ? errorCodes.NONE : errorCodes.NOT_LEADER_OR_FOLLOWER,
       offset: -1,
@@ -64,7 +71,7 @@ export class Markers {
     leaderEpoch?: LeaderEpoch,
   ): Promise<AppendedMarker> {
     const { clock, table, logEvent } = this.#context
-    if (this.#isMirroring(topicId)) return this.#skip(topicId)
+    if (this.#actionFor(topicId, partition) !== 'append') return this.#skip(topicId, partition)
     const hosted = table.get(topicId, partition)
     const entry = hosted?.producer(marker.producerId)
     const producer = {
