@@ -22,6 +22,7 @@ interface CopierOptions {
 const fetchBytesMax = 8 * 1024 * 1024
 /** Per target leader: one append in flight, and the next one ready. */
 const queuedBytesMax = 1.5 * fetchBytesMax
+const fetchShareMin = 1 / 32
 const queuedChunksMax = 2
 /** With a throttle, a fetch is worth this much time, so that the traffic is smooth. */
 const throttleSliceSeconds = 0.25
@@ -43,6 +44,8 @@ export class Copier {
   readonly #runningTasks = new Set<string>()
   readonly #throttle: TokenBucket | null
   readonly #fetchBytes: number
+  /** The fraction of `#fetchBytes` that each source leader's quota allows. */
+  readonly #fetchShares = new Map<number, number>()
   #refreshedAtMs = -Infinity
   #failure: { readonly error: unknown } | null = null
 
@@ -102,7 +105,7 @@ export class Copier {
 
   #schedule(): void {
     if (this.#context.signal.aborted) return
-    const { acceptsGap = () => false, padOffsetOf = () => -1 } = this.#options
+    const { padOffsetOf = () => -1 } = this.#options
     const nowMs = this.#context.clock.monotonicMs()
     const isFailing =
       this.problem !== null ||
@@ -113,7 +116,7 @@ export class Copier {
       each => each.session === null && each.isRoutable && each.retryAtMs <= nowMs,
     )
     for (const [leaders, copies] of Map.groupBy(closed, each => leaderPair(each.route)))
-      this.startTask(`open ${leaders}`, context => openSessions(context, copies, acceptsGap))
+      this.startTask(`open ${leaders}`, context => openSessions(context, copies))
     const sessions = this.partitions.map(each => each.session).filter(each => each !== null)
     const queued = sessions.filter(each => each.queue.length > 0)
     const fullLeaders = new Set<number>()
@@ -140,8 +143,19 @@ export class Copier {
   }
 
   async #fetch(leaderId: number, sessions: readonly Session[]): Promise<void> {
-    const bytes = await fetchStage(this.#context, leaderId, sessions, this.#fetchBytes)
-    this.#throttle?.take(bytes, this.#context.clock.monotonicMs())
+    const share = this.#fetchShares.get(leaderId) ?? 1
+    const bytes = await fetchStage(
+      this.#context,
+      leaderId,
+      sessions,
+      Math.ceil(this.#fetchBytes * share),
+    )
+    // Kafka discards a response that exceeds the quota, so large fetches leave much of it unused.
+    this.#fetchShares.set(
+      leaderId,
+      bytes === null ? Math.max(fetchShareMin, share / 4) : Math.min(1, share * 1.1),
+    )
+    this.#throttle?.take(bytes ?? 0, this.#context.clock.monotonicMs())
   }
 
   async #refresh(): Promise<void> {
@@ -155,7 +169,9 @@ export class Copier {
       )
       const known = new Map(this.partitions.map(each => [keyOf(each.route), each]))
       this.partitions = routes.map(route => {
-        const copy = known.get(keyOf(route)) ?? new PartitionCopy(clock, route)
+        const copy =
+          known.get(keyOf(route)) ??
+          new PartitionCopy(clock, route, this.#options.acceptsGap?.(route) ?? false)
         copy.reroute(route)
         return copy
       })

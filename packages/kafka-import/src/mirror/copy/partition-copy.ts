@@ -2,7 +2,7 @@ import { backoffMs, type Clock } from '@trimaran/common'
 import type { Chunk } from './chunks.ts'
 import type { Position } from './positions.ts'
 import { leaderPair, type Route } from './routes.ts'
-import type { Stop } from './stops.ts'
+import { isGap, type Stop } from './stops.ts'
 
 /**
  * A copy from a verified position, under one source epoch and one target leader. Any failure ends
@@ -44,13 +44,15 @@ export class PartitionCopy {
   completedOffset = -1
   problem: { readonly message: string; readonly sinceMs: number } | null = null
   readonly #clock: Clock
+  readonly #acceptsGap: boolean
   #stop: Stop | null = null
   #identityStop: Stop | null = null
   #mismatchSinceMs: number | null = null
   #failures = 0
 
-  constructor(clock: Clock, route: Route) {
+  constructor(clock: Clock, route: Route, acceptsGap: boolean) {
     this.#clock = clock
+    this.#acceptsGap = acceptsGap
     this.route = route
   }
 
@@ -60,6 +62,11 @@ export class PartitionCopy {
 
   get isRoutable(): boolean {
     return this.route.stop === null && this.route.problem === null
+  }
+
+  /** The user's consent covers only a gap that existed when the command started. */
+  accepts(stop: Stop): boolean {
+    return this.#acceptsGap && isGap(stop) && this.completedOffset < 0
   }
 
   reroute(route: Route): void {
@@ -121,9 +128,10 @@ export class PartitionCopy {
   }
 
   halt({ kind, message }: Stop): void {
-    this.#stop = { kind, message }
     this.problem = null
     this.session = null
+    if (this.accepts({ kind, message })) return
+    this.#stop = { kind, message }
     this.retryAtMs = this.#clock.monotonicMs() + stopRecheckMs
   }
 

@@ -30,7 +30,8 @@ export function estimateRemainingMs(first: LagSample, last: LagSample): number |
 }
 
 export const formatLag = (lag: number, remainingMs: number | null): string =>
-  `Lag: ${formatCount(lag, 'offset')}${remainingMs ? `, about ${formatDuration(Math.max(1000, remainingMs))} remaining` : ''}.`
+  `Lag: ${formatCount(lag, 'offset')}` +
+  (remainingMs ? `, about ${formatDuration(Math.max(1000, remainingMs))} remaining.` : '.')
 
 /** Each lookup takes several requests, and one transaction often blocks many partitions. */
 export const transactionLookupsMax = 10
@@ -110,10 +111,8 @@ export class ProgressReporter {
       .filter(each => each.partitionCount === last.partitionCount)
       .slice(-samplesMax)
     const [first = last] = this.#samples
-    const rate =
-      first === last
-        ? ''
-        : ` at ${formatBytes(((last.bytes - first.bytes) * 1000) / (nowMs - first.atMs), 'prose')}/s`
+    const bytesPerSecond = ((last.bytes - first.bytes) * 1000) / (nowMs - first.atMs)
+    const rate = first === last ? '' : ` at ${formatBytes(bytesPerSecond, 'prose')}/s`
     const parts = [
       `Copied ${formatBytes(last.bytes, 'prose')}${rate}.`,
       formatLag(lag, estimateRemainingMs(first, last)),

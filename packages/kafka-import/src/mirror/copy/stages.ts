@@ -7,14 +7,13 @@ import { isCurrent, type PartitionCopy, type Session } from './partition-copy.ts
 import { readPositions, type VerifiedPosition } from './positions.ts'
 import { failureMessage, responseProblem, withLeader } from './requests.ts'
 import type { Route } from './routes.ts'
-import { isGap, isUnreadable } from './stops.ts'
+import { isUnreadable } from './stops.ts'
 import { acceptGap, nextAppend, nextCheckpoint, recordStop } from './transitions.ts'
 
 /** Verifies the partitions' positions, and opens a session for each that may continue. */
 export async function openSessions(
   context: MirrorContext,
   copies: readonly PartitionCopy[],
-  acceptsGap: (route: Route) => boolean,
 ): Promise<void> {
   const routes = copies.map(each => each.route)
   try {
@@ -35,9 +34,7 @@ export async function openSessions(
       if (target.highWatermark < target.logEndOffset)
         copy.fail('The target has not replicated the last append yet.')
       else if (stop === null || isUnreadable(stop)) copy.open(route, position)
-      // Consent covers only a gap that existed when the command started.
-      else if (isGap(stop) && copy.completedOffset < 0 && acceptsGap(route))
-        updates.push({ copy, route, checkpoint: acceptGap(position) })
+      else if (copy.accepts(stop)) updates.push({ copy, route, checkpoint: acceptGap(position) })
       else if (stop.message === copy.stop?.message) copy.halt(stop)
       else updates.push({ copy, route, checkpoint: recordStop(position, stop) })
     }
@@ -62,13 +59,16 @@ const backlogsPerFetchMax = 64
 /** A response may cut off each partition's last batch, so a small share would waste bandwidth. */
 const partitionBytesMin = 2 * 1024 * 1024
 
-/** Queues a chunk for the sessions that have waited longest, and returns the bytes fetched. */
+/**
+ * Queues a chunk for the sessions that have waited longest. Returns the bytes fetched, or null if
+ * the source withheld the response because of a quota.
+ */
 export async function fetchStage(
   context: MirrorContext,
   leaderId: number,
   due: readonly Session[],
   maxBytes: number,
-): Promise<number> {
+): Promise<number | null> {
   let backlogs = 0
   const sessions = due
     .toSorted((a, b) => a.fetchAtMs - b.fetchAtMs)
@@ -78,6 +78,7 @@ export async function fetchStage(
     maxWaitMs: backlogs > 0 ? backlogWaitMs : 0,
     partitionMaxBytes: Math.max(partitionBytesMin, Math.floor(maxBytes / Math.max(1, backlogs))),
   }).catch((error: unknown) => sessions.map(() => failureMessage(error)))
+  if (chunks.every(chunk => chunk === null)) return null
   const nowMs = context.clock.monotonicMs()
   // A common schedule puts all idle partitions into one request.
   const pollAtMs = (Math.floor(nowMs / pollIntervalMs) + 1) * pollIntervalMs

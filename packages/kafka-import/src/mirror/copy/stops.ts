@@ -25,8 +25,8 @@ export const stops = {
   truncated: (at: AssignedPartition, readEndOffset: number): Stop => ({
     kind: 'truncated',
     message:
-      `${toPartitionName(at)}: the source has truncated its log below offset ${readEndOffset}, up ` +
-      'to which the mirror had read it. The target may hold the only copy of the lost records. ' +
+      `${toPartitionName(at)}: the source has truncated its log below offset ${readEndOffset}, ` +
+      'up to which the mirror had read it. The target may hold the only copy of the lost records. ' +
       `Save those that you need, then ${copyAgain(at.topic)}.`,
   }),
   otherCluster: (topic: string, expected: string, actual: string): Stop => ({
@@ -60,7 +60,8 @@ export const stops = {
       `${toPartitionName(at)}: the copy was behind for longer than delete.retention.ms ` +
       `(${retentionMs}), and the source has compacted records from offset ${offset} on, so ` +
       'tombstones may be missing. Make sure that this setting on the source exceeds the duration ' +
-      `of a copy, then ${copyAgain(at.topic)}. If deleted keys may reappear, ${accept(at)} instead.`,
+      `of a copy, then ${copyAgain(at.topic)}. If deleted keys may reappear, ` +
+      `${accept(at)} instead.`,
   }),
   oldFormat: (at: AssignedPartition, offset: number): Stop => ({
     kind: 'old-format',
@@ -73,7 +74,8 @@ export const stops = {
     kind: 'corrupt',
     message:
       `${toPartitionName(at)}: the source returned corrupt data for offset ${offset} ` +
-      `(${reason}). Elect an intact replica as the source's leader, and run \`trimaran mirror run\`.`,
+      `(${reason}). Elect an intact replica as the source's leader, and run ` +
+      '`trimaran mirror run`.',
   }),
   noCheckpoint: (at: AssignedPartition): Stop => ({
     kind: 'no-checkpoint',

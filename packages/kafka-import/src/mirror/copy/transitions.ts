@@ -61,7 +61,7 @@ function trackTombstones(route: Route, { checkpoint, offset, target }: Position,
 const idleIntervalMs = ({ deleteRetentionMs }: Route): number =>
   deleteRetentionMs === null ? Infinity : Math.max(1000, Math.min(deleteRetentionMs / 10, 60_000))
 
-/** Returns the checkpoint to store before appending the chunk, or the current one if it suffices. */
+/** Returns the checkpoint to store before the append, or the current one if it suffices. */
 export function nextCheckpoint(route: Route, position: Position, chunk: Chunk): Checkpoint {
   const { checkpoint, offset, target } = position
   const { logEndOffset } = target
