@@ -20,11 +20,14 @@ const overdueByClient = new WeakMap<ClusterClient, Map<number, Promise<unknown>>
 export class RequestRound {
   readonly client: ClusterClient
   readonly #overdue: Map<number, Promise<unknown>>
+  readonly #timeoutMsMin: number
   readonly #startedMs = performance.now()
   readonly #probes = new Map<number, Promise<unknown>>()
   readonly #unresponsive = new Set<number>()
 
-  constructor(client: ClusterClient) {
+  /** `timeoutMsMin` extends the timeouts, for callers that prefer a complete result to a fast one. */
+  constructor(client: ClusterClient, timeoutMsMin = 0) {
+    this.#timeoutMsMin = timeoutMsMin
     this.client = client
     this.#overdue = overdueByClient.get(client) ?? new Map()
     overdueByClient.set(client, this.#overdue)
@@ -71,7 +74,12 @@ export class RequestRound {
     if (this.#overdue.has(nodeId)) this.#unresponsive.add(nodeId)
     if (this.#unresponsive.has(nodeId)) return null
     const response = this.client.broker(nodeId).then(request)
-    const result = await awaitNode(this.client, nodeId, response, timeoutMs)
+    const result = await awaitNode(
+      this.client,
+      nodeId,
+      response,
+      Math.max(timeoutMs, this.#timeoutMsMin),
+    )
     if (result.kind === 'response') return result.value
     if (result.kind === 'timeout') {
       const clearOverdue = () => this.#overdue.delete(nodeId)

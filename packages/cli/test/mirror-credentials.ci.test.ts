@@ -82,7 +82,10 @@ test("a token command authenticates, and does not see the target's variables", a
 })
 
 test('connections share a token until it must be refreshed', async () => {
-  const supply = vi.fn().mockResolvedValueOnce(jwt(0)).mockResolvedValue('opaque')
+  const supply = vi
+    .fn<() => Promise<string>>()
+    .mockResolvedValueOnce(jwt(0))
+    .mockResolvedValue('opaque')
   const properties = new Map([
     ['security.protocol', 'SASL_PLAINTEXT'],
     ['sasl.mechanism', 'OAUTHBEARER'],

@@ -28,7 +28,10 @@ test('any name survives the file, which is printable ASCII', () => {
     permissionType: between(2, 3),
   })
   const property = fc.property(
-    fc.string({ unit: 'binary', minLength: 1 }),
+    fc.string({
+      unit: fc.constantFrom(...'a*"\\\n\0\u001b\u009b\u202eé'.split(''), '😀'),
+      minLength: 1,
+    }),
     codes,
     (name, fields) => {
       const access = {

@@ -2,7 +2,14 @@ import { createHash } from 'node:crypto'
 import { expect, test } from 'vitest'
 import { routes } from '../src/api/routes.ts'
 import { requiredOperation } from '../src/exchange.ts'
-import { avro, failure, memoryRegistry, nth, record, stored } from './memory-registry.ts'
+import {
+  avro,
+  failure,
+  memoryRegistry,
+  nth,
+  record,
+  stored,
+} from '@trimaran/test-support/schema/memory-registry'
 
 const reference = { name: 'Order', subject: 'order', version: 1 }
 const outer = { ...avro([{ name: 'order', type: 'Order' }], 'Outer'), references: [reference] }

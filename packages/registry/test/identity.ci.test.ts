@@ -1,6 +1,13 @@
 import { expect, test } from 'vitest'
 import { deleteEverything } from '../src/core/deletes.ts'
-import { avro, compacted, failure, memoryRegistry, nth, stored } from './memory-registry.ts'
+import {
+  avro,
+  compacted,
+  failure,
+  memoryRegistry,
+  nth,
+  stored,
+} from '@trimaran/test-support/schema/memory-registry'
 
 async function afterDeletion() {
   const { add, call, log } = memoryRegistry()

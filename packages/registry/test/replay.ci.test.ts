@@ -1,7 +1,14 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { routes } from '../src/api/routes.ts'
-import { compacted, failure, memoryRegistry, nth, record, stored } from './memory-registry.ts'
+import {
+  compacted,
+  failure,
+  memoryRegistry,
+  nth,
+  record,
+  stored,
+} from '@trimaran/test-support/schema/memory-registry'
 
 const runs = { seed: 56, numRuns: Number(process.env.TRIMARAN_FUZZ_RUNS ?? 200) }
 const subjectRecord = (keytype, subject, value) =>

@@ -10,7 +10,7 @@ import { scopeRecord, versionRecord } from '../src/core/records.ts'
 import { Registry } from '../src/registry.ts'
 import { TransientError } from '../src/store/ports.ts'
 import { SchemaStore } from '../src/store/schema-store.ts'
-import { avro, caller, failure, nth, stored } from './memory-registry.ts'
+import { avro, caller, failure, nth, stored } from '@trimaran/test-support/schema/memory-registry'
 
 const topic = '_schemas'
 const versions = 'POST /subjects/a/versions'

@@ -24,7 +24,9 @@ export async function planMirror(
   options: PlanOptions,
 ): Promise<MirrorPlan> {
   const { source, target } = context
-  const { clusterId: sourceClusterId, topics: available } = await listTopics(source)
+  const { clusterId: sourceClusterId, topics: available } = await listTopics(source, {
+    withPermissions: true,
+  })
   const targetClusterId = (await target.metadata([])).clusterId ?? ''
   const empty = { sourceClusterId, targetClusterId, topics: [], skippedTopics: [], groups: [] }
   if (sourceClusterId === targetClusterId) {

@@ -7,9 +7,9 @@ import {
   partitionsWithLeaders,
   queryLeaders,
 } from '@trimaran/admin/leader-queries'
-import { queryLogDirs } from '@trimaran/admin/log-dirs'
+import { describeLogDirs } from '@trimaran/admin/log-dirs'
 import { RequestRound, splitIntoChunks } from '@trimaran/admin/request-round'
-import type { ClusterClient, TopicMetadata } from '@trimaran/client'
+import type { ClusterClient, KafkaConnection, TopicMetadata } from '@trimaran/client'
 import { partitionName, toPartitionName } from '@trimaran/client/partition-name'
 import { aclOperations, apis, errorCodes } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
@@ -41,6 +41,8 @@ export interface SourceFacts {
   readonly unavailableBrokers: readonly number[]
 }
 
+/** Allows for the TLS and SASL handshakes with a distant cluster. */
+const brokerTimeoutMs = 10_000
 /** The position of the format version, which is the same in all message formats. */
 const magicOffset = 16
 /** Each response holds a whole batch, usually of at most 1 MB. */
@@ -51,11 +53,12 @@ const allows = (operations: number, operation: number): boolean =>
   operations < 0 || (operations & (1 << operation)) !== 0
 
 /** Lists all topics, because naming one could create it on a source with auto-creation. */
-export async function listTopics(client: ClusterClient) {
+export async function listTopics(client: ClusterClient, { withPermissions = false } = {}) {
+  // This waits for a broker that has loaded the metadata.
   await client.metadata([])
   const { clusterId, topics } = await client.request(apis.metadata, {
     topics: null,
-    includeTopicAuthorizedOperations: true,
+    includeTopicAuthorizedOperations: withPermissions,
   })
   return {
     clusterId: clusterId ?? '',
@@ -74,14 +77,10 @@ export async function readSource(
       selected.map(({ name }) => name),
     ),
   )
-  // A round's short timeout leaves no time for TLS and SASL handshakes with a distant cluster. The
-  // round itself reports the brokers that are down.
-  const { brokers } = await source.metadata([])
-  await Promise.allSettled(brokers.map(({ nodeId }) => source.broker(nodeId)))
-  const round = new RequestRound(source)
+  const round = new RequestRound(source, brokerTimeoutMs)
   const { groups, loading } = await describeAllGroups(round)
   const logs = await probeLogs(context, round, selected)
-  const sizes = await readSizes(source)
+  const sizes = await readSizes(round)
   const topics = selected.map(({ name, topicId, partitions, topicAuthorizedOperations }) => {
     const probed = partitions.map(each => logs.get(partitionName(name, each.partitionIndex)))
     return {
@@ -150,12 +149,15 @@ async function probeLogs(
 }
 
 /** Returns sizes by `broker topic-partition`. Many managed services deny this request. */
-async function readSizes(source: ClusterClient): Promise<Map<string, number>> {
+async function readSizes(round: RequestRound): Promise<Map<string, number>> {
   const sizes = new Map<string, number>()
+  const describe = async (broker: KafkaConnection) =>
+    broker.versionOf(apis.describeLogDirs) === null ? [] : describeLogDirs(broker, null)
   try {
-    for (const [nodeId, directories] of (await queryLogDirs(source, null, null)).responses)
-      for (const replica of directories.flatMap(each => each.replicas))
-        if (!replica.isFuture) sizes.set(`${nodeId} ${toPartitionName(replica)}`, replica.sizeBytes)
+    for (const { nodeId } of (await round.client.metadata([])).brokers)
+      for (const { replicas } of (await round.request(nodeId, describe)) ?? [])
+        for (const replica of replicas.filter(each => !each.isFuture))
+          sizes.set(`${nodeId} ${toPartitionName(replica)}`, replica.sizeBytes)
   } catch (error) {
     if (!(error instanceof ResponseError)) throw error
   }

@@ -68,10 +68,10 @@ export async function forEachSubject<T>(
     await Promise.all(chunk.map(read))
 }
 
-/** Does not fetch the versions of `previous` again. */
+/** Does not fetch the versions in `known` again. */
 export async function readInventory(
   registry: Registry,
-  previous: Inventory | undefined,
+  known: Inventory['versions'],
   onProgress: (message: string) => void,
 ): Promise<Inventory> {
   const versions = new Map<string, SchemaVersion & { isDeleted: boolean }>()
@@ -83,7 +83,7 @@ export async function readInventory(
     const live = new Set(await registry.versions(subject, { deleted: false }).catch(nullIfDeleted))
     for (const version of all ?? []) {
       const name = versionName({ subject, version })
-      const found = previous?.versions.get(name) ?? (await registry.exportVersion(subject, version))
+      const found = known.get(name) ?? (await registry.exportVersion(subject, version))
       versions.set(name, { ...found, isDeleted: !live.has(version) })
     }
     configs.set(subject, await registry.config(subject))

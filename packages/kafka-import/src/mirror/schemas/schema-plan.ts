@@ -39,8 +39,12 @@ const copiedSettings = new Set([
 
 export async function planSchemas(copy: SchemaCopy, previous?: Inventory): Promise<SchemaPlan> {
   const { from, to, isAddOnly = false, onProgress } = copy
-  const inventory = await readInventory(from, previous, onProgress)
-  const existing = await readInventory(to, undefined, onProgress)
+  const existing = await readInventory(to, new Map(), onProgress)
+  // A permanent deletion frees a version number, so never import a schema from an earlier pass.
+  const copied = [...(previous?.versions ?? [])].filter(
+    ([name, { id }]) => existing.versions.get(name)?.id === id,
+  )
+  const inventory = await readInventory(from, new Map(copied), onProgress)
   const scopes = [...inventory.configs.keys()]
   const qualified = scopes.flatMap(subject => /^:(\.[^:]+):/.exec(subject ?? '')?.[1] ?? [])
   const contexts = [...new Set([...(await from.contexts()), ...qualified])].filter(

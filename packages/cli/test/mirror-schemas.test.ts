@@ -1,13 +1,14 @@
 import { copySchemas, countChanges } from '@trimaran/kafka-import/mirror/schemas/copy-schemas'
-import { httpTransport, RegistryClient } from '@trimaran/registry/rest-client'
-import { startCluster } from '@trimaran/testkit'
-import { afterAll, beforeEach, expect, test } from 'vitest'
+import { RegistryClient } from '@trimaran/registry/rest-client'
+import { memoryRegistry } from '@trimaran/test-support/schema/memory-registry'
+import { beforeEach, expect, test } from 'vitest'
 
-const clusters = await Promise.all([0, 1].map(() => startCluster({ nodes: 1, registry: true })))
-afterAll(() => Promise.all(clusters.map(each => each.stop())))
-beforeEach(() => Promise.all(clusters.map(each => each.reset())))
-const [sourceHttp, targetHttp] = clusters.map(each => httpTransport(each.registryUrl))
-const [source, target] = [sourceHttp, targetHttp].map(each => new RegistryClient(each))
+let registries
+beforeEach(() => void (registries = [memoryRegistry(), memoryRegistry()]))
+const [sourceTransport, targetTransport] = [0, 1].map(
+  index => request => registries[index].handle(request),
+)
+const [source, target] = [sourceTransport, targetTransport].map(each => new RegistryClient(each))
 
 const avro = (name, type = 'int', others = {}) => ({
   schema: JSON.stringify({ type: 'record', name, fields: [{ name: 'f', type }] }),
@@ -23,7 +24,7 @@ async function dump(transport) {
   return Promise.all(['/schemas?deleted=true', ...settings].map(get))
 }
 const expectEqualRegistries = async () =>
-  expect(await dump(targetHttp)).toEqual(await dump(sourceHttp))
+  expect(await dump(targetTransport)).toEqual(await dump(sourceTransport))
 
 /** A deleted subject references a deleted version of a subject that sorts after it. */
 async function populate() {
@@ -51,7 +52,9 @@ async function importAs(registry, subject, id, content) {
 test('the registries become equal, and later passes copy only changes', async () => {
   await populate()
   const methods = new Set()
-  const from = new RegistryClient(request => methods.add(request.method) && sourceHttp(request))
+  const from = new RegistryClient(
+    request => methods.add(request.method) && sourceTransport(request),
+  )
   const { inventory } = await copy({ from })
   expect([...methods]).toEqual(['GET'])
   await expectEqualRegistries()
@@ -71,7 +74,7 @@ test('a copy that is killed after every write completes and restores the modes',
     const to = new RegistryClient(async request => {
       if (isKilled) throw new Error('killed')
       isKilled = request.method !== 'GET'
-      return targetHttp(request)
+      return targetTransport(request)
     })
     isDone = await copy({ to }).then(
       () => true,
@@ -87,9 +90,9 @@ test('a copy continues after a concurrent one has ended IMPORT mode', async () =
   let other
   const to = new RegistryClient(async request => {
     if (request.method === 'POST') await (other ??= copy())
-    return targetHttp(request)
+    return targetTransport(request)
   })
-  await copy({ to })
+  expect(countChanges(await copy({ to }))).toBe(0)
   await expectEqualRegistries()
 })
 
@@ -100,9 +103,18 @@ test.each([
 ])('nothing is written after the error "%s"', async (message, prepare) => {
   await importAs(source, 'a', 500, avro('A'))
   await prepare()
-  const before = await dump(targetHttp)
+  const before = await dump(targetTransport)
   await expect(copy()).rejects.toThrow(message)
-  expect(await dump(targetHttp)).toEqual(before)
+  expect(await dump(targetTransport)).toEqual(before)
+})
+
+test('a version number that was reused since the last pass is read again', async () => {
+  await source.register('a', avro('Earlier'))
+  const { inventory } = await copy()
+  for (const registry of [source, target])
+    for (const permanent of [false, true]) await registry.delete('a', { permanent })
+  const { id } = await source.register('a', avro('Later'))
+  expect((await copy({}, inventory)).imports).toMatchObject([{ version: 1, id }])
 })
 
 test('differently formatted text is not a conflict', async () => {
@@ -114,7 +126,7 @@ test('differently formatted text is not a conflict', async () => {
 test('contexts are rejected, and a registry without that route is accepted', async () => {
   const responding = response => ({
     from: new RegistryClient(async request =>
-      request.url === '/contexts' ? response : sourceHttp(request),
+      request.url === '/contexts' ? response : sourceTransport(request),
     ),
   })
   await expect(copy(responding({ status: 200, body: '[".",".staging"]' }))).rejects.toThrow(

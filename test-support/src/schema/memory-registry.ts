@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
-import { dispatch } from '../src/api/dispatch.ts'
-import { SchemaParser } from '../src/core/parser.ts'
-import { RegistryState } from '../src/core/state.ts'
+import { dispatch } from '../../../packages/registry/src/api/dispatch.ts'
+import { SchemaParser } from '../../../packages/registry/src/core/parser.ts'
+import { RegistryState } from '../../../packages/registry/src/core/state.ts'
 
 /** Returns a function that sends `METHOD /path` and resolves to the response's JSON. */
 export const caller = handle => async (line: string, body?) => {
@@ -29,7 +29,7 @@ export function memoryRegistry(initialRecords = [], memoryBytes = Infinity) {
     return result
   }
   append(initialRecords)
-  const call = caller(request =>
+  const handle = request =>
     dispatch(
       {
         catalog,
@@ -39,10 +39,10 @@ export function memoryRegistry(initialRecords = [], memoryBytes = Infinity) {
         tryCatchUp: async () => {},
       },
       request,
-    ),
-  )
+    )
+  const call = caller(handle)
   const add = (subject, body) => call(`POST /subjects/${subject}/versions`, body)
-  return { state, log, warnings, call, add, write }
+  return { state, log, warnings, handle, call, add, write }
 }
 
 /** Keeps the last record of each key, and drops tombstones. */
