@@ -1280,6 +1280,9 @@ importers:
       '@trimaran/journal':
         specifier: workspace:*
         version: link:../packages/journal
+      '@trimaran/kafka-import':
+        specifier: workspace:*
+        version: link:../packages/kafka-import
       '@trimaran/listener':
         specifier: workspace:*
         version: link:../packages/listener

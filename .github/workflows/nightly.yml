@@ -23,6 +23,7 @@ jobs:
           - chaos disks tiering bounds groups
           - tiering-seeds
           - tier-recovery-seeds
+          - mirror-seeds mirror/interruptions
           - disk-seeds registry-seeds registry
           - old-clients test-server apache-tools streams on-top migration import
           - any-language test-command/backpressure

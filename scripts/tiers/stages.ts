@@ -218,6 +218,12 @@ export const stages: readonly (CommandStage | TestStage)[] = [
   },
   {
     tier: 'extended',
+    name: 'mirror-seeds',
+    about: 'a migration between two clusters in every seed',
+    command: sim('--seeds', '2000', '--focus', 'mirror'),
+  },
+  {
+    tier: 'extended',
     name: 'registry-seeds',
     about: 'concurrent schema registries under faults and compaction',
     command: sim('--seeds', '500', '--focus', 'registry', '--seconds', '6'),

@@ -269,6 +269,9 @@ const focuses = {
    */
   tierRecovery: swarm => swarm,
 
+  /** One cluster is migrated to another. The settings, clients and checks are in `mirror/`. */
+  mirror: swarm => swarm,
+
   /** Registries race while leaders fail, their topic is compacted and producer IDs expire. */
   registry: swarm => {
     const base = hurried(swarm, {

@@ -23,6 +23,7 @@ import type { Owner, World } from './world.ts'
 
 export interface NodeSpec {
   readonly nodeId: NodeId
+  readonly clusterId?: string
   readonly roles: { readonly broker: boolean; readonly controller: boolean }
   readonly voters: readonly NodeId[]
   readonly properties: ReadonlyMap<string, string>
@@ -199,7 +200,7 @@ export class SimNode {
       this.node = new ClusterNode({
         config: {
           nodeId,
-          clusterId,
+          clusterId: this.spec.clusterId ?? clusterId,
           directoryId: this.#directoryId,
           roles,
           voters: this.voters.map(id => ({ nodeId: id, host: host(id), port: 9093 })),

@@ -50,7 +50,7 @@ test('clusters satisfy every invariant under faults and recover afterward', slow
   expect(await unmet({}, wanted)).toEqual([])
 })
 
-test.for(focusNames.filter(name => !['access', 'groups', 'tierRecovery'].includes(name)))(
+test.for(focusNames.filter(name => !['access', 'groups', 'tierRecovery', 'mirror'].includes(name)))(
   'clusters satisfy every invariant with the focus %s',
   slow,
   async focus => {

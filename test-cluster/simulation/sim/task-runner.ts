@@ -8,6 +8,8 @@ export class SimulationTimeout extends Error {
 /** Drives simulations that are written as asynchronous functions, until their first failure. */
 export class TaskRunner {
   readonly world: World
+  /** Changes the process for the duration of a run, during which no other code executes. */
+  setUp: (() => Disposable) | undefined
   #failure: unknown = null
 
   constructor(eventOrder: Prng) {
@@ -28,6 +30,7 @@ export class TaskRunner {
         const results: T[] = []
         const untilUs = this.world.nowUs + withinMs * 1000
         try {
+          using _ = this.setUp?.()
           this.world.after(0, this.world.outside, () =>
             task().then(result => results.push(result), this.fail),
           )

@@ -89,7 +89,7 @@ export class AccessCluster {
   readonly world: World
   readonly nodes: readonly SimNode[]
   snapshotPartsSent = 0
-  readonly #network: SimNetwork
+  readonly network: SimNetwork
   readonly #runner: TaskRunner
 
   constructor(options: {
@@ -122,7 +122,7 @@ export class AccessCluster {
       partDelivered: ignore,
       slowRecordsArrived: ignore,
     }
-    this.#network = new SimNetwork({
+    this.network = new SimNetwork({
       world,
       random: streams.network,
       profile: swarm.network,
@@ -155,7 +155,7 @@ export class AccessCluster {
         },
         world,
         owner,
-        network: this.#network,
+        network: this.network,
         disks: new NodeDisks({
           world,
           owner,
@@ -210,7 +210,7 @@ export class AccessCluster {
 
   connect(server: SimNode, visitor: ClientIdentity, isAtController = false): Connection {
     const listenerName = isAtController ? controllerListenerName : 'PLAINTEXT'
-    return new Connection(this.#network.nextConnectionId(), server, visitor, listenerName)
+    return new Connection(this.network.nextConnectionId(), server, visitor, listenerName)
   }
 
   /** Returns the listener's API versions, or an empty list if the connection closes. */

@@ -9,6 +9,7 @@ import { leaseMutations } from './lease-mutations.ts'
 import { linkMutations } from './link-mutations.ts'
 import { logDirMutations } from './log-dir-mutations.ts'
 import { logMutations } from './log-mutations.ts'
+import { mirrorMutations } from './mirror-mutations.ts'
 import type { Mutation } from './mutation.ts'
 import { newGroupMutations } from './new-group-mutations.ts'
 import { operatorMutations } from './operator-mutations.ts'
@@ -32,6 +33,7 @@ const all = {
   ...logDirMutations,
   ...tieringMutations,
   ...tierRecoveryMutations,
+  ...mirrorMutations,
   ...registryMutations,
   ...compactionMutations,
   ...controlMutations,

@@ -1,14 +1,11 @@
-import { must, type NodeId, type Prng } from '@trimaran/common'
+import { must, type NodeId } from '@trimaran/common'
 import type { TierStatus } from '@trimaran/common/tier-status'
-import type { Image } from '@trimaran/metadata'
-import { errorCodes, versionRange } from '@trimaran/protocol'
-import type { Api, IncomingResponseOf, OutgoingRequestOf } from '@trimaran/protocol'
 import { Ledger } from '../../checkers/tiering/ledger.ts'
 import { Violation } from '../../checkers/violation.ts'
-import { AccessCluster, admin } from '../access/access-cluster.ts'
-import { LivenessError } from '../failure.ts'
+import { admin } from '../access/access-cluster.ts'
 import { clusterProblem } from '../liveness.ts'
 import type { DiskSnapshot } from '../node-host.ts'
+import { ScenarioCluster } from '../scenarios/cluster.ts'
 import { calmNetwork, createRandomStreams } from '../swarm.ts'
 import { SimObjectStore } from '../tiering/object-store.ts'
 import { type Bucket, BucketAccess } from './bucket.ts'
@@ -36,10 +33,6 @@ interface LoggedProblem {
   readonly fields: Readonly<Record<string, unknown>>
 }
 
-const stepMaxMs = 30_000
-const requestTimeoutMs = 2_000
-const retryMs = 50
-
 function openStore(env: Environment, name: string, bucket: Bucket, protectedPrefix?: string) {
   const { runner, settings, random } = env
   const onChange = (key: string): void => {
@@ -59,26 +52,23 @@ function openStore(env: Environment, name: string, bucket: Bucket, protectedPref
 }
 
 /** One of the clusters of a run, with the ledger of what it has acknowledged. */
-export class TierCluster extends AccessCluster {
+export class TierCluster extends ScenarioCluster {
   readonly env: Environment
-  readonly name: string
   readonly bucket: Bucket
   readonly source: Bucket | undefined
   readonly store: SimObjectStore
-  readonly random: Prng
   ledger = new Ledger()
   /** The ledger from when the brokers last reported that nothing was pending. */
   backedUp = new Ledger()
   /** The warnings and errors that the nodes have logged. */
   readonly problems: readonly LoggedProblem[]
-  #lastImage: Image | undefined
 
   constructor(env: Environment, options: ClusterOptions) {
     const { name, nodeCount, bucket, source, protectedPrefix } = options
     const streams = createRandomStreams(env.random.uint32())
     const store = openStore(env, name, bucket, protectedPrefix)
     const problems: LoggedProblem[] = []
-    super({
+    super(name, {
       runner: env.runner,
       streams,
       swarm: {
@@ -100,19 +90,10 @@ export class TierCluster extends AccessCluster {
     })
     this.problems = problems
     this.env = env
-    this.name = name
     this.bucket = bucket
     this.source = source
     this.store = store
-    this.random = streams.clients
     env.clusters.add(this)
-  }
-
-  /** The newest metadata of any running node, or the last that was seen. */
-  get image(): Image {
-    const images = this.nodes.flatMap(({ node }) => node?.image ?? [])
-    this.#lastImage = images.toSorted((a, b) => b.endOffset - a.endOffset)[0] ?? this.#lastImage
-    return must(this.#lastImage, 'the cluster has started')
   }
 
   get tierId(): string {
@@ -127,54 +108,9 @@ export class TierCluster extends AccessCluster {
     this.env.note(`! ${this.name}: ${what}`)
   }
 
-  /** Returns undefined if there is no response. The default version is the latest. */
-  async request<A extends Api>(
-    to: NodeId | 'any',
-    api: A,
-    body: OutgoingRequestOf<A>,
-    { version = versionRange(api.versions as never).max, timeoutMs = requestTimeoutMs } = {},
-  ): Promise<IncomingResponseOf<A> | undefined> {
-    const node = to === 'any' ? this.random.pick(this.nodes) : this.nodes[to - 1]
-    if (node === undefined) return undefined
-    const connection = this.connect(node, admin)
-    const { world } = this
-    const cancel = world.after(timeoutMs * 1000, world.outside, () => connection.serverDied())
-    const exchange = await this.exchange(connection, api, version, body)
-    cancel()
-    node.clients.delete(connection)
-    return exchange?.response
-  }
-
-  /** Waits until `findProblem` returns null. */
-  async waitFor(
-    phase: string,
-    findProblem: () => string | null | Promise<string | null>,
-  ): Promise<void> {
-    const deadlineMs = this.world.nowMs + stepMaxMs
-    for (let problem = await findProblem(); problem !== null; problem = await findProblem()) {
-      if (this.world.nowMs > deadlineMs) {
-        const failures = this.nodes.flatMap(({ id }) => this.tierStatus(id)?.failures ?? [])
-        const causes = new Set(failures.map(each => `\n  ${each.operation}: ${each.message}`))
-        throw new LivenessError(
-          `${phase} timed out in ${this.name}: ${problem}${[...causes].join('')}`,
-        )
-      }
-      await this.pause(retryMs)
-    }
-  }
-
-  /** Repeats a request until it succeeds. */
-  async retry<T extends { readonly errorCode: number; readonly errorMessage?: string | null }>(
-    phase: string,
-    send: () => Promise<T | undefined>,
-  ): Promise<T> {
-    let result: T | undefined
-    await this.waitFor(phase, async () => {
-      result = await send()
-      if (result?.errorCode === errorCodes.NONE) return null
-      return result ? `error ${result.errorCode} ${result.errorMessage ?? ''}` : 'no response'
-    })
-    return must(result, 'the request has succeeded')
+  protected override describeFailures(): string[] {
+    const failures = this.nodes.flatMap(({ id }) => this.tierStatus(id)?.failures ?? [])
+    return failures.map(each => `${each.operation}: ${each.message}`)
   }
 
   waitUntilActive(phase: string): Promise<void> {
@@ -220,7 +156,7 @@ export class TierCluster extends AccessCluster {
 
   destroy(): void {
     this.note('all disks are destroyed')
-    this.#lastImage = this.image
+    this.lastImage = this.image
     for (const node of this.nodes) node.crash('lose-all')
     this.env.clusters.delete(this)
   }

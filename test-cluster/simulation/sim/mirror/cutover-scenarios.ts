@@ -1,0 +1,203 @@
+import { isRead } from '../../checkers/mirror/source-requests.ts'
+import { violated } from '../../checkers/violation.ts'
+import { Applications } from './applications.ts'
+import type { Command } from './command.ts'
+import { disconnect, startFaults } from './faults.ts'
+import type { Migration } from './migration.ts'
+import {
+  type Cutover,
+  finish,
+  mirrorLoad,
+  settleMs,
+  startCancel,
+  startCutover,
+  startRun,
+  startStatus,
+  succeed,
+  useTarget,
+} from './operator.ts'
+
+/** Kills or pauses the command at a request, which is then lost, or applied at once or late. */
+function interrupt(
+  migration: Migration,
+  command: Command,
+  how: 'kill' | 'pause',
+  isDue: (apiName: string) => boolean,
+): Promise<unknown> {
+  const { random, env } = migration
+  const interrupted = Promise.withResolvers<void>()
+  command.onRequest = apiName => {
+    if (!isDue(apiName)) return null
+    command.onRequest = () => null
+    command[how](random.between(100, 2_000))
+    interrupted.resolve()
+    env.count('interruptions')
+    const kind = how === 'kill' && random.chance(1, 4) ? 'loseRequest' : 'delayRequest'
+    return { kind, forMs: random.pick([0, random.between(0, 2_000)]) }
+  }
+  return Promise.race([interrupted.promise, command.exited])
+}
+
+/** Prefers writes, because the reads between two of them all leave the same state. */
+const atRandom =
+  ({ random }: Migration) =>
+  (apiName: string): boolean =>
+    random.chance(1, isRead(apiName) ? 150 : apiName === 'AppendAt' ? 30 : 7)
+
+/**
+ * Producers that were not stopped or were moved too early, and a group that moves as soon as it
+ * can. `back` has to lift the fence, so only `writeDuringBack` then has a producer on the source.
+ */
+function startStrays(migration: Migration, name: Cutover): () => Promise<unknown> {
+  const { random } = migration
+  const strays = [new Applications(migration, 'target').start(['write', 'commit'], 60)]
+  if (name === 'promote' && random.chance(2, 3)) {
+    const activity = random.pick(['write', 'write', 'transact'] as const)
+    strays.push(new Applications(migration, 'source').start([activity], random.pick([20, 200])))
+  }
+  return () => Promise.all(strays.map(each => each.stop()))
+}
+
+/** Promotes and goes back. Each starts with `attempt`, and is finished without faults. */
+async function roundTrip(
+  migration: Migration,
+  attempt: (name: Cutover) => Promise<unknown>,
+): Promise<void> {
+  await mirrorLoad(migration)
+  if (migration.random.chance(1, 2)) startRun(migration)
+  for (const name of ['promote', 'back'] as const) {
+    const stopStrays = startStrays(migration, name)
+    await attempt(name)
+    await migration.pause(100)
+    await stopStrays()
+    await migration.pause(settleMs)
+    await finish(migration, name)
+    if (name === 'promote') await useTarget(migration)
+  }
+}
+
+export function cutOverWithFaults(migration: Migration): Promise<void> {
+  return roundTrip(migration, async name => {
+    const endFaults = startFaults(migration)
+    await migration.pause(0, 300)
+    const { exited } = startCutover(migration, name)
+    await Promise.race([exited, migration.pause(5_000)])
+    await Promise.all([endFaults(), exited])
+  })
+}
+
+export function killCutover(migration: Migration): Promise<void> {
+  return roundTrip(migration, async name => {
+    await startCutover(migration, name, false).exited
+    for (let left = 8; left > 0; left--) {
+      const command = startCutover(migration, name)
+      await interrupt(migration, command, 'kill', atRandom(migration))
+      if (command.exit?.kind === 'succeeded') return
+    }
+  })
+}
+
+export function cutOverTwiceAtOnce(migration: Migration): Promise<void> {
+  return roundTrip(migration, async name => {
+    const first = startCutover(migration, name)
+    const paused = interrupt(migration, first, 'pause', atRandom(migration))
+    await (migration.random.chance(2, 3) ? paused : migration.pause(0, 50))
+    await Promise.all([first.exited, startCutover(migration, name).exited])
+  })
+}
+
+/** Returns a scenario that kills `promote` and `back` at their request with this number. */
+export const killAtRequest = (position: number) =>
+  async function killAtRequest(migration: Migration): Promise<void> {
+    await mirrorLoad(migration)
+    for (const name of ['promote', 'back'] as const) {
+      let left = position
+      await interrupt(migration, startCutover(migration, name), 'kill', () => --left === 0)
+      await startCutover(migration, name).exited
+      await migration.pause(settleMs)
+      await finish(migration, name)
+      if (name === 'promote') await useTarget(migration)
+    }
+  }
+
+/** After a successful cancellation, the previous side must accept writes again. */
+export function cancelCutover(migration: Migration): Promise<void> {
+  return roundTrip(migration, async name => {
+    const command = startCutover(migration, name)
+    await interrupt(
+      migration,
+      command,
+      migration.random.pick(['kill', 'pause']),
+      atRandom(migration),
+    )
+    await Promise.all([command.exited, startCancel(migration, name).exited])
+    await migration.pause(settleMs)
+    const state = migration.target.stateOf('plain')
+    if (state === (name === 'back' ? 'returned' : 'promoted')) return
+    await succeed(startCancel(migration, name))
+    await new Applications(migration, name === 'back' ? 'target' : 'source').writeTo(['plain-0'])
+    migration.env.count('cancellations')
+  })
+}
+
+/** One broker of the side that the applications leave has missed their last changes. */
+export async function cutOverWithStaleBroker(migration: Migration): Promise<void> {
+  const { random } = migration
+  await mirrorLoad(migration)
+  for (const [name, cluster] of [
+    ['promote', migration.source],
+    ['back', migration.target],
+  ] as const) {
+    const victim = random.pick(cluster.nodes)
+    disconnect(cluster, victim, cluster.nodes)
+    await migration.pause(settleMs)
+    const applications = new Applications(migration, cluster.side)
+    if (name === 'promote' && random.chance(1, 2)) await cluster.addPartition('plain')
+    const names = cluster.partitionsOf('plain')
+    await applications.writeTo(names)
+    await Promise.all(names.map(each => applications.commit(each)))
+    startStatus(migration)
+    const { exited } = startCutover(migration, name)
+    await Promise.race([exited, migration.pause(100, 6_000)])
+    cluster.network.heal()
+    await exited
+    await cluster.waitUntilHealthy()
+    await finish(migration, name)
+  }
+}
+
+/** The fence stops neither a consumer without membership nor an administrator. */
+export async function changeFencedSource(migration: Migration): Promise<void> {
+  const { source, target, random } = migration
+  await mirrorLoad(migration)
+  const applications = new Applications(migration, 'source')
+  await applications.commit('plain-0')
+  const command = startCutover(migration, 'promote')
+  await interrupt(
+    migration,
+    command,
+    'pause',
+    apiName => apiName === 'CommitMirrorOffsets' && source.image.configs.has('topic:idempotent'),
+  )
+  if (target.stateOf('plain') === 'mirroring')
+    await (random.chance(1, 2) ? applications.commit('plain-0') : source.addPartition('plain'))
+  await command.exited
+  await finish(migration, 'promote')
+}
+
+/** `back` may fail if a producer takes its offsets, but then the target must keep everything. */
+export async function writeDuringBack(migration: Migration): Promise<void> {
+  const { target, random, env } = migration
+  await mirrorLoad(migration)
+  await finish(migration, 'promote')
+  await useTarget(migration)
+  const recordsBefore = env.counts['sourceRecords']
+  const stray = new Applications(migration, 'source').start(['write'], random.pick([5, 100]))
+  await startCutover(migration, 'back').exited
+  await stray.stop()
+  const exit = await startCutover(migration, 'back').exited
+  if (exit.kind === 'succeeded') return finish(migration, 'back')
+  if (env.counts['sourceRecords'] === recordsBefore) violated('X7', `back refuses: ${exit.message}`)
+  for (const name of migration.partitions)
+    migration.history(name).checkComplete('target', await target.dump(name), 'target')
+}

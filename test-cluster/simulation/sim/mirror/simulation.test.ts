@@ -1,0 +1,22 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { expect, test } from 'vitest'
+import { scenarios, simulateMirror } from './simulation.ts'
+
+const simulate = (seed: number) => simulateMirror({ seed, nodes: 3, seconds: 1 })
+const slow = { timeout: 60_000 }
+
+test.for(scenarios.slice(0, 5).map(({ name }, at) => [name, at + 1] as const))(
+  'the scenario %s satisfies X1 to X8',
+  slow,
+  async ([, seed]) => {
+    const { failure, counts } = await simulate(seed)
+    expect(failure).toBeNull()
+    expect(counts['recordsCompared'] ?? counts['stops']).toBeGreaterThan(0)
+  },
+)
+
+test('a seed with real clients is deterministic, and restores the timers', slow, async () => {
+  const timers = [setTimeout, sleep, Date.now]
+  expect((await simulate(11)).hash).toBe((await simulate(11)).hash)
+  expect([setTimeout, sleep, Date.now]).toEqual(timers)
+})

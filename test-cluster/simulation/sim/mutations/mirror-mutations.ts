@@ -1,0 +1,74 @@
+import { at, type Edit, type Mutation } from './mutation.ts'
+
+const mirror = (file: string) => at(`kafka-import/src/mirror/${file}.ts`)
+const promote = mirror('cutover/promote')
+const offsetSync = at('broker/src/mirror/offset-sync.ts')
+
+const inMirror = (rule: string, ...edits: Edit[]): Mutation => ({
+  row: null,
+  rule,
+  edits,
+  focus: 'mirror',
+})
+
+/** The promotion's own comparison would refuse before the checkers see a wrong copy. */
+const skipsComparison = promote('await requireSameLogs(', 'void (')
+
+export const mirrorMutations = {
+  mirrorCopiesAborted: inMirror(
+    'the mirror copies aborted batches',
+    at('protocol/src/records/committed-batches.ts')(' || isAborted ||', ' ||'),
+    skipsComparison,
+  ),
+  mirrorSkipsPadding: inMirror(
+    'a promoted log ends before the markers of its source',
+    promote('bounds, drainAndPad)', 'bounds, drain)'),
+    skipsComparison,
+  ),
+  mirrorKeepsDeletedRecords: inMirror(
+    'the log start is not copied',
+    mirror('copy/transitions')('startOffset > target.logStartOffset', 'false'),
+    skipsComparison,
+  ),
+  mirrorIgnoresTruncation: inMirror(
+    'the copy continues after the source has truncated its log',
+    mirror('copy/positions')('if (hasDiverged)', 'if (false)'),
+  ),
+  mirrorIgnoresRecreation: inMirror(
+    'a recreated source topic does not stop its partitions',
+    mirror('copy/routes')('topic.topicId === mirror.sourceTopicId', 'true'),
+  ),
+  mirrorAcceptsEveryGap: inMirror(
+    'records that the source has deleted are skipped without consent',
+    mirror('copy/stages')('acceptsGap(route)', 'true'),
+  ),
+  mirrorAcceptsProduce: inMirror(
+    'producers can write to a mirror',
+    at('replication/src/leader/produce.ts')('reason !== null &&', 'false &&'),
+  ),
+  mirrorAppendsAnywhere: inMirror(
+    'AppendAt ignores the expected log end',
+    at('broker/src/mirror/append-at.ts')('expectedEndOffset !== leader.logEndOffset', 'false'),
+  ),
+  mirrorSyncsAfterPromotion: inMirror(
+    'a delayed copy of group offsets overwrites later commits',
+    offsetSync("mirror?.revision !== revision || mirror.state !== 'mirroring'", 'false'),
+  ),
+  promotesWithoutFence: inMirror(
+    'the source stays writable after the promotion',
+    mirror('cutover/fence')('Object.entries(fenceConfigs)]', "[['compression.type', 'gzip']]]"),
+  ),
+  promotesWithoutConsent: inMirror(
+    'the source is fenced although the user has declined',
+    mirror('cutover/cutover')('!(await confirm(changes))', 'false'),
+  ),
+  promotesWithoutFinalCheck: inMirror(
+    'the source is not checked again before the switch',
+    promote('await requireUnchanged(', 'void ('),
+  ),
+  returnsWithoutReplay: inMirror(
+    'back leaves the newer records on the target',
+    mirror('cutover/back')('await replay(', 'void ('),
+    mirror('cutover/back')('await requireSameEnds(', 'void ('),
+  ),
+} as const satisfies Record<string, Mutation>
