@@ -15,6 +15,8 @@ export interface SignedTokenConfig extends ClaimSettings {
   readonly kind: 'signed'
   readonly keys: JwksConfig
   readonly audiences: readonly string[]
+  /** Applies only if `audiences` is empty. */
+  readonly allowsAnyAudience?: boolean
   readonly issuer: string | null
 }
 
@@ -63,6 +65,8 @@ export function acceptsUnsignedTokens({
   return !setting(urlKey)?.value && [...options.keys()].some(name => name.startsWith('unsecured'))
 }
 
+const isTrue = (value = ''): boolean => value.trim().toLowerCase() === 'true'
+
 /** Throws UnusableMechanism or BAD_CONFIG. */
 export function parseBearerConfig(settings: MechanismSettings): BearerConfig {
   if (acceptsUnsignedTokens(settings)) return unsignedTokenConfig(settings)
@@ -79,12 +83,21 @@ export function parseBearerConfig(settings: MechanismSettings): BearerConfig {
       `${validator.key}: ${validator.value} is a Java class and cannot be loaded; remove the key`,
     )
   checkUrl(url, settings)
+  const anyAudience = setting('sasl.oauthbearer.allow.unverified.audience')
+  const anyIssuer = setting('sasl.oauthbearer.allow.unverified.issuer')
+  const issuer = setting('sasl.oauthbearer.expected.issuer')?.value ?? null
+  // Kafka 4.4 also requires an issuer by default, which would break existing configurations.
+  if (anyIssuer !== undefined && !isTrue(anyIssuer.value) && issuer === null)
+    throw new UnusableMechanism(
+      `${anyIssuer.key} is false, so sasl.oauthbearer.expected.issuer must be set`,
+    )
   return {
     kind: 'signed',
     userClaim: setting('sasl.oauthbearer.sub.claim.name')?.value ?? 'sub',
     skewMs: number('sasl.oauthbearer.clock.skew.seconds') * 1000,
     audiences: splitList(setting('sasl.oauthbearer.expected.audience')?.value ?? ''),
-    issuer: setting('sasl.oauthbearer.expected.issuer')?.value ?? null,
+    ...(isTrue(anyAudience?.value) && { allowsAnyAudience: true }),
+    issuer,
     keys: {
       key: url.key,
       url: url.value,

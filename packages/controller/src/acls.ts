@@ -4,6 +4,8 @@ import {
   aclKey,
   aclProblem,
   matchesAcl,
+  hasSubnet,
+  subnetAclFormatVersion,
   exactResourceNameOf,
 } from '@trimaran/metadata'
 import type { ControllerRequests, MetadataRecord } from '@trimaran/metadata'
@@ -15,6 +17,7 @@ import {
   success,
   tooManyRecords,
 } from './cluster.ts'
+import { formatUpgradeBlocker } from './format-version.ts'
 import { rejectRequest, securityItemsMax, tooManyItems } from './security-limits.ts'
 
 type Creation = ControllerRequests['createAcls']
@@ -28,10 +31,12 @@ const comparisonsMax = 2_000_000
 
 /** Creating an ACL that already exists succeeds without writing a record. */
 export function createAcls(
-  { image, random }: Cluster,
+  cluster: Cluster,
   { acls }: Creation['request'],
 ): Decision<Creation['response']> {
   if (acls.length > recordsPerOperationMax) return rejectRequest(tooManyRecords)
+  const { image, random } = cluster
+  const subnetBlocker = formatUpgradeBlocker(cluster, subnetAclFormatVersion)
   const names = new Set(acls.map(acl => acl.resourceName))
   const existingKeys = new Set<string>()
   for (const acl of image.acls.values())
@@ -40,6 +45,9 @@ export function createAcls(
   const results = acls.map(acl => {
     const problem = aclProblem(acl)
     if (problem !== null) return failure('INVALID_REQUEST', problem)
+    if (acl.host === '') return failure('INVALID_REQUEST', 'Host pattern cannot be null or empty')
+    if (hasSubnet(acl) && subnetBlocker !== null)
+      return failure('UNSUPPORTED_VERSION', `An ACL cannot name a subnet ${subnetBlocker}.`)
     const key = aclKey(acl)
     if (!existingKeys.has(key)) records.push({ kind: 'acl', id: randomUuid(random), ...acl })
     existingKeys.add(key)
@@ -47,6 +55,9 @@ export function createAcls(
   })
   if (image.acls.size + records.length > securityItemsMax)
     return rejectRequest(tooManyItems('ACLs'))
+  const usesSubnets = acls.some((acl, index) => hasSubnet(acl) && results[index] === success)
+  if (usesSubnets && image.formatVersion < subnetAclFormatVersion)
+    records.unshift({ kind: 'formatVersion', version: subnetAclFormatVersion })
   return { records, response: { ...success, results } }
 }
 

@@ -95,7 +95,7 @@ async function signedClaims(
   })
   // As in Kafka, a token with an audience is rejected if no audience is configured. Otherwise any
   // token from the provider would be accepted, even one issued for another application.
-  if (audiences.length === 0 && payload.aud !== undefined)
+  if (audiences.length === 0 && payload.aud !== undefined && config.allowsAnyAudience !== true)
     throw new InvalidTokenError(
       'the token has an audience; add it to sasl.oauthbearer.expected.audience',
     )

@@ -164,6 +164,14 @@ test('without an expected audience, a token with any audience is rejected', asyn
   expect((await verify(signed({ aud: undefined }))).user).toBe('alice')
 })
 
+test('allow.unverified.audience accepts any audience, unless one is expected', async () => {
+  const token = signed({ aud: 'unexpected' })
+  const any = await open(fileWith(keySet('ec')), { audiences: [], allowsAnyAudience: true })
+  expect((await any.verify(token)).user).toBe('alice')
+  const strict = await open(fileWith(keySet('ec')), { allowsAnyAudience: true })
+  expect(await strict.verify(token)).toEqual({ reason: expect.stringContaining('aud') })
+})
+
 test('a file that is not a key set prevents startup, and is not quoted', async () => {
   await expect(open(fileWith('root:secret:0'))).rejects.toThrow(
     /^the.url: the key set is not JSON; specify a readable/,

@@ -63,7 +63,7 @@ const upsertions = [
 ]
 const newToken = { renewers: [], maxLifetimeMs: -1 }
 
-test('ACL, quota, user and token requests get the same responses as from Kafka 4.3.1', async () => {
+test('ACL, quota, user and token requests get the same responses as from Kafka 4.4.0', async () => {
   const { nodes, call } = await start([1, 2, 3])
   const kafka = readFileSync(`${import.meta.dirname}/security-responses.txt`, 'utf8')
     // Kafka throws at ANY or MATCH in a new ACL, and forgets the names in a denied request for
