@@ -140,6 +140,7 @@ function batchRules(topic: TopicImage, context: HandlerContext): BatchRules {
   return {
     apiVersion: context.header.apiVersion,
     maxMessageBytes: config.maxMessageBytes,
+    maxDecompressedMessageBytes: config.maxDecompressedMessageBytes,
     compactedTopic: config.cleanupPolicy.includes('compact'),
     timestampBeforeMaxMs: config.messageTimestampBeforeMaxMs,
     timestampAfterMaxMs: config.messageTimestampAfterMaxMs,

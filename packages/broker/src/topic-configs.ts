@@ -3,6 +3,7 @@ import type { LogConfig } from '@trimaran/log'
 import {
   effectiveBrokerConfig,
   effectiveTopicConfig,
+  hasCopyLag,
   type Image,
   isMigrating,
   Settings,
@@ -87,6 +88,8 @@ function replicaConfig(topic: TopicConfig, expirationMs: number): TopicReplicaCo
  * `retention.ms` or `retention.bytes`.
  */
 const sameAsTotal = -2
+/** A copy lag of −1 means the local retention limit. */
+const sameAsLocal = -1
 
 /**
  * Returns the overrides for a topic with tiered storage. The log's own retention and compaction are
@@ -96,16 +99,24 @@ const sameAsTotal = -2
 function tieredConfig(topic: TopicConfig, log: LogConfig): Partial<TopicReplicaConfig> {
   const unlimited = { retentionMs: -1, retentionBytes: -1 }
   const { retentionMs, retentionBytes } = log.cleanupDelete ? log : unlimited
-  const { localRetentionMs, localRetentionBytes } = topic
+  const localRetentionMs =
+    topic.localRetentionMs === sameAsTotal ? log.retentionMs : topic.localRetentionMs
+  const localRetentionBytes =
+    topic.localRetentionBytes === sameAsTotal ? log.retentionBytes : topic.localRetentionBytes
+  const copyLag = {
+    ms: topic.remoteCopyLagMs === sameAsLocal ? localRetentionMs : topic.remoteCopyLagMs,
+    bytes:
+      topic.remoteCopyLagBytes === sameAsLocal ? localRetentionBytes : topic.remoteCopyLagBytes,
+  }
   return {
     log: { ...log, ...unlimited, cleanupCompact: false },
     tiering: {
       isCopyDisabled: topic.remoteLogCopyDisable,
       retentionMs,
       retentionBytes,
-      localRetentionMs: localRetentionMs === sameAsTotal ? log.retentionMs : localRetentionMs,
-      localRetentionBytes:
-        localRetentionBytes === sameAsTotal ? log.retentionBytes : localRetentionBytes,
+      localRetentionMs,
+      localRetentionBytes,
+      ...(hasCopyLag(topic) && { copyLag }),
     },
   }
 }

@@ -27,7 +27,7 @@ export interface TierStatus {
   readonly recoveryPointTargetMs: number
   /**
    * The bytes that this broker's leaders have yet to upload, and the age of the oldest. Topics with
-   * `remote.log.copy.disable` are not counted.
+   * `remote.log.copy.disable` or a copy lag are not counted.
    */
   readonly pendingBytes: number
   readonly pendingAgeMs: number

@@ -1,4 +1,4 @@
-/** Validates the configs of tiered storage, with the error messages of Kafka 4.3.1. */
+/** Validates the configs of tiered storage, with the error messages of Kafka 4.4.0. */
 import {
   type CallOutcome,
   type ConfigRecord,
@@ -35,6 +35,17 @@ function localRetentionProblem(config: TopicConfig, prefix: '' | 'log.'): string
     const invalid = `Invalid value ${local} for configuration ${prefix}local.${key}: Value must not be`
     if (local === unlimited) return `${invalid} -1 as ${prefix}${key} value is set as ${total}.`
     if (local > total) return `${invalid} more than ${prefix}${key} property value: ${total}`
+  }
+  return null
+}
+
+function copyLagProblem(config: TopicConfig, prefix: '' | 'log.'): string | null {
+  for (const { key, local, total } of retentionsOf(config)) {
+    const [unit, lag] =
+      key === 'retention.ms' ? ['ms', config.remoteCopyLagMs] : ['bytes', config.remoteCopyLagBytes]
+    const limit = local === sameAsTotal ? total : local
+    if (limit >= 0 && lag > limit)
+      return `Invalid value ${lag} for configuration ${prefix}remote.copy.lag.${unit}: Value must not exceed ${prefix}local.${key} (effective value: ${limit})`
   }
   return null
 }
@@ -84,7 +95,8 @@ export function checkTieredTopic(
     return failure('INVALID_CONFIG', compactionUnsupported)
   if (internalTopics.includes(name))
     return failure('INVALID_CONFIG', `The internal topic ${name} cannot use tiered storage.`)
-  const problem = localRetentionProblem(config, '') ?? copyDisabledProblem(config)
+  const problem =
+    localRetentionProblem(config, '') ?? copyLagProblem(config, '') ?? copyDisabledProblem(config)
   return problem === null ? success : failure('INVALID_CONFIG', problem)
 }
 
@@ -127,6 +139,10 @@ export function tierDefaultsProblem(
         return `The tiered topic ${resourceName} inherits log.cleanup.policy and cannot be compacted. Set its cleanup.policy first.`
     }
   }
-  const changesRetention = changes.some(({ key }) => /^log\.(?:local\.)?retention\./.test(key))
-  return changesRetention ? localRetentionProblem(defaults, 'log.') : null
+  const changesRetention = changes.some(({ key }) =>
+    /^log\.(?:(?:local\.)?retention|remote\.copy\.lag)\./.test(key),
+  )
+  return changesRetention
+    ? (localRetentionProblem(defaults, 'log.') ?? copyLagProblem(defaults, 'log.'))
+    : null
 }

@@ -182,6 +182,19 @@ describe('configs', () => {
     ])
   })
 
+  test.each(['ms', 'bytes'])('remote.copy.lag.%s cannot exceed local retention', async unit => {
+    const cluster = await start(enabled)
+    const create = `create a remote.storage.enable=true retention.${unit}=9 remote.copy.lag.${unit}`
+    expect(await run(cluster, `${create}=10`)).toContain(
+      `local.retention.${unit} (effective value: 9)`,
+    )
+    expect(await run(cluster, `${create}=9`)).toBe('NONE')
+    expect(await run(cluster, `defaults - log.local.retention.${unit}=5`)).toBe('NONE')
+    expect(await run(cluster, `defaults - log.remote.copy.lag.${unit}=6`)).toMatch(
+      /^INVALID_REQUEST/,
+    )
+  })
+
   test('a cluster without a tier rejects only remote.storage.enable', async () => {
     const cluster = await start()
     expect(await run(cluster, 'create a remote.storage.enable=TRUE')).toMatch(

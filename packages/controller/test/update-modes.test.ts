@@ -6,7 +6,7 @@ import { TestCluster } from '@trimaran/test-support/controller/harness'
 /**
  * The output of Kafka's `DynamicBrokerConfig.dynamicConfigUpdateModes()`. Other keys are read-only.
  */
-const file = new URL('../../metadata/testdata/kafka-4.3.1-broker-update-modes.txt', import.meta.url)
+const file = new URL('../../metadata/testdata/kafka-4.4.0-broker-update-modes.txt', import.meta.url)
 const kafkaModes = new Map(
   readFileSync(file, 'utf8')
     .trim()

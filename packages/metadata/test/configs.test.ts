@@ -18,7 +18,7 @@ import { expect, test } from 'vitest'
 import { config, replayed } from './cluster-records.ts'
 
 const reference = (name: string): string[] =>
-  readFileSync(`${import.meta.dirname}/../testdata/kafka-4.3.1-${name}.txt`, 'utf8')
+  readFileSync(`${import.meta.dirname}/../testdata/kafka-4.4.0-${name}.txt`, 'utf8')
     .split('\n')
     .filter(line => line !== '')
 
@@ -30,12 +30,12 @@ const orders = imageWith(emptyImage, [
 ])
 const noStatic: ReadonlyMap<string, string> = new Map()
 
-test('the broker table has the keys and defaults of a real Kafka 4.3.1', () => {
+test('the broker table has the keys and defaults of a real Kafka 4.4.0', () => {
   const ours = [...brokerConfigs.values()].map(def => `${def.name}=${def.defaultValue}`)
   expect(ours.toSorted()).toEqual(reference('broker-defaults').toSorted())
 })
 
-test('a topic without overrides is described like a real Kafka 4.3.1 does it', () => {
+test('a topic without overrides is described like a real Kafka 4.4.0 does it', () => {
   const sourceName = (source: number): string =>
     Object.entries(configSources).find(([, id]) => id === source)?.[0] ?? '?'
   // A Kafka cluster sets min.insync.replicas as the default of all brokers when it is formatted.
@@ -200,4 +200,15 @@ test('a broker key has the value with the highest precedence, or else its defaul
   expect(effectiveBrokerConfig(image, staticConfig, 1, 'num.partitions')).toBe('7')
   expect(effectiveBrokerConfig(image, staticConfig, 1, 'log.roll.hours')).toBe('168')
   expect(effectiveBrokerConfig(image, staticConfig, 1, 'no.such.key')).toBeNull()
+})
+
+test('an invalid default that an earlier release stored for an unknown key is ignored', () => {
+  const name = 'max.decompressed.message.bytes'
+  const image = imageWith(orders, [config('broker:', name, '1 MB')])
+  expect(effectiveTopicConfig(image, noStatic, 'orders').maxDecompressedMessageBytes).toBe(
+    2_147_483_639,
+  )
+  expect(describeTopicConfigs(image, noStatic, 'orders', 1)).toContainEqual(
+    expect.objectContaining({ name, value: '2147483639' }),
+  )
 })

@@ -113,3 +113,20 @@ describe.each(captured)('%s', (compression, hex) => {
     expect(result.ok).toBe(true)
   })
 })
+
+test.each(captured)(
+  'max.decompressed.message.bytes applies per compressed record: %s',
+  (codec, hex) => {
+    const validate = maxDecompressedMessageBytes =>
+      validateProduceBatch(Buffer.from(hex, 'hex'), {
+        apiVersion: 13,
+        maxMessageBytes: 1000,
+        timestampType: 'logAppendTime',
+        inspectCompressed: false,
+        maxDecompressedMessageBytes,
+      })
+    // The largest record has 58 bytes.
+    expect(validate(58).ok).toBe(true)
+    expect(validate(57)).toMatchObject(codec === 'none' ? { ok: true } : { errorCode: 87 })
+  },
+)

@@ -144,6 +144,8 @@ export interface TopicReplicaConfig {
   /** Present if the topic is tiered. `log` then has no retention limits. −1 means unlimited. */
   readonly tiering?: {
     readonly isCopyDisabled: boolean
+    /** Present if uploads are delayed, which exempts the topic from the recovery point. */
+    readonly copyLag?: { readonly ms: number; readonly bytes: number }
     readonly retentionMs: number
     readonly retentionBytes: number
     readonly localRetentionMs: number

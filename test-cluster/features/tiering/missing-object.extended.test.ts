@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { withClient } from '@trimaran/client'
 import { startCluster } from '@trimaran/testkit'
 import { expect, onTestFinished, test } from 'vitest'
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { hasApacheKafka, startApache } from '../../support/apache.ts'
 import { kafkaJs } from '../../support/kafkajs.ts'
 import { hasKcat } from '../../support/kcat.ts'
@@ -41,8 +42,8 @@ async function startConsumers(cluster) {
   const fromStart = ['--partition', '0', '--offset', '0', '--isolation-level', 'read_committed']
   const tools = [
     new Running('kcat', ['-C', '-u', '-b', servers, '-t', topic, '-o', '0', '-f', '%k\n']),
-    startApache('4.3.1', 'kafka-console-consumer', [...javaArgs, ...fromStart]),
-    startApache('4.3.1', 'kafka-console-share-consumer', [...javaArgs, '--group', 'workers']),
+    startApache(kafkaVersion, 'kafka-console-consumer', [...javaArgs, ...fromStart]),
+    startApache(kafkaVersion, 'kafka-console-share-consumer', [...javaArgs, '--group', 'workers']),
   ]
   const consumer = kafkaJs(cluster.brokers).consumer({ groupId: 'readers', maxWaitTimeInMs: 300 })
   onTestFinished(() => Promise.all([consumer.disconnect(), ...tools.map(tool => tool.kill())]))

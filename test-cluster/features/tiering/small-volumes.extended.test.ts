@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ClusterClient, listOffsets, latest } from '@trimaran/client'
 import { expect, onTestFinished, test } from 'vitest'
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { hasApacheKafka, startApache } from '../../support/apache.ts'
 import { ChildCluster } from '../../support/child-cluster.ts'
 import { hasKcat } from '../../support/kcat.ts'
@@ -118,7 +119,7 @@ function startJavaConsumer({ cluster, load }, partition) {
     ['--isolation-level', 'read_committed', '--command-property', 'auto.offset.reset=none'],
     ['--formatter-property', 'print.offset=true', '--formatter-property', 'print.key=true'],
   ]
-  return startApache('4.3.1', 'kafka-console-consumer', args.flat(), streamed)
+  return startApache(kafkaVersion, 'kafka-console-consumer', args.flat(), streamed)
 }
 
 test.skipIf(!hasS3Server || !hasKcat || !hasApacheKafka).for(s3ServerKinds)(

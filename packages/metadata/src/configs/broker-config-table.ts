@@ -1,7 +1,7 @@
 import { parseTable } from './config-def.ts'
 
 /**
- * The broker keys of Kafka 4.3.1 for storage, replication, requests, transactions and the quorum.
+ * The broker keys of Kafka 4.4.0 for storage, replication, requests, transactions and the quorum.
  * See `parseTable` for the columns. A few keys that are dynamic in Kafka, such as `listeners`, are
  * read-only here, because a running broker would not apply the change.
  */
@@ -90,6 +90,8 @@ log.message.timestamp.after.max.ms | long | 3600000 | C | >=0 | How far a record
 log.message.timestamp.before.max.ms | long | 9223372036854775807 | C | >=0 | How far a record's timestamp may be behind the broker's clock.
 log.message.timestamp.type | string | CreateTime | C | {CreateTime,LogAppendTime} | Whether record timestamps are set by the producer or by the broker.
 log.preallocate | boolean | false | C |  | Whether disk space is preallocated for new segments.
+log.remote.copy.lag.bytes | long | -1 | C | >=-1 | Bytes of newer local data after which a segment is uploaded; -1 is log.local.retention.bytes, and 0 disables the delay.
+log.remote.copy.lag.ms | long | 0 | C | >=-1 | Age of its newest record at which a segment is uploaded; -1 is log.local.retention.ms, and 0 disables the delay.
 log.retention.bytes | long | -1 | C |  | Partition size above which old segments are deleted; -1 is no limit.
 log.retention.check.interval.ms | long | 300000 | R | >=1 | Interval between checks for segments to delete.
 log.retention.hours | int | 168 | R |  | Retention time in hours, if neither log.retention.ms nor log.retention.minutes is set.
@@ -105,6 +107,7 @@ max.connection.creation.rate | int | 2147483647 | C | >=0 | Maximum number of ne
 max.connections | int | 2147483647 | C | >=0 | Maximum number of connections to the broker.
 max.connections.per.ip | int | 2147483647 | C | >=0 | Maximum number of connections from one IP address.
 max.connections.per.ip.overrides | string |  | C | host:count | Per-host overrides of max.connections.per.ip, as host:count.
+max.decompressed.message.bytes | int | 2147483639 | C | 1..2147483639 | Maximum decompressed size of one record in a compressed batch that a producer sends.
 max.incremental.fetch.session.cache.slots | int | 1000 | R | >=0 | Maximum number of incremental fetch sessions.
 max.request.partition.size.limit | int | 2000 | R | >=1 | Maximum number of partitions in a DescribeTopicPartitions response.
 message.max.bytes | int | 1048588 | C | >=0 | Maximum message size: the largest record batch that the broker accepts, after compression.

@@ -1,6 +1,8 @@
 import type { BrokerId } from '@trimaran/common'
 import { configKey, noConfigs } from '../image.ts'
 import type { Image } from '../image-types.ts'
+import { parseConfigValue } from './config-def.ts'
+import { brokerConfigs } from './config-tables.ts'
 
 /** The sources of a value, with their numbers in the DescribeConfigs response. */
 export const configSources = {
@@ -46,7 +48,13 @@ export interface ConfigSynonym {
   readonly source: ConfigSource
 }
 
-/** Returns every value set for the names, ordered by name and then by layer precedence. */
+/** An earlier release stored any dynamic value for a broker key that it did not know. */
+function isUsable({ name, value, source }: ConfigSynonym): boolean {
+  const def = source === configSources.STATIC_BROKER_CONFIG ? undefined : brokerConfigs.get(name)
+  return def === undefined || parseConfigValue(def, value).ok
+}
+
+/** Returns every usable value for the names, ordered by name and then by layer precedence. */
 export function collectSynonyms(
   names: readonly string[],
   layers: readonly BrokerConfigLayer[],
@@ -58,5 +66,5 @@ export function collectSynonyms(
       if (value !== undefined) found.push({ name, value, source })
     }
   }
-  return found
+  return found.filter(isUsable)
 }

@@ -6,7 +6,7 @@ import { groupConfigs } from './group-keys.ts'
 import { securityConfigs } from './security-config-table.ts'
 import { topicConfigs } from './topic-config-table.ts'
 
-/** Every broker key of Kafka 4.3.1, sorted by name as in DescribeConfigs. */
+/** Every broker key of Kafka 4.4.0, sorted by name as in DescribeConfigs. */
 export const brokerConfigs: ReadonlyMap<string, ConfigDef> = new Map(
   [...coreConfigs, ...groupAndRemoteConfigs, ...securityConfigs].toSorted(([a], [b]) =>
     a < b ? -1 : 1,

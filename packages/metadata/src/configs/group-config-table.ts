@@ -1,6 +1,6 @@
 import { parseTable } from './config-def.ts'
 
-/** The broker keys of Kafka 4.3.1 for groups, share groups and tiered storage. */
+/** The broker keys of Kafka 4.4.0 for groups, share groups and tiered storage. */
 export const groupAndRemoteConfigs = parseTable(
   `
 group.consumer.assignment.interval.ms | int | 1000 | C | >=0 | Minimum interval between target assignments of a consumer group.
@@ -46,6 +46,7 @@ group.share.partition.max.record.locks | int | 2000 | R | >=100 | Maximum number
 group.share.record.lock.duration.ms | int | 30000 | R | 1000..3600000 | How long a record is locked for one consumer.
 group.share.session.timeout.ms | int | 45000 | R | >=1 | Time without a heartbeat after which a share group member is removed.
 group.streams.assignment.interval.ms | int | 1000 | C | >=0 | Minimum interval between target assignments of a streams group.
+group.streams.assignors | list | sticky | R |  | Task assignors of streams groups, the first being the default.
 group.streams.heartbeat.interval.ms | int | 5000 | R | >=1 | Heartbeat interval given to members of a streams group.
 group.streams.initial.rebalance.delay.ms | int | 3000 | R | >=0 | How long the first assignment of an empty streams group waits for more members.
 group.streams.max.assignment.interval.ms | int | 15000 | R | >=0 | Maximum assignment interval that a streams group may be configured with.
@@ -57,7 +58,9 @@ group.streams.min.assignment.interval.ms | int | 0 | R | >=0 | Minimum assignmen
 group.streams.min.heartbeat.interval.ms | int | 5000 | R | >=1 | Minimum heartbeat interval that a streams group may be configured with.
 group.streams.min.session.timeout.ms | int | 45000 | R | >=1 | Minimum session timeout that a streams group may be configured with.
 group.streams.num.standby.replicas | int | 0 | R | >=0 | Number of standby replicas of each stateful task.
+group.streams.rack.aware.assignment.tags | list |  | R |  | Client tags across which standby tasks are spread.
 group.streams.session.timeout.ms | int | 45000 | R | >=1 | Time without a heartbeat after which a streams group member is removed.
+group.streams.topology.description.plugin.class | class | null | R |  | Java class that stores the topology descriptions of streams groups.
 remote.fetch.max.wait.ms | int | 500 | C | >=1 | Maximum time to wait for data from remote storage.
 remote.list.offsets.request.timeout.ms | long | 30000 | C | >=1 | Maximum time to wait for offsets from remote storage.
 remote.log.index.file.cache.total.size.bytes | long | 1073741824 | C | >=1 | Disk space for cached remote indexes.

@@ -1,6 +1,6 @@
 import { type ConfigDef, parseTable } from './config-def.ts'
 
-/** The group-level config keys of Kafka 4.3.1. */
+/** The group-level config keys of Kafka 4.4.0. */
 export const groupConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
   `
 consumer.assignment.interval.ms | int | 1000 | group.consumer.assignment.interval.ms | >=0 | Minimum interval between target assignments of a consumer group.
@@ -16,9 +16,11 @@ share.record.lock.duration.ms | int | 30000 | group.share.record.lock.duration.m
 share.renew.acknowledge.enable | boolean | true |  |  | Whether members may renew their locks.
 share.session.timeout.ms | int | 45000 | group.share.session.timeout.ms | >=1 | Time without a heartbeat after which a share group member is removed.
 streams.assignment.interval.ms | int | 1000 | group.streams.assignment.interval.ms | >=0 | For streams groups, which are not supported.
+streams.assignor.name | string | null |  |  | For streams groups, which are not supported.
 streams.heartbeat.interval.ms | int | 5000 | group.streams.heartbeat.interval.ms | >=1 | For streams groups, which are not supported.
 streams.initial.rebalance.delay.ms | int | 3000 | group.streams.initial.rebalance.delay.ms | >=0 | For streams groups, which are not supported.
 streams.num.standby.replicas | int | 0 | group.streams.num.standby.replicas | >=0 | For streams groups, which are not supported.
+streams.rack.aware.assignment.tags | list |  | group.streams.rack.aware.assignment.tags |  | For streams groups, which are not supported.
 streams.session.timeout.ms | int | 45000 | group.streams.session.timeout.ms | >=1 | For streams groups, which are not supported.
 `,
   'group',

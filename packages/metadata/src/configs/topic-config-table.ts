@@ -1,7 +1,7 @@
 import { parseTable } from './config-def.ts'
 
 /**
- * The topic keys of Kafka 4.3.1. Column 4 lists the broker keys that provide the default. Those in
+ * The topic keys of Kafka 4.4.0. Column 4 lists the broker keys that provide the default. Those in
  * hours or minutes are converted to milliseconds.
  */
 export const topicConfigs = parseTable(
@@ -21,6 +21,7 @@ leader.replication.throttled.replicas | list |  |  | replicas | Replicas that ar
 local.retention.bytes | long | -2 | log.local.retention.bytes | >=-2 | Bytes kept on local disk with tiered storage; -2 is retention.bytes.
 local.retention.ms | long | -2 | log.local.retention.ms | >=-2 | Time kept on local disk with tiered storage; -2 is retention.ms.
 max.compaction.lag.ms | long | 9223372036854775807 | log.cleaner.max.compaction.lag.ms | >=1 | Maximum time that a record in a compacted topic stays uncompacted.
+max.decompressed.message.bytes | int | 2147483639 | max.decompressed.message.bytes | 1..2147483639 | Maximum decompressed size of one record in a compressed batch that a producer sends.
 max.message.bytes | int | 1048588 | message.max.bytes | >=0 | Maximum message size: the largest record batch that the topic accepts, after compression.
 message.timestamp.after.max.ms | long | 3600000 | log.message.timestamp.after.max.ms | >=0 | How far a record's timestamp may be ahead of the broker's clock.
 message.timestamp.before.max.ms | long | 9223372036854775807 | log.message.timestamp.before.max.ms | >=0 | How far a record's timestamp may be behind the broker's clock.
@@ -29,6 +30,8 @@ min.cleanable.dirty.ratio | double | 0.5 | log.cleaner.min.cleanable.ratio | 0..
 min.compaction.lag.ms | long | 0 | log.cleaner.min.compaction.lag.ms | >=0 | Minimum time that a record stays uncompacted.
 min.insync.replicas | int | 1 | min.insync.replicas | >=1 | Minimum number of in-sync replicas for a write with acks=all to succeed.
 preallocate | boolean | false | log.preallocate |  | Whether disk space is preallocated for new segments.
+remote.copy.lag.bytes | long | -1 | log.remote.copy.lag.bytes | >=-1 | Bytes of newer local data after which a segment is uploaded; -1 is local.retention.bytes, and 0 disables the delay.
+remote.copy.lag.ms | long | 0 | log.remote.copy.lag.ms | >=-1 | Age of its newest record at which a segment is uploaded; -1 is local.retention.ms, and 0 disables the delay.
 remote.log.copy.disable | boolean | false |  |  | Stops copying segments to remote storage.
 remote.log.delete.on.disable | boolean | false |  |  | Deletes remote segments when remote storage is disabled.
 remote.storage.enable | boolean | false |  |  | Tiered storage for the topic.

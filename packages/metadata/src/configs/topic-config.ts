@@ -29,6 +29,7 @@ export interface TopicConfig {
   /** -2 stands for `retentionMs`. */
   readonly localRetentionMs: number
   readonly maxCompactionLagMs: number
+  readonly maxDecompressedMessageBytes: number
   readonly maxMessageBytes: number
   readonly messageTimestampAfterMaxMs: number
   readonly messageTimestampBeforeMaxMs: number
@@ -37,6 +38,10 @@ export interface TopicConfig {
   readonly minCompactionLagMs: number
   readonly minInsyncReplicas: number
   readonly preallocate: boolean
+  /** -1 stands for the local retention size. */
+  readonly remoteCopyLagBytes: number
+  /** -1 stands for the local retention time. */
+  readonly remoteCopyLagMs: number
   readonly remoteLogCopyDisable: boolean
   readonly remoteLogDeleteOnDisable: boolean
   readonly remoteStorageEnable: boolean
@@ -48,6 +53,10 @@ export interface TopicConfig {
   readonly segmentMs: number
   readonly uncleanLeaderElectionEnable: boolean
 }
+
+/** A segment is uploaded when it reaches either lag, so a lag of 0 disables the other as well. */
+export const hasCopyLag = (config: TopicConfig): boolean =>
+  config.remoteCopyLagMs !== 0 && config.remoteCopyLagBytes !== 0
 
 /** Turns `retention.ms` into `retentionMs`. */
 const toCamelCase = (name: string): string =>

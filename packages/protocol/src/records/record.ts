@@ -11,6 +11,8 @@ import { ProtocolError } from '../errors.ts'
  */
 export class RecordCursor {
   readonly bytes: Uint8Array
+  /** The size of the record without its length prefix. */
+  bodyBytes = 0
   /** Relative to the batch's base timestamp. Rounded beyond ±2^53. */
   timestampDelta = 0
   offsetDelta = 0
@@ -43,6 +45,7 @@ export class RecordCursor {
     const end = this.#position + length
     if (length < 0 || end > this.#end)
       throw new ProtocolError(`a record of ${length} bytes does not fit into its batch`)
+    this.bodyBytes = length
     this.#position++
     this.timestampDelta = this.#varlong()
     this.offsetDelta = this.#varint()

@@ -49,6 +49,8 @@ const noTimestampMax = -1
 export interface ProduceRules {
   readonly apiVersion: number
   readonly maxMessageBytes: number
+  /** Limits each record of a compressed batch. As in Kafka, other batches are exempt. */
+  readonly maxDecompressedMessageBytes?: number
   /** Compacted topics need a key in every record. */
   readonly compactedTopic: boolean
   /**
@@ -214,6 +216,7 @@ function checkRecords(
     header.compression !== 'none' &&
     rules.inspectCompressed === false &&
     !rules.compactedTopic &&
+    recordBytesMax(header, rules) >= decompressedBytesMax &&
     hasTrustworthyHeader(header, decompressedBytesMax)
   if (skipsRecords) return checkTimestampOfHeader(header, rules) ?? { ok: true, header }
   try {
@@ -239,6 +242,9 @@ function checkRecords(
 const hasTrustworthyHeader = (header: BatchHeader, decompressedBytesMax: number): boolean =>
   header.maxTimestampMs >= header.baseTimestampMs &&
   header.recordCount * recordBytesMin <= decompressedBytesMax
+
+const recordBytesMax = (header: BatchHeader, rules: ProduceRules): number =>
+  header.compression === 'none' ? Infinity : (rules.maxDecompressedMessageBytes ?? Infinity)
 
 /** An inclusive range. A record without a timestamp is always accepted: see `noTimestampMax`. */
 interface TimestampRange {
@@ -281,12 +287,18 @@ function validateEachRecord(
 ): ProduceValidation {
   const range = timestampRange(rules)
   const { compactedTopic } = rules
+  const bytesMax = recordBytesMax(header, rules)
   const { baseTimestampMs, recordCount } = header
   let maxTimestampMs = noTimestampMax
   const recordErrors: RecordError[] = []
   let errorCode: ErrorCode = errorCodes.INVALID_RECORD
   for (let index = 0; index < recordCount; index++) {
     cursor.next()
+    if (cursor.bodyBytes > bytesMax) {
+      return invalid(
+        `Record ${index} is ${cursor.bodyBytes} bytes long after decompression; max.decompressed.message.bytes allows ${bytesMax}.`,
+      )
+    }
     if (cursor.offsetDelta !== index) {
       return invalid(`Record ${index} has the offset delta ${cursor.offsetDelta}.`)
     }

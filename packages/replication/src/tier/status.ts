@@ -84,7 +84,10 @@ export class TierReporter {
   }
 
   #summarize(all: readonly LeaderStatus[]): TierStatus {
-    const leaders = all.filter(each => each.partition.config.tiering?.isCopyDisabled === false)
+    const leaders = all.filter(({ partition }) => {
+      const { tiering } = partition.config
+      return tiering?.isCopyDisabled === false && tiering.copyLag === undefined
+    })
     const { image, store, config, monitor } = this.#context
     const { tier } = image()
     let oldest: LeaderStatus | undefined

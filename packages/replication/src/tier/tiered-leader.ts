@@ -8,6 +8,7 @@ import { type Leadership, reportFailure } from '@trimaran/tiering/upload/leaders
 import type { UploadRange } from '@trimaran/tiering/upload/segment-upload'
 import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
+import { CopyLag } from './copy-lag.ts'
 import { findDivergence } from './remote-epochs.ts'
 import type { LostProducers } from './lost-producers.ts'
 import { ReplicaComparison } from './replica-comparison.ts'
@@ -49,6 +50,7 @@ export class TieredLeader {
   readonly #context: TierContext
   readonly #partition: Partition
   readonly #comparison: ReplicaComparison
+  readonly #copyLag: CopyLag
   #update: ManifestUpdate | null = null
   /**
    * True once the controller has accepted `#update`. The next one waits until this broker's
@@ -73,6 +75,7 @@ export class TieredLeader {
     this.#context = context
     this.#partition = partition
     this.#comparison = new ReplicaComparison(context, partition, replication.fullDisks)
+    this.#copyLag = new CopyLag(context, partition)
     this.leadership = leadership
     this.backlog = backlog
     this.retention = new TotalRetention(context, partition, leadership, retentionCommits)
@@ -81,6 +84,7 @@ export class TieredLeader {
   get hasWork(): boolean {
     if (this.#update?.isPending === true && this.#isCommitted) return false
     if (this.#context.clock.monotonicMs() < this.#retryAtMs) return false
+    if (this.#copyLag.needsCheck) return true
     return this.#failures > 0 || this.retention.needsRemoteCheck || this.#nextRange() !== null
   }
 
@@ -91,6 +95,7 @@ export class TieredLeader {
     const needsRewrite =
       this.retention.needsRemoteCheck && (await this.retention.expireRemoteSegments())
     try {
+      if (this.#copyLag.needsCheck) await this.#copyLag.check()
       if (!this.leadership.isCurrent()) return
       const update = (this.#update ??= this.#planUpdate(needsRewrite))
       this.#isCommitted = false
@@ -159,6 +164,9 @@ export class TieredLeader {
     const baseOffset = this.backlog.startOffset
     if (baseOffset < log.logStartOffset) return this.#uploadForLostOffsets(baseOffset)
     if (config.tiering?.isCopyDisabled !== false || baseOffset >= log.logEndOffset) return null
+    // Only uploaded segments can be deleted to free disk space, so a shortage overrides the lag.
+    if (this.#copyLag.delays(baseOffset) && !log.diskCapacity.isLow && !this.#hasFullReplica)
+      return null
     // One upload covers all offsets at which replicas may differ, so that a failover joins none.
     const compactedEnd = this.#comparison.compactedEndOffset()
     if (compactedEnd === null) return null
@@ -195,11 +203,12 @@ export class TieredLeader {
     const { isUploadRequired, ageMs } = this.backlog
     if (isUploadRequired) return true
     // Active segments alone can fill a disk. Producers are then rejected, so none would be sealed.
+    return ageMs >= fullDiskDelayMs && this.#hasFullReplica
+  }
+
+  get #hasFullReplica(): boolean {
     const partition = this.#partition
-    const { fullDisks } = this.#replication
-    return (
-      ageMs >= fullDiskDelayMs && partition.replicas.some(id => fullDisks.isFull(id, partition))
-    )
+    return partition.replicas.some(id => this.#replication.fullDisks.isFull(id, partition))
   }
 
   /**

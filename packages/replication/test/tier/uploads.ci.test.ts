@@ -217,6 +217,33 @@ describe('uploads', () => {
     expect(tiered.localStarts).toEqual([5, 5, 5])
   })
 
+  test('remote.copy.lag.bytes keeps the newest segments local, until it is lowered', async () => {
+    await using tiered = await tieredPartition({
+      properties: { 'remote.log.recovery.point.ms': '1000' },
+    })
+    await tiered.configure({
+      'remote.copy.lag.ms': `${Number.MAX_SAFE_INTEGER}`,
+      'remote.copy.lag.bytes': `${2 * segmentBytes}`,
+    })
+    await tiered.fill(3)
+    await tiered.run()
+    expect(tiered.remote.endOffset).toBe(5)
+    expect(tiered.localStarts).toEqual([5, 5, 5])
+    await tiered.configure({ 'remote.copy.lag.bytes': '0' })
+    await tiered.run()
+    expect(tiered.remote.endOffset).toBe(15)
+  })
+
+  test('remote.copy.lag.ms delays the upload of a sealed segment', async () => {
+    await using tiered = await tieredPartition()
+    await tiered.fill(1)
+    await tiered.configure({ 'remote.copy.lag.ms': '8000', 'remote.copy.lag.bytes': '1000000' })
+    await tiered.fill(1)
+    expect(tiered.remote.endOffset).toBe(5)
+    await tiered.run(8000)
+    expect(tiered.remote.endOffset).toBe(10)
+  })
+
   test('the metadata keeps only the newest leader epochs', async () => {
     await using tiered = await tieredPartition({ replicas: [1] })
     for (let epoch = 0; epoch < remoteEpochsMax + 2; epoch++) {

@@ -1,6 +1,6 @@
 import { type Offset, partitionKey, type Steps, type TopicId } from '@trimaran/common'
 import { isMissingOrCorrupt, type StoredObject } from '@trimaran/common/object-store'
-import { effectiveTopicConfig, type Image, partitionOf } from '@trimaran/metadata'
+import { effectiveTopicConfig, hasCopyLag, type Image, partitionOf } from '@trimaran/metadata'
 import { crc32c } from '@trimaran/protocol'
 import type { TierContext } from '../context.ts'
 import {
@@ -195,7 +195,7 @@ function* restorablePartitions(
   for (const { id: topicId, name, partitions } of image.topicsById.values()) {
     const config = effectiveTopicConfig(image, properties, name)
     const isRestorable = config.remoteStorageEnable
-      ? !config.remoteLogCopyDisable
+      ? !config.remoteLogCopyDisable && !hasCopyLag(config)
       : needsBackup(name, config.cleanupPolicy.includes('compact')) && !isGroupStateTopic(name)
     if (isRestorable) for (const { partition } of partitions) found.push({ topicId, partition })
     yield
