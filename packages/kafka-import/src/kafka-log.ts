@@ -137,7 +137,7 @@ function decodeContent(path: string, batch: DecodedBatch): Content {
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error
     throw new CliError(
-      `${path} has an unsupported record in the batch at offset ${batch.header.baseOffset}: ${error.message}. Only the metadata of Kafka 3.9 to 4.3 can be imported.`,
+      `${path} has an unsupported record in the batch at offset ${batch.header.baseOffset}: ${error.message}. Only the metadata of Kafka 3.9 to 4.4 can be imported.`,
     )
   }
 }

@@ -10,6 +10,7 @@ import {
   type MetadataRecord,
   scramMechanismOf,
   securityFormatVersion,
+  subnetAclFormatVersion,
   toQuotaEntity,
 } from '@trimaran/metadata'
 import { checkConfig, configResourceTypes } from './config-rules.ts'
@@ -23,6 +24,9 @@ export type DescribeNode = (id: BrokerId) => { directoryId: Uuid; address: HostP
 const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
 /** Kafka's ZkMigrationState NONE and POST_MIGRATION. */
 const statesWithoutZookeeper = [0, 3]
+
+/** Kafka's metadata.version 4.4-IV1, from which the host of an ACL may be a subnet. */
+const firstLevelWithSubnetAcls = 32
 
 export const unfinishedMigration = importError(
   'The metadata is still being migrated from ZooKeeper. Finalize the migration to KRaft first.',
@@ -132,7 +136,7 @@ export class Translator {
         if (record.nextProducerId <= this.image.nextProducerId) return
         return this.#emit({ ...record, kind: 'producerIds' })
       case 'FeatureLevelRecord':
-        return void this.featureLevels.set(record.name, record.featureLevel)
+        return this.#changeFeature(record)
       case 'ZkMigrationStateRecord': {
         const isFinished = statesWithoutZookeeper.includes(record.zkMigrationState)
         return this.#report('zookeeper', '', isFinished ? null : unfinishedMigration)
@@ -155,6 +159,7 @@ export class Translator {
       case 'FenceBrokerRecord':
       case 'UnfenceBrokerRecord':
       case 'RegisterControllerRecord':
+      case 'UnregisterControllerRecord':
       case 'NoOpRecord':
       case 'BeginTransactionRecord':
       case 'EndTransactionRecord':
@@ -163,6 +168,14 @@ export class Translator {
       default:
         unreachable(record)
     }
+  }
+
+  /** The format follows the level, not the ACLs, because a snapshot omits deleted ACLs. */
+  #changeFeature({ name, featureLevel }: KafkaRecordOf<'FeatureLevelRecord'>): void {
+    this.featureLevels.set(name, featureLevel)
+    const allowsSubnets = name === 'metadata.version' && featureLevel >= firstLevelWithSubnetAcls
+    if (allowsSubnets && this.image.formatVersion < subnetAclFormatVersion)
+      this.#emit({ kind: 'formatVersion', version: subnetAclFormatVersion })
   }
 
   /** Keeps the epoch, which the controller compares with that of the clean shutdown marker. */

@@ -174,6 +174,16 @@ test.each([
   expect(plan.image.configs.size).toBe(0)
 })
 
+test.each([[30, 2], [33, 5]])('metadata.version %i is imported as format %i', async (featureLevel, formatVersion) => {
+  const { plan } = createNode([
+    record('FeatureLevelRecord', { name: 'metadata.version', featureLevel }),
+    record('UnregisterControllerRecord', { controllerId: 4 }),
+    config(2, 'orders', 'max.decompressed.message.bytes', '1000'),
+  ])
+  const { errors, warnings, image } = await plan()
+  expect([errors, warnings, image.formatVersion]).toEqual([[], [], formatVersion])
+})
+
 test('a deleted tiered topic is accepted, and an unknown record type is not', async () => {
   const tiered = config(2, 'orders', 'remote.storage.enable', 'true')
   const removal = record('RemoveTopicRecord', { topicId: kafka.idOf('orders') })

@@ -32,7 +32,7 @@ const features = array(
 )
 
 /**
- * The record schemas of `__cluster_metadata` by record type, with the field order of Kafka 4.3.1.
+ * The record schemas of `__cluster_metadata` by record type, with the field order of Kafka 4.4.0.
  */
 const schemas = [
   [
@@ -199,6 +199,7 @@ const schemas = [
     }),
   ],
   [28, valueMessage('ClearElrRecord', { topicName: string })],
+  [29, valueMessage('UnregisterControllerRecord', { controllerId: int32 })],
 ] as const
 
 export const metadataMessages: ReadonlyMap<number, Message> = new Map<number, Message>(schemas)
