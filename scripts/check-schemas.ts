@@ -67,6 +67,11 @@ const zeros: Readonly<Record<string, unknown>> = {
   float64: 0,
 }
 
+/** Kafka has renamed these fields, but ours keep the names that released programs use. */
+const releasedNames = new Map([
+  ['TxnOffsetCommitRequest.GenerationIdOrMemberEpoch', 'generationId'],
+])
+
 const camel = (name: string): string => name.charAt(0).toLowerCase() + name.slice(1)
 
 function readMessages(directory: string): KafkaMessage[] {
@@ -94,8 +99,9 @@ class Comparison {
       ([, field]) => present(field, version) && !isPrivateKey(field.facts.tag ?? 0),
     )
     const theirFields = theirs.filter(field => inVersions(field.versions, version))
+    const nameOf = ({ name }: KafkaField) => releasedNames.get(`${path}.${name}`) ?? camel(name)
     const ourNames = ourFields.map(([name]) => name)
-    const theirNames = theirFields.map(field => camel(field.name))
+    const theirNames = theirFields.map(nameOf)
     if (ourNames.join() !== theirNames.join()) {
       this.#differs(path, version, `fields ${ourNames.join(', ')}`, theirNames.join(', '))
       return
@@ -104,7 +110,7 @@ class Comparison {
       this.#field(`${path}.${name}`, version, field, theirFields[index]!)
     }
     for (const field of theirs) {
-      const name = camel(field.name)
+      const name = nameOf(field)
       if (name in ours && !present(ours[name]!, version))
         this.#fallback(`${path}.${name}`, ours[name]!, field)
     }

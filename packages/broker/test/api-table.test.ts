@@ -11,7 +11,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.stop())
 
-/** A fresh Kafka 4.3.1 advertises these versions for the same keys. */
+/** A fresh Kafka 4.4.0 advertises these versions for the same keys. */
 const kafka: ReadonlyMap<number, readonly [number, number]> = new Map([
   [0, [0, 13]],
   [1, [4, 18]],
@@ -27,7 +27,7 @@ const kafka: ReadonlyMap<number, readonly [number, number]> = new Map([
   [15, [0, 6]],
   [16, [0, 5]],
   [17, [0, 1]],
-  [18, [0, 4]],
+  [18, [0, 5]],
   [19, [2, 7]],
   [20, [1, 6]],
   [21, [0, 2]],
@@ -37,7 +37,7 @@ const kafka: ReadonlyMap<number, readonly [number, number]> = new Map([
   [25, [0, 4]],
   [26, [0, 5]],
   [27, [1, 2]],
-  [28, [0, 5]],
+  [28, [0, 6]],
   [29, [1, 3]],
   [30, [1, 3]],
   [31, [1, 3]],
@@ -51,7 +51,7 @@ const kafka: ReadonlyMap<number, readonly [number, number]> = new Map([
   [39, [1, 2]],
   [40, [1, 2]],
   [41, [1, 3]],
-  [42, [0, 2]],
+  [42, [0, 3]],
   [43, [0, 2]],
   [44, [0, 1]],
   [45, [0, 1]],
@@ -81,9 +81,10 @@ const kafka: ReadonlyMap<number, readonly [number, number]> = new Map([
   [90, [0, 1]],
   [91, [0, 0]],
   [92, [0, 0]],
+  [94, [0, 0]],
 ])
 
-test('the broker advertises the versions that Kafka 4.3.1 advertises for the same keys', () => {
+test('the broker advertises the versions that Kafka 4.4.0 advertises for the same keys', () => {
   const ours = cluster
     .broker(1)
     .advertised.map(api => [api.apiKey, [api.minVersion, api.maxVersion]])
@@ -146,5 +147,22 @@ test('the voters are in the log from the start: kraft.version has no level 0', a
       minVersion: 1,
       maxVersion: 1,
     })
+  }
+})
+
+test('ApiVersions v5 detects a misrouted connection (KIP-1242)', async () => {
+  const client = cluster.client(1)
+  const { clusterId: own } = await client.call(apis.metadata, 2, { topics: [] })
+  const software = { clientSoftwareName: 'x', clientSoftwareVersion: '1' }
+  for (const [clusterId, nodeId, error] of [
+    [null, -1, 'NONE'],
+    [own, 1, 'NONE'],
+    [own, 2, 'REBOOTSTRAP_REQUIRED'],
+    ['other', 1, 'REBOOTSTRAP_REQUIRED'],
+    [own, -1, 'INVALID_REQUEST'],
+    [null, 1, 'INVALID_REQUEST'],
+  ]) {
+    const response = await client.call(apis.apiVersions, 5, { ...software, clusterId, nodeId })
+    expect(response.errorCode, `${clusterId} ${nodeId}`).toBe(errorCodes[error])
   }
 })

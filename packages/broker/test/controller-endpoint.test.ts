@@ -34,12 +34,12 @@ const endpoint = new ControllerEndpoint({
 const tool = new TestClient(endpoint)
 
 /**
- * A controller of Kafka 4.3.1 advertises these apis, apart from those that only nodes and
+ * A controller of Kafka 4.4.0 advertises these apis, apart from those that only nodes and
  * transactions need.
  */
 const kafka = [
   [17, 0, 1],
-  [18, 0, 4],
+  [18, 0, 5],
   [19, 2, 7],
   [20, 1, 6],
   [29, 1, 3],
@@ -66,6 +66,7 @@ const kafka = [
   [64, 0, 0],
   [80, 0, 1],
   [81, 0, 0],
+  [94, 0, 0],
 ]
 
 test('the controller listener advertises what a controller of Kafka does, and responds to every version of it', async () => {

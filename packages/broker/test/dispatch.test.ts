@@ -82,7 +82,7 @@ test('an unknown version of ApiVersions gets the versions of that key alone, in 
   const response = await client.raw(header(18, 99, ...noClientId, 0))
   const body = readResponse(apis.apiVersions, 0, response ?? [], 77)
   expect(body.errorCode).toBe(errorCodes.UNSUPPORTED_VERSION)
-  expect(body.apiKeys).toEqual([{ apiKey: 18, minVersion: 0, maxVersion: 4 }])
+  expect(body.apiKeys).toEqual([{ apiKey: 18, minVersion: 0, maxVersion: 5 }])
 })
 
 test('the ApiVersions response has a header without tagged fields in every version', async () => {

@@ -62,7 +62,7 @@ async function started(properties: Record<string, string> = {}) {
 
 const abort = { isCommit: false, coordinatorEpoch: 0, transactionVersion: 0 }
 
-test.each([0, 1, 2, 3, 4, 5])(
+test.each([0, 1, 2, 3, 4, 5, 6])(
   'offsets of TxnOffsetCommit v%i count after a commit and not after an abort',
   async version => {
     const { add, stage, end, fetched } = await started()
@@ -73,11 +73,19 @@ test.each([0, 1, 2, 3, 4, 5])(
       if (version < 5) await add()
       expect(await stage(version, offset)).toEqual([NONE])
       expect(await fetched()).toBe('unstable')
-      await end(version, committed)
+      await end(Math.min(version, 5), committed)
       expect(await fetched()).toBe(7)
     }
   },
 )
+
+test('v6 reports unknown topic IDs and groups with their own errors', async () => {
+  const { cluster, stage } = await started()
+  const unknown = { ...topicOffsets(cluster, 'orders', 7), topicId: 'unknownAAAAAAAAAAAAAAA' }
+  expect(await stage(6, 7, { topics: [unknown] })).toEqual([errorCodes.UNKNOWN_TOPIC_ID])
+  expect(await stage(6, 7, { generationId: 1 })).toEqual([errorCodes.GROUP_ID_NOT_FOUND])
+  expect(await stage(5, 7, { generationId: 1 })).toEqual([errorCodes.ILLEGAL_GENERATION])
+})
 
 test('a commit outside the transaction, or of a fenced producer, writes nothing', async () => {
   const { cluster, stage, hosted } = await started()

@@ -238,6 +238,12 @@ const table = {
   STREAMS_INVALID_TOPOLOGY_EPOCH: permanent(131, 'The topology epoch is not valid.'),
   STREAMS_TOPOLOGY_FENCED: permanent(132, 'The topology epoch is old.'),
   SHARE_SESSION_LIMIT_REACHED: retriable(133, 'The limit on share sessions has been reached.'),
+  GROUP_DELETION_FAILED: permanent(134, 'The group could not be deleted.'),
+  STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED: permanent(
+    135,
+    'The topology description could not be stored.',
+  ),
+  CONTROLLER_ID_NOT_REGISTERED: permanent(136, 'No controller with this ID is registered.'),
 } as const satisfies Record<string, ErrorEntry>
 
 export type ErrorName = keyof typeof table

@@ -67,6 +67,10 @@ export interface ControllerConfig {
    * was rejected.
    */
   readonly changeVoters: (change: VoterChange) => { readonly endOffset: Offset } | VoterChangeError
+  /** Removes an observer from the quorum leader's replicas. */
+  readonly forgetObserver?: (nodeId: NodeId) => void
+  /** True if the node was a voter before the latest voter change. */
+  readonly wasVoter?: (nodeId: NodeId) => boolean
 }
 
 export type Command = {

@@ -60,7 +60,7 @@ import { SuspendedLeaders } from './suspended-leaders.ts'
 import { type ControllerMetrics, computeControllerMetrics, metricsWhenInactive } from './metrics.ts'
 import { electLeaderless, electAfterUnfence } from './partition-changes.ts'
 import { allocateProducerIds } from './producer-ids.ts'
-import { addRaftVoter, removeRaftVoter } from './raft-voters.ts'
+import { addRaftVoter, removeRaftVoter, unregisterController } from './raft-voters.ts'
 import { alterPartitionReassignments } from './reassignments.ts'
 import { decideSecurity } from './security.ts'
 import {
@@ -386,6 +386,8 @@ export class Controller {
         return addRaftVoter(cluster, command.request)
       case 'removeRaftVoter':
         return removeRaftVoter(cluster, command.request)
+      case 'unregisterController':
+        return unregisterController(cluster, command.request)
       case 'describeQuorum':
         return { records: [], response: this.#config.describeQuorum() }
       case 'createTier':

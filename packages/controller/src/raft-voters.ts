@@ -33,6 +33,31 @@ export function removeRaftVoter(cluster: Cluster, request: RemoveRequest): Decis
   return startVoterChange(cluster, { kind: 'remove', nodeId, directoryId: knownDirectoryId }, true)
 }
 
+/**
+ * Controllers have no registration record here. Until its session expires, a stopped one remains an
+ * observer, and its release limits the metadata format. This ends that session.
+ */
+export function unregisterController(
+  { config, image }: Cluster,
+  { controllerId: id }: ControllerRequests['unregisterController']['request'],
+): Decision<CallOutcome> {
+  const { leaderId, voters, observers } = config.describeQuorum()
+  if (id === leaderId)
+    return rejectImmediately(invalid(`Controller ${id} is active and cannot unregister itself.`))
+  if (voters.some(({ nodeId }) => nodeId === id))
+    return rejectImmediately(
+      invalid(`Controller ${id} is a voter. Remove it from the quorum first.`),
+    )
+  const isObserver = observers.some(({ nodeId }) => nodeId === id) && !image.brokers.has(id)
+  // Tools unregister a voter right after its removal, when its session may have expired already.
+  if (!isObserver && config.wasVoter?.(id) !== true)
+    return rejectImmediately(
+      failure('CONTROLLER_ID_NOT_REGISTERED', `Controller ID ${id} is not currently registered.`),
+    )
+  if (isObserver) config.forgetObserver?.(id)
+  return { records: [], response: success }
+}
+
 function startVoterChange(
   cluster: Cluster,
   change: VoterChange,

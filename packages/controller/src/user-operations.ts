@@ -21,6 +21,7 @@ const clientRequests: ReadonlySet<RequestKind> = new Set([
   ...userOperations,
   'electLeaders',
   'unregisterBroker',
+  'unregisterController',
   'addRaftVoter',
   'removeRaftVoter',
   'describeQuorum',

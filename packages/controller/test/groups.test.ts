@@ -171,7 +171,7 @@ describe('features', () => {
     await update(cluster, [
       ['share.version', 0],
       ['streams.version', 0],
-      ['metadata.version', 30],
+      ['metadata.version', 33],
     ])
     expect(cluster.journal.at(-1)).toMatchObject({
       kind: 'feature.changed',

@@ -132,6 +132,8 @@ export interface TransactionalCommitRequest extends Omit<
   CommitOffsetsRequest,
   'retentionTimeMs' | 'supportsMemberEpoch'
 > {
+  /** From v6 on, producers handle STALE_MEMBER_EPOCH and GROUP_ID_NOT_FOUND. */
+  readonly supportsMemberEpoch?: boolean
   readonly producerId: number
   readonly producerEpoch: number
   /**

@@ -426,6 +426,12 @@ export const controllerCalls = {
     response: outcome,
     successOnRetryErrors: [errorCodes.BROKER_ID_NOT_REGISTERED],
   },
+  unregisterController: {
+    number: 70,
+    request: { controllerId: int<NodeId>(1) },
+    response: outcome,
+    successOnRetryErrors: [errorCodes.CONTROLLER_ID_NOT_REGISTERED],
+  },
   describeQuorum: {
     number: 13,
     /**

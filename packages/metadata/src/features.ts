@@ -35,13 +35,13 @@ export const transactionVersionOf = (settings: Settings): number =>
  * Lists the supported features. Unsupported ones, such as streams.version, are omitted, which
  * clients treat as level 0.
  *
- * - metadata.version 30 is 4.3-IV0, the Kafka release whose API versions are served.
+ * - metadata.version 33 is 4.4-IV2, the Kafka release whose API versions are served.
  * - kraft.version 1 means that the voter set is stored in the log and can change (KIP-853). That is
  *   true from the first entry, so unlike in Kafka there is no level 0.
  * - transaction.version 2 gives every transaction its own producer epoch (KIP-890).
  */
 export const collectFeatures = (image: Image, settings: Settings): readonly Feature[] => [
-  { name: 'metadata.version', minVersion: 7, maxVersion: 30, finalizedVersion: 30 },
+  { name: 'metadata.version', minVersion: 7, maxVersion: 33, finalizedVersion: 33 },
   { name: 'kraft.version', minVersion: 1, maxVersion: 1, finalizedVersion: 1 },
   {
     name: 'transaction.version',

@@ -164,7 +164,7 @@ export interface Api<Q extends Struct = Struct, R extends Struct = Struct> {
   readonly key: number
   /** Kafka's name, e.g. `OffsetForLeaderEpoch`. */
   readonly name: string
-  /** The supported versions, which match Kafka 4.3. */
+  /** The supported versions, which match Kafka 4.4. */
   readonly versions: VersionSpec
   /** Versions with compact lengths and tagged fields, in body and headers. */
   readonly flexible: VersionSpec | 'none'

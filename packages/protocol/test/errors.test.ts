@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { apiByKey, apis, errorCodes, errorInfo } from '../src/index.ts'
 
-test('every code from -1 to 133 has one name', () => {
+test('every code from -1 to 136 has one name', () => {
   const codes = Object.values(errorCodes).toSorted((a, b) => a - b)
-  expect(codes).toEqual(Array.from({ length: 135 }, (_, index) => index - 1))
+  expect(codes).toEqual(Array.from({ length: 138 }, (_, index) => index - 1))
 })
 
 // These codes are retriable in Kafka's own Java client (4.3.1).

@@ -229,6 +229,15 @@ export class RaftDriver {
     return { epoch, baseOffset, endOffset: baseOffset + 1 }
   }
 
+  forgetObserver(nodeId: NodeId): void {
+    this.#step({ kind: 'forgetObserver', nodeId })
+  }
+
+  /** True if the node was a voter before the latest voter change. */
+  wasVoter(nodeId: NodeId): boolean {
+    return this.#raft.state.voters.previousSet.voters.some(voter => voter.nodeId === nodeId)
+  }
+
   /**
    * `state` is the listener's state after applying all entries below `endOffset`. It is ignored if
    * the current snapshot is newer.

@@ -11,6 +11,7 @@ export type Input =
   | { readonly kind: 'start' }
   | { readonly kind: 'message'; readonly from: NodeId; readonly message: Message }
   | { readonly kind: 'propose'; readonly payloads: readonly Uint8Array[] }
+  | { readonly kind: 'forgetObserver'; readonly nodeId: NodeId }
   | { readonly kind: 'changeVoters'; readonly change: VoterChange }
   /** This write and all earlier ones are durable. */
   | { readonly kind: 'persisted'; readonly writeId: number }

@@ -35,6 +35,7 @@ import { Quorum } from './quorum.ts'
 import {
   advanceHighWatermark,
   changeVoters,
+  forgetObserver,
   onFetchRequest,
   onLeaderTimer,
   onPartDelivered,
@@ -151,6 +152,9 @@ export class Raft {
         break
       case 'changeVoters':
         changeVoters(q, input.change)
+        break
+      case 'forgetObserver':
+        forgetObserver(q, input.nodeId)
         break
       case 'persisted':
         q.markPersisted(input.writeId)

@@ -321,7 +321,12 @@ function evictObserverIfFull(q: Quorum, role: Leader): void {
     if (q.voters.has(replica.nodeId, null)) continue
     if (oldest === null || replica.lastFetchMs < oldest.lastFetchMs) oldest = replica
   }
-  if (oldest === null) return
-  role.replicas.delete(oldest.nodeId)
-  role.delayedFetches.delete(oldest.nodeId)
+  if (oldest !== null) forgetObserver(q, oldest.nodeId)
+}
+
+/** An observer that is still running returns with its next fetch. */
+export function forgetObserver({ role, voters }: Quorum, nodeId: NodeId): void {
+  if (role.kind !== 'leader' || voters.has(nodeId, null)) return
+  role.replicas.delete(nodeId)
+  role.delayedFetches.delete(nodeId)
 }

@@ -387,3 +387,14 @@ test('a wiped voter does not regain its identity from the log that it fetches', 
   expect(directories(lab, 2)).toEqual(['directory-1', 'directory-2'])
   expect(lab.state(2).isVoter).toBe(false)
 })
+
+test('the leader forgets a stopped observer on request, but no voter or running observer', () => {
+  const lab = new Lab({ voters: [1, 2, 3], observers: [4, 5] })
+  lab.run(500)
+  lab.crash(3)
+  lab.crash(4)
+  lab.run(100)
+  for (const nodeId of [3, 4, 5]) lab.step(1, { kind: 'forgetObserver', nodeId })
+  lab.run(2 * fetchTimeoutMs)
+  expect(new Set(lab.state(1).role.replicas.keys())).toEqual(new Set([2, 3, 5]))
+})

@@ -122,15 +122,17 @@ test('failNext fails the offsets of one topic in a transaction, and the others a
   await fetchCommitted(client, 'billing', null)
   cluster.failNext({ api: 'txnOffsetCommit', error: 'TOPIC_AUTHORIZATION_FAILED', topic: 'orders' })
   const partitions = [{ partitionIndex: 0, committedOffset: 7, committedMetadata: null }]
+  const { topicId: orders } = await client.topic('orders')
+  const { topicId: payments } = await client.topic('payments')
   const { topics } = await client.request(apis.txnOffsetCommit, {
     ...cluster.explain().transactions[0]!,
     groupId: 'billing',
     groupInstanceId: null,
-    topics: ['orders', 'payments'].map(name => ({ name, partitions })),
+    topics: [orders, payments].map(topicId => ({ topicId, partitions })),
   })
   expect(topics).toMatchObject([
-    { name: 'payments', partitions: [{ errorCode: errorCodes.NONE }] },
-    { name: 'orders', partitions: [{ errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED }] },
+    { topicId: payments, partitions: [{ errorCode: errorCodes.NONE }] },
+    { topicId: orders, partitions: [{ errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED }] },
   ])
   await producer.commit()
   await expect

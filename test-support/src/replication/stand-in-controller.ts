@@ -350,6 +350,10 @@ export class StandInController implements ControllerChannel {
       errorCode: nodeId === 1 ? errorCodes.NONE : errorCodes.VOTER_NOT_FOUND,
       errorMessage: directoryId,
     }),
+    unregisterController: () => ({
+      errorCode: errorCodes.CONTROLLER_ID_NOT_REGISTERED,
+      errorMessage: null,
+    }),
     describeQuorum: () => ({
       ...fine,
       leaderId: 1,

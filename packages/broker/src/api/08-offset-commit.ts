@@ -7,10 +7,10 @@
  * - Unknown topics and partitions fail individually with UNKNOWN_TOPIC_OR_PARTITION.
  * - As in Kafka, any offset is accepted, even a negative one.
  */
-import { apis, errorCodes } from '@trimaran/protocol'
+import { apis } from '@trimaran/protocol'
 import { checkTopicId, authorizeEach } from '../access/rules.ts'
 import { handler } from './handler.ts'
-import { existingOffsets, partitionErrors } from './offset-commits.ts'
+import { commitResponse, existingOffsets } from './offset-commits.ts'
 
 const firstVersionWithGroupIdNotFound = 9
 const firstVersionWithTopicIds = 10
@@ -42,20 +42,11 @@ export const offsetCommit = handler({
       supportsMemberEpoch: apiVersion >= firstVersionWithGroupIdNotFound,
       topics: request.topics.map((topic, index) => existingOffsets(topic, topicImages[index])),
     })
-    return {
-      topics: request.topics.map((topic, topicIndex) => ({
-        name: topic.name,
-        topicId: topic.topicId,
-        partitions: partitionErrors(
-          topic,
-          topicImages[topicIndex],
-          index => committed.topics[topicIndex]?.partitions[index]?.errorCode,
-          topicImages[topicIndex]
-            ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION
-            : errorCodes.UNKNOWN_TOPIC_ID,
-        ),
-      })),
-    }
+    return commitResponse(
+      request.topics,
+      topicImages,
+      (topic, partition) => committed.topics[topic]?.partitions[partition]?.errorCode,
+    )
   },
   errorResponse: ({ topics }, errorCode) => ({
     topics: topics.map(({ name, topicId, partitions }) => ({

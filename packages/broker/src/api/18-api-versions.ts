@@ -1,11 +1,13 @@
 /**
- * ApiVersions v0–4: returns the supported API keys and versions. The list is derived from the
+ * ApiVersions v0–5: returns the supported API keys and versions. The list is derived from the
  * handler table, so everything advertised is implemented.
  *
  * - An unsupported version gets a v0 response with UNSUPPORTED_VERSION and only this key (KIP-511,
  *   in dispatch.ts).
  * - v3+ carries the client software name and version, which are stored on the connection. Malformed
  *   values are INVALID_REQUEST (KIP-511).
+ * - v5 may name the cluster and node that the client expects. Any other node responds with
+ *   REBOOTSTRAP_REQUIRED (KIP-1242). Unlike in Kafka, controller listeners check this too.
  * - Produce is advertised from v0 although v0–2 are rejected, because old librdkafka uses that to
  *   detect compression support (KAFKA-18659).
  * - v0–3 omit features with minimum version 0 from the supported list (KAFKA-17011), but still list
@@ -61,7 +63,7 @@ export const apiVersions = (
 ): Handler<AdminContext> =>
   handler({
     api: apis.apiVersions,
-    versions: { min: 0, max: 4 },
+    versions: { min: 0, max: 5 },
     access: allowAll,
     handle: (request, context: AdminContext) => {
       const { apiVersion } = context.header
@@ -72,6 +74,11 @@ export const apiVersions = (
         }
         context.connection.clientSoftware = { name, version }
       }
+      const { clusterId, nodeId } = request
+      if ((clusterId === null) !== (nodeId === -1))
+        return failed(request, errorCodes.INVALID_REQUEST)
+      if (clusterId !== null && (clusterId !== context.clusterId || nodeId !== context.nodeId))
+        return failed(request, errorCodes.REBOOTSTRAP_REQUIRED)
       const isTrimaranClient = request.clientSoftwareName === trimaranSoftwareName
       const features = collectFeatures(context.image(), new Settings(context.config.properties))
       const finalized = features.filter(feature => feature.finalizedVersion > 0)

@@ -1,40 +1,49 @@
 /**
- * TxnOffsetCommit v0–5: stores group offsets that take effect when the transaction commits.
+ * TxnOffsetCommit v0–6: stores group offsets that take effect when the transaction commits.
  *
  * - v2 adds the leader epoch (KIP-320) and COORDINATOR_LOAD_IN_PROGRESS, v3 the member id and
  *   generation (KIP-447), and v4 TRANSACTION_ABORTABLE.
  * - v5 adds the group's partition to the transaction, whereas older versions only verify it
  *   (KIP-890).
+ * - v6 uses topic IDs, and adds UNKNOWN_TOPIC_ID, GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH
+ *   (KIP-1319).
  * - Unknown topics and partitions fail individually with UNKNOWN_TOPIC_OR_PARTITION.
  *
  * Requests from one connection are appended in order, even if one waits for verification.
  */
 import { coordinatorError } from '@trimaran/coordinator'
-import { consumerOffsetsTopic } from '@trimaran/metadata'
+import { consumerOffsetsTopic, type TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
-import { authorizeEachTopic } from '../access/rules.ts'
+import { authorizeEach, checkTopicId } from '../access/rules.ts'
 import { inConnectionOrder } from '../transactions/connection-order.ts'
 import type { VerificationResult } from '../transactions/verification.ts'
 import type { HandlerContext } from './context.ts'
 import { handler } from './handler.ts'
-import { existingOffsets, partitionErrors } from './offset-commits.ts'
+import { commitResponse, existingOffsets } from './offset-commits.ts'
 
 type Request = RequestOf<typeof apis.txnOffsetCommit>
 
 const firstVersionWithImplicitAdd = 5
+const firstVersionWithTopicIds = 6
+const firstVersionWithMemberEpochErrors = 6
 
 export const txnOffsetCommit = handler({
   api: apis.txnOffsetCommit,
-  versions: { min: 0, max: 5 },
+  versions: { min: 0, max: 6 },
   access: (request, context) =>
     context.caller.check('write', 'transactionalId', request.transactionalId) ||
     context.caller.check('read', 'group', request.groupId) ||
-    authorizeEachTopic('read', request, context),
+    authorizeEach(request, 'topics', 'topics', ({ name, topicId }) =>
+      context.header.apiVersion >= firstVersionWithTopicIds
+        ? checkTopicId('read', topicId, context)
+        : context.caller.check('read', 'topic', name),
+    ),
   handle: (request, context) =>
     inConnectionOrder(context.connection, () => verifyAndCommit(request, context)),
   errorResponse: ({ topics }, errorCode) => ({
-    topics: topics.map(({ name, partitions }) => ({
+    topics: topics.map(({ name, topicId, partitions }) => ({
       name,
+      topicId,
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
     })),
   }),
@@ -65,32 +74,28 @@ function verifyAndCommit(request: Request, context: HandlerContext) {
 async function commit(request: Request, verification: VerificationResult, context: HandlerContext) {
   if (verification.kind === 'rejected')
     return rejectedResponse(request, coordinatorError(verification.errorCode), context)
-  const { topicsByName } = context.image()
+  const topicImages = resolveTopics(request, context)
   const committed = await context.groups.commitTransactionalOffsets({
     ...request,
     guard: verification.guard,
     requester: context.connection,
-    topics: request.topics.map(topic => existingOffsets(topic, topicsByName.get(topic.name))),
+    supportsMemberEpoch: context.header.apiVersion >= firstVersionWithMemberEpochErrors,
+    topics: request.topics.map((topic, index) => existingOffsets(topic, topicImages[index])),
   })
-  return {
-    topics: request.topics.map((topic, topicIndex) => ({
-      name: topic.name,
-      partitions: partitionErrors(
-        topic,
-        topicsByName.get(topic.name),
-        index => committed.topics[topicIndex]?.partitions[index]?.errorCode,
-      ),
-    })),
-  }
+  return commitResponse(
+    request.topics,
+    topicImages,
+    (topic, partition) => committed.topics[topic]?.partitions[partition]?.errorCode,
+  )
 }
 
-const rejectedResponse = (request: Request, errorCode: number, context: HandlerContext) => ({
-  topics: request.topics.map(topic => ({
-    name: topic.name,
-    partitions: partitionErrors(
-      topic,
-      context.image().topicsByName.get(topic.name),
-      () => errorCode,
-    ),
-  })),
-})
+function resolveTopics({ topics }: Request, context: HandlerContext): (TopicImage | undefined)[] {
+  const { topicsById, topicsByName } = context.image()
+  const hasIds = context.header.apiVersion >= firstVersionWithTopicIds
+  return topics.map(({ name, topicId }) =>
+    hasIds ? topicsById.get(topicId) : topicsByName.get(name),
+  )
+}
+
+const rejectedResponse = (request: Request, errorCode: number, context: HandlerContext) =>
+  commitResponse(request.topics, resolveTopics(request, context), () => errorCode)

@@ -1,5 +1,5 @@
 /**
- * DeleteGroups v0–2: deletes empty groups and their offsets. Other groups get NON_EMPTY_GROUP or
+ * DeleteGroups v0–3: deletes empty groups and their offsets. Other groups get NON_EMPTY_GROUP or
  * GROUP_ID_NOT_FOUND. Duplicate names are handled once.
  */
 import { apis } from '@trimaran/protocol'
@@ -9,7 +9,7 @@ import { successfulResults, logChange } from './audit-log.ts'
 
 export const deleteGroups = handler({
   api: apis.deleteGroups,
-  versions: { min: 0, max: 2 },
+  versions: { min: 0, max: 3 },
   access: (request, { caller }) =>
     authorizeEach(request, 'groupsNames', 'results', groupId =>
       caller.check('delete', 'group', groupId),

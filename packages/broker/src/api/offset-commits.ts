@@ -4,7 +4,7 @@
  */
 import type { CommitOffsetsRequest } from '@trimaran/coordinator'
 import { readOnlyReason, type TopicImage } from '@trimaran/metadata'
-import { type apis, errorCodes, type RequestOf } from '@trimaran/protocol'
+import { type apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { partitionOf } from '../topics.ts'
 
 type RequestTopic = RequestOf<typeof apis.txnOffsetCommit>['topics'][number]
@@ -29,22 +29,31 @@ export const existingOffsets = (
 })
 
 /**
- * Returns an error code for every requested partition. `codeAt` takes an index into the partitions
- * of `existingOffsets`.
+ * Returns an error code for every requested partition. `codeAt` takes the index of a topic, and an
+ * index into its partitions in `existingOffsets`.
  */
-export function partitionErrors(
-  topic: RequestTopic,
-  topicImage: TopicImage | undefined,
-  codeAt: (index: number) => number | undefined,
-  missingPartitionError: number = errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
-): { readonly partitionIndex: number; readonly errorCode: number }[] {
-  let next = 0
-  const rejection =
-    readOnlyReason(topicImage) === null ? missingPartitionError : errorCodes.POLICY_VIOLATION
-  return topic.partitions.map(({ partitionIndex }) => ({
-    partitionIndex,
-    errorCode: isAccepted(topicImage, partitionIndex)
-      ? (codeAt(next++) ?? errorCodes.UNKNOWN_SERVER_ERROR)
-      : rejection,
-  }))
-}
+export const commitResponse = (
+  topics: readonly RequestTopic[],
+  topicImages: readonly (TopicImage | undefined)[],
+  codeAt: (topic: number, partition: number) => number | undefined,
+): ResponseOf<typeof apis.txnOffsetCommit> => ({
+  topics: topics.map(({ name, topicId, partitions }, index) => {
+    const topicImage = topicImages[index]
+    const missingError = topicImage
+      ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+      : errorCodes.UNKNOWN_TOPIC_ID
+    const rejection =
+      readOnlyReason(topicImage) === null ? missingError : errorCodes.POLICY_VIOLATION
+    let next = 0
+    return {
+      name,
+      topicId,
+      partitions: partitions.map(({ partitionIndex }) => ({
+        partitionIndex,
+        errorCode: isAccepted(topicImage, partitionIndex)
+          ? (codeAt(index, next++) ?? errorCodes.UNKNOWN_SERVER_ERROR)
+          : rejection,
+      })),
+    }
+  }),
+})

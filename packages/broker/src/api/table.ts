@@ -73,6 +73,7 @@ import { removeRaftVoter } from './81-remove-raft-voter.ts'
 import { describeShareGroupOffsets } from './90-describe-share-group-offsets.ts'
 import { alterShareGroupOffsets } from './91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsets } from './92-delete-share-group-offsets.ts'
+import { unregisterController } from './94-unregister-controller.ts'
 import { describeEvents } from './32000-describe-events.ts'
 import { describeNode } from './32001-describe-node.ts'
 import { alterTier } from './32002-alter-tier.ts'
@@ -109,6 +110,7 @@ const adminHandlers: readonly Handler<AdminContext>[] = [
   unregisterBroker,
   addRaftVoter,
   removeRaftVoter,
+  unregisterController,
   describeAcls,
   createAcls,
   deleteAcls,

@@ -45,9 +45,12 @@ export const createOffsetValidator = (group: ConsumerGroup): OffsetValidator => 
     // Before v3 the request has no member ID, even if the group has members (KAFKA-18060).
     const hasNoMemberId = memberId === '' && groupInstanceId === null
     if (generationId < 0 && (hasNoMemberId || group.isEmpty)) return errorCodes.NONE
-    if (!group.members.has(memberId)) return errorCodes.UNKNOWN_MEMBER_ID
-    // Producers do not handle STALE_MEMBER_EPOCH.
-    return mayCommit(group, request, topics) ? errorCodes.NONE : errorCodes.ILLEGAL_GENERATION
+    const memberMetadata = group.members.get(memberId)
+    if (memberMetadata === undefined) return errorCodes.UNKNOWN_MEMBER_ID
+    if (mayCommit(group, request, topics)) return errorCodes.NONE
+    return request.supportsMemberEpoch
+      ? staleEpochError(memberMetadata)
+      : errorCodes.ILLEGAL_GENERATION
   },
 
   validateOffsetFetch({ memberId, memberEpoch = -1 }) {

@@ -78,7 +78,10 @@ export function validateTransactionalOffsetCommit(
       ) ?? errorCodes.GROUP_ID_NOT_FOUND
     )
   const { generationId, memberId, groupInstanceId } = request
-  if (group.isNonexistent && generationId >= 0) return errorCodes.ILLEGAL_GENERATION
+  if (group.isNonexistent && generationId >= 0)
+    return request.supportsMemberEpoch
+      ? errorCodes.GROUP_ID_NOT_FOUND
+      : errorCodes.ILLEGAL_GENERATION
   // Before v3 the request has no member ID, even if the group has members (KAFKA-18060).
   const hasNoMemberId = memberId === '' && groupInstanceId === null
   if (generationId < 0 && (hasNoMemberId || group.state === 'Empty')) return errorCodes.NONE

@@ -265,6 +265,14 @@ test('a commit with an earlier epoch counts for kept partitions only (KIP-1251)'
   expect(await transactional({ memberId: 'a', generationId: 2, partition: moved })).toBe(
     errorCodes.ILLEGAL_GENERATION,
   )
+  expect(
+    await transactional({
+      memberId: 'a',
+      generationId: 2,
+      partition: moved,
+      supportsMemberEpoch: true,
+    }),
+  ).toBe(STALE_MEMBER_EPOCH)
   expect(await transactional({ memberId: 'c', generationId: 3 })).toBe(UNKNOWN_MEMBER_ID)
   expect(await transactional({})).toBe(NONE)
 })

@@ -5,6 +5,7 @@ import {
   int16,
   int32,
   int64,
+  nullable,
   since,
   string,
   struct,
@@ -21,16 +22,20 @@ const servedApis = array(struct({ apiKey: int16, minVersion: int16, maxVersion: 
  * - v1: throttle time
  * - v3: flexible, client software, features (KIP-511, KIP-584)
  * - v4: supported features whose minimum is 0
+ * - v5: the expected cluster and node, REBOOTSTRAP_REQUIRED (KIP-1242)
  */
 export const apiVersions = api({
   key: 18,
   name: 'ApiVersions',
-  versions: '0-4',
+  versions: '0-5',
   flexible: '3+',
   request: {
     /** The name may have letters, digits, "-" and ".". Anything else is an INVALID_REQUEST. */
     clientSoftwareName: since('3+', string),
     clientSoftwareVersion: since('3+', string),
+    /** The node that the client expects. It must set both fields or neither. */
+    clusterId: since('5+', nullable(string)),
+    nodeId: since('5+', int32, -1),
   },
   response: {
     /**

@@ -9,6 +9,7 @@ import {
   string,
   struct,
   throttleTimeMs,
+  uuid,
 } from '../schema.ts'
 
 /**
@@ -19,11 +20,12 @@ import {
  * - v3: flexible, names the member (KIP-447)
  * - v4: TRANSACTION_ABORTABLE
  * - v5: needs no AddOffsetsToTxn before it (KIP-890)
+ * - v6: topic IDs, GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH (KIP-1319)
  */
 export const txnOffsetCommit = api({
   key: 28,
   name: 'TxnOffsetCommit',
-  versions: '0-5',
+  versions: '0-6',
   flexible: '3+',
   request: {
     transactionalId: string,
@@ -35,7 +37,8 @@ export const txnOffsetCommit = api({
     groupInstanceId: since('3+', nullable(string)),
     topics: array(
       struct({
-        name: string,
+        name: since('0-5', string),
+        topicId: since('6+', uuid),
         partitions: array(
           struct({
             partitionIndex: int32,
@@ -51,7 +54,8 @@ export const txnOffsetCommit = api({
     throttleTimeMs,
     topics: array(
       struct({
-        name: string,
+        name: since('0-5', string),
+        topicId: since('6+', uuid),
         partitions: array(
           struct({
             partitionIndex: int32,

@@ -1,4 +1,4 @@
-import { api, array, int16, string, struct, throttleTimeMs } from '../schema.ts'
+import { api, array, int16, nullable, since, string, struct, throttleTimeMs } from '../schema.ts'
 
 /**
  * DeleteGroups deletes empty groups and their offsets (KIP-229).
@@ -6,11 +6,12 @@ import { api, array, int16, string, struct, throttleTimeMs } from '../schema.ts'
  * Version history:
  * - v1: responds before throttling (KIP-219)
  * - v2: flexible
+ * - v3: error messages
  */
 export const deleteGroups = api({
   key: 42,
   name: 'DeleteGroups',
-  versions: '0-2',
+  versions: '0-3',
   flexible: '2+',
   request: {
     groupsNames: array(string),
@@ -26,6 +27,7 @@ export const deleteGroups = api({
          * NOT_COORDINATOR.
          */
         errorCode: int16,
+        errorMessage: since('3+', nullable(string)),
       }),
     ),
   },

@@ -67,6 +67,7 @@ import { removeRaftVoter } from './81-remove-raft-voter.ts'
 import { describeShareGroupOffsets } from './90-describe-share-group-offsets.ts'
 import { alterShareGroupOffsets } from './91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsets } from './92-delete-share-group-offsets.ts'
+import { unregisterController } from './94-unregister-controller.ts'
 import { privateApis } from './private.ts'
 
 export const apis = {
@@ -138,6 +139,7 @@ export const apis = {
   describeShareGroupOffsets,
   alterShareGroupOffsets,
   deleteShareGroupOffsets,
+  unregisterController,
 } as const
 
 export type Apis = typeof apis

@@ -32,6 +32,8 @@ export function buildControllerConfig(
     isRecovered: () => raft.history !== null && isRecoveredHistory(raft.history),
     describeQuorum: () => describeQuorum(raft.status, clock, nodeId => addresses.addressOf(nodeId)),
     changeVoters: change => raft.changeVoters(change),
+    forgetObserver: nodeId => raft.forgetObserver(nodeId),
+    wasVoter: nodeId => raft.wasVoter(nodeId),
     formatVersions: () =>
       new Map(
         raft.status.replicas.map(each => [

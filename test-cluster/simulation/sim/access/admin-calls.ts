@@ -245,6 +245,10 @@ const cluster: readonly Call[] = [
     request: ({ nodeId }) => ({ brokerId: nodeId }),
     denials: needsCluster('alter'),
   }),
+  call(apis.unregisterController, {
+    request: ({ nodeId }) => ({ controllerId: nodeId }),
+    denials: needsCluster('alter'),
+  }),
   call(apis.addRaftVoter, {
     request: ({ nodeId }) => ({
       clusterId: null,

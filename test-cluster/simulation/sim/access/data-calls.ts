@@ -499,7 +499,9 @@ const transactions: readonly Call[] = [
       topics: offsetsOf(targets),
     }),
     denials: scene =>
-      needsTransaction(scene) || needsGroup('read')(scene) || eachPartition(scene, 'read'),
+      needsTransaction(scene) ||
+      needsGroup('read')(scene) ||
+      eachPartition(scene, 'read', scene.version >= 6),
   }),
   call(apis.endTxn, {
     request: targets => ({
