@@ -104,6 +104,8 @@ idle            jobs            1          0             10
     '--reset-offsets --group idle --topic jobs:1 --to-latest --dry-run',
     '\nGROUP           TOPIC           PARTITION  NEW-OFFSET\nidle            jobs            1          10\n',
   ],
+  ['--reset-offsets --group idle --topic jobs:1 --to-offset 3 --execute --export', 'jobs,1,3\n\n'],
+  ['--reset-offsets --group idle --topic jobs:1 --to-current --dry-run --export', 'jobs,1,3\n\n'],
   [
     '--delete-offsets --group workers --topic jobs',
     '\nError: The group is not empty.\n\nTOPIC           STATUS\njobs            Error: The group is not empty.\n',

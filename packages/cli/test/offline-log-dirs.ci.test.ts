@@ -47,7 +47,7 @@ function unmount(path: string) {
 test('kafka-storage formats all directories, and later an added one', async () => {
   const [x, y, z] = ['x', 'y', 'z'].map(name => join(directory, name))
   const line = (kind, path) =>
-    `Formatting ${kind} directory ${path} with metadata.version 4.3-IV0.\n`
+    `Formatting ${kind} directory ${path} with metadata.version 4.4-IV2.\n`
   expect(await storage(format, [x, join(x, 'inner')])).toMatchObject(failure('is inside'))
   expect(existsSync(x)).toBe(false)
   expect((await storage(format, [x, y])).stdout).toBe(line('metadata', x) + line('data', y))

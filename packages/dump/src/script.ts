@@ -47,7 +47,7 @@ const maxMessageSizeDefault = 5 * 1024 * 1024
 const noLimit = 2 ** 31 - 1
 
 /**
- * Prints the same output as `kafka-dump-log` 4.3.1 and returns the exit code. Differences:
+ * Prints the same output as `kafka-dump-log` 4.4.0 and returns the exit code. Differences:
  *
  * - A one-line error replaces each Java stack trace.
  * - No file is modified, whereas Kafka's tool trims the indexes that it reads.

@@ -12,7 +12,7 @@ import { groupMessages } from './messages/group-messages.ts'
 import type { KeyedMessages } from './messages/keyed-messages.ts'
 import { readMetadataFrame } from './messages/metadata-messages.ts'
 import { shareMessages } from './messages/share-messages.ts'
-import { transactionMessages } from './messages/transaction-messages.ts'
+import { transactionMessages, withStateName } from './messages/transaction-messages.ts'
 import { bufferView, type RecordDecoder, type RecordText } from './record-decoders.ts'
 
 const coordinatorDecoder =
@@ -69,7 +69,9 @@ function decodeMembers(type: number, value: string): string {
 }
 
 export const offsetsDecoder = coordinatorDecoder(groupMessages, decodeMembers)
-export const transactionLogDecoder = coordinatorDecoder(transactionMessages)
+export const transactionLogDecoder = coordinatorDecoder(transactionMessages, (_type, value) =>
+  withStateName(value),
+)
 export const shareGroupStateDecoder = coordinatorDecoder(shareMessages)
 
 /** Decodes a KRaft metadata log written by Apache Kafka. */

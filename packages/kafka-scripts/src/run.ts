@@ -8,7 +8,7 @@ import { formatErrorMessage, printStack } from '@trimaran/terminal/output'
 /** Kafka's tools exit with 1 on every kind of failure. */
 const failureExitCode = 1
 /** The release whose options and output the scripts follow. */
-const kafkaRelease = '4.3.1'
+const kafkaRelease = '4.4.0'
 
 /** Runs one of Kafka's scripts and returns its exit code. */
 export async function runScript(scriptName: string, args: readonly string[]): Promise<number> {

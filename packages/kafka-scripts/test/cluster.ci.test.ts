@@ -6,7 +6,7 @@ import { fill, kafkaScript } from '@trimaran/test-support/kafka-scripts/kafka-sc
 import type { Outcome } from '@trimaran/test-support/cli/local-cli'
 import { sharedCluster, scratchDirectory } from '@trimaran/test-support/cli/fixtures'
 
-/** These tests expect what the tools of Kafka 4.3.1 print about the same cluster. */
+/** These tests expect what the tools of Kafka 4.4.0 print about the same cluster. */
 
 const { cluster, client } = await sharedCluster(3)
 const directory = scratchDirectory()
@@ -58,9 +58,9 @@ test('a voter is removed, and added again with the properties file of its node',
   const tool = 'kafka-metadata-quorum.sh'
   const remove = `${tool} remove-controller --controller-id ${id}`
   expect(await ok(`${remove} --dry-run`)).toMatch(
-    /^DRY RUN of removing {2}KRaft controller \d with/,
+    /^DRY RUN of removing KRaft controller \d with/,
   )
-  expect(await ok(remove)).toMatch(/^Removed {2}KRaft controller \d with directory id \S{22}\n$/)
+  expect(await ok(`${remove} --unregister`)).toMatch(/^Removed KRaft controller \d with directory id \S{22}\nUnregistered KRaft controller \d\n$/)
   const observers = `{"id": ${id}, "directoryId": `
   await expect
     .poll(() => ok(`${tool} describe --status`), { timeout: 10_000 })
@@ -83,6 +83,19 @@ test('the cluster id and brokers are listed', async () => {
   expect(lines[1]).toMatch(/^1 {10}127\.0\.0\.1 \d+ +null {7}unfenced {3}broker {9}$/)
   const gone = await run('kafka-cluster.sh unregister --id 77')
   expect(gone).toMatchObject({ code: 1, stdout: '' })
+})
+
+test('api-versions lists the APIs of every broker', async () => {
+  const stdout = await ok('kafka-cluster.sh api-versions')
+  expect(stdout.match(/\tUnregisterController\(94\): 0 \[usable: 0\]/g)).toHaveLength(3)
+})
+
+test('voters and unknown controllers cannot be unregistered', async () => {
+  const follower = cluster.nodeIds.find(id => id !== cluster.controller())
+  for (const [id, reason] of [[cluster.controller(), 'is active'], [follower, 'is a voter'], [77, 'not currently registered']]) {
+    const outcome = await run(`kafka-cluster.sh unregister-controller --id ${id}`)
+    expect(outcome).toMatchObject({ code: 1, stderr: expect.stringContaining(reason) })
+  }
 })
 
 test('scripts can connect to controllers instead of brokers', async () => {
@@ -115,7 +128,7 @@ test('feature levels are described, and metadata.version cannot be changed', asy
   expect(await run('kafka-features.sh downgrade --metadata 4.0')).toMatchObject({
     code: 1,
     stdout: expect.stringMatching(
-      /^Could not downgrade metadata.version to 25\. .*It is fixed at 30/,
+      /^Could not downgrade metadata.version to 25\. .*It is fixed at 33/,
     ),
     stderr: expect.stringContaining('1 out of 1 operation(s) failed.'),
   })
@@ -132,12 +145,12 @@ test('a feature is disabled, and re-enabled by upgrading to its release', async 
     'share.version was downgraded to 0.\n',
   )
   expect(await level()).toBe('0')
-  expect(await run('kafka-features.sh upgrade --release-version 4.3')).toMatchObject({
+  expect(await run('kafka-features.sh upgrade --release-version 4.4')).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining('share.version was upgraded to 1.\n'),
+    stdout: expect.stringContaining('share.version was upgraded to 2.\n'),
     stderr: expect.stringContaining('streams.version'),
   })
-  expect(await level()).toBe('1')
+  expect(await level()).toBe('2')
 })
 
 test.for([

@@ -14,7 +14,7 @@ import { valueMessage } from './keyed-messages.ts'
 
 const voterList = array(struct({ voterId: int32, voterDirectoryId: since('1+', uuid) }))
 
-/** The values of the control records of `__cluster_metadata`, as of Kafka 4.3.1. */
+/** The values of the control records of `__cluster_metadata`, as of Kafka 4.4.0. */
 export const leaderChangeMessage: Message = valueMessage(
   'LeaderChangeMessage',
   {

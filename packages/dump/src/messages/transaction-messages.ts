@@ -5,3 +5,12 @@ import type { KeyedMessages } from './keyed-messages.ts'
 export const transactionMessages: ReadonlyMap<number, KeyedMessages> = new Map([
   [0, { key: transactionLogKey, value: transactionLogValue }],
 ])
+
+const stateNames =
+  'Empty Ongoing PrepareCommit PrepareAbort CompleteCommit CompleteAbort Dead PrepareEpochFence'.split(
+    ' ',
+  )
+
+/** Replaces the state's ID with its name in the JSON of a value, as Kafka's tools do. */
+export const withStateName = (json: string): string =>
+  json.replace(/(?<="transactionStatus":)-?\d+/, id => `"${stateNames[Number(id)] ?? id}"`)

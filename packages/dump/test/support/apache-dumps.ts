@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 export const testdata = join(import.meta.dirname, '../../testdata')
-const resultsPath = join(testdata, 'kafka-dump-log-4.3.1.txt')
+const resultsPath = join(testdata, 'kafka-dump-log-4.4.0.txt')
 
 /** The output of Apache's tool when run in `testdata` with these arguments. */
 export interface ApacheResult {

@@ -29,6 +29,7 @@ import {
   type BatchToEncode,
   type RecordToEncode,
 } from '@trimaran/protocol'
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { formatResults, testdata, type ApacheResult } from './apache-dumps.ts'
 
 const samples = join(testdata, 'dump')
@@ -244,9 +245,9 @@ function request(command: string): ApacheResult {
   const { status, stdout, stderr } = spawnSync(
     process.env['TRIMARAN_APACHE_KAFKA'] ?? '',
     ['tool', 'kafka-dump-log', ...command.split(' ')],
-    { cwd: testdata, encoding: 'utf8', env: { ...process.env, LC_ALL: 'C.UTF-8' } },
+    { cwd: testdata, encoding: 'utf8', env: { ...process.env, KAFKA_VERSION: kafkaVersion, LC_ALL: 'C.UTF-8' } },
   )
   return { command, stdout, stderr, exitCode: status ?? 1 }
 }
 
-writeFileSync(join(testdata, 'kafka-dump-log-4.3.1.txt'), formatResults(commands.map(request)))
+writeFileSync(join(testdata, 'kafka-dump-log-4.4.0.txt'), formatResults(commands.map(request)))

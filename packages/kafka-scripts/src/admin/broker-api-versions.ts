@@ -27,12 +27,7 @@ export const brokerApiVersions: Script = {
         context,
         async client => {
           const { brokers } = await client.metadata([])
-          const blocks = await Promise.all(
-            brokers
-              .toSorted((a, b) => a.nodeId - b.nodeId)
-              .map(broker => describeBroker(broker, cluster)),
-          )
-          printLine(blocks.join('\n'))
+          await printApiVersions(brokers, cluster)
         },
         { waitMs: 0, cluster },
       )
@@ -52,6 +47,16 @@ export const brokerApiVersions: Script = {
 type Broker = Metadata['brokers'][number]
 
 const timeoutMs = 5000
+
+export async function printApiVersions(
+  brokers: readonly Broker[],
+  cluster: ScriptCluster,
+): Promise<void> {
+  const blocks = await Promise.all(
+    brokers.toSorted((a, b) => a.nodeId - b.nodeId).map(broker => describeBroker(broker, cluster)),
+  )
+  printLine(blocks.join('\n'))
+}
 
 async function describeBroker(
   { host, port, nodeId, rack }: Broker,

@@ -3,21 +3,25 @@ import type { ClusterClient } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
 import { selectSubcommand } from '../actions.ts'
-import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
+import { clusterOptions, controllerOption, resolveScriptCluster, withCluster } from '../cluster.ts'
 import { flag, hosts, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
+import { printApiVersions } from './broker-api-versions.ts'
+import { unregisterController } from './quorum-changes.ts'
 import { formatRow, fitColumnWidths } from './columns.ts'
 import { throwIfError } from '../errors.ts'
 
 const commands = {
   'cluster-id': {},
   unregister: { required: ['id'] },
+  'unregister-controller': { required: ['id'] },
+  'api-versions': {},
   'list-endpoints': { optional: ['include-fenced-brokers'] },
 }
 
-/** kafka-cluster.sh shows the cluster id and brokers, and unregisters decommissioned brokers. */
+/** kafka-cluster.sh shows the cluster id and brokers, and unregisters decommissioned nodes. */
 export const clusterTool: Script = {
-  purpose: 'Shows the cluster id and brokers, and unregisters decommissioned brokers.',
+  purpose: 'Shows the cluster id and brokers, and unregisters decommissioned nodes.',
   lastValueWins: true,
   commands,
   options: {
@@ -29,16 +33,34 @@ export const clusterTool: Script = {
       alias: 'config',
       shortName: 'c',
     },
-    id: { ...single('With unregister: the broker id.'), shortName: 'i' },
+    id: { ...single('The id of the broker or controller to unregister.'), shortName: 'i' },
     'include-fenced-brokers': flag('With list-endpoints: include fenced brokers.'),
   },
   run: async (options, context) => {
     const command = selectSubcommand(options, commands)
-    await withCluster(options, context, async client => {
-      if (command === 'cluster-id')
-        return printLine(`Cluster ID: ${(await client.metadata([])).clusterId}`)
-      return command === 'unregister' ? unregister(client, options) : list(client, options)
-    })
+    const cluster = await resolveScriptCluster(options, context)
+    await withCluster(
+      options,
+      context,
+      async client => {
+        if (command === 'cluster-id')
+          return printLine(`Cluster ID: ${(await client.metadata([])).clusterId}`)
+        if (command === 'api-versions') {
+          const { brokers } = await describeNodes(client, options)
+          return printApiVersions(
+            brokers.map(each => ({ ...each, nodeId: each.brokerId })),
+            cluster,
+          )
+        }
+        if (command === 'unregister-controller') {
+          const id = options.wholeNumber('id') ?? -1
+          await unregisterController(client, id)
+          return printLine(`Controller ${id} is no longer registered.`)
+        }
+        return command === 'unregister' ? unregister(client, options) : list(client, options)
+      },
+      { cluster },
+    )
   },
 }
 
@@ -50,8 +72,7 @@ async function unregister(client: ClusterClient, options: ScriptOptions): Promis
   printLine(`Broker ${brokerId} is no longer registered.`)
 }
 
-/** Only brokers have a STATE: controllers cannot be fenced. */
-async function list(client: ClusterClient, options: ScriptOptions): Promise<void> {
+async function describeNodes(client: ClusterClient, options: ScriptOptions) {
   const isControllerEndpoint = (await client.anyBroker()).versionOf(apis.metadata) === null
   const { brokers } = await client.request(apis.describeCluster, {
     includeClusterAuthorizedOperations: false,
@@ -59,6 +80,12 @@ async function list(client: ClusterClient, options: ScriptOptions): Promise<void
     endpointType: isControllerEndpoint ? 2 : 1,
     includeFencedBrokers: options.has('include-fenced-brokers'),
   })
+  return { brokers, isControllerEndpoint }
+}
+
+/** Only brokers have a STATE: controllers cannot be fenced. */
+async function list(client: ClusterClient, options: ScriptOptions): Promise<void> {
+  const { brokers, isControllerEndpoint } = await describeNodes(client, options)
   const rows = brokers
     .toSorted((a, b) => a.brokerId - b.brokerId)
     .map(({ brokerId, host, port, rack, isFenced }) => [

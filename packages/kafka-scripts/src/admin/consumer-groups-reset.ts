@@ -79,7 +79,7 @@ export async function resetOffsets(
         ? resetFromFileEntries(strategy.lines, groupId)
         : { partitions, target: strategy }
     if (strategy.kind === 'file' && reset.partitions.length === 0)
-      messageStream.write(`\nError: No reset plan for group ${printable(groupId)} found\n`)
+      messageStream.write(`\nError: No reset plan for group ${printable(groupId)} found.\n`)
     const offsets = await planOffsetReset(client, { ...reset, committed })
     messageStream.write(fallbackWarnings(offsets))
     planned.set(groupId, offsets)
@@ -101,7 +101,7 @@ export async function resetOffsets(
 }
 
 /** Names are escaped only for a terminal, since --from-file must be able to read the output. */
-function printCsv(rows: readonly (readonly string[])[]): void {
+export function printCsv(rows: readonly (readonly string[])[]): void {
   const lines = rows.map(csvLine).map(line => (process.stdout.isTTY ? printable(line) : line))
   process.stdout.write(`${lines.map(line => `${line}\n`).join('')}\n`)
 }

@@ -5,7 +5,7 @@ export const metadataVersion = 'metadata.version'
 
 /** Kafka's names for the levels of metadata.version, from `firstLevel` on. */
 const releases =
-  '3.3-IV3 3.4-IV0 3.5-IV0 3.5-IV1 3.5-IV2 3.6-IV0 3.6-IV1 3.6-IV2 3.7-IV0 3.7-IV1 3.7-IV2 3.7-IV3 3.7-IV4 3.8-IV0 3.9-IV0 4.0-IV0 4.0-IV1 4.0-IV2 4.0-IV3 4.1-IV0 4.1-IV1 4.2-IV0 4.2-IV1 4.3-IV0'.split(
+  '3.3-IV3 3.4-IV0 3.5-IV0 3.5-IV1 3.5-IV2 3.6-IV0 3.6-IV1 3.6-IV2 3.7-IV0 3.7-IV1 3.7-IV2 3.7-IV3 3.7-IV4 3.8-IV0 3.9-IV0 4.0-IV0 4.0-IV1 4.0-IV2 4.0-IV3 4.1-IV0 4.1-IV1 4.2-IV0 4.2-IV1 4.3-IV0 4.4-IV0 4.4-IV1 4.4-IV2'.split(
     ' ',
   )
 const firstLevel = 7
@@ -30,6 +30,8 @@ interface KafkaFeature {
   readonly maxLevel: number
   /** From this release on, the highest level is the default. */
   readonly since: string
+  /** From this release until `since`, level 1 is the default. */
+  readonly levelOneSince?: string
   /** The minimum metadata.version for levels above 0. */
   readonly minMetadataVersion?: string
 }
@@ -44,7 +46,7 @@ export const kafkaFeatures: readonly KafkaFeature[] = [
     since: '4.1-IV0',
     minMetadataVersion: '4.0-IV1',
   },
-  { name: 'share.version', maxLevel: 1, since: '4.2-IV0' },
+  { name: 'share.version', maxLevel: 2, since: '4.4-IV0', levelOneSince: '4.2-IV0' },
   { name: 'streams.version', maxLevel: 1, since: '4.2-IV1' },
 ]
 
@@ -52,9 +54,9 @@ export const kafkaFeatures: readonly KafkaFeature[] = [
 export function levelsOfRelease(release: string): Map<string, number> {
   const level = levelOfRelease(release)
   return new Map(
-    kafkaFeatures.map(({ name, maxLevel, since }) => [
+    kafkaFeatures.map(({ name, maxLevel, since, levelOneSince = since }) => [
       name,
-      level >= levelOfRelease(since) ? maxLevel : 0,
+      level >= levelOfRelease(since) ? maxLevel : Number(level >= levelOfRelease(levelOneSince)),
     ]),
   )
 }

@@ -14,7 +14,7 @@ const commands = {
   'add-controller': { optional: ['controller-id', 'dry-run'] },
   'remove-controller': {
     required: ['controller-id'],
-    optional: ['controller-directory-id', 'dry-run'],
+    optional: ['controller-directory-id', 'dry-run', 'unregister'],
   },
 }
 
@@ -34,6 +34,7 @@ export const metadataQuorum: Script = {
     'human-readable': flag('With --replication: times as “12 ms ago”.'),
     'controller-id': { ...single('The controller to add or remove.'), shortName: 'i' },
     'controller-directory-id': { ...single('The directory id of the controller.'), shortName: 'd' },
+    unregister: flag('With remove-controller: also unregister the controller.'),
     'dry-run': flag('Show the changes without applying them.'),
   },
   run: async (options, context) => {

@@ -1,8 +1,10 @@
 /** kafka-metadata-quorum.sh add-controller and remove-controller. */
 import type { ClusterClient } from '@trimaran/client'
 import { CliError, UsageError } from '@trimaran/common/tool'
+import { apis } from '@trimaran/protocol'
 import { printLine } from '@trimaran/terminal/output'
 import { readCommandConfig } from '../cluster.ts'
+import { throwIfError } from '../errors.ts'
 import type { ScriptOptions } from '../options.ts'
 import { adminTimeoutMs } from '@trimaran/admin/client'
 import { describeQuorum, addVoter, removeVoter } from '@trimaran/admin/quorum'
@@ -25,8 +27,17 @@ export async function changeVoters(
   if (directoryId === undefined) throw new CliError(`Controller ${id} is not a voter.`)
   if (!isDryRun) await removeVoter(client, id, directoryId)
   const verb = isDryRun ? 'DRY RUN of removing' : 'Removed'
-  // Kafka's tool also prints two spaces here.
-  printLine(`${verb}  KRaft controller ${id} with directory id ${directoryId}`)
+  printLine(`${verb} KRaft controller ${id} with directory id ${directoryId}`)
+  if (!options.has('unregister')) return
+  if (!isDryRun) await unregisterController(client, id)
+  printLine(`${isDryRun ? 'DRY RUN of unregistering' : 'Unregistered'} KRaft controller ${id}`)
+}
+
+export async function unregisterController(
+  client: ClusterClient,
+  controllerId: number,
+): Promise<void> {
+  throwIfError(await client.request(apis.unregisterController, { controllerId }))
 }
 
 /** Kafka's tool takes the id from the configuration file of the new controller. */

@@ -1,4 +1,5 @@
 import type { ClusterClient } from '@trimaran/client'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { errorCodes } from '@trimaran/protocol'
 import { printable } from '@trimaran/common/printable'
 import { CliError, UsageError, exitCodes } from '@trimaran/common/tool'
@@ -10,9 +11,10 @@ import { deleteShareOffsets, fetchShareOffsets } from '@trimaran/admin/share-off
 import { selectAction, atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, KafkaApiError } from '../errors.ts'
-import { flag, repeatable, single, optional, printNotice, type ScriptOptions } from '../options.ts'
+import { flag, repeatable, single, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { missingValue, paddedTable, withoutColumns, type Row } from './columns.ts'
+import { printCsv } from './consumer-groups-reset.ts'
 import {
   parseListFilter,
   listGroupsForDisplay,
@@ -24,12 +26,20 @@ import {
   parseResetStrategy,
   fallbackWarnings,
   planOffsetReset,
+  resetFromFileEntries,
   scenarioOptions,
 } from './offset-reset.ts'
 
 const groupScope = ['group', 'all-groups']
-const scenarios = ['to-earliest', 'to-latest', 'to-datetime'] as const
-const resetOptions = ['all-topics', ...scenarios, 'execute']
+const scenarios = [
+  'from-file',
+  'to-current',
+  'to-datetime',
+  'to-earliest',
+  'to-latest',
+  'to-offset',
+] as const
+const resetOptions = ['all-topics', ...scenarios, 'execute', 'export']
 
 /** Kafka's tool ignores --dry-run when deleting. This script honors it. */
 const actions = {
@@ -38,7 +48,10 @@ const actions = {
     optional: [...groupScope, 'timeout', 'members', 'offsets', 'state', 'verbose'],
     ignored: ['dry-run', ...resetOptions],
   },
-  delete: { optional: [...groupScope, 'timeout', 'dry-run'], ignored: resetOptions },
+  delete: {
+    optional: [...groupScope, 'timeout', 'dry-run'],
+    ignored: resetOptions.filter(name => name !== 'all-topics'),
+  },
   'reset-offsets': {
     required: ['group'],
     optional: ['timeout', 'topic', 'dry-run', ...resetOptions],
@@ -71,6 +84,7 @@ export const shareGroups: Script = {
     state: optional('With --describe: show the state. With --list: show or filter by state.'),
     verbose: flag('With --describe: more columns.'),
     ...Object.fromEntries(scenarios.map(name => [name, scenarioOptions[name]])),
+    export: flag('Print the new offsets as CSV, for --from-file.'),
     execute: flag('Apply the reset.'),
     'dry-run': flag('Show the changes without applying them.'),
     timeout: single('How long to wait for the cluster, in milliseconds.'),
@@ -255,27 +269,41 @@ function resetOperation(groupId: string, options: ScriptOptions): Operation {
     throw new UsageError('Option [reset-offsets] takes the option: [execute] or [dry-run]')
   const scenario = atMostOneOf(options, scenarios)
   const target = scenario && parseResetStrategy(options, scenario)
-  if (target === undefined || target.kind === 'file')
+  if (target === undefined)
     throw new UsageError(
-      'Option [reset-offsets] takes one of these options: [to-datetime], [to-earliest], [to-latest]',
+      `Option [reset-offsets] takes one of these options: [${scenarios.join('], [')}]`,
     )
-  if (!options.has('topic') && !options.has('all-topics'))
-    throw new UsageError('Option [reset-offsets] takes one of these options: [all-topics], [topic]')
-  if (options.has('topic') && options.has('all-topics'))
-    printNotice('--all-topics has no effect with --topic.')
+  if (atMostOneOf(options, ['all-topics', 'from-file', 'topic']) === undefined)
+    throw new UsageError(
+      'Option [reset-offsets] takes one of these options: [all-topics], [from-file], [topic]',
+    )
+  // With --export, stdout is a file that --from-file must be able to read.
+  const messageStream = options.has('export') ? process.stderr : process.stdout
   return async client => {
     // A group that does not exist can be given offsets before its first member joins.
     if (((await shareGroup(client, groupId))?.state ?? 'Empty') !== 'Empty')
       throw new UsageError(`Share group '${printable(groupId)}' is not empty.`)
+    const needsCurrent = options.has('all-topics') || target.kind === 'current'
+    const current = needsCurrent ? await fetchShareOffsets(client, groupId) : []
     const partitions = options.has('topic')
       ? (
           await Promise.all(options.all('topic').map(text => resolveTopicPartitions(client, text)))
         ).flat()
-      : await fetchShareOffsets(client, groupId)
-    const offsets = await planOffsetReset(client, { partitions, target, committed: new Map() })
-    process.stdout.write(fallbackWarnings(offsets))
+      : current
+    const committed = new Map(
+      current.flatMap(each =>
+        each.offset === null ? [] : [[toPartitionName(each), each.offset] as const],
+      ),
+    )
+    const reset =
+      target.kind === 'file' ? resetFromFileEntries(target.lines, groupId) : { partitions, target }
+    if (target.kind === 'file' && reset.partitions.length === 0)
+      messageStream.write(`\nError: No reset plan for group ${printable(groupId)} found.\n`)
+    const offsets = await planOffsetReset(client, { ...reset, committed })
+    messageStream.write(fallbackWarnings(offsets))
     if (options.has('execute')) await executeReset(client, groupId, offsets, 'share')
     const rows = offsets.map(({ topic, partition, offset }) => [groupId, topic, partition, offset])
+    if (options.has('export')) return printCsv(rows.map(row => row.slice(1).map(String)))
     const head = ['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET']
     printLine(`\n${paddedTable([15, 15, 10, 0], [head, ...rows]).join('\n')}`)
   }

@@ -2,7 +2,7 @@
 import { inVersions, Reader } from '@trimaran/protocol'
 import { formatMessage } from '@trimaran/dump/message-text'
 import { groupMessages } from '@trimaran/dump/messages/group-messages'
-import { transactionMessages } from '@trimaran/dump/messages/transaction-messages'
+import { transactionMessages, withStateName } from '@trimaran/dump/messages/transaction-messages'
 
 export type RecordKind = 'offsets' | 'groups' | 'transactions'
 
@@ -39,5 +39,9 @@ export function decodeInternalRecord(
   const reader = new Reader(value)
   const version = reader.int16()
   if (!inVersions(found.value.versions, version)) return { key: readKey, value: null }
-  return { key: readKey, value: { version, data: formatMessage(found.value, version, reader) } }
+  const json = formatMessage(found.value, version, reader)
+  return {
+    key: readKey,
+    value: { version, data: kind === 'transactions' ? withStateName(json) : json },
+  }
 }

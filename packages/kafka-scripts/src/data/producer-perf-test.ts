@@ -7,7 +7,7 @@ import { runProduce, type ProduceOptions, type ProduceReport } from '@trimaran/p
 import { UsageError } from '@trimaran/common/tool'
 import { isProducerProperty, producerProperties } from '@trimaran/perf/producer-properties'
 import { resolveScriptCluster, clusterOptions, readText, waitForBroker } from '../cluster.ts'
-import { flag, repeatable, single, type ScriptOptions } from '../options.ts'
+import { flag, noEffect, repeatable, single, type ScriptOptions } from '../options.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { reportAtInterval, printMetrics, runUntilStopSignal } from './perf-test-helpers.ts'
 import { collectProperties, warnUnsupported, integerSetting } from './settings.ts'
@@ -36,6 +36,9 @@ export const producerPerfTest: Script = {
       'The delimiter between values in --payload-file (default: newline).',
     ),
     'payload-monotonic': flag('Use increasing integers from 0 as values.'),
+    'key-distribution': single('Only none is supported: records have no key.'),
+    'record-key-range': single('Not supported.'),
+    'random-seed': noEffect(single('The seed for random values.')),
     'producer-props': repeatable('Producer properties: acks=1 batch.size=32768 …'),
     'command-property': repeatable('Same as --producer-props.'),
     'producer.config': single('A properties file for the producer.'),
@@ -48,6 +51,10 @@ export const producerPerfTest: Script = {
     ),
   },
   run: async (options, context) => {
+    if ((options.value('key-distribution') ?? 'none') !== 'none' || options.has('record-key-range'))
+      throw new UsageError(
+        "Record keys are not supported. For --key-distribution and --record-key-range, use Apache Kafka's version of this tool, which works with Trimaran.",
+      )
     const load = await buildProduceOptions(options, context)
     await ensureTopic(load)
     const stop = stopSignal()

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import {
   ClusterClient,
   partitionName,
@@ -43,12 +44,14 @@ export const verifiableConsumer: Script = {
     'group-instance-id': noEffect(single('Static membership is not supported.')),
     'group-protocol': single('classic (the default) or consumer.'),
     'group-remote-assignor': single('With --group-protocol consumer: uniform or range.'),
+    'close-timeout': single('How long to wait for the consumer to close, in milliseconds (default: 30000).'),
     'session-timeout': single('The session timeout in milliseconds.'),
     'assignment-strategy': single("The class name of one of Kafka's built-in assignors."),
   },
   run: async (options, context) => {
     const topic = options.require('topic')
     const groupId = options.require('group-id')
+    const closeTimeoutMs = options.wholeNumber('close-timeout') ?? 30_000
     const settings = collectProperties(options, {
       files: ['consumer.config', 'command-config'],
       lines: [],
@@ -80,7 +83,7 @@ export const verifiableConsumer: Script = {
       await stop.race(waitForBroker(client, Infinity))
       await consume(subscription, options, stop)
     } finally {
-      await subscription.close()
+      await Promise.race([subscription.close(), sleep(closeTimeoutMs, null, { ref: false })])
       await client.close()
     }
     printEvent('shutdown_complete')

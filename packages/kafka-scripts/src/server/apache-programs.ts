@@ -39,6 +39,12 @@ const pluginPath: JavaProgram = {
   heapOption: '-Xmx2G',
   logLevel: 'WARN',
 }
+const internalTopics: JavaProgram = {
+  ...pluginPath,
+  title: 'The Connect internal topics tool',
+  name: 'connectInternalTopics',
+  mainClass: 'org.apache.kafka.tools.ConnectInternalTopics',
+}
 const trogdorActions = new Map([
   ['agent', trogdorProgram('agent.Agent', 'INFO')],
   ['coordinator', trogdorProgram('coordinator.Coordinator', 'INFO')],
@@ -51,6 +57,7 @@ export const apachePrograms: readonly JavaProgram[] = [
   distributed,
   mirror,
   pluginPath,
+  internalTopics,
   ...trogdorActions.values(),
 ]
 
@@ -98,6 +105,12 @@ export const connectPluginPath = createScript(
   pluginPath,
   "Lists the plugins of Kafka Connect, or writes their manifests, with Apache's tool.",
   'list|sync-manifests --plugin-path PATH',
+)
+
+export const connectInternalTopics = createScript(
+  internalTopics,
+  "Creates the config, offset and status topics of Kafka Connect, with Apache's tool.",
+  'create --worker-config connect-distributed.properties',
 )
 
 const trogdorUsage = `trogdor.sh ${[...trogdorActions.keys()].join('|')} [options]. ACTION --help lists the options.`

@@ -17,6 +17,7 @@ export const serverScripts: ScriptLoaders = {
   trogdor: async () => (await apache()).trogdor,
   'connect-distributed': async () => (await apache()).connectDistributed,
   'connect-standalone': async () => (await apache()).connectStandalone,
+  'connect-internal-topics': async () => (await apache()).connectInternalTopics,
   'connect-mirror-maker': async () => (await apache()).connectMirrorMaker,
   'connect-plugin-path': async () => (await apache()).connectPluginPath,
 }

@@ -8,7 +8,7 @@ import type { ScriptContext } from '../script.ts'
 import { siblingOfBin } from './directories.ts'
 
 /** The release of Apache Kafka whose programs are fetched. */
-export const kafkaVersion = '4.3.1'
+export const kafkaVersion = '4.4.0'
 const log4jVersion = '2.24.3'
 
 /**

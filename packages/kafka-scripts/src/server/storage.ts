@@ -25,7 +25,7 @@ import {
   saveFormatArguments,
 } from '@trimaran/config/format-arguments'
 
-const release = '4.3-IV0'
+const release = '4.4-IV2'
 
 const quorumOptions = ['standalone', 'no-initial-controllers', 'initial-controllers']
 const commands = {

@@ -47,7 +47,7 @@ function declareTests(
   const met = new Set<RegExp>()
   const options = [...parsed(tool.options).options.keys()]
 
-  test('has the options of Kafka 4.3.1, and those of other releases', async () => {
+  test('has the options of Kafka 4.4.0, and those of other releases', async () => {
     const table = (await scripts[name]()).options
     const own = Object.entries(table).flatMap(([option, { alias }]) => [option, alias ?? option])
     expect(options.filter(option => !own.includes(option))).toEqual([])

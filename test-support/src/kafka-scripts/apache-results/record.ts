@@ -65,7 +65,7 @@ async function resultsOf(name: string, tool: Tool): Promise<string[]> {
 const file = join(import.meta.dirname, 'results.txt')
 const stored = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : []
 const lines = [
-  '# What the tools of Apache Kafka 4.3.1 do with each option beside each action. record.ts writes this file.',
+  '# What the tools of Apache Kafka 4.4.0 do with each option beside each action. record.ts writes this file.',
   '# After an option: + given twice, = an empty value, ? a wrong value, ! left out.',
 ]
 try {

@@ -4,9 +4,9 @@
  */
 export interface Tool {
   readonly mainClass: string
-  /** Every option of Kafka 4.3.1, with a valid value. */
+  /** Every option of Kafka 4.4.0, with a valid value. */
   readonly options: string
-  /** Options of other releases or of our own, which Kafka 4.3.1 does not know. */
+  /** Options of other releases or of our own, which Kafka 4.4.0 does not know. */
   readonly others?: string
   /**
    * A command line for each action, without the cluster address. An optional second line is its
@@ -55,11 +55,17 @@ export const tools: Readonly<Record<string, Tool>> = {
   'kafka-cluster': {
     mainClass: `${java}.ClusterTool`,
     options: `${cluster} ${controller} --config @client --id 7 --include-fenced-brokers`,
-    actions: ['cluster-id', 'list-endpoints', 'unregister --id 7'],
+    actions: [
+      'cluster-id',
+      'list-endpoints',
+      'unregister --id 7',
+      'unregister-controller --id 7',
+      'api-versions',
+    ],
     isCommandFirst: true,
   },
   'kafka-configs': {
-    mainClass: 'kafka.admin.ConfigCommand',
+    mainClass: `${java}.ConfigCommand`,
     options: `${cluster} ${controller} --describe --alter --all --entity-type topics --entity-name orders --entity-default
       --topic orders --broker 1 --broker-defaults --broker-logger 1 --user ann --user-defaults --client app --client-defaults
       --ip 127.0.0.1 --ip-defaults --group billing --client-metrics all --add-config retention.ms=100000000
@@ -96,7 +102,7 @@ export const tools: Readonly<Record<string, Tool>> = {
     mainClass: `${java}.consumer.group.ShareGroupCommand`,
     options: `${cluster} --list --describe --delete --reset-offsets --delete-offsets --group workers --all-groups --topic orders
       --all-topics --members --offsets --state Empty --verbose --to-earliest --to-latest --to-datetime 2020-01-01T00:00:00.000
-      --execute --dry-run --timeout 5000`,
+      --to-offset 1 --to-current --from-file @offsets --export --execute --dry-run --timeout 5000`,
     actions: [
       '--list',
       '--describe --group workers',
@@ -144,7 +150,7 @@ export const tools: Readonly<Record<string, Tool>> = {
   'kafka-metadata-quorum': {
     mainClass: `${java}.MetadataQuorumCommand`,
     options: `${cluster} ${controller} --status --replication --human-readable --controller-id 1
-      --controller-directory-id @topicId --dry-run`,
+      --controller-directory-id @topicId --dry-run --unregister`,
     actions: [
       'describe --status',
       'describe --replication',
@@ -237,7 +243,7 @@ export const tools: Readonly<Record<string, Tool>> = {
     mainClass: `${java}.VerifiableConsumer`,
     options: `${cluster} --topic filled --group-id new% --max-messages 1 --verbose --enable-autocommit --reset-policy earliest
       --consumer.config @client --group-instance-id one --group-protocol classic --group-remote-assignor range
-      --session-timeout 10000 --assignment-strategy org.apache.kafka.clients.consumer.RangeAssignor`,
+      --close-timeout 5000 --session-timeout 10000 --assignment-strategy org.apache.kafka.clients.consumer.RangeAssignor`,
     actions: ['--topic filled --group-id new% --max-messages 1'],
     endless: 'max-messages! topic?',
     isSlow: true,
@@ -246,7 +252,8 @@ export const tools: Readonly<Record<string, Tool>> = {
     mainClass: `${java}.ProducerPerformance`,
     options: `${cluster} --topic filled --num-records 2 --throughput 1000 --record-size 10 --payload-file @client
       --payload-delimiter , --payload-monotonic --producer-props acks=all --command-property acks=all --producer.config @client
-      --warmup-records 1 --reporting-interval 1000 --print-metrics --transactional-id new% --transaction-duration-ms 1000`,
+      --warmup-records 1 --reporting-interval 1000 --print-metrics --transactional-id new% --transaction-duration-ms 1000
+      --key-distribution none --record-key-range 5 --random-seed 1`,
     actions: ['--topic filled --num-records 2 --throughput 1000 --record-size 10'],
     isSlow: true,
   },
