@@ -4,11 +4,12 @@ import { spawnSync } from 'node:child_process'
 import * as fs from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { kafkaVersion } from '../../test-support/src/kafka-version.ts'
 
 const usage = `usage: scripts/apache-kafka/main.ts libs             print the directory of Kafka's jars
        scripts/apache-kafka/main.ts tool NAME ARGS…  run a tool (kafka-topics) or a Java class
 
-KAFKA_VERSION selects the release (default: 4.3.1). Its jars are taken from KAFKA_HOME if that is
+KAFKA_VERSION selects the release (default: ${kafkaVersion}). Its jars are taken from KAFKA_HOME if that is
 the same release. Otherwise Maven downloads them once into the user's cache directory.`
 
 /** The main class of each tool. Its package is looked up, because it differs between releases. */
@@ -45,7 +46,7 @@ const mainClasses: Readonly<Record<string, string>> = {
   'kafka-verifiable-share-consumer': 'VerifiableShareConsumer',
 }
 
-const version = process.env['KAFKA_VERSION'] || '4.3.1'
+const version = process.env['KAFKA_VERSION'] || kafkaVersion
 
 function fail(message: string, exitCode = 1): never {
   process.stderr.write(`${message}\n`)

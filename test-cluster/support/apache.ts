@@ -1,3 +1,4 @@
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { type Outcome, isolatedEnvironment, run, Running, runOk, type RunOptions } from './run.ts'
 
 /** The path of a script that runs Apache Kafka's own tools: `SCRIPT tool kafka-topics ARGS…`. */
@@ -10,7 +11,7 @@ if (!hasApacheKafka) {
 }
 
 /** A tool runs for about a second, so use only the JVM's C1 compiler. */
-const environment = (): NodeJS.ProcessEnv => isolatedEnvironment({ KAFKA_TOOL_TIER: '1' })
+const environment = (): NodeJS.ProcessEnv => isolatedEnvironment({ KAFKA_TOOL_TIER: '1', KAFKA_VERSION: kafkaVersion })
 
 /** Fails unless the tool exits with 0. Some tools do so even after an error: see `stderr`. */
 export const apache = (

@@ -1,3 +1,4 @@
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { installed, isolatedEnvironment, runOk } from './run.ts'
 import { isCiTier } from './tier.ts'
 
@@ -5,7 +6,7 @@ const downloadTimeoutMs = 600_000
 const hint = 'what is written in Java is not tried'
 
 /** The clients and tools of these releases of Apache Kafka are tried. */
-export const apacheVersions = [...(isCiTier ? [] : ['2.8.2', '3.9.1']), '4.3.1']
+export const apacheVersions = [...(isCiTier ? [] : ['2.8.2', '3.9.1']), kafkaVersion]
 
 export const hasJava = (): boolean =>
   installed('java', ['-version'], hint) && installed('mvn', ['--version'], hint)

@@ -7,6 +7,7 @@ import { createSettingsLookup } from '@trimaran/security/settings'
 import { issueCertificate } from '@trimaran/security/test-certificates'
 import { loadTls } from '@trimaran/security/tls-options'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { copyJars, javaArguments, hasJava } from '../../support/java.ts'
 import { installed, runOk } from '../../support/run.ts'
 
@@ -169,7 +170,7 @@ describe.skipIf(!areToolsThere)(
       writeFileSync(at('rules'), rules.join('\n'))
       writeFileSync(at('certificates'), certificates.join('\n'))
       const sources = join(import.meta.dirname, 'clients/java')
-      await copyJars(join(sources, 'pom.xml'), at('jars'), { 'kafka.version': '4.3.1' })
+      await copyJars(join(sources, 'pom.xml'), at('jars'), { 'kafka.version': kafkaVersion })
       const { stdout } = await runOk(
         'java',
         [

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { CliCluster } from '../../support/cli-cluster.ts'
 import { copyJars, javaArguments, hasJava } from '../../support/java.ts'
 import { allocatePorts } from '@trimaran/test-support/ports'
@@ -14,7 +15,7 @@ describe.skipIf(!hasJava())('consoles', () => {
   const jars = mkdtempSync(join(tmpdir(), 'trimaran-consoles-'))
   beforeAll(async () => {
     await copyJars(join(import.meta.dirname, 'clients/java/pom.xml'), jars, {
-      'kafka.version': '4.3.1',
+      'kafka.version': kafkaVersion,
     })
     cluster = await CliCluster.up({ port: await allocatePorts(), nodes: 1 })
   }, timeout)
@@ -33,7 +34,7 @@ describe.skipIf(!hasJava())('consoles', () => {
         // As on Kafka 4, the key is absent, so Kafbat UI derives the version from the feature.
         'inter.broker.protocol.version: null',
         'delete.topic.enable: true',
-        'metadata.version: 30',
+        'metadata.version: 33',
         'may alter: true',
         'quorum leader: 1',
         // A Kafka without an authorizer gives the same error.

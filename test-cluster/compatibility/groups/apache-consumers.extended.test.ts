@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { hasApacheKafka, startApache } from '../../support/apache.ts'
 import { CliCluster } from '../../support/cli-cluster.ts'
 import { allocatePorts } from '@trimaran/test-support/ports'
@@ -6,7 +7,7 @@ import { type Client, migrate, type Nodes, quickHeartbeats, throughKills, Trial 
 
 const start = (tool: string, servers: string, name: string, more: string) =>
   startApache(
-    '4.3.1',
+    kafkaVersion,
     tool,
     `--bootstrap-server ${servers} --topic ${name} --group-id ${name} ${more}`.split(' '),
   )

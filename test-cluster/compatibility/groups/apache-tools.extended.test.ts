@@ -1,5 +1,6 @@
 import { startCluster } from 'trimaran'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { apache, hasApacheKafka, rows, startApache } from '../../support/apache.ts'
 import { until } from '../../support/run.ts'
 
@@ -18,7 +19,7 @@ describe.skipIf(!hasApacheKafka)(
 
     /** Runs a console consumer until it has printed the records, and `meanwhile` is done. */
     async function reading(name: string, line: string, meanwhile: () => Promise<void>) {
-      const running = startApache('4.3.1', name, argsOf(`--topic jobs ${line}`))
+      const running = startApache(kafkaVersion, name, argsOf(`--topic jobs ${line}`))
       try {
         await until(`${name} has read`, () => running.stdout === 'a\nb\nc\n', 60_000)
         await meanwhile()

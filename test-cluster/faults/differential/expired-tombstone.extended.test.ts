@@ -9,6 +9,7 @@ import { startCluster } from 'trimaran'
 import { expect, onTestFinished, test } from 'vitest'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { apache, hasApacheKafka, startApache } from '../../support/apache.ts'
 import { OnePartition } from '../../support/one-partition.ts'
 
@@ -43,7 +44,7 @@ async function startKafka(): Promise<string> {
     const lines = Object.entries(properties).map(each => each.join('='))
     writeFileSync(file, lines.join('\n'))
     await apache('kafka-storage', ['format', '-t', 'tombstoneClusterAAAAAA', '-c', file])
-    const server = startApache('4.3.1', 'kafka.Kafka', [file])
+    const server = startApache(kafkaVersion, 'kafka.Kafka', [file])
     onTestFinished(() => server.kill())
   }
   return `127.0.0.1:${port}`

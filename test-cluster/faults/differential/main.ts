@@ -4,6 +4,7 @@ import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { runOk, seconds } from '../../support/run.ts'
 import { compare, healthViolations, type Result, type Side, sides } from './comparison.ts'
 import { describeResult, publish, type Row } from './report.ts'
@@ -45,7 +46,8 @@ if (options.resume && options.results === undefined) usageError('--resume needs 
 async function findKafkaJars(): Promise<string> {
   const script = process.env['TRIMARAN_APACHE_KAFKA']
   if (!script) usageError('Set TRIMARAN_APACHE_KAFKA (CONTRIBUTING.md) or --side trimaran.')
-  return (await runOk(script, ['libs'], { timeoutMs: downloadTimeoutMs })).stdout.trim()
+  const env = { KAFKA_VERSION: kafkaVersion, ...process.env }
+  return (await runOk(script, ['libs'], { env, timeoutMs: downloadTimeoutMs })).stdout.trim()
 }
 
 const kafkaJars = selectedSides.includes('kafka') ? await findKafkaJars() : ''

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import kafkajs, { type Admin, type Kafka } from 'kafkajs'
 import { expect, onTestFinished, test } from 'vitest'
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { fetchJars, javaEnvironment } from '../../support/apache-programs.ts'
 import { apache, hasApacheKafka, startApache } from '../../support/apache.ts'
 import { hasJava } from '../../support/java.ts'
@@ -43,7 +44,7 @@ async function startKafka(directory: string): Promise<void> {
     transaction.state.log.min.isr=1`,
   )
   await apache('kafka-storage', ['format', '-t', 'oldClusterAAAAAAAAAAAA', '-c', file])
-  const broker = startApache('4.3.1', 'kafka.Kafka', [file])
+  const broker = startApache(kafkaVersion, 'kafka.Kafka', [file])
   onTestFinished(() => broker.kill())
   const responses = (): Promise<unknown> => {
     broker.assertAlive()

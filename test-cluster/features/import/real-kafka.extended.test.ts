@@ -4,6 +4,7 @@ import { loadConfig } from '@trimaran/config/server-config'
 import { snapshotRecords } from '@trimaran/metadata'
 import kafkajs, { type Admin } from 'kafkajs'
 import { expect, onTestFailed, onTestFinished, test } from 'vitest'
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { readKafkaLog } from '../../../packages/kafka-import/src/kafka-log.ts'
 import { convertLog } from '../../../packages/kafka-import/src/quorum-log.ts'
 import { describeTree, temporaryDirectory } from '@trimaran/test-support/kafka-import/kafka-node'
@@ -200,8 +201,8 @@ function expectSnapshotsToAgree(folder: string): void {
 }
 
 test.runIf(hasApacheKafka && hasKcat).each([
-  { version: '4.3.1', controllerIds: [1, 2, 3], hasDynamicQuorum: false, signal: 'SIGTERM' },
-  { version: '4.3.1', controllerIds: [1, 2, 3], hasDynamicQuorum: true, signal: 'SIGKILL' },
+  { version: kafkaVersion, controllerIds: [1, 2, 3], hasDynamicQuorum: false, signal: 'SIGTERM' },
+  { version: kafkaVersion, controllerIds: [1, 2, 3], hasDynamicQuorum: true, signal: 'SIGKILL' },
   { version: '3.9.1', controllerIds: [4], hasDynamicQuorum: false, signal: 'SIGTERM' },
 ])(
   'clients resume after an import of Kafka $version, stopped with $signal',

@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { Operator, recipe, seq } from '../../faults/recipes/operator.ts'
 import { fetchJars, javaEnvironment } from '../../support/apache-programs.ts'
 import { apache, hasApacheKafka, startApache } from '../../support/apache.ts'
@@ -43,7 +44,7 @@ async function formatNode(root: string, name: 'old' | 'new', port: number) {
     file,
     kcat,
     consumeInGroup: (topic: string) => kcat(`-e -X auto.offset.reset=earliest -G billing ${topic}`),
-    async start(server = startApache('4.3.1', 'kafka.Kafka', [file])): Promise<Running> {
+    async start(server = startApache(kafkaVersion, 'kafka.Kafka', [file])): Promise<Running> {
       onTestFinished(() => server.kill())
       const listing = async () => (await run('kcat', ['-L', '-m', '1', '-b', address])).stdout
       await expect.poll(listing, eventually).toContain('1 brokers')

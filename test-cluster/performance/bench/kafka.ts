@@ -4,6 +4,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ClientSecurity } from '@trimaran/client'
 import { must } from '@trimaran/common'
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { clusterId, writeProperties } from '../../faults/differential/cluster.ts'
 import type { Settings } from '../../support/cli-cluster.ts'
 import { Running, runOk } from '../../support/run.ts'
@@ -72,7 +73,8 @@ function nodeSettings(options: KafkaOptions, nodeId: number, data: string): Sett
 
 export async function installKafka(parent: string, port: number): Promise<KafkaInstallation> {
   const script = process.env['TRIMARAN_APACHE_KAFKA'] || join(root, 'scripts/apache-kafka/main.ts')
-  const { stdout } = await runOk(script, ['libs'], { env: process.env, timeoutMs: buildTimeoutMs })
+  const env = { KAFKA_VERSION: kafkaVersion, ...process.env }
+  const { stdout } = await runOk(script, ['libs'], { env, timeoutMs: buildTimeoutMs })
   const jars = stdout.trim()
   const version = /kafka-clients-(\S+)\.jar/.exec(readdirSync(jars).join(' '))?.[1]
   const classPath = join(jars, '*')

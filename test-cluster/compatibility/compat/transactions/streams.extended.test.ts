@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { Prng } from '@trimaran/common'
 import type { ConsumedRecord } from 'trimaran/client'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { CliCluster } from '../../../support/cli-cluster.ts'
 import { copyJars, javaArguments, hasJava } from '../../../support/java.ts'
 import { allocatePorts } from '@trimaran/test-support/ports'
@@ -41,7 +42,7 @@ describe.skipIf(!hasJava())('Kafka Streams with exactly_once_v2', { timeout }, (
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'trimaran-streams-'))
     await copyJars(join(import.meta.dirname, 'streams/pom.xml'), directory, {
-      'kafka.version': '4.3.1',
+      'kafka.version': kafkaVersion,
     })
     cluster = await CliCluster.up({ port: await allocatePorts() })
     probe = new TransactionProbe(cluster.bootstrapServers)

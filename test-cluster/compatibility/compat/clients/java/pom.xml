@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The jars of one version of Apache's Java client: mvn dependency:copy-dependencies -Dkafka.version=4.3.1 -->
+<!-- The jars of one version of Apache's Java client: mvn dependency:copy-dependencies -Dkafka.version=4.4.0 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>trimaran.test</groupId>
