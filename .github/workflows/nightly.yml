@@ -19,7 +19,7 @@ jobs:
         # more-bench need a dedicated machine.
         stages:
           - mutations
-          - coverage-points group-seeds acls scale application-bugs dependency-bugs
+          - coverage-points group-seeds dead-letter-seeds acls scale application-bugs dependency-bugs
           - chaos disks tiering bounds groups
           - tiering-seeds
           - tier-recovery-seeds

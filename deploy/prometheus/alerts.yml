@@ -111,6 +111,13 @@ groups:
           severity: critical
         annotations:
           summary: Produce requests keep timing out or failing.
+      - alert: TrimaranDeadLettersStalled
+        expr: max by (job, namespace) (trimaran_health_condition{rule="deadLettersStalled"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: A share group cannot write to its dead-letter queue.
       - alert: TrimaranTransactionHanging
         expr: max by (job, namespace) (trimaran_health_condition{rule="hanging"}) == 1
         for: 5m

@@ -200,6 +200,12 @@ export const stages: readonly (CommandStage | TestStage)[] = [
   },
   {
     tier: 'extended',
+    name: 'dead-letter-seeds',
+    about: 'a share group with a dead-letter queue in every seed',
+    command: sim('--seeds', '200', '--focus', 'deadLetters'),
+  },
+  {
+    tier: 'extended',
     name: 'disk-seeds',
     about: 'one to three disks per node, with disk faults and replica moves in every seed',
     command: sim('--seeds', '2000', '--focus', 'logDirs', '--seconds', '2'),

@@ -71,6 +71,7 @@ export class TopicAutoCreator {
     name: string,
     origin: ChangeOrigin | null,
     client: MutationQuotaClient | null = null,
+    configs: TopicToCreate['configs'] = [],
   ): Promise<number> {
     const pending = this.#inFlight.get(name)
     if (pending !== undefined) return pending
@@ -78,18 +79,19 @@ export class TopicAutoCreator {
     const creation = waitAtMost(
       this.#clock,
       metadataWaitMs,
-      this.#create(name, origin, client),
+      this.#create(this.#definition(name, configs), origin, client),
     ).then(errorCode => errorCode ?? LEADER_NOT_AVAILABLE)
     this.#inFlight.set(name, creation)
     return creation
   }
 
   async #create(
-    name: string,
+    definition: TopicToCreate,
     origin: ChangeOrigin | null,
     client: MutationQuotaClient | null,
   ): Promise<number> {
-    const topic = this.#fitToClusterSize(this.#definition(name))
+    const { name } = definition
+    const topic = this.#fitToClusterSize(definition)
     const errorCode = await this.#send(topic, origin, internalTopics.has(name) ? null : client)
     if (errorCode !== errorCodes.NONE) {
       this.#allowRetryLater(name)
@@ -100,11 +102,11 @@ export class TopicAutoCreator {
     return LEADER_NOT_AVAILABLE
   }
 
-  #definition(name: string): TopicToCreate {
+  #definition(name: string, configs: TopicToCreate['configs']): TopicToCreate {
     if (name === consumerOffsetsTopic) return this.#config.consumerOffsetsTopic
     if (name === transactionStateTopic) return this.#config.transactionStateTopic
     if (name === shareGroupStateTopic) return this.#config.shareGroupStateTopic
-    return { name, ...this.#config.autoCreated, configs: [] }
+    return { name, ...this.#config.autoCreated, configs }
   }
 
   #fitToClusterSize(topic: TopicToCreate): TopicToCreate {

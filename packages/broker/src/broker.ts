@@ -174,16 +174,17 @@ export class Broker implements MetadataPublisher {
       emit,
       image,
       brokerEpoch,
+      metrics: this.metrics,
       replicas: this.#replicas,
       imageWaiters: this.#imageWaiters,
       producerIds: new ProducerIds({ controller, brokerId: nodeId, brokerEpoch }),
     }
     const propagation = new MetadataPropagation({ ...shared, controller, peers })
     const topicCreator = new TopicAutoCreator({ ...shared, controller, propagation })
-    this.shareState = new ShareState({ ...shared, peers, topicCreator })
-    const { persister } = this.shareState
-    this.shares = new ShareLeader({ ...shared, state: persister, registry: this.metrics.registry })
-    this.#groups = new Groups({ ...shared, persister })
+    const forShares = { ...shared, peers, topicCreator, threads: ports.threads }
+    this.shareState = new ShareState(forShares)
+    this.shares = new ShareLeader({ ...forShares, shareState: this.shareState })
+    this.#groups = new Groups({ ...shared, persister: this.shareState.persister })
     const groups = this.#groups.coordinator
     this.transactions = new Transactions({ ...shared, groups, peers })
     const requestStalls = (this.requestStalls = new RequestStalls(shared))
@@ -212,7 +213,6 @@ export class Broker implements MetadataPublisher {
       recentlyFenced: this.#recentlyFenced,
       propagation,
       topicCreator,
-      metrics: this.metrics,
     }
     this.#dispatcher = new Dispatcher(services, handlers)
     this.#registerGauges(services)
@@ -336,6 +336,7 @@ export class Broker implements MetadataPublisher {
     this.#replicas.onMetadata(delta, image)
     this.#groups.onMetadata(delta, image)
     this.shareState.onMetadata(delta)
+    this.shares.onMetadata()
     this.transactions.onMetadata(image)
     for (const topic of delta.removedTopics.values()) {
       if (!image.topicsByName.has(topic.name)) this.metrics.topicDeleted(topic.name)

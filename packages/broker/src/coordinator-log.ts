@@ -23,7 +23,7 @@ import type {
 import type { BrokerConfig } from './config.ts'
 
 /** The requester of internal reads, which have no connection that could close. */
-const internalRequester: Requester = { closed: false, onClose: () => () => {} }
+export const internalRequester: Requester = { closed: false, onClose: () => () => {} }
 
 export interface ReplicatedLogOptions {
   readonly clock: Clock

@@ -19,7 +19,7 @@ import {
 } from '@trimaran/protocol'
 import type { AppendPartition } from '@trimaran/replication'
 import type { HandlerContext } from './api/context.ts'
-import { topicConfig } from './topic-configs.ts'
+import { batchRules } from './batch-rules.ts'
 import { partitionOf } from './topics.ts'
 
 type Request = RequestOf<typeof apis.produce>
@@ -90,7 +90,7 @@ function checkTopic(
     return { name, topicId, topic, partitionData, outcomes: partitionData.map(() => outcome) }
   }
   const outcomes: BatchOutcome[] = []
-  const rules = batchRules(topic, context)
+  const rules = batchRules(topic, context.header.apiVersion, context)
   for (const { index: partition, records: batch } of partitionData) {
     if (partitionOf(topic, partition) === undefined) outcomes.push(unknownPartition)
     else if (batch !== null && needsCodec(batch, rules)) {
@@ -132,25 +132,6 @@ function validateAcksAndTopic(
   if (topic === undefined || !internalTopics.has(topic.name)) return null
   const errorMessage = `${topic.name} is an internal topic that only brokers can write to`
   return { errorCode: errorCodes.INVALID_TOPIC_EXCEPTION, errorMessage }
-}
-
-function batchRules(topic: TopicImage, context: HandlerContext): BatchRules {
-  const config = topicConfig(context.image(), context.config, context.nodeId, topic.name)
-  const type = config.compressionType
-  return {
-    apiVersion: context.header.apiVersion,
-    maxMessageBytes: config.maxMessageBytes,
-    maxDecompressedMessageBytes: config.maxDecompressedMessageBytes,
-    compactedTopic: config.cleanupPolicy.includes('compact'),
-    timestampBeforeMaxMs: config.messageTimestampBeforeMaxMs,
-    timestampAfterMaxMs: config.messageTimestampAfterMaxMs,
-    timestampType: config.messageTimestampType === 'LogAppendTime' ? 'logAppendTime' : 'createTime',
-    nowMs: context.clock.wallMs(),
-    // Recompression decompresses without a size limit, so the batch must be inspected first.
-    inspectCompressed: context.config.inspectCompressed || type !== 'producer',
-    codec: type === 'producer' ? null : type === 'uncompressed' ? 'none' : type,
-    level: type === 'gzip' ? config.compressionGzipLevel : config.compressionZstdLevel,
-  }
 }
 
 function applyCheckResults(

@@ -247,7 +247,7 @@ test('DescribeConfigs lists every key when none is named, without synonyms unles
     includeSynonyms: false,
   })
   expect(response.results).toHaveLength(2)
-  expect(response.results[0]?.configs).toHaveLength(36)
+  expect(response.results[0]?.configs).toHaveLength(37)
   expect(response.results[1]?.configs.length).toBeGreaterThan(200)
   expect(response.results[1]?.configs.every(config => config.synonyms.length === 0)).toBe(true)
 })

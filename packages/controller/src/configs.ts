@@ -34,6 +34,7 @@ import {
   success,
   tooManyRecords,
 } from './cluster.ts'
+import { deadLetterUpgradeFor } from './dead-letter-feature.ts'
 import { checkGroup, checkGroupConfigs, GroupConfigBudget } from './group-configs.ts'
 import {
   changePartition,
@@ -383,6 +384,7 @@ export function alterConfigs(
   }
   if (validateOnly || records.length === 0)
     return { records: [], response: { resources: responses } }
+  records.unshift(...deadLetterUpgradeFor(cluster.image, records))
   return { records: withPartitionChanges(cluster, records), response: { resources: responses } }
 }
 

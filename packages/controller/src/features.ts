@@ -2,6 +2,7 @@ import {
   type ControllerRequests,
   type Feature,
   collectFeatures,
+  formatVersionOf,
   groupsFormatVersion,
   type MetadataRecord,
   type CallOutcome,
@@ -10,6 +11,7 @@ import {
   untilAllAreUpgraded,
 } from '@trimaran/metadata'
 import { type Cluster, type Decision, failure, findDuplicates, success } from './cluster.ts'
+import { formatUpgradeBlocker, withFormatUpgrade } from './format-version.ts'
 import { updateSchemaIds } from './schema-id-updates.ts'
 
 type Request = ControllerRequests['updateFeatures']['request']
@@ -19,7 +21,7 @@ type Update = Request['updates'][number]
 const unknownFeature = { minVersion: 0, maxVersion: 0, finalizedVersion: 0 }
 
 function validateUpdate(
-  { image }: Cluster,
+  cluster: Cluster,
   update: Update,
   feature: Feature | undefined,
 ): string | null {
@@ -35,9 +37,12 @@ function validateUpdate(
   }
   if (level < finalizedVersion && !allowsDowngrade)
     return 'It is lower than the current version, so the request must allow a downgrade.'
-  return image.formatVersion < groupsFormatVersion
-    ? `The feature cannot be enabled ${untilAllAreUpgraded}.`
-    : null
+  const { formatVersion } = cluster.image
+  if (formatVersion < groupsFormatVersion)
+    return `The feature cannot be enabled ${untilAllAreUpgraded}.`
+  const required = formatVersionOf({ kind: 'featureLevel', name, level })
+  const blocker = required > formatVersion ? formatUpgradeBlocker(cluster, required) : null
+  return blocker && `This version is unavailable ${blocker}.`
 }
 
 /**
@@ -65,7 +70,10 @@ function updateLevels(cluster: Cluster, { updates, validateOnly }: Request): Dec
     if (level !== (feature ?? unknownFeature).finalizedVersion)
       records.push({ kind: 'featureLevel', name, level })
   }
-  return { records: validateOnly ? [] : records, response: success }
+  return {
+    records: validateOnly ? [] : withFormatUpgrade(cluster.image, records),
+    response: success,
+  }
 }
 
 export function updateFeatures(

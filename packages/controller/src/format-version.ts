@@ -1,7 +1,11 @@
 import { assert } from '@trimaran/common'
 import {
+  deadLetterFormatVersion,
+  deadLetterShareVersion,
   defaultFormatVersion,
   formatVersionOf,
+  groupIdsWithConfigs,
+  hasDeadLetterQueue,
   type Image,
   type MetadataRecord,
   newestFormatVersion,
@@ -46,14 +50,24 @@ export function formatUpgradeBlocker(cluster: Cluster, version: number): string 
     : null
 }
 
-/** Returns the record that upgrades the metadata format, if all nodes support a newer one. */
+/** Returns the records that upgrade the metadata format, if all nodes support a newer one. */
 export function upgradeFormatVersion(cluster: Cluster): MetadataRecord[] {
   // An existing tier keeps its format by default, so that the cluster can be rolled back.
   const upgradesTier = cluster.image.tier !== null && cluster.config.upgradesTierFormat === true
   const target = upgradesTier ? packedTierFormatVersion : defaultFormatVersion
-  if (cluster.image.formatVersion >= target) return []
+  if (cluster.image.formatVersion >= target) return upgradeImportedDeadLetters(cluster)
   const version = Math.min(commonFormatVersion(cluster), target)
   return version > cluster.image.formatVersion ? [{ kind: 'formatVersion', version }] : []
+}
+
+/** The format that the cluster must have before it can write the records. */
+export const requiredFormatVersion = (image: Image, records: readonly MetadataRecord[]): number =>
+  records.reduce((version, each) => Math.max(version, formatVersionOf(each)), image.formatVersion)
+
+/** Prepends the format upgrade that the records need, which `formatUpgradeBlocker` must allow. */
+export function withFormatUpgrade(image: Image, records: MetadataRecord[]): MetadataRecord[] {
+  const version = requiredFormatVersion(image, records)
+  return version > image.formatVersion ? [{ kind: 'formatVersion', version }, ...records] : records
 }
 
 /**
@@ -63,4 +77,27 @@ export function upgradeFormatVersion(cluster: Cluster): MetadataRecord[] {
 export function assertReadable(formatVersion: number, record: MetadataRecord): void {
   const isReadable = record.kind === 'formatVersion' || formatVersionOf(record) <= formatVersion
   assert(isReadable, 'cannot write a record that requires a newer format version')
+}
+
+export const enableDeadLetters = (image: Image): MetadataRecord[] =>
+  withFormatUpgrade(image, [
+    { kind: 'featureLevel', name: 'share.version', level: deadLetterShareVersion },
+  ])
+
+/** Avoids a scan of all groups in every maintenance step. */
+const configsWithoutQueues = new WeakSet<Image['configs']>()
+
+/**
+ * An import from Kafka cannot raise the format itself, because its result must not depend on
+ * configs that were set and deleted again.
+ */
+function upgradeImportedDeadLetters(cluster: Cluster): MetadataRecord[] {
+  const { image } = cluster
+  if (image.featureLevels.has('share.version') || configsWithoutQueues.has(image.configs)) return []
+  if (groupIdsWithConfigs(image).some(groupId => hasDeadLetterQueue(image, groupId)))
+    return formatUpgradeBlocker(cluster, deadLetterFormatVersion) === null
+      ? enableDeadLetters(image)
+      : []
+  configsWithoutQueues.add(image.configs)
+  return []
 }

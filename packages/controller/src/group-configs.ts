@@ -3,6 +3,8 @@
  */
 import {
   brokerConfigLayers,
+  deadLetterTopicKey,
+  parseDeadLetterSettings,
   groupOverridesProblem,
   groupsFormatVersion,
   groupIdsWithConfigs,
@@ -11,6 +13,7 @@ import {
   untilAllAreUpgraded,
 } from '@trimaran/metadata'
 import { type Cluster, failure, success } from './cluster.ts'
+import { checkDeadLetterTopic } from './dead-letter-feature.ts'
 
 /**
  * Every node keeps all group configs in memory. This allows about 58,000 groups with 40-character
@@ -19,8 +22,8 @@ import { type Cluster, failure, success } from './cluster.ts'
 export const groupSettingsBytesMax = 32 * 2 ** 20
 /** A map of overrides uses about 500 B, plus up to 2 B per character of the group ID. */
 const estimatedBytes = (groupId: string): number => 500 + 2 * groupId.length
-/** The longest valid value, a full ISO 8601 duration, has about 90 characters without padding. */
-const valueLengthMax = 128
+/** Apart from a topic name, the longest valid value is an ISO 8601 duration of 90 characters. */
+const valueLengthMax = (name: string): number => (name === deadLetterTopicKey ? 249 : 128)
 
 export function checkGroup(image: Image, groupId: string): CallOutcome {
   if (groupId === '') return failure('INVALID_REQUEST', 'Default group resources are not allowed.')
@@ -33,11 +36,12 @@ export function checkGroup(image: Image, groupId: string): CallOutcome {
  * were set or deleted.
  */
 export function checkGroupConfigs(
-  { image, config }: Cluster,
+  cluster: Cluster,
   overrides: ReadonlyMap<string, string>,
   changed: readonly string[],
 ): CallOutcome {
-  const tooLongKey = changed.find(name => (overrides.get(name)?.length ?? 0) > valueLengthMax)
+  const { image, config } = cluster
+  const tooLongKey = changed.find(name => (overrides.get(name)?.length ?? 0) > valueLengthMax(name))
   const problem =
     tooLongKey === undefined
       ? groupOverridesProblem(
@@ -45,8 +49,10 @@ export function checkGroupConfigs(
           changed,
           brokerConfigLayers(image, config.staticBrokerConfig, null),
         )
-      : `The value of ${tooLongKey} has more than ${valueLengthMax} characters.`
-  return problem === null ? success : failure('INVALID_CONFIG', problem)
+      : `The value of ${tooLongKey} has more than ${valueLengthMax(tooLongKey)} characters.`
+  if (problem !== null) return failure('INVALID_CONFIG', problem)
+  if (!changed.includes(deadLetterTopicKey)) return success
+  return checkDeadLetterTopic(cluster, parseDeadLetterSettings(overrides).topicName)
 }
 
 /**

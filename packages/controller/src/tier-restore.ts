@@ -28,6 +28,7 @@ import {
   recordsPerOperationMax,
   tooManyRecords,
 } from './cluster.ts'
+import { formatUpgradeBlocker, requiredFormatVersion, withFormatUpgrade } from './format-version.ts'
 import { removeTopic } from './deletion.ts'
 import { placePartitions } from './placement.ts'
 import { newPartitionRecord } from './topic-assignments.ts'
@@ -139,11 +140,17 @@ function missingRecords(cluster: Cluster, bytes: Uint8Array): Result {
   // operator has changed since, such as a revocation.
   if (cluster.image.topicsById.size > 0) return []
   const missing = records.filter(record => !isPresent(cluster.image, record))
+  const required = requiredFormatVersion(cluster.image, missing)
+  const blocker =
+    required > cluster.image.formatVersion ? formatUpgradeBlocker(cluster, required) : null
+  if (blocker !== null)
+    return failure('UNSUPPORTED_VERSION', `The backup cannot be restored ${blocker}.`)
   // The ACLs keep their original IDs, because the ACLs that `quorum recover` adds to lock down a
   // cluster are recognized by ID.
   const created = createAcls(cluster, { acls: missing.filter(record => record.kind === 'acl') })
   const rejection = [created.response, ...created.response.results].find(isFailure)
-  return rejection ?? [...created.records, ...missing.filter(({ kind }) => kind !== 'acl')]
+  const others = missing.filter(({ kind }) => kind !== 'acl')
+  return rejection ?? withFormatUpgrade(cluster.image, [...created.records, ...others])
 }
 
 /** True if the metadata already has the record's effect. */

@@ -209,3 +209,48 @@ describe('features', () => {
     ).toMatchObject({ errorCode: INVALID_UPDATE_VERSION })
   })
 })
+
+describe('dead-letter queues', () => {
+  const key = 'errors.deadletterqueue.topic.name'
+  const config = { formatVersions: () => new Map([[1, 5]]) }
+  const upgraded = () => TestCluster.of([1], { config })
+  const stateOf = ({ image }) => [image.formatVersion, featureLevelOf(image, 'share.version')]
+  const name = async (cluster, topic) => (await alter(cluster, 'g', { [key]: topic })).errorCode
+
+  test('only the first valid topic name raises the format and share.version', async () => {
+    const cluster = await upgraded()
+    expect(await name(cluster, '')).toBe(NONE)
+    for (const topic of [' __consumer_offsets', 'dlq/a', 'd'.repeat(250)])
+      expect(await name(cluster, topic)).toBe(INVALID_CONFIG)
+    expect(stateOf(cluster)).toEqual([2, 1])
+    expect(await name(cluster, 'd'.repeat(249))).toBe(NONE)
+    expect(stateOf(cluster)).toEqual([5, 2])
+    expect(await name(cluster, 'dlq.b')).toBe(NONE)
+  })
+
+  test('they are refused while a node runs an older release', async () => {
+    const cluster = await start()
+    expect(await name(cluster, 'dlq.a')).toBe(UNSUPPORTED_VERSION)
+    expect((await update(cluster, [['share.version', 2]])).errorCode).toBe(INVALID_UPDATE_VERSION)
+    expect(stateOf(cluster)).toEqual([2, 1])
+  })
+
+  test('an imported queue raises them too', async () => {
+    const cluster = await upgraded()
+    cluster.log.append([
+      { kind: 'config', resourceType: 'group', resourceName: 'g', key, value: 'dlq.a' },
+    ])
+    const next = new TestCluster({ after: cluster, config })
+    next.activate()
+    await next.beat(1)
+    expect(stateOf(next)).toEqual([5, 2])
+  })
+
+  test('a group config does not undo a downgrade', async () => {
+    const cluster = await upgraded()
+    await update(cluster, [['share.version', 2]])
+    expect(stateOf(cluster)).toEqual([5, 2])
+    await update(cluster, [['share.version', 1]])
+    expect(await name(cluster, 'dlq.a')).toBe(UNSUPPORTED_VERSION)
+  })
+})

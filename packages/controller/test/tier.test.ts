@@ -475,3 +475,20 @@ describe('recovery elections with offsets 0 to 99 tiered in epoch 0', () => {
     expect(await elect(first, second, true)).toBe(withTier)
   })
 })
+
+test.for([
+  [5, 'NONE'],
+  [4, 'UNSUPPORTED_VERSION'],
+])('restoring share.version 2 on nodes with format %d returns %s', async ([version, expected]) => {
+  const cluster = await start(enabled, [5, version])
+  await cluster.topic('orders', [[1, 2]], { 'remote.storage.enable': 'true' })
+  await cluster.request('deleteTopics', { topics: [{ name: 'orders', topicId: null }] })
+  cluster.log.append([{ kind: 'tier', tier: { ...cluster.image.tier, state: 'restoring' } }])
+  const formatVersions = () => new Map([1, 2].map(id => [id, version]))
+  const next = new TestCluster({ after: cluster, config: { formatVersions } })
+  next.activate()
+  const records = encodeRecords([{ kind: 'featureLevel', name: 'share.version', level: 2 }])
+  const request = { tierId: next.image.tier.id, records, topics: [] }
+  expect(await call(next, 'restoreMetadata', request)).toBe(expected)
+  expect(next.image.formatVersion).toBe(version)
+})

@@ -59,6 +59,12 @@ export class ShareCoordinator {
     return shard.stored.byName.get(name)?.value ?? { startOffset: -1, stateBatches: [] }
   }
 
+  /** Yields the share partitions with records that wait for the dead-letter queue. */
+  *archivingPartitions(): Generator<SharePartitionKey> {
+    for (const shard of this.#shards.values())
+      if (shard.availabilityErrorCode === errorCodes.NONE) yield* shard.stored.archiving.values()
+  }
+
   topicsDeleted(topicIds: ReadonlySet<TopicId>): void {
     for (const shard of this.#shards.values()) shard.topicsDeleted(topicIds)
   }

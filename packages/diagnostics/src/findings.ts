@@ -19,6 +19,7 @@ import {
   nodeWarnings,
   writesRejected,
 } from './findings/service.ts'
+import { deadLettersStalled } from './findings/dead-letters.ts'
 import { fetchStalled, produceStalled } from './findings/stalled-requests.ts'
 import { tierConflict, tierFailing, tierLag, tierUnavailable } from './findings/tier.ts'
 import type { Remedies } from './remedies.ts'
@@ -44,6 +45,7 @@ const rules: Readonly<Record<HealthRuleName, HealthRule>> = {
   // These symptoms follow the outages that can explain them.
   fetchStalled,
   produceStalled,
+  deadLettersStalled,
   hanging: hangingTransactions,
   stuck: stalledGroups,
   tierFailing,

@@ -93,6 +93,7 @@ export interface ReplicaProblem {
    * committed records that the partition lacks. `restored`: an operator has restored such a
    * directory. `logDirFull`: the replica is in a full directory of a node that has several.
    * `fetchStalled` and `produceStalled`: such requests keep failing, for any reason.
+   * `deadLettersStalled`: a share group's records cannot be written to its dead-letter queue.
    * The rules ignore kinds that a later release adds.
    */
   readonly kind: string
@@ -101,6 +102,8 @@ export interface ReplicaProblem {
   /** The fetch offset and last error of a stall, as in the broker's `StalledPartition`. */
   readonly offset?: number
   readonly error?: string
+  /** The share group of a dead-letter stall. Empty if the caller may not describe it. */
+  readonly group?: string
 }
 
 export interface MirrorSnapshot {

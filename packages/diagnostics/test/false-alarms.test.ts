@@ -228,6 +228,11 @@ const situations = {
     fires: withProblem('produceStalled', 0),
     quiet: { 'a past stall': pastStall('produce') },
   },
+  // broker/test/share/dead-letters.ci.test.ts
+  deadLettersStalled: {
+    fires: withProblem('deadLettersStalled', 0),
+    quiet: { 'a problem of an unknown kind': withProblem('deadLettersDelayed', 0) },
+  },
   // The next two: broker/test/stalls.ci.test.ts
   hanging: {
     fires: after(hanging),

@@ -1,4 +1,5 @@
 /** The features of a cluster and their levels (KIP-584). */
+import { deadLetterShareVersion } from './configs/dead-letter-settings.ts'
 import type { Settings } from './configs/settings.ts'
 import { groupsFormatVersion } from './format-version.ts'
 import type { Image } from './image-types.ts'
@@ -12,7 +13,7 @@ export interface Feature {
 
 /**
  * UpdateFeatures turns these on (1) and off (0): consumer groups (KIP-848) and share groups
- * (KIP-932).
+ * (KIP-932). Level 2 of `share.version` adds dead-letter queues (KIP-1191).
  */
 export const toggleableFeatures = ['group.version', 'share.version'] as const
 export type ToggleableFeature = (typeof toggleableFeatures)[number]
@@ -52,7 +53,7 @@ export const collectFeatures = (image: Image, settings: Settings): readonly Feat
   ...toggleableFeatures.map(name => ({
     name,
     minVersion: 0,
-    maxVersion: 1,
+    maxVersion: name === 'share.version' ? deadLetterShareVersion : 1,
     finalizedVersion: featureLevelOf(image, name),
   })),
 ]

@@ -1,3 +1,4 @@
+import { deadLetterShareVersion } from './configs/dead-letter-settings.ts'
 import type { MetadataRecord } from './records.ts'
 
 /**
@@ -60,12 +61,22 @@ const formatVersions: Readonly<Record<MetadataRecord['kind'], number>> = {
 /** The format that introduced consumer groups, share groups, group configs and feature levels. */
 export const groupsFormatVersion = 2
 
+/**
+ * The format that dead-letter queues need. It excludes nodes that know neither their states in
+ * `__share_group_state` nor their inter-node calls.
+ */
+export const deadLetterFormatVersion = 5
+
 /** The suffix of error messages for operations that need a newer metadata format. */
 export const untilAllAreUpgraded =
   'until all voters and registered brokers are up and run this release'
 
 /** Group configs need format 2, because a format 1 node would misread them as broker configs. */
-export const formatVersionOf = (record: MetadataRecord): number =>
-  record.kind === 'config' && record.resourceType === 'group'
-    ? groupsFormatVersion
-    : formatVersions[record.kind]
+export function formatVersionOf(record: MetadataRecord): number {
+  if (record.kind === 'config' && record.resourceType === 'group') return groupsFormatVersion
+  const enablesDeadLetters =
+    record.kind === 'featureLevel' &&
+    record.name === 'share.version' &&
+    record.level >= deadLetterShareVersion
+  return enablesDeadLetters ? deadLetterFormatVersion : formatVersions[record.kind]
+}

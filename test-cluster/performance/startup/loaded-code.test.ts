@@ -26,6 +26,7 @@ const unusedFeatures = {
   'the console': /packages\/(console|web|admin)\/src\/|@bufbuild/,
   'the schema registry': /packages\/(registry|schema)\/src\/|server\/src\/(registry|in-process)\//,
   'consumer groups': /coordinator\/src\/(group\/|consumer\/heartbeat)/,
+  'dead-letter queues': /broker\/src\/dead-letters\//,
   'share groups': /coordinator\/src\/share\/|share-state-shard|share\/share-partition/,
   transactions: /coordinator\/src\/transaction\/transaction-shard/,
   'diagnostic text': /packages\/diagnostics\/src\//,

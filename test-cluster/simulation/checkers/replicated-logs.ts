@@ -8,6 +8,7 @@ import {
 import { batchSizeBytes, type DecodedRecord, readBatchHeader } from '@trimaran/protocol'
 import type { NodeView, ReplicaView } from './cluster-view.ts'
 import { CommittedLog, type LogWatch, Mirror, noIncarnation } from './committed-log.ts'
+import { deadLetterTopic } from './groups/records.ts'
 import type { StoredBatch } from './stored-batch.ts'
 import { checkRemains, noteExpired } from './compacted-replicas.ts'
 import { LogStarts } from './log-starts.ts'
@@ -151,7 +152,8 @@ export class ReplicatedLogs {
     const { topicId, topicName, partition } = replica
     let log = this.logs.get(topicId, partition)
     if (log === undefined) {
-      const readValue = topicName.startsWith('__') ? null : this.#readValue
+      const isWrittenByBrokers = topicName.startsWith('__') || topicName === deadLetterTopic
+      const readValue = isWrittenByBrokers ? null : this.#readValue
       log = new CommittedLog(replica, readValue, this.#compacts, this.watches)
       log.isCompacted = this.#compactedTopics.has(topicId)
       this.logs.set(topicId, partition, log)

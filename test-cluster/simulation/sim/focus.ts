@@ -63,6 +63,16 @@ const busy = (swarm: Swarm): Swarm => ({
   compaction: null,
 })
 
+const withGroupFaults = (swarm: Swarm): Swarm => ({
+  ...hurried(swarm),
+  topics: swarm.topics.slice(0, 2),
+  producers: Math.min(swarm.producers, 2),
+  consumers: 0,
+  members: swarm.transactions === null ? 2 : 0,
+  hasAdmin: true,
+  faults: [series(['kill', 'stop', 'cut', 'pause', 'bridge', 'cut-clients'], 500, 3_000)],
+})
+
 /** Uses the shipped timeouts and healthy disks, so that no acks=1 record may be lost. */
 const underAcksOne = (swarm: Swarm): Swarm => ({
   ...withoutTimeouts(
@@ -166,15 +176,10 @@ const focuses = {
    * Groups of every type lose members, coordinators and leaders, while their topics are expanded,
    * deleted and recreated.
    */
-  groups: swarm => ({
-    ...hurried(swarm),
-    topics: swarm.topics.slice(0, 2),
-    producers: Math.min(swarm.producers, 2),
-    consumers: 0,
-    members: swarm.transactions === null ? 2 : 0,
-    hasAdmin: true,
-    faults: [series(['kill', 'stop', 'cut', 'pause', 'bridge', 'cut-clients'], 500, 3_000)],
-  }),
+  groups: withGroupFaults,
+
+  /** Like `groups`, and the share group has a dead-letter queue. */
+  deadLetters: withGroupFaults,
 
   /** The workload and other programs fill up volumes. Other faults are rare. */
   volumes: swarm => ({

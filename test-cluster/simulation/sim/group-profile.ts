@@ -19,8 +19,12 @@ export interface GroupProfile extends ShareRules {
   readonly resets: boolean
 }
 
-/** `isFocus` enables every group type and replaces members more often. */
-export function withGroups(swarm: Swarm, random: Prng, isFocus: boolean): Swarm {
+export const isGroupFocus = (focus: string | undefined): boolean =>
+  focus === 'groups' || focus === 'deadLetters'
+
+/** A focus on groups enables every group type and replaces members more often. */
+export function withGroups(swarm: Swarm, random: Prng, focus: string | undefined): Swarm {
+  const isFocus = isGroupFocus(focus)
   const types = isFocus ? 'both' : random.pick(['consumer', 'share', 'both'] as const)
   const sessionTimeoutMs = random.pick([1_000, 2_500])
   const groups: GroupProfile = {
@@ -36,6 +40,7 @@ export function withGroups(swarm: Swarm, random: Prng, isFocus: boolean): Swarm 
     lockMs: random.pick([1_000, 2_000]),
     deliveryLimit: random.pick([2, 3, 5, 10]),
     readsCommitted: random.chance(1, 2),
+    ...(focus === 'deadLetters' && { deadLetters: random.pick(['copies', 'headers'] as const) }),
   }
   const isAmbushed = swarm.faults.some(({ kinds }) => kinds.includes('strike-deciding'))
   return {

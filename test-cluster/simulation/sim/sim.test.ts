@@ -50,13 +50,13 @@ test('clusters satisfy every invariant under faults and recover afterward', slow
   expect(await unmet({}, wanted)).toEqual([])
 })
 
-test.for(focusNames.filter(name => !['access', 'groups', 'tierRecovery', 'mirror'].includes(name)))(
-  'clusters satisfy every invariant with the focus %s',
-  slow,
-  async focus => {
-    expect(await unmet({ focus }, { ackedRecords: 50, faults: 3 })).toEqual([])
-  },
-)
+test.for(
+  focusNames.filter(
+    name => !['access', 'deadLetters', 'groups', 'tierRecovery', 'mirror'].includes(name),
+  ),
+)('clusters satisfy every invariant with the focus %s', slow, async focus => {
+  expect(await unmet({ focus }, { ackedRecords: 50, faults: 3 })).toEqual([])
+})
 
 test(
   'partitions are reassigned among five brokers under faults, and every reassignment ends',

@@ -1,7 +1,7 @@
 /** Selects the optional features of a seed, and applies the run's focus and trims. */
 import type { Prng } from '@trimaran/common'
 import { drawFocus, focused, type FocusName } from './focus.ts'
-import { withGroups } from './group-profile.ts'
+import { isGroupFocus, withGroups } from './group-profile.ts'
 import { withLogDirs, withLogDirStress } from './log-dirs/profile.ts'
 import { withLinkScenario, withWideAreaLinks } from './network-profiles.ts'
 import { withOperators } from './operators/profile.ts'
@@ -43,7 +43,7 @@ function drawFeatures(streams: Streams, options: SwarmOptions, focus: FocusName 
   const draw = (random: Prng, oneIn: number): boolean =>
     random.chance(1, isStorageFocus ? 2 * oneIn : oneIn) && (isStorageFocus || focus === undefined)
   // These are drawn even if an option overrides them, so that the rest of the stream is the same.
-  const groups = draw(streams.groups, 4) || focus === 'groups'
+  const groups = draw(streams.groups, 4) || isGroupFocus(focus)
   const operators = draw(streams.operators, 2) || focus === 'operators'
   return {
     groups: options.groups ?? groups,
@@ -78,7 +78,7 @@ export function selectSwarm(streams: Streams, options: SwarmOptions): Swarm {
   if (focus === 'tiering') swarm = withTieringStress(swarm, streams.tiering)
   if (has.threads) swarm = withThreads(swarm, streams.threads)
   if (has.adaptiveTimeouts) swarm = withoutTimeouts(swarm)
-  if (has.groups) swarm = withGroups(swarm, streams.groups, focus === 'groups')
+  if (has.groups) swarm = withGroups(swarm, streams.groups, focus)
   if (has.smallBudgets) swarm = withSmallBudgets(swarm, streams.budgets)
   if (focus === 'logDirs') swarm = withLogDirStress(swarm, streams.logDirs, has.operators)
   else if (has.logDirs) swarm = withLogDirs(swarm, streams.logDirs)

@@ -1,5 +1,5 @@
 import type { Prng } from '@trimaran/common'
-import { shareStateTopic } from '../checkers/groups/records.ts'
+import { deadLetterTopic, shareStateTopic } from '../checkers/groups/records.ts'
 import { offsetsTopic, stateTopic } from '../checkers/transactions/records.ts'
 import type { Operation } from './client-progress.ts'
 import { Admin, churnTopic } from './clients/admin.ts'
@@ -135,6 +135,15 @@ export class Workload {
     // configs.
     if (this.groups !== null) await this.groups.admin.configure()
     for (const topic of this.#swarm.topics) await this.admin.create(topic)
+    if (this.#swarm.groups?.deadLetters !== undefined) {
+      const configs = [{ name: 'errors.deadletterqueue.group.enable', value: 'true' }]
+      await this.admin.create({
+        name: deadLetterTopic,
+        partitionCount: 2,
+        replicationFactor: 3,
+        configs,
+      })
+    }
     if ((this.#swarm.operators?.bootstrapMode ?? 'together') !== 'together') {
       for (const nodeId of votersOf(this.#swarm)) await this.admin.makeVoter(nodeId)
     }

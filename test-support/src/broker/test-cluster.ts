@@ -206,6 +206,10 @@ export class TestCluster {
       awaitMetadata: (to, request) => call(to, broker => broker.awaitMetadata(request)),
       shareState: (to, request) => call(to, broker => broker.shareState.serve(request)),
       endOffsets: (to, request) => call(to, async broker => broker.shareState.endOffsets(request)),
+      appendDeadLetters: (to, request) =>
+        call(to, broker => broker.shares.appendDeadLetters(request)),
+      resumeDeadLetters: (to, request) =>
+        call(to, async broker => broker.shares.resumeDeadLetters(request)),
       writeMarkers: (to, request) => call(to, broker => broker.transactions.writeMarkers(request)),
     }
   }

@@ -62,7 +62,13 @@ export const describeNode = handler({
 function visibleNodeDetails(request: Request, context: AdminContext): Response['node'] {
   const { replicaProblems = [], ...details } = context.inspection.nodeDetails()
   const isVisible = (topic: string): boolean => context.caller.isAllowed('describe', 'topic', topic)
-  const visible = replicaProblems.filter(({ topic }) => isVisible(topic))
+  const visible = replicaProblems
+    .filter(({ topic }) => isVisible(topic))
+    .map(each =>
+      each.group && !context.caller.isAllowed('describe', 'group', each.group)
+        ? { ...each, group: '' }
+        : each,
+    )
   const hasHiddenTopics =
     visible.length < replicaProblems.length ||
     ![...context.image().topicsByName.keys()].every(isVisible)

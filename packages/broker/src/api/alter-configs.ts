@@ -10,6 +10,7 @@ import {
 } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { awaitFormatVersion } from './cluster-format.ts'
+import { authorizeDeadLetterChanges } from './dead-letter-access.ts'
 import { forwardChange } from './forward-change.ts'
 import { findDuplicates } from './duplicates.ts'
 import type { AdminContext } from './context.ts'
@@ -75,6 +76,17 @@ const toResourceKey = (resource: {
   readonly resourceName: string
 }): string => `${resource.resourceType} ${resource.resourceName}`
 
+function authorizePlan(
+  { resourceType, resourceName, plan }: RequestedResource,
+  context: AdminContext,
+): RequestedResource['plan'] {
+  if (resourceType !== resourceTypes.group || plan.kind === 'rejected') return plan
+  const outcome = authorizeDeadLetterChanges(resourceName, plan.changes, context)
+  return 'changes' in outcome
+    ? { ...plan, ...outcome }
+    : rejectedPlan(outcome.errorMessage ?? '', outcome.errorCode)
+}
+
 /** Returns one response per resource. Duplicate resources are rejected. */
 export async function alterResources(
   requested: readonly RequestedResource[],
@@ -96,7 +108,7 @@ export async function alterResources(
             `Group configs are not supported ${untilAllAreUpgraded}.`,
             errorCodes.UNSUPPORTED_VERSION,
           )
-        : resource.plan
+        : authorizePlan(resource, context)
     const kind = configResourceType(resourceType)
     if (plan.kind === 'rejected')
       responses.set(toResourceKey(resource), { ...plan, resourceType, resourceName })

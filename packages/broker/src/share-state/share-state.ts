@@ -143,6 +143,10 @@ export class ShareState {
     return this.#coordinator.deliveryStateOf(key)
   }
 
+  archivingPartitions(): Iterable<SharePartitionKey> {
+    return this.#coordinator.archivingPartitions()
+  }
+
   onMetadata({ removedTopics }: Delta): void {
     if (removedTopics.size > 0) this.#coordinator.topicsDeleted(new Set(removedTopics.keys()))
   }

@@ -3,7 +3,7 @@
  * record.
  */
 import type { Offset } from '@trimaran/common'
-import { deliveryStates } from '@trimaran/coordinator'
+import { deliveryStates, isArchivingState } from '@trimaran/coordinator'
 
 const { available, acknowledged, archived } = deliveryStates
 
@@ -46,6 +46,9 @@ export const undeliveredRun = (first: Offset, last: Offset): Run => ({
 })
 
 export const isTerminal = ({ state }: Run): boolean => state === acknowledged || state === archived
+
+/** True for records that wait to be written to the dead-letter queue. */
+export const isArchiving = ({ state }: Run): boolean => isArchivingState(state)
 
 /**
  * True for offsets without a record for consumers: markers, aborted records, and what compaction

@@ -1,17 +1,20 @@
+import { TopicPartitionMap, type EmitEvent, TimerQueue } from '@trimaran/common'
+import type {
+  AppendDeadLettersRequest,
+  AppendDeadLettersResponse,
+  ResumeDeadLettersRequest,
+} from '@trimaran/coordinator'
 import {
-  type BrokerId,
-  TopicPartitionMap,
-  type Clock,
-  type LogEvent,
-  type EmitEvent,
-  TimerQueue,
-} from '@trimaran/common'
-import type { MetricsRegistry } from '@trimaran/common/metrics'
-import { resolveGroupSettings, type Image, type ShareGroupSettings } from '@trimaran/metadata'
+  areDeadLettersEnabled,
+  hasDeadLetterQueue,
+  resolveGroupSettings,
+  type ShareGroupSettings,
+} from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { PartitionName, Requester } from '@trimaran/replication'
-import type { ShareStateChannel } from '../channels.ts'
-import type { BrokerConfig } from '../config.ts'
+import type { DeadLetterServices, DeadLetterStall } from '../dead-letters/context.ts'
+import { DeadLetterQueues } from '../dead-letters.lazy.ts'
+import type { ShareState } from '../share-state/share-state.ts'
 import type { ShareContext } from './context.ts'
 import { PoisonEvents } from './poison-events.ts'
 import { ShareMetrics, type ShareStatus } from './share-metrics.ts'
@@ -25,15 +28,8 @@ export const sessionPartitionsMax = 50_000
 export const openingEpoch = 0
 export const closingEpoch = -1
 
-export interface ShareLeaderOptions {
-  readonly nodeId: BrokerId
-  readonly config: Pick<BrokerConfig, 'properties' | 'shareSessionsMax'>
-  readonly clock: Clock
-  readonly image: () => Image
-  readonly replicas: ShareContext['replicas']
-  readonly state: ShareStateChannel
-  readonly registry: MetricsRegistry
-  readonly logEvent: LogEvent
+export interface ShareLeaderOptions extends DeadLetterServices {
+  readonly shareState: ShareState
   readonly emit: EmitEvent
 }
 
@@ -53,24 +49,33 @@ interface Group {
 export class ShareLeader {
   readonly #context: ShareContext
   readonly #sessionsMax: number
+  readonly #options: ShareLeaderOptions
   readonly #groups = new Map<string, Group>()
   readonly #waits = new Set<() => void>()
+  #deadLetters: DeadLetterQueues | null = null
   #sessionCount = 0
   #sessionPartitionCount = 0
   #isStopped = false
 
   constructor(options: ShareLeaderOptions) {
-    const { nodeId, config, clock, image, replicas, state, logEvent, emit } = options
+    const { nodeId, config, clock, image, replicas, logEvent, emit } = options
     const timers = new TimerQueue(clock)
-    const metrics = new ShareMetrics(options.registry, () => this.status())
+    const metrics = new ShareMetrics(
+      options.metrics.registry,
+      () => this.status(),
+      () => this.#deadLetters?.pendingCount ?? 0,
+    )
+    this.#options = options
     this.#sessionsMax = config.shareSessionsMax
     this.#context = {
       clock,
       timers,
       replicas,
-      state,
+      state: options.shareState.persister,
       settingsOf: groupId =>
         resolveGroupSettings(image(), config.properties, groupId, nodeId).share,
+      hasDeadLetterQueue: groupId => hasDeadLetterQueue(image(), groupId),
+      deadLetters: () => this.#loadDeadLetters(),
       logEvent,
       emit,
       metrics,
@@ -151,6 +156,27 @@ export class ShareLeader {
     })
   }
 
+  onMetadata(): void {
+    if (!this.#isStopped && areDeadLettersEnabled(this.#options.image())) this.#loadDeadLetters()
+  }
+
+  /** Serves the leader of a share partition whose dead-letter partition this broker leads. */
+  appendDeadLetters(request: AppendDeadLettersRequest): Promise<AppendDeadLettersResponse> {
+    if (this.#isStopped) return Promise.resolve({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })
+    return this.#loadDeadLetters().append(request)
+  }
+
+  /** Serves a share coordinator that stores archiving records for these share partitions. */
+  resumeDeadLetters({ partitions }: ResumeDeadLettersRequest): void {
+    if (this.#isStopped) return
+    for (const key of partitions)
+      this.#getOrCreatePartition(this.#getOrCreateGroup(key.groupId), key).resume()
+  }
+
+  deadLetterStalls(): DeadLetterStall[] {
+    return this.#deadLetters?.stalls() ?? []
+  }
+
   status(): ShareStatus {
     let delayedFetches = 0
     let lockedRecords = 0
@@ -183,13 +209,27 @@ export class ShareLeader {
     this.#context.timers.stop()
   }
 
-  #open({ groupId, memberId }: SessionRequest): ShareSession {
+  #loadDeadLetters(): DeadLetterQueues {
+    return (this.#deadLetters ??= new DeadLetterQueues({
+      ...this.#options,
+      timers: this.#context.timers,
+      counters: this.#context.metrics.deadLetters,
+      resumeLocally: request => this.resumeDeadLetters(request),
+    }))
+  }
+
+  #getOrCreateGroup(groupId: string): Group {
     const group = this.#groups.get(groupId) ?? {
       groupId,
       sessions: new Map(),
       partitions: new TopicPartitionMap(),
     }
     this.#groups.set(groupId, group)
+    return group
+  }
+
+  #open({ groupId, memberId }: SessionRequest): ShareSession {
+    const group = this.#getOrCreateGroup(groupId)
     const key = { groupId: group.groupId, memberId }
     const session = new ShareSession(this.#context, key, name =>
       this.#getOrCreatePartition(group, name),

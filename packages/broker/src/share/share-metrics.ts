@@ -33,16 +33,44 @@ const gauges = [
   ],
 ] as const
 
+export type DeadLetterMetrics = Readonly<
+  Record<'records' | 'uncopiedRecords' | 'writes' | 'failures', Counter>
+>
+
+function registerDeadLetterMetrics(
+  registry: MetricsRegistry,
+  pendingCount: () => number,
+): DeadLetterMetrics {
+  const name = (suffix: string, help: string): ReturnType<typeof bean> =>
+    bean('kafka.server', 'ShareGroupMetrics', `DeadLetterQueue${suffix}`, help)
+  const counter = (suffix: string, help: string): Counter => registry.counter(name(suffix, help))
+  registry.gauge(name('PendingRecords', 'Records waiting for a dead-letter queue'), pendingCount)
+  return {
+    records: counter('RecordCount', 'Dead-letter records written'),
+    uncopiedRecords: counter(
+      'UncopiedRecordsPerSec',
+      'Dead-letter records whose key and value could not be copied',
+    ),
+    writes: counter('TotalProduceRequestsPerSec', 'Attempts to write dead-letter records'),
+    failures: counter(
+      'FailedProduceRequestsPerSec',
+      'Failed attempts to write dead-letter records',
+    ),
+  }
+}
+
 /** Totals over all share groups, so that clients cannot create arbitrary labels. */
 export class ShareMetrics {
   readonly loadTime: Histogram
   readonly lockTimeouts: Counter
   readonly poisonRecords: Counter
   readonly evictions: Counter
+  readonly deadLetters: DeadLetterMetrics
   /** Indexed by acknowledge type. Gaps are not counted. */
   readonly #acknowledged: readonly (Counter | null)[]
 
-  constructor(registry: MetricsRegistry, status: () => ShareStatus) {
+  constructor(registry: MetricsRegistry, status: () => ShareStatus, archivingCount: () => number) {
+    this.deadLetters = registerDeadLetterMetrics(registry, archivingCount)
     const name = (type: string, metric: string, help: string): ReturnType<typeof bean> =>
       bean('kafka.server', type, metric, help)
     const counter = (type: string, metric: string, help: string): Counter =>

@@ -12,6 +12,7 @@ import {
   type ListOffsetRequest,
   listOffsetTimestamps,
 } from '@trimaran/replication'
+import type { Archiver } from '../dead-letters/archiver.ts'
 import { type Acknowledgement, acknowledgeTypes } from './acknowledgements.ts'
 import type { ShareContext } from './context.ts'
 import { createLogCheckpoint, truncationSince } from './log-checkpoint.ts'
@@ -51,6 +52,8 @@ interface Leadership {
   checkpoint: LogCheckpoint
   readonly unwatch: () => void
   active: { readonly window: ShareWindow; readonly writer: StateWriter } | null
+  /** Created when the first record waits for the dead-letter queue. */
+  archiver?: Archiver
 }
 
 /** The range of records that one fetch could acquire, which it reads from the log. */
@@ -174,11 +177,15 @@ export class SharePartition {
     if (leaderReplica === undefined) return false
     if (this.#leadership === null) {
       if (this.waiters.size > 0 && !this.#loadTimer.isArmed) void this.#load(leaderReplica)
-    } else if (this.window !== null && leaderReplica.logStartOffset > this.window.startOffset) {
-      this.window.advanceStartOffset(leaderReplica.logStartOffset)
-      this.#afterChange()
-    }
+    } else if (this.window?.advanceStartOffset(leaderReplica.logStartOffset)) this.#afterChange()
     return true
+  }
+
+  /** Loads the state although no fetch is waiting, because it has archiving records. */
+  resume(): void {
+    const replica = this.#leaderReplica
+    if (replica === undefined) this.#closeIfUnused()
+    else if (this.#leadership === null && !this.#loadTimer.isArmed) void this.#load(replica)
   }
 
   /** Wakes the waiting fetches in order, as long as records are available. */
@@ -283,6 +290,8 @@ export class SharePartition {
     metrics.loadTime.record(clock.monotonicMs() - sinceMs)
     logEvent('debug', 'share partition loaded', { ...this.#logFields(leadership), startOffset })
     this.wake()
+    this.#archive()
+    this.#closeIfUnused()
   }
 
   /** Reads the state, and rewinds it if the log has lost records since it was written. */
@@ -317,6 +326,7 @@ export class SharePartition {
       stored,
       () => this.#settings,
       run => poisonEvents.add(this.key, replica.topicName, run),
+      () => this.#context.hasDeadLetterQueue(this.key.groupId),
     )
     const writer = new StateWriter({
       window,
@@ -395,6 +405,7 @@ export class SharePartition {
         ...this.#logFields(leadership),
         errorCode,
       })
+      leadership.archiver?.onFenced(errorCode)
       this.#unload()
     }
     this.#wakeSoon()
@@ -423,7 +434,22 @@ export class SharePartition {
     if (!isInTime && nextExpiryMs !== Infinity)
       timers.arm(this.#lockTimer, nextExpiryMs - clock.monotonicMs())
     active.writer.flush()
+    this.#archive()
     if (this.waiters.size > 0) this.#wakeSoon()
+  }
+
+  #archive(): void {
+    const leadership = this.#leadership
+    if (!leadership?.active || leadership.active.window.archivingCount === 0) return
+    leadership.archiver ??= this.#context.deadLetters().createArchiver({
+      ...leadership.active,
+      key: this.key,
+      replica: leadership.replica,
+      deliveryCountLimit: () => this.#settings.deliveryCountLimit,
+      refresh: () => void this.refresh(),
+      onArchived: () => this.#afterChange(),
+    })
+    leadership.archiver.start()
   }
 
   /**
@@ -441,12 +467,14 @@ export class SharePartition {
     this.#leadership = null
     leadership.unwatch()
     leadership.active?.writer.stop()
+    leadership.archiver?.stop()
     this.#context.timers.cancel(this.#lockTimer)
     this.#closeIfUnused()
   }
 
   #closeIfUnused(): void {
     if (this.#members.size > 0 || this.#leadership?.active?.writer.isIdle === false) return
+    if (this.window?.archivingCount) return
     this.close()
     this.#onUnused()
   }

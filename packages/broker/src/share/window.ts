@@ -4,13 +4,14 @@
  *
  * An `available` record becomes `acquired` when it is delivered. It then becomes `acknowledged` if
  * accepted, or `archived` if rejected. A release or lock timeout makes it `available` again, or
- * `archived` at the delivery count limit.
+ * `archived` at the delivery count limit. With a dead-letter queue, a delivered record is
+ * `archiving` before it is `archived`, until the queue has it.
  *
  * Changes apply immediately, and `takeChanges` passes them to the writer. Nothing is rolled back: a
  * failed write may still have taken effect, so the writer retries it instead.
  */
 import { assert, type Offset } from '@trimaran/common'
-import { deliveryStates, type StateBatch } from '@trimaran/coordinator'
+import { archivingStates, deliveryStates, type StateBatch } from '@trimaran/coordinator'
 import { errorCodes } from '@trimaran/protocol'
 import { type Acknowledgement, acknowledgeTypes } from './acknowledgements.ts'
 import { lengthOf } from './range-length.ts'
@@ -20,6 +21,7 @@ import {
   applyEdits,
   undeliveredRun,
   findRunIndex,
+  isArchiving,
   isTerminal,
   isGap,
   type Run,
@@ -60,15 +62,17 @@ export type OnPoison = (run: Run) => void
 export class ShareWindow {
   readonly #settings: () => WindowSettings
   readonly #onPoison: OnPoison
+  readonly #hasDeadLetterQueue: () => boolean
   /**
    * Contiguous ranges of offsets with the same state, from the start offset on. The first is
    * neither acknowledged nor archived. The last covers all offsets that were never delivered.
    */
   #runs: Run[] = []
   #sentStartOffset: Offset
-  /** The number of in-flight records. It and the next four fields are derived from the runs. */
+  /** The number of in-flight records. It and the next five fields are derived from the runs. */
   #size = 0
   #lockCount = 0
+  #archivingCount = 0
   #nextExpiryMs = Infinity
   #firstAvailable = 0
   #hasChangedRuns = false
@@ -78,7 +82,13 @@ export class ShareWindow {
    * Offsets between the stored batches were locked or undelivered under the previous leader, so
    * they are available.
    */
-  constructor(stored: StoredWindow, settings: () => WindowSettings, onPoison: OnPoison) {
+  constructor(
+    stored: StoredWindow,
+    settings: () => WindowSettings,
+    onPoison: OnPoison,
+    hasDeadLetterQueue = () => false,
+  ) {
+    this.#hasDeadLetterQueue = hasDeadLetterQueue
     this.#settings = settings
     this.#onPoison = onPoison
     this.#sentStartOffset = stored.startOffset
@@ -106,6 +116,10 @@ export class ShareWindow {
 
   get lockCount(): number {
     return this.#lockCount
+  }
+
+  get archivingCount(): number {
+    return this.#archivingCount
   }
 
   /** When the earliest lock expires, or Infinity. */
@@ -221,7 +235,8 @@ export class ShareWindow {
         index = findRunIndex(runs, offset, index)
         const run = runs[index] as Run
         const isHeldByMember = run.memberId === memberId
-        const isRepeated = mayRepeat && isHeldByMember && run.state === stateAfter(type)
+        const finalState = isArchiving(run) ? archived : run.state
+        const isRepeated = mayRepeat && isHeldByMember && finalState === stateAfter(type)
         if (!(isHeldByMember && run.state === acquired) && !isRepeated && !isGap(run))
           return notLockedError(run, offset)
         offset = run.last + 1
@@ -229,6 +244,8 @@ export class ShareWindow {
       const change = (run: Run): Run => {
         if (run.state !== acquired) return run
         if (type === acknowledgeTypes.release) return this.#releaseRun(run)
+        if (type === acknowledgeTypes.reject && this.#hasDeadLetterQueue())
+          return completeRun(run, archivingStates.rejected, memberId)
         if (type !== acknowledgeTypes.renew) return completeRun(run, stateAfter(type), memberId)
         return { ...run, lockedUntilMs: nowMs + recordLockDurationMs }
       }
@@ -252,12 +269,31 @@ export class ShareWindow {
 
   /**
    * Archives the records below the log start offset, which were deleted. A member that holds some
-   * of them may acknowledge them without effect.
+   * of them may acknowledge them without effect. A dead-letter queue must still learn of rejected
+   * records, so locked and archiving ones then remain. Returns false if nothing has changed.
    */
-  advanceStartOffset(logStartOffset: Offset): void {
-    if (logStartOffset <= this.startOffset) return
-    const change = (run: Run): Run => completeRun(run, archived, null)
+  advanceStartOffset(logStartOffset: Offset): boolean {
+    if (logStartOffset <= this.startOffset) return false
+    const keepsLocks = this.#hasDeadLetterQueue()
+    const isDropped = ({ state }: Run): boolean =>
+      state === available || (state === acquired && !keepsLocks)
+    if (!this.#runs.some(run => run.first < logStartOffset && isDropped(run))) return false
+    const change = (run: Run): Run => (isDropped(run) ? completeRun(run, archived, null) : run)
     this.#edit([{ first: this.startOffset, last: logStartOffset - 1, change }])
+    return true
+  }
+
+  /** Archives the records of these archiving runs, up to and including `lastOffset`. */
+  finishArchiving(runs: readonly Run[], lastOffset: Offset): void {
+    const change = (run: Run): Run => {
+      assert(isArchiving(run), 'only an archiving record can be written to the dead-letter queue')
+      return completeRun(run, archived, run.memberId)
+    }
+    this.#edit(
+      runs
+        .filter(({ first }) => first <= lastOffset)
+        .map(({ first, last }) => ({ first, last: Math.min(last, lastOffset), change })),
+    )
   }
 
   /**
@@ -301,7 +337,8 @@ export class ShareWindow {
     if (run.deliveryCount < this.#settings().deliveryCountLimit)
       return { ...run, state: available, memberId: null, lockedUntilMs: Infinity, isChanged: true }
     this.#onPoison(run)
-    return completeRun(run, archived, null)
+    const state = this.#hasDeadLetterQueue() ? archivingStates.deliveryLimit : archived
+    return completeRun(run, state, null)
   }
 
   #edit(edits: readonly Edit[]): void {
@@ -317,6 +354,7 @@ export class ShareWindow {
     this.#version++
     this.#size = 0
     this.#lockCount = 0
+    this.#archivingCount = 0
     this.#nextExpiryMs = Infinity
     this.#firstAvailable = this.#runs.findIndex(run => run.state === available)
     this.#hasChangedRuns = false
@@ -327,6 +365,7 @@ export class ShareWindow {
       next = run.last + 1
       if (!isGap(run)) this.#size += lengthOf(run)
       if (run.state === acquired) this.#lockCount += lengthOf(run)
+      if (isArchiving(run)) this.#archivingCount += lengthOf(run)
       this.#nextExpiryMs = Math.min(this.#nextExpiryMs, run.lockedUntilMs)
       this.#hasChangedRuns ||= run.isChanged
     }
@@ -353,7 +392,7 @@ const invalidState = (errorMessage: string): ShareResult => ({
 })
 
 function notLockedError(run: Run, offset: Offset): ShareResult {
-  if (isTerminal(run))
+  if (isTerminal(run) || isArchiving(run))
     return invalidState(`The offset ${offset} is already acknowledged or archived.`)
   const currentState =
     run.state === acquired ? 'another member holds it' : 'it will be delivered again'

@@ -2,6 +2,7 @@ import type { BrokerId, Offset, TopicId } from '@trimaran/common'
 import type {
   LogCheckpoint,
   LogTruncation,
+  SharePartitionKey,
   ShareStateOperation,
   ShareStateResult,
 } from './operations.ts'
@@ -14,6 +15,25 @@ export interface SharePeerChannel {
     writeTimeoutMs?: number,
   ): Promise<ShareStateResponse>
   endOffsets(leader: BrokerId, request: EndOffsetsRequest): Promise<EndOffsetsResponse>
+  appendDeadLetters(
+    leader: BrokerId,
+    request: AppendDeadLettersRequest,
+  ): Promise<AppendDeadLettersResponse>
+  resumeDeadLetters(leader: BrokerId, request: ResumeDeadLettersRequest): Promise<unknown>
+}
+export interface AppendDeadLettersRequest {
+  /** The partition of the dead-letter topic. */
+  readonly topicId: TopicId
+  readonly partition: number
+  readonly batch: Uint8Array
+  /** How long the leader waits for replication. */
+  readonly timeoutMs: number
+}
+export interface AppendDeadLettersResponse {
+  readonly errorCode: number
+}
+export interface ResumeDeadLettersRequest {
+  readonly partitions: readonly SharePartitionKey[]
 }
 export interface ShareStateRequest {
   readonly operations: readonly ShareStateOperation[]

@@ -11,6 +11,17 @@ export interface SharePartitionKey {
 /** The states of a record, with Kafka's numbers. `acquired` is never stored. */
 export const deliveryStates = { available: 0, acquired: 1, acknowledged: 2, archived: 4 } as const
 
+/**
+ * The states of a record that waits to be written to the dead-letter queue. Kafka has only state 3,
+ * which an import can bring. It omits the cause, so this broker stores one of the other two.
+ */
+export const archivingStates = { unknownCause: 3, rejected: 35, deliveryLimit: 67 } as const
+
+export const isArchivingState = (state: number): boolean =>
+  state === archivingStates.rejected ||
+  state === archivingStates.deliveryLimit ||
+  state === archivingStates.unknownCause
+
 /** An inclusive range of offsets with the same delivery state and count. */
 export interface StateBatch {
   readonly firstOffset: Offset

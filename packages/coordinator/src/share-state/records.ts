@@ -3,6 +3,7 @@ import type { LeaderEpoch, Offset } from '@trimaran/common'
 import { ProtocolError, shareSnapshotRecord, shareUpdateRecord } from '@trimaran/protocol'
 import type { RecordCodec, StoredState } from '../shard/stored-state.ts'
 import {
+  isArchivingState,
   type LogCheckpoint,
   type SharePartitionKey,
   sharePartitionName,
@@ -102,6 +103,8 @@ export function withUpdateApplied(state: ShareSnapshot, update: ShareUpdate): Sh
 export class StoredShareStates implements StoredState<ShareStateRecord> {
   /** Keyed by `sharePartitionName`. */
   readonly byName = new Map<string, StoredShareState>()
+  /** The share partitions with records that wait for the dead-letter queue, by the same key. */
+  readonly archiving = new Map<string, SharePartitionKey>()
 
   replay({ kind, key, value }: ShareStateRecord): void {
     const name = sharePartitionName(key)
@@ -119,5 +122,8 @@ export class StoredShareStates implements StoredState<ShareStateRecord> {
         updateCount,
       })
     }
+    const batches = this.byName.get(name)?.value.stateBatches
+    if (batches?.some(each => isArchivingState(each.deliveryState))) this.archiving.set(name, key)
+    else this.archiving.delete(name)
   }
 }

@@ -3,7 +3,7 @@
  * stated otherwise.
  */
 import type { Offset } from '@trimaran/common'
-import { deliveryStates, type StateBatch } from './operations.ts'
+import { deliveryStates, isArchivingState, type StateBatch } from './operations.ts'
 
 type Delivery = Pick<StateBatch, 'deliveryState' | 'deliveryCount'>
 /**
@@ -14,9 +14,14 @@ type Choice = (older: Delivery | undefined, newer: Delivery | undefined) => Deli
 const isComplete = ({ deliveryState }: Delivery): boolean =>
   deliveryState === deliveryStates.acknowledged || deliveryState === deliveryStates.archived
 
+/** A record moves only forward: from available (0), through archiving (1), to complete (2). */
+const stageOf = (delivery: Delivery): number =>
+  isComplete(delivery) ? 2 : Number(isArchivingState(delivery.deliveryState))
+
 const isMoreAdvanced = (newer: Delivery, older: Delivery | undefined): boolean =>
   older === undefined ||
-  (!isComplete(older) && (isComplete(newer) || newer.deliveryCount > older.deliveryCount))
+  stageOf(newer) > stageOf(older) ||
+  (stageOf(older) === 0 && newer.deliveryCount > older.deliveryCount)
 
 /** Overlays `newer` on `older`, and returns the result from `startOffset` on. */
 export const overlayBatches = (

@@ -32,6 +32,7 @@ export type HealthRuleName =
   | 'internalError'
   | 'fetchStalled'
   | 'produceStalled'
+  | 'deadLettersStalled'
   | 'hanging'
   | 'stuck'
   | 'tierFailing'

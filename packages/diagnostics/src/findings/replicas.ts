@@ -22,7 +22,13 @@ type NodeProblem = ReplicaProblem & { readonly node: NodeId }
 
 export const collectReplicaProblems = (
   { snapshot }: ClusterState,
-  kind: 'corrupt' | 'quarantined' | 'restored' | 'fetchStalled' | 'produceStalled',
+  kind:
+    | 'corrupt'
+    | 'quarantined'
+    | 'restored'
+    | 'fetchStalled'
+    | 'produceStalled'
+    | 'deadLettersStalled',
 ): NodeProblem[] =>
   (snapshot?.nodes ?? []).flatMap(({ id, replicaProblems }) =>
     replicaProblems.filter(each => each.kind === kind).map(each => ({ ...each, node: id })),

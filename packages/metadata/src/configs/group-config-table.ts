@@ -3,6 +3,8 @@ import { parseTable } from './config-def.ts'
 /** The broker keys of Kafka 4.4.0 for groups, share groups and tiered storage. */
 export const groupAndRemoteConfigs = parseTable(
   `
+errors.deadletterqueue.auto.create.topics.enable | boolean | false | C |  | Creates a share group's missing dead-letter topic when it is first needed.
+errors.deadletterqueue.topic.name.prefix | string | dlq. | C |  | Prefix that the name of a dead-letter topic must have. Empty allows any name.
 group.consumer.assignment.interval.ms | int | 1000 | C | >=0 | Minimum interval between target assignments of a consumer group.
 group.consumer.assignors | list | uniform,range | R |  | Server-side assignors, the first being the default.
 group.consumer.heartbeat.interval.ms | int | 5000 | R | >=1 | Heartbeat interval given to members.

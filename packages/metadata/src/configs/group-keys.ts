@@ -6,6 +6,8 @@ export const groupConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
 consumer.assignment.interval.ms | int | 1000 | group.consumer.assignment.interval.ms | >=0 | Minimum interval between target assignments of a consumer group.
 consumer.heartbeat.interval.ms | int | 5000 | group.consumer.heartbeat.interval.ms | >=1 | How often the members of a consumer group send a heartbeat.
 consumer.session.timeout.ms | int | 45000 | group.consumer.session.timeout.ms | >=1 | Time without a heartbeat after which a consumer group member is removed.
+errors.deadletterqueue.copy.record.enable | boolean | false |  |  | Whether a dead-letter record has the key and value of the original record.
+errors.deadletterqueue.topic.name | string |  |  |  | Topic that receives the records which a share group rejects or fails to process. Empty disables the dead-letter queue.
 share.assignment.interval.ms | int | 1000 | group.share.assignment.interval.ms | >=0 | Minimum interval between target assignments of a share group.
 share.auto.offset.reset | string | latest |  | reset | Where a share group starts in a new partition: earliest, latest, or by_duration:PT1H.
 share.delivery.count.limit | int | 5 | group.share.delivery.count.limit | >=2 | Maximum number of delivery attempts before a record is archived.

@@ -12,6 +12,7 @@ compression.lz4.level | int | 9 | compression.lz4.level | 1..17 | Compression le
 compression.type | string | producer | compression.type | {uncompressed,zstd,lz4,snappy,gzip,producer} | Compression codec of stored batches; "producer" keeps the producer's codec.
 compression.zstd.level | int | 3 | compression.zstd.level | -131072..22 | Compression level that the broker uses for zstd.
 delete.retention.ms | long | 86400000 | log.cleaner.delete.retention.ms | >=0 | How long a compacted topic keeps tombstones, so that slow readers see the deletion.
+errors.deadletterqueue.group.enable | boolean | false |  |  | Allows share groups to use this topic as their dead-letter queue.
 file.delete.delay.ms | long | 60000 | log.segment.delete.delay.ms | >=0 | Time between marking a file as deleted and removing it.
 flush.messages | long | 9223372036854775807 | log.flush.interval.messages | >=1 | Number of records that start an fsync. Writes wait for it only if this is 1, which makes every acknowledged record survive a power loss.
 flush.ms | long | 9223372036854775807 | log.flush.interval.ms log.flush.scheduler.interval.ms | >=0 | Maximum time before a record is fsynced.

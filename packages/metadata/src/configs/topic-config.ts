@@ -17,6 +17,7 @@ export interface TopicConfig {
   readonly compressionLz4Level: number
   readonly compressionZstdLevel: number
   readonly deleteRetentionMs: number
+  readonly errorsDeadletterqueueGroupEnable?: boolean
   readonly fileDeleteDelayMs: number
   readonly flushMessages: number
   readonly flushMs: number

@@ -157,6 +157,7 @@ const node = struct({
         timeMs: int64,
         offset: tagged(0, '0+', int64, -1),
         error: tagged(1, '0+', string),
+        group: tagged(2, '0+', string),
       }),
     ),
   ),

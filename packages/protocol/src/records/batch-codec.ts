@@ -139,6 +139,16 @@ function writeHeader(bytes: Uint8Array, batch: BatchToEncode, baseTimestampMs: n
   updateCrc(bytes, 0, bytes.length)
 }
 
+/** The size of the record at `index` in an uncompressed batch, including its length prefix. */
+export function encodedRecordBytes(
+  record: RecordToEncode,
+  index: number,
+  baseTimestampMs: number,
+): number {
+  const sizeBytes = recordBytes(record, index, baseTimestampMs)
+  return varintBytes(sizeBytes) + sizeBytes
+}
+
 /** Returns the encoded size of a record, excluding its length prefix. */
 function recordBytes(record: RecordToEncode, index: number, baseTimestampMs: number): number {
   const headers = record.headers ?? []

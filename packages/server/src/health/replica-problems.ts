@@ -43,4 +43,4 @@ export const collectReplicaProblems = ({ broker, logDirs }: StatusSources): Repl
           .map(({ topicName, partition }) => ({ topic: topicName, partition })),
         broker.replicas.strays(),
         logDirs?.replicasInFullDirs() ?? [],
-      ).concat(broker.requestStalls.list())
+      ).concat(broker.requestStalls.list(), broker.shares.deadLetterStalls())

@@ -78,6 +78,7 @@ function nodeSnapshot(
     unreachable: status?.unreachable ?? [],
     replicaProblems: replicaProblems(corrupt ?? [], status?.strays ?? [], inFullDirs ?? []).concat(
       status?.stalledPartitions ?? [],
+      status?.deadLetterStalls ?? [],
     ),
     logDirs: status?.logDirs ?? [],
     // The status of tiered storage.

@@ -18,6 +18,7 @@ import type {
   LifecycleState,
   ReplicationStatus,
   StrayStatus,
+  DeadLetterStall,
   StalledPartition,
 } from '@trimaran/broker'
 import type { ControllerRequests, ElectionBlocker, Image, QuorumReplica } from '@trimaran/metadata'
@@ -90,6 +91,7 @@ export interface NodeStatus {
   readonly strays: readonly StrayStatus[]
   /** The partitions on which fetch or produce requests keep failing. Older nodes omit it. */
   readonly stalledPartitions?: readonly StalledPartition[]
+  readonly deadLetterStalls?: readonly DeadLetterStall[]
 }
 
 export type { StrayStatus }
@@ -227,6 +229,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     partitions,
     strays: broker?.replicas.strays() ?? [],
     stalledPartitions: broker?.requestStalls.list() ?? [],
+    deadLetterStalls: broker?.shares.deadLetterStalls() ?? [],
   }
 }
 

@@ -1,6 +1,8 @@
 import {
   configKey,
   parseConfigResource,
+  deadLetterFormatVersion,
+  deadLetterShareVersion,
   featureLevelOf,
   type Image,
   toggleableFeatures,
@@ -92,10 +94,19 @@ export class DynamicConfigs {
   }
 
   async #restoreFeatures(current: Image, initial: Image): Promise<void> {
+    // Level 1 would count as a downgrade, and deny the next test its dead-letter queue.
+    const defaultLevel = (name: string): number =>
+      name === 'share.version' && current.formatVersion >= deadLetterFormatVersion
+        ? deadLetterShareVersion
+        : 1
     // These are the features that can be enabled and disabled at run time.
     const updates = toggleableFeatures
       // The startup image may have been captured just before the features were enabled.
-      .map(name => ({ name, level: initial.featureLevels.get(name) ?? 1, allowsDowngrade: true }))
+      .map(name => ({
+        name,
+        level: initial.featureLevels.get(name) ?? defaultLevel(name),
+        allowsDowngrade: true,
+      }))
       .filter(
         ({ name, level }) =>
           current.featureLevels.has(name) && featureLevelOf(current, name) !== level,

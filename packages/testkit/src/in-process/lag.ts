@@ -4,7 +4,12 @@
 import type { Broker } from '@trimaran/broker'
 import { countSkippedOffsets } from '@trimaran/client/fetched-records'
 import { consumerLag } from '@trimaran/common'
-import { deliveryStates, type SharePartitionKey, type ShareProgress } from '@trimaran/coordinator'
+import {
+  deliveryStates,
+  isArchivingState,
+  type SharePartitionKey,
+  type ShareProgress,
+} from '@trimaran/coordinator'
 import { resolveGroupSettings, type TopicImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { NodeHandles } from './node-handles.ts'
@@ -67,6 +72,7 @@ export function shareGroupLag(nodes: NodeHandles, groupId: string, topic: TopicI
       countRecordsFrom(log, Math.min(offset, validEnd), isolationLevel === 'read_committed')
     return progress.stateBatches
       .filter(({ deliveryState }) => deliveryState !== deliveryStates.available)
+      .filter(({ deliveryState }) => !isArchivingState(deliveryState))
       .reduce(
         (remaining, done) => remaining - (from(done.firstOffset) - from(done.lastOffset + 1)),
         from(progress.startOffset),

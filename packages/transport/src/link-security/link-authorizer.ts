@@ -33,6 +33,8 @@ function requiredScopeOfCall({ kind, call, body }: Call, direction: Direction): 
     case 'writeMarkers':
     case 'shareState':
     case 'endOffsets':
+    case 'appendDeadLetters':
+    case 'resumeDeadLetters':
       return 'inter-broker'
     // Controllers also send this call to brokers, and it carries only an offset.
     case 'awaitMetadata':

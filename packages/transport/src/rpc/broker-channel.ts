@@ -4,6 +4,9 @@ import type {
   AddOrVerifyResponse,
   SharePeerChannel,
   TransactionChannel,
+  AppendDeadLettersRequest,
+  AppendDeadLettersResponse,
+  ResumeDeadLettersRequest,
   EndOffsetsRequest,
   EndOffsetsResponse,
   ShareStateRequest,
@@ -110,6 +113,18 @@ export class PeerBrokerChannel
   endOffsets(leader: BrokerId, request: EndOffsetsRequest): Promise<EndOffsetsResponse> {
     return this.#rpc.request(leader, 'endOffsets', request, shareCallTimeoutMs)
   }
+
+  appendDeadLetters(
+    leader: BrokerId,
+    request: AppendDeadLettersRequest,
+  ): Promise<AppendDeadLettersResponse> {
+    const timeoutMs = request.timeoutMs + shareCallTimeoutMs
+    return this.#rpc.request(leader, 'appendDeadLetters', request, timeoutMs)
+  }
+
+  resumeDeadLetters(leader: BrokerId, request: ResumeDeadLettersRequest): Promise<unknown> {
+    return this.#rpc.request(leader, 'resumeDeadLetters', request, shareCallTimeoutMs)
+  }
 }
 
 /** The members of a broker that serve the calls of other brokers. */
@@ -124,6 +139,10 @@ interface BrokerRpcTarget {
   readonly shareState: {
     serve(request: ShareStateRequest): Promise<ShareStateResponse>
     endOffsets(request: EndOffsetsRequest): EndOffsetsResponse
+  }
+  readonly shares: {
+    appendDeadLetters(request: AppendDeadLettersRequest): Promise<AppendDeadLettersResponse>
+    resumeDeadLetters(request: ResumeDeadLettersRequest): void
   }
 }
 
@@ -142,4 +161,9 @@ export const brokerRpcHandlers: {
   awaitMetadata: (broker, request) => broker.awaitMetadata(request).then(() => ({})),
   shareState: (broker, request) => broker.shareState.serve(request),
   endOffsets: (broker, request) => Promise.resolve(broker.shareState.endOffsets(request)),
+  appendDeadLetters: (broker, request) => broker.shares.appendDeadLetters(request),
+  resumeDeadLetters: (broker, request) => {
+    broker.shares.resumeDeadLetters(request)
+    return Promise.resolve({})
+  },
 }

@@ -13,6 +13,9 @@ import {
 import type {
   AddOrVerifyRequest,
   AddOrVerifyResponse,
+  AppendDeadLettersRequest,
+  AppendDeadLettersResponse,
+  ResumeDeadLettersRequest,
   EndOffsetsRequest,
   EndOffsetsResponse,
   ShareStateRequest,
@@ -35,7 +38,7 @@ import { copyDetectionInfo } from '../copy-detection/messages.ts'
 import { type ClientRequest, clientRequest, type ClientResponse } from './client-request.ts'
 import { decodeQuorumMessage, encodeQuorumMessage } from './quorum-wire-codec.ts'
 import { checkCopy, replicaFetch } from './replica-codec.ts'
-import { endOffsets, shareState } from './share-codec.ts'
+import { appendDeadLetters, endOffsets, resumeDeadLetters, shareState } from './share-codec.ts'
 import { addOrVerify, type WireMarkerResults, writeMarkers } from './transaction-codec.ts'
 import {
   createMessageCodec,
@@ -58,6 +61,8 @@ export interface BrokerRequests {
   awaitMetadata: { request: AwaitMetadataRequest; response: Record<string, never> }
   shareState: { request: ShareStateRequest; response: ShareStateResponse }
   endOffsets: { request: EndOffsetsRequest; response: EndOffsetsResponse }
+  appendDeadLetters: { request: AppendDeadLettersRequest; response: AppendDeadLettersResponse }
+  resumeDeadLetters: { request: ResumeDeadLettersRequest; response: Record<string, never> }
 }
 /** All requests that a node can send to another node. */
 export interface PeerRequests extends ControllerRequests, BrokerRequests {
@@ -164,6 +169,8 @@ const brokerCalls = {
   awaitMetadata,
   shareState,
   endOffsets,
+  appendDeadLetters,
+  resumeDeadLetters,
 }
 export const isBrokerCall = (call: PeerRequestKind): call is keyof BrokerRequests =>
   call in brokerCalls

@@ -1,5 +1,6 @@
 /** The protobuf fields of the inter-node calls for share groups (KIP-932). */
 import {
+  bytes,
   type FieldsOf,
   int,
   ints,
@@ -10,6 +11,9 @@ import {
   enumField,
 } from '@trimaran/common/message-fields'
 import type {
+  AppendDeadLettersRequest,
+  AppendDeadLettersResponse,
+  ResumeDeadLettersRequest,
   EndOffsetsRequest,
   EndOffsetsResponse,
   ShareStateRequest,
@@ -76,3 +80,21 @@ const endOffsetsResponse: FieldsOf<EndOffsetsResponse> = {
  * lag.
  */
 export const endOffsets = { number: 42, request: endOffsetsRequest, response: endOffsetsResponse }
+
+const appendRequest: FieldsOf<AppendDeadLettersRequest> = {
+  topicId: text(1),
+  partition: int(2),
+  batch: bytes(3),
+  timeoutMs: int(4),
+}
+const appendResponse: FieldsOf<AppendDeadLettersResponse> = { errorCode: int(1) }
+
+/** Sent by the leader of a share partition to the leader of its dead-letter partition. */
+export const appendDeadLetters = { number: 44, request: appendRequest, response: appendResponse }
+
+const resumeRequest: FieldsOf<ResumeDeadLettersRequest> = {
+  partitions: list(1, { groupId: text(1), topicId: text(2), partition: int(3) }),
+}
+
+/** Sent by a share coordinator to the leader of share partitions that have archiving records. */
+export const resumeDeadLetters = { number: 45, request: resumeRequest, response: {} }

@@ -3,6 +3,7 @@ import { errorCodes } from '@trimaran/protocol'
 import type { CommittedLog } from '../committed-log.ts'
 import type { ReplicatedLogs } from '../replicated-logs.ts'
 import { violated } from '../violation.ts'
+import { DeadLetters } from './dead-letters.ts'
 import { parsePartitionName, type PartitionName } from './records.ts'
 import { ShareStates, type ShareWatch, type StoredShare } from './share-states.ts'
 
@@ -12,6 +13,8 @@ export interface ShareRules {
   readonly lockMs: number
   readonly deliveryLimit: number
   readonly readsCommitted: boolean
+  /** What the records of the group's dead-letter queue contain, if it has one. */
+  readonly deadLetters?: 'copies' | 'headers'
 }
 
 /** A share session of one member at one node. */
@@ -40,6 +43,10 @@ interface DeliveryHistory {
   isEnded: boolean
   /** When a member received confirmation of that acknowledgement. */
   confirmedAtMs: number
+  /** True once a member has sent an accept or a gap for it. */
+  mayBeAccepted?: boolean
+  /** True once it has been stored as waiting for the dead-letter queue. */
+  wasArchiving?: boolean
 }
 
 /** How long after a client abandons a fetch the leader may still process it. */
@@ -57,6 +64,7 @@ const lateMs = 1_000
  */
 export class Deliveries implements ShareWatch {
   readonly states: ShareStates
+  readonly deadLetters = new DeadLetters()
   readonly counts = { shareDeliveries: 0, shareRedeliveries: 0, shareConfirmed: 0 }
   readonly isDeleted: (topicId: TopicId) => boolean
   readonly #logs: ReplicatedLogs
@@ -97,9 +105,24 @@ export class Deliveries implements ShareWatch {
   done(share: StoredShare, offset: Offset): void {
     const fate = this.#fate(share, offset)
     if (!fate.isEnded) this.#unexplained.set(fate, [share, offset])
+    const log = this.#log(share.name)
+    if (this.#rules.deadLetters === undefined || log === undefined) return
+    // Around a reset, an acceptance may be recorded for the previous state.
+    const hasFailed =
+      !fate.mayBeAccepted && !this.states.mayBeReset && !this.#isNotDue(share.name, offset)
+    if (fate.wasArchiving || hasFailed)
+      this.deadLetters.archived(log, offset, this.#rules.deadLetters === 'copies')
+  }
+
+  archiving(share: StoredShare, offset: Offset): void {
+    this.#fate(share, offset).wasArchiving = true
+    const log = this.#log(share.name)
+    if (log !== undefined) this.deadLetters.archiving(log, offset)
   }
 
   undone(share: StoredShare, offset: Offset): void {
+    if (this.#fate(share, offset).wasArchiving)
+      violated('Q6', `${this.#text(share, offset)} was archiving but is stored as available`)
     if (this.#fate(share, offset).confirmedAtMs < Infinity)
       violated('Q2', `${this.#text(share, offset)} was acknowledged but is stored as available`)
   }
@@ -188,6 +211,7 @@ export class Deliveries implements ShareWatch {
       const ends = type !== acknowledgeTypes.release && type !== acknowledgeTypes.renew
       if (type !== acknowledgeTypes.renew && lock?.holder === holder) fate.lock = null
       fate.isEnded ||= ends
+      fate.mayBeAccepted ||= ends && type !== acknowledgeTypes.reject
       return { offset, type, fate, lock, ends }
     })
     return errorCode => {
@@ -220,7 +244,8 @@ export class Deliveries implements ShareWatch {
 
   #confirmed(share: StoredShare, offset: Offset, fate: DeliveryHistory): void {
     this.counts.shareConfirmed++
-    if (share.isDone(offset)) fate.confirmedAtMs = Math.min(fate.confirmedAtMs, this.#nowMs())
+    if (share.isDone(offset) || fate.wasArchiving)
+      fate.confirmedAtMs = Math.min(fate.confirmedAtMs, this.#nowMs())
     // The leader ignores offsets below its start offset, which moves past a poison record even if
     // persisting that fails.
     else if (!this.#mayBePoison(share.name, fate) && !this.states.mayBeReset)
@@ -236,8 +261,10 @@ export class Deliveries implements ShareWatch {
     if (share === undefined) return `${name} has no state`
     const end = this.#log(name)?.end ?? 0
     for (let offset = Math.max(0, share.startOffset); offset < end; offset++) {
-      if (share.isDone(offset) || this.#isNotDue(name, offset)) continue
+      if (share.isDone(offset)) continue
       const fate = this.#fate(share, offset)
+      if (fate.wasArchiving) return `${this.#text(share, offset)} waits for the dead-letter queue`
+      if (this.#isNotDue(name, offset)) continue
       // A lock expiry takes effect even if persisting it fails.
       if (fate.count > 0 && this.#mayBePoison(name, fate)) continue
       return `${this.#text(share, offset)} is not done after ${fate.count} deliveries`

@@ -7,7 +7,13 @@ import { GroupOffsets } from '../transactions/group-offsets.ts'
 import { offsetKey, offsetsTopic } from '../transactions/records.ts'
 import { Deliveries, type ShareRules } from './deliveries.ts'
 import type { PartitionName } from './records.ts'
-import { partitionName, readGroupRecord, readShareState, shareStateTopic } from './records.ts'
+import {
+  deadLetterTopic,
+  partitionName,
+  readGroupRecord,
+  readShareState,
+  shareStateTopic,
+} from './records.ts'
 import { MemberResponseChecker } from './member-responses.ts'
 import { RebalanceEventChecker } from './rebalance-events.ts'
 
@@ -98,6 +104,7 @@ export class GroupChecker implements LogWatch {
 
   committed(log: CommittedLog, batch: StoredBatch): void {
     if (log.topicName === offsetsTopic) this.#groupsCommitted(log, batch)
+    if (log.topicName === deadLetterTopic) this.deliveries.deadLetters.committed(batch)
     if (log.topicName !== shareStateTopic) return
     for (const record of batch.records) {
       const read = readShareState(record)

@@ -6,6 +6,7 @@ import type { Offset, TopicId } from '@trimaran/common'
 import { type DecodedRecord, Reader } from '@trimaran/protocol'
 
 export const shareStateTopic = '__share_group_state'
+export const deadLetterTopic = 'dlq.queue'
 
 export type GroupType = 'consumer' | 'share'
 
@@ -150,6 +151,8 @@ export interface StateRun {
   readonly last: Offset
   /** True if the records are acknowledged or archived. */
   readonly isDone: boolean
+  /** True if they wait for the dead-letter queue. */
+  readonly isArchiving: boolean
   readonly count: number
 }
 
@@ -170,6 +173,7 @@ export interface ShareStateRecord {
 }
 
 const doneStates: ReadonlySet<number> = new Set([2, 4])
+const archivingStates: ReadonlySet<number> = new Set([35, 67])
 
 export function readShareState(record: DecodedRecord): ShareStateRecord {
   const key = new Reader(record.key ?? new Uint8Array())
@@ -185,7 +189,14 @@ export function readShareState(record: DecodedRecord): ShareStateRecord {
   if (isSnapshot) reader.view(8 + 8)
   const runs = readArray(reader, () => {
     const [first, last] = [reader.int64(), reader.int64()]
-    const run = { first, last, isDone: doneStates.has(reader.int8()), count: reader.int16() }
+    const [state, count] = [reader.int8(), reader.int16()]
+    const run = {
+      first,
+      last,
+      isDone: doneStates.has(state),
+      isArchiving: archivingStates.has(state),
+      count,
+    }
     reader.skipTags()
     return run
   })

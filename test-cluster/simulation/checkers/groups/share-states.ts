@@ -35,6 +35,7 @@ export interface ShareWatch {
   /** Called when a record is stored as completed (`done`) or as available again (`undone`). */
   done(share: StoredShare, offset: Offset): void
   undone(share: StoredShare, offset: Offset): void
+  archiving(share: StoredShare, offset: Offset): void
   isDeleted(topicId: TopicId): boolean
 }
 
@@ -132,7 +133,7 @@ export class ShareStates {
     const former = isSnapshot ? [...records.keys()] : []
     if (isSnapshot) records.clear()
     let end = isSnapshot ? share.startOffset : 0
-    for (const { first, last, isDone, count } of runs) {
+    for (const { first, last, isDone, isArchiving, count } of runs) {
       if (first < end || last < first || count > this.#deliveryLimit)
         violated(
           'Q4',
@@ -142,6 +143,7 @@ export class ShareStates {
       for (let offset = Math.max(first, share.startOffset); offset <= last; offset++) {
         records.set(offset, { isDone, count })
         if (isDone) this.#watch.done(share, offset)
+        else if (isArchiving) this.#watch.archiving(share, offset)
         else this.#watch.undone(share, offset)
       }
     }

@@ -61,9 +61,9 @@ export const isRaftBug = (bug: BugName): boolean => Object.hasOwn(raftMutations,
 export const enablesTransactions = (bug: BugName | null): boolean | undefined =>
   bug === null ? undefined : Object.hasOwn(transactionMutations, bug)
 
-/** Enables consumer groups and share groups only for mutations with the `groups` focus. */
+/** Enables consumer groups and share groups only for mutations with a focus on them. */
 export const enablesGroups = (bug: BugName | null): boolean | undefined =>
-  bug === null ? undefined : mutations[bug].focus === 'groups'
+  bug === null ? undefined : ['groups', 'deadLetters'].includes(mutations[bug].focus ?? '')
 
 /** Enables operator actions only for mutations with the `operators` focus. */
 export const enablesOperators = (bug: BugName | null): boolean | undefined =>

@@ -132,4 +132,24 @@ export const newGroupMutations = {
     ),
     shareState(' || leaderEpoch > value.leaderEpoch', ''),
   ),
+  archivingNotResumed: {
+    ...bug(
+      'a new leader archives the records that wait for the dead-letter queue',
+      window(
+        '({ ...run, state, deliveryCount, deliverySize })',
+        '({ ...run, state: Math.min(state, archived), deliveryCount, deliverySize })',
+      ),
+    ),
+    focus: 'deadLetters',
+  },
+  deadLetterFailureIgnored: {
+    ...bug(
+      'a record is archived although its dead-letter write has failed',
+      at('broker/src/dead-letters/archiver.ts')(
+        'this.#fail(written)',
+        'this.#finish(runs, Infinity)',
+      ),
+    ),
+    focus: 'deadLetters',
+  },
 } as const satisfies Record<string, Mutation>

@@ -1,4 +1,6 @@
+import { deadLetterCopyKey, deadLetterTopicKey } from '@trimaran/metadata'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
+import { deadLetterTopic } from '../../../checkers/groups/records.ts'
 import { violated } from '../../../checkers/violation.ts'
 import { responseOrNull, type KafkaClient } from '../kafka-client.ts'
 import { Coordinator, firstError, type Request } from '../transactions/coordinators.ts'
@@ -38,6 +40,13 @@ export class GroupAdmin {
       { name: 'share.auto.offset.reset', value: 'earliest', configOperation: 0 },
       { name: 'share.isolation.level', value: isolation, configOperation: 0 },
     ]
+    const { deadLetters } = this.#scene.profile
+    if (deadLetters !== undefined) {
+      configs.push(
+        { name: deadLetterTopicKey, value: deadLetterTopic, configOperation: 0 },
+        { name: deadLetterCopyKey, value: String(deadLetters === 'copies'), configOperation: 0 },
+      )
+    }
     const resources = [{ resourceType: groupResourceType, resourceName: shareGroup, configs }]
     for (;;) {
       const body = { resources, validateOnly: false }

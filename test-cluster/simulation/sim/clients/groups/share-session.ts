@@ -261,7 +261,8 @@ export class ShareSession implements Holder {
 
   #judge(value: number): number {
     if (value % poisonEvery === 0 || misbehaves(this.#client, 40)) return acknowledgeTypes.release
-    return misbehaves(this.#client, 60) ? acknowledgeTypes.reject : acknowledgeTypes.accept
+    const oneIn = this.#scene.profile.deadLetters === undefined ? 60 : 6
+    return misbehaves(this.#client, oneIn) ? acknowledgeTypes.reject : acknowledgeTypes.accept
   }
 
   #isFine(errorCode: number): boolean {

@@ -1,0 +1,101 @@
+/** Finds and validates the partition that receives a share partition's dead-letter records. */
+import { type BrokerId, noLeader } from '@trimaran/common'
+import type { AppendDeadLettersRequest, AppendDeadLettersResponse } from '@trimaran/coordinator'
+import { effectiveBrokerConfig, readOnlyReason, type TopicImage } from '@trimaran/metadata'
+import {
+  type BatchCheckResult,
+  checkBatches,
+  errorCodes,
+  readBatchHeader,
+} from '@trimaran/protocol'
+import type { AppendResult, PartitionName } from '@trimaran/replication'
+import { batchRules } from '../batch-rules.ts'
+import { topicConfig } from '../topic-configs.ts'
+import type { DeadLetterContext, Problem } from './context.ts'
+
+const enableKey = 'errors.deadletterqueue.group.enable'
+const prefixKey = 'errors.deadletterqueue.topic.name.prefix'
+const autoCreateKey = 'errors.deadletterqueue.auto.create.topics.enable'
+
+/** Kafka creates the topic with the same overrides. */
+const createdTopicConfigs = [
+  { name: enableKey, value: 'true' },
+  { name: 'message.timestamp.type', value: 'CreateTime' },
+]
+
+const produceVersion = 13
+
+export interface Destination extends PartitionName {
+  readonly leader: BrokerId
+  readonly batchBytesMax: number
+}
+
+/** Also starts to create a missing topic, if the broker's config allows that. */
+export function findDestination(
+  context: DeadLetterContext,
+  topicName: string,
+  sourcePartition: number,
+): Destination | Problem {
+  const { config, nodeId, topicCreator } = context
+  const image = context.image()
+  const setting = (key: string): string =>
+    effectiveBrokerConfig(image, config.properties, nodeId, key)?.trim() ?? ''
+  if (!topicName.startsWith(setting(prefixKey)) || topicName.startsWith('__'))
+    return `the name of the dead-letter topic is not allowed by ${prefixKey}`
+  const topic = image.topicsByName.get(topicName)
+  if (topic === undefined) {
+    if (setting(autoCreateKey).toLowerCase() !== 'true')
+      return `the dead-letter topic does not exist, and ${autoCreateKey} is false`
+    void topicCreator.create(topicName, null, null, createdTopicConfigs)
+    return 'the dead-letter topic has not been created (see "topic not created automatically" in the log)'
+  }
+  const problem = topicProblem(context, topic)
+  if (problem !== null) return problem
+  const partition = sourcePartition % topic.partitions.length
+  const leader = topic.partitions[partition]?.leader ?? noLeader
+  if (leader === noLeader) return `partition ${partition} of the dead-letter topic has no leader`
+  const { maxMessageBytes, segmentBytes } = topicConfig(image, config, nodeId, topicName)
+  const batchBytesMax = Math.min(maxMessageBytes, segmentBytes)
+  return { topicId: topic.id, partition, leader, batchBytesMax }
+}
+
+function topicProblem(
+  { image, config, nodeId }: DeadLetterContext,
+  topic: TopicImage,
+): Problem | null {
+  if (readOnlyReason(topic) !== null) return 'the dead-letter topic is read-only during a migration'
+  return topicConfig(image(), config, nodeId, topic.name).errorsDeadletterqueueGroupEnable
+    ? null
+    : `the dead-letter topic does not have ${enableKey}=true`
+}
+
+/** Validates and appends a batch on the destination's leader, like a produce with acks=all. */
+export async function appendAsLeader(
+  context: DeadLetterContext,
+  request: AppendDeadLettersRequest,
+): Promise<AppendDeadLettersResponse> {
+  const { image, threads, replicas, metrics } = context
+  const { topicId, partition, timeoutMs } = request
+  const topic = image().topicsById.get(topicId)
+  if (topic === undefined) return { errorCode: errorCodes.UNKNOWN_TOPIC_ID }
+  // The sender has applied the size limit. If a codec's framing or this broker's own default could
+  // still reject the batch, every retry would fail in the same way.
+  const rules = { ...batchRules(topic, produceVersion, context), maxMessageBytes: 2 ** 31 - 1 }
+  const checked = await threads.run(checkBatches, { data: [rules], bytes: [request.batch] })
+  const outcome = checked.data[0] as BatchCheckResult
+  if (typeof outcome !== 'string') return { errorCode: outcome.errorCode }
+  if (topicProblem(context, image().topicsById.get(topicId) ?? topic) !== null)
+    return { errorCode: errorCodes.POLICY_VIOLATION }
+  const batch = checked.bytes[0] ?? request.batch
+  const header = readBatchHeader(batch, 0)
+  const partitions = [{ topicId, partition, batch, header }]
+  const results = await replicas.produces.append({ acks: -1, timeoutMs, partitions })
+  const { errorCode } = results[0] as AppendResult
+  if (errorCode === errorCodes.NONE && image().topicsById.has(topicId)) {
+    for (const { messagesIn, bytesIn } of [metrics.allTopics, metrics.forTopic(topic.name)]) {
+      messagesIn.add(header.recordCount)
+      bytesIn.add(header.sizeBytes)
+    }
+  }
+  return { errorCode }
+}

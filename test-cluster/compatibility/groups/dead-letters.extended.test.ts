@@ -1,0 +1,119 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { temporaryDirectory } from '@trimaran/test-support/kafka-import/kafka-node'
+import { allocatePorts } from '@trimaran/test-support/ports'
+import kafkajs from 'kafkajs'
+import { ShareConsumer } from 'trimaran/client'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { hasApacheKafka, startApache } from '../../support/apache.ts'
+import { CliCluster } from '../../support/cli-cluster.ts'
+import { javaArguments } from '../../support/java.ts'
+import { cliMain, isolatedEnvironment, run, runOk, until } from '../../support/run.ts'
+
+const version = '4.4.0'
+const timeoutMs = 400_000
+const eventually = { timeout: 120_000, interval: 1000 }
+
+/** Returns the address of a new single-node cluster. */
+async function startKafka(): Promise<string> {
+  const directory = temporaryDirectory()
+  const port = await allocatePorts()
+  const file = join(directory, 'server.properties')
+  const settings = [
+    'node.id=1',
+    'process.roles=broker,controller',
+    `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${port + 1}`,
+    'controller.listener.names=CONTROLLER',
+    `controller.quorum.voters=1@127.0.0.1:${port + 1}`,
+    `log.dirs=${join(directory, 'data')}`,
+    'share.coordinator.state.topic.min.isr=1',
+    ...['offsets', 'share.coordinator.state'].flatMap(name => [
+      `${name}.topic.replication.factor=1`,
+      `${name}.topic.num.partitions=1`,
+    ]),
+  ]
+  writeFileSync(file, settings.join('\n'))
+  const format = ['format', '--cluster-id', 'DeadLetterQueuesTest0A', '--config', file]
+  expect(await startApache(version, 'kafka-storage', format).outcome(timeoutMs)).toMatchObject({
+    code: 0,
+  })
+  const server = startApache(version, 'kafka.Kafka', [file])
+  onTestFinished(() => server.kill())
+  const address = `127.0.0.1:${port}`
+  const isUp = async (): Promise<boolean> => {
+    server.assertAlive()
+    return (await run('kcat', ['-L', '-b', address])).code === 0
+  }
+  await until('Kafka has started', isUp, timeoutMs, 1000)
+  return address
+}
+
+async function deadLettersOf(bootstrap: string): Promise<string[]> {
+  const env = isolatedEnvironment({ KAFKA_VERSION: version })
+  const jars = await runOk(process.env['TRIMARAN_APACHE_KAFKA'], ['libs'], { env, timeoutMs })
+  const args = javaArguments(jars.stdout.trim(), join(import.meta.dirname, 'DeadLetters.java'))
+  const { stdout } = await runOk('java', [...args, bootstrap], { timeoutMs })
+  return stdout
+    .split('\n')
+    .filter(line => /^(dlq\.|config )/.test(line))
+    .sort()
+}
+
+describe.skipIf(!hasApacheKafka)('dead-letter queues', { timeout: 3 * timeoutMs }, () => {
+  let cluster: CliCluster
+  beforeAll(async () => {
+    cluster = await CliCluster.up({ port: await allocatePorts() })
+  }, timeoutMs)
+  afterAll(() => cluster?.down(), timeoutMs)
+
+  test("Apache's share consumer gets the same records as on Kafka", async () => {
+    const [actual, expected] = await Promise.all([
+      deadLettersOf(cluster.bootstrapServers),
+      startKafka().then(deadLettersOf),
+    ])
+    // Two groups fail four records in each of three partitions, and the new topic has two configs.
+    expect(expected).toHaveLength(26)
+    expect(actual).toEqual(expected)
+  })
+
+  test('why explains a stall, and the records survive the loss of their leader', async () => {
+    const { bootstrapServers, brokers } = cluster
+    const trimaran = (line: string) => cluster.trimaran(...line.split(' '))
+    await cluster.createTopic('mail', 1)
+    await cluster.createTopic('dlq.mail', 1)
+    const set = '--set errors.deadletterqueue'
+    await trimaran(
+      `configs alter group senders --set share.auto.offset.reset=earliest ${set}.topic.name=dlq.mail ${set}.copy.record.enable=true`,
+    )
+    const producer = new kafkajs.Kafka({ brokers }).producer()
+    await producer.connect()
+    // This batch is large enough to be decompressed on a worker thread.
+    const messages = [{ value: 'x'.repeat(9_000_000) }, { value: 'small' }]
+    await producer.send({ topic: 'mail', messages, compression: kafkajs.CompressionTypes.GZIP })
+    await producer.disconnect()
+    const consumer = new ShareConsumer({ bootstrapServers, groupId: 'senders', topics: ['mail'] })
+    for (let left = messages.length; left > 0;) {
+      const records = await consumer.poll()
+      for (const record of records) consumer.acknowledge(record, 'reject')
+      left -= records.length
+    }
+    expect(await consumer.close()).toEqual([])
+    const why = async () =>
+      (
+        await run(process.execPath, [
+          cliMain,
+          'why',
+          '--json',
+          '--bootstrap-server',
+          bootstrapServers,
+        ])
+      ).stdout
+    await expect.poll(why, eventually).toMatch(/share group senders .*group\.enable=true/)
+    await cluster.one('kill', await cluster.leaderOf('mail', 0))
+    await trimaran(`configs alter topic dlq.mail ${set}.group.enable=true`)
+    const read = async () =>
+      (await run('kcat', ['-Ceq', '-b', bootstrapServers, '-t', 'dlq.mail', '-f', '%h %s\n']))
+        .stdout
+    await expect.poll(read, eventually).toMatch(/offset=0.*too-large \n.*offset=1.* small\n/)
+  })
+})
