@@ -12,7 +12,7 @@ import { calmNetwork, createRandomStreams } from '../swarm.ts'
 import { toConfigs } from '../tiering/profile.ts'
 import { fieldsText } from '../trace.ts'
 
-/** Warnings about a repair or a loss. Only a power loss justifies one on the target. */
+/** Warnings about a repair or a loss. */
 const alarms = /lost|rebuilding|quarantined|corrupt|damaged|missing/
 
 const properties = (nodeCount: number) => ({
@@ -61,6 +61,10 @@ export class MirrorCluster extends ScenarioCluster {
       log: (nodeId, level, phrase, fields) => {
         env.log(nodeId, `${side}: ${level}`, phrase, fields)
         if (fields['isOfUnsyncedTail'] === true && this.nodes[nodeId - 1]?.lostWrites) return
+        // After the promotion, tombstones can expire as in any compacted topic with old records.
+        const mayExpire =
+          fields['topic'] === 'compacted' && this.stateOf('compacted') !== 'mirroring'
+        if (mayExpire && String(fields['reason']).includes('may have removed the tombstone')) return
         if (side === 'target' && (level === 'error' || (level === 'warn' && alarms.test(phrase))))
           env.runner.fail(new Violation('X7', `the target logs: ${phrase} ${fieldsText(fields)}`))
       },

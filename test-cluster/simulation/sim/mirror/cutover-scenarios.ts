@@ -11,10 +11,12 @@ import {
   settleMs,
   startCancel,
   startCutover,
+  startLoad,
   startRun,
   startStatus,
   succeed,
   useTarget,
+  waitForTransactions,
 } from './operator.ts'
 
 /** Kills or pauses the command at a request, which is then lost, or applied at once or late. */
@@ -148,7 +150,8 @@ export async function cutOverWithStaleBroker(migration: Migration): Promise<void
     ['promote', migration.source],
     ['back', migration.target],
   ] as const) {
-    const victim = random.pick(cluster.nodes)
+    // The client prefers the first broker.
+    const victim = random.pick(cluster.nodes.slice(0, random.pick([1, 3])))
     disconnect(cluster, victim, cluster.nodes)
     await migration.pause(settleMs)
     const applications = new Applications(migration, cluster.side)
@@ -164,6 +167,22 @@ export async function cutOverWithStaleBroker(migration: Migration): Promise<void
     await cluster.waitUntilHealthy()
     await finish(migration, name)
   }
+}
+
+/** A follower catches up across the gaps and old timestamps of a topic that is now promoted. */
+export async function promoteWithNodeDown(migration: Migration): Promise<void> {
+  const { target, random } = migration
+  await mirrorLoad(migration)
+  const victim = random.pick(target.nodes)
+  await new Promise<void>(resolve => victim.stop(resolve))
+  const load = startLoad(migration)
+  await migration.pause(1_000)
+  await load.stop()
+  await waitForTransactions(migration)
+  await succeed(startCutover(migration, 'promote'))
+  victim.start()
+  await target.waitUntilHealthy()
+  await finish(migration, 'promote')
 }
 
 /** The fence stops neither a consumer without membership nor an administrator. */

@@ -32,12 +32,12 @@ export class Migration {
   readonly #histories = new Map<string, PartitionHistory>()
   readonly #commits = new Map<string, Commit[]>()
 
-  constructor(env: ScenarioEnvironment, sourceNodes?: number) {
+  constructor(env: ScenarioEnvironment, nodeCounts: readonly number[]) {
     const random = env.streams.clients
     this.env = env
     this.random = random
-    this.source = new MirrorCluster(env, 'source', sourceNodes ?? random.pick([1, 3, 3]))
-    this.target = new MirrorCluster(env, 'target', random.pick([1, 3, 3]))
+    this.source = new MirrorCluster(env, 'source', random.pick(nodeCounts))
+    this.target = new MirrorCluster(env, 'target', random.pick(nodeCounts))
     this.recordAgeMs = random.pick([0, 48 * 3_600_000])
   }
 

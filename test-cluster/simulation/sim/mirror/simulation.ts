@@ -18,6 +18,7 @@ import {
   cutOverTwiceAtOnce,
   cutOverWithFaults,
   killCutover,
+  promoteWithNodeDown,
   writeDuringBack,
 } from './cutover-scenarios.ts'
 import { Migration } from './migration.ts'
@@ -38,7 +39,10 @@ export const scenarios = [
   writeDuringBack,
   cutOverWithStaleBroker,
   changeFencedSource,
+  promoteWithNodeDown,
 ]
+
+const needsThreeNodes = new Set([truncateSource, cutOverWithStaleBroker, promoteWithNodeDown])
 
 const runMaxMs = 180_000
 
@@ -54,7 +58,7 @@ export function simulateMirror(
     world.after(runMaxMs * 1000, world.outside, () =>
       fail(new LivenessError('X8: a command hangs')),
     )
-    const migration = new Migration(env, scenario === truncateSource ? 3 : undefined)
+    const migration = new Migration(env, needsThreeNodes.has(scenario) ? [3] : [1, 3, 3])
     await migration.start()
     await scenario(migration)
   })
