@@ -6,9 +6,10 @@ import {
   matchesAcl,
   hasSubnet,
   subnetAclFormatVersion,
+  subnetProblem,
   exactResourceNameOf,
 } from '@trimaran/metadata'
-import type { ControllerRequests, MetadataRecord } from '@trimaran/metadata'
+import type { Acl, ControllerRequests, MetadataRecord } from '@trimaran/metadata'
 import {
   type Cluster,
   type Decision,
@@ -29,10 +30,14 @@ type Deletion = ControllerRequests['deleteAcls']
  */
 const comparisonsMax = 2_000_000
 
+const hostProblem = (acl: Acl): string | null =>
+  acl.host === '' ? 'The host must not be empty.' : subnetProblem(acl)
+
 /** Creating an ACL that already exists succeeds without writing a record. */
 export function createAcls(
   cluster: Cluster,
   { acls }: Creation['request'],
+  { isRestore = false } = {},
 ): Decision<Creation['response']> {
   if (acls.length > recordsPerOperationMax) return rejectRequest(tooManyRecords)
   const { image, random } = cluster
@@ -43,9 +48,9 @@ export function createAcls(
     if (names.has(acl.resourceName)) existingKeys.add(aclKey(acl))
   const records: MetadataRecord[] = []
   const results = acls.map(acl => {
-    const problem = aclProblem(acl)
+    // Earlier releases accepted any host, and their backups must remain restorable.
+    const problem = aclProblem(acl) ?? (isRestore ? null : hostProblem(acl))
     if (problem !== null) return failure('INVALID_REQUEST', problem)
-    if (acl.host === '') return failure('INVALID_REQUEST', 'Host pattern cannot be null or empty')
     if (hasSubnet(acl) && subnetBlocker !== null)
       return failure('UNSUPPORTED_VERSION', `An ACL cannot name a subnet ${subnetBlocker}.`)
     const key = aclKey(acl)

@@ -147,7 +147,8 @@ function missingRecords(cluster: Cluster, bytes: Uint8Array): Result {
     return failure('UNSUPPORTED_VERSION', `The backup cannot be restored ${blocker}.`)
   // The ACLs keep their original IDs, because the ACLs that `quorum recover` adds to lock down a
   // cluster are recognized by ID.
-  const created = createAcls(cluster, { acls: missing.filter(record => record.kind === 'acl') })
+  const acls = missing.filter(record => record.kind === 'acl')
+  const created = createAcls(cluster, { acls }, { isRestore: true })
   const rejection = [created.response, ...created.response.results].find(isFailure)
   const others = missing.filter(({ kind }) => kind !== 'acl')
   return rejection ?? withFormatUpgrade(cluster.image, [...created.records, ...others])

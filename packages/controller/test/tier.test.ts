@@ -412,6 +412,25 @@ test('an adoption does not bring back a deleted topic when it adds partitions', 
   expect(cluster.image.topicsByName.has(name)).toBe(false)
 })
 
+test('a restore keeps ACLs with hosts that only earlier releases accepted', async () => {
+  const cluster = await start(enabled, [5, 5])
+  const tierId = uuid(900)
+  await call(cluster, 'createTier')
+  await call(cluster, 'beginRestore', {
+    tierId,
+    inheritedIds: [uuid(901)],
+    nextProducerId: 1,
+    emptyTopicIds: [],
+  })
+  const resource = { resourceType: 2, resourceName: 't', patternType: 3 }
+  const acl = { kind: 'acl', ...resource, principal: 'User:a', operation: 3, permissionType: 2 }
+  const records = encodeRecords(
+    ['', 'a/b', '10.0.0.0/8'].map((host, index) => ({ ...acl, id: uuid(index + 1), host })),
+  )
+  expect(await call(cluster, 'restoreMetadata', { tierId, records, topics: [] })).toBe('NONE')
+  expect([cluster.image.acls.size, cluster.image.formatVersion]).toEqual([3, 5])
+})
+
 describe('recovery elections with offsets 0 to 99 tiered in epoch 0', () => {
   const intact = (logEndOffset, ...starts) => {
     const epochStarts = starts.map(([epoch, startOffset]) => ({ epoch, startOffset }))

@@ -11,6 +11,7 @@ import {
   scramMechanismOf,
   securityFormatVersion,
   subnetAclFormatVersion,
+  subnetProblem,
   toQuotaEntity,
 } from '@trimaran/metadata'
 import { checkConfig, configResourceTypes } from './config-rules.ts'
@@ -298,7 +299,7 @@ export class Translator {
   }
 
   #addAcl(record: KafkaRecordOf<'AccessControlEntryRecord'>): void {
-    const problem = aclProblem(record)
+    const problem = aclProblem(record) ?? subnetProblem(record)
     if (problem === null) return this.#emit({ ...record, kind: 'acl' })
     const message = `The ACL of ${record.principal} on ${record.resourceName} is not supported (${problem}). Delete it in Kafka first.`
     this.#report('acls', record.id, importError(message))

@@ -60,8 +60,6 @@ export function aclProblem(acl: Acl): string | null {
   }
   if (resourceName === '') return 'Invalid empty resource name'
   if ([resourceName, principal, host].some(isNameTooLong)) return nameTooLong
-  if (hasSubnet(acl) && parseSubnet(host) === null)
-    return `Invalid CIDR notation '${host}': expected a subnet such as 10.0.0.0/8 or 2001:db8::/32`
   if (!principal.includes(':')) {
     return `Could not parse principal from \`${principal}\` (no colon is present separating the principal type from the principal name)`
   }
@@ -72,6 +70,11 @@ export function aclProblem(acl: Acl): string | null {
     invalidCode('permissionType', aclPermissions, acl.permissionType)
   )
 }
+
+export const subnetProblem = (acl: Acl): string | null =>
+  hasSubnet(acl) && parseSubnet(acl.host) === null
+    ? `Invalid CIDR notation '${acl.host}': expected a subnet such as 10.0.0.0/8 or 2001:db8::/32`
+    : null
 
 export type AclFilter = Readonly<RequestOf<typeof apis.describeAcls>>
 

@@ -18,7 +18,7 @@ share.record.lock.duration.ms | int | 30000 | group.share.record.lock.duration.m
 share.renew.acknowledge.enable | boolean | true |  |  | Whether members may renew their locks.
 share.session.timeout.ms | int | 45000 | group.share.session.timeout.ms | >=1 | Time without a heartbeat after which a share group member is removed.
 streams.assignment.interval.ms | int | 1000 | group.streams.assignment.interval.ms | >=0 | For streams groups, which are not supported.
-streams.assignor.name | string | null |  |  | For streams groups, which are not supported.
+streams.assignor.name | string | sticky | group.streams.assignors |  | For streams groups, which are not supported.
 streams.heartbeat.interval.ms | int | 5000 | group.streams.heartbeat.interval.ms | >=1 | For streams groups, which are not supported.
 streams.initial.rebalance.delay.ms | int | 3000 | group.streams.initial.rebalance.delay.ms | >=0 | For streams groups, which are not supported.
 streams.num.standby.replicas | int | 0 | group.streams.num.standby.replicas | >=0 | For streams groups, which are not supported.
