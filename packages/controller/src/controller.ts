@@ -60,7 +60,7 @@ import { SuspendedLeaders } from './suspended-leaders.ts'
 import { type ControllerMetrics, computeControllerMetrics, metricsWhenInactive } from './metrics.ts'
 import { electLeaderless, electAfterUnfence } from './partition-changes.ts'
 import { allocateProducerIds } from './producer-ids.ts'
-import { addRaftVoter, removeRaftVoter, unregisterController } from './raft-voters.ts'
+import { decideMembership } from './raft-voters.ts'
 import { alterPartitionReassignments } from './reassignments.ts'
 import { decideSecurity } from './security.ts'
 import {
@@ -383,11 +383,9 @@ export class Controller {
         term.sessions.end(command.request.brokerId)
         return unregisterBroker(cluster, command.request)
       case 'addRaftVoter':
-        return addRaftVoter(cluster, command.request)
       case 'removeRaftVoter':
-        return removeRaftVoter(cluster, command.request)
       case 'unregisterController':
-        return unregisterController(cluster, command.request)
+        return decideMembership(cluster, command)
       case 'describeQuorum':
         return { records: [], response: this.#config.describeQuorum() }
       case 'createTier':

@@ -1,6 +1,6 @@
 import { type NodeId, type VoterChange, type VoterChangeError, zeroUuid } from '@trimaran/common'
 import type { ControllerRequests, CallOutcome } from '@trimaran/metadata'
-import { type Cluster, type Decision, failure, success } from './cluster.ts'
+import { type Cluster, type Command, type Decision, failure, success } from './cluster.ts'
 
 /**
  * Handles AddRaftVoter and RemoveRaftVoter (KIP-853). The Raft layer validates the change; this
@@ -10,7 +10,20 @@ import { type Cluster, type Decision, failure, success } from './cluster.ts'
 type AddRequest = ControllerRequests['addRaftVoter']['request']
 type RemoveRequest = ControllerRequests['removeRaftVoter']['request']
 
-export function addRaftVoter(cluster: Cluster, request: AddRequest): Decision<CallOutcome> {
+export function decideMembership(
+  cluster: Cluster,
+  {
+    kind,
+    request,
+  }: Extract<Command, { kind: 'addRaftVoter' | 'removeRaftVoter' | 'unregisterController' }>,
+): Decision<CallOutcome> {
+  if (kind === 'addRaftVoter') return addRaftVoter(cluster, request)
+  return kind === 'removeRaftVoter'
+    ? removeRaftVoter(cluster, request)
+    : unregisterController(cluster, request)
+}
+
+function addRaftVoter(cluster: Cluster, request: AddRequest): Decision<CallOutcome> {
   const { nodeId, directoryId, host, port, waitsForCommit } = request
   const error = validationError(cluster, request)
   if (error !== null) return rejectImmediately(error)
@@ -25,7 +38,7 @@ export function addRaftVoter(cluster: Cluster, request: AddRequest): Decision<Ca
   return startVoterChange(cluster, { kind: 'add', voter }, waitsForCommit)
 }
 
-export function removeRaftVoter(cluster: Cluster, request: RemoveRequest): Decision<CallOutcome> {
+function removeRaftVoter(cluster: Cluster, request: RemoveRequest): Decision<CallOutcome> {
   const { nodeId, directoryId } = request
   const error = validationError(cluster, request)
   if (error !== null) return rejectImmediately(error)
@@ -37,7 +50,7 @@ export function removeRaftVoter(cluster: Cluster, request: RemoveRequest): Decis
  * Controllers have no registration record here. Until its session expires, a stopped one remains an
  * observer, and its release limits the metadata format. This ends that session.
  */
-export function unregisterController(
+function unregisterController(
   { config, image }: Cluster,
   { controllerId: id }: ControllerRequests['unregisterController']['request'],
 ): Decision<CallOutcome> {
