@@ -4,7 +4,8 @@ import { spawnSync } from 'node:child_process'
 import * as fs from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { kafkaVersion } from '../../test-support/src/kafka-version.ts'
+
+const kafkaVersion = fs.readFileSync(join(import.meta.dirname, 'version.txt'), 'utf8').trim()
 
 const usage = `usage: scripts/apache-kafka/main.ts libs             print the directory of Kafka's jars
        scripts/apache-kafka/main.ts tool NAME ARGS…  run a tool (kafka-topics) or a Java class

@@ -1,2 +1,7 @@
-/** The release of Apache Kafka that tests compare with. `.ci/run` reads this line too. */
-export const kafkaVersion = '4.4.0'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+
+const file = join(import.meta.dirname, '../../scripts/apache-kafka/version.txt')
+
+/** The release of Apache Kafka that tests compare with. */
+export const kafkaVersion = readFileSync(file, 'utf8').trim()
