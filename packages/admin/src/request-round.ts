@@ -25,7 +25,7 @@ export class RequestRound {
   readonly #probes = new Map<number, Promise<unknown>>()
   readonly #unresponsive = new Set<number>()
 
-  /** `timeoutMsMin` extends the timeouts, for callers that prefer a complete result to a fast one. */
+  /** `timeoutMsMin` extends the timeouts, for callers that need a complete result. */
   constructor(client: ClusterClient, timeoutMsMin = 0) {
     this.#timeoutMsMin = timeoutMsMin
     this.client = client

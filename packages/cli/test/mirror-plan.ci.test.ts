@@ -1,6 +1,9 @@
+import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { alterConfigs, describeConfigs, topicResource } from '@trimaran/admin/configs'
+import { alterShareOffsets } from '@trimaran/admin/share-offsets'
 import { createPartitions } from '@trimaran/admin/topics'
 import { ClusterClient, clientSecurityOf } from '@trimaran/client'
 import { planMirror } from '@trimaran/kafka-import/mirror/plan/plan'
@@ -11,7 +14,7 @@ import { parseProperties } from '@trimaran/security/properties-file'
 import { closedPort, scratchDirectory } from '@trimaran/test-support/cli/fixtures'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { startCluster } from '@trimaran/testkit'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, test, vi } from 'vitest'
 import { fenceConfigs } from '../../kafka-import/src/mirror/cutover/details.ts'
 import { alterMirrors, describeMirrors } from '../../kafka-import/src/mirror/target-state.ts'
 
@@ -70,6 +73,10 @@ function mirror(user, line, subcommand = 'plan') {
   ]
   return command(['mirror', subcommand, ...clusters, ...line.split(' ')])
 }
+function produce(topic) {
+  writeFileSync(file, old.credentials('admin').properties)
+  return command(['produce', topic, '-b', old.bootstrapServers, '--command-config', file], 'a\nb\n')
+}
 const prepare = async (...topics) => prepareTarget(context, await planMirror(context, { topics }))
 const configure = (topic, values) =>
   alterConfigs(source, [topicResource(topic)], Object.entries(values))
@@ -79,11 +86,7 @@ async function targetConfigs(topic) {
 }
 
 test('the plan needs only read access, and creates nothing', async () => {
-  writeFileSync(file, old.credentials('admin').properties)
-  await command(
-    ['produce', 'orders', '-b', old.bootstrapServers, '--command-config', file],
-    'a\nb\n',
-  )
+  await produce('orders')
   const { code, stdout } = await mirror('reader', '-t orders')
   expect(stdout).toMatch(/orders +create +2 +1 +1 +2 +\d+ B/)
   expect(stdout).toContain('Config unclean.leader.election.enable is not copied: orders.')
@@ -207,4 +210,30 @@ test('a read-only user copies schemas from a secured registry', async () => {
     content: { schema: '"int"' },
   })
   expect(await to.setting('mode', 'orders-value')).toBeNull()
+})
+
+test('an old message format and an undrained share group are detected', async () => {
+  await old.createTopic({ name: 'jobs' })
+  await produce('jobs')
+  await alterShareOffsets(source, 'workers', [{ topic: 'jobs', partition: 0, offset: 1 }])
+  // Trimaran stores only format 2, so the version is changed in the response.
+  const leader = await source.broker(1)
+  const request = leader.requestUpTo.bind(leader)
+  using _ = vi.spyOn(leader, 'requestUpTo').mockImplementation(async (api, ...rest) => {
+    const response = await request(api, ...rest)
+    if (api.name === 'Fetch') response.responses[0].partitions[0].records[16] = 1
+    return response
+  })
+  const { issues } = await planMirror(context, { topics: ['jobs'] })
+  expect(issues.map(({ kind }) => kind)).toEqual(['messageFormat', 'shareGroup'])
+})
+
+test('a rate-limited registry request is retried', async () => {
+  let requestCount = 0
+  await using registry = createServer((_, response) => {
+    response.writeHead(requestCount++ === 0 ? 429 : 200, { connection: 'close' }).end('[]')
+  }).listen(0, '127.0.0.1')
+  await once(registry, 'listening')
+  const urls = `--source-registry http://127.0.0.1:${registry.address().port} --registry ${cluster.registryUrl}`
+  expect((await mirror('admin', `-t orders ${urls}`)).stdout).toContain('Schemas: 0 of 0 versions')
 })

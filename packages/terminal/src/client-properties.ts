@@ -112,7 +112,7 @@ const recognizedKeys: readonly RegExp[] = [
   /^sasl\.(?:mechanisms?|username|password|jaas\.config|(?:client|login|oauthbearer)\..+)$/,
 ]
 
-/** Works like `clientSecurityOf`, by default with this process's KAFKA_OPTS, and prints warnings. */
+/** Like `clientSecurityOf`, by default with this process's KAFKA_OPTS, and prints warnings. */
 export async function loadClientSecurity(
   properties: ClientProperties,
   environment = process.env,

@@ -49,7 +49,7 @@ async function create(target: ClusterClient, topics: readonly PlannedTopic[]): P
     if (result.errorCode !== errorCodes.TOPIC_ALREADY_EXISTS) retryUnlessSuccess(result)
 }
 
-/** Starts all mirrors in one change, so that a rerun without `--topic` finds the whole selection. */
+/** Starts all mirrors in one change, so that a rerun without `--topic` finds them all. */
 async function start(
   target: ClusterClient,
   sourceClusterId: string,

@@ -36,7 +36,7 @@ export interface SourceTopic {
 export interface SourceFacts {
   readonly topics: readonly SourceTopic[]
   readonly groups: readonly GroupWithOffsets[]
-  /** Without DESCRIBE on the cluster, ListGroups omits the groups that the user may not describe. */
+  /** Without DESCRIBE on the cluster, ListGroups omits groups that the user may not describe. */
   readonly mayDescribeCluster: boolean
   readonly unavailableBrokers: readonly number[]
 }
@@ -113,7 +113,7 @@ export async function readSource(
 const sum = (values: readonly (number | undefined)[]): number | null =>
   values.every(each => each !== undefined) ? values.reduce((a, b) => a + b, 0) : null
 
-/** Formats are only ever upgraded, so the first batch has the oldest. The copier checks the rest. */
+/** Formats are only upgraded, so the first batch has the oldest. The copier checks the rest. */
 async function probeLogs(
   { signal, onEvent }: MirrorContext,
   round: RequestRound,
