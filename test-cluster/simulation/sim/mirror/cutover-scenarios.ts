@@ -1,3 +1,4 @@
+import type { Side } from '../../checkers/mirror/history.ts'
 import { isRead } from '../../checkers/mirror/source-requests.ts'
 import { violated } from '../../checkers/violation.ts'
 import { Applications } from './applications.ts'
@@ -90,7 +91,7 @@ export function cutOverWithFaults(migration: Migration): Promise<void> {
 
 export function killCutover(migration: Migration): Promise<void> {
   return roundTrip(migration, async name => {
-    await startCutover(migration, name, false).exited
+    await startCutover(migration, name, { consents: false }).exited
     for (let left = 8; left > 0; left--) {
       const command = startCutover(migration, name)
       await interrupt(migration, command, 'kill', atRandom(migration))
@@ -142,31 +143,44 @@ export function cancelCutover(migration: Migration): Promise<void> {
   })
 }
 
-/** One broker of the side that the applications leave has missed their last changes. */
+/** Runs a command while one broker has missed the last changes, but still serves clients. */
+async function withStaleBroker(
+  migration: Migration,
+  side: Side,
+  start: () => Command,
+): Promise<void> {
+  const { random, [side]: cluster } = migration
+  // The client prefers the first broker.
+  disconnect(cluster, random.pick(cluster.nodes.slice(0, random.pick([1, 3]))), cluster.nodes)
+  await migration.pause(settleMs)
+  const applications = new Applications(migration, side)
+  if (side === 'source' && random.chance(1, 3)) await cluster.addPartition('plain')
+  const names = migration.partitions.filter(name => !name.startsWith('compacted'))
+  await applications.writeTo(names)
+  await Promise.all(names.map(each => applications.commit(each)))
+  startStatus(migration)
+  const { exited } = start()
+  await Promise.race([exited, migration.pause(100, 10_000)])
+  cluster.network.heal()
+  await exited
+  await cluster.waitUntilHealthy()
+}
+
 export async function cutOverWithStaleBroker(migration: Migration): Promise<void> {
-  const { random } = migration
   await mirrorLoad(migration)
-  for (const [name, cluster] of [
-    ['promote', migration.source],
-    ['back', migration.target],
-  ] as const) {
-    // The client prefers the first broker.
-    const victim = random.pick(cluster.nodes.slice(0, random.pick([1, 3])))
-    disconnect(cluster, victim, cluster.nodes)
-    await migration.pause(settleMs)
-    const applications = new Applications(migration, cluster.side)
-    if (name === 'promote' && random.chance(1, 2)) await cluster.addPartition('plain')
-    const names = cluster.partitionsOf('plain')
-    await applications.writeTo(names)
-    await Promise.all(names.map(each => applications.commit(each)))
-    startStatus(migration)
-    const { exited } = startCutover(migration, name)
-    await Promise.race([exited, migration.pause(100, 6_000)])
-    cluster.network.heal()
-    await exited
-    await cluster.waitUntilHealthy()
-    await finish(migration, name)
-  }
+  await withStaleBroker(migration, 'source', () => startCutover(migration, 'promote'))
+  await finish(migration, 'promote')
+  await withStaleBroker(migration, 'target', () => startCutover(migration, 'back'))
+  await finish(migration, 'back')
+}
+
+/** With `--source-fenced`, no config change reveals that a broker has lost its controller. */
+export async function promoteWithoutFence(migration: Migration): Promise<void> {
+  const start = () => startCutover(migration, 'promote', { consents: false, fence: 'external' })
+  await mirrorLoad(migration)
+  await withStaleBroker(migration, 'source', start)
+  await succeed(start())
+  await migration.verify('target')
 }
 
 /** A follower catches up across the gaps and old timestamps of a topic that is now promoted. */

@@ -52,12 +52,14 @@ export function startStatus(migration: Migration) {
   })
 }
 
-export function startCutover(migration: Migration, name: Cutover, consents = true): Command {
+export function startCutover(
+  migration: Migration,
+  name: Cutover,
+  { consents = true, fence = 'set' }: { consents?: boolean; fence?: 'set' | 'external' } = {},
+): Command {
   const confirm = (): Promise<boolean> => Promise.resolve(consents)
   const command = new Command(migration, name, async context => {
-    await (name === 'back'
-      ? back(context, { confirm })
-      : promote(context, { fence: 'set', confirm }))
+    await (name === 'back' ? back(context, { confirm }) : promote(context, { fence, confirm }))
     const state = name === 'back' ? 'returned' : 'promoted'
     const left = topics.find(topic => migration.target.stateOf(topic) !== state)
     if (left !== undefined) violated('X8', `${name} succeeds, but ${left} is not ${state}`)

@@ -19,6 +19,7 @@ import {
   cutOverWithFaults,
   killCutover,
   promoteWithNodeDown,
+  promoteWithoutFence,
   writeDuringBack,
 } from './cutover-scenarios.ts'
 import { Migration } from './migration.ts'
@@ -40,9 +41,15 @@ export const scenarios = [
   cutOverWithStaleBroker,
   changeFencedSource,
   promoteWithNodeDown,
+  promoteWithoutFence,
 ]
 
-const needsThreeNodes = new Set([truncateSource, cutOverWithStaleBroker, promoteWithNodeDown])
+const needsThreeNodes = new Set([
+  truncateSource,
+  cutOverWithStaleBroker,
+  promoteWithNodeDown,
+  promoteWithoutFence,
+])
 
 const runMaxMs = 180_000
 
