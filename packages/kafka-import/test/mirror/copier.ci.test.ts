@@ -209,6 +209,8 @@ describe('the copier', { timeout: 60_000 }, () => {
     await write()
     expect((await unreplicated).partitions[0]).toMatchObject({ logEndOffset: 9, highWatermark: 6 })
     await to.kill(isolated)
+    // The crash of an isolated node is noticed only when its session times out.
+    await to.clock.advance(12_000)
     await expectSame()
     controller.abort()
     for (const result of await Promise.all(copiers))

@@ -40,7 +40,10 @@ export const mirrorMutations = {
   ),
   mirrorAcceptsEveryGap: inMirror(
     'records that the source has deleted are skipped without consent',
-    mirror('copy/stages')('acceptsGap(route)', 'true'),
+    mirror('copy/partition-copy')(
+      'this.#acceptsGap && isGap(stop) && this.completedOffset < 0',
+      'isGap(stop)',
+    ),
   ),
   mirrorAcceptsProduce: inMirror(
     'producers can write to a mirror',

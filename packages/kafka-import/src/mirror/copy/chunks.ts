@@ -102,7 +102,11 @@ interface FetchLimits {
 
 /** The broker fills its response in request order, so only adjacent partitions are grouped. */
 function toRequestTopics(fetches: readonly PartitionFetch[], partitionMaxBytes: number) {
-  const topics = []
+  type Entry = Record<
+    'partition' | 'currentLeaderEpoch' | 'fetchOffset' | 'partitionMaxBytes',
+    number
+  >
+  const topics: { topic: string; topicId: string; partitions: Entry[] }[] = []
   for (const { route, fetchOffset } of fetches) {
     const { topic, partition, mirror, sourceEpoch: currentLeaderEpoch } = route
     const entry = { partition, currentLeaderEpoch, fetchOffset, partitionMaxBytes }
