@@ -7,6 +7,7 @@ import { root } from './builds.ts'
 import { type Options, parseOptions, usage, UsageError } from './options.ts'
 import { runDisks } from './disks.ts'
 import { runHungFollower } from './hung-follower.ts'
+import { runMirrorBenchmark } from './mirror.ts'
 import { runNetwork } from './network/main.ts'
 import { runScrub } from './scrub.ts'
 import { runRatios } from './ratios/main.ts'
@@ -112,6 +113,10 @@ async function main(args: string[]): Promise<void> {
   if (args.includes('--tiering')) {
     // The other benchmarks do not need the AWS SDK.
     process.exitCode = await (await import('./tiering/main.ts')).runTiering(args)
+    return
+  }
+  if (args.includes('--mirror')) {
+    process.exitCode = await runMirrorBenchmark(args)
     return
   }
   if (args.includes('--network')) {
