@@ -20,7 +20,7 @@ const mappedPackages =
  * configuration definitions, and the excluded features are for operators or rarely used.
  */
 const needsSourceMap = ({ name, moduleIds }: OutputChunk): boolean =>
-  !/^(?:core-config|lazy-(?:jbod|monitoring|share-groups|tiering)-\w+)$/.test(name) &&
+  !/^(?:core-config|lazy-(?:jbod|mirror|monitoring|share-groups|tiering)-\w+)$/.test(name) &&
   moduleIds.some(id => /packages[\\/](broker|client|coordinator|testkit)[\\/]src/.test(id))
 
 /**
