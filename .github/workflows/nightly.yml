@@ -25,7 +25,7 @@ jobs:
           - tier-recovery-seeds
           - mirror-seeds mirror/interruptions
           - disk-seeds registry-seeds registry
-          - old-clients test-server apache-tools streams on-top migration import
+          - old-clients test-server apache-tools streams on-top migration import features/mirror
           - any-language test-command/backpressure
           - manual tutorials images zookeeper more-console bench-tests
           - installs releases runtimes
