@@ -1,4 +1,5 @@
 import { alterConfigs, topicResource } from '@trimaran/admin/configs'
+import { deleteGroup } from '@trimaran/admin/groups'
 import { logOffsets } from '@trimaran/admin/log-offsets'
 import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { alterShareOffsets, fetchShareOffsets } from '@trimaran/admin/share-offsets'
@@ -142,11 +143,16 @@ test('a slow promotion beside a copier does not rewind a group after another has
   expect(await copier).toMatchObject({ outcome: 'promoted' })
 })
 
-test('a cancellation stops a running promotion', async () => {
-  const { source, context, options, before, state } = await mirrored()
+test('a cancellation stops a running promotion, whose offsets do not revive a group', async () => {
+  const { name, source, target, context, options, before, state } = await mirrored()
+  await source.commit(1)
   const cancelled = before('Promoting', () => cancelPromotion(context, options))
   await expect(promote(cancelled, options)).rejects.toMatchObject({ kind: 'conflict' })
   expect([await state(), await source.overrides()]).toEqual(['mirroring', {}])
+  await deleteGroup(source.client, name)
+  await expect(promote(context, options)).rejects.toThrow('that the source lacks')
+  await deleteGroup(target.client, name)
+  await promote(context, options)
 })
 
 test.for([
@@ -165,22 +171,24 @@ test.for([
   expect(await mirror.state()).toBe('mirroring')
 })
 
-test('it refuses a copy whose last record differs', async () => {
-  const { name, source, target, options, before } = await mirrored()
+test.for([
+  ['delete', 'differs between the clusters at offset 1'],
+  ['compact', 'promoted'],
+])('a copy with an extra key and cleanup.policy=%s: %s', async ([policy, outcome]) => {
+  const { name, source, target, options, before, state } = await mirrored()
   const { topicId } = await target.client.topic(name)
   await (await begin(source.client, name, name)).abort()
+  await alterConfigs(source.client, [topicResource(name)], [['cleanup.policy', policy]])
   const records = encodeBatch({
     baseOffset: 1,
-    records: [{ value: Buffer.from('aborted'), timestampMs: 1 }],
+    records: [{ key: Buffer.from('extra'), value: Buffer.from('aborted'), timestampMs: 1 }],
   })
   const partitions = [
     { topicId, partition: 0, expectedEndOffset: 1, records, padToOffset: -1, logStartOffset: -1 },
   ]
   const append = () =>
     target.client.request(privateApis.appendAt, { timeoutMs: 30_000, partitions })
-  await expect(promote(before('Fencing', append), options)).rejects.toThrow(
-    'differs between the clusters at offset 1',
-  )
+  expect(await promote(before('Fencing', append), options).then(state, String)).toContain(outcome)
 })
 
 test('without a terminal, the command changes the source only with --yes', async () => {

@@ -3,6 +3,7 @@ import { hash } from 'node:crypto'
 import { encodeBatch } from '@trimaran/protocol'
 import type { BoundsByName, ClusterLogs, LogBounds } from './cluster-logs.ts'
 import type { Cutover } from './cutover.ts'
+import { readConfigs } from './fence.ts'
 import { differingEnds } from './quiescence.ts'
 import { refuseIfAny } from './refusal.ts'
 
@@ -32,10 +33,14 @@ async function lastRecords(
   return last
 }
 
-/** Each cluster compacts on its own schedule, and only the source removes tombstones. */
+/**
+ * Each cluster compacts on its own schedule, and only the source removes tombstones. If the user
+ * has accepted missed tombstones, the copy of a compacted topic also has keys that the source lacks.
+ */
 function findDifference(
   source: readonly Fingerprint[],
   target: readonly Fingerprint[],
+  isCompacted: boolean,
 ): Fingerprint | undefined {
   const from = Math.max(
     ...[source, target].map(each => (each.length < comparedRecordsMax ? 0 : each[0]!.offset)),
@@ -48,7 +53,7 @@ function findDifference(
       const isSuperseded = own.some(each => each.offset > offset && each.key === key)
       return key === null || !(isSuperseded || (isTombstone && own === target))
     })
-  return differs(source, target) ?? differs(target, source)
+  return differs(source, target) ?? (isCompacted ? undefined : differs(target, source))
 }
 
 export async function requireSameEnds(
@@ -67,6 +72,7 @@ export async function requireSameEnds(
 }
 
 export async function requireSameLogs(cutover: Cutover, drained: BoundsByName): Promise<void> {
+  const configs = await readConfigs(cutover.source, ['cleanup.policy'])
   const copies = await requireSameEnds(cutover.target, drained)
   // Retention continues on the source, so the target's start must be between two of its starts.
   const current = await requireSameEnds(cutover.source, drained)
@@ -90,7 +96,10 @@ export async function requireSameLogs(cutover: Cutover, drained: BoundsByName): 
         from = Math.max(bounds.start, bounds.end - span)
         originals = await lastRecords(cutover.source, bounds, from)
       }
-      const different = findDifference(originals, await lastRecords(cutover.target, bounds, from))
+      const isCompacted =
+        configs.get(bounds.topic)?.['cleanup.policy']?.value.includes('compact') ?? false
+      const copied = await lastRecords(cutover.target, bounds, from)
+      const different = findDifference(originals, copied, isCompacted)
       if (different === undefined) return []
       return [
         `${name} differs between the clusters at offset ${different.offset}. Cancel the promotion, delete the topic on the target, and copy it again.`,

@@ -125,6 +125,22 @@ export async function findGroups(cutover: Cutover, logs: ClusterLogs): Promise<G
   )
 }
 
+/** A cancelled promotion leaves offsets on the target, which the source may since have deleted. */
+export async function findStaleOffsets(
+  cutover: Cutover,
+  groups: readonly Group[],
+): Promise<string[]> {
+  const keysOf = ({ groupId, offsets }: Group) =>
+    offsets.map(each => `${toPartitionName(each)} ${groupId}`)
+  const current = new Set(groups.flatMap(keysOf))
+  return (await findGroups(cutover, cutover.target))
+    .filter(group => keysOf(group).some(key => !current.has(key)))
+    .map(
+      ({ groupId }) =>
+        `The group "${groupId}" has offsets on the target that the source lacks. Delete its offsets for these topics on the target.`,
+    )
+}
+
 function commitToSource(
   source: ClusterLogs,
   groupId: string,

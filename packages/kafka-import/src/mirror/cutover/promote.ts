@@ -24,7 +24,7 @@ import {
   readConfigs,
   validateChanges,
 } from './fence.ts'
-import { copyGroupOffsets } from './group-offsets.ts'
+import { copyGroupOffsets, findStaleOffsets } from './group-offsets.ts'
 import { type Direction, requireQuiescence, requireUnchanged } from './quiescence.ts'
 import { refuseIfAny } from './refusal.ts'
 
@@ -92,7 +92,9 @@ async function switchOver(
   options: PromoteOptions,
 ): Promise<string[]> {
   // Most refusals occur in this first pass, while the source is untouched.
-  await catchUp(cutover, (await requireQuiescence(cutover, direction)).bounds, drain)
+  const { bounds, groups } = await requireQuiescence(cutover, direction)
+  refuseIfAny('notReady', await findStaleOffsets(cutover, groups))
+  await catchUp(cutover, bounds, drain)
   await options.schemas?.check()
   await fenceSource(cutover, options)
 
