@@ -9,6 +9,7 @@ import {
   formatKafkaError,
   type KafkaConnection,
   latest,
+  type Metadata,
   RetriableError,
 } from '@trimaran/client'
 import { decodeFetchedRecords } from '@trimaran/client/fetched-records'
@@ -33,6 +34,17 @@ interface Leader extends AssignedPartition {
 /** The last version of Fetch that identifies topics by name. */
 const fetchByNameVersion = 12
 const fetchBytesMax = 256 * 1024
+
+export const offsetsTopic = '__consumer_offsets'
+
+const leadershipOf = ({ brokers, topics }: Metadata): string =>
+  topics
+    .flatMap(({ name, partitions }) =>
+      partitions.map(each => `${name} ${each.partitionIndex} ${each.leaderId} ${each.leaderEpoch}`),
+    )
+    .concat(brokers.map(each => String(each.nodeId)))
+    .sort()
+    .join()
 
 export class ClusterLogs {
   readonly client: ClusterClient
@@ -60,10 +72,36 @@ export class ClusterLogs {
       : new ClientError(message)
   }
 
+  /**
+   * A broker that is cut off from its cluster still acts as a leader and coordinator, with stale
+   * offsets. The other brokers that it lists expose this.
+   */
+  async #agreedMetadata(names: readonly string[]): Promise<Metadata> {
+    const { client } = this
+    const metadata = await client.metadata(names)
+    const responder = await client.anyBroker()
+    const request = { topics: names.map(name => ({ name })), allowAutoTopicCreation: false }
+    try {
+      for (const { nodeId } of metadata.brokers) {
+        const other = await (await client.broker(nodeId)).request(apis.metadata, request)
+        if (leadershipOf(other) !== leadershipOf(metadata))
+          throw new RetriableError(
+            `Broker ${nodeId} of the ${this.side} disagrees with another about the leaders. Check that cluster's health.`,
+            true,
+          )
+      }
+      return metadata
+    } catch (error) {
+      client.doubt(responder)
+      throw error
+    }
+  }
+
   async #findLeaders(): Promise<Map<string, Leader>> {
-    const { topics } = await this.client.metadata([...this.topicIds.keys()])
+    const { topics } = await this.#agreedMetadata([...this.topicIds.keys(), offsetsTopic])
     const leaders = topics.flatMap(({ name, topicId, errorCode, partitions }) => {
       const topic = name ?? ''
+      if (topic === offsetsTopic) return []
       this.check(`The topic "${topic}"`, { errorCode })
       if (![topicId, zeroUuid].includes(this.topicIds.get(topic)!))
         throw new CutoverRefusal('mismatch', [

@@ -7,7 +7,7 @@ import { type AssignedPartition, RetriableError } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { aclOperations, apis } from '@trimaran/protocol'
 import { commitMirrorOffsets } from '../target-state.ts'
-import type { BoundsByName, ClusterLogs } from './cluster-logs.ts'
+import { type BoundsByName, type ClusterLogs, offsetsTopic } from './cluster-logs.ts'
 import type { Cutover } from './cutover.ts'
 import { CutoverRefusal } from './refusal.ts'
 
@@ -40,7 +40,7 @@ function listAllGroups({ client, side }: ClusterLogs): Promise<ListedGroup[]> {
     const broker = await client.anyBroker()
     // Version 11 of Metadata no longer reports the operations on the cluster.
     const metadata = await broker.requestUpTo(apis.metadata, 10, {
-      topics: [{ name: '__consumer_offsets' }],
+      topics: [{ name: offsetsTopic }],
       allowAutoTopicCreation: false,
       includeClusterAuthorizedOperations: true,
     })
