@@ -91,6 +91,9 @@ export async function buildBatch(
   return { bytes: encodeBatch({ records }), recordCount: records.length, lastOffset, uncopied }
 }
 
+/** This package is compiled without Node's types. */
+declare const TextEncoder: new () => { encode(text: string): Uint8Array }
+
 const encoder = new TextEncoder()
 const header = (key: string, value: string | number): RecordHeader => ({
   key,
