@@ -9,10 +9,12 @@ const heartbeat = at('coordinator/src/consumer/heartbeat.ts')
 const targets = at('coordinator/src/consumer/targets.ts')
 const shareState = at('coordinator/src/share-state/decisions.ts')
 const sharePartition = at('broker/src/share/share-partition.ts')
+const archiver = at('broker/src/dead-letters/archiver.ts')
 const window = at('broker/src/share/window.ts')
 
 const heartbeatTest = testIn('coordinator/test/consumer/heartbeat.test.ts')
 const fetchTest = testIn('broker/test/share/share-fetch.test.ts')
+const deadLetterTest = testIn('broker/test/share/dead-letters.ci.test.ts')
 const windowTest = testIn('broker/test/share/window.test.ts')
 
 const bug = (rule: string, ...edits: Edit[]): Mutation => ({
@@ -141,14 +143,20 @@ export const newGroupMutations = {
       ),
     ),
     focus: 'deadLetters',
+    test: deadLetterTest('Q6: the next leader resumes without any member, and knows the cause'),
   },
   deadLetterFailureIgnored: {
     ...bug(
       'a record is archived although its dead-letter write has failed',
-      at('broker/src/dead-letters/archiver.ts')(
-        'this.#fail(written)',
-        'this.#finish(runs, Infinity)',
-      ),
+      archiver('this.#fail(written)', 'this.#finish(runs, Infinity)'),
+    ),
+    focus: 'deadLetters',
+    test: deadLetterTest('stops deliveries at the lock limit, until it is removed'),
+  },
+  deadLetterBeforeState: {
+    ...bug(
+      'a dead-letter record is written before the archiving state is committed',
+      archiver('writer.whenPersisted()', 'errorCodes.NONE'),
     ),
     focus: 'deadLetters',
   },
