@@ -29,7 +29,7 @@ export class Command<T = unknown> {
   readonly #migration: Migration
   readonly name: CommandName
   readonly #owner: Owner
-  readonly #resolve: (exit: Exit<T>) => void
+  readonly #ended = Promise.withResolvers<void>()
   readonly #abort = new AbortController()
 
   constructor(
@@ -38,9 +38,7 @@ export class Command<T = unknown> {
     work: (context: MirrorContext) => Promise<T>,
   ) {
     const { env } = migration
-    const { promise, resolve } = Promise.withResolvers<Exit<T>>()
-    this.exited = promise
-    this.#resolve = resolve
+    this.exited = this.#ended.promise.then(() => must(this.exit, 'the process has ended'))
     this.#migration = migration
     this.name = name
     this.#owner = new Owner(100 + env.nextId())
@@ -89,7 +87,7 @@ export class Command<T = unknown> {
     this.#note(exit.kind === 'succeeded' ? exit.kind : `${exit.kind} ${exit.message}`)
     this.exit = exit
     this.#owner.pausedUntilUs = Infinity
-    this.#resolve(exit)
+    this.#ended.resolve()
   }
 
   #note(what: string): void {

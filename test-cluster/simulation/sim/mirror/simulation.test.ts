@@ -3,9 +3,11 @@ import { expect, test } from 'vitest'
 import { scenarios, simulateMirror } from './simulation.ts'
 
 const simulate = (seed: number) => simulateMirror({ seed, nodes: 3, seconds: 1 })
+/** The extended tier runs every scenario. In seed 30, the command starts at a stale broker. */
+const seeds = [1, 2, 3, 4, 30]
 const slow = { timeout: 60_000 }
 
-test.for(scenarios.slice(0, 5).map(({ name }, at) => [name, at + 1] as const))(
+test.for(seeds.map(seed => [scenarios[(seed - 1) % scenarios.length].name, seed] as const))(
   'the scenario %s satisfies X1 to X8',
   slow,
   async ([, seed]) => {
@@ -17,6 +19,6 @@ test.for(scenarios.slice(0, 5).map(({ name }, at) => [name, at + 1] as const))(
 
 test('a seed with real clients is deterministic, and restores the timers', slow, async () => {
   const timers = [setTimeout, sleep, Date.now]
-  expect((await simulate(11)).hash).toBe((await simulate(11)).hash)
+  expect((await simulate(10)).hash).toBe((await simulate(10)).hash)
   expect([setTimeout, sleep, Date.now]).toEqual(timers)
 })

@@ -69,6 +69,10 @@ export const mirrorMutations = {
     'the source is not checked again before the switch',
     promote('await requireUnchanged(', 'void ('),
   ),
+  promotesThroughStaleBroker: inMirror(
+    'the promotion trusts a broker that is partitioned from the source',
+    mirror('cutover/cluster-logs')('leadershipOf(other) !== leadershipOf(metadata)', 'false'),
+  ),
   returnsWithoutReplay: inMirror(
     'back leaves the newer records on the target',
     mirror('cutover/back')('await replay(', 'void ('),
