@@ -1,9 +1,11 @@
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.Scanner;
 import java.util.Set;
 import java.util.TreeSet;
@@ -30,7 +32,6 @@ import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.apache.kafka.common.utils.AppInfoParser;
 
 /**
  * Runs the common sequence of application operations with Apache's own client. It compiles with
@@ -74,8 +75,12 @@ public final class Client {
     this.admin = Admin.create(Map.of("bootstrap.servers", servers));
   }
 
-  public static void main(String[] arguments) {
-    say("\"client\": \"Apache Java client\", \"version\": \"" + AppInfoParser.getVersion() + "\"");
+  public static void main(String[] arguments) throws IOException {
+    // The class that reports the version is internal, and its package differs between releases.
+    Properties build = new Properties();
+    build.load(Admin.class.getResourceAsStream("/kafka/kafka-version.properties"));
+    String version = build.getProperty("version").trim();
+    say("\"client\": \"Apache Java client\", \"version\": \"" + version + "\"");
     Client client = new Client(arguments[0], arguments[1]);
     client.step("admin", client::administer);
     client.step("topic", () -> client.create(client.prefix + "-codecs", 1, Map.of()));
