@@ -49,6 +49,9 @@ async function takeWithKafkaJs(
   const values: string[] = []
   const positions = new Map<string, { topic: string; partition: number; offset: string }>()
   const done = Promise.withResolvers<void>()
+  consumer.on(consumer.events.CRASH, ({ payload }) => {
+    if (!payload.restart) done.reject(payload.error)
+  })
   try {
     await consumer.connect()
     await consumer.subscribe({ topics, fromBeginning: true })

@@ -50,7 +50,9 @@ export class Load {
       const isTombstone = topic === 'profiles' && serial % 7 === 0
       return `key-${serial % 53}:${isTombstone ? '' : `${topic}-${serial}`.padEnd(100, '.')}\n`
     })
-    const codec = compressions[this.rounds % compressions.length]
+    // kafkajs, which reads these two topics, supports only gzip.
+    const codecs = ['orders', 'invoices'].includes(topic) ? ['none', 'gzip'] : compressions
+    const codec = codecs[this.rounds % codecs.length]
     const options = `-P -E -Z -K: -m 60 -b ${servers} -t ${topic} -z ${codec} -H round=${this.rounds} -X enable.idempotence=true`
     await runOk('kcat', options.split(' '), { input: lines.join(''), timeoutMs })
   }
