@@ -1,5 +1,5 @@
 import { defaultLogConfig } from '@trimaran/log/testing'
-import { encodeBatch } from '@trimaran/protocol'
+import { encodeBatch, errorInfo } from '@trimaran/protocol'
 import { Cluster, topicId } from '@trimaran/test-support/replication/replica-cluster'
 import { expect, test } from 'vitest'
 
@@ -79,3 +79,26 @@ test.each([
   await cluster.clock.run(100)
   expect([(await result).errorCode, cluster.log(1).logEndOffset]).toEqual([0, endOffset])
 })
+
+// Every advance of the source's log start would otherwise stall the copy until its timeout.
+test.each([
+  ['mirroring', [1, 2], 'NONE'],
+  ['mirroring', [1, 2, 3], 'REQUEST_TIMED_OUT'],
+  ['promoted', [1, 2], 'REQUEST_TIMED_OUT'],
+])(
+  '%s with ISR %j: a new log start that broker 3 does not fetch returns %s',
+  async (state, isr, error) => {
+    const cluster = await start(state, true, [
+      [0, 9],
+      [0, 9],
+      [0, 9],
+    ])
+    await cluster.cutOff(3)
+    cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr })
+    await cluster.clock.run(100)
+    const request = { topicId, partition: 0, offset: 9, timeoutMs: 2000 }
+    const result = cluster.node(1).manager.recordDeletions.delete(request)
+    await cluster.clock.run(3000)
+    expect(errorInfo((await result).errorCode).name).toBe(error)
+  },
+)

@@ -116,14 +116,17 @@ export class RecordDeletions {
 
 /**
  * Completes the waiting DeleteRecords requests that every online replica has applied, according to
- * its last fetch.
+ * its last fetch. A mirror waits only for the ISR: its start advances as part of the copy, which an
+ * out-of-sync replica must not stall.
  */
 export function tryCompleteDeleteRecords(partition: Partition, image: Image): void {
   const deletions = partition.waiters?.deletions
   if (!deletions || !partition.leading) return
+  const isMirror = image.topicsById.get(partition.topicId)?.mirror?.state === 'mirroring'
   let lowWatermark = partition.logStartOffset
   for (const { brokerId, logStartOffset, remoteOffsetCount } of partition.leading
     .followerProgress) {
+    if (isMirror && !partition.isr.includes(brokerId)) continue
     const isAlive = image.brokers.get(brokerId)?.fenced === false
     const isOffline = isInOfflineLogDir(image, brokerId, partition.topicId, partition.partition)
     if (isAlive && !isOffline)
