@@ -190,12 +190,23 @@ function metadataWarnings(source: Image): string[] {
     warnings.push(
       `The dynamic configs of individual brokers (${brokerIds.join(', ')}) are not restored.`,
     )
-  const mirrors = [...source.topicsById.values()].filter(topic => readOnlyReason(topic) !== null)
-  if (mirrors.length > 0)
-    warnings.push(
-      `Mirror states are not restored, so these read-only topics become writable and may be incomplete: ${mirrors.map(({ name }) => name).join(', ')}. Exclude them, and mirror them again.`,
-    )
-  return warnings
+  return [...warnings, ...mirrorWarnings(source)]
+}
+
+function mirrorWarnings(source: Image): string[] {
+  const readOnly = [...source.topicsById.values()]
+    .filter(topic => readOnlyReason(topic) !== null)
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+  const byAdvice = Map.groupBy(readOnly, ({ mirror }) =>
+    mirror?.state === 'frozen'
+      ? 'Keep them: "trimaran mirror back" had not finished, so their source may lack their newer records.'
+      : 'If their applications use the source cluster, delete them and mirror them again.',
+  )
+  return Array.from(
+    byAdvice,
+    ([advice, topics]) =>
+      `Mirror states are not restored, so these read-only topics become writable and may be incomplete: ${topics.map(({ name }) => name).join(', ')}. ${advice}`,
+  )
 }
 
 export function reportOf(job: RestoreJob): RestoreReport {
