@@ -1,3 +1,5 @@
+import { globSync } from 'node:fs'
+import { join } from 'node:path'
 import { ClusterClient } from '@trimaran/client'
 import { zeroUuid } from '@trimaran/common'
 import { mirrorGroupId } from '@trimaran/metadata'
@@ -15,10 +17,11 @@ import {
   startMirrors,
 } from '../src/mirror/target-state.ts'
 
+const directory = scratchDirectory()
 const cluster = await startCluster({
   nodes: 3,
   inMemory: false,
-  directory: scratchDirectory(),
+  directory,
   timing: 'kafka',
 })
 const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
@@ -121,6 +124,19 @@ async function beginTransaction(topic, transactionalId) {
       .name,
     produce: baseSequence =>
       produce(topic, { ...ids, baseSequence, isTransactional: true }, transactionalId),
+    async commitOffset(groupId) {
+      const coordinator = await client.retry(() => client.coordinator(groupId))
+      await send(apis.addOffsetsToTxn, { ...ids, groupId })
+      const partitions = [{ partitionIndex: 0, committedOffset: 9, committedMetadata: '' }]
+      const request = {
+        ...ids,
+        transactionalId,
+        groupId,
+        topics: [{ name: topic.name, partitions }],
+      }
+      const { topics } = await coordinator.requestUpTo(apis.txnOffsetCommit, 2, request)
+      return nameOf(topics[0].partitions[0])
+    },
     async commit() {
       await send(apis.endTxn, { ...ids, committed: true })
       await expect.poll(state, polling).toBe('CompleteCommit')
@@ -240,6 +256,56 @@ test('open transactions end without a marker on a mirror, and with one on a froz
   await open.commit()
   expect(await awaitMirrors(client, [frozen])).toMatchObject([
     { lastStableOffset: 5, logEndOffset: 5 },
+  ])
+})
+
+test('a read-only topic rejects transactional offsets and share consumers', async () => {
+  const topic = await createTopic('jobs')
+  const transaction = await beginTransaction(topic, 'processor')
+  await expect.poll(() => transaction.commitOffset('before'), polling).toBe('NONE')
+  const leader = await leaderOf(topic)
+  const share = async (api, shareSessionEpoch, acknowledgementBatches = []) => {
+    const { responses } = await leader.request(api, {
+      groupId: 'queue',
+      memberId: 'member',
+      shareSessionEpoch,
+      maxWaitMs: 0,
+      minBytes: 0,
+      maxBytes: 1e6,
+      maxRecords: 1,
+      batchSize: 1,
+      topics: [
+        { topicId: topic.topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches }] },
+      ],
+      forgottenTopicsData: [],
+    })
+    return nameOf(responses[0].partitions[0])
+  }
+  expect(await share(apis.shareFetch, 0)).not.toBe('POLICY_VIOLATION')
+
+  await change(topic, 'frozen')
+  expect(await share(apis.shareFetch, 1)).toBe('POLICY_VIOLATION')
+  const accepted = { firstOffset: 0, lastOffset: 0, acknowledgeTypes: [1] }
+  expect(await share(apis.shareAcknowledge, 2, [accepted])).toBe('POLICY_VIOLATION')
+  expect(await transaction.commitOffset('after')).toBe('POLICY_VIOLATION')
+  await transaction.commit()
+  const offsetsOf = async groupId => {
+    const coordinator = await client.coordinator(groupId)
+    return (await coordinator.requestUpTo(apis.offsetFetch, 7, { groupId, topics: null })).topics
+  }
+  expect(await offsetsOf('before')).toMatchObject([{ partitions: [{ committedOffset: 9 }] }])
+  expect(await offsetsOf('after')).toEqual([])
+})
+
+test('the metadata dump shows mirror states', async () => {
+  const { topicId } = await createMirror('dumped')
+  const [quorum] = globSync(join(directory, '**/quorum'))
+  const { stdout } = await command(`dump-log ${quorum} --metadata`)
+  expect(
+    stdout.split('\n').filter(line => line.includes(` mirror {"topicId":"${topicId}"`)),
+  ).toEqual([
+    expect.stringContaining('"state":"preparing","revision":1'),
+    expect.stringContaining('"state":"mirroring","revision":2'),
   ])
 })
 
