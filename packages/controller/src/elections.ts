@@ -6,6 +6,7 @@ import {
   type MetadataRecord,
   type CallOutcome,
   type PartitionImage,
+  uncleanElectionAlternatives,
 } from '@trimaran/metadata'
 import {
   checkBrokerEpoch,
@@ -63,12 +64,8 @@ function elect(
 ): { readonly record: MetadataRecord | null; readonly outcome: CallOutcome } {
   const isUnavailable = () =>
     partition.leader === noLeader || isLedByCorruptReplica(cluster, topicId, partition)
-  if (kind === 'unclean' && isMigrating(cluster.image.topicsById.get(topicId)) && isUnavailable()) {
-    const message =
-      'An unclean election would lose records during a migration. Restore an in-sync replica. ' +
-      'Otherwise delete a mirror and copy it again, or cancel "trimaran mirror back".'
-    return { record: null, outcome: failure('POLICY_VIOLATION', message) }
-  }
+  if (kind === 'unclean' && isMigrating(cluster.image.topicsById.get(topicId)) && isUnavailable())
+    return { record: null, outcome: failure('POLICY_VIOLATION', uncleanElectionAlternatives) }
   if (kind === 'unclean' && isLedByCorruptReplica(cluster, topicId, partition)) {
     // A new leader epoch with `recovering` set makes the leader continue without the corrupt
     // records.

@@ -7,6 +7,7 @@ import { type BrokerId, type Offset, shellQuote } from '@trimaran/common'
 import { capitalize, formatList, formatNodes } from '@trimaran/common/format'
 import { formatNumber } from '@trimaran/common/tool'
 import type { ElectionBlocker } from '@trimaran/metadata'
+import { uncleanElectionAlternatives } from '@trimaran/metadata/mirror'
 
 export interface LeaderlessPartition {
   readonly topic: string
@@ -17,6 +18,8 @@ export interface LeaderlessPartition {
   readonly lastKnownElr?: readonly BrokerId[]
   /** True if the last complete replica was lost. The Kafka protocol does not report this. */
   readonly recovering?: boolean
+  /** True while `trimaran mirror` moves the topic, which rules out unclean elections. */
+  readonly isMigrating?: boolean
   /** The replicas in an offline log directory of a running broker. */
   readonly offlineReplicas?: readonly BrokerId[]
   /** The brokers that the controller considers alive, except those of `offlineReplicas`. */
@@ -72,6 +75,11 @@ export interface LeaderlessReport {
   } | null
 }
 
+const withoutElection = (report: LeaderlessReport): LeaderlessReport =>
+  report.choice === null
+    ? report
+    : { ...report, why: `${report.why} ${uncleanElectionAlternatives}`, choice: null }
+
 /** `bootstrapServers` goes into the suggested command. Null if the command does not need it. */
 export function explainLeaderless(
   partition: LeaderlessPartition,
@@ -84,7 +92,7 @@ export function explainLeaderless(
       : ` Its log directory on ${formatNodes(offlineReplicas)} is offline; see "trimaran why".`
   const { state, why, loss } = diagnose(partition)
   const means = loss === null ? null : describeElectionEffect(partition, loss)
-  return {
+  const report: LeaderlessReport = {
     topic,
     partition: partitionIndex,
     state,
@@ -94,6 +102,7 @@ export function explainLeaderless(
         ? null
         : { means, command: electCommand(topic, partitionIndex, bootstrapServers) },
   }
+  return partition.isMigrating ? withoutElection(report) : report
 }
 
 /** Explains a partition whose leader has a corrupt log. */
@@ -103,14 +112,17 @@ export function explainCorruptLeader(
     partition,
     leader,
     isr,
-  }: Pick<LeaderlessPartition, 'topic' | 'partition' | 'isr'> & { readonly leader: BrokerId },
+    isMigrating,
+  }: Pick<LeaderlessPartition, 'topic' | 'partition' | 'isr' | 'isMigrating'> & {
+    readonly leader: BrokerId
+  },
   bootstrapServers: string | null,
 ): LeaderlessReport {
   const otherCopies =
     isr.length > 1
       ? '. An election takes place only if some are corrupt on every in-sync replica.'
       : ', and no other replica is in sync. Consumers cannot read past them.'
-  return {
+  const report: LeaderlessReport = {
     topic,
     partition,
     state: 'needsChoice',
@@ -120,6 +132,7 @@ export function explainCorruptLeader(
       command: electCommand(topic, partition, bootstrapServers),
     },
   }
+  return isMigrating ? withoutElection(report) : report
 }
 
 /** Explains a partition from what nodes report on /status; null if it has a leader. */

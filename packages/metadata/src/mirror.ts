@@ -56,7 +56,15 @@ export function readOnlyReason(topic: Topic): string | null {
  * True while records move to or from the topic. Retention, offset expiration and unclean elections
  * are suspended, because the other cluster would not lose the same data.
  */
-export function isMigrating(topic: Topic): boolean {
+export function isMigrating(
+  topic: { readonly mirror?: { readonly state: string } | null | undefined } | undefined,
+): boolean {
   const state = topic?.mirror?.state
   return state === 'preparing' || state === 'mirroring' || state === 'frozen'
 }
+
+/** A frozen topic can hold the only copy of its newer records, so it must not be deleted. */
+export const uncleanElectionAlternatives =
+  'Unclean elections are rejected during a migration. If no complete replica can be restored, ' +
+  'cancel "trimaran mirror back" first. For a mirror that was never promoted, delete the topic ' +
+  'and copy it again instead.'

@@ -16,6 +16,7 @@ import {
   type TopicMetadata,
   type KafkaConnection,
 } from '@trimaran/client'
+import { isMigrating } from '@trimaran/metadata/mirror'
 import { CliError } from '@trimaran/common/tool'
 import { describeLogDirs } from '@trimaran/admin/log-dirs'
 import { awaitNode } from '@trimaran/admin/node-request'
@@ -55,7 +56,8 @@ export async function findLeaderless(
   if (leaderless.length === 0) return []
   const names = [...new Set(leaderless.map(({ topic }) => topic))]
   const brokerIds = [...new Set(leaderless.flatMap(({ liveBrokers }) => liveBrokers))]
-  const [metadata, described, ...storedReplicas] = await Promise.all([
+  const [migrating, metadata, described, ...storedReplicas] = await Promise.all([
+    findMigrating(() => client.anyBroker(), names),
     nullIfUnavailable(async () =>
       (await client.anyBroker()).request(
         apis.metadata,
@@ -83,7 +85,13 @@ export async function findLeaderless(
       id => !each.liveBrokers.includes(id) && metadata?.brokers.some(({ nodeId }) => nodeId === id),
     )
     return explainLeaderless(
-      { ...each, ...eligible, offlineReplicas, replicaReports: replicaDetails },
+      {
+        ...each,
+        ...eligible,
+        offlineReplicas,
+        replicaReports: replicaDetails,
+        isMigrating: migrating.has(each.topic),
+      },
       bootstrapServers,
     )
   })
@@ -118,15 +126,29 @@ export async function findCorruptLeaders(
       )
       const result = await awaitNode(client, leader, response, waitMs)
       const storedReplicas = result.kind === 'response' ? result.value : null
-      return ledPartitions
-        .filter(
-          each =>
-            (storedReplicas?.get(partitionName(each.topic, each.partition))?.missingCount ?? 0) > 0,
-        )
-        .map(each => explainCorruptLeader(each, bootstrapServers))
+      const corrupt = ledPartitions.filter(
+        each =>
+          (storedReplicas?.get(partitionName(each.topic, each.partition))?.missingCount ?? 0) > 0,
+      )
+      if (corrupt.length === 0) return []
+      const names = corrupt.map(({ topic }) => topic)
+      const migrating = await findMigrating(() => client.broker(leader), names)
+      return corrupt.map(each =>
+        explainCorruptLeader({ ...each, isMigrating: migrating.has(each.topic) }, bootstrapServers),
+      )
     }),
   )
   return reports.flat()
+}
+
+/** Returns the topics that `trimaran mirror` is moving. */
+async function findMigrating(
+  connect: () => Promise<KafkaConnection>,
+  topics: readonly string[],
+): Promise<Set<string>> {
+  const query = { topics, range: { first: 0, count: 1 } }
+  const node = await nullIfUnavailable(async () => describeNode(await connect(), query))
+  return new Set(node?.topics.filter(isMigrating).map(({ name }) => name))
 }
 
 /** Returns null if the broker is unreachable or does not support the request. */

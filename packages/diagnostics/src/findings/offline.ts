@@ -1,5 +1,6 @@
 /** The health rule for partitions without a leader. */
 import type { NodeId } from '@trimaran/common'
+import { isMigrating, uncleanElectionAlternatives } from '@trimaran/metadata/mirror'
 import { affectedNodeOf } from '../node-outages.ts'
 import type { PartitionSnapshot } from '../health-snapshot.ts'
 import { isOffline } from '../partition-health.ts'
@@ -61,6 +62,13 @@ function awaitedNodes(cluster: ClusterState, events: readonly HistoryEvent[]): N
   return sortedUnique(awaited).filter(id => downNodes.includes(id))
 }
 
+function recoveryOptionsText({ snapshot, offline: topics }: ClusterState): string {
+  const migrating = new Set(snapshot?.topics.filter(isMigrating).map(({ name }) => name))
+  return topics.every(({ name }) => migrating.has(name))
+    ? `which replicas remain. ${uncleanElectionAlternatives}`
+    : 'which replicas remain and what an unclean election would lose.'
+}
+
 export const offline: HealthRule = (cluster, remedies) => {
   const { offline: topics, history } = cluster
   if (topics.length === 0) return null
@@ -107,7 +115,7 @@ export const offline: HealthRule = (cluster, remedies) => {
       ...awaited.flatMap(node => remedies.forDownNode(node)),
       ...logDirs.flatMap(dir => remedies.forOfflineLogDir(dir)),
       {
-        text: `${awaited.length + logDirs.length === 0 ? 'Check' : 'If that is not possible, check'} which replicas remain and what an unclean election would lose.`,
+        text: `${awaited.length + logDirs.length === 0 ? 'Check' : 'If that is not possible, check'} ${recoveryOptionsText(cluster)}`,
         command: remedies.clientCommand('topics describe', name, '--unavailable-partitions'),
       },
     ],

@@ -22,7 +22,7 @@ import type {
   StalledPartition,
 } from '@trimaran/broker'
 import type { ControllerRequests, ElectionBlocker, Image, QuorumReplica } from '@trimaran/metadata'
-import { isInOfflineLogDir } from '@trimaran/metadata'
+import { isInOfflineLogDir, isMigrating } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { RaftDriver, RaftStatus } from '@trimaran/raft'
 import { explainCorruptLeader, leaderlessLines } from '../diagnostics.lazy.ts'
@@ -115,6 +115,8 @@ export interface PartitionStatus {
    * with an empty disk.
    */
   readonly recovering: boolean
+  /** Present while `trimaran mirror` moves the topic. */
+  readonly isMigrating?: boolean
   /** The replicas that a reassignment is adding. Absent if there are none. */
   readonly addingReplicas?: readonly BrokerId[]
   /** The replicas in an offline log directory. Absent if there are none. */
@@ -298,6 +300,7 @@ function partitionStatuses({ image, broker, logDirs }: StatusSources): readonly 
         elr: state.elr ?? [],
         lastKnownElr: state.lastKnownElr ?? [],
         recovering: state.recovering,
+        ...(isMigrating(topic) && { isMigrating: true }),
         ...(state.addingReplicas.length > 0 && { addingReplicas: state.addingReplicas }),
         ...(offlineReplicas.length > 0 && { offlineReplicas }),
         ...(logDir !== undefined && { logDir }),
