@@ -77,9 +77,8 @@ function outcomeOf(
   untilCaughtUp: boolean,
 ): CopyResult['outcome'] | null {
   if (mirrors === null) return null
-  if (mirrors.length === 0) throw new CliError('None of the selected topics is a mirror any more.')
-  if (partitions.length === 0)
-    return mirrors.some(each => each.state === 'preparing') ? null : 'promoted'
+  if (mirrors.some(each => each.state === 'preparing')) return null
+  if (partitions.length === 0) return 'promoted'
   const active = partitions.filter(each => each.stop === null)
   if (
     !active.every(
@@ -88,6 +87,14 @@ function outcomeOf(
   )
     return null
   return active.length < partitions.length ? 'stopped' : 'caught-up'
+}
+
+function requireAllMirrors({ mirrors }: Copier, topics: readonly string[]): void {
+  if (topics.length === 0) throw new CliError('None of the selected topics can be mirrored.')
+  const names = new Set(mirrors?.map(each => each.name))
+  const missing = topics.filter(name => !names.has(name))
+  if (missing.length > 0)
+    throw new CliError(`Deleted on the target: ${missing.join(', ')}. Copy again with --topic.`)
 }
 
 export async function runMirror(context: MirrorContext, options: RunOptions): Promise<CopyResult> {
@@ -124,6 +131,7 @@ export async function runMirror(context: MirrorContext, options: RunOptions): Pr
     reporter.poll()
     return outcomeOf(copier, untilCaughtUp)
   })
+  if (outcome === 'caught-up' || outcome === 'promoted') requireAllMirrors(copier, topics)
   return {
     outcome: outcome ?? 'interrupted',
     copiedBytes: copier.copiedBytes,

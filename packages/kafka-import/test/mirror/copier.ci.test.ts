@@ -167,6 +167,13 @@ describe('the copier', { timeout: 60_000 }, () => {
     expect(await to.records('t')).toHaveLength(3)
   })
 
+  test('does not report success if a target topic was deleted', async () => {
+    const { from, to, run } = await setUp()
+    await from.createTopic({ name: 'u' })
+    const running = run({ topics: ['t', 'u'], copySchemas: () => to.deleteTopic('u') })
+    await expect(running).rejects.toThrow('Deleted on the target: u')
+  })
+
   test('keeps the records of a recreated topic', async () => {
     const { from, to, follow, status, expectSame } = await setUp()
     await from.produce('t', ...values(2))

@@ -6,10 +6,11 @@ import { printJson, printLine, red, table } from '@trimaran/terminal/output'
 import type { MirrorCommandOptions } from '../../program/mirror-options.ts'
 import { withMirror } from './connect.ts'
 
-const unfinishedCommands = {
-  promoting: 'promote',
-  cancelling: 'promote --cancel',
-  replaying: 'back',
+function unfinishedCommand({ state, step }: TopicStatus): string | null {
+  if (state === 'preparing') return 'run'
+  if (step === null && state !== 'frozen') return null
+  const command = state === 'frozen' || step === 'replaying' ? 'back' : 'promote'
+  return step === 'cancelling' ? `${command} --cancel` : command
 }
 
 function toRow({ name, state, partitions }: TopicStatus) {
@@ -34,8 +35,9 @@ function findErrors({ name, partitions }: TopicStatus): string[] {
     if (!laterWrites) continue
     errors.push(
       `${name}-${partition}: the source has grown by ${formatCount(laterWrites, 'offset')} since ` +
-        'the promotion. Move its producers to the target, and resend the records from offset ' +
-        `${copiedOffset} on.`,
+        'the promotion. Move any remaining producers to the target, and inspect the source ' +
+        `from offset ${copiedOffset} on. Records that trimaran mirror back wrote there are ` +
+        'already on the target, but any others are not.',
     )
   }
   return errors
@@ -56,8 +58,9 @@ export async function status(
   if (topics.length === 0)
     return printLine('The target has no mirrors. Start one with trimaran mirror run.')
   printLine(`${table(['TOPIC', 'STATE', 'LAG', 'STOPPED'], topics.map(toRow))}\n`)
-  for (const { name, state, step, partitions } of topics) {
-    const command = state === 'preparing' ? 'run' : step && unfinishedCommands[step]
+  for (const topic of topics) {
+    const { name, partitions } = topic
+    const command = unfinishedCommand(topic)
     if (command !== null)
       printLine(
         `${name}: trimaran mirror ${command} has not finished. Run it again if it was interrupted.`,

@@ -16,7 +16,8 @@ export interface Stop {
 export interface StoppedPartition extends AssignedPartition, Stop {}
 
 const copyAgain = (topic: string): string =>
-  `delete the topic on the target and run \`trimaran mirror run --topic ${topic}\``
+  `delete the topic on the target and run \`trimaran mirror run --topic ${topic}\`, in addition ` +
+  'to any copier of the other topics'
 
 const accept = ({ topic, partition }: AssignedPartition): string =>
   `run \`trimaran mirror run --accept-gap ${topic}:${partition}\``
