@@ -1,4 +1,5 @@
 /** Tests the source's credentials, and the export of its ACLs and quotas. */
+import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { oauthBearer } from '@trimaran/client/sasl/oauth-bearer'
@@ -9,11 +10,12 @@ import { startCluster } from '@trimaran/testkit'
 import { afterAll, afterEach, expect, test, vi } from 'vitest'
 import { runTokenCommand } from '../src/commands/mirror/token-command.ts'
 
-const group = 'a "b" $HOME é'
+const group = 'a, "b" $HOME é'
 const shop = {
   acls: [
     { allow: 'read', group },
     { deny: 'write', topic: 'audit-*' },
+    { allow: 'create', cluster: true },
   ],
   quotas: { producer_byte_rate: 1000 },
 }
@@ -51,15 +53,15 @@ const jwt = (lifetimeSeconds, iat = Math.floor(Date.now() / 1000)) =>
 test('exported ACLs and quotas are applied with mapped principals', async () => {
   const map = saved('map', '{"User:shop": "User:CN=shop,O=x"}')
   const exported = await exportWith(source.credentials('admin').properties, '--principal-map', map)
-  const file = saved('access', Buffer.from(`\uFEFF${exported.stdout}`, 'utf16le'))
   const list = async kind => JSON.parse((await onTarget(kind, 'list')).stdout)
-  expect((await onTarget('mirror', 'apply-access', file, '--dry-run')).code).toBe(0)
-  expect(await list('acls')).toEqual([])
-  expect((await onTarget('mirror', 'apply-access', file)).code).toBe(0)
+  const input = `trimaran() { printf '%s\\t' "$@"; echo; }\n${exported.stdout}`
+  for (const line of execFileSync('sh', { input, encoding: 'utf8' }).trim().split('\t\n'))
+    expect(await onTarget(...line.split('\t'))).toMatchObject({ code: 0 })
   const principal = 'User:CN=shop,O=x'
   expect(await list('acls')).toMatchObject([
     { principal, permission: 'deny', resourceName: 'audit-', patternType: 'prefixed' },
     { principal, permission: 'allow', resourceName: group, patternType: 'literal' },
+    { principal, operation: 'create', resourceType: 'cluster' },
   ])
   expect(await list('quotas')).toEqual([{ entity: { user: 'CN=shop,O=x' }, values: shop.quotas }])
 })

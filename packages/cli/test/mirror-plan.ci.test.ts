@@ -2,7 +2,12 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
-import { alterConfigs, describeConfigs, topicResource } from '@trimaran/admin/configs'
+import {
+  alterConfigs,
+  describeConfigs,
+  groupResource,
+  topicResource,
+} from '@trimaran/admin/configs'
 import { alterShareOffsets } from '@trimaran/admin/share-offsets'
 import { createPartitions } from '@trimaran/admin/topics'
 import { ClusterClient, clientSecurityOf } from '@trimaran/client'
@@ -88,7 +93,7 @@ async function targetConfigs(topic) {
 test('the plan needs only read access, and creates nothing', async () => {
   await produce('orders')
   const { code, stdout } = await mirror('reader', '-t orders')
-  expect(stdout).toMatch(/orders +create +2 +1 +1 +2 +\d+ B/)
+  expect(stdout).toMatch(/orders +create +2 +1 +1\n/)
   expect(stdout).toContain('Config unclean.leader.election.enable is not copied: orders.')
   expect(stdout.match(/warning.*/g)).toEqual([expect.stringContaining('ALTER_CONFIGS')])
   expect(code).toBe(0)
@@ -212,10 +217,11 @@ test('a read-only user copies schemas from a secured registry', async () => {
   expect(await to.setting('mode', 'orders-value')).toBeNull()
 })
 
-test('an old message format and an undrained share group are detected', async () => {
+test('an old message format, an undrained share group and its configs are detected', async () => {
   await old.createTopic({ name: 'jobs' })
   await produce('jobs')
   await alterShareOffsets(source, 'workers', [{ topic: 'jobs', partition: 0, offset: 1 }])
+  await alterConfigs(source, [groupResource('workers')], [['share.auto.offset.reset', 'earliest']])
   // Trimaran stores only format 2, so the version is changed in the response.
   const leader = await source.broker(1)
   const request = leader.requestUpTo.bind(leader)
@@ -225,7 +231,8 @@ test('an old message format and an undrained share group are detected', async ()
     return response
   })
   const { issues } = await planMirror(context, { topics: ['jobs'] })
-  expect(issues.map(({ kind }) => kind)).toEqual(['messageFormat', 'shareGroup'])
+  expect(issues.map(({ kind }) => kind)).toEqual(['messageFormat', 'shareGroup', 'config'])
+  expect(issues[2].message).toContain('(share.auto.offset.reset=earliest)')
 })
 
 test('a rate-limited registry request is retried', async () => {

@@ -16,7 +16,15 @@ const retention = {
 }
 const withConfigs = values => ({ configs: [...defaults(retention), ...overrides(values)] })
 
-function decide({ source, target, mirror, groups = [], brokerCount = 3, options } = {}) {
+function decide({
+  source,
+  target,
+  mirror,
+  groups = [],
+  groupConfigs = new Map(),
+  brokerCount = 3,
+  options,
+} = {}) {
   const topic = {
     name: 'orders',
     topicId: 'id',
@@ -38,7 +46,7 @@ function decide({ source, target, mirror, groups = [], brokerCount = 3, options 
   const state = { name: 'orders', sourceClusterId: 'old', sourceTopicId: 'id', state: 'mirroring' }
   return decidePlan(
     'old',
-    { topics: [topic], groups, mayDescribeCluster: true, unavailableBrokers: [] },
+    { topics: [topic], groups, groupConfigs, mayDescribeCluster: true, unavailableBrokers: [] },
     {
       brokerCount,
       topics: new Map([['orders', existing]]),
@@ -96,6 +104,18 @@ describe('the decision', () => {
     ['a drained share group', shareGroup({ shareLag: 0 })],
     ['a share group of another topic', shareGroup({ topic: 'other' })],
   ])('accepts %s', (_, facts) => expect(decide(facts).issues).toEqual([]))
+
+  test.each([
+    [
+      'DESCRIBE_CONFIGS',
+      { ...shareGroup({ shareLag: 0 }), groupConfigs: new Map([['jobs', null]]) },
+    ],
+    ['also reads other', { groups: [{ partitions: [{ topic: 'orders' }, { topic: 'other' }] }] }],
+  ])('warns about a group: %s', (text, facts) => {
+    expect(decide(facts).issues).toMatchObject([
+      { level: 'warning', message: expect.stringContaining(text) },
+    ])
+  })
 
   test.each([
     [[3, 2], [1, 1], 3, [3, 2, '2']],

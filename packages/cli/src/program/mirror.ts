@@ -1,7 +1,6 @@
 import { commandGroup, defineCommand, repeatable, wholeNumber } from './define-command.ts'
 import { cutoverCommands } from './mirror-cutover.ts'
 import { mirrorOptions, schemaOptions, selectionOptions, sourceOptions } from './mirror-options.ts'
-import { clientOptions } from './options.ts'
 
 export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keeping its offsets', [
   defineCommand('plan', {
@@ -42,23 +41,13 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
   }),
   ...cutoverCommands,
   defineCommand('export-access', {
-    description: "print the source's ACLs and quotas as JSON, for review",
+    description: "print the source's ACLs and quotas as a shell script, for review",
     options: {
       ...sourceOptions,
       '--principal-map <file>': 'a JSON object that renames principals: {"User:old": "User:new"}',
-      '--json': 'the output is always JSON',
+      '--json': 'print JSON instead of a script',
     },
     examples: ['trimaran mirror export-access --source old:9092 --principal-map users.json'],
     load: async () => (await import('../commands/mirror/access.ts')).exportAccess,
-  }),
-  defineCommand('apply-access', {
-    description: 'add the ACLs and set the quotas of an exported file on the target',
-    arguments: ['<file>'],
-    options: {
-      '--dry-run': 'only check the file and that the target has an authorizer',
-      ...clientOptions,
-    },
-    examples: ['trimaran mirror apply-access access.json -b new:9092'],
-    load: async () => (await import('../commands/mirror/access.ts')).applyAccess,
   }),
 ])

@@ -1,33 +1,23 @@
-/** `mirror export-access` and `mirror apply-access`. */
-import { createAcls, describeAcls, hasAuthorizer } from '@trimaran/admin/acls'
+import { aclJson } from '@trimaran/admin/acl-text'
+import { describeAcls } from '@trimaran/admin/acls'
 import { ResponseError } from '@trimaran/admin/client'
-import { alterQuotas, describeQuotas } from '@trimaran/admin/quotas'
-import { splitIntoChunks } from '@trimaran/admin/request-round'
+import { describeQuotas } from '@trimaran/admin/quotas'
 import { printable } from '@trimaran/common/printable'
-import { CliError, exitCodes, formatCount } from '@trimaran/common/tool'
+import { exitCodes, formatCount } from '@trimaran/common/tool'
 import {
-  formatAccess,
+  formatAccessScript,
   mapPrincipals,
-  parseAccess,
   parsePrincipalMap,
-} from '@trimaran/kafka-import/mirror/plan/access-file'
+} from '@trimaran/kafka-import/mirror/plan/access-script'
 import { listNames } from '@trimaran/kafka-import/mirror/plan/plan-issues'
-import { aclPermissions, type Api, apis, errorCodes } from '@trimaran/protocol'
-import {
-  printJson,
-  printLine,
-  printNotice,
-  printWarning,
-  writeStdout,
-} from '@trimaran/terminal/output'
+import { type Api, apis, errorCodes } from '@trimaran/protocol'
+import { printJson, printNotice, printWarning, writeStdout } from '@trimaran/terminal/output'
 import { readText } from '@trimaran/terminal/read-text'
-import { withClient } from '@trimaran/terminal/with-client'
 import type { SourceOptions } from '../../program/mirror-options.ts'
-import type { ClientCommandOptions } from '../../program/options.ts'
 import { withSource } from './connect.ts'
 
 export async function exportAccess(
-  options: SourceOptions & { readonly principalMap?: string },
+  options: SourceOptions & { readonly principalMap?: string; readonly json?: boolean },
 ): Promise<void> {
   const { principalMap: file } = options
   const principals = file === undefined ? new Map() : parsePrincipalMap(readText(file), file)
@@ -65,40 +55,9 @@ export async function exportAccess(
     printWarning(
       printable(`No ACL or quota has these principals of ${file}: ${listNames(unused)}.`),
     )
-  await writeStdout(formatAccess({ acls, quotas }))
+  if (options.json === true) printJson({ acls: acls.map(aclJson), quotas })
+  else await writeStdout(formatAccessScript({ acls, quotas }))
   printNotice(
     `Exported ${formatCount(acls.length, 'ACL')} and ${formatCount(quotas.length, 'quota')}. Passwords, super users, IAM policies and role bindings cannot be exported.`,
-  )
-}
-
-/** Stays below the controller's limit of 10,000 records for one request. */
-const aclsPerRequest = 5000
-
-export async function applyAccess(
-  file: string,
-  options: ClientCommandOptions & { readonly dryRun?: boolean },
-): Promise<void> {
-  const { acls, quotas } = parseAccess(readText(file), file)
-  const { dryRun = false } = options
-  await withClient(options, async client => {
-    if (acls.length > 0 && !(await hasAuthorizer(client)))
-      throw new CliError(
-        'The target has no authorizer, so it cannot enforce ACLs. Set authorizer.class.name on its nodes.',
-      )
-    if (dryRun) return
-    for (const { entity, values } of quotas)
-      await alterQuotas(client, entity, Object.entries(values))
-    // A failure must not leave an ALLOW without the DENY that restricts it.
-    for (const permission of [aclPermissions.deny, aclPermissions.allow])
-      for (const chunk of splitIntoChunks(
-        acls.filter(each => each.permissionType === permission),
-        aclsPerRequest,
-      ))
-        await createAcls(client, chunk)
-  })
-  if (options.json === true)
-    return printJson({ aclCount: acls.length, quotaCount: quotas.length, dryRun })
-  printLine(
-    `${dryRun ? 'Would apply' : 'Applied'} ${formatCount(acls.length, 'ACL')} and ${formatCount(quotas.length, 'quota')}.`,
   )
 }

@@ -1,4 +1,3 @@
-import { formatBytes } from '@trimaran/common/format'
 import { printable } from '@trimaran/common/printable'
 import { exitCodes, formatCount, formatNumber } from '@trimaran/common/tool'
 import type { MirrorContext } from '@trimaran/kafka-import/mirror/context'
@@ -57,7 +56,7 @@ export async function plan(options: Options): Promise<void> {
   printLine(
     printable(`From cluster ${planned.sourceClusterId} to cluster ${planned.targetClusterId}`),
   )
-  if (planned.topics.length > 0) printTables(planned)
+  if (planned.topics.length > 0) printTopics(planned)
   printLine()
   for (const text of describeOmissions(planned)) printLine(printable(text))
   if (schemas !== null)
@@ -76,42 +75,15 @@ export async function plan(options: Options): Promise<void> {
   )
 }
 
-function printTables({ topics, groups }: MirrorPlan): void {
+function printTopics({ topics }: MirrorPlan): void {
   const rows = topics.map(each => [
     each.name,
     each.action,
     each.partitionCount,
     each.replicationFactor,
     each.minInSyncReplicas,
-    each.offsetCount === null ? '-' : formatNumber(each.offsetCount),
-    each.sizeBytes === null ? '-' : formatBytes(each.sizeBytes, 'table'),
   ])
-  printLine(
-    `\n${table(['TOPIC', 'ACTION', 'PARTITIONS', 'REPLICAS', 'MIN ISR', 'OFFSETS', 'SIZE'], rows)}\n`,
-  )
-  const total = (valueOf: (topic: (typeof topics)[number]) => number): number =>
-    topics.reduce((sum, each) => sum + valueOf(each), 0)
-  const size = topics.some(each => each.sizeBytes === null)
-    ? 'The source does not report all sizes.'
-    : `The target needs ${formatBytes(
-        total(each => (each.sizeBytes ?? 0) * each.replicationFactor),
-        'prose',
-      )} for all replicas, plus any records in the source's tiered storage.`
-  printLine(
-    `${formatCount(topics.length, 'topic')}, ${formatCount(
-      total(each => each.partitionCount),
-      'partition',
-    )}. ${size}`,
-  )
-  const groupRows = groups.map(each => [
-    each.groupId,
-    each.type,
-    each.state,
-    listNames(each.topics),
-    listNames(each.otherTopics) || '-',
-  ])
-  if (groups.length > 0)
-    printLine(`\n${table(['GROUP', 'TYPE', 'STATE', 'TOPICS', 'UNSELECTED TOPICS'], groupRows)}`)
+  printLine(`\n${table(['TOPIC', 'ACTION', 'PARTITIONS', 'REPLICAS', 'MIN ISR'], rows)}`)
 }
 
 function describeOmissions({ topics, skippedTopics }: MirrorPlan): string[] {

@@ -14,10 +14,7 @@ export interface PlanOptions extends TopicPatterns {
   readonly acceptUnverifiedSource?: boolean | undefined
 }
 
-export interface PlannedTopic extends Pick<
-  SourceTopic,
-  'name' | 'partitionCount' | 'sizeBytes' | 'offsetCount'
-> {
+export interface PlannedTopic extends Pick<SourceTopic, 'name' | 'partitionCount'> {
   readonly sourceTopicId: string
   /** `reuse` turns an existing empty topic into a mirror. */
   readonly action: 'create' | 'reuse' | 'resume'
@@ -25,15 +22,6 @@ export interface PlannedTopic extends Pick<
   readonly minInSyncReplicas: number
   readonly configs: Readonly<Record<string, string>>
   readonly droppedKeys: readonly string[]
-}
-
-export interface PlannedGroup {
-  readonly groupId: string
-  readonly type: string
-  readonly state: string
-  readonly topics: readonly string[]
-  /** The group also reads these topics, which are not selected. */
-  readonly otherTopics: readonly string[]
 }
 
 interface Candidate {
@@ -191,7 +179,7 @@ export function decidePlan(
   sourceFacts: SourceFacts,
   targetFacts: TargetFacts,
   options: PlanOptions,
-): { topics: PlannedTopic[]; groups: PlannedGroup[]; issues: PlanIssue[] } {
+): { topics: PlannedTopic[]; issues: PlanIssue[] } {
   const mirrors = new Map(targetFacts.mirrors.map(each => [each.name, each]))
   const issues: PlanIssue[] = []
   const others = targetFacts.mirrors.filter(
@@ -205,7 +193,7 @@ export function decidePlan(
       ),
     )
   const candidates = sourceFacts.topics.map((source): Candidate => {
-    const { name, topicId: sourceTopicId, partitionCount, sizeBytes, offsetCount } = source
+    const { name, topicId: sourceTopicId, partitionCount } = source
     const target = must(targetFacts.topics.get(name), 'every selected topic has target facts')
     const mirror = mirrors.get(name)
     const action =
@@ -221,21 +209,16 @@ export function decidePlan(
     const replication = planReplication(source, target, targetFacts.brokerCount, options)
     if (replication.minInSyncReplicas > minIsrOf(target))
       configs[minIsrKey] = String(replication.minInSyncReplicas)
-    const sizes = { partitionCount, sizeBytes, offsetCount }
-    return {
-      source,
-      target,
-      mirror,
-      planned: { name, sourceTopicId, action, ...sizes, ...replication, configs, droppedKeys },
-    }
+    const planned = { name, sourceTopicId, partitionCount, ...replication, configs, droppedKeys }
+    return { source, target, mirror, planned: { ...planned, action } }
   })
   for (const [applies, issue] of rules) {
     const names = candidates.filter(each => applies(each, options)).map(each => each.source.name)
     if (names.length > 0)
       issues.push({ ...issue, message: `${listNames(names)}: ${issue.message}` })
   }
-  const groups = planGroups(sourceFacts, issues)
-  return { topics: candidates.map(each => each.planned), groups, issues }
+  issues.push(...checkGroups(sourceFacts))
+  return { topics: candidates.map(each => each.planned), issues }
 }
 
 const minIsrOf = ({ configs }: SourceTopic | TargetTopic): number =>
@@ -272,43 +255,42 @@ function planReplication(
 const isDrained = ({ offset, shareLag, end }: GroupPartition): boolean =>
   offset === null || shareLag === 0 || (end !== null && offset >= end)
 
-function planGroups(source: SourceFacts, issues: PlanIssue[]): PlannedGroup[] {
+function* checkGroups(source: SourceFacts): Generator<PlanIssue> {
   const selected = new Set(source.topics.map(({ name }) => name))
-  const unreadable = source.groups
-    .filter(each => each.partitions === null)
-    .map(each => each.groupId)
+  const unreadable = source.groups.filter(each => !each.partitions).map(each => each.groupId)
   if (unreadable.length > 0)
-    issues.push(
-      planWarning(
-        'permission',
-        `Cannot read the offsets of the groups ${listNames(unreadable)}. The source user needs DESCRIBE on them for the promotion.`,
-      ),
+    yield planWarning(
+      'permission',
+      `Cannot read the offsets of the groups ${listNames(unreadable)}. The source user needs DESCRIBE on them for the promotion.`,
     )
   if (!source.mayDescribeCluster)
-    issues.push(
-      planWarning(
-        'permission',
-        'The source user lacks DESCRIBE on the cluster, so groups that it may not describe are hidden and would lose their offsets. Grant it DESCRIBE on the cluster and on all groups.',
-      ),
+    yield planWarning(
+      'permission',
+      'The source user lacks DESCRIBE on the cluster, so groups that it may not describe are hidden and would lose their offsets. Grant it DESCRIBE on the cluster and on all groups.',
     )
   if (source.unavailableBrokers.length > 0)
-    issues.push(
-      planWarning(
-        'unchecked',
-        `The list of groups may be incomplete, because these source brokers are unavailable: ${source.unavailableBrokers.join(', ')}.`,
-      ),
+    yield planWarning(
+      'unchecked',
+      `The list of groups may be incomplete, because these source brokers are unavailable: ${source.unavailableBrokers.join(', ')}.`,
     )
-  return source.groups.flatMap(({ groupId, type, state, partitions }) => {
-    if (type === 'share' && partitions?.some(each => selected.has(each.topic) && !isDrained(each)))
-      issues.push(
-        planError(
-          'shareGroup',
-          `Share group ${groupId} is not drained, and individual acknowledgements cannot be copied. The copy can start, but the group must reach a lag of 0 before the promotion.`,
-        ),
+  for (const { groupId, type, partitions } of source.groups) {
+    if (!partitions?.some(each => selected.has(each.topic))) continue
+    if (type === 'share' && partitions.some(each => selected.has(each.topic) && !isDrained(each)))
+      yield planError(
+        'shareGroup',
+        `Share group ${groupId} is not drained, and individual acknowledgements cannot be copied. The copy can start, but the group must reach a lag of 0 before the promotion.`,
       )
-    const all = [...new Set(partitions?.map(each => each.topic))]
-    const topics = all.filter(name => selected.has(name))
-    const otherTopics = all.filter(name => !selected.has(name))
-    return topics.length === 0 ? [] : { groupId, type, state, topics, otherTopics }
-  })
+    const others = new Set(partitions.map(each => each.topic).filter(name => !selected.has(name)))
+    if (others.size > 0)
+      yield planWarning(
+        'selection',
+        `Group ${groupId} also reads ${listNames([...others])}. If these topics stay on the source, the promotion requires --allow-split-groups.`,
+      )
+    const configs = source.groupConfigs.get(groupId)
+    if (configs === null || configs?.length)
+      yield planWarning(
+        'config',
+        `The configs of group ${groupId} are not copied (${configs?.join(', ') ?? 'listing them requires DESCRIBE_CONFIGS on the group'}). Set them with trimaran configs alter group before its consumers start on the target.`,
+      )
+  }
 }

@@ -1,6 +1,6 @@
 import type { MirrorContext } from '../context.ts'
 import { describeMirrors } from '../target-state.ts'
-import { decidePlan, type PlannedGroup, type PlannedTopic, type PlanOptions } from './decision.ts'
+import { decidePlan, type PlannedTopic, type PlanOptions } from './decision.ts'
 import { listNames, planError, type PlanIssue } from './plan-issues.ts'
 import { isCopying, selectTopics } from './selection.ts'
 import { listTopics, readSource } from './source-facts.ts'
@@ -14,7 +14,6 @@ export interface MirrorPlan {
   readonly topics: readonly PlannedTopic[]
   /** The source's other topics, apart from internal and promoted ones. */
   readonly skippedTopics: readonly string[]
-  readonly groups: readonly PlannedGroup[]
   readonly issues: readonly PlanIssue[]
 }
 
@@ -28,7 +27,7 @@ export async function planMirror(
     withPermissions: true,
   })
   const targetClusterId = (await target.metadata([])).clusterId ?? ''
-  const empty = { sourceClusterId, targetClusterId, topics: [], skippedTopics: [], groups: [] }
+  const empty = { sourceClusterId, targetClusterId, topics: [], skippedTopics: [] }
   if (sourceClusterId === targetClusterId) {
     const message = `The source and the target have the same cluster ID, ${sourceClusterId}. Check --source and --bootstrap-server, or give a new target another ID.`
     return { ...empty, issues: [planError('sameCluster', message)] }

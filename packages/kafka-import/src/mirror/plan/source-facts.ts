@@ -1,5 +1,5 @@
 /** Reads what the plan needs to know about the source. No request here changes anything. */
-import { ResponseError } from '@trimaran/admin/client'
+import { configSources, describeConfigs, groupResource } from '@trimaran/admin/configs'
 import { describeAllGroups, type GroupWithOffsets } from '@trimaran/admin/group-snapshot'
 import {
   fetchOffsetBounds,
@@ -7,11 +7,10 @@ import {
   partitionsWithLeaders,
   queryLeaders,
 } from '@trimaran/admin/leader-queries'
-import { describeLogDirs } from '@trimaran/admin/log-dirs'
 import { RequestRound, splitIntoChunks } from '@trimaran/admin/request-round'
-import type { ClusterClient, KafkaConnection, TopicMetadata } from '@trimaran/client'
+import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { partitionName, toPartitionName } from '@trimaran/client/partition-name'
-import { aclOperations, apis, errorCodes } from '@trimaran/protocol'
+import { aclOperations, apis, errorCodes, MAGIC, MAGIC_OFFSET } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
 import { type Configs, readConfigs } from './mirrored-configs.ts'
 
@@ -28,14 +27,13 @@ export interface SourceTopic {
   readonly configs: Configs | null
   readonly mayAlterConfigs: boolean
   readonly firstBatches: readonly FirstBatch[]
-  /** The leaders' local bytes. Null if the source does not report them. */
-  readonly sizeBytes: number | null
-  readonly offsetCount: number | null
 }
 
 export interface SourceFacts {
   readonly topics: readonly SourceTopic[]
   readonly groups: readonly GroupWithOffsets[]
+  /** Overrides as `key=value`, by group ID. Null if the source did not return them. */
+  readonly groupConfigs: ReadonlyMap<string, readonly string[] | null>
   /** Without DESCRIBE on the cluster, ListGroups omits groups that the user may not describe. */
   readonly mayDescribeCluster: boolean
   readonly unavailableBrokers: readonly number[]
@@ -43,8 +41,6 @@ export interface SourceFacts {
 
 /** Allows for the TLS and SASL handshakes with a distant cluster. */
 const brokerTimeoutMs = 10_000
-/** The position of the format version, which is the same in all message formats. */
-const magicOffset = 16
 /** Each response holds a whole batch, usually of at most 1 MB. */
 const concurrentFetchesMax = 8
 
@@ -71,47 +67,30 @@ export async function readSource(
   selected: readonly (TopicMetadata & { readonly name: string })[],
 ): Promise<SourceFacts> {
   const { source } = context
-  const configs = await source.retry(() =>
-    readConfigs(
-      source,
-      selected.map(({ name }) => name),
-    ),
-  )
+  const names = selected.map(({ name }) => name)
+  const configs = await source.retry(() => readConfigs(source, names))
   const round = new RequestRound(source, brokerTimeoutMs)
   const { groups, loading } = await describeAllGroups(round)
   const logs = await probeLogs(context, round, selected)
-  const sizes = await readSizes(round)
-  const topics = selected.map(({ name, topicId, partitions, topicAuthorizedOperations }) => {
-    const probed = partitions.map(each => logs.get(partitionName(name, each.partitionIndex)))
-    return {
-      name,
-      topicId,
-      partitionCount: partitions.length,
-      // A reassignment adds replicas temporarily.
-      replicationFactor: Math.min(...partitions.map(each => each.replicaNodes.length)),
-      hasLeaderEpochs: partitions.every(each => each.leaderEpoch >= 0 || each.leaderId < 0),
-      configs: configs.get(name) ?? null,
-      mayAlterConfigs: allows(topicAuthorizedOperations, aclOperations.alterConfigs),
-      firstBatches: probed.map(each => each?.firstBatch ?? 'unknown'),
-      sizeBytes: sum(
-        partitions.map(each =>
-          sizes.get(`${each.leaderId} ${partitionName(name, each.partitionIndex)}`),
-        ),
-      ),
-      offsetCount: sum(probed.map(each => each?.offsetCount)),
-    }
-  })
-  const unavailableBrokers = [...new Set([...round.unresponsive, ...loading])]
+  const topics = selected.map(({ name, topicId, partitions, topicAuthorizedOperations }) => ({
+    name,
+    topicId,
+    partitionCount: partitions.length,
+    // A reassignment adds replicas temporarily.
+    replicationFactor: Math.min(...partitions.map(each => each.replicaNodes.length)),
+    hasLeaderEpochs: partitions.every(each => each.leaderEpoch >= 0 || each.leaderId < 0),
+    configs: configs.get(name) ?? null,
+    mayAlterConfigs: allows(topicAuthorizedOperations, aclOperations.alterConfigs),
+    firstBatches: partitions.map((_, index) => logs.get(partitionName(name, index)) ?? 'unknown'),
+  }))
   return {
     topics,
     groups,
+    groupConfigs: await readGroupConfigs(source, groups),
     mayDescribeCluster: await mayDescribeCluster(source),
-    unavailableBrokers,
+    unavailableBrokers: [...new Set([...round.unresponsive, ...loading])],
   }
 }
-
-const sum = (values: readonly (number | undefined)[]): number | null =>
-  values.every(each => each !== undefined) ? values.reduce((a, b) => a + b, 0) : null
 
 /** Formats are only upgraded, so the first batch has the oldest. The copier checks the rest. */
 async function probeLogs(
@@ -121,19 +100,16 @@ async function probeLogs(
 ) {
   const partitions = [...partitionsWithLeaders([...topics]).values()]
   const starts = await fetchOffsetBounds(round, partitions, 'start')
-  const logs = new Map<string, { firstBatch: FirstBatch; offsetCount?: number }>()
+  const logs = new Map<string, FirstBatch>()
   const probe = async (partition: (typeof partitions)[number]): Promise<void> => {
     const name = toPartitionName(partition)
     const start = starts.get(name)
     if (start === undefined) return
     const fetched = await fetchOneBatch(round, partition, start)
-    if (fetched?.errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED)
-      logs.set(name, { firstBatch: 'denied' })
+    if (fetched?.errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED) logs.set(name, 'denied')
     if (fetched?.errorCode !== errorCodes.NONE) return
-    const offsetCount = fetched.highWatermark - start
-    const magic = offsetCount === 0 ? 2 : fetched.records?.[magicOffset]
-    const firstBatch = magic === undefined ? 'unknown' : magic < 2 ? 'oldFormat' : 'supported'
-    logs.set(name, { firstBatch, offsetCount })
+    const magic = fetched.highWatermark === start ? MAGIC : fetched.records?.[MAGIC_OFFSET]
+    if (magic !== undefined) logs.set(name, magic < MAGIC ? 'oldFormat' : 'supported')
   }
   await queryLeaders(partitions, async (_, led) => {
     for (const chunk of splitIntoChunks(led, concurrentFetchesMax)) {
@@ -148,20 +124,17 @@ async function probeLogs(
   return logs
 }
 
-/** Returns sizes by `broker topic-partition`. Many managed services deny this request. */
-async function readSizes(round: RequestRound): Promise<Map<string, number>> {
-  const sizes = new Map<string, number>()
-  const describe = async (broker: KafkaConnection) =>
-    broker.versionOf(apis.describeLogDirs) === null ? [] : describeLogDirs(broker, null)
-  try {
-    for (const { nodeId } of (await round.client.metadata([])).brokers)
-      for (const { replicas } of (await round.request(nodeId, describe)) ?? [])
-        for (const replica of replicas.filter(each => !each.isFuture))
-          sizes.set(`${nodeId} ${toPartitionName(replica)}`, replica.sizeBytes)
-  } catch (error) {
-    if (!(error instanceof ResponseError)) throw error
-  }
-  return sizes
+/** Classic groups have no configs, and Kafka before 4.0 rejects this resource type. */
+async function readGroupConfigs(source: ClusterClient, groups: readonly GroupWithOffsets[]) {
+  const ids = groups.filter(({ type }) => type !== 'classic').map(each => each.groupId)
+  const results = ids.length === 0 ? [] : await describeConfigs(source, ids.map(groupResource))
+  return new Map(
+    results.map(({ resourceName, errorCode, configs }) => {
+      const overrides = configs.filter(each => each.configSource === configSources.group)
+      const settings = overrides.map(({ name, value }) => `${name}=${value}`)
+      return [resourceName, errorCode === errorCodes.NONE ? settings : null]
+    }),
+  )
 }
 
 async function mayDescribeCluster(source: ClusterClient): Promise<boolean> {
