@@ -4,7 +4,7 @@ import { scenarios, simulateMirror } from './simulation.ts'
 
 const simulate = (seed: number) => simulateMirror({ seed, nodes: 3, seconds: 1 })
 /** The extended tier runs every scenario. In seed 30, the command starts at a stale broker. */
-const seeds = [1, 2, 3, 4, 30]
+const seeds = [1, 2, 3, 30]
 const slow = { timeout: 60_000 }
 
 test.for(seeds.map(seed => [scenarios[(seed - 1) % scenarios.length].name, seed] as const))(
