@@ -6,8 +6,10 @@ import {
   areDeadLettersEnabled,
   type CallOutcome,
   deadLetterFormatVersion,
+  deadLetterSettingsOf,
   deadLetterShareVersion,
   deadLetterTopicKey,
+  groupIdsWithConfigs,
   type Image,
   type MetadataRecord,
 } from '@trimaran/metadata'
@@ -17,7 +19,6 @@ import { topicNameError } from './topic-names.ts'
 
 /** As in Kafka, the topic itself is checked only when a record is written to it. */
 export function checkDeadLetterTopic(cluster: Cluster, topicName: string): CallOutcome {
-  if (topicName === '') return success
   const problem = topicName.startsWith('__')
     ? "DLQ topic name must not start with '__'"
     : topicNameError(topicName)
@@ -29,10 +30,25 @@ export function checkDeadLetterTopic(cluster: Cluster, topicName: string): CallO
     const message = `Dead-letter queues are disabled, because share.version is ${level}. Run kafka-features.sh upgrade --feature share.version=${deadLetterShareVersion}.`
     return failure('UNSUPPORTED_VERSION', message)
   }
+  return checkDeadLetterSupport(cluster)
+}
+
+/** An older broker would also forward these configs without authorizing them. */
+export function checkDeadLetterSupport(cluster: Cluster): CallOutcome {
   const blocker = formatUpgradeBlocker(cluster, deadLetterFormatVersion)
   return blocker === null
     ? success
     : failure('UNSUPPORTED_VERSION', `Dead-letter queues are unavailable ${blocker}.`)
+}
+
+/** At level 1, share groups would keep running, and silently skip their dead-letter queues. */
+export function shareVersionProblem(image: Image, level: number): string | null {
+  if (level !== 1) return null
+  const groupId = groupIdsWithConfigs(image).find(
+    id => deadLetterSettingsOf(image, id).topicName !== '',
+  )
+  if (groupId === undefined) return null
+  return `Group ${groupId} has a dead-letter queue. Use version ${deadLetterShareVersion}, or delete its ${deadLetterTopicKey} first.`
 }
 
 const namesDeadLetterTopic = (record: MetadataRecord): boolean =>

@@ -11,6 +11,7 @@ import {
   untilAllAreUpgraded,
 } from '@trimaran/metadata'
 import { type Cluster, type Decision, failure, findDuplicates, success } from './cluster.ts'
+import { shareVersionProblem } from './dead-letter-feature.ts'
 import { formatUpgradeBlocker, withFormatUpgrade } from './format-version.ts'
 import { updateSchemaIds } from './schema-id-updates.ts'
 
@@ -37,6 +38,8 @@ function validateUpdate(
   }
   if (level < finalizedVersion && !allowsDowngrade)
     return 'It is lower than the current version, so the request must allow a downgrade.'
+  const problem = name === 'share.version' ? shareVersionProblem(cluster.image, level) : null
+  if (problem !== null) return problem
   const { formatVersion } = cluster.image
   if (formatVersion < groupsFormatVersion)
     return `The feature cannot be enabled ${untilAllAreUpgraded}.`

@@ -3,6 +3,7 @@
  */
 import {
   brokerConfigLayers,
+  deadLetterCopyKey,
   deadLetterTopicKey,
   parseDeadLetterSettings,
   groupOverridesProblem,
@@ -13,7 +14,7 @@ import {
   untilAllAreUpgraded,
 } from '@trimaran/metadata'
 import { type Cluster, failure, success } from './cluster.ts'
-import { checkDeadLetterTopic } from './dead-letter-feature.ts'
+import { checkDeadLetterSupport, checkDeadLetterTopic } from './dead-letter-feature.ts'
 
 /**
  * Every node keeps all group configs in memory. This allows about 58,000 groups with 40-character
@@ -51,8 +52,12 @@ export function checkGroupConfigs(
         )
       : `The value of ${tooLongKey} has more than ${valueLengthMax(tooLongKey)} characters.`
   if (problem !== null) return failure('INVALID_CONFIG', problem)
-  if (!changed.includes(deadLetterTopicKey)) return success
-  return checkDeadLetterTopic(cluster, parseDeadLetterSettings(overrides).topicName)
+  const { topicName, copiesRecords } = parseDeadLetterSettings(overrides)
+  if (topicName !== '' && changed.includes(deadLetterTopicKey))
+    return checkDeadLetterTopic(cluster, topicName)
+  return copiesRecords && changed.includes(deadLetterCopyKey)
+    ? checkDeadLetterSupport(cluster)
+    : success
 }
 
 /**

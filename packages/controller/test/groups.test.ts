@@ -226,11 +226,14 @@ describe('dead-letter queues', () => {
     expect(await name(cluster, 'd'.repeat(249))).toBe(NONE)
     expect(stateOf(cluster)).toEqual([5, 2])
     expect(await name(cluster, 'dlq.b')).toBe(NONE)
+    expect((await update(cluster, [['share.version', 1]])).errorMessage).toContain('Group g has')
   })
 
   test('they are refused while a node runs an older release', async () => {
     const cluster = await start()
     expect(await name(cluster, 'dlq.a')).toBe(UNSUPPORTED_VERSION)
+    const copies = { 'errors.deadletterqueue.copy.record.enable': 'true' }
+    expect((await alter(cluster, 'g', copies)).errorCode).toBe(UNSUPPORTED_VERSION)
     expect((await update(cluster, [['share.version', 2]])).errorCode).toBe(INVALID_UPDATE_VERSION)
     expect(stateOf(cluster)).toEqual([2, 1])
   })

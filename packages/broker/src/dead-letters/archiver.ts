@@ -108,7 +108,17 @@ export class Archiver {
       this.#warnDiscarded('the group no longer has a dead-letter topic')
       return this.#finish(runs, Infinity)
     }
-    const written = await this.#sender.send(this.#options, runs, settings, this.#isRunning)
+    if (settings.topicName === this.#options.replica.topicName) {
+      // The queue already has these records, and writing them again would never end.
+      this.#warn('a share group consumes its own dead-letter queue', { records: this.pendingCount })
+      return this.#finish(runs, Infinity)
+    }
+    const written = await this.#sender.send(
+      this.#options,
+      runs,
+      this.#failures > 0,
+      this.#isRunning,
+    )
     counters.writes.add()
     if (typeof written === 'string') counters.failures.add()
     else this.#report(written)

@@ -15,6 +15,7 @@ import type { FetchResult, HostedPartition } from '@trimaran/replication'
 import { internalRequester } from '../coordinator-log.ts'
 import type { Run } from '../share/runs.ts'
 import type { DeadLetterContext, Problem } from './context.ts'
+import type { Destination } from './destination.ts'
 
 /** A batch is encoded on the event loop, which takes a few milliseconds at these sizes. */
 const batchRecordsMax = 500
@@ -48,10 +49,7 @@ export async function buildBatch(
   context: DeadLetterContext,
   source: Source,
   runs: readonly Run[],
-  {
-    copiesRecords,
-    batchBytesMax,
-  }: { readonly copiesRecords: boolean; readonly batchBytesMax: number },
+  { copiesRecords, batchBytesMax, isCompacted }: Destination & { readonly copiesRecords: boolean },
 ): Promise<DeadLetterBatch | Problem> {
   const entries: Entry[] = []
   for (const run of runs) {
@@ -70,10 +68,13 @@ export async function buildBatch(
   for (const [index, read] of contents.entries()) {
     const entry = entries[index] as Entry
     const headers = headersOf(source, entry)
-    const toRecord = (content: Content): RecordToEncode =>
-      typeof content === 'string'
-        ? { timestampMs, headers: [...headers, header('__trimaran.dlq.copy.error', content)] }
-        : { timestampMs, headers, ...content }
+    const toRecord = (content: Content): RecordToEncode => {
+      const built =
+        typeof content === 'string'
+          ? { timestampMs, headers: [...headers, header('__trimaran.dlq.copy.error', content)] }
+          : { timestampMs, headers, ...content }
+      return isCompacted ? withKey(built, source, entry.offset) : built
+    }
     // One oversized record must not block the share partition, so only its headers are written.
     const fits =
       BATCH_OVERHEAD + encodedRecordBytes(toRecord(read), 0, timestampMs) <= batchBytesMax
@@ -99,6 +100,13 @@ const header = (key: string, value: string | number): RecordHeader => ({
   key,
   value: encoder.encode(String(value)),
 })
+
+/** A compacted topic rejects a record without a key, and removes one without a value. */
+function withKey(record: RecordToEncode, { key }: Source, offset: Offset): RecordToEncode {
+  if (record.key) return record
+  const position = `${key.groupId}:${key.topicId}:${key.partition}:${offset}`
+  return { ...record, key: encoder.encode(position), value: record.value ?? new Uint8Array() }
+}
 
 function headersOf(
   { key, replica, deliveryCountLimit }: Source,

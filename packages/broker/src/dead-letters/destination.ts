@@ -28,6 +28,7 @@ const produceVersion = 13
 export interface Destination extends PartitionName {
   readonly leader: BrokerId
   readonly batchBytesMax: number
+  readonly isCompacted: boolean
 }
 
 /** Also starts to create a missing topic, if the broker's config allows that. */
@@ -54,9 +55,21 @@ export function findDestination(
   const partition = sourcePartition % topic.partitions.length
   const leader = topic.partitions[partition]?.leader ?? noLeader
   if (leader === noLeader) return `partition ${partition} of the dead-letter topic has no leader`
-  const { maxMessageBytes, segmentBytes } = topicConfig(image, config, nodeId, topicName)
-  const batchBytesMax = Math.min(maxMessageBytes, segmentBytes)
-  return { topicId: topic.id, partition, leader, batchBytesMax }
+  const { maxMessageBytes, segmentBytes, cleanupPolicy } = topicConfig(
+    image,
+    config,
+    nodeId,
+    topicName,
+  )
+  // A batch must fit in a segment even if the topic's codec enlarges it.
+  const batchBytesMax = Math.min(maxMessageBytes, Math.floor(0.99 * segmentBytes))
+  return {
+    topicId: topic.id,
+    partition,
+    leader,
+    batchBytesMax,
+    isCompacted: cleanupPolicy.includes('compact'),
+  }
 }
 
 function topicProblem(

@@ -1,4 +1,5 @@
-import type { DeadLetterSettings } from '@trimaran/metadata'
+import { Semaphore } from '@trimaran/common'
+import { deadLetterSettingsOf } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { Run } from '../share/runs.ts'
 import { PeerCalls } from '../transactions/peer-calls.ts'
@@ -11,16 +12,20 @@ import { appendAsLeader, type Destination, findDestination } from './destination
  * is about 40 MiB per broker with the default max.message.bytes. Waiting writes hold no records.
  */
 const concurrentWritesMax = 16
+/** A write to a broken queue holds its slot until the timeout, so these leave slots for others. */
+const writesPerGroupMax = 4
+const concurrentRetriesMax = 8
 
 /** A retry after a timeout can write duplicates, so the timeout allows for a link of 100 kB/s. */
 const appendTimeoutMs = (sizeBytes: number): number => 5000 + Math.ceil(sizeBytes / 100)
 
-/** Builds and writes the dead-letter batches of all share partitions, in order of arrival. */
+/** Builds and writes the dead-letter batches of all share partitions. */
 export class DeadLetterSender {
   readonly #context: DeadLetterContext
   readonly #calls = new PeerCalls()
-  readonly #waiting: (() => void)[] = []
-  #activeCount = 0
+  readonly #writes = new Semaphore(concurrentWritesMax)
+  readonly #retries = new Semaphore(concurrentRetriesMax)
+  readonly #groups = new Map<string, { readonly slots: Semaphore; sendCount: number }>()
 
   constructor(context: DeadLetterContext) {
     this.#context = context
@@ -30,25 +35,41 @@ export class DeadLetterSender {
   async send(
     source: Source,
     runs: readonly Run[],
-    { topicName, copiesRecords }: DeadLetterSettings,
+    isRetry: boolean,
     isLeader: () => boolean,
   ): Promise<DeadLetterBatch | Problem> {
-    if (this.#activeCount < concurrentWritesMax) this.#activeCount++
-    else await new Promise<void>(resolve => this.#waiting.push(resolve))
-    try {
-      if (!isLeader()) return leadershipEnded
-      const destination = findDestination(this.#context, topicName, source.key.partition)
-      if (typeof destination === 'string') return destination
-      const batch = await buildBatch(this.#context, source, runs, { ...destination, copiesRecords })
-      if (typeof batch === 'string') return batch
-      // After a truncation, the offsets that were read may belong to other records.
-      if (!isLeader()) return leadershipEnded
-      return (await this.#append(destination, batch.bytes)) ?? batch
-    } finally {
-      const next = this.#waiting.shift()
-      if (next === undefined) this.#activeCount--
-      else next()
+    const { groupId } = source.key
+    const group = this.#groups.get(groupId) ?? {
+      slots: new Semaphore(writesPerGroupMax),
+      sendCount: 0,
     }
+    this.#groups.set(groupId, group)
+    group.sendCount++
+    const write = () => this.#writes.run(() => this.#write(source, runs, isLeader))
+    const outcome = await group.slots.run(isRetry ? () => this.#retries.run(write) : write)
+    if (--group.sendCount === 0) this.#groups.delete(groupId)
+    return outcome
+  }
+
+  async #write(
+    source: Source,
+    runs: readonly Run[],
+    isLeader: () => boolean,
+  ): Promise<DeadLetterBatch | Problem> {
+    if (!isLeader()) return leadershipEnded
+    const { groupId, partition } = source.key
+    const { topicName, copiesRecords } = deadLetterSettingsOf(this.#context.image(), groupId)
+    if (topicName === '') return configChanged
+    const destination = findDestination(this.#context, topicName, partition)
+    if (typeof destination === 'string') return destination
+    const batch = await buildBatch(this.#context, source, runs, { ...destination, copiesRecords })
+    if (typeof batch === 'string') return batch
+    // After a truncation, the offsets that were read may belong to other records.
+    if (!isLeader()) return leadershipEnded
+    const current = deadLetterSettingsOf(this.#context.image(), groupId)
+    if (current.topicName !== topicName || current.copiesRecords !== copiesRecords)
+      return configChanged
+    return (await this.#append(destination, batch.bytes)) ?? batch
   }
 
   async #append(
@@ -63,11 +84,9 @@ export class DeadLetterSender {
     if (response === null)
       return `node ${leader}, which leads the dead-letter partition, does not respond`
     if (response.errorCode === errorCodes.NONE) return null
-    // The batch is well-formed, so only a missing key can make it invalid.
-    return response.errorCode === errorCodes.INVALID_RECORD
-      ? 'the dead-letter topic is compacted, and rejects records without a key'
-      : `partition ${partition} of the dead-letter topic returns ${errorInfo(response.errorCode).name}`
+    return `partition ${partition} of the dead-letter topic returns ${errorInfo(response.errorCode).name}`
   }
 }
 
 const leadershipEnded: Problem = 'this broker no longer leads the source partition'
+const configChanged: Problem = "the group's config changed during the write"

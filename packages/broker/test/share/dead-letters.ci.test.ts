@@ -162,7 +162,7 @@ describe('dead-letter records', () => {
     ])
   })
 
-  test('a broker has at most 16 writes in flight, and serves every partition', async () => {
+  test('4 writes per group and 16 per broker are in flight, and the others use later configs', async () => {
     const queue = await start({ partitionCount: 20 })
     const { shares } = queue.cluster.broker(2)
     const append = shares.appendDeadLetters.bind(shares)
@@ -177,9 +177,35 @@ describe('dead-letter records', () => {
       await storeArchiving(queue, index, [1])
     }
     await queue.read()
+    expect(calls).toBe(4)
+    for (const group of 'abcdefghijklm') {
+      queue.set(deadLetterTopicKey, 'dlq.jobs', 'group', group)
+      await queue.administer('initialize', { groupId: group })
+      await storeArchiving(queue, 0, [1], group)
+    }
+    queue.set(deadLetterCopyKey, 'false')
+    await queue.read()
     expect(calls).toBe(16)
     gate.resolve()
-    expect(new Set((await queue.read()).map(each => each.partition)).size).toBe(20)
+    const records = await queue.read()
+    expect(records).toHaveLength(33)
+    expect(records.filter(({ value }) => value !== null)).toHaveLength(4)
+  })
+
+  test('a compacted queue gets a unique key and no tombstone', async () => {
+    const queue = await start({ settings: { [deadLetterCopyKey]: 'false' } })
+    queue.cluster.setTopicConfig('dlq.jobs', 'cleanup.policy', 'compact')
+    await queue.produce(1)
+    await queue.rejectAll()
+    expect(await queue.read()).toMatchObject([{ key: `workers:${queue.topic.id}:0:0`, value: '' }])
+  })
+
+  test('a record of the queue itself is not written again', async () => {
+    const queue = await start({ settings: { [deadLetterTopicKey]: 'jobs' } })
+    await queue.produce(1)
+    await queue.rejectAll()
+    expect(await queue.a.take()).toEqual([])
+    expect(await queue.startOffset()).toBe(1)
   })
 
   test('the topic is created on demand', async () => {
@@ -201,8 +227,9 @@ describe('dead-letter records', () => {
 })
 
 /** Stores the first offsets in Kafka's ARCHIVING state. */
-const storeArchiving = (queue, partition, deliveryCounts) =>
+const storeArchiving = (queue, partition, deliveryCounts, group = groupId) =>
   queue.administer('write', {
+    groupId: group,
     partition,
     startOffset: 0,
     batches: deliveryCounts.map((deliveryCount, offset) => ({
@@ -260,7 +287,6 @@ describe('a queue that cannot be written', () => {
             : fetch.call(reads, request, requester)
       },
     ],
-    ['is compacted', topicConfig('cleanup.policy', 'compact')],
     ['max.message.bytes', topicConfig('max.message.bytes', '100')],
     [
       'does not exist',
