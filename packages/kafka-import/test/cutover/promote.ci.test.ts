@@ -201,3 +201,11 @@ test('without a terminal, the command changes the source only with --yes', async
   })
   expect(await source.overrides()).toEqual({})
 })
+
+test('without a selection, it warns about topics that have no mirror', async () => {
+  const { source, context, options, events } = await mirrored()
+  await source.cluster.createTopic({ name: 'forgotten' })
+  const interrupted = { ...context, signal: AbortSignal.abort() }
+  await expect(promote(interrupted, { ...options, topics: [] })).rejects.toThrow('interrupted')
+  expect(events.join()).toContain('stay on the source: forgotten.')
+})

@@ -102,6 +102,11 @@ export class ClusterLogs {
     const leaders = topics.flatMap(({ name, topicId, errorCode, partitions }) => {
       const topic = name ?? ''
       if (topic === offsetsTopic) return []
+      if (errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+        throw new RetriableError(
+          `The topic "${topic}" does not exist on the ${this.side}. Select the other topics with --topic.`,
+          true,
+        )
       this.check(`The topic "${topic}"`, { errorCode })
       if (![topicId, zeroUuid].includes(this.topicIds.get(topic)!))
         throw new CutoverRefusal('mismatch', [

@@ -10,7 +10,6 @@ import { refuseIfAny } from './refusal.ts'
 interface Fingerprint {
   readonly offset: number
   readonly key: string | null
-  readonly isTombstone: boolean
   /** Covers the timestamp, key, value and headers. */
   readonly content: string
 }
@@ -25,9 +24,9 @@ async function lastRecords(
 ): Promise<Fingerprint[]> {
   const last: Fingerprint[] = []
   for await (const record of logs.records(bounds, from, bounds.end)) {
-    const { offset, key, value } = record
+    const { offset, key } = record
     const content = hash('sha256', encodeBatch({ records: [record] }))
-    last.push({ offset, key: key && hash('sha256', key), isTombstone: value === null, content })
+    last.push({ offset, key: key && hash('sha256', key), content })
     if (last.length > comparedRecordsMax) last.shift()
   }
   return last
@@ -46,12 +45,11 @@ function findDifference(
     ...[source, target].map(each => (each.length < comparedRecordsMax ? 0 : each[0]!.offset)),
   )
   const differs = (own: readonly Fingerprint[], other: readonly Fingerprint[]) =>
-    own.find(({ offset, key, content, isTombstone }) => {
+    own.find(({ offset, key, content }) => {
       if (offset < from) return false
       const counterpart = other.find(each => each.offset === offset)
       if (counterpart !== undefined) return counterpart.content !== content
-      const isSuperseded = own.some(each => each.offset > offset && each.key === key)
-      return key === null || !(isSuperseded || (isTombstone && own === target))
+      return !isCompacted || !own.some(each => each.offset > offset && each.key === key)
     })
   return differs(source, target) ?? (isCompacted ? undefined : differs(target, source))
 }

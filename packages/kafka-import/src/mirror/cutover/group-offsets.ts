@@ -92,8 +92,16 @@ async function fetchStartOffsets({ client }: ClusterLogs, groupId: string): Prom
 
 const isInactive = (state: string): boolean => state === 'Empty' || state === 'Dead'
 
-/** Returns the groups that have offsets or assignments for the selected topics. */
-export async function findGroups(cutover: Cutover, logs: ClusterLogs): Promise<Group[]> {
+/**
+ * Returns the groups that have offsets or assignments for the selected topics. A group's pending
+ * first commit is reported only if the request names its partition. That is expensive with many
+ * groups and partitions, so it requires `awaitsFirstCommits`.
+ */
+export async function findGroups(
+  cutover: Cutover,
+  logs: ClusterLogs,
+  { awaitsFirstCommits = false } = {},
+): Promise<Group[]> {
   const isSelected = ({ topic }: AssignedPartition) => logs.topicIds.has(topic)
   const partitions = await logs.partitions()
   return cutover.flatMap(
@@ -105,10 +113,10 @@ export async function findGroups(cutover: Cutover, logs: ClusterLogs): Promise<G
       const all = await (isShare
         ? fetchStartOffsets(logs, groupId)
         : fetchStableOffsets(logs, groupId, null))
-      // A pending first commit is reported only if the request names its partition.
-      const offsets = isShare
-        ? all.filter(isSelected)
-        : await fetchStableOffsets(logs, groupId, partitions)
+      const offsets =
+        isShare || !awaitsFirstCommits
+          ? all.filter(isSelected)
+          : await fetchStableOffsets(logs, groupId, partitions)
       if (
         offsets.length === 0 &&
         !described?.members.some(each => each.assignment.some(isSelected))

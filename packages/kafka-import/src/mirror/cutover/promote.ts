@@ -2,7 +2,9 @@
 import type { MirrorContext } from '../context.ts'
 import { drain, drainAndPad } from '../copy/drain.ts'
 import { syncTopics } from '../plan/prepare.ts'
-import { awaitMirrors, describeMirrors } from '../target-state.ts'
+import { selectTopics as selectSourceTopics } from '../plan/selection.ts'
+import { listTopics } from '../plan/source-facts.ts'
+import { awaitMirrors, describeMirrors, type Mirror } from '../target-state.ts'
 import type { BoundsByName } from './cluster-logs.ts'
 import { requireSameLogs } from './comparison.ts'
 import {
@@ -129,6 +131,19 @@ async function liftStrayFence(cutover: Cutover): Promise<void> {
     await applyChanges(cutover, lifting(cutover.topics, await readConfigs(cutover.source)))
 }
 
+/** A topic that was created after the copy began has no mirror, which is easy to overlook. */
+async function warnAboutUnmirrored(cutover: Cutover, mirrors: readonly Mirror[]): Promise<void> {
+  const { topics } = await listTopics(cutover.source.client)
+  const { names } = selectSourceTopics([...topics.values()], [], {
+    topics: [],
+    exclude: namesOf(mirrors),
+  })
+  if (names.length > 0)
+    cutover.warn(
+      `These topics have no mirror, and stay on the source: ${names.join(', ')}. To copy them, use "trimaran mirror run --topic".`,
+    )
+}
+
 export async function promote(
   context: MirrorContext,
   options: PromoteOptions,
@@ -154,6 +169,7 @@ export async function promote(
   )
   const promoted = new Set(namesOf(all.filter(each => each.state === 'promoted')))
   const mayLeave = (topic: string) => options.allowsSplitGroups === true || promoted.has(topic)
+  if ((options.topics ?? []).length === 0) await warnAboutUnmirrored(cutover, all)
   let groups: string[] = []
   try {
     if (cutover.topics.length > 0)

@@ -102,7 +102,9 @@ export async function requireUnchanged(
   const stateOf = ({ groupId, hasMembers, isShare, offsets }: Group) =>
     JSON.stringify([groupId, hasMembers, isShare ? offsets.length : offsets])
   const before = new Set(snapshot.groups.map(stateOf))
-  const changed = (await findGroups(cutover, from)).filter(group => !before.has(stateOf(group)))
+  const changed = (await findGroups(cutover, from, { awaitsFirstCommits: true })).filter(
+    group => !before.has(stateOf(group)),
+  )
   refuseIfAny('mismatch', [
     ...changed.map(
       ({ groupId }) =>

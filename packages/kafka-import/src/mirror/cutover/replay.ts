@@ -78,6 +78,8 @@ export async function findTails(cutover: Cutover, bounds: BoundsByName): Promise
       if (each.end > end && each.end === promotionEnd(topic, each.partition))
         return [`${name} ends at offset ${end} on the target, before its end at the promotion.`]
       if (await hasOnlyReplayedRecords(cutover.source, topic, each)) return []
+      if (topic.producer !== undefined && each.start === each.end)
+        return [`The source has deleted all records of ${name}, so the replay cannot be verified.`]
       return [
         `The source has moved: ${name} ended at offset ${promotionEnd(topic, each.partition)} at the promotion, and now ends at ${each.end}.`,
       ]
