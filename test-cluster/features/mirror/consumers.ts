@@ -1,6 +1,7 @@
 /** Third-party consumers that read a given number of records and store their position. */
 import { join } from 'node:path'
 import { buildGoPrograms } from '../../compatibility/compat/clients/go-programs.ts'
+import { installPythonClients } from '../../compatibility/compat/clients/toolchains.ts'
 import { startApache } from '../../support/apache.ts'
 import { kafkaJs } from '../../support/kafkajs.ts'
 import { runOk, within } from '../../support/run.ts'
@@ -103,6 +104,8 @@ export async function createConsumers(
   version: string,
   topics: string[],
 ): Promise<Record<string, Take>> {
+  const python = await installPythonClients()
+  const script = join(import.meta.dirname, 'take_records.py')
   await buildGoPrograms(directory, ['take-records'])
   return {
     java: async (servers, count) => {
@@ -111,8 +114,12 @@ export async function createConsumers(
         await startApache(version, 'kafka-console-consumer', options.split(' ')).outcome(timeoutMs),
       )
     },
-    librdkafka: (servers, count) =>
-      kcat(servers, `-X auto.offset.reset=earliest -c ${count} -G librdkafka ${topics.join(' ')}`),
+    librdkafka: async (servers, count) =>
+      linesOf(
+        await runOk(python, [script, servers, 'librdkafka', String(count), ...topics], {
+          timeoutMs,
+        }),
+      ),
     kafkajs: (servers, count) => takeWithKafkaJs(servers, topics, count),
     'kafka-go': async (servers, count) =>
       linesOf(

@@ -29,11 +29,16 @@ func main() {
 		GroupTopics: os.Args[4:],
 		MaxWait:     time.Second,
 	})
-	messages := make([]kafka.Message, count)
-	for index := range messages {
-		messages[index], err = reader.FetchMessage(context.Background())
+	var messages []kafka.Message
+	for len(messages) < count {
+		message, err := reader.FetchMessage(context.Background())
 		check(err)
-		fmt.Println(string(messages[index].Value))
+		// kafka-go returns commit markers as records, with this key.
+		if string(message.Key) == "\x00\x00\x00\x01" {
+			continue
+		}
+		messages = append(messages, message)
+		fmt.Println(string(message.Value))
 	}
 	check(reader.CommitMessages(context.Background(), messages...))
 	check(reader.Close())
