@@ -25,7 +25,7 @@ export class Command<T = unknown> {
   exit: Exit<T> | null = null
   hasConsent = true
   /** Called for each request other than ApiVersions. It may pause or kill the process. */
-  onRequest: (apiName: string, side: Side) => RequestFault | null = () => null
+  onRequest: (apiName: string, body: Record<string, unknown>) => RequestFault | null = () => null
   readonly #migration: Migration
   readonly name: CommandName
   readonly #owner: Owner
@@ -138,7 +138,7 @@ export class Command<T = unknown> {
     } catch (error) {
       env.runner.fail(error)
     }
-    let fault = this.onRequest(api.name, side)
+    let fault = this.onRequest(api.name, body)
     if (requestFaultOneIn > 0 && random.chance(1, requestFaultOneIn))
       fault ??= {
         kind: random.pick(requestFaults),

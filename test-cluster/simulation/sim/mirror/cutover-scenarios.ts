@@ -4,7 +4,7 @@ import { violated } from '../../checkers/violation.ts'
 import { Applications } from './applications.ts'
 import type { Command } from './command.ts'
 import { disconnect, startFaults } from './faults.ts'
-import type { Migration } from './migration.ts'
+import { groups, type Migration } from './migration.ts'
 import {
   type Cutover,
   finish,
@@ -25,12 +25,12 @@ function interrupt(
   migration: Migration,
   command: Command,
   how: 'kill' | 'pause',
-  isDue: (apiName: string) => boolean,
+  isDue: (...request: Parameters<Command['onRequest']>) => boolean,
 ): Promise<unknown> {
   const { random, env } = migration
   const interrupted = Promise.withResolvers<void>()
-  command.onRequest = apiName => {
-    if (!isDue(apiName)) return null
+  command.onRequest = (apiName, body) => {
+    if (!isDue(apiName, body)) return null
     command.onRequest = () => null
     command[how](random.between(100, 2_000))
     interrupted.resolve()
@@ -103,7 +103,13 @@ export function killCutover(migration: Migration): Promise<void> {
 export function cutOverTwiceAtOnce(migration: Migration): Promise<void> {
   return roundTrip(migration, async name => {
     const first = startCutover(migration, name)
-    const paused = interrupt(migration, first, 'pause', atRandom(migration))
+    // Late group offsets could overwrite what the group commits after the second promotion.
+    const delaysOffsets = name === 'promote' && migration.random.chance(1, 2)
+    const paused = interrupt(migration, first, 'pause', (apiName, { groupId }) =>
+      delaysOffsets
+        ? apiName === 'CommitMirrorOffsets' && groupId === groups[0]
+        : atRandom(migration)(apiName),
+    )
     await (migration.random.chance(2, 3) ? paused : migration.pause(0, 50))
     await Promise.all([first.exited, startCutover(migration, name).exited])
   })
