@@ -92,6 +92,9 @@ function topicReport(
     localBytes: nodeReports.reduce((sum, each) => sum + each.sizeBytes, 0),
     pendingBytes: combine('pendingBytes', (a, b) => a + b),
     pendingAgeMs: combine('pendingAgeMs', Math.max),
+    isExemptFromRecoveryPoint: [...replicas.values()].some(
+      each => each.tier?.isExemptFromRecoveryPoint === true,
+    ),
     partitions,
   }
 }

@@ -156,4 +156,7 @@ test('verify checks the bucket, and why reports what no disk has', async () => {
   })
   expect(await output('tier status')).toContain('lacks intact objects for offsets 0 to 0')
   expect(await output('why')).toContain('Integrity checks of tiered storage fail')
+  expect(await output('tier status')).not.toContain('Not covered')
+  await run('configs alter topic orders --set remote.copy.lag.ms=1000')
+  expect(await output('tier status')).toMatch(/^Not covered +orders /m)
 })

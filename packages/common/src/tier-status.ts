@@ -27,7 +27,7 @@ export interface TierStatus {
   readonly recoveryPointTargetMs: number
   /**
    * The bytes that this broker's leaders have yet to upload, and the age of the oldest. Topics with
-   * `remote.log.copy.disable` or a copy lag are not counted.
+   * `remote.log.copy.disable` are not counted, and those with a copy lag only after it has passed.
    */
   readonly pendingBytes: number
   readonly pendingAgeMs: number
@@ -76,6 +76,8 @@ export interface TieredReplicaStatus {
   /** The offset after the last uploaded record. */
   readonly tieredEndOffset: number
   readonly localStartOffset: number
+  /** True if the topic's configs disable or delay uploads. */
+  readonly isExemptFromRecoveryPoint?: boolean
   /** The bytes that are not uploaded yet, and the age of the oldest. */
   readonly pendingBytes: number
   readonly pendingAgeMs: number

@@ -66,6 +66,10 @@ function printReport(report: TierReport, listsPartitions: boolean): void {
     field('Inherited tier', `${id} (${isTakenOver ? 'taken over' : 'read-only'})`)
   const age = ageMs === null ? 'unknown' : ageMs === 0 ? 'current' : `${formatDuration(ageMs)} ago`
   field('Recovery point', `${age} (target ${formatDuration(recoveryPointTargetMs)})`)
+  const exempt = report.topics
+    .filter(each => each.isExemptFromRecoveryPoint)
+    .map(each => each.topic)
+  if (exempt.length > 0) field('Not covered', `${exempt.join(', ')} (uploads disabled or delayed)`)
   printLine()
   if (report.topics.length === 0)
     printLine(`No topic is tiered. To tier one: ${enableHint('NAME')}`)

@@ -101,6 +101,7 @@ const tieredReplica = struct({
   localStartOffset: int64,
   pendingBytes: int64,
   pendingAgeMs: int64,
+  isExemptFromRecoveryPoint: tagged(0, '0+', boolean),
 })
 
 const node = struct({

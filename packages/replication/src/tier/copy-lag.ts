@@ -10,7 +10,8 @@ import type { Partition } from '../partition.ts'
 export class CopyLag {
   readonly #context: TierContext
   readonly #partition: Partition
-  #eligibleEndOffset: Offset = 0
+  /** When the offsets below each `endOffset` were found to have reached the lag, oldest first. */
+  #eligible: { readonly endOffset: Offset; readonly sinceMs: number }[] = []
   #checkAtMs = 0
 
   constructor(context: TierContext, partition: Partition) {
@@ -29,12 +30,20 @@ export class CopyLag {
     const { ms = 0, bytes = 0 } = config.tiering?.copyLag ?? {}
     this.#checkAtMs = this.#context.clock.monotonicMs() + this.#context.config().taskIntervalMs
     const limits = { retentionMs: ms, retentionBytes: bytes, ignoresFutureTimestamps: true }
-    this.#eligibleEndOffset = (await expiredEndOffset(log, highWatermark, limits)) ?? 0
+    const endOffset = (await expiredEndOffset(log, highWatermark, limits)) ?? 0
+    const uploadedEnd = this.#partition.remoteOrEmpty.endOffset
+    const sinceMs =
+      this.#eligible.find(each => each.endOffset >= endOffset)?.sinceMs ??
+      this.#context.clock.monotonicMs()
+    this.#eligible = this.#eligible
+      .filter(each => each.endOffset > uploadedEnd && each.endOffset < endOffset)
+      .concat({ endOffset, sinceMs })
   }
 
-  delays(offset: Offset): boolean {
-    return (
-      this.#partition.config.tiering?.copyLag !== undefined && offset >= this.#eligibleEndOffset
-    )
+  /** The time since `offset` reached the lag: null if it has not, and Infinity without a lag. */
+  eligibleForMs(offset: Offset): number | null {
+    if (this.#partition.config.tiering?.copyLag === undefined) return Infinity
+    const range = this.#eligible.find(each => offset < each.endOffset)
+    return range === undefined ? null : this.#context.clock.monotonicMs() - range.sinceMs
   }
 }

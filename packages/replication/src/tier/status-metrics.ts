@@ -14,7 +14,7 @@ type BrokerStatus = TierStatus & { readonly cachedBytes: number; readonly repair
 type TopicLeaders = readonly [topic: string, leaders: readonly LeaderStatus[]]
 
 const total =
-  (key: Exclude<keyof LeaderStatus, 'partition'>) =>
+  (key: Exclude<keyof LeaderStatus, 'partition' | 'isExemptFromRecoveryPoint'>) =>
   ([, leaders]: TopicLeaders): number =>
     leaders.reduce((sum, each) => sum + each[key], 0)
 

@@ -13,6 +13,7 @@ import { type LeaderStatus, tierGaugesText } from './status-metrics.ts'
 interface StatusSources {
   readonly reader: { readonly cachedBytes: number }
   readonly backups: { readonly isAgeUnknown: boolean; recoveryPointAgeMs(): number }
+  eligibleForMs(partition: LeaderStatus['partition']): number | null
   isPendingAgeUnknown(partition: LeaderStatus['partition']): boolean
   statusOf(name: PartitionName): Omit<LeaderStatus, 'partition'> | null
 }
@@ -84,9 +85,12 @@ export class TierReporter {
   }
 
   #summarize(all: readonly LeaderStatus[]): TierStatus {
-    const leaders = all.filter(({ partition }) => {
-      const { tiering } = partition.config
-      return tiering?.isCopyDisabled === false && tiering.copyLag === undefined
+    const leaders = all.flatMap(each => {
+      if (each.partition.config.tiering?.isCopyDisabled !== false) return []
+      // A copy lag is intended, so only the time after it counts as a delay.
+      const eligibleForMs = this.#sources.eligibleForMs(each.partition)
+      if (eligibleForMs === null) return []
+      return { ...each, pendingAgeMs: Math.min(each.pendingAgeMs, eligibleForMs) }
     })
     const { image, store, config, monitor } = this.#context
     const { tier } = image()

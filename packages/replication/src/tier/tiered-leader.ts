@@ -81,6 +81,11 @@ export class TieredLeader {
     this.retention = new TotalRetention(context, partition, leadership, retentionCommits)
   }
 
+  /** The time since the oldest pending record reached the copy lag, or null if it has not. */
+  get eligibleForMs(): number | null {
+    return this.#copyLag.eligibleForMs(this.backlog.startOffset)
+  }
+
   get hasWork(): boolean {
     if (this.#update?.isPending === true && this.#isCommitted) return false
     if (this.#context.clock.monotonicMs() < this.#retryAtMs) return false
@@ -165,8 +170,7 @@ export class TieredLeader {
     if (baseOffset < log.logStartOffset) return this.#uploadForLostOffsets(baseOffset)
     if (config.tiering?.isCopyDisabled !== false || baseOffset >= log.logEndOffset) return null
     // Only uploaded segments can be deleted to free disk space, so a shortage overrides the lag.
-    if (this.#copyLag.delays(baseOffset) && !log.diskCapacity.isLow && !this.#hasFullReplica)
-      return null
+    if (this.eligibleForMs === null && !log.diskCapacity.isLow && !this.#hasFullReplica) return null
     // One upload covers all offsets at which replicas may differ, so that a failover joins none.
     const compactedEnd = this.#comparison.compactedEndOffset()
     if (compactedEnd === null) return null

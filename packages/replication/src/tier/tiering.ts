@@ -83,6 +83,7 @@ export interface TieredPartitionStatus {
   readonly lostOffsets: number
   /** 0 on a follower. */
   readonly pendingAgeMs: number
+  readonly isExemptFromRecoveryPoint: boolean
 }
 
 /**
@@ -188,6 +189,7 @@ export class Tiering {
     const partition = this.#replication.table.get(name.topicId, name.partition)
     if (partition?.config.tiering === undefined) return null
     const { remote, log } = partition
+    const { isCopyDisabled, copyLag } = partition.config.tiering
     const tail = measureTail(log, remote === null ? log.logStartOffset : deletableOffset(remote))
     return {
       remoteBytes: remote?.sizeBytes ?? 0,
@@ -199,7 +201,13 @@ export class Tiering {
       lagSegments: tail.sealedSegments,
       lostOffsets: this.audits.lostOffsetsOf(partition),
       pendingAgeMs: this.#uploads.leaderOf(partition)?.backlog.ageMs ?? 0,
+      isExemptFromRecoveryPoint: isCopyDisabled || copyLag !== undefined,
     }
+  }
+
+  eligibleForMs(partition: Partition): number | null {
+    const leader = this.#uploads.leaderOf(partition)
+    return leader === null ? Infinity : leader.eligibleForMs
   }
 
   isPendingAgeUnknown(partition: Partition): boolean {

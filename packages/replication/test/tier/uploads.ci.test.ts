@@ -244,6 +244,22 @@ describe('uploads', () => {
     expect(tiered.remote.endOffset).toBe(10)
   })
 
+  test('an upload counts as pending from the end of its copy lag', async () => {
+    const properties = { 'remote.log.manager.copy.max.bytes.per.second': '1' }
+    await using tiered = await tieredPartition({ properties })
+    await tiered.configure({ 'remote.copy.lag.ms': '8000', 'remote.copy.lag.bytes': '1000000' })
+    await tiered.fill(1)
+    const { reporter } = tiered.manager.tiering
+    expect(reporter.status()).toMatchObject({ pendingBytes: 0, pendingAgeMs: 0 })
+    await tiered.run(15_000)
+    const { pendingBytes, pendingAgeMs } = reporter.status()
+    const replica = reporter.replicaStatus(tiered.name)
+    expect(pendingBytes).toBe(segmentBytes)
+    expect(pendingAgeMs).toBeGreaterThan(5000)
+    expect(pendingAgeMs).toBeLessThan(replica.pendingAgeMs - 5000)
+    expect(replica.isExemptFromRecoveryPoint).toBe(true)
+  })
+
   test('the metadata keeps only the newest leader epochs', async () => {
     await using tiered = await tieredPartition({ replicas: [1] })
     for (let epoch = 0; epoch < remoteEpochsMax + 2; epoch++) {
