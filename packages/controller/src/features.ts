@@ -21,6 +21,14 @@ type Update = Request['updates'][number]
 /** An unknown feature counts as disabled, so a request to disable it changes nothing. */
 const unknownFeature = { minVersion: 0, maxVersion: 0, finalizedVersion: 0 }
 
+/** The metadata.version of 0.5.0 and earlier. Scripts that upgrade to it must keep working. */
+const firstReleasedMetadataVersion = 30
+
+function isSatisfied({ name, level, allowsDowngrade }: Update, finalizedVersion: number): boolean {
+  if (name !== 'metadata.version' || allowsDowngrade) return level === finalizedVersion
+  return level >= firstReleasedMetadataVersion && level <= finalizedVersion
+}
+
 function validateUpdate(
   cluster: Cluster,
   update: Update,
@@ -28,7 +36,6 @@ function validateUpdate(
 ): string | null {
   const { name, level, allowsDowngrade } = update
   const { minVersion, maxVersion, finalizedVersion } = feature ?? unknownFeature
-  if (level === finalizedVersion) return null
   if (level < 0) return 'A feature version cannot be less than 0.'
   if (feature === undefined) return 'The cluster does not support this feature.'
   if (level < minVersion || level > maxVersion)
@@ -65,13 +72,13 @@ function updateLevels(cluster: Cluster, { updates, validateOnly }: Request): Dec
   for (const update of updates) {
     const { name, level } = update
     const feature = features.find(each => each.name === name)
+    if (isSatisfied(update, (feature ?? unknownFeature).finalizedVersion)) continue
     const problem = validateUpdate(cluster, update, feature)
     if (problem !== null) {
       const message = `Invalid update version ${level} for feature ${name}. ${problem}`
       return { records: [], response: failure('INVALID_UPDATE_VERSION', message) }
     }
-    if (level !== (feature ?? unknownFeature).finalizedVersion)
-      records.push({ kind: 'featureLevel', name, level })
+    records.push({ kind: 'featureLevel', name, level })
   }
   return {
     records: validateOnly ? [] : withFormatUpgrade(cluster.image, records),

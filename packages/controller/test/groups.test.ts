@@ -184,6 +184,16 @@ describe('features', () => {
     expect(levelsOf(next)).toEqual([1, 1])
   })
 
+  test('an upgrade to the metadata.version of 0.5.0 still succeeds, and changes nothing', async () => {
+    const cluster = await start()
+    const succeeds = async (level, allowsDowngrade) =>
+      (await update(cluster, [['metadata.version', level]], { allowsDowngrade })).errorCode === 0
+    expect(await succeeds(30, false)).toBe(true)
+    expect(await succeeds(30, true)).toBe(false)
+    expect(await succeeds(29, false)).toBe(false)
+    expect(cluster.image.featureLevels.has('metadata.version')).toBe(false)
+  })
+
   test.for([
     ['streams.version', 1, 'does not support'],
     ['group.version', 2, 'only supports versions 0-1'],
