@@ -6,14 +6,25 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { forward } from '../forward.ts'
 import { logChange } from './audit-log.ts'
+import { checkControllerFormat } from './cluster-format.ts'
 import type { AdminContext } from './context.ts'
 import { handler } from './handler.ts'
+
+/** Controllers that support this metadata format also serve the RPC. */
+const firstFormatVersion = 5
 
 export const unregisterController = handler({
   api: apis.unregisterController,
   versions: { min: 0, max: 0 },
   access: requireClusterAccess('alter'),
   handle: async ({ controllerId }, context: AdminContext) => {
+    const rejection = await checkControllerFormat(
+      context,
+      firstFormatVersion,
+      'UnregisterController requests',
+      context.config.requestTimeoutMs,
+    )
+    if (rejection !== null) return rejection
     const forwarded = await forward(
       context.controller,
       'unregisterController',

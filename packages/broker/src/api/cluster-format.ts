@@ -1,3 +1,6 @@
+import { untilAllAreUpgraded } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/protocol'
+import { forward } from '../forward.ts'
 import type { AdminContext } from './context.ts'
 
 /**
@@ -9,4 +12,26 @@ import type { AdminContext } from './context.ts'
 export async function awaitFormatVersion(context: AdminContext, version: number): Promise<boolean> {
   await context.imageWaiters.waitUntil(({ formatVersion }) => formatVersion >= version)
   return context.image().formatVersion >= version
+}
+
+/**
+ * Returns an error unless the active controller supports the format `version`, which the cluster
+ * need not use yet. An older controller would never respond to the RPCs introduced with it.
+ */
+export async function checkControllerFormat(
+  context: AdminContext,
+  version: number,
+  feature: string,
+  timeoutMs: number,
+): Promise<{ errorCode: number; errorMessage: string } | null> {
+  if (context.image().formatVersion >= version) return null
+  const quorum = await forward(context.controller, 'describeQuorum', { isLocal: false }, timeoutMs)
+  if (quorum.kind === 'failed')
+    return { errorCode: quorum.errorCode, errorMessage: quorum.errorMessage }
+  const { voters, leaderId } = quorum.response
+  if (!voters.some(each => each.nodeId === leaderId && each.formatVersion < version)) return null
+  return {
+    errorCode: errorCodes.UNSUPPORTED_VERSION,
+    errorMessage: `${feature} are unavailable ${untilAllAreUpgraded}.`,
+  }
 }

@@ -1,12 +1,8 @@
 /** Serves DescribeMirrors and AlterMirrors. */
-import {
-  mirrorFormatVersion,
-  type MirrorState,
-  mirrorStates,
-  untilAllAreUpgraded,
-} from '@trimaran/metadata'
+import { mirrorFormatVersion, type MirrorState, mirrorStates } from '@trimaran/metadata'
 import { errorCodes, type privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { logChange } from '../api/audit-log.ts'
+import { checkControllerFormat } from '../api/cluster-format.ts'
 import type { HandlerContext } from '../api/context.ts'
 import { forwardChange } from '../api/forward-change.ts'
 import { confirmMetadata } from '../api/stale-reads.ts'
@@ -64,17 +60,13 @@ export async function alterStates(
   const topics = request.topics.map(topic => ({ ...topic, state: topic.state as MirrorState }))
   if (topics.some(({ state }) => !mirrorStates.includes(state)))
     return failed(errorCodes.INVALID_REQUEST, `The states are ${mirrorStates.join(', ')}.`)
-  if (context.image().formatVersion < mirrorFormatVersion) {
-    // The controller of an earlier release would never respond.
-    const quorum = await describeQuorum(context)
-    if (quorum.kind === 'failed') return failed(quorum.errorCode, quorum.errorMessage)
-    const { voters, leaderId } = quorum.response
-    if (voters.some(each => each.nodeId === leaderId && each.formatVersion < mirrorFormatVersion))
-      return failed(
-        errorCodes.UNSUPPORTED_VERSION,
-        `Mirrors are unavailable ${untilAllAreUpgraded}.`,
-      )
-  }
+  const rejection = await checkControllerFormat(
+    context,
+    mirrorFormatVersion,
+    'Mirrors',
+    forwardTimeoutMs,
+  )
+  if (rejection !== null) return failed(rejection.errorCode, rejection.errorMessage)
   const forwarded = await forwardChange(
     context,
     'alterMirrors',
