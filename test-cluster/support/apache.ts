@@ -11,7 +11,14 @@ if (!hasApacheKafka) {
 }
 
 /** A tool runs for about a second, so use only the JVM's C1 compiler. */
-const environment = (): NodeJS.ProcessEnv => isolatedEnvironment({ KAFKA_TOOL_TIER: '1', KAFKA_VERSION: kafkaVersion })
+const environment = (): NodeJS.ProcessEnv =>
+  isolatedEnvironment({ KAFKA_TOOL_TIER: '1', KAFKA_VERSION: kafkaVersion })
+
+/** Kafka 4.4 has moved this class, and an external launcher may know only its earlier package. */
+const toolOf = (name: string, version = kafkaVersion): string =>
+  name === 'kafka-configs' && version === kafkaVersion
+    ? 'org.apache.kafka.tools.ConfigCommand'
+    : name
 
 /** Fails unless the tool exits with 0. Some tools do so even after an error: see `stderr`. */
 export const apache = (
@@ -19,7 +26,7 @@ export const apache = (
   args: readonly string[],
   input?: string | Buffer,
 ): Promise<Outcome> =>
-  runOk(script, ['tool', name, ...args], {
+  runOk(script, ['tool', toolOf(name), ...args], {
     env: environment(),
     timeoutMs: 120_000,
     ...(input === undefined ? {} : { input }),
@@ -27,7 +34,7 @@ export const apache = (
 
 /** Returns the outcome of a tool that may fail or time out. */
 export const apacheOutcome = (name: string, args: readonly string[]): Promise<Outcome> =>
-  run(script, ['tool', name, ...args], { env: environment(), timeoutMs: 120_000 })
+  run(script, ['tool', toolOf(name), ...args], { env: environment(), timeoutMs: 120_000 })
 
 /**
  * Starts a tool of another release, which the script takes from KAFKA_VERSION. Signals must reach
@@ -39,7 +46,7 @@ export const startApache = (
   args: readonly string[],
   options: RunOptions = {},
 ): Running =>
-  new Running(script, ['tool', name, ...args], {
+  new Running(script, ['tool', toolOf(name, version), ...args], {
     ...options,
     env: { ...environment(), KAFKA_VERSION: version },
   })

@@ -57,10 +57,10 @@ test('a voter is removed, and added again with the properties file of its node',
   const id = cluster.nodeIds.find(nodeId => nodeId !== cluster.controller()) ?? 0
   const tool = 'kafka-metadata-quorum.sh'
   const remove = `${tool} remove-controller --controller-id ${id}`
-  expect(await ok(`${remove} --dry-run`)).toMatch(
-    /^DRY RUN of removing KRaft controller \d with/,
+  expect(await ok(`${remove} --dry-run`)).toMatch(/^DRY RUN of removing KRaft controller \d with/)
+  expect(await ok(`${remove} --unregister`)).toMatch(
+    /^Removed KRaft controller \d with directory id \S{22}\nUnregistered KRaft controller \d\n$/,
   )
-  expect(await ok(`${remove} --unregister`)).toMatch(/^Removed KRaft controller \d with directory id \S{22}\nUnregistered KRaft controller \d\n$/)
   const observers = `{"id": ${id}, "directoryId": `
   await expect
     .poll(() => ok(`${tool} describe --status`), { timeout: 10_000 })
@@ -92,7 +92,11 @@ test('api-versions lists the APIs of every broker', async () => {
 
 test('voters and unknown controllers cannot be unregistered', async () => {
   const follower = cluster.nodeIds.find(id => id !== cluster.controller())
-  for (const [id, reason] of [[cluster.controller(), 'is active'], [follower, 'is a voter'], [77, 'not currently registered']]) {
+  for (const [id, reason] of [
+    [cluster.controller(), 'is active'],
+    [follower, 'is a voter'],
+    [77, 'not currently registered'],
+  ]) {
     const outcome = await run(`kafka-cluster.sh unregister-controller --id ${id}`)
     expect(outcome).toMatchObject({ code: 1, stderr: expect.stringContaining(reason) })
   }

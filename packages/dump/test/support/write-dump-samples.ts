@@ -245,7 +245,11 @@ function request(command: string): ApacheResult {
   const { status, stdout, stderr } = spawnSync(
     process.env['TRIMARAN_APACHE_KAFKA'] ?? '',
     ['tool', 'kafka-dump-log', ...command.split(' ')],
-    { cwd: testdata, encoding: 'utf8', env: { ...process.env, KAFKA_VERSION: kafkaVersion, LC_ALL: 'C.UTF-8' } },
+    {
+      cwd: testdata,
+      encoding: 'utf8',
+      env: { ...process.env, KAFKA_VERSION: kafkaVersion, LC_ALL: 'C.UTF-8' },
+    },
   )
   return { command, stdout, stderr, exitCode: status ?? 1 }
 }

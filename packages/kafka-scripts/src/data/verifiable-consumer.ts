@@ -44,7 +44,9 @@ export const verifiableConsumer: Script = {
     'group-instance-id': noEffect(single('Static membership is not supported.')),
     'group-protocol': single('classic (the default) or consumer.'),
     'group-remote-assignor': single('With --group-protocol consumer: uniform or range.'),
-    'close-timeout': single('How long to wait for the consumer to close, in milliseconds (default: 30000).'),
+    'close-timeout': single(
+      'How long to wait for the consumer to close, in milliseconds (default: 30000).',
+    ),
     'session-timeout': single('The session timeout in milliseconds.'),
     'assignment-strategy': single("The class name of one of Kafka's built-in assignors."),
   },

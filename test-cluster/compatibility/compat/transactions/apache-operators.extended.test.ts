@@ -106,7 +106,9 @@ describe.skipIf(!hasApacheKafka)("Apache's tools for operators", { timeout }, ()
     const log = await dump('__transaction_state', partitionFor(id, 50), '--transaction-log-decoder')
     const records = log.split('\n').filter(line => line.includes(`"transactionalId":"${id}"`))
     const states = records.map(line => /"transactionStatus":"(\w+)"/.exec(line)?.[1])
-    expect(states).toEqual('Empty Ongoing PrepareCommit CompleteCommit Ongoing PrepareAbort CompleteAbort'.split(' '))
+    expect(states).toEqual(
+      'Empty Ongoing PrepareCommit CompleteCommit Ongoing PrepareAbort CompleteAbort'.split(' '),
+    )
     expect(records[1]).toContain(`{"topic":"${topic}","partitionIds":[0]}`)
     const data = await dump(topic, 0, '--print-data-log')
     expect(data.match(/(?<=endTxnMarker: )\w+/g)).toEqual(['COMMIT', 'ABORT'])

@@ -12,6 +12,11 @@ export const differences: readonly [line: RegExp, why: string][] = [
   ],
   [/^kafka-consumer-groups \| --reset.* \| from-file\+$/, 'Kafka drops the second file.'],
   [
+    /^kafka-consumer-groups \| --(reset-offsets|delete) .* \| group=$/,
+    'Old clients can commit offsets with an empty group ID, which the tool of Kafka 4.4 cannot reset.',
+  ],
+  [/^kafka-share-groups \| --(list|describe|delete).* \| to-offset[=?]$/, unread],
+  [
     /^kafka-topics \| --describe --topic-id .* \| (topic\+|partition-size-\S+[+=?])$/,
     'The script checks these values whichever way the topic is named.',
   ],
