@@ -2,8 +2,10 @@
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { createAcls } from '@trimaran/admin/acls'
 import { oauthBearer } from '@trimaran/client/sasl/oauth-bearer'
 import { readSecurity } from '@trimaran/client/security-properties'
+import { withClient } from '@trimaran/terminal/with-client'
 import { scratchDirectory, sharedCluster } from '@trimaran/test-support/cli/fixtures'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { startCluster } from '@trimaran/testkit'
@@ -64,6 +66,17 @@ test('exported ACLs and quotas are applied with mapped principals', async () => 
     { principal, operation: 'create', resourceType: 'cluster' },
   ])
   expect(await list('quotas')).toEqual([{ entity: { user: 'CN=shop,O=x' }, values: shop.quotas }])
+})
+
+test('an export reports subnet ACLs, which stop its script', async () => {
+  const resource = { resourceType: 2, resourceName: 'orders', patternType: 3 }
+  const entry = { principal: 'User:a', host: '10.0.0.0/8', operation: 3, permissionType: 3 }
+  await withClient({ bootstrapServer: target.bootstrapServers }, client =>
+    createAcls(client, [{ ...resource, ...entry }]),
+  )
+  const exported = await command(['mirror', 'export-access', '--source', target.bootstrapServers])
+  expect(exported.stderr).toContain('10.0.0.0/8')
+  expect(exported.stdout).toMatch(/^set -e\nprintf .*10\.0\.0\.0\/8.*; exit 1$/m)
 })
 
 test('an export without permission does not pass for an empty one', async () => {

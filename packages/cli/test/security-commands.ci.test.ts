@@ -60,7 +60,7 @@ test.each([
   ['acls allow ann read,write --group g', 'None of these resources supports the operation write'],
   ['acls allow ann eat --topic t', '"eat" is not a valid operation'],
   ['acls allow ann read', 'Specify a resource'],
-  ['acls deny ann read --topic t --host 10.0.0.0/33', 'an IP address or a subnet'],
+  ['acls deny ann read --topic t --host 10.0.0.0/8', 'a single IP address'],
   ['acls delete', 'Specify the ACLs to delete'],
   ['users set ann --iterations 10', '4096 to 16384'],
   ['users set ann --password-file -', 'The password is empty'],

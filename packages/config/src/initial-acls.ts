@@ -2,7 +2,7 @@
  * Reads `initial.acls`, which has rules such as
  * `ALLOW User:alice READ,WRITE Topic:PREFIXED:orders- 10.0.0.7`.
  */
-import { type Acl, aclProblem, canMatchHost, hasSubnet } from '@trimaran/metadata'
+import { type Acl, aclProblem, canMatchHost } from '@trimaran/metadata'
 import {
   aclCodeName,
   aclOperations,
@@ -113,9 +113,8 @@ function parseRule(rule: readonly string[], notices: ConfigNotice[]): Acl[] {
   }
   const acls = operations.split(',').map(operation => {
     const acl = { ...common, operation: parseCode(aclOperations, operation) }
-    // Initial ACLs are written before the controller knows whether all nodes support subnets.
-    if (!canMatchHost(acl) || hasSubnet(acl))
-      reject('the host must be an IP address or *; add ACLs for subnets after startup')
+    if (!canMatchHost(acl))
+      reject('the host must be an IP address or *; names and subnets match no client')
     const problem = aclProblem(acl)
     return problem === null ? acl : reject(problem)
   })

@@ -4,12 +4,9 @@ import {
   aclKey,
   aclProblem,
   matchesAcl,
-  hasSubnet,
-  subnetAclFormatVersion,
-  subnetProblem,
   exactResourceNameOf,
 } from '@trimaran/metadata'
-import type { Acl, ControllerRequests, MetadataRecord } from '@trimaran/metadata'
+import type { ControllerRequests, MetadataRecord } from '@trimaran/metadata'
 import {
   type Cluster,
   type Decision,
@@ -18,7 +15,6 @@ import {
   success,
   tooManyRecords,
 } from './cluster.ts'
-import { formatUpgradeBlocker } from './format-version.ts'
 import { rejectRequest, securityItemsMax, tooManyItems } from './security-limits.ts'
 
 type Creation = ControllerRequests['createAcls']
@@ -30,29 +26,20 @@ type Deletion = ControllerRequests['deleteAcls']
  */
 const comparisonsMax = 2_000_000
 
-const hostProblem = (acl: Acl): string | null =>
-  acl.host === '' ? 'The host must not be empty.' : subnetProblem(acl)
-
 /** Creating an ACL that already exists succeeds without writing a record. */
 export function createAcls(
-  cluster: Cluster,
+  { image, random }: Cluster,
   { acls }: Creation['request'],
-  { isRestore = false } = {},
 ): Decision<Creation['response']> {
   if (acls.length > recordsPerOperationMax) return rejectRequest(tooManyRecords)
-  const { image, random } = cluster
-  const subnetBlocker = formatUpgradeBlocker(cluster, subnetAclFormatVersion)
   const names = new Set(acls.map(acl => acl.resourceName))
   const existingKeys = new Set<string>()
   for (const acl of image.acls.values())
     if (names.has(acl.resourceName)) existingKeys.add(aclKey(acl))
   const records: MetadataRecord[] = []
   const results = acls.map(acl => {
-    // Earlier releases accepted any host, and their backups must remain restorable.
-    const problem = aclProblem(acl) ?? (isRestore ? null : hostProblem(acl))
+    const problem = aclProblem(acl)
     if (problem !== null) return failure('INVALID_REQUEST', problem)
-    if (hasSubnet(acl) && subnetBlocker !== null)
-      return failure('UNSUPPORTED_VERSION', `An ACL cannot name a subnet ${subnetBlocker}.`)
     const key = aclKey(acl)
     if (!existingKeys.has(key)) records.push({ kind: 'acl', id: randomUuid(random), ...acl })
     existingKeys.add(key)
@@ -60,9 +47,6 @@ export function createAcls(
   })
   if (image.acls.size + records.length > securityItemsMax)
     return rejectRequest(tooManyItems('ACLs'))
-  const usesSubnets = acls.some((acl, index) => hasSubnet(acl) && results[index] === success)
-  if (usesSubnets && image.formatVersion < subnetAclFormatVersion)
-    records.unshift({ kind: 'formatVersion', version: subnetAclFormatVersion })
   return { records, response: { ...success, results } }
 }
 

@@ -148,7 +148,7 @@ function missingRecords(cluster: Cluster, bytes: Uint8Array): Result {
   // The ACLs keep their original IDs, because the ACLs that `quorum recover` adds to lock down a
   // cluster are recognized by ID.
   const acls = missing.filter(record => record.kind === 'acl')
-  const created = createAcls(cluster, { acls }, { isRestore: true })
+  const created = createAcls(cluster, { acls })
   const rejection = [created.response, ...created.response.results].find(isFailure)
   const others = missing.filter(({ kind }) => kind !== 'acl')
   return rejection ?? withFormatUpgrade(cluster.image, [...created.records, ...others])

@@ -418,20 +418,3 @@ describe('initial users and ACLs', () => {
     expect(['admin', 'shop'].map(iterationsOf)).toEqual([8192, 4096])
   })
 })
-
-test.each([
-  [4, errorCodes.UNSUPPORTED_VERSION, 2],
-  [5, NONE, 5],
-])('an ACL for a subnet needs format 5 (nodes support %i)', async (supported, code, format) => {
-  const cluster = await start({ formatVersions: () => new Map([[1, supported]]) })
-  const create = async (...hosts) =>
-    codesOf(await cluster.request('createAcls', { acls: hosts.map(host => acl('t', { host })) }))
-  expect(await create('10.0.0.1', '10.0.0.0/33', '')).toEqual([
-    NONE,
-    INVALID_REQUEST,
-    INVALID_REQUEST,
-  ])
-  expect(cluster.image.formatVersion).toBe(2)
-  expect(await create('10.0.0.0/8')).toEqual([code])
-  expect(cluster.image.formatVersion).toBe(format)
-})

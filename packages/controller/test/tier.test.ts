@@ -412,7 +412,7 @@ test('an adoption does not bring back a deleted topic when it adds partitions', 
   expect(cluster.image.topicsByName.has(name)).toBe(false)
 })
 
-test('a restore keeps ACLs with hosts that only earlier releases accepted', async () => {
+test('a restore keeps subnet ACLs, also in a batch that raises the format', async () => {
   const cluster = await start(enabled, [5, 5])
   const tierId = uuid(900)
   await call(cluster, 'createTier')
@@ -424,9 +424,10 @@ test('a restore keeps ACLs with hosts that only earlier releases accepted', asyn
   })
   const resource = { resourceType: 2, resourceName: 't', patternType: 3 }
   const acl = { kind: 'acl', ...resource, principal: 'User:a', operation: 3, permissionType: 2 }
-  const records = encodeRecords(
-    ['', 'a/b', '10.0.0.0/8'].map((host, index) => ({ ...acl, id: uuid(index + 1), host })),
-  )
+  const records = encodeRecords([
+    ...['', 'a/b', '10.0.0.0/8'].map((host, index) => ({ ...acl, id: uuid(index + 1), host })),
+    { kind: 'featureLevel', name: 'share.version', level: 2 },
+  ])
   expect(await call(cluster, 'restoreMetadata', { tierId, records, topics: [] })).toBe('NONE')
   expect([cluster.image.acls.size, cluster.image.formatVersion]).toEqual([3, 5])
 })

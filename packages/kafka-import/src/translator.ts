@@ -10,12 +10,11 @@ import {
   type MetadataRecord,
   scramMechanismOf,
   securityFormatVersion,
-  subnetAclFormatVersion,
-  subnetProblem,
   toQuotaEntity,
 } from '@trimaran/metadata'
+import { aclPermissions, hasSubnet } from '@trimaran/protocol'
 import { checkConfig, configResourceTypes } from './config-rules.ts'
-import { type ImportIssue, importError } from './issues.ts'
+import { type ImportIssue, importError, importWarning } from './issues.ts'
 import { applyChange, offlineState } from './partition-state.ts'
 import type { KafkaChange, KafkaPartition } from './partition-state.ts'
 
@@ -25,9 +24,6 @@ export type DescribeNode = (id: BrokerId) => { directoryId: Uuid; address: HostP
 const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
 /** Kafka's ZkMigrationState NONE and POST_MIGRATION. */
 const statesWithoutZookeeper = [0, 3]
-
-/** Kafka's metadata.version 4.4-IV1, from which the host of an ACL may be a subnet. */
-const firstLevelWithSubnetAcls = 32
 
 export const unfinishedMigration = importError(
   'The metadata is still being migrated from ZooKeeper. Finalize the migration to KRaft first.',
@@ -75,7 +71,19 @@ export class Translator {
         `Kafka's metadata has no partition ${this.#partitionsOf(id).length} of topic ${this.image.topicsById.get(id)?.name}, but has later ones. In Kafka, copy the topic and delete it.`,
       ),
     )
-    return [...this.#issues.values()].flatMap(byKey => [...byKey.values()]).concat(gaps)
+    return [...this.#issues.values()]
+      .flatMap(byKey => [...byKey.values()])
+      .concat(gaps, this.#subnetIssues())
+  }
+
+  /** Kafka 4.4 enforces a stored subnet at any metadata.version, so no level makes a DENY safe. */
+  #subnetIssues(): ImportIssue[] {
+    return [...this.image.acls.values()].filter(hasSubnet).map(acl => {
+      const problem = `The ACL of ${acl.principal} on ${acl.resourceName} names the subnet ${acl.host}, which matches no client in Trimaran.`
+      return acl.permissionType === aclPermissions.deny
+        ? importError(`${problem} Replace it with ACLs for single IP addresses in Kafka first.`)
+        : importWarning(problem)
+    })
   }
 
   /** Kafka's own partition states, by directory name. Those in `image` have a reduced ISR. */
@@ -137,7 +145,7 @@ export class Translator {
         if (record.nextProducerId <= this.image.nextProducerId) return
         return this.#emit({ ...record, kind: 'producerIds' })
       case 'FeatureLevelRecord':
-        return this.#changeFeature(record)
+        return void this.featureLevels.set(record.name, record.featureLevel)
       case 'ZkMigrationStateRecord': {
         const isFinished = statesWithoutZookeeper.includes(record.zkMigrationState)
         return this.#report('zookeeper', '', isFinished ? null : unfinishedMigration)
@@ -169,14 +177,6 @@ export class Translator {
       default:
         unreachable(record)
     }
-  }
-
-  /** The format follows the level, not the ACLs, because a snapshot omits deleted ACLs. */
-  #changeFeature({ name, featureLevel }: KafkaRecordOf<'FeatureLevelRecord'>): void {
-    this.featureLevels.set(name, featureLevel)
-    const allowsSubnets = name === 'metadata.version' && featureLevel >= firstLevelWithSubnetAcls
-    if (allowsSubnets && this.image.formatVersion < subnetAclFormatVersion)
-      this.#emit({ kind: 'formatVersion', version: subnetAclFormatVersion })
   }
 
   /** Keeps the epoch, which the controller compares with that of the clean shutdown marker. */
@@ -299,7 +299,7 @@ export class Translator {
   }
 
   #addAcl(record: KafkaRecordOf<'AccessControlEntryRecord'>): void {
-    const problem = aclProblem(record) ?? subnetProblem(record)
+    const problem = aclProblem(record)
     if (problem === null) return this.#emit({ ...record, kind: 'acl' })
     const message = `The ACL of ${record.principal} on ${record.resourceName} is not supported (${problem}). Delete it in Kafka first.`
     this.#report('acls', record.id, importError(message))

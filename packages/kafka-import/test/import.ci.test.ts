@@ -174,14 +174,33 @@ test.each([
   expect(plan.image.configs.size).toBe(0)
 })
 
-test.each([[30, 2], [33, 5]])('metadata.version %i is imported as format %i', async (featureLevel, formatVersion) => {
+const metadataVersion = (featureLevel: number) =>
+  record('FeatureLevelRecord', { name: 'metadata.version', featureLevel })
+
+test('the metadata of Kafka 4.4 is imported as format 2', async () => {
   const { plan } = createNode([
-    record('FeatureLevelRecord', { name: 'metadata.version', featureLevel }),
+    metadataVersion(33),
     record('UnregisterControllerRecord', { controllerId: 4 }),
     config(2, 'orders', 'max.decompressed.message.bytes', '1000'),
   ])
   const { errors, warnings, image } = await plan()
-  expect([errors, warnings, image.formatVersion]).toEqual([[], [], formatVersion])
+  expect([errors, warnings, image.formatVersion]).toEqual([[], [], 2])
+})
+
+test.each([
+  ['warnings', 'ALLOW', 3],
+  ['errors', 'DENY', 2],
+])('%s name a subnet %s until it is deleted', async (level, _name, permissionType) => {
+  const id = kafka.idOf('acl')
+  const resource = { resourceType: 2, resourceName: 'orders', patternType: 3 }
+  const entry = { principal: 'User:a', host: '10.0.0.0/8', operation: 3, permissionType }
+  const records = [
+    record('AccessControlEntryRecord', { id, ...resource, ...entry }),
+    metadataVersion(30),
+  ]
+  expect((await createNode(records).plan())[level].join()).toContain('subnet 10.0.0.0/8')
+  const removal = record('RemoveAccessControlEntryRecord', { id })
+  expect((await createNode([...records, removal]).plan())[level]).toEqual([])
 })
 
 test('a deleted tiered topic is accepted, and an unknown record type is not', async () => {

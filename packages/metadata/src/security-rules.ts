@@ -7,22 +7,15 @@ import {
   aclOperations,
   aclPermissions,
   clusterResourceName,
-  isIpAddress,
-  parseSubnet,
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'
 import type { Acl, apis, RequestOf } from '@trimaran/protocol'
 
-export { isIpAddress, scramMechanismOf } from '@trimaran/protocol'
+export { scramMechanismOf } from '@trimaran/protocol'
 
 /** The format that introduced security records. */
 export const securityFormatVersion = 2
-
-/** The format from which nodes match ACLs against subnets. Older ones would ignore such a DENY. */
-export const subnetAclFormatVersion = 5
-
-export const hasSubnet = ({ host }: Acl): boolean => host.includes('/')
 
 export const securityUnsupportedMessage =
   'The metadata format of the cluster does not support ACLs, users, quotas or tokens yet. It is upgraded when all voters and registered brokers are up and run this release.'
@@ -70,11 +63,6 @@ export function aclProblem(acl: Acl): string | null {
     invalidCode('permissionType', aclPermissions, acl.permissionType)
   )
 }
-
-export const subnetProblem = (acl: Acl): string | null =>
-  hasSubnet(acl) && parseSubnet(acl.host) === null
-    ? `Invalid CIDR notation '${acl.host}': expected a subnet such as 10.0.0.0/8 or 2001:db8::/32`
-    : null
 
 export type AclFilter = Readonly<RequestOf<typeof apis.describeAcls>>
 
@@ -138,9 +126,20 @@ export function credentialProblem(credential: {
   return storedKey.length === 0 ? 'The salted password must not be empty' : null
 }
 
-/** Kafka accepts a name as an ACL's host, but compares it with the client's IP address. */
-export const canMatchHost = ({ host }: Acl): boolean =>
-  host === '*' || isIpAddress(host) || parseSubnet(host) !== null
+const ipv4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/
+
+export function isIpAddress(text: string): boolean {
+  if (!text.includes(':')) return ipv4.test(text)
+  const last = text.slice(text.lastIndexOf(':') + 1)
+  // An IPv4 address at the end stands for two groups.
+  const halves = (ipv4.test(last) ? `${text.slice(0, -last.length)}0:0` : text).split('::')
+  const groups = halves.flatMap(half => (half === '' ? [] : half.split(':')))
+  if (halves.length > 2 || !groups.every(group => /^[\da-f]{1,4}$/i.test(group))) return false
+  return halves.length === 2 ? groups.length < 8 : groups.length === 8
+}
+
+/** Kafka accepts any string as an ACL's host, but compares it with the client's IP address. */
+export const canMatchHost = ({ host }: Acl): boolean => host === '*' || isIpAddress(host)
 
 /** Identifies an ACL by its content. */
 export const aclKey = (acl: Acl): string =>

@@ -80,3 +80,6 @@ export const operationsByResourceType: Readonly<Record<number, readonly number[]
 export const isOperationOf = (resourceType: number, operation: number): boolean =>
   operation === aclOperations.all ||
   operationsByResourceType[resourceType]?.includes(operation) === true
+
+/** Kafka matches such a host as a CIDR range since 4.4. Here it matches no client. */
+export const hasSubnet = ({ host }: Pick<Acl, 'host'>): boolean => host.includes('/')

@@ -3,7 +3,6 @@
  * tools explain them.
  */
 import { aclOperations, aclPermissions, patternTypes, type Acl } from './acls.ts'
-import { canonicalHost, isInSubnet, parseSubnet, type Subnet } from './acl-hosts.ts'
 
 /** Each node reads these from its own configuration. */
 export interface AuthorizerSettings {
@@ -148,18 +147,27 @@ const isNarrower = (deny: Acl, allow: Acl): boolean =>
 
 const matchesPrincipalAndHost = (acl: Acl, principal: string, host: string): boolean =>
   (acl.principal === principal || acl.principal === wildcardPrincipal) &&
-  (acl.host === wildcard || matchesHost(acl, host))
-
-/** Keeps parsing off the request path. */
-const subnets = new WeakMap<Acl, Subnet | null>()
-
-function matchesHost(acl: Acl, host: string): boolean {
-  if (!subnets.has(acl)) subnets.set(acl, parseSubnet(acl.host))
-  const subnet = subnets.get(acl)
-  return subnet ? isInSubnet(host, subnet) : canonicalHost(acl.host) === host
-}
+  (acl.host === wildcard || canonicalHost(acl.host) === host)
 
 const matchesOperation = (acl: Acl, operation: number): boolean =>
   acl.operation === operation ||
   acl.operation === all ||
   (!isDeny(acl) && (impliedBy.get(operation)?.includes(acl.operation) ?? false))
+
+/**
+ * Formats an address as Java does, which is the form used in Kafka's ACLs: IPv4-mapped addresses as
+ * IPv4, and IPv6 with all eight groups. Node formats `0:0:0:0:0:0:0:1` as `::1`, and a DENY must
+ * match either form.
+ */
+function canonicalHost(host: string): string {
+  if (!host.includes(':')) return host
+  if (host.includes('.')) return host.replace(/^::ffff:/i, '')
+  const [head = [], tail = []] = host
+    .replace(/%.*/, '')
+    .split('::')
+    .map(part => (part === '' ? [] : part.split(':')))
+  const zeros = Array.from({ length: Math.max(0, 8 - head.length - tail.length) }, () => '0')
+  return [...head, ...zeros, ...tail]
+    .map(group => group.replace(/^0+(?=.)/, '').toLowerCase())
+    .join(':')
+}

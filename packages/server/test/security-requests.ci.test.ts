@@ -63,7 +63,7 @@ const upsertions = [
 ]
 const newToken = { renewers: [], maxLifetimeMs: -1 }
 
-test('ACL, quota, user and token requests get the same responses as from Kafka 4.4.0', async () => {
+test('ACL, quota, user and token requests get the same responses as from Kafka 4.3.1', async () => {
   const { nodes, call } = await start([1, 2, 3])
   const kafka = readFileSync(`${import.meta.dirname}/security-responses.txt`, 'utf8')
     // Kafka throws at ANY or MATCH in a new ACL, and forgets the names in a denied request for
@@ -200,4 +200,38 @@ test('the users of a node that is not the first controller are recorded, and onl
     upsertions: [],
   })
   expect(await offer()).toEqual([[], [{ missingUsers: ['alice'] }]])
+})
+
+test('an ALLOW for a subnet grants nothing, and a DENY for one fails its whole request', async () => {
+  const { call } = await start([1])
+  const create = async (...changes) => {
+    const request = { creations: changes.map(each => ({ ...creations[0], ...each })) }
+    const { results } = await call('admin', apis.createAcls, 3, request)
+    return results.map(each => each.errorCode)
+  }
+  const describe = async () => {
+    const request = { topics: [{ name: 'orders' }], allowAutoTopicCreation: false }
+    return (await call('alice', apis.metadata, 4, request)).topics[0].errorCode
+  }
+  const { NONE, INVALID_REQUEST, TOPIC_AUTHORIZATION_FAILED } = errorCodes
+  const host = '0.0.0.0/0'
+  expect(await create({ host })).toEqual([NONE])
+  expect(await describe()).toBe(TOPIC_AUTHORIZATION_FAILED)
+  expect(await create({}, { host, permissionType: 2 })).toEqual([INVALID_REQUEST, INVALID_REQUEST])
+  expect(await describe()).toBe(TOPIC_AUTHORIZATION_FAILED)
+})
+
+test('UnregisterController is not forwarded to a 0.5.0 leader, which would drop it', async () => {
+  const { nodes, call } = await start([1, 2, 3])
+  const unregister = async () =>
+    (await call('admin', apis.unregisterController, 0, { controllerId: 9 })).errorCode
+  expect(await unregister()).toBe(errorCodes.CONTROLLER_ID_NOT_REGISTERED)
+  nodes.onTheWay = (_from, _to, frame) => {
+    const envelope = decodeEnvelope(frame)
+    if (envelope.call === 'unregisterController') return null
+    if (envelope.kind !== 'response' || envelope.call !== 'describeQuorum') return frame
+    const voters = envelope.body.voters.map(each => ({ ...each, formatVersion: 4 }))
+    return concatBytes(encodeEnvelope({ ...envelope, body: { ...envelope.body, voters } }))
+  }
+  expect(await unregister()).toBe(errorCodes.UNSUPPORTED_VERSION)
 })

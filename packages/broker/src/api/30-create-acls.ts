@@ -4,7 +4,7 @@
  * an authorizer.
  */
 import { canMatchHost, type CallOutcome } from '@trimaran/metadata'
-import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
+import { aclPermissions, apis, errorCodes, hasSubnet, type RequestOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { aclText, hasAuthorizer, rejectUnknownCodes, securityDisabled } from './acl-requests.ts'
 import { logChange } from './audit-log.ts'
@@ -15,6 +15,12 @@ import { handler } from './handler.ts'
 const failed = ({ creations }: RequestOf<typeof apis.createAcls>, outcome: CallOutcome) => ({
   results: creations.map(() => outcome),
 })
+
+const subnetDenyUnsupported = {
+  errorCode: errorCodes.INVALID_REQUEST,
+  errorMessage:
+    'No ACL was created, because a DENY for a subnet would not be enforced. Use single IP addresses.',
+}
 
 export const createAcls = handler({
   api: apis.createAcls,
@@ -28,6 +34,10 @@ export const createAcls = handler({
     for (const acl of acls)
       rejectUnknownCodes(acl.resourceType, acl.patternType, acl.operation, acl.permissionType)
     if (!hasAuthorizer(context)) return failed(request, securityDisabled)
+    // The whole request fails, because its ALLOWs would grant too much without the DENY. This is
+    // checked before forwarding, since the controller may run an earlier release.
+    if (acls.some(acl => acl.permissionType === aclPermissions.deny && hasSubnet(acl)))
+      return failed(request, subnetDenyUnsupported)
     // Even an ALLOW revokes access under allow.everyone.if.no.acl.found.
     const changed = await changeSecurity(context, 'createAcls', { acls }, { mayRevoke: true })
     if ('failure' in changed) return failed(request, changed.failure)

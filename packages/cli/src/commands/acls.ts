@@ -9,7 +9,7 @@ import {
 import type { ClusterClient } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { CliError, formatCount, UsageError } from '@trimaran/common/tool'
-import { type Acl, aclPermissions, parseSubnet, Authorizer, patternTypes } from '@trimaran/protocol'
+import { type Acl, aclPermissions, Authorizer, patternTypes } from '@trimaran/protocol'
 import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice, printWarning, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -76,11 +76,10 @@ const addCommand =
     options: PatternOptions & { readonly host: string },
   ): Promise<void> => {
     const { host } = options
-    // Brokers do not resolve hostnames, so a DENY for one would never match.
-    if (host !== '*' && isIP(host) === 0 && parseSubnet(host) === null)
-      throw new UsageError(
-        `--host must be an IP address or a subnet such as 10.0.0.0/8, not "${host}".`,
-      )
+    // Brokers compare IP addresses literally, so a DENY for a hostname or CIDR range would never
+    // match.
+    if (host !== '*' && isIP(host) === 0)
+      throw new UsageError(`--host must be a single IP address, not "${host}".`)
     const entry = { principal: toUserPrincipal(user), host, permissionType }
     const resources = parseAclResources(options, options.literal !== true)
     const acls = pairOperations(resources, operations).map(each => ({ ...each, ...entry }))

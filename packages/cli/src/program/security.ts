@@ -34,7 +34,7 @@ const filterOptions = {
 }
 const ruleOptions = {
   ...patternOptions,
-  '--host <address>': withDefault('*', 'only for clients at this address or in this subnet'),
+  '--host <address>': withDefault('*', 'only for clients at this address'),
   ...clientOptions,
 }
 

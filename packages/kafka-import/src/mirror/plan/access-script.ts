@@ -3,7 +3,13 @@ import { aclJson } from '@trimaran/admin/acl-text'
 import { quotaEntityTypes, type Quotas } from '@trimaran/admin/quotas'
 import { printable, printableJson, printableShellQuote } from '@trimaran/common/printable'
 import { UsageError } from '@trimaran/common/tool'
-import { type Acl, clusterResourceName, patternTypes, resourceTypes } from '@trimaran/protocol'
+import {
+  type Acl,
+  clusterResourceName,
+  hasSubnet,
+  patternTypes,
+  resourceTypes,
+} from '@trimaran/protocol'
 
 interface Access {
   readonly acls: readonly Acl[]
@@ -55,7 +61,7 @@ export function mapPrincipals(access: Access, principals: ReadonlyMap<string, st
 /** Returns null if no command has exactly this meaning. */
 function aclCommand(acl: ReturnType<typeof aclJson>): string[] | null {
   const { permission, principal, operation, resourceType, resourceName: name, patternType } = acl
-  if (!isUser(principal)) return null
+  if (!isUser(principal) || hasSubnet(acl)) return null
   const command = ['acls', permission, principal, operation, `--host=${acl.host}`]
   if (resourceType === 'cluster' && name === clusterResourceName) return [...command, '--cluster']
   if (!['topic', 'group', 'transactional-id'].includes(resourceType)) return null
