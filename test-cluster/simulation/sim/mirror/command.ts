@@ -99,7 +99,7 @@ export class Command<T = unknown> {
    * An import cannot finish in virtual time, so the command fails instead.
    */
   async #connect(cluster: MirrorCluster): Promise<ClusterClient> {
-    const first = this.#migration.random.between(0, 2)
+    const first = this.#migration.bootstrapIndex ?? this.#migration.random.between(0, 2)
     const addresses = cluster.nodes.map(
       (_, at, all) => `node-${((first + at) % all.length) + 1}:9092`,
     )

@@ -157,7 +157,8 @@ async function withStaleBroker(
 ): Promise<void> {
   const { random, [side]: cluster } = migration
   // The client prefers the first broker.
-  disconnect(cluster, random.pick(cluster.nodes.slice(0, random.pick([1, 3]))), cluster.nodes)
+  disconnect(cluster, random.pick(cluster.nodes.slice(0, random.pick([1, 1, 1, 3]))), cluster.nodes)
+  migration.bootstrapIndex = 0
   await migration.pause(settleMs)
   const applications = new Applications(migration, side)
   if (side === 'source' && random.chance(1, 3)) await cluster.addPartition('plain')
@@ -166,7 +167,7 @@ async function withStaleBroker(
   await Promise.all(names.map(each => applications.commit(each)))
   startStatus(migration)
   const { exited } = start()
-  await Promise.race([exited, migration.pause(100, 10_000)])
+  await Promise.race([exited, migration.pause(2_000, 10_000)])
   cluster.network.heal()
   await exited
   await cluster.waitUntilHealthy()

@@ -27,6 +27,8 @@ export class Migration {
   readonly recordAgeMs: number
   /** One in this many requests of a command is lost or delayed. 0 disables this. */
   requestFaultOneIn = 0
+  /** The index of the broker that commands contact first. It is random by default. */
+  bootstrapIndex: number | undefined
   /** The only partitions that the mirror may stop. */
   readonly broken = new Set<string>()
   readonly #histories = new Map<string, PartitionHistory>()

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { scenarios, simulateMirror } from './simulation.ts'
 
 const simulate = (seed: number) => simulateMirror({ seed, nodes: 3, seconds: 1 })
-/** The extended tier runs every scenario. In seed 30, the command starts at a stale broker. */
+/** The extended tier runs every scenario. Seed 30 has a stale source broker. */
 const seeds = [1, 2, 3, 30]
 const slow = { timeout: 60_000 }
 
