@@ -194,7 +194,7 @@ test('changes are followed, except for the fence and for promoted and recreated 
   })
 })
 
-test('a read-only user copies schemas from a secured registry', async () => {
+test('a read-only user copies schemas from a secured registry, and a cutover cannot omit them', async () => {
   const userInfo = `admin:${old.credentials('admin').password}`
   const [from, to] = [old, cluster].map(
     each => new RegistryClient(httpTransport(each.registryUrl, { userInfo, timeoutMs: 60_000 })),
@@ -215,6 +215,14 @@ test('a read-only user copies schemas from a secured registry', async () => {
     content: { schema: '"int"' },
   })
   expect(await to.setting('mode', 'orders-value')).toBeNull()
+
+  const refusal = { code: 2, stderr: expect.stringContaining('includes schemas') }
+  await from.register('orders-value', { schema: '"long"' })
+  expect(await mirror('admin', '-t orders --yes', 'promote')).toMatchObject(refusal)
+  expect(await mirror('admin', `${line} --yes`, 'promote')).toMatchObject({ code: 0 })
+  expect(await to.versions('orders-value')).toEqual([1, 2])
+  expect(await mirror('admin', '-t orders --yes', 'back')).toMatchObject(refusal)
+  expect(await mirror('admin', '-t orders --yes --skip-schemas', 'back')).toMatchObject({ code: 0 })
 })
 
 test('an old message format, an undrained share group and its configs are detected', async () => {

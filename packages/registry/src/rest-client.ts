@@ -46,7 +46,7 @@ export interface LoadedSchema extends RegisteredSchema {
   readonly source: SchemaSource
 }
 
-interface ExportedVersion {
+export interface ExportedVersion {
   readonly subject: string
   readonly version: number
   readonly id: number

@@ -239,7 +239,7 @@ test.runIf(canRun)(
       expect(await mirror('reader', 'status')).toContain('orders')
     })
     await consumers.read('source', 25)
-    expect(await mirror('reader', 'promote --yes', 1)).toContain('--source-fenced')
+    expect(await mirror('reader', `promote --yes ${avro.options}`, 1)).toContain('--source-fenced')
     await mirror('operator', `promote --yes ${avro.options}`)
     expect(await copier.outcome(timeoutMs)).toMatchObject({ code: 0 })
     await expectSameDumps(setup)
@@ -251,7 +251,9 @@ test.runIf(canRun)(
     await load.produce(servers.target, 'invoices')
     await avro.produceWithNewSchema('target', { a: 2, b: 3 })
     await consumers.read('target', 25)
-    expect(await mirror('operator', 'back --yes', 1)).toMatch(/has moved: payments-0.*MirrorMaker/s)
+    expect(await mirror('operator', `back --yes ${avro.options}`, 1)).toMatch(
+      /has moved: payments-0.*MirrorMaker/s,
+    )
     await mirror('operator', `back -t orders -t invoices -t readings --yes ${avro.options}`)
     await expectSameDumps(setup, ['orders', 'invoices'])
     await avro.expectDecoded('source')

@@ -9,8 +9,9 @@ import {
   type KafkaConnection,
   parseBootstrap,
 } from '@trimaran/client'
+import { printable } from '@trimaran/common/printable'
 import { CliError, UsageError } from '@trimaran/common/tool'
-import type { MirrorContext } from '@trimaran/kafka-import/mirror/context'
+import type { MirrorContext, MirrorEvent } from '@trimaran/kafka-import/mirror/context'
 import { apis } from '@trimaran/protocol'
 import { systemClock } from '@trimaran/runtime/clock'
 import {
@@ -18,9 +19,11 @@ import {
   loadClientSecurity,
   warnAboutSecurity,
 } from '@trimaran/terminal/client-properties'
+import { printNotice, printWarning } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { commandLineProperties } from '../../program/command-line-properties.ts'
 import type { MirrorCommandOptions, SourceOptions } from '../../program/mirror-options.ts'
+import { ProgressLine } from '../progress-line.ts'
 import { runTokenCommand } from './token-command.ts'
 
 const clientId = 'trimaran-mirror'
@@ -120,28 +123,30 @@ async function requireOneCluster(source: ClusterClient, bootstrapServers: string
     )
 }
 
-/** SIGINT and SIGTERM abort the context's signal. */
+/** Prints the events of `work`. SIGINT and SIGTERM abort the context's signal. */
 export const withMirror = <T>(
   options: MirrorCommandOptions,
-  onEvent: MirrorContext['onEvent'],
   work: (context: MirrorContext) => Promise<T>,
 ): Promise<T> =>
   withSource(options, async source => {
     const { bootstrapServer: bootstrapServers, security } = options
     const target = new ClusterClient({ bootstrapServers, clientId, security })
     const controller = new AbortController()
+    const { signal } = controller
+    const line = new ProgressLine()
+    const onEvent = ({ kind, message }: MirrorEvent): void => {
+      if (kind === 'progress') return line.update(printable(message))
+      line.clear()
+      if (kind === 'warning') printWarning(printable(message))
+      else printNotice(printable(message))
+    }
     try {
-      const result = work({
-        source,
-        target,
-        clock: systemClock,
-        signal: controller.signal,
-        onEvent,
-      })
+      const result = work({ source, target, clock: systemClock, signal, onEvent })
       if ((await stopSignal().race(result)) === 'stopped')
         controller.abort(new CliError('Interrupted. Run the command again to continue.'))
       return await result
     } finally {
+      line.clear()
       await target.close()
     }
   })

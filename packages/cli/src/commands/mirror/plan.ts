@@ -4,21 +4,21 @@ import type { MirrorContext } from '@trimaran/kafka-import/mirror/context'
 import { type MirrorPlan, planMirror } from '@trimaran/kafka-import/mirror/plan/plan'
 import { blocksCopy, listNames } from '@trimaran/kafka-import/mirror/plan/plan-issues'
 import { prepareTarget } from '@trimaran/kafka-import/mirror/plan/prepare'
+import { recordSchemaCopy } from '@trimaran/kafka-import/mirror/plan/schema-record'
 import { printJson, printLine, red, table, yellow } from '@trimaran/terminal/output'
 import type {
   MirrorCommandOptions,
   SchemaOptions,
   SelectionOptions,
 } from '../../program/mirror-options.ts'
-import { ProgressLine } from '../progress-line.ts'
 import { withMirror } from './connect.ts'
-import { checkSchemas } from './schemas.ts'
+import { checkSchemas } from './schemas/registries.ts'
 
 type Options = MirrorCommandOptions & SelectionOptions & SchemaOptions
 
 async function planWithSchemas(context: MirrorContext, options: Options) {
   const topicPlan = await planMirror(context, { ...options, topics: options.topic })
-  const schemaPlan = await checkSchemas(options, context.signal)
+  const schemaPlan = await checkSchemas(options, context)
   const schemas = schemaPlan && {
     versionCount: schemaPlan.inventory.versions.size,
     missingVersionCount: schemaPlan.imports.length,
@@ -39,16 +39,12 @@ export async function planAndPrepare(
     context.onEvent({ kind: 'warning', message })
   for (const message of describeOmissions(planned)) context.onEvent({ kind: 'info', message })
   await prepareTarget(context, planned)
+  if (planned.schemas !== null) await recordSchemaCopy(context)
   return planned
 }
 
 export async function plan(options: Options): Promise<void> {
-  const line = new ProgressLine()
-  const planned = await withMirror(
-    options,
-    ({ message }) => line.update(message),
-    context => planWithSchemas(context, options),
-  ).finally(() => line.clear())
+  const planned = await withMirror(options, context => planWithSchemas(context, options))
   const { schemas, issues } = planned
   const errorCount = issues.filter(({ level }) => level === 'error').length
   if (errorCount > 0) process.exitCode = exitCodes.failed

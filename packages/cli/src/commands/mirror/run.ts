@@ -1,18 +1,16 @@
 import { formatBytes } from '@trimaran/common/format'
 import { printable } from '@trimaran/common/printable'
 import { exitCodes } from '@trimaran/common/tool'
-import type { MirrorEvent } from '@trimaran/kafka-import/mirror/context'
 import { type CopyResult, runMirror } from '@trimaran/kafka-import/mirror/run'
-import { printJson, printLine, printNotice, printWarning, red } from '@trimaran/terminal/output'
+import { printJson, printLine, red } from '@trimaran/terminal/output'
 import type {
   MirrorCommandOptions,
   SchemaOptions,
   SelectionOptions,
 } from '../../program/mirror-options.ts'
-import { ProgressLine } from '../progress-line.ts'
 import { withMirror } from './connect.ts'
 import { planAndPrepare } from './plan.ts'
-import { schemaCopier } from './schemas.ts'
+import { schemaCopier } from './schemas/registries.ts'
 
 interface Options extends MirrorCommandOptions, SelectionOptions, SchemaOptions {
   readonly throttle?: number
@@ -28,23 +26,16 @@ const conclusions: Record<CopyResult['outcome'], string> = {
 }
 
 export async function run(options: Options): Promise<void> {
-  const line = new ProgressLine()
-  const onEvent = ({ kind, message }: MirrorEvent): void => {
-    if (kind === 'progress') return line.update(printable(message))
-    line.clear()
-    if (kind === 'warning') printWarning(printable(message))
-    else printNotice(printable(message))
-  }
-  const result = await withMirror(options, onEvent, async context =>
+  const result = await withMirror(options, async context =>
     runMirror(context, {
       topics: options.topic,
       bytesPerSecond: options.throttle,
       untilCaughtUp: options.untilCaughtUp,
       acceptedGaps: options.acceptGap,
-      copySchemas: await schemaCopier(options, context.signal),
+      copySchemas: await schemaCopier(options, context),
       prepare: () => planAndPrepare(context, options),
     }),
-  ).finally(() => line.clear())
+  )
   const { outcome, copiedBytes, stopped } = result
   const isIncomplete = outcome === 'interrupted' && options.untilCaughtUp === true
   if (stopped.length > 0 || isIncomplete) process.exitCode = exitCodes.failed

@@ -46,11 +46,7 @@ function findErrors({ name, partitions }: TopicStatus): string[] {
 export async function status(
   options: MirrorCommandOptions & { readonly topic: readonly string[] },
 ): Promise<void> {
-  const result = await withMirror(
-    options,
-    () => {},
-    context => mirrorStatus(context, options.topic),
-  )
+  const result = await withMirror(options, context => mirrorStatus(context, options.topic))
   const { topics, lag, remainingMs } = result
   const errors = topics.flatMap(findErrors)
   if (errors.length > 0) process.exitCode = exitCodes.failed

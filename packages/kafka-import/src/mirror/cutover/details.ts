@@ -24,6 +24,8 @@ export interface ConfigValue {
 }
 
 export interface CutoverDetails {
+  /** Set once a command was given both schema registries. */
+  readonly copiesSchemas?: boolean | undefined
   /** Set while a command is unfinished. */
   readonly step?: 'promoting' | 'cancelling' | 'replaying' | undefined
   /**

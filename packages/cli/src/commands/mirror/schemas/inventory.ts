@@ -1,55 +1,26 @@
 /** Reads the contents of a registry through the routes that all registries have. */
 import { splitIntoChunks } from '@trimaran/admin/request-round'
-
-interface VersionName {
-  readonly subject: string
-  readonly version: number
-}
-
-export interface SchemaVersion extends VersionName {
-  readonly id: number
-  /** The body of a registration, including any metadata and rules. */
-  readonly content: { readonly references: readonly VersionName[] }
-}
+import {
+  type ExportedVersion,
+  type RegistryClient,
+  RegistryClientError,
+} from '@trimaran/registry/rest-client'
 
 export type RegistryConfig = Readonly<Record<string, unknown>>
 
-/** The part of `RegistryClient` that the mirror uses. A null subject means the whole registry. */
-export interface Registry {
-  contexts(): Promise<string[]>
-  subjects(options: { deleted: boolean }): Promise<string[]>
-  versions(subject: string, options: { deleted: boolean }): Promise<number[]>
-  exportVersion(subject: string, version: number): Promise<SchemaVersion>
-  importVersion(version: SchemaVersion): Promise<void>
-  lookUp(
-    subject: string,
-    content: object,
-    options: { deleted: boolean },
-  ): Promise<{ id: number | null } | null>
-  delete(subject: string, options: { version: number }): Promise<unknown>
-  config(subject: string | null): Promise<RegistryConfig | null>
-  setConfig(subject: string | null, config: RegistryConfig): Promise<void>
-  setting(setting: 'mode', subject: string | null): Promise<string | null>
-  setSetting(
-    setting: 'mode',
-    subject: string,
-    value: string,
-    options: { force: boolean },
-  ): Promise<void>
-  deleteSetting(setting: 'mode' | 'compatibility', subject: string | null): Promise<void>
-}
-
 export interface Inventory {
-  readonly versions: ReadonlyMap<string, SchemaVersion & { readonly isDeleted: boolean }>
-  /** Has an entry for every subject, and for null. */
+  readonly versions: ReadonlyMap<string, ExportedVersion & { readonly isDeleted: boolean }>
+  /** Has an entry for every subject, and null for the whole registry. */
   readonly configs: ReadonlyMap<string | null, RegistryConfig | null>
 }
 
-export const versionName = ({ subject, version }: VersionName): string =>
-  `version ${version} of ${subject}`
+export const versionName = ({
+  subject,
+  version,
+}: Pick<ExportedVersion, 'subject' | 'version'>): string => `version ${version} of ${subject}`
 
-export const registryErrorCode = (error: unknown): unknown =>
-  (error as { errorCode?: unknown } | null)?.errorCode
+export const registryErrorCode = (error: unknown): number | null =>
+  error instanceof RegistryClientError ? error.errorCode : null
 
 /** Handles a subject or version that is missing or soft-deleted. */
 export function nullIfDeleted(error: unknown): null {
@@ -70,11 +41,11 @@ export async function forEachSubject<T>(
 
 /** Does not fetch the versions in `known` again. */
 export async function readInventory(
-  registry: Registry,
+  registry: RegistryClient,
   known: Inventory['versions'],
   onProgress: (message: string) => void,
 ): Promise<Inventory> {
-  const versions = new Map<string, SchemaVersion & { isDeleted: boolean }>()
+  const versions = new Map<string, ExportedVersion & { isDeleted: boolean }>()
   const configs = new Map([[null as string | null, await registry.config(null)]])
   const subjects = await registry.subjects({ deleted: true })
   await forEachSubject(subjects, async subject => {

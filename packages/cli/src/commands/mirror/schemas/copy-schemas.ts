@@ -2,7 +2,7 @@
  * Applies a schema plan. Only the subjects that receive versions are put in IMPORT mode, never the
  * registry. The mode itself then marks unfinished work, so any later pass can restore it.
  */
-import { rejectIfBlocked } from '../plan/plan-issues.ts'
+import { rejectIfBlocked } from '@trimaran/kafka-import/mirror/plan/plan-issues'
 import { type Inventory, nullIfDeleted, registryErrorCode } from './inventory.ts'
 import { planSchemas, type SchemaCopy, type SchemaPlan } from './schema-plan.ts'
 

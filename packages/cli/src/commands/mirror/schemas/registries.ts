@@ -1,13 +1,9 @@
 /** Connects the schema copy to the registries of both clusters. */
 import { sleepFor } from '@trimaran/common'
 import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
+import type { MirrorContext } from '@trimaran/kafka-import/mirror/context'
 import { rejectIfBlocked } from '@trimaran/kafka-import/mirror/plan/plan-issues'
-import { copySchemas, countChanges } from '@trimaran/kafka-import/mirror/schemas/copy-schemas'
-import {
-  planSchemas,
-  type SchemaCopy,
-  type SchemaPlan,
-} from '@trimaran/kafka-import/mirror/schemas/schema-plan'
+import { includesSchemas, recordSchemaCopy } from '@trimaran/kafka-import/mirror/plan/schema-record'
 import {
   httpTransport,
   RegistryClient,
@@ -15,20 +11,19 @@ import {
   type RegistryTransport,
 } from '@trimaran/registry/rest-client'
 import { systemClock } from '@trimaran/runtime/clock'
-import { printWarning } from '@trimaran/terminal/output'
-import type { SchemaOptions, SourceOptions } from '../../program/mirror-options.ts'
-import { registrySecurity } from '../../schemas/registry-security.ts'
+import type { SchemaOptions, SourceOptions } from '../../../program/mirror-options.ts'
+import { registrySecurity } from '../../../schemas/registry-security.ts'
 import {
   areAllIn,
   parseUrls,
   selectRegistry,
   urlsInProperties,
-} from '../../schemas/registry-selection.ts'
-import { ProgressLine } from '../progress-line.ts'
-import { sourceProperties } from './connect.ts'
+} from '../../../schemas/registry-selection.ts'
+import { sourceProperties } from '../connect.ts'
+import { copySchemas, countChanges } from './copy-schemas.ts'
+import { planSchemas, type SchemaCopy, type SchemaPlan } from './schema-plan.ts'
 
 type Options = SourceOptions & SchemaOptions
-type Registries = Pick<SchemaCopy, 'from' | 'to'>
 
 /** Managed registries limit the request rate. All of the mirror's requests are idempotent. */
 const retryBackoffsMs = [250, 1000, 2000, 5000]
@@ -51,7 +46,7 @@ const withRetries =
     }
   }
 
-async function connect(options: Options): Promise<Registries | null> {
+async function connect(options: Options, context: MirrorContext): Promise<SchemaCopy | null> {
   if (options.skipSchemas === true) return null
   const properties = sourceProperties(options)
   const urls =
@@ -78,37 +73,23 @@ async function connect(options: Options): Promise<Registries | null> {
   return {
     from: new RegistryClient(withRetries(from, 'source', '--source-config')),
     to: new RegistryClient(withRetries(to, 'target', '--command-config')),
+    onProgress(message) {
+      context.signal.throwIfAborted()
+      context.onEvent({ kind: 'progress', message })
+    },
   }
 }
 
-async function withProgress<T>(
-  signal: AbortSignal,
-  work: (onProgress: SchemaCopy['onProgress']) => Promise<T>,
-): Promise<T> {
-  const line = new ProgressLine()
-  try {
-    return await work(message => {
-      signal.throwIfAborted()
-      line.update(message)
-    })
-  } catch (error) {
-    if (!(error instanceof RegistryClientError)) throw error
-    const exitCode = error.failure === 'unreachable' ? exitCodes.unreachable : exitCodes.failed
-    throw new CliError(`Cannot copy the schemas: ${error.message}.`, exitCode)
-  } finally {
-    line.clear()
-  }
+function throwAsCliError(error: unknown): never {
+  if (!(error instanceof RegistryClientError)) throw error
+  const exitCode = error.failure === 'unreachable' ? exitCodes.unreachable : exitCodes.failed
+  throw new CliError(`Cannot copy the schemas: ${error.message}.`, exitCode)
 }
 
 /** Returns null if no source registry is configured. */
-export async function checkSchemas(
-  options: Options,
-  signal: AbortSignal,
-): Promise<SchemaPlan | null> {
-  const registries = await connect(options)
-  return (
-    registries && withProgress(signal, onProgress => planSchemas({ ...registries, onProgress }))
-  )
+export async function checkSchemas(options: Options, context: MirrorContext) {
+  const copy = await connect(options, context)
+  return copy && planSchemas(copy).catch(throwAsCliError)
 }
 
 /**
@@ -117,26 +98,30 @@ export async function checkSchemas(
  */
 export async function schemaCopier(
   options: Options,
-  signal: AbortSignal,
+  context: MirrorContext,
   direction: 'forward' | 'back' = 'forward',
 ): Promise<((pass?: { checkOnly?: boolean }) => Promise<number>) | null> {
-  const registries = await connect(options)
-  if (registries === null) return null
-  const { from, to } = registries
-  const sides = direction === 'forward' ? registries : { from: to, to: from, isAddOnly: true }
+  const forward = await connect(options, context)
+  if (forward === null) {
+    if (options.skipSchemas === true || !(await includesSchemas(context))) return null
+    throw new UsageError(
+      'This migration includes schemas, and the newest ones would be left behind. Specify --source-registry and --registry, or pass --skip-schemas.',
+    )
+  }
+  if (direction === 'forward') await recordSchemaCopy(context)
+  const reversed = { ...forward, from: forward.to, to: forward.from, isAddOnly: true }
+  const copy = direction === 'forward' ? forward : reversed
   const reported = new Set<string>()
   let last: SchemaPlan | undefined
-  return ({ checkOnly = false } = {}) =>
-    withProgress(signal, async onProgress => {
-      const copy = { ...sides, onProgress }
-      const plan = checkOnly
-        ? await planSchemas(copy)
-        : (last = await copySchemas(copy, last?.inventory))
-      rejectIfBlocked(plan.issues)
-      for (const { message } of plan.issues) {
-        if (!reported.has(message)) printWarning(message)
-        reported.add(message)
-      }
-      return countChanges(plan)
-    })
+  return async ({ checkOnly = false } = {}) => {
+    const plan = checkOnly
+      ? await planSchemas(copy).catch(throwAsCliError)
+      : (last = await copySchemas(copy, last?.inventory).catch(throwAsCliError))
+    rejectIfBlocked(plan.issues)
+    for (const { message } of plan.issues) {
+      if (!reported.has(message)) context.onEvent({ kind: 'warning', message })
+      reported.add(message)
+    }
+    return countChanges(plan)
+  }
 }

@@ -1,19 +1,23 @@
 /** Compares two registries, and decides what to change in the destination. Only reads. */
 import { isDeepStrictEqual } from 'node:util'
-import { listNames, planError, type PlanIssue, planWarning } from '../plan/plan-issues.ts'
+import {
+  listNames,
+  planError,
+  type PlanIssue,
+  planWarning,
+} from '@trimaran/kafka-import/mirror/plan/plan-issues'
+import type { ExportedVersion, RegistryClient } from '@trimaran/registry/rest-client'
 import {
   forEachSubject,
   type Inventory,
   readInventory,
-  type Registry,
   type RegistryConfig,
-  type SchemaVersion,
   versionName,
 } from './inventory.ts'
 
 export interface SchemaCopy {
-  readonly from: Registry
-  readonly to: Registry
+  readonly from: RegistryClient
+  readonly to: RegistryClient
   /** Only adds missing versions. `mirror back` must not delete or reconfigure anything. */
   readonly isAddOnly?: boolean
   readonly onProgress: (message: string) => void
@@ -22,8 +26,8 @@ export interface SchemaCopy {
 export interface SchemaPlan {
   readonly inventory: Inventory
   /** Referenced versions come first in `imports`, and last in `softDeletes`. */
-  readonly imports: readonly SchemaVersion[]
-  readonly softDeletes: readonly SchemaVersion[]
+  readonly imports: readonly ExportedVersion[]
+  readonly softDeletes: readonly ExportedVersion[]
   readonly configs: readonly (readonly [subject: string | null, config: RegistryConfig])[]
   /** The destination's own mode of each subject. */
   readonly modes: ReadonlyMap<string | null, string | null>
@@ -115,7 +119,7 @@ async function findConflicts(
 /** Returns the names of the versions and of all that they reference, dependencies first. */
 function withReferences(
   versions: Inventory['versions'],
-  roots: Iterable<SchemaVersion>,
+  roots: Iterable<ExportedVersion>,
 ): Set<string> {
   const visited = new Set<string>()
   const ordered = new Set<string>()
@@ -141,8 +145,8 @@ function planVersions(
     merged,
     [...merged.values()].filter(each => !each.isDeleted),
   )
-  const imports: SchemaVersion[] = []
-  const softDeletes: SchemaVersion[] = []
+  const imports: ExportedVersion[] = []
+  const softDeletes: ExportedVersion[] = []
   for (const name of withReferences(merged, versions.values())) {
     const version = merged.get(name)
     if (version === undefined) {
