@@ -145,3 +145,14 @@ test('the way back adds versions, but deletes and reconfigures nothing', async (
   expect(await target.setting('compatibility', null)).toBe('BACKWARD')
   expect(countChanges(await copy({ isAddOnly: true }))).toBe(0)
 })
+
+test('the way back keeps an IMPORT mode that it did not set, with a warning', async () => {
+  for (const subject of ['a', 'b']) await source.register(subject, avro('A'))
+  await target.setSetting('mode', 'a', 'IMPORT')
+  const { issues } = await copy({ isAddOnly: true })
+  expect([await target.setting('mode', 'a'), await target.setting('mode', 'b')]).toEqual([
+    'IMPORT',
+    null,
+  ])
+  expect(issues).toMatchObject([{ level: 'warning', message: expect.stringContaining('IMPORT') }])
+})

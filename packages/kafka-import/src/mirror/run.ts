@@ -72,21 +72,17 @@ async function repeatSync(
   }
 }
 
-function outcomeOf(
-  { mirrors, partitions }: Copier,
-  untilCaughtUp: boolean,
-): CopyResult['outcome'] | null {
-  if (mirrors === null) return null
-  if (mirrors.some(each => each.state === 'preparing')) return null
+/** Long enough for a broker to restart. */
+const stallTimeoutMs = 300_000
+
+function outcomeOf(copier: Copier, untilCaughtUp: boolean): CopyResult['outcome'] | null {
+  const { mirrors, partitions, stopped } = copier
+  const isDone = untilCaughtUp
+    ? copier.hasReached(each => each.initialEndOffset ?? Infinity, stallTimeoutMs, true)
+    : stopped.length === partitions.length
+  if (!isDone || mirrors === null || mirrors.some(each => each.state === 'preparing')) return null
   if (partitions.length === 0) return 'promoted'
-  const active = partitions.filter(each => each.stop === null)
-  if (
-    !active.every(
-      each => untilCaughtUp && each.completedOffset >= (each.initialEndOffset ?? Infinity),
-    )
-  )
-    return null
-  return active.length < partitions.length ? 'stopped' : 'caught-up'
+  return stopped.length > 0 ? 'stopped' : 'caught-up'
 }
 
 function requireAllMirrors({ mirrors }: Copier, topics: readonly string[]): void {

@@ -14,7 +14,9 @@ import {
 import { failureMessage, withLeader } from './copy/requests.ts'
 import { leaderPair, readRoutes, type Route } from './copy/routes.ts'
 import type { Stop } from './copy/stops.ts'
+import { Cutover, withDetails } from './cutover/cutover.ts'
 import { type CutoverDetails, decodeDetails } from './cutover/details.ts'
+import { hasLaterWrites } from './cutover/replay.ts'
 import { describeMirrors, type Mirror } from './target-state.ts'
 
 /** Null means unknown or not applicable. */
@@ -28,7 +30,7 @@ interface PartitionStatus {
   /** Why the partition could not be inspected. */
   readonly problem: string | null
   readonly blockingTransaction: string | null
-  /** The number of offsets that the source has gained since the promotion. */
+  /** The offsets that the source has gained since the promotion, if a producer wrote any. */
   readonly laterWrites: number | null
 }
 
@@ -99,15 +101,27 @@ async function observePromoted(
     readSourceOffsets(leader, routes),
   )
   const mirrors = new Set(routes.map(each => each.mirror))
-  const ends = new Map(Array.from(mirrors, each => [each, decodeDetails(each.details).ends]))
-  return offsets.map((source, index) => {
+  const topics = new Map(Array.from(mirrors, each => [each, withDetails(each)]))
+  const intact = routes.filter(each => each.stop === null).map(each => topics.get(each.mirror)!)
+  const logs = new Cutover(context, intact).source
+  const observations: Observation[] = []
+  for (const [index, source] of offsets.entries()) {
     const route = routes[index] as Route
-    if (typeof source === 'string') return observed(route, { problem: source })
+    if (typeof source === 'string') {
+      observations.push(observed(route, { problem: source }))
+      continue
+    }
+    const topic = topics.get(route.mirror)!
+    const { logStartOffset: start, lastStableOffset: stable, highWatermark: end } = source
     // Every record in a new partition or a recreated topic is a later write.
-    const copiedOffset = route.stop === null ? (ends.get(route.mirror)?.[route.partition] ?? 0) : 0
-    const laterWrites = Math.max(0, source.highWatermark - copiedOffset)
-    return observed(route, { copiedOffset, sourceEndOffset: source.highWatermark, laterWrites })
-  })
+    const copiedOffset = route.stop === null ? (topic.ends?.[route.partition] ?? 0) : 0
+    const isWritten =
+      end > copiedOffset &&
+      (route.stop !== null || (await hasLaterWrites(logs, topic, { ...route, start, stable, end })))
+    const laterWrites = isWritten ? end - copiedOffset : 0
+    observations.push(observed(route, { copiedOffset, sourceEndOffset: end, laterWrites }))
+  }
+  return observations
 }
 
 /** Returns the status of a partition whose leaders cannot or need not be queried. */

@@ -1,12 +1,15 @@
 import { alterConfigs, topicResource } from '@trimaran/admin/configs'
+import { writeAbortMarker } from '@trimaran/admin/partition-producers'
 import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { createPartitions } from '@trimaran/admin/topics'
-import { errorCodes } from '@trimaran/protocol'
+import { KafkaConnection } from '@trimaran/client'
+import { apis, errorCodes } from '@trimaran/protocol'
 import { begin } from '@trimaran/test-support/testkit/transactions'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { back, cancelBack } from '../../src/mirror/cutover/back.ts'
 import { fenceConfigs } from '../../src/mirror/cutover/details.ts'
 import { promote } from '../../src/mirror/cutover/promote.ts'
+import { mirrorStatus } from '../../src/mirror/status.ts'
 import { crash, mirrorFactory } from './clusters.ts'
 
 const mirrored = await mirrorFactory()
@@ -146,4 +149,40 @@ test('a foreign write stops the replay for good, which can be cancelled without 
   expect(await source.read()).toEqual(['0:first', '1:a', '2:foreign', '3:b'])
   await cancelBack({ ...context, source: null }, { ...options, fence: 'external' })
   expect(await target.produce('more')).toBe(errorCodes.NONE)
+})
+
+test('status tells replayed records and a late marker from later writes', async () => {
+  const { name, source, context, options, before } = await promoted()
+  const laterWrites = async () =>
+    (await mirrorStatus(context, [name])).topics[0].partitions[0].laterWrites
+  await expect(back(before('6 left', crash), options)).rejects.toThrow('crashed')
+  await cancelBack(context, options)
+  expect([(await source.read()).length, await laterWrites()]).toEqual([3, 0])
+  const marker = {
+    topic: name,
+    partition: 0,
+    producerId: 999,
+    producerEpoch: 0,
+    coordinatorEpoch: 0,
+  }
+  await writeAbortMarker(source.client, marker)
+  expect(await laterWrites()).toBe(0)
+  await configure(source, name, limit)
+  await source.produce('foreign')
+  await writeAbortMarker(source.client, marker)
+  expect(await laterWrites()).toBe(5)
+})
+
+test('the requests for a group name only its own topics', async () => {
+  const [a, b] = [await promoted(), await promoted()]
+  for (let index = 0; index < 20; index++) await a.target.commit(1, `${a.name}-${index}`)
+  using request = vi.spyOn(a.context.target, 'request')
+  using requestUpTo = vi.spyOn(KafkaConnection.prototype, 'requestUpTo')
+  await back(a.context, { ...a.options, topics: [a.name, b.name] })
+  const countOf = ({ mock }, apiName) =>
+    mock.calls.filter(
+      ([api, ...rest]) => api.name === apiName && JSON.stringify(rest).includes(b.name),
+    ).length
+  expect.soft(countOf(requestUpTo, apis.offsetFetch.name)).toBe(0)
+  expect(countOf(request, 'DescribeMirrors')).toBeLessThan(10)
 })

@@ -1,3 +1,4 @@
+import { retryUnlessSuccess } from '@trimaran/admin/client'
 import { alterConfigs, topicResource } from '@trimaran/admin/configs'
 import { deleteGroup } from '@trimaran/admin/groups'
 import { logOffsets } from '@trimaran/admin/log-offsets'
@@ -8,7 +9,7 @@ import { apis, encodeBatch, errorCodes, privateApis } from '@trimaran/protocol'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { joinGroup } from '@trimaran/test-support/testkit/group-member'
 import { begin } from '@trimaran/test-support/testkit/transactions'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { cancelPromotion, promote } from '../../src/mirror/cutover/promote.ts'
 import { runMirror } from '../../src/mirror/run.ts'
 import { crash, mirrorFactory } from './clusters.ts'
@@ -208,4 +209,34 @@ test('without a selection, it warns about topics that have no mirror', async () 
   const interrupted = { ...context, signal: AbortSignal.abort() }
   await expect(promote(interrupted, { ...options, topics: [] })).rejects.toThrow('interrupted')
   expect(events.join()).toContain('stay on the source: forgotten.')
+})
+
+test("the last check waits for a group's pending first commit", async () => {
+  const { name, source, context, options } = await mirrored()
+  const ids = { transactionalId: name, groupId: name }
+  const send = (api, body) =>
+    source.client.retry(async () => {
+      await source.client.findCoordinator('transaction', name)
+      const response = await (
+        await source.client.coordinator(name)
+      ).requestUpTo(api, 2, { ...body, ...ids })
+      retryUnlessSuccess(response.topics?.[0].partitions[0] ?? response)
+      return response
+    })
+  const producer = await send(apis.initProducerId, { transactionTimeoutMs: 60_000 })
+  await send(apis.addOffsetsToTxn, producer)
+  const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }]
+  await send(apis.txnOffsetCommit, { ...producer, topics: [{ name, partitions }] })
+  const coordinator = await source.client.coordinator(name)
+  const request = coordinator.requestUpTo.bind(coordinator)
+  using _ = vi.spyOn(coordinator, 'requestUpTo').mockImplementation(async (...args) => {
+    const response = await request(...args)
+    if (
+      response.groups?.[0]?.topics?.[0]?.partitions[0].errorCode ===
+      errorCodes.UNSTABLE_OFFSET_COMMIT
+    )
+      await send(apis.endTxn, { ...producer, committed: true })
+    return response
+  })
+  await expect(promote(context, options)).rejects.toThrow('is still active')
 })

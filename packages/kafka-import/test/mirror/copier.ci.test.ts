@@ -121,6 +121,36 @@ describe('the copier', { timeout: 60_000 }, () => {
     await expectSame()
   })
 
+  test('says that deleted offsets may have been only markers', async () => {
+    const { from, run, deleteBefore } = await setUp()
+    await run()
+    await from.produceAborted('t', ...values(1))
+    await deleteBefore(2)
+    expect((await run()).stopped[0].message).toMatch(/cannot tell .* only transaction markers/)
+  })
+
+  test('gives up catching up if an error persists, after copying the other partitions', async () => {
+    const { from, to, context } = await setUp()
+    await from.produce('t', ...values(1), ...values(1, 1))
+    const fault = { api: 'fetch', clientId: 'mirror', topic: 't', partition: 1, times: Infinity }
+    let skippedMs = 0
+    const skipping = {
+      ...clock,
+      monotonicMs: () => clock.monotonicMs() + skippedMs,
+      wakeAt: (deadlineMs, wake) => clock.wakeAt(deadlineMs - skippedMs, wake),
+    }
+    const onEvent = ({ message }) => {
+      if (message.startsWith('Created'))
+        from.failNext({ ...fault, error: 'TOPIC_AUTHORIZATION_FAILED' })
+      if (/Lag: 1 offset.* 1 partition unavailable/.test(message)) skippedMs += 60_000
+      expect(skippedMs).toBeLessThan(600_000)
+    }
+    await expect(
+      runMirror({ ...context, clock: skipping, onEvent }, { topics: ['t'], untilCaughtUp: true }),
+    ).rejects.toThrow(/t-1 has made no progress.*TOPIC_AUTHORIZATION_FAILED/)
+    expect(await to.records('t')).toHaveLength(1)
+  })
+
   test('stops if tombstones may have expired, and copies a deleted target topic again', async () => {
     const configs = { 'cleanup.policy': 'compact', 'delete.retention.ms': '1' }
     const { from, to, run, expectStop, expectSame } = await setUp({ configs })

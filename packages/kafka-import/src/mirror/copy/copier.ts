@@ -3,7 +3,10 @@
  * so an unavailable broker delays only its own partitions.
  */
 import { partitionKey, TokenBucket } from '@trimaran/common'
+import { formatDuration } from '@trimaran/common/duration'
+import { CliError } from '@trimaran/common/tool'
 import { type MirrorContext, pause } from '../context.ts'
+import { listNames } from '../plan/plan-issues.ts'
 import { describeMirrors, type Mirror } from '../target-state.ts'
 import { PartitionCopy, type Session } from './partition-copy.ts'
 import { failureMessage } from './requests.ts'
@@ -46,6 +49,7 @@ export class Copier {
   readonly #fetchBytes: number
   /** The fraction of `#fetchBytes` that each source leader's quota allows. */
   readonly #fetchShares = new Map<number, number>()
+  #progress = { offsets: -1, atMs: 0 }
   #refreshedAtMs = -Infinity
   #failure: { readonly error: unknown } | null = null
 
@@ -89,6 +93,31 @@ export class Copier {
     } finally {
       this.#finished.abort()
     }
+  }
+
+  /**
+   * Returns true once the partitions that have not stopped are at these ends, and fails if none gets
+   * closer in time. A timeout also covers permanent causes that have a retriable error code.
+   */
+  hasReached(
+    endOf: (copy: PartitionCopy) => number,
+    timeoutMs: number,
+    needsError = false,
+  ): boolean {
+    const active = this.partitions.filter(each => each.stop === null)
+    const pending = active.filter(each => each.completedOffset < endOf(each))
+    const cause = pending.find(each => each.problem)?.problem?.message ?? this.problem
+    const atMs = this.#context.clock.monotonicMs()
+    let offsets = 0
+    for (const each of active) offsets += Math.min(each.position?.offset ?? 0, endOf(each))
+    // A throttle or an open transaction can hold up a healthy copy for any length of time.
+    if (offsets !== this.#progress.offsets || (needsError && cause === null))
+      this.#progress = { offsets, atMs }
+    if (atMs - this.#progress.atMs < timeoutMs) return this.mirrors !== null && pending.length === 0
+    const names = listNames(pending.map(each => each.route.name)) || 'the topics'
+    throw new CliError(
+      `The copy of ${names} has made no progress for ${formatDuration(timeoutMs)}. ${cause ?? 'Run "trimaran mirror status".'}`,
+    )
   }
 
   /** Starts a task unless one with this key is running. If it throws, so does `run`. */

@@ -3,7 +3,7 @@ import { CliError } from '@trimaran/common/tool'
 import type { MirrorContext } from '../context.ts'
 import { MirrorConflictError } from '../target-state.ts'
 import { Copier } from './copier.ts'
-import { ProgressReporter, summarizeNames } from './progress.ts'
+import { ProgressReporter } from './progress.ts'
 import type { Route } from './routes.ts'
 import type { StoppedPartition } from './stops.ts'
 
@@ -25,7 +25,6 @@ async function copyTo(
   })
   const reporter = new ProgressReporter(context, copier)
   const partitionCount = [...ends.values()].flat().length
-  let progress = { offsets: 0, atMs: context.clock.monotonicMs() }
   const result = await copier.run(() => {
     const { mirrors, stopped } = copier
     if (mirrors !== null && mirrors.filter(each => each.state === 'mirroring').length < ends.size)
@@ -34,19 +33,9 @@ async function copyTo(
       )
     if (stopped.length > 0) return stopped
     const selected = copier.partitions.filter(each => endOf(each.route) >= 0)
-    const pending = selected.filter(each => each.completedOffset < endOf(each.route))
-    if (pending.length === 0 && selected.length === partitionCount) return []
     reporter.poll()
-    const atMs = context.clock.monotonicMs()
-    const offsets = selected.reduce(
-      (sum, each) => sum + Math.min(each.position?.offset ?? 0, endOf(each.route)),
-      0,
-    )
-    if (offsets > progress.offsets) progress = { offsets, atMs }
-    if (atMs - progress.atMs < stallTimeoutMs) return null
-    const names = summarizeNames(pending.map(each => each.route.name)) || 'the topics'
-    const cause = pending[0]?.problem?.message ?? copier.problem ?? 'Run `trimaran mirror status`.'
-    throw new CliError(`The copy of ${names} has made no progress for a minute. ${cause}`)
+    const isDone = copier.hasReached(each => endOf(each.route), stallTimeoutMs)
+    return isDone && selected.length === partitionCount ? [] : null
   })
   if (result === null) throw new CliError('Interrupted. Run the command again to continue.')
   return result

@@ -52,8 +52,9 @@ export const stops = {
     kind: 'overtaken',
     message:
       `${toPartitionName(at)}: the source deleted offsets ${offset} to ${startOffset - 1} before ` +
-      `they were copied. To continue without them, ${accept(at)}. The target then also deletes ` +
-      'its earlier records.',
+      'they were read, so the mirror cannot tell whether they held committed records, or only ' +
+      `transaction markers and aborted records. To continue without them, ${accept(at)}. The ` +
+      'target then also deletes its earlier records.',
   }),
   tombstones: (at: AssignedPartition, offset: number, retentionMs: number): Stop => ({
     kind: 'tombstones',

@@ -34,7 +34,7 @@ export interface CutoverResult {
 
 export type CutoverTopic = Mirror & CutoverDetails
 
-const withDetails = (mirror: Mirror): CutoverTopic => ({
+export const withDetails = (mirror: Mirror): CutoverTopic => ({
   ...decodeDetails(mirror.details),
   ...mirror,
 })
@@ -166,16 +166,16 @@ export class Cutover {
   }
 
   /** Returns the current topics if another command has changed any of them, and otherwise null. */
-  async findTakeover(): Promise<CutoverTopic[] | null> {
-    const current = await describeMirrors(this.context.target, namesOf(this.topics))
+  async findTakeover(topics = this.topics): Promise<CutoverTopic[] | null> {
+    const current = await describeMirrors(this.context.target, namesOf(topics))
     const revisions = new Map(current.map(each => [each.topicId, each.revision]))
-    const isUnchanged = this.topics.every(each => revisions.get(each.topicId) === each.revision)
+    const isUnchanged = topics.every(each => revisions.get(each.topicId) === each.revision)
     return isUnchanged ? null : current.map(withDetails)
   }
 
   /** Precedes each change of the source, which cannot check revisions itself. */
-  async requireOwnership(): Promise<void> {
-    if ((await this.findTakeover()) !== null) throw takenOver()
+  async requireOwnership(topics = this.topics): Promise<void> {
+    if ((await this.findTakeover(topics)) !== null) throw takenOver()
   }
 
   /** After a takeover, succeeds only if the other command has done this command's work. */

@@ -1,6 +1,8 @@
 /** Finds the groups that read the selected topics, and copies their offsets. */
 import { describeGroup, type ListedGroup, listGroups } from '@trimaran/admin/groups'
+import { fetchOffsetBounds, partitionsWithLeaders } from '@trimaran/admin/leader-queries'
 import { comparePartitions, groupByTopic } from '@trimaran/admin/partitions'
+import { RequestRound } from '@trimaran/admin/request-round'
 import { alterShareOffsets, fetchShareOffsets } from '@trimaran/admin/share-offsets'
 import { hasAllCoordinators } from '@trimaran/admin/transactions'
 import { type AssignedPartition, RetriableError } from '@trimaran/client'
@@ -90,12 +92,23 @@ async function fetchStartOffsets({ client }: ClusterLogs, groupId: string): Prom
   )
 }
 
+/** A pending commit is an open transaction in the offsets topic, which the user may not see. */
+async function mayHavePendingCommits({ client }: ClusterLogs): Promise<boolean> {
+  const { topics } = await client.metadata([offsetsTopic])
+  const partitions = [...partitionsWithLeaders(topics).values()]
+  const round = new RequestRound(client)
+  const ends = await fetchOffsetBounds(round, partitions, 'end')
+  const stable = await fetchOffsetBounds(round, partitions, 'stable')
+  const isStable = (name: string) => (stable.get(name) ?? -1) >= (ends.get(name) ?? Infinity)
+  return partitions.length === 0 || !partitions.map(toPartitionName).every(isStable)
+}
+
 const isInactive = (state: string): boolean => state === 'Empty' || state === 'Dead'
 
 /**
  * Returns the groups that have offsets or assignments for the selected topics. A group's pending
  * first commit is reported only if the request names its partition. That is expensive with many
- * groups and partitions, so it requires `awaitsFirstCommits`.
+ * groups and partitions, so it requires `awaitsFirstCommits`, and a commit that may be pending.
  */
 export async function findGroups(
   cutover: Cutover,
@@ -104,6 +117,7 @@ export async function findGroups(
 ): Promise<Group[]> {
   const isSelected = ({ topic }: AssignedPartition) => logs.topicIds.has(topic)
   const partitions = await logs.partitions()
+  const namesPartitions = awaitsFirstCommits && (await mayHavePendingCommits(logs))
   return cutover.flatMap(
     'Reading groups',
     await listAllGroups(logs),
@@ -114,7 +128,7 @@ export async function findGroups(
         ? fetchStartOffsets(logs, groupId)
         : fetchStableOffsets(logs, groupId, null))
       const offsets =
-        isShare || !awaitsFirstCommits
+        isShare || !namesPartitions
           ? all.filter(isSelected)
           : await fetchStableOffsets(logs, groupId, partitions)
       if (
@@ -190,16 +204,14 @@ export async function copyGroupOffsets(
       // A share group's stored start offset can precede records that it has acknowledged.
       return { ...each, offset: isShare ? end : Math.min(each.offset, end) }
     })
-    if (to.side === 'target') {
-      const byTopic = groupByTopic(offsets, each => each)
-      await commitMirrorOffsets(
-        to.client,
-        groupId,
-        byTopic.map(each => ({ ...topics.get(each.name)!, ...each })),
-        { isShareGroup: isShare },
-      )
-    } else {
-      await cutover.requireOwnership()
+    const own = groupByTopic(offsets, each => each).map(each => ({
+      ...topics.get(each.name)!,
+      ...each,
+    }))
+    if (to.side === 'target')
+      await commitMirrorOffsets(to.client, groupId, own, { isShareGroup: isShare })
+    else {
+      await cutover.requireOwnership(own)
       await (isShare
         ? alterShareOffsets(to.client, groupId, offsets)
         : commitToSource(to, groupId, offsets))

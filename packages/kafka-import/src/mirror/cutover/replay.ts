@@ -64,6 +64,17 @@ async function hasOnlyReplayedRecords(
   return producerId === topic.producer?.producerId && lastSequence === sequenceAfter(0, count - 1)
 }
 
+/** The fence admits transaction markers, and a cancelled `back` leaves its records on the source. */
+export async function hasLaterWrites(source: ClusterLogs, topic: CutoverTopic, bounds: LogBounds) {
+  let { end } = bounds
+  const from = Math.max(bounds.start, promotionEnd(topic, bounds.partition))
+  for (; end > from && end <= bounds.stable; end--) {
+    const { value: batch } = await source.batches(bounds, end - 1, end).next()
+    if (batch === undefined || !readBatchHeader(batch, 0).isControl) break
+  }
+  return !(await hasOnlyReplayedRecords(source, topic, { ...bounds, end }))
+}
+
 /** Refuses if the source has moved, or if the target has deleted records that the source lacks. */
 export async function findTails(cutover: Cutover, bounds: BoundsByName): Promise<Tail[]> {
   const topics = new Map(cutover.topics.map(each => [each.name, each]))

@@ -1,10 +1,11 @@
 /**
  * Applies a schema plan. Only the subjects that receive versions are put in IMPORT mode, never the
- * registry. The mode itself then marks unfinished work, so any later pass can restore it.
+ * registry. The mode itself then marks unfinished work, so any later pass can restore it. On
+ * the way back, the source's owner may have set the mode, so a pass ends only what it began.
  */
 import { rejectIfBlocked } from '@trimaran/kafka-import/mirror/plan/plan-issues'
 import { type Inventory, nullIfDeleted, registryErrorCode } from './inventory.ts'
-import { planSchemas, type SchemaCopy, type SchemaPlan } from './schema-plan.ts'
+import { inImportMode, planSchemas, type SchemaCopy, type SchemaPlan } from './schema-plan.ts'
 
 /** A concurrent pass has ended IMPORT mode, or has not yet deleted a referring version. */
 const concurrentErrorCodes = new Set<unknown>([42_205, 42_206])
@@ -31,15 +32,16 @@ export async function copySchemas(copy: SchemaCopy, previous?: Inventory): Promi
   }
 }
 
-async function applyPlan({ to, onProgress }: SchemaCopy, plan: SchemaPlan): Promise<void> {
+async function applyPlan(
+  { to, isAddOnly, onProgress }: SchemaCopy,
+  plan: SchemaPlan,
+): Promise<void> {
   const { imports, softDeletes, configs, modes } = plan
-  const importing = new Set(
-    [...modes].flatMap(([subject, mode]) => (subject !== null && mode === 'IMPORT' ? subject : [])),
-  )
+  const importing = new Set(isAddOnly === true ? [] : inImportMode(modes))
   try {
     for (const [index, version] of imports.entries()) {
       onProgress(`Copied ${index} of ${imports.length} schema versions.`)
-      if (!importing.has(version.subject)) {
+      if (!importing.has(version.subject) && modes.get(version.subject) !== 'IMPORT') {
         importing.add(version.subject)
         // Without `force`, Confluent's registry permanently deletes soft-deleted versions.
         await to.setSetting('mode', version.subject, 'IMPORT', { force: true })

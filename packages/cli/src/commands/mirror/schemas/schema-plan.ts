@@ -84,8 +84,19 @@ export async function planSchemas(copy: SchemaCopy, previous?: Inventory): Promi
         `The destination registry is read-only for ${listNames(readOnly.map(scopeName))}. Set the mode to READWRITE.`,
       ),
     )
+  const importing = listNames(inImportMode(modes))
+  if (isAddOnly && importing !== '')
+    issues.push(
+      planWarning(
+        'schemas',
+        `These subjects stay in IMPORT mode on the source, and reject new schemas: ${importing}. If an interrupted mirror back has set that mode, set it to READWRITE.`,
+      ),
+    )
   return { inventory, imports, softDeletes, configs, modes, issues }
 }
+
+export const inImportMode = (modes: SchemaPlan['modes']): string[] =>
+  [...modes].flatMap(([subject, mode]) => (subject !== null && mode === 'IMPORT' ? subject : []))
 
 const scopeName = (subject: string | null): string => subject ?? 'all subjects'
 
