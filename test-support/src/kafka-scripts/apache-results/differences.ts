@@ -39,6 +39,7 @@ export const differences: readonly [line: RegExp, why: string][] = [
   ],
   [/^kafka-producer-perf-test .* \| topic=$/, 'Kafka ends with 0 after it has failed.'],
   [/^kafka-producer-perf-test .* \| throughput!$/, 'There is no limit by default.'],
+  [/^kafka-producer-perf-test .* \| random-seed[=?]$/, unread],
   [/^kafka-consumer-perf-test .* \| socket-buffer-size[=?]$/, unread],
   [/^kafka-consumer-perf-test .* \| timeout\?$/, 'Kafka takes a wrong number for its default.'],
   [
