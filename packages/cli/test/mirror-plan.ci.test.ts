@@ -107,7 +107,6 @@ test('the plan needs only read access, and creates nothing', async () => {
 
 test.each([
   ['visitor', '-t orders', /Grant it READ.*DESCRIBE_CONFIGS.*DESCRIBE on the cluster/s],
-  ['admin', '-t orders --replication-factor 2', /Cannot create orders/],
   ['admin', `--source ${cluster.bootstrapServers}`, /one source/],
   ['admin', `--source-registry ${old.registryUrl}`, /target's schema registry/],
   [
@@ -125,6 +124,17 @@ test.each([
   expect(stdout + stderr).toMatch(message)
   expect(code).not.toBe(0)
 })
+
+test('a topic that the target cannot create is rejected', async () => {
+  await Promise.all([old.createTopic({ name: 'a.b' }), cluster.createTopic({ name: 'a_b' })])
+  await expect(prepare('a.b')).rejects.toThrow('Cannot create a.b')
+})
+
+async function sync(names) {
+  const changes = []
+  const onEvent = ({ message }) => changes.push(message)
+  return { changes, problems: await syncTopics({ ...context, onEvent }, names) }
+}
 
 test('a wrong source is reported as such', async () => {
   await using other = await startCluster({ nodes: 1 })
@@ -153,7 +163,7 @@ test('concurrent commands create topics and reuse empty ones, with the effective
       'retention.bytes': '-1',
     })
   }
-  expect(await syncTopics(context, names)).toEqual({ changes: [], problems: [] })
+  expect(await sync(names)).toEqual({ changes: [], problems: [] })
 })
 
 test('a topic that gets records after the plan is left unchanged', async () => {
@@ -162,9 +172,7 @@ test('a topic that gets records after the plan is left unchanged', async () => {
   await cluster.createTopic({ name: 'used' })
   await command(`produce used -b ${cluster.bootstrapServers}`, 'a\n')
   await expect(prepareTarget(context, planned)).rejects.toThrow('used')
-  await expect(prepare('used')).rejects.toMatchObject({
-    issues: expect.arrayContaining([expect.objectContaining({ kind: 'nonEmptyTarget' })]),
-  })
+  await expect(prepare('used')).rejects.toThrow('has had records on the target')
   expect(await targetConfigs('used')).toMatchObject({ 'retention.bytes': '1000' })
 })
 
@@ -181,7 +189,7 @@ test('changes are followed, except for the fence and for promoted and recreated 
     source,
     names.map(name => ({ name, count: 2, assignments: null })),
   )
-  expect(await syncTopics(context, names)).toEqual({
+  expect(await sync(names)).toEqual({
     changes: [
       'Changed followed to 2 partitions, as on the source.',
       'Changed followed to retention.ms=5000, as on the source.',
@@ -238,8 +246,12 @@ test('an old message format, an undrained share group and its configs are detect
     if (api.name === 'Fetch') response.responses[0].partitions[0].records[16] = 1
     return response
   })
-  const { issues } = await planMirror(context, { topics: ['jobs'] })
-  expect(issues.map(({ kind }) => kind)).toEqual(['messageFormat', 'shareGroup', 'config'])
+  const { issues } = await planMirror(context, { topics: ['jobs'], skipSchemas: true })
+  expect(issues.map(each => each.message)).toEqual(
+    ['message format 0 or 1', 'not drained', 'are not copied'].map(text =>
+      expect.stringContaining(text),
+    ),
+  )
   expect(issues[2].message).toContain('(share.auto.offset.reset=earliest)')
 })
 

@@ -1,7 +1,7 @@
 import { RegistryClient } from '@trimaran/registry/rest-client'
 import { memoryRegistry } from '@trimaran/test-support/schema/memory-registry'
 import { beforeEach, expect, test } from 'vitest'
-import { copySchemas, countChanges } from '../src/commands/mirror/schemas/copy-schemas.ts'
+import { copySchemas } from '../src/commands/mirror/schemas/copy-schemas.ts'
 
 let registries
 beforeEach(() => void (registries = [memoryRegistry(), memoryRegistry()]))
@@ -14,8 +14,9 @@ const avro = (name, type = 'int', others = {}) => ({
   schema: JSON.stringify({ type: 'record', name, fields: [{ name: 'f', type }] }),
   ...others,
 })
-const copy = (options = {}, previous?) =>
-  copySchemas({ from: source, to: target, onProgress: () => {}, ...options }, previous)
+const copy = (options = {}) =>
+  copySchemas({ from: source, to: target, onProgress: () => {}, ...options })
+const countChanges = plan => plan.imports.length + plan.softDeletes.length + plan.configs.length
 
 async function dump(transport) {
   const get = async url => JSON.parse((await transport({ method: 'GET', url, body: '' })).body)
@@ -55,14 +56,14 @@ test('the registries become equal, and later passes copy only changes', async ()
   const from = new RegistryClient(
     request => methods.add(request.method) && sourceTransport(request),
   )
-  const { inventory } = await copy({ from })
+  await copy({ from })
   expect([...methods]).toEqual(['GET'])
   await expectEqualRegistries()
   expect(countChanges(await copy())).toBe(0)
   await source.deleteSetting('compatibility', 'z/item')
   await source.register('z/item', avro('Item', 'long'))
   await source.delete('z/item', { version: 2 })
-  expect(countChanges(await copy({}, inventory))).toBe(3)
+  expect(countChanges(await copy())).toBe(3)
   await expectEqualRegistries()
 })
 
@@ -110,11 +111,11 @@ test.each([
 
 test('a version number that was reused since the last pass is read again', async () => {
   await source.register('a', avro('Earlier'))
-  const { inventory } = await copy()
+  await copy()
   for (const registry of [source, target])
     for (const permanent of [false, true]) await registry.delete('a', { permanent })
   const { id } = await source.register('a', avro('Later'))
-  expect((await copy({}, inventory)).imports).toMatchObject([{ version: 1, id }])
+  expect((await copy()).imports).toMatchObject([{ version: 1, id }])
 })
 
 test('differently formatted text is not a conflict', async () => {

@@ -23,13 +23,17 @@ export interface ListOffsetsOptions {
  */
 export async function requestOffsets(
   leader: KafkaConnection,
-  partitions: readonly AssignedPartition[],
+  partitions: readonly (AssignedPartition & { readonly currentLeaderEpoch?: number })[],
   timestamp: number,
   { readCommitted = false, timeoutMs = 10_000, responseTimeoutMs }: ListOffsetsOptions = {},
 ): Promise<ListedOffset[]> {
   const topics = [...Map.groupBy(partitions, each => each.topic)].map(([name, group]) => ({
     name,
-    partitions: group.map(({ partition }) => ({ partitionIndex: partition, timestamp })),
+    partitions: group.map(({ partition, currentLeaderEpoch = -1 }) => ({
+      partitionIndex: partition,
+      currentLeaderEpoch,
+      timestamp,
+    })),
   }))
   const request = { replicaId: -1, isolationLevel: readCommitted ? 1 : 0, topics, timeoutMs }
   const response = await leader.request(apis.listOffsets, request, responseTimeoutMs)

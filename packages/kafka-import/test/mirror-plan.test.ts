@@ -3,7 +3,6 @@ import { describe, expect, test } from 'vitest'
 import { fenceConfigs } from '../src/mirror/cutover/details.ts'
 import { decidePlan } from '../src/mirror/plan/decision.ts'
 import { diffConfigs, translateConfigs } from '../src/mirror/plan/mirrored-configs.ts'
-import { blocksCopy } from '../src/mirror/plan/plan-issues.ts'
 import { selectTopics } from '../src/mirror/plan/selection.ts'
 
 const fromSource = configSource => values =>
@@ -88,8 +87,8 @@ describe('the decision', () => {
     ['shareGroup', 'jobs', shareGroup({ shareLag: null, end: null })],
   ])('rejects with %s: %s', (kind, text, facts) => {
     const { issues } = decide(facts)
-    expect(issues).toEqual([{ level: 'error', kind, message: expect.stringContaining(text) }])
-    expect(blocksCopy(issues[0])).toBe(!['shareGroup', 'recreatedTopic'].includes(kind))
+    const blocksCopy = !['shareGroup', 'recreatedTopic'].includes(kind)
+    expect(issues).toEqual([{ level: 'error', blocksCopy, message: expect.stringContaining(text) }])
   })
 
   test.each([
@@ -211,12 +210,12 @@ describe('selection', () => {
   })
 
   test.each([
-    ['ab=cd', 'renaming'],
-    ['__consumer_offsets', 'internalTopic'],
-    ['a', 'selection'],
-  ])('%s is rejected as %s', (pattern, kind) => {
+    ['ab=cd', 'cannot rename'],
+    ['__consumer_offsets', 'internal topic'],
+    ['a', 'No topic'],
+  ])('%s is rejected with "%s"', (pattern, text) => {
     expect(selectTopics(available, [], { topics: ['ab', pattern] }).issues).toMatchObject([
-      { level: 'error', kind },
+      { level: 'error', message: expect.stringContaining(text) },
     ])
   })
 })

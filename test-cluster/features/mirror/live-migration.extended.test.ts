@@ -10,7 +10,7 @@ import {
   topicResource,
 } from '@trimaran/admin/configs'
 import { alterShareOffsets } from '@trimaran/admin/share-offsets'
-import { createTopics } from '@trimaran/admin/topics'
+import { createPartitions, createTopics } from '@trimaran/admin/topics'
 import { findTransaction } from '@trimaran/admin/transactions'
 import { ShareConsumer, TransactionalProducer } from '@trimaran/client'
 import { allocatePorts } from '@trimaran/test-support/ports'
@@ -284,6 +284,7 @@ test.runIf(canRun)(
     await expectSameDumps(setup)
     await expectFenced(setup)
     await target.trimaran('topics', 'alter', 'orders', '--partitions', '3')
+    await createPartitions(setup.kafka.client, [{ name: 'orders', count: 3, assignments: null }])
     await load.produce(servers.target, 'orders')
     await load.produce(servers.target, 'clicks')
     await mirror('operator', 'back -t orders -t clicks --yes')

@@ -1,6 +1,6 @@
 /** The options that the `mirror` commands share. The usual client options name the target. */
 import { UsageError } from '@trimaran/common/tool'
-import { repeatable, required, wholeNumber } from './define-command.ts'
+import { repeatable, required } from './define-command.ts'
 import {
   type ClientCommandOptions,
   clientOptions,
@@ -37,17 +37,12 @@ export const selectionOptions = {
     'a topic, or a prefix that ends in *; without it, all topics, or those of the existing mirror',
   ),
   '--exclude <name>': repeatable('a topic or prefix to leave out'),
-  '--replication-factor <count>': wholeNumber(
-    "replicas of new topics; defaults to the higher of the source's and the target's default",
-    1,
-  ),
   '--accept-unverified-source':
     'accept a source without topic IDs or leader epochs, whose data loss could go unnoticed',
 }
 export interface SelectionOptions {
   readonly topic: readonly string[]
   readonly exclude: readonly string[]
-  readonly replicationFactor?: number
   readonly acceptUnverifiedSource?: boolean
 }
 

@@ -1,6 +1,21 @@
 import { commandGroup, defineCommand, repeatable, wholeNumber } from './define-command.ts'
-import { cutoverCommands } from './mirror-cutover.ts'
 import { mirrorOptions, schemaOptions, selectionOptions, sourceOptions } from './mirror-options.ts'
+
+const cutoverOptions = {
+  '-t, --topic <name>': repeatable('a topic, or a prefix that ends in *; without it, all topics'),
+  '-y, --yes': 'consent to the changes on the source; required without a terminal',
+  '--allow-split-groups': 'accept groups that also have offsets for topics that do not move',
+}
+
+function ignoredWhenCancelling(cancel: boolean | undefined) {
+  const condition = cancel === true && 'with --cancel'
+  return {
+    allowSplitGroups: condition,
+    sourceRegistry: condition,
+    registry: condition,
+    skipSchemas: condition,
+  }
+}
 
 export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keeping its offsets', [
   defineCommand('plan', {
@@ -39,7 +54,41 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
     examples: ['trimaran mirror status --source old:9092 -b new:9092'],
     load: async () => (await import('../commands/mirror/status.ts')).status,
   }),
-  ...cutoverCommands,
+  defineCommand('promote', {
+    description: 'fence the source, finish the copy, move the groups and make the topics writable',
+    options: {
+      ...cutoverOptions,
+      '--source-fenced': 'do not change the source, because you have blocked its producers',
+      '--cancel': 'abandon an unfinished promotion, and lift its fence',
+      ...mirrorOptions,
+      ...schemaOptions,
+    },
+    ignoredOptions: ({ cancel }) => ({
+      ...ignoredWhenCancelling(cancel),
+      sourceFenced: cancel === true && 'with --cancel',
+    }),
+    examples: [
+      'trimaran mirror promote --source old:9092 -b new:9092',
+      'trimaran mirror promote --source old:9092 -b new:9092 --cancel',
+    ],
+    load: async () => (await import('../commands/mirror/cutover.ts')).promoteTopics,
+  }),
+  defineCommand('back', {
+    description: 'return promoted topics to the source, with their newer records and group offsets',
+    options: {
+      ...cutoverOptions,
+      '--cancel': 'abandon an unfinished return: fence the source, and make the topics writable',
+      '--source-fenced': 'with --cancel: do not contact the source, which is down or blocked',
+      ...mirrorOptions,
+      ...schemaOptions,
+    },
+    ignoredOptions: ({ cancel }) => ({
+      ...ignoredWhenCancelling(cancel),
+      sourceFenced: cancel !== true && 'without --cancel',
+    }),
+    examples: ['trimaran mirror back --source old:9092 -b new:9092 --topic orders'],
+    load: async () => (await import('../commands/mirror/cutover.ts')).returnTopics,
+  }),
   defineCommand('export-access', {
     description: "print the source's ACLs and quotas as a shell script, for review",
     options: {

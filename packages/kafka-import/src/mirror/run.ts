@@ -1,12 +1,12 @@
 /** `trimaran mirror run`: prepares the target, and follows the source until the promotion. */
 import { CliError, UsageError } from '@trimaran/common/tool'
-import { type MirrorContext, pause } from './context.ts'
+import type { MirrorContext } from './context.ts'
 import { Copier } from './copy/copier.ts'
-import { ProgressReporter } from './copy/progress.ts'
-import { failureMessage } from './copy/requests.ts'
 import type { StoppedPartition } from './copy/stops.ts'
-import { type MirrorPlan, planMirror, type PlanOptions } from './plan/plan.ts'
-import { prepareTarget, syncTopics } from './plan/prepare.ts'
+import { describeOmissions, type MirrorPlan, planMirror, type PlanOptions } from './plan/plan.ts'
+import { prepareTarget } from './plan/prepare.ts'
+import { namesOf } from './refusal.ts'
+import { recordSchemaCopy } from './schemas.ts'
 
 interface RunOptions extends PlanOptions {
   readonly bytesPerSecond?: number | undefined
@@ -14,27 +14,12 @@ interface RunOptions extends PlanOptions {
   readonly untilCaughtUp?: boolean | undefined
   /** Each is `topic` or `topic:partition`. */
   readonly acceptedGaps?: readonly string[]
-  /** Runs one pass, and resolves to the number of changes. */
-  readonly copySchemas?: (() => Promise<number>) | null
-  /** Replaces the default plan and preparation, to add checks or output. */
-  readonly prepare?: () => Promise<MirrorPlan>
 }
 
 export interface CopyResult {
   readonly outcome: 'caught-up' | 'promoted' | 'stopped' | 'interrupted'
   readonly copiedBytes: number
   readonly stopped: readonly StoppedPartition[]
-}
-
-const topicSyncIntervalMs = 30_000
-const schemaSyncIntervalMs = 60_000
-/** How soon a partition that was added to the source is added to the target. */
-const syncCheckIntervalMs = 1000
-
-async function planAndPrepare(context: MirrorContext, options: PlanOptions): Promise<MirrorPlan> {
-  const plan = await planMirror(context, options)
-  await prepareTarget(context, plan)
-  return plan
 }
 
 function requireKnownPartitions({ topics }: MirrorPlan, names: Iterable<string>): void {
@@ -44,31 +29,6 @@ function requireKnownPartitions({ topics }: MirrorPlan, names: Iterable<string>)
       throw new UsageError(
         `--accept-gap ${name} matches no mirrored partition. Specify TOPIC or TOPIC:PARTITION.`,
       )
-  }
-}
-
-/** Repeats `sync` until the copy ends. A problem is reported once for as long as it lasts. */
-async function repeatSync(
-  context: MirrorContext,
-  subject: string,
-  isDue: (elapsedMs: number) => boolean,
-  sync: () => Promise<{ changes: string[]; problems: string[] }>,
-): Promise<void> {
-  let reported = new Set<string>()
-  let syncedAtMs = context.clock.monotonicMs()
-  for (;;) {
-    await pause(context, syncCheckIntervalMs)
-    if (context.signal.aborted) return
-    if (!isDue(context.clock.monotonicMs() - syncedAtMs)) continue
-    const { changes, problems } = await sync().catch((error: unknown) => ({
-      changes: [],
-      problems: [`Cannot update the ${subject}, retrying: ${failureMessage(error)}`],
-    }))
-    for (const message of changes) context.onEvent({ kind: 'info', message })
-    for (const message of problems)
-      if (!reported.has(message)) context.onEvent({ kind: 'warning', message })
-    reported = new Set(problems)
-    syncedAtMs = context.clock.monotonicMs()
   }
 }
 
@@ -94,39 +54,21 @@ function requireAllMirrors({ mirrors }: Copier, topics: readonly string[]): void
 }
 
 export async function runMirror(context: MirrorContext, options: RunOptions): Promise<CopyResult> {
-  const { bytesPerSecond, untilCaughtUp = false, copySchemas } = options
-  const plan = await (options.prepare?.() ?? planAndPrepare(context, options))
-  const topics = plan.topics.map(each => each.name)
+  const { bytesPerSecond, untilCaughtUp = false, schemas } = options
+  const plan = await planMirror(context, options)
+  for (const message of describeOmissions(plan)) context.onEvent({ kind: 'info', message })
+  await prepareTarget(context, plan)
+  const topics = namesOf(plan.topics)
   const gaps = new Set(options.acceptedGaps)
   requireKnownPartitions(plan, gaps)
-  await copySchemas?.()
+  if (schemas !== undefined) await recordSchemaCopy(context, plan.sourceClusterId)
+  await schemas?.copy()
   const copier = new Copier(context, {
     topics,
     bytesPerSecond,
     acceptsGap: ({ topic, partition }) => gaps.has(topic) || gaps.has(`${topic}:${partition}`),
   })
-  const needsTopicSync = (elapsedMs: number): boolean =>
-    elapsedMs >= topicSyncIntervalMs ||
-    copier.partitions.some(
-      ({ route }) => route.stop === null && route.partition >= route.mirror.partitionCount,
-    )
-  copier.startTask('topics', own =>
-    repeatSync(own, 'topics', needsTopicSync, () => syncTopics(own, topics)),
-  )
-  if (copySchemas) {
-    const sync = async () => ({
-      changes: (await copySchemas()) > 0 ? ['Copied schema changes.'] : [],
-      problems: [],
-    })
-    copier.startTask('schemas', own =>
-      repeatSync(own, 'schemas', elapsedMs => elapsedMs >= schemaSyncIntervalMs, sync),
-    )
-  }
-  const reporter = new ProgressReporter(context, copier)
-  const outcome = await copier.run(() => {
-    reporter.poll()
-    return outcomeOf(copier, untilCaughtUp)
-  })
+  const outcome = await copier.run(() => outcomeOf(copier, untilCaughtUp))
   if (outcome === 'caught-up' || outcome === 'promoted') requireAllMirrors(copier, topics)
   return {
     outcome: outcome ?? 'interrupted',

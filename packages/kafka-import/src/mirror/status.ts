@@ -1,22 +1,19 @@
 /** `trimaran mirror status`. It changes nothing, and does not depend on a running copier. */
+import { describeProducers } from '@trimaran/admin/partition-producers'
+import { listTransactions } from '@trimaran/admin/transactions'
+import type { AssignedPartition, ClusterClient } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
+import { ClusterLogs } from './cluster-logs.ts'
 import { type MirrorContext, pause } from './context.ts'
 import { readCheckpoints } from './copy/checkpoints.ts'
-import { readPositions, readSourceOffsets, type VerifiedPosition } from './copy/positions.ts'
-import {
-  blockedMessage,
-  describeBlocker,
-  estimateRemainingMs,
-  isBlocked,
-  lagOf,
-  transactionLookupsMax,
-} from './copy/progress.ts'
-import { failureMessage, withLeader } from './copy/requests.ts'
+import { type Position, readPositions } from './copy/positions.ts'
+import { estimateRemainingMs, isBlocked, lagOf } from './copy/progress.ts'
 import { leaderPair, readRoutes, type Route } from './copy/routes.ts'
 import type { Stop } from './copy/stops.ts'
-import { Cutover, withDetails } from './cutover/cutover.ts'
-import { type CutoverDetails, decodeDetails } from './cutover/details.ts'
+import { type CutoverDetails, withDetails } from './cutover/details.ts'
 import { hasLaterWrites } from './cutover/replay.ts'
+import { namesOf } from './refusal.ts'
+import { failureMessage, requestBounds, responseProblem, withLeader } from './requests.ts'
 import { describeMirrors, type Mirror } from './target-state.ts'
 
 /** Null means unknown or not applicable. */
@@ -46,11 +43,7 @@ export interface MirrorStatus {
   readonly remainingMs: number | null
 }
 
-interface Observation {
-  readonly route: Route
-  readonly position?: VerifiedPosition
-  status: PartitionStatus
-}
+type Observation = Partial<PartitionStatus> & { readonly position?: Position }
 
 const unknown = {
   copiedOffset: null,
@@ -58,79 +51,47 @@ const unknown = {
   lag: null,
   stop: null,
   problem: null,
-  blockingTransaction: null,
   laterWrites: null,
 }
 
-const observed = (route: Route, status: Partial<PartitionStatus>): Observation => ({
-  route,
-  status: { partition: route.partition, ...unknown, ...status },
-})
-
-async function observeMirroring(
-  context: MirrorContext,
-  routes: readonly Route[],
-): Promise<Observation[]> {
+async function observeMirroring(context: MirrorContext, routes: readonly Route[]) {
   const positions = await readPositions(context, routes)
   const hasStop = positions.some(each => typeof each !== 'string' && each.stop !== null)
   const checkpoints = hasStop ? await readCheckpoints(context.target, routes) : []
-  return positions.map((position, index) => {
-    const route = routes[index] as Route
-    if (typeof position === 'string') return observed(route, { problem: position })
+  return positions.map((position, index): Observation => {
+    if (typeof position === 'string') return { problem: position }
     const { offset: copiedOffset, source } = position
     // If a copier has changed the checkpoint in the meantime, its verdict is the newer one.
     const { version, stop: storedStop } = checkpoints[index] ?? position.checkpoint
     const found = version === position.checkpoint.version ? position.stop : storedStop
     const stop = found && { kind: found.kind, message: found.message }
-    const status = {
-      copiedOffset,
-      sourceEndOffset: source.highWatermark,
-      lag: lagOf(position),
-      stop,
-    }
-    return { ...observed(route, status), position }
+    return { copiedOffset, sourceEndOffset: source.end, lag: lagOf(position), stop, position }
   })
 }
 
-async function observePromoted(
-  context: MirrorContext,
-  routes: readonly Route[],
-): Promise<Observation[]> {
-  const { sourceLeaderId } = routes[0] as Route
-  const offsets = await withLeader(context, ['source', sourceLeaderId, 'data'], leader =>
-    readSourceOffsets(leader, routes),
+async function observePromoted(context: MirrorContext, routes: readonly Route[]) {
+  const sources = await withLeader(context, ['source', routes[0]!.sourceLeaderId], leader =>
+    requestBounds(leader, routes),
   )
-  const mirrors = new Set(routes.map(each => each.mirror))
-  const topics = new Map(Array.from(mirrors, each => [each, withDetails(each)]))
-  const intact = routes.filter(each => each.stop === null).map(each => topics.get(each.mirror)!)
-  const logs = new Cutover(context, intact).source
+  const intact = [...new Set(routes.flatMap(each => (each.stop === null ? each.mirror : [])))]
+  const topics = new Map(intact.map(each => [each.name, withDetails(each)]))
+  const logs = new ClusterLogs(context.source, 'source', intact)
   const observations: Observation[] = []
-  for (const [index, source] of offsets.entries()) {
-    const route = routes[index] as Route
-    if (typeof source === 'string') {
-      observations.push(observed(route, { problem: source }))
-      continue
-    }
-    const topic = topics.get(route.mirror)!
-    const { logStartOffset: start, lastStableOffset: stable, highWatermark: end } = source
+  for (const bounds of sources) {
+    const topic = topics.get(bounds.topic)
+    const problem = responseProblem('source', bounds)
     // Every record in a new partition or a recreated topic is a later write.
-    const copiedOffset = route.stop === null ? (topic.ends?.[route.partition] ?? 0) : 0
-    const isWritten =
-      end > copiedOffset &&
-      (route.stop !== null || (await hasLaterWrites(logs, topic, { ...route, start, stable, end })))
-    const laterWrites = isWritten ? end - copiedOffset : 0
-    observations.push(observed(route, { copiedOffset, sourceEndOffset: end, laterWrites }))
+    const copiedOffset = topic?.ends?.[bounds.partition] ?? 0
+    let laterWrites = problem === null ? Math.max(0, bounds.end - copiedOffset) : 0
+    if (laterWrites > 0 && topic && !(await hasLaterWrites(logs, topic, bounds))) laterWrites = 0
+    const status = { copiedOffset, sourceEndOffset: bounds.end, laterWrites }
+    observations.push(problem === null ? status : { problem })
   }
   return observations
 }
 
 /** Returns the status of a partition whose leaders cannot or need not be queried. */
-function statusFromRoute({
-  mirror,
-  stop,
-  problem,
-  ...route
-}: Route): Partial<PartitionStatus> | null {
+function statusFromRoute({ mirror, stop, problem, ...route }: Route): Observation | null {
   if (mirror.state === 'mirroring')
     return stop !== null ? { stop } : problem === null ? null : { problem }
   if (route.isOtherCluster)
@@ -142,31 +103,57 @@ function statusFromRoute({
 
 async function takeSample(context: MirrorContext, topics: readonly string[]) {
   const mirrors = await describeMirrors(context.target, topics.length === 0 ? null : topics)
-  const names = new Set(mirrors.map(each => each.name))
+  const names = new Set(namesOf(mirrors))
   const missing = topics.filter(name => !names.has(name))
   if (missing.length > 0) throw new CliError(`The target has no mirror of ${missing.join(', ')}.`)
-  const routes = await readRoutes(
-    context,
-    mirrors.filter(({ state }) => state === 'mirroring' || state === 'promoted'),
-  )
-  const observations = new Map(
-    routes.map(route => [route.name, observed(route, statusFromRoute(route) ?? {})]),
-  )
+  const followed = mirrors.filter(({ state }) => state === 'mirroring' || state === 'promoted')
+  const routes = await readRoutes(context, followed)
+  const observations = new Map(routes.map(route => [route.name, statusFromRoute(route) ?? {}]))
   const available = routes.filter(route => statusFromRoute(route) === null)
   const groups = Map.groupBy(available, route => `${route.mirror.state} ${leaderPair(route)}`)
   await Promise.all(
     Array.from(groups.values(), async group => {
       const observe = group[0]?.mirror.state === 'mirroring' ? observeMirroring : observePromoted
       const results = await observe(context, group).catch((error: unknown) =>
-        group.map(route => observed(route, { problem: failureMessage(error) })),
+        group.map(() => ({ problem: failureMessage(error) })),
       )
-      for (const each of results) observations.set(each.route.name, each)
+      for (const [index, each] of results.entries()) observations.set(group[index]!.name, each)
     }),
   )
-  const statuses = Array.from(observations.values(), each => each.status)
+  const statuses = [...observations.values()]
   const lag = statuses.reduce((sum, each) => sum + (each.lag ?? 0), 0)
-  const isHealthy = statuses.every(each => each.stop === null && each.problem === null)
-  return { mirrors, observations, lag, isHealthy, atMs: context.clock.monotonicMs() }
+  const isHealthy = statuses.every(each => !each.stop && !each.problem)
+  return { mirrors, routes, observations, lag, isHealthy, atMs: context.clock.monotonicMs() }
+}
+
+/** Each lookup takes several requests, and one transaction often blocks many partitions. */
+const transactionLookupsMax = 10
+
+const blockedMessage = (offset: number): string =>
+  `Waiting for the open transaction at offset ${offset}`
+
+/** Names the oldest open transaction, as far as the source's version and ACLs allow. */
+async function describeBlocker(
+  source: ClusterClient,
+  at: AssignedPartition,
+  offset: number,
+): Promise<string> {
+  const facts: string[] = []
+  try {
+    const [oldest] = (await describeProducers(source, at)).filter(
+      each => each.startOffset !== null && each.startOffset <= offset,
+    )
+    if (oldest === undefined) return `${blockedMessage(offset)}.`
+    facts.push(`producer ID ${oldest.producerId}`)
+    const { transactions } = await listTransactions(source, {
+      producerIdFilters: [oldest.producerId],
+    })
+    for (const each of transactions)
+      facts.push(`transactional ID ${JSON.stringify(each.transactionalId)}`)
+  } catch (error) {
+    facts.push(`lookup failed: ${failureMessage(error)}`)
+  }
+  return `${blockedMessage(offset)} (${facts.join(', ')}).`
 }
 
 /** A second sample gives the rate, and shows whether a failure or a transaction persists. */
@@ -182,28 +169,25 @@ export async function mirrorStatus(
   if (!isSettled) await pause(context, sampleIntervalMs)
   const last = isSettled ? first : await takeSample(context, topics)
   let lookups = 0
-  for (const [name, each] of last.observations) {
-    const { route, position } = each
-    const earlier = first.observations.get(name)?.position
-    if (position === undefined || !isBlocked(position)) continue
-    const offset = position.source.lastStableOffset
-    if (offset !== earlier?.source.lastStableOffset) continue
-    const blockingTransaction =
-      ++lookups > transactionLookupsMax
-        ? `${blockedMessage(offset)}.`
-        : await describeBlocker(context.source, route, offset)
-    each.status = { ...each.status, blockingTransaction }
+  const byTopic = new Map(last.mirrors.map(({ name }) => [name, [] as PartitionStatus[]]))
+  for (const route of last.routes) {
+    const { position, ...status } = { ...unknown, ...last.observations.get(route.name) }
+    const offset = first.observations.get(route.name)?.position?.source.stable
+    let blockingTransaction: string | null = null
+    if (position !== undefined && isBlocked(position) && position.source.stable === offset)
+      blockingTransaction =
+        ++lookups > transactionLookupsMax
+          ? `${blockedMessage(offset)}.`
+          : await describeBlocker(context.source, route, offset)
+    byTopic.get(route.topic)?.push({ partition: route.partition, ...status, blockingTransaction })
   }
-  const byTopic = Map.groupBy(last.observations.values(), each => each.route.topic)
   return {
-    topics: last.mirrors
-      .toSorted((a, b) => (a.name < b.name ? -1 : 1))
-      .map(({ name, state, details }) => ({
-        name,
-        state,
-        step: decodeDetails(details).step ?? null,
-        partitions: (byTopic.get(name) ?? []).map(each => each.status),
-      })),
+    topics: last.mirrors.map(withDetails).map(({ name, state, step = null }) => ({
+      name,
+      state,
+      step,
+      partitions: byTopic.get(name)!,
+    })),
     lag: last.lag,
     remainingMs: last.isHealthy ? estimateRemainingMs(first, last) : null,
   }

@@ -1,7 +1,11 @@
 /** Reads and changes the mirror's state on the target cluster. */
-import { ClientError, type ClusterClient, formatKafkaError, RetriableError } from '@trimaran/client'
+import type { ResponseStatus } from '@trimaran/admin/client'
+import { ClientError, type ClusterClient, RetriableError } from '@trimaran/client'
 import type { MirrorState } from '@trimaran/metadata'
-import { errorCodes, errorInfo, type IncomingResponseOf, privateApis } from '@trimaran/protocol'
+import { errorCodes, privateApis } from '@trimaran/protocol'
+import { ClusterLogs } from './cluster-logs.ts'
+import { namesOf } from './refusal.ts'
+import { checkResponse, requestMirrorEnds } from './requests.ts'
 
 /** A topic on the target, and its mirror state. */
 export interface Mirror {
@@ -16,27 +20,23 @@ export interface Mirror {
   readonly details: string
 }
 
-type LeaderState = IncomingResponseOf<typeof privateApis.appendAt>['partitions'][number]
-
-interface PartitionEnd extends LeaderState {
-  readonly topic: string
-  readonly partition: number
-}
+type PartitionEnd = Awaited<ReturnType<typeof requestMirrorEnds>>[number]
 
 /** Another command has changed a mirror state. Describe the mirrors again before continuing. */
 export class MirrorConflictError extends ClientError {}
 
-function throwOnError(
-  { errorCode, errorMessage }: { errorCode: number; errorMessage?: string | null },
-  action: string,
-): void {
-  if (errorCode === errorCodes.NONE) return
-  if (errorCode === errorCodes.INVALID_UPDATE_VERSION)
+/** Repeats an attempt that reads the states itself, until no other command interferes. */
+export const retryConflicts = <T>(target: ClusterClient, attempt: () => Promise<T>): Promise<T> =>
+  target.retry(() =>
+    attempt().catch((error: unknown) => {
+      throw error instanceof MirrorConflictError ? new RetriableError(error.message, true) : error
+    }),
+  )
+
+function throwOnError(response: ResponseStatus, action: string): void {
+  if (response.errorCode === errorCodes.INVALID_UPDATE_VERSION)
     throw new MirrorConflictError(`Cannot ${action}: another command has changed the mirror.`)
-  const message = `Cannot ${action}: ${formatKafkaError(errorCode, errorMessage)}`
-  throw errorInfo(errorCode).retriable
-    ? new RetriableError(message, true)
-    : new ClientError(message)
+  checkResponse(`Cannot ${action}`, response)
 }
 
 async function requireMirrorSupport(target: ClusterClient): Promise<void> {
@@ -83,36 +83,9 @@ export function alterMirrors(
   })
 }
 
-/** Queries the leaders of all partitions. Call it within `retry`. */
-async function queryEnds(
-  target: ClusterClient,
-  mirrors: readonly Mirror[],
-): Promise<PartitionEnd[]> {
-  const metadata = await target.metadata(mirrors.map(({ name }) => name))
-  const topicsByName = new Map(metadata.topics.map(topic => [topic.name, topic]))
-  const partitions = mirrors.flatMap(({ name: topic, topicId, partitionCount }) => {
-    const found = topicsByName.get(topic)
-    if (found !== undefined) throwOnError(found, `describe the topic "${topic}" on the target`)
-    if (found?.topicId !== topicId || found.partitions.length < partitionCount)
-      throw new RetriableError(`The topic "${topic}" has changed on the target.`, true)
-    return found.partitions.map(({ partitionIndex: partition, leaderId }) => {
-      if (leaderId < 0)
-        throw new RetriableError(`${topic}-${partition} has no leader on the target.`, true)
-      return { topic, topicId, partition, leaderId }
-    })
-  })
-  const query = { expectedEndOffset: -1, records: null, padToOffset: -1, logStartOffset: -1 }
-  const ends: PartitionEnd[] = []
-  for (const [leaderId, led] of Map.groupBy(partitions, each => each.leaderId)) {
-    const request = { timeoutMs: 0, partitions: led.map(each => ({ ...each, ...query })) }
-    const response = await (await target.broker(leaderId)).request(privateApis.appendAt, request)
-    for (const [index, { topic, partition }] of led.entries()) {
-      const result = response.partitions[index] as LeaderState
-      throwOnError(result, `read the offsets of ${topic}-${partition} on the target`)
-      ends.push({ ...result, topic, partition })
-    }
-  }
-  return ends
+async function queryEnds(target: ClusterClient, mirrors: readonly Mirror[]) {
+  const logs = new ClusterLogs(target, 'target', mirrors)
+  return logs.requestLeaders(await logs.partitions(), requestMirrorEnds)
 }
 
 /**
@@ -129,9 +102,8 @@ export function awaitMirrors(
   return target.retry(async () => {
     // Any broker may be a group or transaction coordinator. This request makes it catch up.
     for (const { nodeId } of (await target.metadata([])).brokers) {
-      const response = await (
-        await target.broker(nodeId)
-      ).request(privateApis.describeMirrors, request)
+      const broker = await target.broker(nodeId)
+      const response = await broker.request(privateApis.describeMirrors, request)
       throwOnError(response, `confirm the mirror state on broker ${nodeId}`)
     }
     const ends = await queryEnds(target, mirrors)
@@ -165,13 +137,13 @@ async function tryStartMirrors(
   target: ClusterClient,
   topics: readonly NewMirror[],
 ): Promise<Mirror[]> {
-  const names = topics.map(({ name }) => name)
+  const names = namesOf(topics)
   const wanted = topics.map((topic): Mirror => ({ ...topic, state: 'preparing', revision: 0 }))
   // The offsets are read before the states, so records of a concurrent copier are not mistaken for
   // those of a producer. This first check avoids interrupting the producers of a topic in use.
-  const used = nonEmptyTopics(await target.retry(() => queryEnds(target, wanted)))
+  const used = nonEmptyTopics(await queryEnds(target, wanted))
   const existing = await describeMirrors(target, names)
-  const existingNames = new Set(existing.map(({ name }) => name))
+  const existingNames = new Set(namesOf(existing))
   rejectNonEmpty(new Set([...used].filter(name => !existingNames.has(name))))
   const added = wanted.filter(({ name }) => !existingNames.has(name))
   const preparing = [
@@ -192,9 +164,6 @@ async function tryStartMirrors(
   return mirrors
 }
 
-/** A concurrent command can win each of the two state changes. The rest is a margin. */
-const startAttemptsMax = 5
-
 /**
  * Turns empty topics into mirrors, and resumes an interrupted call. Emptiness is verified after the
  * topics have become read-only. A topic that already has a later state is returned unchanged, so
@@ -205,13 +174,7 @@ export async function startMirrors(
   topics: readonly NewMirror[],
 ): Promise<Mirror[]> {
   await alterMirrors(target, [], { validateOnly: true })
-  for (let attempt = 1; ; attempt++) {
-    try {
-      return await tryStartMirrors(target, topics)
-    } catch (error) {
-      if (!(error instanceof MirrorConflictError) || attempt === startAttemptsMax) throw error
-    }
-  }
+  return retryConflicts(target, () => tryStartMirrors(target, topics))
 }
 
 interface TopicOffsets extends Pick<Mirror, 'topicId' | 'revision'> {
@@ -231,11 +194,8 @@ export function commitMirrorOffsets(
   const action = `store the offsets of the group "${groupId}" on the target`
   return target.retry(async () => {
     const coordinator = await target.coordinator(groupId)
-    const response = await coordinator.request(privateApis.commitMirrorOffsets, {
-      groupId,
-      isShareGroup,
-      topics,
-    })
+    const request = { groupId, isShareGroup, topics }
+    const response = await coordinator.request(privateApis.commitMirrorOffsets, request)
     if (response.errorCode === errorCodes.UNKNOWN_MEMBER_ID)
       throw new ClientError(`Cannot ${action}: it has members there. Stop them first.`)
     throwOnError(response, action)

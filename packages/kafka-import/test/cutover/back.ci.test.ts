@@ -31,6 +31,9 @@ test('it returns records, added partitions and group offsets, and restores the c
   await configure(target, name, { 'message.timestamp.type': 'LogAppendTime' })
   await expect.poll(() => target.produce('added', { partition: 1 })).toBe(errorCodes.NONE)
   await target.commit(4)
+  await expect(back(context, options)).rejects.toThrow(`${name}-1 does not exist on the source`)
+  expect(await source.overrides()).toEqual(fenceConfigs)
+  await createPartitions(source.client, [{ name, count: 2, assignments: null }])
   expect(await back(context, options)).toEqual({ topics: [name], groups: [name] })
   expect(await source.read()).toEqual(await target.read())
   expect(await source.read(1)).toEqual(['0:added'])
@@ -95,9 +98,9 @@ test.for([
 
 test('it needs consent, and a registry that accepts the schemas', async () => {
   const { source, context, options, state } = await promoted()
-  await expect(back(context, { ...options, confirm: async () => false })).rejects.toMatchObject({
-    kind: 'declined',
-  })
+  await expect(back(context, { ...options, confirm: async () => false })).rejects.toThrow(
+    'add --yes',
+  )
   await expect(
     back(context, { ...options, schemas: { check: async () => {}, copy: crash } }),
   ).rejects.toThrow('crashed')

@@ -148,7 +148,7 @@ test('a cancellation stops a running promotion, whose offsets do not revive a gr
   const { name, source, target, context, options, before, state } = await mirrored()
   await source.commit(1)
   const cancelled = before('Promoting', () => cancelPromotion(context, options))
-  await expect(promote(cancelled, options)).rejects.toMatchObject({ kind: 'conflict' })
+  await expect(promote(cancelled, options)).rejects.toThrow('has taken over')
   expect([await state(), await source.overrides()]).toEqual(['mirroring', {}])
   await deleteGroup(source.client, name)
   await expect(promote(context, options)).rejects.toThrow('that the source lacks')
@@ -157,7 +157,7 @@ test('a cancellation stops a running promotion, whose offsets do not revive a gr
 })
 
 test.for([
-  ['changed from 1 to 2', 'external', ({ source }) => source.produce('late')],
+  ['is 2 instead of 1', 'external', ({ source }) => source.produce('late')],
   ['is still active', 'set', ({ source }) => source.commit(1)],
   [
     'was removed',

@@ -4,7 +4,7 @@ import { ClusterClient, TransactionalProducer } from '@trimaran/client'
 import { startCluster } from 'trimaran'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { emptyCheckpoint, writeCheckpoints } from '../../src/mirror/copy/checkpoints.ts'
-import { drain, drainAndPad } from '../../src/mirror/copy/drain.ts'
+import { drain } from '../../src/mirror/copy/drain.ts'
 import { readRoutes } from '../../src/mirror/copy/routes.ts'
 import { runMirror } from '../../src/mirror/run.ts'
 import { mirrorStatus } from '../../src/mirror/status.ts'
@@ -101,7 +101,7 @@ describe('the copier', { timeout: 60_000 }, () => {
     await deleteBefore(11)
     expect(await run()).toEqual({ outcome: 'caught-up', copiedBytes: 0, stopped: [] })
     for (let round = 0; round < 2; round++)
-      expect(await drainAndPad(context, new Map([['t', [11, 3]]]))).toEqual([])
+      expect(await drain(context, new Map([['t', [11, 3]]]), { pads: true })).toEqual([])
     expect(await ends()).toMatchObject(
       [11, 3].map(end => ({ logStartOffset: end, logEndOffset: end })),
     )
@@ -187,7 +187,7 @@ describe('the copier', { timeout: 60_000 }, () => {
     const follower = replicaNodes.find(id => id !== leaderId)
     await from.stop(follower)
     await from.produce('t', ...values(2))
-    await run({ replicationFactor: 1 })
+    await run()
     await from.kill(leaderId)
     await from.restart(follower)
     await expect.poll(() => from.leaderOf('t', 0), patiently).toBe(follower)
@@ -200,7 +200,10 @@ describe('the copier', { timeout: 60_000 }, () => {
   test('does not report success if a target topic was deleted', async () => {
     const { from, to, run } = await setUp()
     await from.createTopic({ name: 'u' })
-    const running = run({ topics: ['t', 'u'], copySchemas: () => to.deleteTopic('u') })
+    const running = run({
+      topics: ['t', 'u'],
+      schemas: { check: async () => ({ issues: [] }), copy: () => to.deleteTopic('u') },
+    })
     await expect(running).rejects.toThrow('Deleted on the target: u')
   })
 
@@ -262,7 +265,7 @@ describe('the copier', { timeout: 60_000 }, () => {
     const running = follow()
     const producer = await TransactionalProducer.open(context.source, { transactionalId: 'slow' })
     await producer.send('t', 0, [{ key: null, value: Buffer.from('x') }])
-    await expectMessage(/t-0: Waiting for the open transaction at offset 0 .*"slow"/)
+    await expectMessage(/1 partition waiting for a transaction/)
     await expectMessage(/Lag: 1 offset\./)
     expect((await status())[0]).toMatchObject({
       lag: 1,
@@ -282,7 +285,7 @@ describe('the copier', { timeout: 60_000 }, () => {
     await expectSame()
     await expectMessage(/Retrying t-1\. The source returned KAFKA_STORAGE_ERROR/)
     outage.cancel()
-    await drainAndPad(context, new Map([['t', [2, 0, 2]]]))
+    await drain(context, new Map([['t', [2, 0, 2]]]), { pads: true })
     const [mirror] = await describeMirrors(context.target)
     await alterMirrors(context.target, [
       { ...mirror, state: 'promoted', details: '{"ends":[2,0,2]}' },

@@ -70,7 +70,7 @@ describe('checkpoints', () => {
   const start = { checkpoint: emptyCheckpoint, offset: 0, target: { logEndOffset: 0 } }
 
   function copy(position, atMs: number, batches: Uint8Array[], lastStableOffset = 100, on = route) {
-    const source = { logStartOffset: 0, lastStableOffset }
+    const source = { start: 0, stable: lastStableOffset }
     const chunk = {
       ...filter(position.offset, batches),
       source,

@@ -22,7 +22,7 @@ export const mirrorMutations = {
   ),
   mirrorSkipsPadding: inMirror(
     'a promoted log ends before the markers of its source',
-    promote('bounds, drainAndPad)', 'bounds, drain)'),
+    promote('pads: true', 'pads: false'),
     skipsComparison,
   ),
   mirrorKeepsDeletedRecords: inMirror(
@@ -67,11 +67,11 @@ export const mirrorMutations = {
   ),
   promotesWithoutFinalCheck: inMirror(
     'the source is not checked again before the switch',
-    promote('await requireUnchanged(', 'void ('),
+    mirror('cutover/procedure')('await requireUnchanged(', 'void ('),
   ),
   promotesThroughStaleBroker: inMirror(
     'the promotion trusts a broker that is partitioned from the source',
-    mirror('cutover/cluster-logs')('leadershipOf(other) !== leadershipOf(metadata)', 'false'),
+    mirror('cluster-logs')('leadershipOf(other) !== leadershipOf(metadata)', 'false'),
   ),
   returnsWithoutReplay: inMirror(
     'back leaves the newer records on the target',

@@ -1,12 +1,15 @@
 /** The terminal's side of `mirror promote` and `mirror back`. */
+import { formatCount } from '@trimaran/common/tool'
 import type { MirrorContext } from '@trimaran/kafka-import/mirror/context'
+import { back, cancelBack } from '@trimaran/kafka-import/mirror/cutover/back'
+import { cancelPromotion, promote } from '@trimaran/kafka-import/mirror/cutover/promote'
 import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine } from '@trimaran/terminal/output'
 import type { MirrorCommandOptions, SchemaOptions } from '../../program/mirror-options.ts'
 import { withMirror } from './connect.ts'
-import { schemaCopier } from './schemas/registries.ts'
+import { connectSchemas } from './schemas/registries.ts'
 
-export interface CutoverCommandOptions extends MirrorCommandOptions, SchemaOptions {
+interface Options extends MirrorCommandOptions, SchemaOptions {
   readonly topic: readonly string[]
   readonly yes?: boolean
   readonly cancel?: boolean
@@ -14,17 +17,13 @@ export interface CutoverCommandOptions extends MirrorCommandOptions, SchemaOptio
   readonly allowSplitGroups?: boolean
 }
 
-async function libraryOptions(
-  options: CutoverCommandOptions,
-  direction: 'forward' | 'back',
-  context: MirrorContext,
-) {
-  const copy = options.cancel === true ? null : await schemaCopier(options, context, direction)
+async function libraryOptions(options: Options, context: MirrorContext, isBack: boolean) {
   return {
     topics: options.topic,
     fence: options.sourceFenced === true ? ('external' as const) : ('set' as const),
     allowsSplitGroups: options.allowSplitGroups,
-    schemas: copy === null ? undefined : { copy, check: () => copy({ checkOnly: true }) },
+    skipSchemas: options.skipSchemas,
+    schemas: options.cancel ? undefined : await connectSchemas(options, context, { isBack }),
     async confirm(changes: readonly string[]): Promise<boolean> {
       for (const message of [
         `Changes on the source, ${options.source}:`,
@@ -37,18 +36,31 @@ async function libraryOptions(
   }
 }
 
-/** Runs `work` with a progress line, and prints its result. */
-export async function runCutover(
-  options: CutoverCommandOptions,
-  direction: 'forward' | 'back',
-  work: (
-    context: MirrorContext,
-    options: Awaited<ReturnType<typeof libraryOptions>>,
-  ) => Promise<{ readonly json: object; readonly text: string }>,
-): Promise<void> {
-  const { json, text } = await withMirror(options, async context =>
-    work(context, await libraryOptions(options, direction, context)),
+async function cancel(options: Options, isBack: boolean): Promise<void> {
+  const cancelled = await withMirror(options, async context =>
+    (isBack ? cancelBack : cancelPromotion)(
+      context,
+      await libraryOptions(options, context, isBack),
+    ),
   )
-  if (options.json === true) printJson(json)
-  else printLine(text)
+  const [noun, side] = isBack ? ['return', 'target'] : ['promotion', 'source']
+  if (options.json === true) return printJson({ cancelled })
+  if (cancelled.length === 0) return printLine(`No ${noun} is unfinished.`)
+  const topics = formatCount(cancelled.length, 'topic')
+  printLine(`Cancelled the ${noun} of ${topics}. Applications can use the ${side} again.`)
 }
+
+async function moveTopics(options: Options, { isBack }: { isBack: boolean }): Promise<void> {
+  if (options.cancel === true) return cancel(options, isBack)
+  const moved = await withMirror(options, async context =>
+    (isBack ? back : promote)(context, await libraryOptions(options, context, isBack)),
+  )
+  if (options.json === true) return printJson(moved)
+  const servers = isBack ? options.source : options.bootstrapServer
+  printLine(
+    `${isBack ? 'Returned' : 'Promoted'} ${formatCount(moved.topics.length, 'topic')}, and copied the offsets of ${formatCount(moved.groups.length, 'group')}. Start the applications on ${servers}.`,
+  )
+}
+
+export const promoteTopics = (options: Options) => moveTopics(options, { isBack: false })
+export const returnTopics = (options: Options) => moveTopics(options, { isBack: true })

@@ -1,10 +1,10 @@
 import { printable } from '@trimaran/common/printable'
 import { exitCodes, formatCount, formatNumber } from '@trimaran/common/tool'
-import type { MirrorContext } from '@trimaran/kafka-import/mirror/context'
-import { type MirrorPlan, planMirror } from '@trimaran/kafka-import/mirror/plan/plan'
-import { blocksCopy, listNames } from '@trimaran/kafka-import/mirror/plan/plan-issues'
-import { prepareTarget } from '@trimaran/kafka-import/mirror/plan/prepare'
-import { recordSchemaCopy } from '@trimaran/kafka-import/mirror/plan/schema-record'
+import {
+  describeOmissions,
+  type MirrorPlan,
+  planMirror,
+} from '@trimaran/kafka-import/mirror/plan/plan'
 import { printJson, printLine, red, table, yellow } from '@trimaran/terminal/output'
 import type {
   MirrorCommandOptions,
@@ -12,39 +12,15 @@ import type {
   SelectionOptions,
 } from '../../program/mirror-options.ts'
 import { withMirror } from './connect.ts'
-import { checkSchemas } from './schemas/registries.ts'
+import { connectSchemas } from './schemas/registries.ts'
 
-type Options = MirrorCommandOptions & SelectionOptions & SchemaOptions
+export type PlanCommandOptions = MirrorCommandOptions & SelectionOptions & SchemaOptions
 
-async function planWithSchemas(context: MirrorContext, options: Options) {
-  const topicPlan = await planMirror(context, { ...options, topics: options.topic })
-  const schemaPlan = await checkSchemas(options, context)
-  const schemas = schemaPlan && {
-    versionCount: schemaPlan.inventory.versions.size,
-    missingVersionCount: schemaPlan.imports.length,
-    changedSettingCount: schemaPlan.configs.length,
-  }
-  return { ...topicPlan, schemas, issues: [...topicPlan.issues, ...(schemaPlan?.issues ?? [])] }
-}
-
-export async function planAndPrepare(
-  context: MirrorContext,
-  options: Options,
-): Promise<MirrorPlan> {
-  const planned = await planWithSchemas(context, options)
-  // The schema copier prints its own warnings.
-  for (const { message } of planned.issues.filter(
-    each => !blocksCopy(each) && each.kind !== 'schemas',
-  ))
-    context.onEvent({ kind: 'warning', message })
-  for (const message of describeOmissions(planned)) context.onEvent({ kind: 'info', message })
-  await prepareTarget(context, planned)
-  if (planned.schemas !== null) await recordSchemaCopy(context)
-  return planned
-}
-
-export async function plan(options: Options): Promise<void> {
-  const planned = await withMirror(options, context => planWithSchemas(context, options))
+export async function plan(options: PlanCommandOptions): Promise<void> {
+  const planned = await withMirror(options, async context => {
+    const schemas = await connectSchemas(options, context)
+    return planMirror(context, { ...options, topics: options.topic, schemas })
+  })
   const { schemas, issues } = planned
   const errorCount = issues.filter(({ level }) => level === 'error').length
   if (errorCount > 0) process.exitCode = exitCodes.failed
@@ -80,15 +56,4 @@ function printTopics({ topics }: MirrorPlan): void {
     each.minInSyncReplicas,
   ])
   printLine(`\n${table(['TOPIC', 'ACTION', 'PARTITIONS', 'REPLICAS', 'MIN ISR'], rows)}`)
-}
-
-function describeOmissions({ topics, skippedTopics }: MirrorPlan): string[] {
-  const dropped = topics.flatMap(({ name, droppedKeys }) => droppedKeys.map(key => ({ name, key })))
-  const lines = Array.from(
-    Map.groupBy(dropped, each => each.key),
-    ([key, uses]) => `Config ${key} is not copied: ${listNames(uses.map(each => each.name))}.`,
-  )
-  return skippedTopics.length === 0
-    ? lines
-    : [`Topics not selected: ${listNames(skippedTopics)}.`, ...lines]
 }

@@ -3,16 +3,11 @@ import { printable } from '@trimaran/common/printable'
 import { exitCodes } from '@trimaran/common/tool'
 import { type CopyResult, runMirror } from '@trimaran/kafka-import/mirror/run'
 import { printJson, printLine, red } from '@trimaran/terminal/output'
-import type {
-  MirrorCommandOptions,
-  SchemaOptions,
-  SelectionOptions,
-} from '../../program/mirror-options.ts'
 import { withMirror } from './connect.ts'
-import { planAndPrepare } from './plan.ts'
-import { schemaCopier } from './schemas/registries.ts'
+import type { PlanCommandOptions } from './plan.ts'
+import { connectSchemas } from './schemas/registries.ts'
 
-interface Options extends MirrorCommandOptions, SelectionOptions, SchemaOptions {
+interface Options extends PlanCommandOptions {
   readonly throttle?: number
   readonly untilCaughtUp?: boolean
   readonly acceptGap: readonly string[]
@@ -28,12 +23,11 @@ const conclusions: Record<CopyResult['outcome'], string> = {
 export async function run(options: Options): Promise<void> {
   const result = await withMirror(options, async context =>
     runMirror(context, {
+      ...options,
       topics: options.topic,
       bytesPerSecond: options.throttle,
-      untilCaughtUp: options.untilCaughtUp,
       acceptedGaps: options.acceptGap,
-      copySchemas: await schemaCopier(options, context),
-      prepare: () => planAndPrepare(context, options),
+      schemas: await connectSchemas(options, context),
     }),
   )
   const { outcome, copiedBytes, stopped } = result

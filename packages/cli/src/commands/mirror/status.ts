@@ -1,6 +1,7 @@
 import { printable } from '@trimaran/common/printable'
 import { exitCodes, formatCount, formatNumber } from '@trimaran/common/tool'
-import { formatLag, summarizeNames } from '@trimaran/kafka-import/mirror/copy/progress'
+import { formatLag } from '@trimaran/kafka-import/mirror/copy/progress'
+import { listNames } from '@trimaran/kafka-import/mirror/refusal'
 import { mirrorStatus, type TopicStatus } from '@trimaran/kafka-import/mirror/status'
 import { printJson, printLine, red, table } from '@trimaran/terminal/output'
 import type { MirrorCommandOptions } from '../../program/mirror-options.ts'
@@ -27,7 +28,7 @@ function toRow({ name, state, partitions }: TopicStatus) {
 
 function findErrors({ name, partitions }: TopicStatus): string[] {
   const namesOf = (list: typeof partitions): string =>
-    summarizeNames(list.map(each => `${name}-${each.partition}`))
+    listNames(list.map(each => `${name}-${each.partition}`))
   const errors = [...new Set(partitions.flatMap(each => each.stop?.message ?? []))]
   for (const [problem, affected] of Map.groupBy(partitions, each => each.problem))
     if (problem !== null) errors.push(`${namesOf(affected)}: ${problem}`)

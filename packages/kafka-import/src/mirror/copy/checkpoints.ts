@@ -2,14 +2,11 @@
  * A checkpoint records what was read from a source partition. It is stored in a reserved group on
  * the target before the batches are appended, so it also covers appends that arrive late.
  */
-import { requireSuccess, retryUnlessSuccess } from '@trimaran/admin/client'
-import { groupByTopic } from '@trimaran/admin/partitions'
 import { splitIntoChunks } from '@trimaran/admin/request-round'
 import type { ClusterClient } from '@trimaran/client'
-import { partitionName } from '@trimaran/client/partition-name'
 import { noEpoch } from '@trimaran/common'
 import { mirrorGroupId } from '@trimaran/metadata'
-import { apis, errorCodes } from '@trimaran/protocol'
+import { byPartition, fetchGroupOffsets } from '../requests.ts'
 import { commitMirrorOffsets } from '../target-state.ts'
 import type { Route } from './routes.ts'
 import type { Stop } from './stops.ts'
@@ -84,36 +81,13 @@ function decodeCheckpoint(text: string): Checkpoint {
   }
 }
 
-const singleGroupVersion = 7
-
 /** Returns the checkpoints in the order of `routes`. */
-export function readCheckpoints(
-  target: ClusterClient,
-  routes: readonly Route[],
-): Promise<Checkpoint[]> {
-  const topics = groupByTopic(routes, each => each.partition).map(({ name, partitions }) => ({
-    name,
-    partitionIndexes: partitions,
-  }))
-  return target.retry(async () => {
-    const coordinator = await target.coordinator(mirrorGroupId)
-    const request = { groupId: mirrorGroupId, topics }
-    const response = await coordinator.requestUpTo(apis.offsetFetch, singleGroupVersion, request)
-    retryUnlessSuccess({ ...response, groupId: mirrorGroupId })
-    const stored = new Map(
-      response.topics.flatMap(({ name, partitions }) =>
-        partitions.map(each => [partitionName(name, each.partitionIndex), each] as const),
-      ),
-    )
-    return routes.map(route => {
-      const {
-        errorCode = errorCodes.NONE,
-        metadata,
-        committedOffset = 0,
-      } = stored.get(route.name) ?? {}
-      requireSuccess({ errorCode, topic: route.topic })
-      return { ...decodeCheckpoint(metadata || '{}'), version: Math.max(0, committedOffset) }
-    })
+export async function readCheckpoints(client: ClusterClient, routes: readonly Route[]) {
+  const offsets = await fetchGroupOffsets({ client, side: 'target' }, mirrorGroupId, routes)
+  const stored = byPartition(offsets)
+  return routes.map((route): Checkpoint => {
+    const { metadata, offset: version = 0 } = stored.get(route.name) ?? {}
+    return { ...decodeCheckpoint(metadata || '{}'), version }
   })
 }
 
@@ -129,18 +103,13 @@ export async function writeCheckpoints(
   updates: readonly { readonly route: Route; readonly checkpoint: Checkpoint }[],
 ): Promise<void> {
   for (const chunk of splitIntoChunks(updates, checkpointsPerCommitMax)) {
-    const topics = Array.from(
-      Map.groupBy(chunk, each => each.route.mirror),
-      ([{ topicId, revision }, ofTopic]) => ({
-        topicId,
-        revision,
-        partitions: ofTopic.map(({ route, checkpoint: { version, ...checkpoint } }) => ({
-          partition: route.partition,
-          offset: version,
-          metadata: JSON.stringify(checkpoint),
-        })),
-      }),
-    )
+    const offsets = chunk.map(({ route, checkpoint: { version, ...checkpoint } }) => ({
+      ...route,
+      offset: version,
+      metadata: JSON.stringify(checkpoint),
+    }))
+    const byMirror = Map.groupBy(offsets, each => each.mirror)
+    const topics = Array.from(byMirror, ([mirror, partitions]) => ({ ...mirror, partitions }))
     await commitMirrorOffsets(target, mirrorGroupId, topics)
   }
 }

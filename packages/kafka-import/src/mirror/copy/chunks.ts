@@ -1,20 +1,24 @@
 /** Fetches from a source leader, and reduces each partition's response to its committed batches. */
-import { partitionName } from '@trimaran/client/partition-name'
-import { ClusterError, freeBuffer, noEpoch, runToCompletion, zeroUuid } from '@trimaran/common'
+import { ClusterError, freeBuffer, noEpoch, runToCompletion } from '@trimaran/common'
 import {
-  apis,
   batchBaseOffset,
+  errorCodes,
   forEachBatch,
-  type IncomingResponseOf,
   MAGIC,
   MAGIC_OFFSET,
   ProtocolError,
 } from '@trimaran/protocol'
 import { committedBatches } from '@trimaran/protocol/committed-batches'
 import type { MirrorContext } from '../context.ts'
-import type { SourceOffsets } from './positions.ts'
-import { responseProblem, withLeader } from './requests.ts'
-import type { Route } from './routes.ts'
+import {
+  byPartition,
+  type FetchLimits,
+  type LogBounds,
+  requestRecords,
+  responseProblem,
+  withLeader,
+} from '../requests.ts'
+import { onSource, type Route } from './routes.ts'
 import { type Stop, stops } from './stops.ts'
 
 interface Batches {
@@ -32,23 +36,18 @@ interface Batches {
 
 /** One partition's part of a Fetch response. */
 export interface Chunk extends Batches {
-  readonly source: SourceOffsets
+  readonly source: LogBounds
   readonly fetchedBytes: number
   readonly requestedAtMs: number
   readonly receivedAtMs: number
 }
 
-type PartitionResponse = IncomingResponseOf<
-  typeof apis.fetch
->['responses'][number]['partitions'][number]
+type PartitionResponse = Awaited<ReturnType<typeof requestRecords>>[number]
 
 export function filterBatches(
   route: Route,
   fetchOffset: number,
-  {
-    records: fetched,
-    abortedTransactions,
-  }: Pick<PartitionResponse, 'records' | 'abortedTransactions'>,
+  { records: fetched, abortedTransactions }: PartitionResponse,
 ): Batches {
   const read = { endOffset: fetchOffset, epoch: noEpoch, isCompacted: false }
   const nothing = { ...read, records: new Uint8Array(), range: null, stop: null }
@@ -89,35 +88,6 @@ export function filterBatches(
   }
 }
 
-interface PartitionFetch {
-  readonly route: Route
-  readonly fetchOffset: number
-}
-
-interface FetchLimits {
-  readonly maxWaitMs: number
-  readonly maxBytes: number
-  readonly partitionMaxBytes: number
-}
-
-/** The broker fills its response in request order, so only adjacent partitions are grouped. */
-function toRequestTopics(fetches: readonly PartitionFetch[], partitionMaxBytes: number) {
-  type Entry = Record<
-    'partition' | 'currentLeaderEpoch' | 'fetchOffset' | 'partitionMaxBytes',
-    number
-  >
-  const topics: { topic: string; topicId: string; partitions: Entry[] }[] = []
-  for (const { route, fetchOffset } of fetches) {
-    const { topic, partition, mirror, sourceEpoch: currentLeaderEpoch } = route
-    const entry = { partition, currentLeaderEpoch, fetchOffset, partitionMaxBytes }
-    if (topics.at(-1)?.topic === topic) topics.at(-1)?.partitions.push(entry)
-    else topics.push({ topic, topicId: mirror.sourceTopicId, partitions: [entry] })
-  }
-  return topics
-}
-
-const fetchByNameVersion = 12
-
 /**
  * Returns a chunk or an error message for each partition, or null if the response omits it, as it
  * does when a quota is exceeded. The connection delays the next request by the throttle time.
@@ -125,38 +95,23 @@ const fetchByNameVersion = 12
 export async function fetchChunks(
   context: MirrorContext,
   leaderId: number,
-  fetches: readonly PartitionFetch[],
+  fetches: readonly { readonly route: Route; readonly fetchOffset: number }[],
   limits: FetchLimits,
 ): Promise<(Chunk | string | null)[]> {
-  const topics = toRequestTopics(fetches, limits.partitionMaxBytes)
-  const names = new Map(topics.map(each => [each.topicId, each.topic]))
-  const versionMax = names.has(zeroUuid) ? fetchByNameVersion : Infinity
+  const partitions = fetches.map(({ route, fetchOffset }) => ({ ...onSource(route), fetchOffset }))
   const requestedAtMs = context.clock.wallMs()
-  const response = await withLeader(context, ['source', leaderId, 'fetch'], leader =>
-    leader.requestUpTo(apis.fetch, versionMax, {
-      ...limits,
-      minBytes: 1,
-      isolationLevel: 1,
-      topics,
-    }),
+  const results = await withLeader(context, ['source', leaderId, 'fetch'], leader =>
+    requestRecords(leader, partitions, limits).then(byPartition),
   )
   const times = { requestedAtMs, receivedAtMs: context.clock.wallMs() }
-  const results = new Map<string, PartitionResponse>()
-  for (const { topic, topicId, partitions } of response.responses)
-    for (const each of partitions)
-      results.set(partitionName(topic || (names.get(topicId) ?? ''), each.partitionIndex), each)
   const chunks = fetches.map(({ route, fetchOffset }) => {
     const result = results.get(route.name)
-    const problem = responseProblem('source', result ?? response)
-    if (result === undefined || problem !== null) return problem
-    const { logStartOffset, lastStableOffset, highWatermark, records } = result
-    const source = { logStartOffset, lastStableOffset, highWatermark }
-    return {
-      ...filterBatches(route, fetchOffset, result),
-      ...times,
-      source,
-      fetchedBytes: records?.length ?? 0,
-    }
+    if (result === undefined) return null
+    if (result.errorCode !== errorCodes.NONE) return responseProblem('source', result)
+    const { logStartOffset: start, lastStableOffset: stable, highWatermark: end } = result
+    const source = { topic: route.topic, partition: route.partition, start, stable, end }
+    const fetchedBytes = result.records?.length ?? 0
+    return { ...filterBatches(route, fetchOffset, result), ...times, source, fetchedBytes }
   })
   for (const { records } of results.values()) if (records !== null) freeBuffer(records)
   return chunks

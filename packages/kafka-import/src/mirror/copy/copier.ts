@@ -6,10 +6,12 @@ import { partitionKey, TokenBucket } from '@trimaran/common'
 import { formatDuration } from '@trimaran/common/duration'
 import { CliError } from '@trimaran/common/tool'
 import { type MirrorContext, pause } from '../context.ts'
-import { listNames } from '../plan/plan-issues.ts'
+import { syncTopics } from '../plan/prepare.ts'
+import { listNames } from '../refusal.ts'
+import { failureMessage } from '../requests.ts'
 import { describeMirrors, type Mirror } from '../target-state.ts'
 import { PartitionCopy, type Session } from './partition-copy.ts'
-import { failureMessage } from './requests.ts'
+import { progressReporter } from './progress.ts'
 import { leaderPair, readRoutes, type Route } from './routes.ts'
 import { appendStage, fetchStage, openSessions } from './stages.ts'
 import type { StoppedPartition } from './stops.ts'
@@ -31,6 +33,7 @@ const queuedChunksMax = 2
 const throttleSliceSeconds = 0.25
 const tickMs = 50
 const refreshIntervalMs = 5000
+const topicSyncIntervalMs = 30_000
 const refreshAfterFailureMs = 500
 
 export class Copier {
@@ -40,6 +43,8 @@ export class Copier {
   mirrors: readonly Mirror[] | null = null
   /** Why the metadata could not be refreshed. */
   problem: string | null = null
+  /** Why the target's configs or partition counts do not follow the source's. */
+  syncProblems: readonly string[] = []
   copiedBytes = 0
   readonly #context: MirrorContext
   readonly #options: CopierOptions
@@ -50,6 +55,7 @@ export class Copier {
   /** The fraction of `#fetchBytes` that each source leader's quota allows. */
   readonly #fetchShares = new Map<number, number>()
   #progress = { offsets: -1, atMs: 0 }
+  #syncedAtMs: number
   #refreshedAtMs = -Infinity
   #failure: { readonly error: unknown } | null = null
 
@@ -61,6 +67,7 @@ export class Copier {
       onEvent: event => (signal.aborted ? undefined : context.onEvent(event)),
     }
     this.#options = options
+    this.#syncedAtMs = context.clock.monotonicMs()
     const { bytesPerSecond = Infinity } = options
     const sliceBytes = Math.ceil(bytesPerSecond * throttleSliceSeconds)
     this.#fetchBytes = Math.min(fetchBytesMax, sliceBytes)
@@ -81,11 +88,13 @@ export class Copier {
    * flight are abandoned, which is as safe as a crash.
    */
   async run<T>(poll: () => T | null): Promise<T | null> {
+    const report = progressReporter(this.#context, this)
     try {
       while (!this.#context.signal.aborted) {
         if (this.#failure !== null) throw this.#failure.error
         const result = poll()
         if (result !== null) return result
+        report()
         this.#schedule()
         await pause(this.#context, tickMs)
       }
@@ -121,7 +130,7 @@ export class Copier {
   }
 
   /** Starts a task unless one with this key is running. If it throws, so does `run`. */
-  startTask(key: string, task: (context: MirrorContext) => Promise<void>): void {
+  #startTask(key: string, task: (context: MirrorContext) => Promise<void>): void {
     if (this.#runningTasks.has(key)) return
     this.#runningTasks.add(key)
     task(this.#context)
@@ -140,12 +149,12 @@ export class Copier {
       this.problem !== null ||
       this.partitions.some(each => each.problem !== null && each.stop === null)
     if (nowMs - this.#refreshedAtMs >= (isFailing ? refreshAfterFailureMs : refreshIntervalMs))
-      this.startTask('refresh', () => this.#refresh())
+      this.#startTask('refresh', () => this.#refresh())
     const closed = this.partitions.filter(
       each => each.session === null && each.isRoutable && each.retryAtMs <= nowMs,
     )
     for (const [leaders, copies] of Map.groupBy(closed, each => leaderPair(each.route)))
-      this.startTask(`open ${leaders}`, context => openSessions(context, copies))
+      this.#startTask(`open ${leaders}`, context => openSessions(context, copies))
     const sessions = this.partitions.map(each => each.session).filter(each => each !== null)
     const queued = sessions.filter(each => each.queue.length > 0)
     const fullLeaders = new Set<number>()
@@ -154,7 +163,7 @@ export class Copier {
         .flatMap(each => each.queue)
         .reduce((sum, each) => sum + each.fetchedBytes, 0)
       if (bytes >= queuedBytesMax) fullLeaders.add(leaderId)
-      this.startTask(`append ${leaderId}`, async context => {
+      this.#startTask(`append ${leaderId}`, async context => {
         const appendedBytes = await appendStage(context, leaderId, led, padOffsetOf)
         this.copiedBytes += appendedBytes
       })
@@ -168,7 +177,7 @@ export class Copier {
         !fullLeaders.has(route.targetLeaderId),
     )
     for (const [leaderId, led] of Map.groupBy(due, each => each.route.sourceLeaderId))
-      this.startTask(`fetch ${leaderId}`, () => this.#fetch(leaderId, led))
+      this.#startTask(`fetch ${leaderId}`, () => this.#fetch(leaderId, led))
   }
 
   async #fetch(leaderId: number, sessions: readonly Session[]): Promise<void> {
@@ -187,8 +196,15 @@ export class Copier {
     this.#throttle?.take(bytes ?? 0, this.#context.clock.monotonicMs())
   }
 
+  async #syncTopics(): Promise<void> {
+    this.syncProblems = await syncTopics(this.#context, this.#options.topics).catch(
+      (error: unknown) => [`Cannot update the topics, retrying: ${failureMessage(error)}`],
+    )
+    this.#syncedAtMs = this.#context.clock.monotonicMs()
+  }
+
   async #refresh(): Promise<void> {
-    const { target, clock } = this.#context
+    const { target, clock, signal } = this.#context
     const keyOf = ({ mirror, partition }: Route): string => partitionKey(mirror.topicId, partition)
     try {
       const mirrors = await describeMirrors(target, this.#options.topics)
@@ -206,6 +222,11 @@ export class Copier {
       })
       this.mirrors = mirrors
       this.problem = null
+      const hasGrown = routes.some(
+        each => !each.stop && each.partition >= each.mirror.partitionCount,
+      )
+      const isDue = hasGrown || clock.monotonicMs() - this.#syncedAtMs >= topicSyncIntervalMs
+      if (isDue && !signal.aborted) this.#startTask('topics', () => this.#syncTopics())
     } catch (error) {
       this.problem = `Cannot refresh the metadata: ${failureMessage(error)}`
     }

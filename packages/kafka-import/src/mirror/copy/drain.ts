@@ -3,9 +3,7 @@ import { CliError } from '@trimaran/common/tool'
 import type { MirrorContext } from '../context.ts'
 import { MirrorConflictError } from '../target-state.ts'
 import { Copier } from './copier.ts'
-import { ProgressReporter } from './progress.ts'
 import type { Route } from './routes.ts'
-import type { StoppedPartition } from './stops.ts'
 
 /** The source's end offsets, by topic and partition. */
 type Ends = ReadonlyMap<string, readonly number[]>
@@ -13,17 +11,14 @@ type Ends = ReadonlyMap<string, readonly number[]>
 /** Applications are stopped during a drain, so it outlasts a failover but not an outage. */
 const stallTimeoutMs = 60_000
 
-async function copyTo(
-  context: MirrorContext,
-  ends: Ends,
-  pads: boolean,
-): Promise<StoppedPartition[]> {
+/**
+ * Copies records and log starts up to `ends`, and returns early with any partitions that stop.
+ * `pads` also pads the logs that end in markers, aborted or deleted records.
+ */
+export async function drain(context: MirrorContext, ends: Ends, { pads = false } = {}) {
   const endOf = ({ topic, partition }: Route): number => ends.get(topic)?.[partition] ?? -1
-  const copier = new Copier(context, {
-    topics: [...ends.keys()],
-    ...(pads ? { padOffsetOf: endOf } : {}),
-  })
-  const reporter = new ProgressReporter(context, copier)
+  const padOffsetOf = pads ? endOf : () => -1
+  const copier = new Copier(context, { topics: [...ends.keys()], padOffsetOf })
   const partitionCount = [...ends.values()].flat().length
   const result = await copier.run(() => {
     const { mirrors, stopped } = copier
@@ -33,18 +28,9 @@ async function copyTo(
       )
     if (stopped.length > 0) return stopped
     const selected = copier.partitions.filter(each => endOf(each.route) >= 0)
-    reporter.poll()
     const isDone = copier.hasReached(each => endOf(each.route), stallTimeoutMs)
     return isDone && selected.length === partitionCount ? [] : null
   })
   if (result === null) throw new CliError('Interrupted. Run the command again to continue.')
   return result
 }
-
-/** Copies records and log starts up to `ends`. Returns early with any partitions that stop. */
-export const drain = (context: MirrorContext, ends: Ends): Promise<StoppedPartition[]> =>
-  copyTo(context, ends, false)
-
-/** Like `drain`, but also pads the logs that end in markers, aborted or deleted records. */
-export const drainAndPad = (context: MirrorContext, ends: Ends): Promise<StoppedPartition[]> =>
-  copyTo(context, ends, true)

@@ -91,7 +91,7 @@ export class PartitionCopy {
     if (position.target.highWatermark > (this.position?.target.highWatermark ?? Infinity))
       this.problem = null
     this.position = position
-    this.initialEndOffset ??= position.source.highWatermark
+    this.initialEndOffset ??= position.source.end
   }
 
   open(route: Route, position: Position): void {
@@ -102,7 +102,7 @@ export class PartitionCopy {
       queue: [],
       fetchOffset: position.offset,
       fetchAtMs: this.#clock.monotonicMs(),
-      hasBacklog: position.offset < position.source.lastStableOffset,
+      hasBacklog: position.offset < position.source.stable,
       isClosing: false,
     }
   }

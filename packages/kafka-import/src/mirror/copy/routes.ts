@@ -5,8 +5,10 @@ import { partitionName } from '@trimaran/client/partition-name'
 import { noEpoch, noLeader, zeroUuid } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
+import { configValue } from '../plan/mirrored-configs.ts'
+import { namesOf } from '../refusal.ts'
+import { responseProblem } from '../requests.ts'
 import type { Mirror } from '../target-state.ts'
-import { responseProblem } from './requests.ts'
 import { type Stop, stops } from './stops.ts'
 
 export interface Route extends AssignedPartition {
@@ -29,6 +31,10 @@ export interface Route extends AssignedPartition {
 export const leaderPair = (route: Route): string =>
   `${route.sourceLeaderId} ${route.targetLeaderId}`
 
+export function onSource({ topic, partition, mirror, sourceEpoch }: Route) {
+  return { topic, partition, topicId: mirror.sourceTopicId, currentLeaderEpoch: sourceEpoch }
+}
+
 function checkTopicId(mirror: Mirror, topic: TopicMetadata | undefined): Stop | null {
   if (topic?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) return stops.deleted(mirror.name)
   if (topic?.errorCode !== errorCodes.NONE || mirror.sourceTopicId === zeroUuid) return null
@@ -47,7 +53,7 @@ export async function readRoutes(
   mirrors: readonly Mirror[],
 ): Promise<Route[]> {
   if (mirrors.length === 0) return []
-  const names = mirrors.map(({ name }) => name)
+  const names = namesOf(mirrors)
   const [sourceMetadata, targetMetadata] = await Promise.all([
     source.metadata(names),
     target.metadata(names),
@@ -60,12 +66,9 @@ export async function readRoutes(
   return mirrors.flatMap(mirror => {
     const { name: topic } = mirror
     const config = configs.get(topic)
-    const [policy, retention] = keys.map(
-      key => config?.configs.find(each => each.name === key)?.value,
-    )
-    const deleteRetentionMs = policy?.includes('compact')
-      ? Number(retention ?? defaultDeleteRetentionMs)
-      : null
+    const [policy, retention] = keys.map(key => configValue(config?.configs ?? [], key))
+    const retentionMs = Number(retention ?? defaultDeleteRetentionMs)
+    const deleteRetentionMs = policy?.includes('compact') ? retentionMs : null
     const clusterId = sourceMetadata.clusterId ?? mirror.sourceClusterId
     const isOtherCluster = clusterId !== mirror.sourceClusterId
     const isDeleted = sourceTopics.get(topic)?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION

@@ -1,11 +1,11 @@
 /** The stages of the copier's pipeline. Each call serves many partitions of the same leader. */
 import { privateApis } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
+import { failureMessage, responseProblem, withLeader } from '../requests.ts'
 import { type Checkpoint, writeCheckpoints } from './checkpoints.ts'
 import { type Chunk, fetchChunks } from './chunks.ts'
 import { isCurrent, type PartitionCopy, type Session } from './partition-copy.ts'
 import { readPositions, type VerifiedPosition } from './positions.ts'
-import { failureMessage, responseProblem, withLeader } from './requests.ts'
 import type { Route } from './routes.ts'
 import { isUnreadable } from './stops.ts'
 import { acceptGap, nextAppend, nextCheckpoint, recordStop } from './transitions.ts'
@@ -89,7 +89,7 @@ export async function fetchStage(
     if (typeof chunk === 'string') session.copy.fail(chunk, { keepsQueue: true })
     if (typeof chunk === 'string' || chunk === null) continue
     fetchedBytes += chunk.fetchedBytes
-    session.hasBacklog = chunk.endOffset < chunk.source.lastStableOffset
+    session.hasBacklog = chunk.endOffset < chunk.source.stable
     if (session.hasBacklog && chunk.endOffset === session.fetchOffset && chunk.stop === null) {
       // The response was full, so the partition keeps its turn. The first one always has room.
       if (index === 0)

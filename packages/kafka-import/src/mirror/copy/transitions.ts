@@ -14,12 +14,12 @@ export const recordStop = ({ checkpoint, offset }: Position, stop: Stop): Checkp
 
 /** Skips to the source's log start, and suspends the tombstone check until the copy catches up. */
 export function acceptGap({ checkpoint, offset, source, target }: Position): Checkpoint {
-  const isUnread = source.logStartOffset > (checkpoint.readEndOffset ?? 0)
+  const isUnread = source.start > (checkpoint.readEndOffset ?? 0)
   return {
     ...checkpoint,
-    ...(isUnread ? { readEndOffset: source.logStartOffset, epoch: noEpoch } : {}),
+    ...(isUnread ? { readEndOffset: source.start, epoch: noEpoch } : {}),
     version: checkpoint.version + 1,
-    skipped: addSkipped(checkpoint, [offset, source.logStartOffset], target.logEndOffset),
+    skipped: addSkipped(checkpoint, [offset, source.start], target.logEndOffset),
     targetEndOffset: target.logEndOffset,
     milestone: null,
     completeAtMs: null,
@@ -28,10 +28,10 @@ export function acceptGap({ checkpoint, offset, source, target }: Position): Che
 }
 
 function trackTombstones(route: Route, { checkpoint, offset, target }: Position, chunk: Chunk) {
-  const newest = { offset: chunk.source.lastStableOffset, atMs: chunk.requestedAtMs }
+  const newest = { offset: chunk.source.stable, atMs: chunk.requestedAtMs }
   const restart = { milestone: newest, deleteRetentionMs: route.deleteRetentionMs }
   // A tombstone matters only if the target holds an earlier record that it could delete.
-  const isEmpty = target.logEndOffset <= chunk.source.logStartOffset
+  const isEmpty = target.logEndOffset <= chunk.source.start
   if (isEmpty || offset >= newest.offset)
     return { ...restart, completeAtMs: newest.atMs, isExposed: false }
   // Tombstones that the target has lost may be of any age.
@@ -93,10 +93,7 @@ export function nextCheckpoint(route: Route, position: Position, chunk: Chunk): 
 export function nextAppend(route: Route, { target }: Position, chunk: Chunk, padOffset: number) {
   const recordsEndOffset = chunk.range?.[1] ?? target.logEndOffset
   const needsPadding = recordsEndOffset < padOffset && padOffset <= chunk.endOffset
-  const startOffset = Math.min(
-    chunk.source.logStartOffset,
-    needsPadding ? padOffset : recordsEndOffset,
-  )
+  const startOffset = Math.min(chunk.source.start, needsPadding ? padOffset : recordsEndOffset)
   const movesStart = startOffset > target.logStartOffset
   if (chunk.range === null && !needsPadding && !movesStart) return null
   return {

@@ -1,11 +1,11 @@
 /** Compares both clusters as a consumer sees them, independently of the copier's bookkeeping. */
 import { hash } from 'node:crypto'
 import { encodeBatch } from '@trimaran/protocol'
-import type { BoundsByName, ClusterLogs, LogBounds } from './cluster-logs.ts'
+import type { BoundsByName, ClusterLogs } from '../cluster-logs.ts'
+import { refuseIfAny } from '../refusal.ts'
+import type { LogBounds } from '../requests.ts'
 import type { Cutover } from './cutover.ts'
-import { readConfigs } from './fence.ts'
-import { differingEnds } from './quiescence.ts'
-import { refuseIfAny } from './refusal.ts'
+import { agreedConfigs } from './fence.ts'
 
 interface Fingerprint {
   readonly offset: number
@@ -54,55 +54,38 @@ function findDifference(
   return differs(source, target) ?? (isCompacted ? undefined : differs(target, source))
 }
 
-export async function requireSameEnds(
-  logs: ClusterLogs,
-  expected: BoundsByName,
-): Promise<BoundsByName> {
+export async function requireSameEnds(logs: ClusterLogs, expected: BoundsByName, advice?: string) {
   const actual = await logs.bounds()
-  refuseIfAny(
-    'mismatch',
-    differingEnds(expected, actual).map(
-      ([name, wanted, end]) =>
-        `The end offset of ${name} on the ${logs.side} is ${end} instead of ${wanted}.`,
-    ),
-  )
+  const reasons = [...new Set([...expected.keys(), ...actual.keys()])].flatMap(name => {
+    const [wanted, end] = [expected, actual].map(each => each.get(name)?.end ?? 'none')
+    if (end === wanted) return []
+    return `The end offset of ${name} on the ${logs.side} is ${end} instead of ${wanted}.`
+  })
+  refuseIfAny(reasons, advice)
   return actual
 }
 
 export async function requireSameLogs(cutover: Cutover, drained: BoundsByName): Promise<void> {
-  const configs = await readConfigs(cutover.source, ['cleanup.policy'])
+  const configs = await agreedConfigs(cutover.source, ['cleanup.policy'])
   const copies = await requireSameEnds(cutover.target, drained)
   // Retention continues on the source, so the target's start must be between two of its starts.
   const current = await requireSameEnds(cutover.source, drained)
-  const problems = await cutover.flatMap(
-    'Comparing partitions',
-    current,
-    async ([name, bounds]) => {
-      const { start } = copies.get(name)!
-      if (start < drained.get(name)!.start || start > bounds.start)
-        return [
-          `${name} starts at offset ${bounds.start} on the source, but at ${start} on the target.`,
-        ]
-      let from = bounds.end
-      let originals: Fingerprint[] = []
-      // A log can end with any number of markers and aborted records.
-      for (
-        let span = comparedRecordsMax;
-        originals.length === 0 && from > bounds.start;
-        span *= 4
-      ) {
-        from = Math.max(bounds.start, bounds.end - span)
-        originals = await lastRecords(cutover.source, bounds, from)
-      }
-      const isCompacted =
-        configs.get(bounds.topic)?.['cleanup.policy']?.value.includes('compact') ?? false
-      const copied = await lastRecords(cutover.target, bounds, from)
-      const different = findDifference(originals, copied, isCompacted)
-      if (different === undefined) return []
-      return [
-        `${name} differs between the clusters at offset ${different.offset}. Cancel the promotion, delete the topic on the target, and copy it again.`,
-      ]
-    },
-  )
-  refuseIfAny('mismatch', problems)
+  await cutover.verify('Comparing partitions', current, async ([name, bounds]) => {
+    const { start } = copies.get(name)!
+    if (start < drained.get(name)!.start || start > bounds.start)
+      return `${name} starts at offset ${bounds.start} on the source, but at ${start} on the target.`
+    let from = bounds.end
+    let originals: Fingerprint[] = []
+    // A log can end with any number of markers and aborted records.
+    for (let span = comparedRecordsMax; originals.length === 0 && from > bounds.start; span *= 4) {
+      from = Math.max(bounds.start, bounds.end - span)
+      originals = await lastRecords(cutover.source, bounds, from)
+    }
+    const isCompacted =
+      configs.get(bounds.topic)?.['cleanup.policy']?.value.includes('compact') ?? false
+    const copied = await lastRecords(cutover.target, bounds, from)
+    const different = findDifference(originals, copied, isCompacted)
+    if (different === undefined) return []
+    return `${name} differs between the clusters at offset ${different.offset}. Cancel the promotion, delete the topic on the target, and copy it again.`
+  })
 }

@@ -6,50 +6,34 @@ import { fetchAuthorizedTopics } from '@trimaran/admin/client'
 import { splitIntoChunks } from '@trimaran/admin/request-round'
 import { CliError } from '@trimaran/common/tool'
 import type { MirrorState } from '@trimaran/metadata'
+import { ClusterLogs } from '../cluster-logs.ts'
 import type { MirrorContext } from '../context.ts'
 import { isSameTopic } from '../plan/decision.ts'
 import { matchesTopic } from '../plan/selection.ts'
-import { alterMirrors, describeMirrors, type Mirror } from '../target-state.ts'
-import { ClusterLogs } from './cluster-logs.ts'
-import { type CutoverDetails, decodeDetails, encodeDetails } from './details.ts'
-import { CutoverRefusal, refuseIfAny } from './refusal.ts'
+import { namesOf, Refusal, refuseIfAny } from '../refusal.ts'
+import type { SchemaAccess } from '../schemas.ts'
+import { alterMirrors, describeMirrors } from '../target-state.ts'
+import { type CutoverTopic, type TopicChange, withChange, withDetails } from './details.ts'
 
-export interface CutoverOptions {
+export interface CutoverOptions extends SchemaAccess {
   /** Names, or prefixes that end in `*`. The default is every topic in a suitable state. */
   readonly topics?: readonly string[] | undefined
   /** Requests consent to the described changes on the source. */
   readonly confirm: (changes: readonly string[]) => Promise<boolean>
   /** Accepts groups that also have offsets for topics that stay on the other cluster. */
   readonly allowsSplitGroups?: boolean | undefined
-  /** Copies schemas in the direction of the cutover. `check` writes nothing. */
-  readonly schemas?: { check(): Promise<unknown>; copy(): Promise<unknown> } | undefined
+  /** With `external`, the user has blocked writes, so the command does not set the fence. */
+  readonly fence?: 'set' | 'external'
 }
-
-export interface CutoverResult {
-  /** Includes the selected topics that had already moved. */
-  readonly topics: readonly string[]
-  /** The groups whose offsets this command copied. */
-  readonly groups: readonly string[]
-}
-
-export type CutoverTopic = Mirror & CutoverDetails
-
-export const withDetails = (mirror: Mirror): CutoverTopic => ({
-  ...decodeDetails(mirror.details),
-  ...mirror,
-})
-
-export const namesOf = (topics: readonly Mirror[]): string[] => topics.map(({ name }) => name)
 
 /** Returns the topics of this source, and those that are selected. */
-export async function selectTopics(
-  { source, target }: MirrorContext,
-  {
-    topics: names = [],
-    skipsSource = false,
-  }: Pick<CutoverOptions, 'topics'> & { readonly skipsSource?: boolean },
+export async function selectMirrors(
+  context: MirrorContext,
+  { topics: names = [] }: Pick<CutoverOptions, 'topics'>,
   states: readonly MirrorState[],
-): Promise<{ all: CutoverTopic[]; selected: CutoverTopic[] }> {
+  { skipsSource = false } = {},
+): Promise<{ all: CutoverTopic[]; selected: Cutover }> {
+  const { source, target } = context
   const mirrors = await describeMirrors(target)
   const clusterId = skipsSource
     ? (mirrors.find(each => each.state === 'frozen')?.sourceClusterId ??
@@ -59,7 +43,6 @@ export async function selectTopics(
   const suitable = all.filter(each => states.includes(each.state))
   const expected = states.join(' or ')
   refuseIfAny(
-    'notReady',
     names.flatMap(pattern => {
       if (suitable.some(({ name }) => matchesTopic(pattern, name))) return []
       const found = all.find(({ name }) => matchesTopic(pattern, name))
@@ -70,22 +53,19 @@ export async function selectTopics(
   const selected = suitable.filter(
     ({ name }) => names.length === 0 || names.some(pattern => matchesTopic(pattern, name)),
   )
-  if (selected.length > 0) return { all, selected }
-  throw new CutoverRefusal('notReady', [
+  if (selected.length > 0) return { all, selected: new Cutover(context, selected) }
+  throw new Refusal(
     `No topic of the cluster ${clusterId} is ${expected}. Check --source, and run "trimaran mirror status".`,
-  ])
+  )
 }
 
 /** Leaves out the topics that were deleted or recreated, which must not block a cancellation. */
-export async function stillOnSource(
-  { source }: MirrorContext,
-  topics: readonly CutoverTopic[],
-): Promise<CutoverTopic[]> {
-  const found = await fetchAuthorizedTopics(source, namesOf(topics))
-  const byName = new Map(
-    found.filter(each => each.partitions.length > 0).map(each => [each.name, each]),
-  )
-  return topics.filter(each => byName.has(each.name) && isSameTopic(each, byName.get(each.name)!))
+export async function stillOnSource(cutover: Cutover): Promise<Cutover> {
+  if (cutover.topics.length === 0) return cutover
+  const found = await fetchAuthorizedTopics(cutover.source.client, namesOf(cutover.topics))
+  const existing = found.filter(each => each.partitions.length > 0)
+  const byName = new Map(existing.map(each => [each.name, each]))
+  return cutover.filter(each => byName.has(each.name) && isSameTopic(each, byName.get(each.name)!))
 }
 
 /** With one fetch buffered for each, this many partitions need a few megabytes. */
@@ -103,24 +83,12 @@ export class Cutover {
   constructor(context: MirrorContext, topics: readonly CutoverTopic[]) {
     this.context = context
     this.topics = topics
-    this.source = new ClusterLogs(
-      context.source,
-      'source',
-      new Map(topics.map(each => [each.name, each.sourceTopicId])),
-    )
-    this.target = new ClusterLogs(
-      context.target,
-      'target',
-      new Map(topics.map(each => [each.name, each.topicId])),
-    )
+    this.source = new ClusterLogs(context.source, 'source', topics)
+    this.target = new ClusterLogs(context.target, 'target', topics)
   }
 
-  restrictTo(topics: readonly Mirror[]): Cutover {
-    const names = new Set(namesOf(topics))
-    return new Cutover(
-      this.context,
-      this.topics.filter(({ name }) => names.has(name)),
-    )
+  filter(predicate: (topic: CutoverTopic) => unknown): Cutover {
+    return new Cutover(this.context, this.topics.filter(predicate))
   }
 
   /** Reports the next step, unless the command was interrupted. */
@@ -134,35 +102,25 @@ export class Cutover {
   }
 
   /** Maps the items with bounded concurrency, and reports the progress. */
-  async flatMap<T, R>(
-    step: string,
-    items: Iterable<T>,
-    map: (item: T) => Promise<readonly R[]>,
-  ): Promise<R[]> {
+  async flatMap<T, R>(step: string, items: Iterable<T>, map: (item: T) => Promise<R | R[]>) {
     const all = [...items]
-    const results: (readonly R[])[] = []
+    const results: (R | R[])[] = []
     for (const chunk of splitIntoChunks(all, concurrentPartitionsMax)) {
       this.progress(`${step}: ${results.length} of ${all.length}`)
       results.push(...(await Promise.all(chunk.map(map))))
     }
-    return results.flat()
+    return results.flat() as R[]
+  }
+
+  /** Refuses with the problems of all items. */
+  async verify<T>(step: string, items: Iterable<T>, find: (item: T) => Promise<string | string[]>) {
+    refuseIfAny(await this.flatMap<T, string>(step, items, find))
   }
 
   /** Changes all topics atomically. Details that `change` omits are kept. */
-  async store(
-    change: (topic: CutoverTopic) => CutoverDetails & { state?: MirrorState },
-  ): Promise<void> {
-    const changes = this.topics.map(topic => {
-      const { state = topic.state, ...details } = change(topic)
-      return {
-        ...topic,
-        ...details,
-        state,
-        details: encodeDetails({ ...decodeDetails(topic.details), ...details }),
-      }
-    })
-    const stored = await alterMirrors(this.context.target, changes)
-    this.topics = changes.map((topic, index) => ({ ...topic, revision: stored[index]!.revision }))
+  async store(change: (topic: CutoverTopic) => TopicChange): Promise<void> {
+    const changes = this.topics.map(topic => withChange(topic, change(topic)))
+    if (changes.length > 0) this.topics = await alterMirrors(this.context.target, changes)
   }
 
   /** Returns the current topics if another command has changed any of them, and otherwise null. */
@@ -177,24 +135,17 @@ export class Cutover {
   async requireOwnership(topics = this.topics): Promise<void> {
     if ((await this.findTakeover(topics)) !== null) throw takenOver()
   }
-
-  /** After a takeover, succeeds only if the other command has done this command's work. */
-  requireFinished(current: readonly CutoverTopic[], state: MirrorState): void {
-    if (current.filter(each => each.state === state).length < this.topics.length) throw takenOver()
-  }
 }
 
-const takenOver = (): CutoverRefusal =>
-  new CutoverRefusal('conflict', [
+export const takenOver = (): Refusal =>
+  new Refusal(
     'Another command has taken over these topics. "trimaran mirror status" shows their state.',
-  ])
+  )
 
 export async function requireConsent(
   { confirm }: CutoverOptions,
   changes: readonly string[],
 ): Promise<void> {
   if (!(await confirm(changes)))
-    throw new CutoverRefusal('declined', [
-      'The source was not changed. To consent without a prompt, add --yes.',
-    ])
+    throw new Refusal('The source was not changed. To consent without a prompt, add --yes.')
 }

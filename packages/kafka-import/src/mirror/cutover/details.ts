@@ -1,5 +1,7 @@
 /** The resume state of `promote` and `back`, which is stored with each topic on the target. */
 import { CliError } from '@trimaran/common/tool'
+import type { MirrorState } from '@trimaran/metadata'
+import type { Mirror } from '../target-state.ts'
 
 const markerBytes = 78
 
@@ -39,7 +41,7 @@ export interface CutoverDetails {
   readonly producer?: { readonly producerId: number; readonly producerEpoch: number } | undefined
 }
 
-export function decodeDetails(details: string): CutoverDetails {
+function decodeDetails(details: string): CutoverDetails {
   try {
     return details === '' ? {} : { ...(JSON.parse(details) as CutoverDetails) }
   } catch {
@@ -47,4 +49,16 @@ export function decodeDetails(details: string): CutoverDetails {
   }
 }
 
-export const encodeDetails = (details: CutoverDetails): string => JSON.stringify(details)
+export type CutoverTopic = Mirror & CutoverDetails
+export type TopicChange = CutoverDetails & { readonly state?: MirrorState }
+
+export const withDetails = (mirror: Mirror): CutoverTopic => ({
+  ...decodeDetails(mirror.details),
+  ...mirror,
+})
+
+/** Details that the change omits are kept, including those that this version does not know. */
+export function withChange(mirror: Mirror, { state = mirror.state, ...change }: TopicChange) {
+  const details = JSON.stringify({ ...decodeDetails(mirror.details), ...change })
+  return { ...mirror, ...change, state, details }
+}

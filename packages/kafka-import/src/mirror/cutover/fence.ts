@@ -1,18 +1,18 @@
 /** Sets and lifts the topic configs that make the source reject records. */
+import { type ItemStatus, retryForwarding } from '@trimaran/admin/client'
 import {
   alterConfigsPerResource,
   type ConfigChange,
   configSources,
-  describeConfigs,
   topicResource,
 } from '@trimaran/admin/configs'
-import { type ItemStatus, retryForwarding } from '@trimaran/admin/client'
 import { formatKafkaError, RetriableError } from '@trimaran/client'
 import { errorCodes } from '@trimaran/protocol'
-import type { ClusterLogs } from './cluster-logs.ts'
-import type { Cutover, CutoverTopic } from './cutover.ts'
-import { type ConfigValue, fenceConfigs } from './details.ts'
-import { refuseIfAny } from './refusal.ts'
+import type { ClusterLogs } from '../cluster-logs.ts'
+import { readConfigs } from '../plan/mirrored-configs.ts'
+import { Refusal, refuseIfAny } from '../refusal.ts'
+import type { Cutover } from './cutover.ts'
+import { type ConfigValue, type CutoverTopic, fenceConfigs } from './details.ts'
 
 export type TopicConfigs = Readonly<Record<string, ConfigValue>>
 /** Config changes by topic name. */
@@ -26,22 +26,21 @@ export const fenceText = Object.entries(fenceConfigs)
   .join(' and ')
 
 /** Waits until all brokers report the same overrides, because any of them may be behind. */
-export function readConfigs(
+export function agreedConfigs(
   source: ClusterLogs,
   keys: readonly string[] = Object.keys(fenceConfigs),
 ): Promise<Map<string, TopicConfigs>> {
   const { client } = source
-  const resources = Array.from(source.topicIds.keys(), topicResource)
+  const topics = [...source.topicIds.keys()]
   return client.retry(async () => {
     const found = new Map<string, TopicConfigs>()
     for (const { nodeId } of (await client.metadata([])).brokers) {
-      for (const result of await describeConfigs(await client.broker(nodeId), resources, {
-        keys,
-      })) {
-        const topic = result.resourceName
-        source.check(`The configs of "${topic}"`, result)
+      const described = await readConfigs(await client.broker(nodeId), topics, keys)
+      for (const topic of topics) {
+        const entries = described.get(topic)
+        if (!entries) throw new Refusal(`The source user needs DESCRIBE_CONFIGS on "${topic}".`)
         const configs = Object.fromEntries(
-          result.configs.map(({ name, value, configSource }) => [
+          entries.map(({ name, value, configSource }) => [
             name,
             { value: value ?? '', isOverride: configSource === configSources.topic },
           ]),
@@ -71,21 +70,17 @@ export function lifting(
   const changes = topics.map(({ name, fence = {} }) => {
     const isSet = (key: string) =>
       current === undefined || overrideOf(current.get(name)?.[key]) === fenceConfigs[key]
-    return [
-      name,
-      Object.keys(fence)
-        .filter(isSet)
-        .map((key): ConfigChange => [key, overrideOf(fence[key])]),
-    ] as const
+    const keys = Object.keys(fence).filter(isSet)
+    return [name, keys.map((key): ConfigChange => [key, overrideOf(fence[key])])] as const
   })
   return new Map(changes.filter(([, keys]) => keys.length > 0))
 }
 
 /** Returns the reasons for which the source rejects the changes. */
-async function alter(
+export async function requestChanges(
   { client }: ClusterLogs,
   changes: Changes,
-  validateOnly: boolean,
+  { validateOnly = false } = {},
 ): Promise<string[]> {
   const alterations = Array.from(changes, ([name, keys]) => [topicResource(name), keys] as const)
   const results = await retryForwarding(client, () =>
@@ -99,13 +94,10 @@ async function alter(
     )
 }
 
-export const validateChanges = (source: ClusterLogs, changes: Changes): Promise<string[]> =>
-  alter(source, changes, true)
-
 /** Returns the topics on which the changes are not in effect. */
 export async function findUnapplied(source: ClusterLogs, changes: Changes): Promise<string[]> {
   if (changes.size === 0) return []
-  const current = await readConfigs(source)
+  const current = await agreedConfigs(source)
   return [...changes]
     .filter(([name, keys]) =>
       keys.some(([key, value]) => overrideOf(current.get(name)?.[key]) !== value),
@@ -121,11 +113,18 @@ export async function applyChanges(cutover: Cutover, changes: Changes): Promise<
   await source.partitions()
   await cutover.requireOwnership()
   cutover.hasAlteredConfigs = true
-  refuseIfAny('notReady', await alter(source, changes, false))
+  refuseIfAny(await requestChanges(source, changes))
   await source.client.retry(async () => {
     const [topic] = await findUnapplied(source, changes)
     if (topic === undefined) return
     await cutover.requireOwnership()
     throw new RetriableError(`The source has not applied the new configs of "${topic}".`, true)
   })
+}
+
+export const setFence = (cutover: Cutover) => applyChanges(cutover, fencing(cutover.topics))
+
+export async function liftFence(cutover: Cutover): Promise<void> {
+  if (cutover.topics.length > 0)
+    await applyChanges(cutover, lifting(cutover.topics, await agreedConfigs(cutover.source)))
 }

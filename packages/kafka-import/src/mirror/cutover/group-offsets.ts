@@ -7,11 +7,17 @@ import { alterShareOffsets, fetchShareOffsets } from '@trimaran/admin/share-offs
 import { hasAllCoordinators } from '@trimaran/admin/transactions'
 import { type AssignedPartition, RetriableError } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { aclOperations, apis } from '@trimaran/protocol'
+import { apis } from '@trimaran/protocol'
+import { type BoundsByName, type ClusterLogs, offsetsTopic } from '../cluster-logs.ts'
+import { Refusal } from '../refusal.ts'
+import {
+  byNameVersions,
+  checkResponse,
+  fetchGroupOffsets,
+  mayDescribeCluster,
+} from '../requests.ts'
 import { commitMirrorOffsets } from '../target-state.ts'
-import { type BoundsByName, type ClusterLogs, offsetsTopic } from './cluster-logs.ts'
 import type { Cutover } from './cutover.ts'
-import { CutoverRefusal } from './refusal.ts'
 
 interface GroupOffset extends AssignedPartition {
   readonly offset: number
@@ -29,60 +35,16 @@ export interface Group {
   readonly otherTopics: readonly string[]
 }
 
-/** The last version of OffsetFetch and OffsetCommit that identifies topics by name. */
-const byNameVersion = 9
-
-/** A negative bit field means that the broker does not report authorized operations. */
-export const isDenied = (operations: number, operation: keyof typeof aclOperations): boolean =>
-  operations >= 0 && (operations & (1 << aclOperations[operation])) === 0
-
 /** ListGroups silently omits unauthorized groups, and those without a coordinator. */
 function listAllGroups({ client, side }: ClusterLogs): Promise<ListedGroup[]> {
   return client.retry(async () => {
-    const broker = await client.anyBroker()
-    // Version 11 of Metadata no longer reports the operations on the cluster.
-    const metadata = await broker.requestUpTo(apis.metadata, 10, {
-      topics: [{ name: offsetsTopic }],
-      allowAutoTopicCreation: false,
-      includeClusterAuthorizedOperations: true,
-    })
-    if (isDenied(metadata.clusterAuthorizedOperations, 'describe'))
-      throw new CutoverRefusal('notReady', [
+    if (!(await mayDescribeCluster(client)))
+      throw new Refusal(
         `Finding all groups requires the DESCRIBE permission on the ${side} cluster.`,
-      ])
-    if (!hasAllCoordinators(metadata))
+      )
+    if (!hasAllCoordinators(await client.metadata([offsetsTopic])))
       throw new RetriableError(`A group coordinator of the ${side} is unavailable.`, true)
     return listGroups(client)
-  })
-}
-
-/** Waits for pending transactional commits to the selected topics, but not to others. */
-function fetchStableOffsets(
-  logs: ClusterLogs,
-  groupId: string,
-  partitions: readonly AssignedPartition[] | null,
-): Promise<GroupOffset[]> {
-  const topics =
-    partitions &&
-    groupByTopic(partitions, each => each.partition).map(each => ({
-      name: each.name,
-      partitionIndexes: each.partitions,
-    }))
-  const request = { groupId, topics, groups: [{ groupId, topics }], requireStable: true }
-  return logs.client.retry(async () => {
-    const coordinator = await logs.client.coordinator(groupId)
-    const response = await coordinator.requestUpTo(apis.offsetFetch, byNameVersion, request)
-    const group = response.groups[0] ?? response
-    logs.check(`The group "${groupId}"`, group)
-    return group.topics.flatMap(({ name: topic, partitions: results }) =>
-      results.flatMap(
-        ({ partitionIndex: partition, committedOffset: offset, metadata, errorCode }) => {
-          if (logs.topicIds.has(topic))
-            logs.check(`The offsets of "${groupId}" for "${topic}"`, { errorCode })
-          return offset < 0 ? [] : [{ topic, partition, offset, metadata: metadata ?? '' }]
-        },
-      ),
-    )
   })
 }
 
@@ -118,33 +80,23 @@ export async function findGroups(
   const isSelected = ({ topic }: AssignedPartition) => logs.topicIds.has(topic)
   const partitions = await logs.partitions()
   const namesPartitions = awaitsFirstCommits && (await mayHavePendingCommits(logs))
-  return cutover.flatMap(
-    'Reading groups',
-    await listAllGroups(logs),
-    async ({ groupId, type, state }) => {
-      const isShare = type.toLowerCase() === 'share'
-      const described = isInactive(state) ? null : await describeGroup(logs.client, groupId)
-      const all = await (isShare
-        ? fetchStartOffsets(logs, groupId)
-        : fetchStableOffsets(logs, groupId, null))
-      const offsets =
-        isShare || !namesPartitions
-          ? all.filter(isSelected)
-          : await fetchStableOffsets(logs, groupId, partitions)
-      if (
-        offsets.length === 0 &&
-        !described?.members.some(each => each.assignment.some(isSelected))
-      )
-        return []
-      const otherTopics = [
-        ...new Set(all.filter(each => !isSelected(each)).map(each => each.topic)),
-      ].sort()
-      const hasMembers = !isInactive(described?.state ?? state)
-      return [
-        { groupId, isShare, hasMembers, offsets: offsets.sort(comparePartitions), otherTopics },
-      ]
-    },
-  )
+  const listed = await listAllGroups(logs)
+  return cutover.flatMap('Reading groups', listed, async (group): Promise<Group[]> => {
+    const { groupId, state } = group
+    const isShare = group.type.toLowerCase() === 'share'
+    const described = isInactive(state) ? null : await describeGroup(logs.client, groupId)
+    const all = await (isShare
+      ? fetchStartOffsets(logs, groupId)
+      : fetchGroupOffsets(logs, groupId, null, isSelected))
+    const own =
+      isShare || !namesPartitions ? all : await fetchGroupOffsets(logs, groupId, partitions)
+    const offsets = own.filter(isSelected).sort(comparePartitions)
+    const isAssigned = described?.members.some(each => each.assignment.some(isSelected))
+    if (offsets.length === 0 && !isAssigned) return []
+    const others = new Set(all.filter(each => !isSelected(each)).map(each => each.topic))
+    const hasMembers = !isInactive(described?.state ?? state)
+    return [{ groupId, isShare, hasMembers, offsets, otherTopics: [...others].sort() }]
+  })
 }
 
 /** A cancelled promotion leaves offsets on the target, which the source may since have deleted. */
@@ -178,10 +130,14 @@ function commitToSource(
   const request = { groupId, generationIdOrMemberEpoch: -1, memberId: '', topics }
   return source.client.retry(async () => {
     const coordinator = await source.client.coordinator(groupId)
-    const response = await coordinator.requestUpTo(apis.offsetCommit, byNameVersion, request)
+    const response = await coordinator.requestUpTo(
+      apis.offsetCommit,
+      byNameVersions.offsets,
+      request,
+    )
     for (const { name, partitions } of response.topics)
       for (const each of partitions)
-        source.check(`Committing the offsets of "${groupId}" for "${name}"`, each)
+        checkResponse(`Committing the offsets of "${groupId}" for "${name}" on the source`, each)
   })
 }
 

@@ -2,10 +2,11 @@
 import { describeGroup } from '@trimaran/admin/groups'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { apis } from '@trimaran/protocol'
-import type { BoundsByName, ClusterLogs } from './cluster-logs.ts'
+import type { BoundsByName, ClusterLogs } from '../cluster-logs.ts'
+import { refuseIfAny } from '../refusal.ts'
+import { requireSameEnds } from './comparison.ts'
 import type { Cutover } from './cutover.ts'
 import { findGroups, type Group } from './group-offsets.ts'
-import { refuseIfAny } from './refusal.ts'
 
 export interface Direction {
   readonly from: ClusterLogs
@@ -64,32 +65,20 @@ async function checkGroup(
   return problems
 }
 
+function* findOpenTransactions(from: ClusterLogs, bounds: BoundsByName) {
+  for (const [name, { stable, end }] of bounds)
+    if (stable < end)
+      yield `${name} has an open transaction at offset ${stable} on the ${from.side}. Stop its producer, and wait until the transaction ends or times out.`
+}
+
 export async function requireQuiescence(cutover: Cutover, direction: Direction): Promise<Snapshot> {
   const { from } = direction
   cutover.progress(`Checking the ${from.side}`)
   const bounds = await from.bounds()
-  refuseIfAny(
-    'notReady',
-    [...bounds]
-      .filter(([, { stable, end }]) => stable < end)
-      .map(
-        ([name, { stable }]) =>
-          `${name} has an open transaction at offset ${stable} on the ${from.side}. Stop its producer, and wait until the transaction ends or times out.`,
-      ),
-  )
+  refuseIfAny(findOpenTransactions(from, bounds))
   const groups = await findGroups(cutover, from)
-  refuseIfAny(
-    'notReady',
-    await cutover.flatMap('Checking groups', groups, group => checkGroup(direction, group, bounds)),
-  )
+  await cutover.verify('Checking groups', groups, group => checkGroup(direction, group, bounds))
   return { bounds, groups }
-}
-
-/** Returns the partitions that have different ends, or are missing from one of the maps. */
-export function differingEnds(a: BoundsByName, b: BoundsByName) {
-  return [...new Set([...a.keys(), ...b.keys()])]
-    .map(name => [name, a.get(name)?.end ?? 'none', b.get(name)?.end ?? 'none'] as const)
-    .filter(([, first, second]) => first !== second)
 }
 
 /** Detects producers, and consumers that commit offsets without joining their group. */
@@ -102,17 +91,9 @@ export async function requireUnchanged(
   const stateOf = ({ groupId, hasMembers, isShare, offsets }: Group) =>
     JSON.stringify([groupId, hasMembers, isShare ? offsets.length : offsets])
   const before = new Set(snapshot.groups.map(stateOf))
-  const changed = (await findGroups(cutover, from, { awaitsFirstCommits: true })).filter(
-    group => !before.has(stateOf(group)),
-  )
-  refuseIfAny('mismatch', [
-    ...changed.map(
-      ({ groupId }) =>
-        `The group "${groupId}" is still active on the ${from.side}. Stop its consumers.`,
-    ),
-    ...differingEnds(snapshot.bounds, await from.bounds()).map(
-      ([name, old, end]) =>
-        `The end offset of ${name} on the ${from.side} changed from ${old} to ${end}. Stop its producers.`,
-    ),
-  ])
+  const groups = await findGroups(cutover, from, { awaitsFirstCommits: true })
+  const active = groups.filter(group => !before.has(stateOf(group))).map(each => each.groupId)
+  const reasons = active.map(id => `The group "${id}" is still active on the ${from.side}.`)
+  refuseIfAny(reasons, 'Stop the consumers.')
+  await requireSameEnds(from, snapshot.bounds, 'Stop the producers.')
 }

@@ -2,12 +2,13 @@
 import { describeMemberships } from '@trimaran/admin/group-members'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { apis, type BatchRules, checkBatches, compressions, errorCodes } from '@trimaran/protocol'
+import { Refusal, refuseIfAny } from '../refusal.ts'
+import { isDenied } from '../requests.ts'
 import type { Cutover } from './cutover.ts'
 import { fenceConfigs, isFence } from './details.ts'
-import { lifting, readConfigs, type TopicConfigs, validateChanges } from './fence.ts'
-import { type Group, isDenied } from './group-offsets.ts'
-import { CutoverRefusal, refuseIfAny } from './refusal.ts'
-import { readTail, type Tail } from './replay.ts'
+import { agreedConfigs, lifting, requestChanges, type TopicConfigs } from './fence.ts'
+import type { Group } from './group-offsets.ts'
+import { mirrorMakerAdvice, readTail, type Tail } from './replay.ts'
 
 const ruleKeys = [
   ...Object.keys(fenceConfigs),
@@ -44,9 +45,9 @@ export async function readSourceRules({
   topics,
   context,
 }: Cutover): Promise<Map<string, BatchRules>> {
-  const current = await readConfigs(source, ruleKeys)
+  const current = await agreedConfigs(source, ruleKeys)
   const changes = lifting(topics, current)
-  const problems = await validateChanges(source, changes)
+  const problems = await requestChanges(source, changes, { validateOnly: true })
   const rules = topics.map(({ name, fence }) => {
     const configs = { ...current.get(name) }
     for (const [key] of changes.get(name) ?? []) configs[key] = fence![key]!
@@ -56,7 +57,7 @@ export async function readSourceRules({
       )
     return [name, rulesOf(configs, context.clock.wallMs())] as const
   })
-  refuseIfAny('notReady', problems)
+  refuseIfAny(problems)
   return new Map(rules)
 }
 
@@ -78,26 +79,19 @@ export async function requireWriteAccess(
     .map(({ name }) => `The replay requires READ and WRITE on the source topic "${name}".`)
   const deniedGroups = await cutover.flatMap('Checking permissions', groups, ({ groupId }) =>
     source.client.retry(async () => {
-      const [group] = await describeMemberships(
-        await source.client.coordinator(groupId),
-        'classic',
-        [groupId],
-        true,
-      )
+      const coordinator = await source.client.coordinator(groupId)
+      const [group] = await describeMemberships(coordinator, 'classic', [groupId], true)
       const isAllowed =
         group?.errorCode !== errorCodes.NONE || !isDenied(group.authorizedOperations, 'read')
       return isAllowed ? [] : [`Copying offsets requires READ on the source group "${groupId}".`]
     }),
   )
-  refuseIfAny('notReady', [...deniedTopics, ...deniedGroups])
+  refuseIfAny([...deniedTopics, ...deniedGroups])
 }
 
 /** Reads all tails, and validates their batches as the source's leaders will. */
-export async function requireReplayable(
-  cutover: Cutover,
-  tails: readonly Tail[],
-  rules: ReadonlyMap<string, BatchRules>,
-): Promise<void> {
+export async function requireReplayable(cutover: Cutover, tails: readonly Tail[]): Promise<void> {
+  const rules = await readSourceRules(cutover)
   const problems: string[] = []
   for (const [index, tail] of tails.entries()) {
     const data = [rules.get(tail.topic)!]
@@ -113,9 +107,9 @@ export async function requireReplayable(
         break
       }
     } catch (error) {
-      if (!(error instanceof CutoverRefusal)) throw error
+      if (!(error instanceof Refusal)) throw error
       problems.push(...error.reasons)
     }
   }
-  refuseIfAny('cannotReplay', problems)
+  refuseIfAny(problems, mirrorMakerAdvice)
 }

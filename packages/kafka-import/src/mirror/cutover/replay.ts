@@ -24,9 +24,11 @@ import {
   updateCrc,
   verifyBatchCrc,
 } from '@trimaran/protocol'
-import type { BoundsByName, ClusterLogs, LogBounds } from './cluster-logs.ts'
-import { concurrentPartitionsMax, type Cutover, type CutoverTopic } from './cutover.ts'
-import { CutoverRefusal, refuseIfAny } from './refusal.ts'
+import type { BoundsByName, ClusterLogs } from '../cluster-logs.ts'
+import { Refusal, refuseIfAny } from '../refusal.ts'
+import { byNameVersions, type LogBounds } from '../requests.ts'
+import { concurrentPartitionsMax, type Cutover } from './cutover.ts'
+import type { CutoverTopic } from './details.ts'
 
 /** The offsets of a partition that the source still lacks. */
 export interface Tail extends AssignedPartition {
@@ -40,8 +42,9 @@ interface TailBatch extends AssignedPartition {
   readonly records: Uint8Array
 }
 
-/** The last version of Produce that identifies topics by name. */
-const produceByNameVersion = 12
+export const mirrorMakerAdvice =
+  'To return with different offsets, use MirrorMaker: see "Return to Apache Kafka" in docs/deploy/migration.md.'
+
 const headerPositions = { producerId: 43, producerEpoch: 51, baseSequence: 53 }
 /** Far below Kafka's default `socket.request.max.bytes` of 100 MiB. */
 const requestBytesMax = 8 * 1024 * 1024
@@ -79,30 +82,30 @@ export async function hasLaterWrites(source: ClusterLogs, topic: CutoverTopic, b
 export async function findTails(cutover: Cutover, bounds: BoundsByName): Promise<Tail[]> {
   const topics = new Map(cutover.topics.map(each => [each.name, each]))
   const sourceBounds = await cutover.source.bounds()
-  const problems = await cutover.flatMap(
-    'Checking the source',
-    sourceBounds,
-    async ([name, each]) => {
-      const topic = topics.get(each.topic)!
-      const end = bounds.get(name)?.end
-      if (end === undefined) return [`The source has moved: ${name} was added there.`]
-      if (each.end > end && each.end === promotionEnd(topic, each.partition))
-        return [`${name} ends at offset ${end} on the target, before its end at the promotion.`]
-      if (await hasOnlyReplayedRecords(cutover.source, topic, each)) return []
-      if (topic.producer !== undefined && each.start === each.end)
-        return [`The source has deleted all records of ${name}, so the replay cannot be verified.`]
-      return [
-        `The source has moved: ${name} ended at offset ${promotionEnd(topic, each.partition)} at the promotion, and now ends at ${each.end}.`,
-      ]
-    },
-  )
+  const findMove = async ([name, each]: [string, LogBounds]): Promise<string[]> => {
+    const topic = topics.get(each.topic)!
+    const end = bounds.get(name)?.end
+    if (end === undefined) return [`The source has moved: ${name} was added there.`]
+    if (each.end > end && each.end === promotionEnd(topic, each.partition))
+      return [`${name} ends at offset ${end} on the target, before its end at the promotion.`]
+    if (await hasOnlyReplayedRecords(cutover.source, topic, each)) return []
+    if (topic.producer !== undefined && each.start === each.end)
+      return [`The source has deleted all records of ${name}, so the replay cannot be verified.`]
+    return [
+      `The source has moved: ${name} ended at offset ${promotionEnd(topic, each.partition)} at the promotion, and now ends at ${each.end}.`,
+    ]
+  }
+  const problems = await cutover.flatMap('Checking the source', sourceBounds, findMove)
   const tails = Array.from(bounds, ([name, { topic, partition, start, end }]) => {
     const from = sourceBounds.get(name)?.end ?? promotionEnd(topics.get(topic)!, partition)
     if (start > from)
       problems.push(`${name} has a gap: the target has deleted offsets ${from} to ${start - 1}.`)
     return { topic, partition, from, to: end }
   })
-  refuseIfAny('cannotReplay', problems)
+  refuseIfAny(problems, mirrorMakerAdvice)
+  const absent = [...bounds.keys()].filter(name => !sourceBounds.has(name))
+  const reasons = absent.map(name => `The partition ${name} does not exist on the source.`)
+  refuseIfAny(reasons, 'Add the partitions there with "trimaran topics alter TOPIC --partitions".')
   return tails.filter(({ from, to }) => from < to)
 }
 
@@ -121,7 +124,7 @@ function toProduced(batch: Uint8Array): Uint8Array {
 export async function* readTail(target: ClusterLogs, tail: Tail): AsyncGenerator<TailBatch, void> {
   const { topic, partition } = tail
   const name = toPartitionName(tail)
-  const gap = (text: string) => new CutoverRefusal('cannotReplay', [`${name} has a gap: ${text}.`])
+  const gap = (text: string) => new Refusal(`${name} has a gap: ${text}.`, mirrorMakerAdvice)
   let offset = tail.from
   for await (const batch of target.batches(tail, tail.from, tail.to)) {
     if (!verifyBatchCrc(batch, 0, batch.length))
@@ -170,7 +173,7 @@ async function produce(source: ClusterLogs, batches: readonly TailBatch[]): Prom
     const request = { transactionalId: null, acks: -1, timeoutMs: adminTimeoutMs, topicData }
     const { responses } = await leader.requestUpTo(
       apis.produce,
-      produceByNameVersion,
+      byNameVersions.produce,
       request,
       responseTimeoutMs,
     )
@@ -183,24 +186,17 @@ async function produce(source: ClusterLogs, batches: readonly TailBatch[]): Prom
             true,
           )
         const isInSequence = !sequenceErrors.includes(each.errorCode)
-        return {
-          ...each,
-          topic,
-          partition: each.index,
-          isInSequence,
-          errorCode: isInSequence ? each.errorCode : errorCodes.NONE,
-        }
+        const errorCode = isInSequence ? each.errorCode : errorCodes.NONE
+        return { ...each, topic, partition: each.index, isInSequence, errorCode }
       }),
     )
   })
-  refuseIfAny(
-    'cannotReplay',
-    results.flatMap((result, index) => {
-      const { offset } = batches[index]!
-      if (!result.isInSequence || result.baseOffset === offset) return []
-      return `The source has moved during the replay: it stored offset ${offset} of ${toPartitionName(result)} at ${result.baseOffset}.`
-    }),
-  )
+  const displaced = results.flatMap((result, index) => {
+    const { offset } = batches[index]!
+    if (!result.isInSequence || result.baseOffset === offset) return []
+    return `The source has moved during the replay: it stored offset ${offset} of ${toPartitionName(result)} at ${result.baseOffset}.`
+  })
+  refuseIfAny(displaced, mirrorMakerAdvice)
   return results.every(each => each.isInSequence)
 }
 
@@ -238,9 +234,7 @@ export async function replay(cutover: Cutover, bounds: BoundsByName): Promise<vo
     const tails = await findTails(cutover, bounds)
     if (tails.length === 0) return
     if (recordCountOf(tails) >= remaining)
-      throw new CutoverRefusal('cannotReplay', [
-        'The source rejects the sequence numbers of the replay.',
-      ])
+      throw new Refusal('The source rejects the sequence numbers of the replay.', mirrorMakerAdvice)
     remaining = recordCountOf(tails)
     await cutover.requireOwnership()
     await replayTails(cutover, tails)

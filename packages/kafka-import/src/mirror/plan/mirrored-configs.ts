@@ -1,5 +1,4 @@
 /** Reads topic configs, and decides which of the source's become overrides on the target. */
-import { retryUnlessSuccess } from '@trimaran/admin/client'
 import {
   type ConfigChange,
   configSources,
@@ -12,6 +11,7 @@ import { topicConfigs } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { checkConfig } from '../../config-rules.ts'
 import { fenceConfigs, isFence } from '../cutover/details.ts'
+import { checkResponse } from '../requests.ts'
 
 interface ConfigEntry {
   readonly name: string
@@ -90,14 +90,15 @@ export const topicsPerRequest = 100
 
 /** Omits the topics whose configs the user may not describe. Call it within `retry`. */
 export async function readConfigs(
-  client: ClusterClient,
+  client: Pick<ClusterClient, 'request'>,
   topics: readonly string[],
+  keys: readonly string[] | null = null,
 ): Promise<Map<string, Configs>> {
   const found = new Map<string, Configs>()
   for (const chunk of splitIntoChunks(topics, topicsPerRequest))
-    for (const result of await describeConfigs(client, chunk.map(topicResource))) {
+    for (const result of await describeConfigs(client, chunk.map(topicResource), { keys })) {
       if (result.errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED) continue
-      retryUnlessSuccess(result)
+      checkResponse(`The configs of "${result.resourceName}"`, result)
       found.set(result.resourceName, result.configs)
     }
   return found

@@ -1,9 +1,11 @@
 import type { MirrorContext } from '../context.ts'
+import { listNames, namesOf, planError, type PlanIssue, promotionError } from '../refusal.ts'
+import { listTopics } from '../requests.ts'
+import { requireSchemaAccess, type SchemaCheck } from '../schemas.ts'
 import { describeMirrors } from '../target-state.ts'
 import { decidePlan, type PlannedTopic, type PlanOptions } from './decision.ts'
-import { listNames, planError, type PlanIssue } from './plan-issues.ts'
 import { isCopying, selectTopics } from './selection.ts'
-import { listTopics, readSource } from './source-facts.ts'
+import { readSource } from './source-facts.ts'
 import { findTargetProblem, readTarget } from './target-facts.ts'
 
 export type { PlanOptions }
@@ -14,6 +16,7 @@ export interface MirrorPlan {
   readonly topics: readonly PlannedTopic[]
   /** The source's other topics, apart from internal and promoted ones. */
   readonly skippedTopics: readonly string[]
+  readonly schemas: SchemaCheck['counts'] | null
   readonly issues: readonly PlanIssue[]
 }
 
@@ -27,30 +30,43 @@ export async function planMirror(
     withPermissions: true,
   })
   const targetClusterId = (await target.metadata([])).clusterId ?? ''
-  const empty = { sourceClusterId, targetClusterId, topics: [], skippedTopics: [] }
+  const empty = { sourceClusterId, targetClusterId, topics: [], skippedTopics: [], schemas: null }
   if (sourceClusterId === targetClusterId) {
     const message = `The source and the target have the same cluster ID, ${sourceClusterId}. Check --source and --bootstrap-server, or give a new target another ID.`
-    return { ...empty, issues: [planError('sameCluster', message)] }
+    return { ...empty, issues: [planError(message)] }
   }
   const problem = await findTargetProblem(target)
-  if (problem !== null) return { ...empty, issues: [planError('target', problem)] }
+  if (problem !== null) return { ...empty, issues: [planError(problem)] }
   const mirrors = (await describeMirrors(target)).filter(
     each => each.sourceClusterId === sourceClusterId,
   )
+  requireSchemaAccess(options, mirrors)
   const { names, skipped, issues } = selectTopics([...available.values()], mirrors, options)
   const missing = mirrors.filter(each => isCopying(each) && !available.has(each.name))
   if (missing.length > 0)
     issues.push(
-      planError(
-        'recreatedTopic',
-        `${listNames(missing.map(each => each.name))}: The topic was deleted on the source, or the source user lacks DESCRIBE on it. The target keeps its copy until you delete it.`,
+      promotionError(
+        `${listNames(namesOf(missing))}: The topic was deleted on the source, or the source user lacks DESCRIBE on it. The target keeps its copy until you delete it.`,
       ),
     )
   const sourceFacts = await readSource(
     context,
     names.flatMap(name => available.get(name) ?? []),
   )
-  const targetFacts = await readTarget(target, names, options.replicationFactor)
+  const targetFacts = await readTarget(target, names)
   const decision = decidePlan(sourceClusterId, sourceFacts, targetFacts, options)
-  return { ...empty, ...decision, skippedTopics: skipped, issues: [...issues, ...decision.issues] }
+  const schemas = await options.schemas?.check()
+  issues.push(...decision.issues, ...(schemas?.issues ?? []))
+  return { ...empty, ...decision, skippedTopics: skipped, schemas: schemas?.counts ?? null, issues }
+}
+
+export function describeOmissions({ topics, skippedTopics }: MirrorPlan): string[] {
+  const dropped = topics.flatMap(({ name, droppedKeys }) => droppedKeys.map(key => ({ name, key })))
+  const lines = Array.from(
+    Map.groupBy(dropped, each => each.key),
+    ([key, uses]) => `Config ${key} is not copied: ${listNames(namesOf(uses))}.`,
+  )
+  return skippedTopics.length === 0
+    ? lines
+    : [`Topics not selected: ${listNames(skippedTopics)}.`, ...lines]
 }

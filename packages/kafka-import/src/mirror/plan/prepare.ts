@@ -9,17 +9,17 @@ import { createPartitions, createTopics } from '@trimaran/admin/topics'
 import { type ClusterClient, RetriableError } from '@trimaran/client'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
+import { namesOf, Refusal, refuseIfBlocked } from '../refusal.ts'
+import { listTopics } from '../requests.ts'
 import { describeMirrors, startMirrors } from '../target-state.ts'
 import { isSameTopic, type PlannedTopic } from './decision.ts'
 import { diffConfigs, readConfigs, topicsPerRequest } from './mirrored-configs.ts'
-import { planError, PlanRejectedError, rejectIfBlocked } from './plan-issues.ts'
 import type { MirrorPlan } from './plan.ts'
-import { listTopics } from './source-facts.ts'
 
-/** @throws PlanRejectedError */
+/** @throws Refusal */
 export async function prepareTarget(context: MirrorContext, plan: MirrorPlan): Promise<void> {
   const { target, signal, onEvent } = context
-  rejectIfBlocked(plan.issues)
+  refuseIfBlocked(plan.issues, context)
   const missing = plan.topics.filter(({ action }) => action === 'create')
   let createdCount = 0
   for (const chunk of splitIntoChunks(missing, topicsPerRequest)) {
@@ -30,11 +30,7 @@ export async function prepareTarget(context: MirrorContext, plan: MirrorPlan): P
   }
   const added = plan.topics.filter(({ action }) => action !== 'resume')
   if (added.length > 0) await start(target, plan.sourceClusterId, added)
-  const { changes, problems } = await syncTopics(
-    context,
-    plan.topics.map(({ name }) => name),
-  )
-  for (const message of changes) onEvent({ kind: 'info', message })
+  const problems = await syncTopics(context, namesOf(plan.topics))
   for (const message of problems) onEvent({ kind: 'warning', message })
 }
 
@@ -60,15 +56,8 @@ async function start(
     return planned.map(({ name, sourceTopicId }) => {
       const topic = existing.get(name)
       if (topic === undefined) throw new RetriableError(`${name} is missing on the target.`, true)
-      const { topicId, partitions } = topic
-      return {
-        name,
-        topicId,
-        partitionCount: partitions.length,
-        sourceClusterId,
-        sourceTopicId,
-        details: '',
-      }
+      const ids = { topicId: topic.topicId, sourceClusterId, sourceTopicId }
+      return { name, ...ids, partitionCount: topic.partitions.length, details: '' }
     })
   })
   const other = (await startMirrors(target, topics)).find(
@@ -76,24 +65,24 @@ async function start(
   )
   if (other === undefined) return
   const message = `Another command has made ${other.name} a mirror of cluster ${other.sourceClusterId}. Mirror one source at a time.`
-  throw new PlanRejectedError([planError('severalSources', message)])
+  throw new Refusal(message)
 }
 
 /**
  * Applies the source's config changes and added partitions to the topics that are mirroring, and
- * describes them. Skips deleted and recreated source topics, which the copier reports.
+ * returns any problems. Skips deleted and recreated source topics, which the copier reports.
  */
 export async function syncTopics(
   context: MirrorContext,
   topics: readonly string[],
-): Promise<{ changes: string[]; problems: string[] }> {
-  const { target } = context
-  const changes: string[] = []
+): Promise<string[]> {
+  const { target, onEvent } = context
   return target.retry(async () => {
     const problems: string[] = []
     const record = (change: string, results: readonly ItemStatus[]): void => {
       const failed = results.find(({ errorCode }) => errorCode !== errorCodes.NONE)
-      if (failed === undefined) changes.push(`Changed ${change}, as on the source.`)
+      if (failed === undefined)
+        onEvent({ kind: 'info', message: `Changed ${change}, as on the source.` })
       else if (errorInfo(failed.errorCode).retriable) retryUnlessSuccess(failed)
       else
         problems.push(`Cannot change ${change} on the target: ${new ResponseError(failed).message}`)
@@ -120,7 +109,7 @@ export async function syncTopics(
       const text = diff.changes.map(([key, value]) => `${key}=${value ?? '(default)'}`).join(', ')
       record(`${name} to ${text}`, await alterConfigs(target, [topicResource(name)], diff.changes))
     }
-    return { changes, problems }
+    return problems
   })
 }
 

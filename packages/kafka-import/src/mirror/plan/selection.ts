@@ -1,6 +1,6 @@
 /** Decides which of the source's topics are mirrored. */
+import { namesOf, planError, type PlanIssue, planWarning } from '../refusal.ts'
 import type { Mirror } from '../target-state.ts'
-import { planError, type PlanIssue, planWarning } from './plan-issues.ts'
 
 export interface TopicPatterns {
   /**
@@ -33,7 +33,7 @@ export function selectTopics(
   const finished = new Set(mirrors.filter(each => !isCopying(each)).map(({ name }) => name))
   const isInternal = (name: string): boolean => internal.has(name) || brokerTopic.test(name)
   const internal = new Set(available.filter(each => each.isInternal).map(({ name }) => name))
-  const all = available.map(({ name }) => name).toSorted()
+  const all = namesOf(available).toSorted()
   const isSelected = (name: string): boolean => {
     if (isInternal(name) || exclude.some(pattern => matchesTopic(pattern, name))) return false
     if (topics.includes(name)) return true
@@ -44,35 +44,20 @@ export function selectTopics(
   const names = all.filter(isSelected)
   const skipped = all.filter(name => !isSelected(name) && !isInternal(name) && !finished.has(name))
   const isUnmatched = (pattern: string): boolean => !all.some(name => matchesTopic(pattern, name))
-  const issues = topics.flatMap(pattern =>
-    isInternal(pattern)
-      ? planError(
-          'internalTopic',
-          `${pattern} is an internal topic, whose records are valid only on the source. Remove it from --topic; the promotion copies group offsets.`,
-        )
-      : isUnmatched(pattern)
-        ? unmatchedPattern(pattern)
-        : [],
-  )
-  if (names.length === 0 && issues.length === 0)
-    issues.push(
-      planError(
-        'selection',
-        'No topics are selected. Check --topic, --exclude, and that the source user has DESCRIBE on the topics.',
-      ),
+  const errors = topics.flatMap(pattern => {
+    if (isInternal(pattern))
+      return `${pattern} is an internal topic, whose records are valid only on the source. Remove it from --topic; the promotion copies group offsets.`
+    if (!isUnmatched(pattern)) return []
+    if (/[=:>]/.test(pattern))
+      return `"${pattern}" is not a topic name. A mirror cannot rename topics, because stored offsets refer to them by name. Keep the name, or use MirrorMaker.`
+    return `No topic on the source matches "${pattern}". Specify one name, or a prefix that ends in *, and check that the source user has DESCRIBE on it.`
+  })
+  if (names.length === 0 && errors.length === 0)
+    errors.push(
+      'No topics are selected. Check --topic, --exclude, and that the source user has DESCRIBE on the topics.',
     )
+  const issues = errors.map(planError)
   for (const pattern of exclude.filter(isUnmatched))
-    issues.push(planWarning('selection', `--exclude ${pattern} matches no topic.`))
+    issues.push(planWarning(`--exclude ${pattern} matches no topic.`))
   return { names, skipped, issues }
 }
-
-const unmatchedPattern = (pattern: string): PlanIssue =>
-  /[=:>]/.test(pattern)
-    ? planError(
-        'renaming',
-        `"${pattern}" is not a topic name. A mirror cannot rename topics, because stored offsets refer to them by name. Keep the name, or use MirrorMaker.`,
-      )
-    : planError(
-        'selection',
-        `No topic on the source matches "${pattern}". Specify one name, or a prefix that ends in *, and check that the source user has DESCRIBE on it.`,
-      )

@@ -10,8 +10,10 @@ import {
 import { RequestRound, splitIntoChunks } from '@trimaran/admin/request-round'
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { partitionName, toPartitionName } from '@trimaran/client/partition-name'
-import { aclOperations, apis, errorCodes, MAGIC, MAGIC_OFFSET } from '@trimaran/protocol'
+import { errorCodes, MAGIC, MAGIC_OFFSET } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
+import { namesOf } from '../refusal.ts'
+import { isDenied, mayDescribeCluster } from '../requests.ts'
 import { type Configs, readConfigs } from './mirrored-configs.ts'
 
 /** `unknown` if the leader did not return the first batch. */
@@ -44,30 +46,12 @@ const brokerTimeoutMs = 10_000
 /** Each response holds a whole batch, usually of at most 1 MB. */
 const concurrentFetchesMax = 8
 
-/** A negative bit field means that the broker does not report permissions. */
-const allows = (operations: number, operation: number): boolean =>
-  operations < 0 || (operations & (1 << operation)) !== 0
-
-/** Lists all topics, because naming one could create it on a source with auto-creation. */
-export async function listTopics(client: ClusterClient, { withPermissions = false } = {}) {
-  // This waits for a broker that has loaded the metadata.
-  await client.metadata([])
-  const { clusterId, topics } = await client.request(apis.metadata, {
-    topics: null,
-    includeTopicAuthorizedOperations: withPermissions,
-  })
-  return {
-    clusterId: clusterId ?? '',
-    topics: new Map(topics.map(each => [each.name ?? '', { ...each, name: each.name ?? '' }])),
-  }
-}
-
 export async function readSource(
   context: MirrorContext,
   selected: readonly (TopicMetadata & { readonly name: string })[],
 ): Promise<SourceFacts> {
   const { source } = context
-  const names = selected.map(({ name }) => name)
+  const names = namesOf(selected)
   const configs = await source.retry(() => readConfigs(source, names))
   const round = new RequestRound(source, brokerTimeoutMs)
   const { groups, loading } = await describeAllGroups(round)
@@ -80,7 +64,7 @@ export async function readSource(
     replicationFactor: Math.min(...partitions.map(each => each.replicaNodes.length)),
     hasLeaderEpochs: partitions.every(each => each.leaderEpoch >= 0 || each.leaderId < 0),
     configs: configs.get(name) ?? null,
-    mayAlterConfigs: allows(topicAuthorizedOperations, aclOperations.alterConfigs),
+    mayAlterConfigs: !isDenied(topicAuthorizedOperations, 'alterConfigs'),
     firstBatches: partitions.map((_, index) => logs.get(partitionName(name, index)) ?? 'unknown'),
   }))
   return {
@@ -135,13 +119,4 @@ async function readGroupConfigs(source: ClusterClient, groups: readonly GroupWit
       return [resourceName, errorCode === errorCodes.NONE ? settings : null]
     }),
   )
-}
-
-async function mayDescribeCluster(source: ClusterClient): Promise<boolean> {
-  const request = { topics: [], includeClusterAuthorizedOperations: true }
-  // Later versions of Metadata lack the field, and not every service has DescribeCluster.
-  const response = await source.retry(async () =>
-    (await source.anyBroker()).requestUpTo(apis.metadata, 10, request),
-  )
-  return allows(response.clusterAuthorizedOperations, aclOperations.describe)
 }

@@ -1,15 +1,17 @@
 /** Reads what the plan needs to know about the target. */
 import { ResponseError } from '@trimaran/admin/client'
 import { logOffsets } from '@trimaran/admin/log-offsets'
+import { partitionsOfTopics } from '@trimaran/admin/partitions'
 import { registeredBrokers } from '@trimaran/admin/query-all-nodes'
 import { splitIntoChunks } from '@trimaran/admin/request-round'
 import { createTopics } from '@trimaran/admin/topics'
 import { ClientError, type ClusterClient, latest, RetriableError } from '@trimaran/client'
 import { partitionName } from '@trimaran/client/partition-name'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
+import { namesOf } from '../refusal.ts'
+import { listTopics } from '../requests.ts'
 import { alterMirrors, describeMirrors, type Mirror } from '../target-state.ts'
 import { type Configs, readConfigs, topicsPerRequest } from './mirrored-configs.ts'
-import { listTopics } from './source-facts.ts'
 
 /** An existing topic, or the defaults that a new one would get. */
 export interface TargetTopic {
@@ -38,27 +40,16 @@ export async function findTargetProblem(target: ClusterClient): Promise<string |
   }
 }
 
-export const readTarget = (
-  target: ClusterClient,
-  names: readonly string[],
-  replicationFactor: number | undefined,
-): Promise<TargetFacts> =>
+export const readTarget = (target: ClusterClient, names: readonly string[]): Promise<TargetFacts> =>
   target.retry(async () => {
     const all = (await listTopics(target)).topics
     const missing = names.filter(name => !all.has(name))
-    const topics = await validateCreation(target, missing, replicationFactor)
+    const topics = await validateCreation(target, missing)
     const existing = names.flatMap(name => all.get(name) ?? [])
-    const configs = await readConfigs(
-      target,
-      existing.map(({ name }) => name),
-    )
+    const configs = await readConfigs(target, namesOf(existing))
     // An offline partition of a mirror must not keep the others from resuming.
     const mirrored = new Set((await describeMirrors(target)).map(({ name }) => name))
-    const ordinary = existing
-      .filter(({ name }) => !mirrored.has(name))
-      .flatMap(({ name, partitions }) =>
-        partitions.map((_, partition) => ({ topic: name, partition })),
-      )
+    const ordinary = partitionsOfTopics(existing.filter(({ name }) => !mirrored.has(name)))
     const ends = await logOffsets(target, ordinary, latest)
     for (const { name, partitions } of existing)
       topics.set(name, {
@@ -76,11 +67,10 @@ export const readTarget = (
 async function validateCreation(
   target: ClusterClient,
   names: readonly string[],
-  replicationFactor: number | undefined,
 ): Promise<Map<string, TargetTopic>> {
   const topics = new Map<string, TargetTopic>()
   for (const chunk of splitIntoChunks(names, topicsPerRequest)) {
-    const requested = chunk.map(name => ({ name, partitions: 1, replicationFactor }))
+    const requested = chunk.map(name => ({ name, partitions: 1 }))
     for (const result of await createTopics(target, requested, { validateOnly: true })) {
       const { errorCode } = result
       const creationError = errorCode === errorCodes.NONE ? null : new ResponseError(result).message

@@ -3,25 +3,22 @@
  * registry. The mode itself then marks unfinished work, so any later pass can restore it. On
  * the way back, the source's owner may have set the mode, so a pass ends only what it began.
  */
-import { rejectIfBlocked } from '@trimaran/kafka-import/mirror/plan/plan-issues'
-import { type Inventory, nullIfDeleted, registryErrorCode } from './inventory.ts'
+import { refuseIfBlocked } from '@trimaran/kafka-import/mirror/refusal'
+import { nullIfDeleted, registryErrorCode } from './inventory.ts'
 import { inImportMode, planSchemas, type SchemaCopy, type SchemaPlan } from './schema-plan.ts'
 
 /** A concurrent pass has ended IMPORT mode, or has not yet deleted a referring version. */
 const concurrentErrorCodes = new Set<unknown>([42_205, 42_206])
 const attemptsMax = 3
 
-export const countChanges = ({ imports, softDeletes, configs }: SchemaPlan): number =>
-  imports.length + softDeletes.length + configs.length
-
 /**
  * Runs one pass, and returns the plan that it applied.
- * @throws PlanRejectedError before any change, if the registries conflict
+ * @throws Refusal before any change, if the registries conflict
  */
-export async function copySchemas(copy: SchemaCopy, previous?: Inventory): Promise<SchemaPlan> {
+export async function copySchemas(copy: SchemaCopy): Promise<SchemaPlan> {
   for (let attempt = 1; ; attempt++) {
-    const plan = await planSchemas(copy, previous)
-    rejectIfBlocked(plan.issues)
+    const plan = await planSchemas(copy)
+    refuseIfBlocked(plan.issues)
     try {
       await applyPlan(copy, plan)
       return plan

@@ -39,10 +39,8 @@ export async function forEachSubject<T>(
     await Promise.all(chunk.map(read))
 }
 
-/** Does not fetch the versions in `known` again. */
 export async function readInventory(
   registry: RegistryClient,
-  known: Inventory['versions'],
   onProgress: (message: string) => void,
 ): Promise<Inventory> {
   const versions = new Map<string, ExportedVersion & { isDeleted: boolean }>()
@@ -53,9 +51,8 @@ export async function readInventory(
     const all = await registry.versions(subject, { deleted: true }).catch(nullIfDeleted)
     const live = new Set(await registry.versions(subject, { deleted: false }).catch(nullIfDeleted))
     for (const version of all ?? []) {
-      const name = versionName({ subject, version })
-      const found = known.get(name) ?? (await registry.exportVersion(subject, version))
-      versions.set(name, { ...found, isDeleted: !live.has(version) })
+      const found = await registry.exportVersion(subject, version)
+      versions.set(versionName({ subject, version }), { ...found, isDeleted: !live.has(version) })
     }
     configs.set(subject, await registry.config(subject))
     onProgress(`Read ${configs.size - 1} of ${subjects.length} subjects.`)

@@ -2,8 +2,7 @@
 import { sleepFor } from '@trimaran/common'
 import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
 import type { MirrorContext } from '@trimaran/kafka-import/mirror/context'
-import { rejectIfBlocked } from '@trimaran/kafka-import/mirror/plan/plan-issues'
-import { includesSchemas, recordSchemaCopy } from '@trimaran/kafka-import/mirror/plan/schema-record'
+import type { SchemaAccess } from '@trimaran/kafka-import/mirror/schemas'
 import {
   httpTransport,
   RegistryClient,
@@ -20,8 +19,8 @@ import {
   urlsInProperties,
 } from '../../../schemas/registry-selection.ts'
 import { sourceProperties } from '../connect.ts'
-import { copySchemas, countChanges } from './copy-schemas.ts'
-import { planSchemas, type SchemaCopy, type SchemaPlan } from './schema-plan.ts'
+import { copySchemas } from './copy-schemas.ts'
+import { planSchemas, type SchemaCopy } from './schema-plan.ts'
 
 type Options = SourceOptions & SchemaOptions
 
@@ -86,42 +85,17 @@ function throwAsCliError(error: unknown): never {
   throw new CliError(`Cannot copy the schemas: ${error.message}.`, exitCode)
 }
 
-/** Returns null if no source registry is configured. */
-export async function checkSchemas(options: Options, context: MirrorContext) {
-  const copy = await connect(options, context)
-  return copy && planSchemas(copy).catch(throwAsCliError)
-}
-
-/**
- * Returns a function that runs one pass and resolves to its number of changes, or null if no source
- * registry is configured. The direction `back` only adds missing versions to the source's registry.
- */
-export async function schemaCopier(
+/** On the way back, the copy only adds missing versions to the source's registry. */
+export async function connectSchemas(
   options: Options,
   context: MirrorContext,
-  direction: 'forward' | 'back' = 'forward',
-): Promise<((pass?: { checkOnly?: boolean }) => Promise<number>) | null> {
-  const forward = await connect(options, context)
-  if (forward === null) {
-    if (options.skipSchemas === true || !(await includesSchemas(context))) return null
-    throw new UsageError(
-      'This migration includes schemas, and the newest ones would be left behind. Specify --source-registry and --registry, or pass --skip-schemas.',
-    )
-  }
-  if (direction === 'forward') await recordSchemaCopy(context)
-  const reversed = { ...forward, from: forward.to, to: forward.from, isAddOnly: true }
-  const copy = direction === 'forward' ? forward : reversed
-  const reported = new Set<string>()
-  let last: SchemaPlan | undefined
-  return async ({ checkOnly = false } = {}) => {
-    const plan = checkOnly
-      ? await planSchemas(copy).catch(throwAsCliError)
-      : (last = await copySchemas(copy, last?.inventory).catch(throwAsCliError))
-    rejectIfBlocked(plan.issues)
-    for (const { message } of plan.issues) {
-      if (!reported.has(message)) context.onEvent({ kind: 'warning', message })
-      reported.add(message)
-    }
-    return countChanges(plan)
+  { isBack = false } = {},
+): Promise<SchemaAccess['schemas']> {
+  const found = await connect(options, context)
+  if (found === null) return undefined
+  const copy = isBack ? { ...found, from: found.to, to: found.from, isAddOnly: true } : found
+  return {
+    check: () => planSchemas(copy).catch(throwAsCliError),
+    copy: () => copySchemas(copy).catch(throwAsCliError),
   }
 }

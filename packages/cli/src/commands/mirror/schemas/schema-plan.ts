@@ -5,7 +5,8 @@ import {
   planError,
   type PlanIssue,
   planWarning,
-} from '@trimaran/kafka-import/mirror/plan/plan-issues'
+} from '@trimaran/kafka-import/mirror/refusal'
+import type { SchemaCheck } from '@trimaran/kafka-import/mirror/schemas'
 import type { ExportedVersion, RegistryClient } from '@trimaran/registry/rest-client'
 import {
   forEachSubject,
@@ -23,15 +24,13 @@ export interface SchemaCopy {
   readonly onProgress: (message: string) => void
 }
 
-export interface SchemaPlan {
-  readonly inventory: Inventory
+export interface SchemaPlan extends SchemaCheck {
   /** Referenced versions come first in `imports`, and last in `softDeletes`. */
   readonly imports: readonly ExportedVersion[]
   readonly softDeletes: readonly ExportedVersion[]
   readonly configs: readonly (readonly [subject: string | null, config: RegistryConfig])[]
   /** The destination's own mode of each subject. */
   readonly modes: ReadonlyMap<string | null, string | null>
-  readonly issues: readonly PlanIssue[]
 }
 
 const copiedSettings = new Set([
@@ -41,14 +40,11 @@ const copiedSettings = new Set([
   'validateNewSchemas',
 ])
 
-export async function planSchemas(copy: SchemaCopy, previous?: Inventory): Promise<SchemaPlan> {
+export async function planSchemas(copy: SchemaCopy): Promise<SchemaPlan> {
   const { from, to, isAddOnly = false, onProgress } = copy
-  const existing = await readInventory(to, new Map(), onProgress)
-  // A permanent deletion frees a version number, so never import a schema from an earlier pass.
-  const copied = [...(previous?.versions ?? [])].filter(
-    ([name, { id }]) => existing.versions.get(name)?.id === id,
-  )
-  const inventory = await readInventory(from, new Map(copied), onProgress)
+  const existing = await readInventory(to, onProgress)
+  const inventory = await readInventory(from, onProgress)
+  const versionCount = inventory.versions.size
   const scopes = [...inventory.configs.keys()]
   const qualified = scopes.flatMap(subject => /^:(\.[^:]+):/.exec(subject ?? '')?.[1] ?? [])
   const contexts = [...new Set([...(await from.contexts()), ...qualified])].filter(
@@ -57,14 +53,9 @@ export async function planSchemas(copy: SchemaCopy, previous?: Inventory): Promi
   const modes = new Map<string | null, string | null>()
   if (contexts.length > 0) {
     const message = `The registry has the contexts ${listNames(contexts)}, whose schema IDs overlap. Trimaran has no contexts, so keep using that registry, and pass --skip-schemas.`
-    return {
-      inventory,
-      imports: [],
-      softDeletes: [],
-      configs: [],
-      modes,
-      issues: [planError('schemas', message)],
-    }
+    const counts = { versionCount, missingVersionCount: 0, changedSettingCount: 0 }
+    const issues = [planError(message)]
+    return { counts, imports: [], softDeletes: [], configs: [], modes, issues }
   }
   await forEachSubject(scopes, async scope => modes.set(scope, await to.setting('mode', scope)))
   const issues = await findConflicts(copy, inventory, existing)
@@ -80,7 +71,6 @@ export async function planSchemas(copy: SchemaCopy, previous?: Inventory): Promi
   if (changed.length > 0 && readOnly.length > 0)
     issues.push(
       planError(
-        'schemas',
         `The destination registry is read-only for ${listNames(readOnly.map(scopeName))}. Set the mode to READWRITE.`,
       ),
     )
@@ -88,11 +78,15 @@ export async function planSchemas(copy: SchemaCopy, previous?: Inventory): Promi
   if (isAddOnly && importing !== '')
     issues.push(
       planWarning(
-        'schemas',
         `These subjects stay in IMPORT mode on the source, and reject new schemas: ${importing}. If an interrupted mirror back has set that mode, set it to READWRITE.`,
       ),
     )
-  return { inventory, imports, softDeletes, configs, modes, issues }
+  const counts = {
+    versionCount,
+    missingVersionCount: imports.length,
+    changedSettingCount: configs.length,
+  }
+  return { counts, imports, softDeletes, configs, modes, issues }
 }
 
 export const inImportMode = (modes: SchemaPlan['modes']): string[] =>
@@ -124,7 +118,7 @@ async function findConflicts(
       conflicts.push(`ID ${id} of ${name} also belongs to a different schema in ${owner.subject}`)
   }
   const message = `Schema IDs conflict, so records would be decoded with the wrong schema: ${listNames(conflicts)}. Copy to an empty registry, or keep using the current one and pass --skip-schemas.`
-  return conflicts.length === 0 ? [] : [planError('schemas', message)]
+  return conflicts.length === 0 ? [] : [planError(message)]
 }
 
 /** Returns the names of the versions and of all that they reference, dependencies first. */
@@ -163,7 +157,6 @@ function planVersions(
     if (version === undefined) {
       issues.push(
         planError(
-          'schemas',
           `A schema references ${name}, which the registry does not list. Check that its user may read all subjects, and try again.`,
         ),
       )
@@ -174,7 +167,7 @@ function planVersions(
     if (current === undefined || (current.isDeleted && !version.isDeleted)) imports.push(version)
     if (!version.isDeleted || current?.isDeleted === true) continue
     if (isAddOnly || needed.has(name))
-      issues.push(planWarning('schemas', `The soft-deleted ${name} is copied as a live version.`))
+      issues.push(planWarning(`The soft-deleted ${name} is copied as a live version.`))
     else softDeletes.push(version)
   }
   return { imports, softDeletes: softDeletes.toReversed() }
@@ -200,12 +193,7 @@ function planConfigs(
       .map(key => `${key} of ${scopeName(scope)}`),
   )
   if (dropped.length > 0)
-    issues.push(
-      planWarning(
-        'schemas',
-        `Unsupported registry settings are not copied: ${listNames(dropped)}.`,
-      ),
-    )
+    issues.push(planWarning(`Unsupported registry settings are not copied: ${listNames(dropped)}.`))
   return [...inventory.configs.keys()]
     .filter(scope => !isDeepStrictEqual(comparable(inventory, scope), comparable(existing, scope)))
     .map(scope => [scope, own(inventory, scope)])

@@ -1,39 +1,39 @@
 /** Reads the selected topics on either cluster, with requests that any Kafka broker supports. */
-import { adminTimeoutMs, type ResponseStatus } from '@trimaran/admin/client'
-import { comparePartitions, groupByTopic } from '@trimaran/admin/partitions'
+import type { ResponseStatus } from '@trimaran/admin/client'
+import { comparePartitions } from '@trimaran/admin/partitions'
 import {
   type AssignedPartition,
-  ClientError,
   type ClusterClient,
-  earliest,
-  formatKafkaError,
   type KafkaConnection,
-  latest,
   type Metadata,
   RetriableError,
 } from '@trimaran/client'
 import { decodeFetchedRecords } from '@trimaran/client/fetched-records'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { zeroUuid } from '@trimaran/common'
-import { apis, errorCodes, errorInfo, forEachBatch } from '@trimaran/protocol'
-import { CutoverRefusal } from './refusal.ts'
+import { apis, errorCodes, forEachBatch } from '@trimaran/protocol'
+import { Refusal } from './refusal.ts'
+import {
+  byPartition,
+  checkResponse,
+  type LogBounds,
+  type PartitionAtEpoch,
+  requestBounds,
+  requestEpochEnds,
+  requestRecords,
+  type Side,
+} from './requests.ts'
+import type { Mirror } from './target-state.ts'
 
-export interface LogBounds extends AssignedPartition {
-  readonly start: number
-  /** The last stable offset. It is below `end` while a transaction is open. */
-  readonly stable: number
-  readonly end: number
-}
 export type BoundsByName = ReadonlyMap<string, LogBounds>
 
-interface Leader extends AssignedPartition {
+interface Leader extends PartitionAtEpoch {
+  readonly topicId: string
   readonly leaderId: number
-  readonly leaderEpoch: number
 }
 
-/** The last version of Fetch that identifies topics by name. */
-const fetchByNameVersion = 12
 const fetchBytesMax = 256 * 1024
+const fetchLimits = { maxWaitMs: 2000, maxBytes: fetchBytesMax, partitionMaxBytes: fetchBytesMax }
 
 export const offsetsTopic = '__consumer_offsets'
 
@@ -48,28 +48,16 @@ const leadershipOf = ({ brokers, topics }: Metadata): string =>
 
 export class ClusterLogs {
   readonly client: ClusterClient
-  readonly side: 'source' | 'target'
+  readonly side: Side
   /** The expected ID of each topic, by name. It is zero if the source had no topic IDs. */
   readonly topicIds: ReadonlyMap<string, string>
   #leaders: Promise<Map<string, Leader>> | null = null
 
-  constructor(
-    client: ClusterClient,
-    side: 'source' | 'target',
-    topicIds: ReadonlyMap<string, string>,
-  ) {
+  constructor(client: ClusterClient, side: Side, mirrors: readonly Mirror[]) {
     this.client = client
     this.side = side
-    this.topicIds = topicIds
-  }
-
-  /** Throws an error that `client.retry` repeats if the error code is retriable. */
-  check(subject: string, { errorCode, errorMessage }: ResponseStatus): void {
-    if (errorCode === errorCodes.NONE) return
-    const message = `${subject} on the ${this.side}: ${formatKafkaError(errorCode, errorMessage)}`
-    throw errorInfo(errorCode).retriable
-      ? new RetriableError(message, true)
-      : new ClientError(message)
+    const key = side === 'source' ? 'sourceTopicId' : 'topicId'
+    this.topicIds = new Map(mirrors.map(each => [each.name, each[key]]))
   }
 
   /**
@@ -107,19 +95,18 @@ export class ClusterLogs {
           `The topic "${topic}" does not exist on the ${this.side}. Select the other topics with --topic.`,
           true,
         )
-      this.check(`The topic "${topic}"`, { errorCode })
+      checkResponse(`The topic "${topic}" on the ${this.side}`, { errorCode })
       if (![topicId, zeroUuid].includes(this.topicIds.get(topic)!))
-        throw new CutoverRefusal('mismatch', [
-          `The topic "${topic}" was recreated on the ${this.side}.`,
-        ])
+        throw new Refusal(`The topic "${topic}" was recreated on the ${this.side}.`)
       return partitions.map(({ partitionIndex: partition, leaderId, leaderEpoch }) => ({
         topic,
         partition,
         leaderId,
-        leaderEpoch,
+        topicId,
+        currentLeaderEpoch: leaderEpoch,
       }))
     })
-    return new Map(leaders.sort(comparePartitions).map(each => [toPartitionName(each), each]))
+    return byPartition(leaders.sort(comparePartitions))
   }
 
   /** Returns the current partitions. Fails if a topic was deleted or recreated. */
@@ -134,24 +121,21 @@ export class ClusterLogs {
     send: (leader: KafkaConnection, partitions: (P & Leader)[]) => Promise<readonly R[]>,
   ): Promise<R[]> {
     const results = new Map<string, R>()
+    const unavailable = { errorCode: errorCodes.LEADER_NOT_AVAILABLE }
     const pending = () =>
       partitions.filter(each => results.get(toPartitionName(each))?.errorCode !== errorCodes.NONE)
     await this.client.retry(async () => {
       try {
         const leaders = await (this.#leaders ??= this.#findLeaders())
-        const located = pending().map(each => ({
-          ...each,
-          leaderId: -1,
-          leaderEpoch: -1,
-          ...leaders.get(toPartitionName(each)),
-        }))
-        for (const [leaderId, led] of Map.groupBy(located, each => each.leaderId)) {
-          if (leaderId < 0) continue
+        const located = pending().flatMap(each => {
+          const leader = leaders.get(toPartitionName(each))
+          return leader === undefined || leader.leaderId < 0 ? [] : [{ ...each, ...leader }]
+        })
+        for (const [leaderId, led] of Map.groupBy(located, each => each.leaderId))
           for (const result of await send(await this.client.broker(leaderId), led))
             results.set(toPartitionName(result), result)
-        }
         for (const name of pending().map(toPartitionName))
-          this.check(name, results.get(name) ?? { errorCode: errorCodes.LEADER_NOT_AVAILABLE })
+          checkResponse(`${name} on the ${this.side}`, results.get(name) ?? unavailable)
       } catch (error) {
         this.#leaders = null
         throw error
@@ -160,97 +144,37 @@ export class ClusterLogs {
     return partitions.map(each => results.get(toPartitionName(each)) as R)
   }
 
-  #listOffsets(partitions: readonly AssignedPartition[], timestamp: number, isolationLevel = 0) {
-    return this.requestLeaders(partitions, async (leader, led) => {
-      const topics = groupByTopic(led, each => ({
-        partitionIndex: each.partition,
-        currentLeaderEpoch: each.leaderEpoch,
-        timestamp,
-      }))
-      const request = { replicaId: -1, isolationLevel, topics, timeoutMs: adminTimeoutMs }
-      return (await leader.request(apis.listOffsets, request)).topics.flatMap(topic =>
-        topic.partitions.map(each => ({
-          ...each,
-          topic: topic.name,
-          partition: each.partitionIndex,
-        })),
-      )
-    })
-  }
-
-  /** The current leader epoch ends at the log end offset, which ListOffsets hides from clients. */
-  #logEnds(partitions: readonly AssignedPartition[]) {
-    return this.requestLeaders(partitions, async (leader, led) => {
-      if (leader.versionOf(apis.offsetForLeaderEpoch) === null)
-        return led.map(({ topic, partition }) => ({
-          topic,
-          partition,
-          errorCode: errorCodes.NONE as number,
-          endOffset: -1,
-        }))
-      const topics = groupByTopic(led, each => ({
-        ...each,
-        currentLeaderEpoch: each.leaderEpoch,
-      })).map(each => ({ ...each, topic: each.name }))
-      const response = await leader.request(apis.offsetForLeaderEpoch, { replicaId: -1, topics })
-      return response.topics.flatMap(each =>
-        each.partitions.map(end => ({ ...end, topic: each.topic })),
-      )
-    })
-  }
-
   /**
    * The ends include every record that was appended before this call. Those acknowledged with
    * acks=1 can be above the high watermark, so it waits for their replication.
    */
   async bounds(): Promise<BoundsByName> {
-    const partitions = await this.partitions()
-    const starts = await this.#listOffsets(partitions, earliest)
-    const ends = await this.client.retry(async () => {
-      const logEnds = await this.#logEnds(partitions)
-      const found = await this.#listOffsets(partitions, latest)
-      const behind = found.find(({ offset }, index) => offset < logEnds[index]!.endOffset)
-      if (behind === undefined) return found
-      throw new RetriableError(
-        `${toPartitionName(behind)} has unreplicated records on the ${this.side}. Stop its producers, and check its replicas.`,
-        true,
-      )
+    const found = await this.requestLeaders(await this.partitions(), async (leader, led) => {
+      // The current leader epoch ends at the log end offset, which ListOffsets hides from clients.
+      const epochs = led.map(each => ({ ...each, leaderEpoch: each.currentLeaderEpoch }))
+      const logEnds = await requestEpochEnds(leader, epochs)
+      const bounds = byPartition(await requestBounds(leader, led))
+      for (const [name, logEnd] of byPartition(logEnds)) {
+        checkResponse(`${name} on the ${this.side}`, logEnd)
+        const { errorCode, end } = bounds.get(name)!
+        if (errorCode !== errorCodes.NONE || end >= logEnd.endOffset) continue
+        const message = `${name} has unreplicated records on the ${this.side}. Stop its producers, and check its replicas.`
+        throw new RetriableError(message, true)
+      }
+      return [...bounds.values()]
     })
-    const stable = await this.#listOffsets(partitions, latest, 1)
-    return new Map(
-      ends.map(({ topic, partition, offset: end }, index) => [
-        toPartitionName({ topic, partition }),
-        { topic, partition, start: starts[index]!.offset, stable: stable[index]!.offset, end },
-      ]),
-    )
+    return byPartition(found)
   }
 
   async #fetch({ topic, partition }: AssignedPartition, fetchOffset: number) {
-    const [fetched] = await this.requestLeaders([{ topic, partition }], async (leader, led) => {
-      const partitions = led.map(each => ({
-        partition,
-        currentLeaderEpoch: each.leaderEpoch,
-        fetchOffset,
-        partitionMaxBytes: fetchBytesMax,
-      }))
-      const { responses } = await leader.requestUpTo(apis.fetch, fetchByNameVersion, {
-        maxWaitMs: 2000,
-        minBytes: 1,
-        maxBytes: fetchBytesMax,
-        isolationLevel: 1,
-        topics: [{ topic, partitions }],
-      })
-      return (responses[0]?.partitions ?? []).map(each => {
+    const fetches = [{ topic, partition, fetchOffset }]
+    const [fetched] = await this.requestLeaders(fetches, async (leader, led) =>
+      (await requestRecords(leader, led, fetchLimits)).map(each => {
         // A new leader's high watermark can be too low at first, which must not look like a gap.
         const isBehind = each.errorCode === errorCodes.NONE && each.lastStableOffset <= fetchOffset
-        return {
-          ...each,
-          topic,
-          partition,
-          errorCode: isBehind ? errorCodes.OFFSET_NOT_AVAILABLE : each.errorCode,
-        }
-      })
-    })
+        return isBehind ? { ...each, errorCode: errorCodes.OFFSET_NOT_AVAILABLE } : each
+      }),
+    )
     return { bytes: fetched!.records ?? new Uint8Array(), aborted: fetched!.abortedTransactions }
   }
 

@@ -1,0 +1,67 @@
+/** The outline of a cutover in either direction. `promote` and `back` supply its steps. */
+import type { MirrorState } from '@trimaran/metadata'
+import type { MirrorContext } from '../context.ts'
+import { namesOf, refuseIfBlocked } from '../refusal.ts'
+import type { Side } from '../requests.ts'
+import { requireSchemaAccess } from '../schemas.ts'
+import type { Mirror } from '../target-state.ts'
+import { Cutover, type CutoverOptions, selectMirrors, takenOver } from './cutover.ts'
+import { requireQuiescence, requireUnchanged, type Snapshot } from './quiescence.ts'
+
+export interface Procedure {
+  readonly from: Side
+  readonly to: Side
+  /** The states of the topics that can be selected, including the final one. */
+  readonly states: readonly MirrorState[]
+  readonly finalState: MirrorState
+  /** The states in which a topic's applications already use the destination. */
+  readonly arrivedStates: readonly MirrorState[]
+  checkSelection?(cutover: Cutover, all: readonly Mirror[], options: CutoverOptions): Promise<void>
+  /** Checks what it can, requests consent, and makes the cluster that is left reject writes. */
+  blockWrites(cutover: Cutover, snapshot: Snapshot, options: CutoverOptions): Promise<void>
+  /** Copies records, group offsets and schemas. */
+  transfer(cutover: Cutover, snapshot: Snapshot, options: CutoverOptions): Promise<void>
+  commit(cutover: Cutover, snapshot: Snapshot): Promise<void>
+  /** Runs after a failure, if the command still owns the topics. */
+  abandon(cutover: Cutover): Promise<void> | void
+  /** After a takeover, this command's config change may have overwritten that of the other one. */
+  repairFence(current: Cutover): Promise<void>
+}
+
+/**
+ * Returns the selected topics, including those that had already moved, and the groups whose offsets
+ * this command copied.
+ */
+export async function cutOver(context: MirrorContext, options: CutoverOptions, steps: Procedure) {
+  const { all, selected } = await selectMirrors(context, options, steps.states)
+  requireSchemaAccess(options, all)
+  const cutover = selected.filter(each => each.state !== steps.finalState)
+  await steps.checkSelection?.(cutover, all, options)
+  const result = { topics: namesOf(selected.topics), groups: [] as string[] }
+  if (cutover.topics.length === 0) return result
+  const arrived = new Set(namesOf(all.filter(each => steps.arrivedStates.includes(each.state))))
+  const mayLeave = (topic: string) => options.allowsSplitGroups === true || arrived.has(topic)
+  const direction = { from: cutover[steps.from], to: cutover[steps.to], mayLeave }
+  try {
+    // Most refusals occur in this first pass, while the source is untouched.
+    const first = await requireQuiescence(cutover, direction)
+    refuseIfBlocked((await options.schemas?.check())?.issues ?? [], context)
+    await steps.blockWrites(cutover, first, options)
+    const snapshot = await requireQuiescence(cutover, direction)
+    await steps.transfer(cutover, snapshot, options)
+    await requireUnchanged(cutover, direction, snapshot)
+    await steps.commit(cutover, snapshot)
+    return { ...result, groups: snapshot.groups.map(each => each.groupId) }
+  } catch (error) {
+    const current = await cutover.findTakeover()
+    if (current === null) {
+      await steps.abandon(cutover)
+      throw error
+    }
+    if (cutover.hasAlteredConfigs) await steps.repairFence(new Cutover(context, current))
+    // This succeeds only if the other command has done this command's work.
+    const finished = current.filter(each => each.state === steps.finalState)
+    if (finished.length < cutover.topics.length) throw takenOver()
+    return result
+  }
+}

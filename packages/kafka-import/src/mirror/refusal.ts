@@ -1,0 +1,56 @@
+/** How the mirror's commands report that they will not proceed. */
+import { printable } from '@trimaran/common/printable'
+import { CliError } from '@trimaran/common/tool'
+import type { ImportIssue } from '../issues.ts'
+import type { MirrorContext } from './context.ts'
+
+/** One cause often affects every partition, and the first reasons should stay on the screen. */
+const printedReasonsMax = 20
+const listedNamesMax = 10
+
+export class Refusal extends CliError {
+  readonly reasons: readonly string[]
+
+  constructor(reason: string | readonly string[], advice?: string) {
+    const reasons = [reason].flat()
+    const lines = reasons.slice(0, printedReasonsMax).map(each => printable(each))
+    if (reasons.length > lines.length) lines.push(`… and ${reasons.length - lines.length} more.`)
+    super(lines.concat(advice ?? []).join('\n'))
+    this.reasons = reasons
+  }
+}
+
+export function refuseIfAny(reasons: Iterable<string>, advice?: string): void {
+  const all = [...reasons]
+  if (all.length > 0) throw new Refusal(all, advice)
+}
+
+export interface PlanIssue extends ImportIssue {
+  /**
+   * The copy can start despite some errors: share groups need to be drained only for the promotion,
+   * and the copier stops just the partitions of a recreated topic.
+   */
+  readonly blocksCopy: boolean
+}
+
+const issueOf =
+  (level: PlanIssue['level'], blocksCopy: boolean) =>
+  (message: string): PlanIssue => ({ level, blocksCopy, message })
+
+export const planError = issueOf('error', true)
+export const promotionError = issueOf('error', false)
+export const planWarning = issueOf('warning', false)
+
+/** Reports the other issues as warnings, if there is a context. */
+export function refuseIfBlocked(issues: readonly PlanIssue[], context?: MirrorContext): void {
+  for (const { blocksCopy, message } of issues)
+    if (!blocksCopy) context?.onEvent({ kind: 'warning', message })
+  refuseIfAny(issues.filter(each => each.blocksCopy).map(each => each.message))
+}
+
+export function listNames(names: readonly string[]): string {
+  const omitted = names.length - listedNamesMax
+  return names.slice(0, listedNamesMax).join(', ') + (omitted > 0 ? ` and ${omitted} more` : '')
+}
+
+export const namesOf = (items: readonly { name: string }[]) => items.map(({ name }) => name)

@@ -1,0 +1,38 @@
+/**
+ * Schemas are copied when `run` starts and at a cutover. The target records that a migration
+ * includes them, or a command without the registry options would leave the newest ones behind.
+ */
+import { UsageError } from '@trimaran/common/tool'
+import type { MirrorContext } from './context.ts'
+import { withChange, withDetails } from './cutover/details.ts'
+import type { PlanIssue } from './refusal.ts'
+import { alterMirrors, describeMirrors, type Mirror, retryConflicts } from './target-state.ts'
+
+export interface SchemaCheck {
+  readonly issues: readonly PlanIssue[]
+  readonly counts: Record<'versionCount' | 'missingVersionCount' | 'changedSettingCount', number>
+}
+
+export interface SchemaAccess {
+  /** Copies in the direction of the command. `check` writes nothing. */
+  readonly schemas?: { check(): Promise<SchemaCheck>; copy(): Promise<unknown> } | undefined
+  readonly skipSchemas?: boolean | undefined
+}
+
+export function requireSchemaAccess(options: SchemaAccess, mirrors: readonly Mirror[]): void {
+  if (options.schemas !== undefined || options.skipSchemas === true) return
+  if (mirrors.some(each => withDetails(each).copiesSchemas))
+    throw new UsageError(
+      'This migration includes schemas, and the newest ones would be left behind. Specify --source-registry and --registry, or pass --skip-schemas.',
+    )
+}
+
+/** The new revision also stops a running promotion that would skip the schemas. */
+export const recordSchemaCopy = ({ target }: MirrorContext, clusterId: string): Promise<void> =>
+  retryConflicts(target, async () => {
+    const changes = (await describeMirrors(target))
+      .filter(each => each.sourceClusterId === clusterId && each.state === 'mirroring')
+      .filter(each => !withDetails(each).copiesSchemas)
+      .map(each => withChange(each, { copiesSchemas: true }))
+    if (changes.length > 0) await alterMirrors(target, changes)
+  })
