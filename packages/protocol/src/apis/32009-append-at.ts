@@ -1,4 +1,16 @@
-import { api, array, boolean, int16, int32, int64, nullable, records, string, struct, uuid } from '../schema.ts'
+import {
+  api,
+  array,
+  boolean,
+  int16,
+  int32,
+  int64,
+  nullable,
+  records,
+  string,
+  struct,
+  uuid,
+} from '../schema.ts'
 
 /**
  * AppendAt, a private API, appends batches to a mirror at the offsets in their headers, with
