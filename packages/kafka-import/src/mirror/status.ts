@@ -36,7 +36,7 @@ export interface TopicStatus extends Pick<Mirror, 'name' | 'state'> {
   readonly partitions: readonly PartitionStatus[]
 }
 
-export interface MirrorStatus {
+interface MirrorStatus {
   readonly topics: readonly TopicStatus[]
   /** The sum of the known lags. */
   readonly lag: number

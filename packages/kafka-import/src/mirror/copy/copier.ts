@@ -105,8 +105,9 @@ export class Copier {
   }
 
   /**
-   * Returns true once the partitions that have not stopped are at these ends, and fails if none gets
-   * closer in time. A timeout also covers permanent causes that have a retriable error code.
+   * Returns true once the partitions that have not stopped are at these ends, and fails if none
+   * advances in time. A timeout also covers permanent causes that have a retriable error code.
+   * With `needsError`, the timeout runs only while a request is failing.
    */
   hasReached(
     endOf: (copy: PartitionCopy) => number,

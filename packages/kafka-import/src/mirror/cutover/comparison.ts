@@ -34,7 +34,7 @@ async function lastRecords(
 
 /**
  * Each cluster compacts on its own schedule, and only the source removes tombstones. If the user
- * has accepted missed tombstones, the copy of a compacted topic also has keys that the source lacks.
+ * has accepted missed tombstones, a compacted topic's copy also has keys that the source lacks.
  */
 function findDifference(
   source: readonly Fingerprint[],

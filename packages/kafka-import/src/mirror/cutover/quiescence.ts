@@ -8,7 +8,7 @@ import { requireSameEnds } from './comparison.ts'
 import type { Cutover } from './cutover.ts'
 import { findGroups, type Group } from './group-offsets.ts'
 
-export interface Direction {
+interface Direction {
   readonly from: ClusterLogs
   readonly to: ClusterLogs
   /** Whether a moving group may also have offsets for this topic, which is not selected. */

@@ -67,7 +67,7 @@ async function hasOnlyReplayedRecords(
   return producerId === topic.producer?.producerId && lastSequence === sequenceAfter(0, count - 1)
 }
 
-/** The fence admits transaction markers, and a cancelled `back` leaves its records on the source. */
+/** The fence admits transaction markers, and a cancelled `back` leaves records on the source. */
 export async function hasLaterWrites(source: ClusterLogs, topic: CutoverTopic, bounds: LogBounds) {
   let { end } = bounds
   const from = Math.max(bounds.start, promotionEnd(topic, bounds.partition))
