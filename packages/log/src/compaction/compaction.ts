@@ -1,6 +1,5 @@
 import { type Offset, type ProducerId, totalLength } from '@trimaran/common'
 import { BATCH_OVERHEAD, type BatchHeader, readBatchHeader } from '@trimaran/protocol'
-import type { LogConfig } from '../config.ts'
 import { failDirectoryOnError, type LogState } from '../log-state.ts'
 import type { SnapshotContent } from '../producers/snapshots.ts'
 import type { IndexEntries } from '../segment/index-entries.ts'
@@ -14,7 +13,6 @@ import {
 } from '../segment/reading.ts'
 import { compactedBatchesMax, relativeOffsetMax } from '../segment/offset-index.ts'
 import type { Segment } from '../segment/segment.ts'
-import type { Segments } from '../segment/segments.ts'
 import { readAbortedEntry, appendAbortedEntry } from '../segment/transaction-index.ts'
 import {
   type BatchKeys,
@@ -34,6 +32,7 @@ import {
   type ScannedKeys,
   type SegmentRules,
 } from './compaction-filter.ts'
+import type { CompactionLimits, CompactionPlan } from './compaction-plan.ts'
 import { OffsetMap } from './offset-map.ts'
 
 /** Log bytes read per step. At about 100 MB/s, decoding them occupies a thread for 10 ms. */
@@ -58,89 +57,6 @@ export interface CompactionPass {
 
 /** A generator that yields disk reads and jobs, and `undefined` at the end of each step. */
 type Steps<T> = Generator<DiskRead | undefined, T, unknown>
-
-interface CompactionLimits {
-  readonly config: LogConfig
-  /**
-   * Only records below this offset are compacted. They are replicated, and their transactions are
-   * complete.
-   */
-  readonly stableOffset: Offset
-  readonly nowWallMs: number
-  /** True if every replica has the tombstones and markers, so that expired ones can be removed. */
-  readonly canRemoveTombstones: boolean
-}
-
-export function compactionLimits(
-  { producers }: LogState,
-  highWatermark: Offset,
-  options: Omit<CompactionLimits, 'stableOffset'>,
-): CompactionLimits {
-  // Open transactions below the log start offset count too, because a power loss can move the start
-  // offset back.
-  const firstUnstable = producers.firstUnstableOffset(highWatermark)
-  return { ...options, stableOffset: Math.min(highWatermark, firstUnstable ?? highWatermark) }
-}
-
-/**
- * The first `count` segments will be compacted. The records below `dirtyFrom` were compacted by an
- * earlier pass.
- */
-interface CompactionPlan {
-  readonly count: number
-  readonly dirtyFrom: Offset
-}
-
-/**
- * Plans a pass over the cleanable sealed segments. Returns null if too little of the log is dirty.
- */
-export function* planCompaction(
-  state: LogState,
-  limits: CompactionLimits,
-  includeCleanLog = false,
-): ReadTask<CompactionPlan | null> {
-  const { segments } = state
-  const { config } = limits
-  let count = 0
-  let cleanBytes = 0
-  let dirtyBytes = 0
-  let isOverdue = false
-  const dirtyFrom = Math.max(state.firstDirtyOffset, segments.first.baseOffset)
-  while (count < segments.all.length - 1) {
-    const segment = segments.at(count)
-    const end = segments.endOffset(count, Infinity)
-    if (end > limits.stableOffset) break
-    if (yield* isWithinMinCompactionLag(segments, segment, limits)) break
-    if (end <= dirtyFrom) cleanBytes += segment.sizeBytes
-    else {
-      dirtyBytes += segment.sizeBytes
-      isOverdue ||= yield* exceedsMaxCompactionLag(segment, limits)
-    }
-    count++
-  }
-  if (dirtyBytes === 0) return includeCleanLog && cleanBytes > 0 ? { count, dirtyFrom } : null
-  const meetsDirtyRatio = dirtyBytes >= config.minCleanableDirtyRatio * (cleanBytes + dirtyBytes)
-  if (!meetsDirtyRatio && !isOverdue) return null
-  return { count, dirtyFrom }
-}
-
-function* isWithinMinCompactionLag(
-  segments: Segments,
-  segment: Segment,
-  { config, nowWallMs }: CompactionLimits,
-): ReadTask<boolean> {
-  if (config.minCompactionLagMs <= 0 || segment.isEmpty) return false
-  return (yield* segments.largestTimestampMs(segment)) > nowWallMs - config.minCompactionLagMs
-}
-
-function* exceedsMaxCompactionLag(
-  segment: Segment,
-  { config, nowWallMs }: CompactionLimits,
-): ReadTask<boolean> {
-  if (config.maxCompactionLagMs >= nowWallMs || segment.isEmpty) return false
-  const firstMs = yield* segment.readFirstTimestampMs()
-  return firstMs !== null && firstMs > 0 && nowWallMs - firstMs > config.maxCompactionLagMs
-}
 
 /**
  * One compaction pass over a log. It records the newest offset of each key in the dirty section,

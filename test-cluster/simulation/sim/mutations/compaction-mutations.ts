@@ -3,6 +3,7 @@ import { at, type Mutation } from './mutation.ts'
 const log = at('log/src/partition-log.ts')
 const recovery = at('log/src/recovery/recovery.ts')
 const compaction = at('log/src/compaction/compaction.ts')
+const plan = at('log/src/compaction/compaction-plan.ts')
 const filter = at('log/src/compaction/compaction-filter.ts')
 
 /** These mutations break compaction and the opening of compacted logs. */
@@ -24,7 +25,7 @@ export const compactionMutations = {
   B13: {
     row: 'B13',
     rule: 'compaction lets uncommitted records supersede committed ones (KAFKA-13194)',
-    edits: [compaction('    if (end > limits.stableOffset) break\n', '')],
+    edits: [plan('    if (end > limits.stableOffset) break\n', '')],
   },
   B39: {
     row: 'B39',
