@@ -627,10 +627,6 @@ importers:
       '@trimaran/storage':
         specifier: workspace:*
         version: link:../storage
-    devDependencies:
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
 
   packages/kafka-scripts:
     dependencies:

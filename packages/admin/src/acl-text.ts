@@ -22,7 +22,7 @@ export interface ResourceOptions {
   readonly cluster?: boolean
 }
 
-export const codeName = (codes: Readonly<Record<string, number>>, code: number): string =>
+const codeName = (codes: Readonly<Record<string, number>>, code: number): string =>
   aclCodeName(codes, code).toLowerCase().replaceAll('_', '-')
 
 export const formatOperation = (code: number): string => codeName(aclOperations, code)

@@ -20,7 +20,7 @@ import type { Destination } from './destination.ts'
 /** A batch is encoded on the event loop, which takes a few milliseconds at these sizes. */
 const batchRecordsMax = 500
 const batchTargetBytes = 256 * 1024
-/** How long a read waits for a download from tiered storage, or for a new leader's high watermark. */
+/** How long a read waits for a tiered storage download, or for a new leader's high watermark. */
 const readWaitMs = 500
 
 export interface Source {
