@@ -355,9 +355,9 @@ test('DeleteGroups deletes groups, and OffsetDelete single offsets', async () =>
     groupsNames: ['simple', 'g', 'nobody', 'g'],
   })
   expect(results).toEqual([
-    { groupId: 'simple', errorCode: errorCodes.NONE },
-    { groupId: 'g', errorCode: errorCodes.NON_EMPTY_GROUP },
-    { groupId: 'nobody', errorCode: errorCodes.GROUP_ID_NOT_FOUND },
+    { groupId: 'simple', errorCode: errorCodes.NONE, errorMessage: null },
+    { groupId: 'g', errorCode: errorCodes.NON_EMPTY_GROUP, errorMessage: null },
+    { groupId: 'nobody', errorCode: errorCodes.GROUP_ID_NOT_FOUND, errorMessage: null },
   ])
 })
 
