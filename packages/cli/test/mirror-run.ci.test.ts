@@ -4,11 +4,16 @@ import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { startCluster } from 'trimaran'
 import { expect, onTestFinished, test } from 'vitest'
 
-test('mirror run and status fail for a stopped partition, and print a fix that works', async () => {
+async function startClusters() {
   const [from, to] = await Promise.all([startCluster({ nodes: 1 }), startCluster({ nodes: 1 })])
   onTestFinished(async () => void (await Promise.all([from.stop(), to.stop()])))
   const mirror = (line: string) =>
     command(`mirror ${line} --source ${from.bootstrapServers} -b ${to.bootstrapServers}`)
+  return { from, mirror }
+}
+
+test('mirror run and status fail for a stopped partition, and print a fix that works', async () => {
+  const { from, mirror } = await startClusters()
   await from.createTopic({ name: 'orders', partitions: 1, records: [{ value: 'a' }] })
   const first = await mirror('run --until-caught-up --json')
   expect([first.code, JSON.parse(first.stdout).outcome]).toEqual([0, 'caught-up'])
@@ -24,4 +29,35 @@ test('mirror run and status fail for a stopped partition, and print a fix that w
     code: 0,
     stdout: expect.stringMatching(/orders +mirroring +0 +0 of 1/),
   })
+}, 60_000)
+
+test('commands in the wrong order name the next step, and omit no topic silently', async () => {
+  const { from, mirror } = await startClusters()
+  async function expectOutput(line: string, code: number, pattern: RegExp) {
+    const result = await mirror(line)
+    expect
+      .soft([result.code, result.stderr + result.stdout], line)
+      .toEqual([code, expect.stringMatching(pattern)])
+  }
+  for (const name of ['shop.a', 'other']) await from.createTopic({ name, partitions: 1 })
+  const run = 'run -t shop.* --until-caught-up'
+  await expectOutput('promote', 1, /no mirror.*--source.*mirror run/)
+  await expectOutput(`${run} --accept-gap typo`, 2, /matches no mirrored partition/)
+  await expectOutput('status', 0, /has no mirrors/)
+  await expectOutput(run, 0, /caught up/)
+  await expectOutput('status -t shop.*', 0, /shop.a +mirroring/)
+  await expectOutput('status -t other*', 1, /no mirror of other/)
+  await expectOutput('back', 1, /is mirroring.*promote --cancel/)
+  await expectOutput('promote -y', 0, /Promoted 1 topic/)
+  await expectOutput('promote -y', 0, /already promoted/)
+  await expectOutput('promote --cancel', 1, /is promoted.*mirror back/)
+  await expectOutput(run, 1, /already promoted/)
+  await expectOutput('back -y', 0, /Returned 1 topic/)
+  await expectOutput('promote', 1, /is returned.*delete it on the target/)
+
+  await from.createTopic({ name: 'shop.b', partitions: 1 })
+  await expectOutput(run, 0, /warning: shop.a: .*delete it on the target/)
+  await from.createTopic({ name: 'shop.c', partitions: 1 })
+  await expectOutput('promote -t shop.*', 1, /stay on the source: shop.a, shop.c\./)
+  await expectOutput('promote', 1, /stay on the source: other, shop.a, shop.c\./)
 }, 60_000)

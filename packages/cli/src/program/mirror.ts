@@ -48,7 +48,7 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
   defineCommand('status', {
     description: 'show the lag, stopped partitions, and writes to the source after the promotion',
     options: {
-      '-t, --topic <name>': repeatable('a topic; without it, all mirrors'),
+      '-t, --topic <name>': repeatable('a topic, or a prefix that ends in *; without it, all'),
       ...mirrorOptions,
     },
     examples: ['trimaran mirror status --source old:9092 -b new:9092'],

@@ -57,10 +57,10 @@ export async function runMirror(context: MirrorContext, options: RunOptions): Pr
   const { bytesPerSecond, untilCaughtUp = false, schemas } = options
   const plan = await planMirror(context, options)
   for (const message of describeOmissions(plan)) context.onEvent({ kind: 'info', message })
+  const gaps = new Set(options.acceptedGaps)
+  if (!plan.issues.some(each => each.blocksCopy)) requireKnownPartitions(plan, gaps)
   await prepareTarget(context, plan)
   const topics = namesOf(plan.topics)
-  const gaps = new Set(options.acceptedGaps)
-  requireKnownPartitions(plan, gaps)
   if (schemas !== undefined) await recordSchemaCopy(context, plan.sourceClusterId)
   await schemas?.copy()
   const copier = new Copier(context, {
@@ -70,9 +70,6 @@ export async function runMirror(context: MirrorContext, options: RunOptions): Pr
   })
   const outcome = await copier.run(() => outcomeOf(copier, untilCaughtUp))
   if (outcome === 'caught-up' || outcome === 'promoted') requireAllMirrors(copier, topics)
-  return {
-    outcome: outcome ?? 'interrupted',
-    copiedBytes: copier.copiedBytes,
-    stopped: copier.stopped,
-  }
+  const { copiedBytes, stopped } = copier
+  return { outcome: outcome ?? 'interrupted', copiedBytes, stopped }
 }

@@ -12,7 +12,7 @@ import { leaderPair, readRoutes, type Route } from './copy/routes.ts'
 import type { Stop } from './copy/stops.ts'
 import { type CutoverDetails, withDetails } from './cutover/details.ts'
 import { hasLaterWrites } from './cutover/replay.ts'
-import { namesOf } from './refusal.ts'
+import { matchesAny, matchesTopic } from './plan/selection.ts'
 import { failureMessage, requestBounds, responseProblem, withLeader } from './requests.ts'
 import { describeMirrors, type Mirror } from './target-state.ts'
 
@@ -102,9 +102,9 @@ function statusFromRoute({ mirror, stop, problem, ...route }: Route): Observatio
 }
 
 async function takeSample(context: MirrorContext, topics: readonly string[]) {
-  const mirrors = await describeMirrors(context.target, topics.length === 0 ? null : topics)
-  const names = new Set(namesOf(mirrors))
-  const missing = topics.filter(name => !names.has(name))
+  const all = await describeMirrors(context.target)
+  const mirrors = all.filter(({ name }) => topics.length === 0 || matchesAny(topics, name))
+  const missing = topics.filter(pattern => !all.some(({ name }) => matchesTopic(pattern, name)))
   if (missing.length > 0) throw new CliError(`The target has no mirror of ${missing.join(', ')}.`)
   const followed = mirrors.filter(({ state }) => state === 'mirroring' || state === 'promoted')
   const routes = await readRoutes(context, followed)

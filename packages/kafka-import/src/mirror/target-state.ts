@@ -43,7 +43,7 @@ async function requireMirrorSupport(target: ClusterClient): Promise<void> {
   const broker = await target.anyBroker()
   if (broker.versionOf(privateApis.alterMirrors) !== null) return
   throw new ClientError(
-    `The target broker ${broker.host}:${broker.port} does not support mirrors. All of the target's nodes must run Trimaran 0.6.0 or later.`,
+    `The target broker ${broker.host}:${broker.port} does not support mirrors. All of the target's nodes must run Trimaran 0.6.0 or later. Check that --source and --bootstrap-server are not swapped.`,
   )
 }
 

@@ -18,12 +18,8 @@ function toRow({ name, state, partitions }: TopicStatus) {
   if (state !== 'mirroring') return [name, state, '-', '-']
   const lag = partitions.reduce((sum, each) => sum + (each.lag ?? Number.NaN), 0)
   const stoppedCount = partitions.filter(each => each.stop !== null).length
-  return [
-    name,
-    state,
-    Number.isNaN(lag) ? 'unknown' : formatNumber(lag),
-    `${stoppedCount} of ${partitions.length}`,
-  ]
+  const lagText = Number.isNaN(lag) ? 'unknown' : formatNumber(lag)
+  return [name, state, lagText, `${stoppedCount} of ${partitions.length}`]
 }
 
 function findErrors({ name, partitions }: TopicStatus): string[] {
@@ -67,9 +63,7 @@ export async function status(
         printLine(printable(`${name}-${partition}: ${blockingTransaction}`))
   }
   for (const error of errors) printLine(`${red('error:')} ${printable(error)}`)
-  if (errors.length === 0 && topics.some(each => each.state === 'mirroring'))
-    printLine(
-      formatLag(lag, remainingMs) +
-        (remainingMs === null ? ' It did not decrease in the last second.' : ''),
-    )
+  if (errors.length > 0 || !topics.some(each => each.state === 'mirroring')) return
+  const hint = ' It did not decrease in the last second. Check that trimaran mirror run is running.'
+  printLine(formatLag(lag, remainingMs) + (remainingMs === null ? hint : ''))
 }

@@ -9,7 +9,7 @@ import type { MirrorState } from '@trimaran/metadata'
 import { ClusterLogs } from '../cluster-logs.ts'
 import type { MirrorContext } from '../context.ts'
 import { isSameTopic } from '../plan/decision.ts'
-import { matchesTopic } from '../plan/selection.ts'
+import { matchesAny, matchesTopic } from '../plan/selection.ts'
 import { namesOf, Refusal, refuseIfAny } from '../refusal.ts'
 import type { SchemaAccess } from '../schemas.ts'
 import { alterMirrors, describeMirrors } from '../target-state.ts'
@@ -26,10 +26,18 @@ export interface CutoverOptions extends SchemaAccess {
   readonly fence?: 'set' | 'external'
 }
 
+const nextSteps: Partial<Record<MirrorState, string>> = {
+  preparing: 'Start its copy with "trimaran mirror run".',
+  mirroring: 'To abandon an unfinished promotion, run "trimaran mirror promote --cancel".',
+  promoted: 'To return it to the source, run "trimaran mirror back".',
+  frozen: 'Finish its return with "trimaran mirror back", or add --cancel to that command.',
+  returned: 'To migrate it again, delete it on the target, and run "trimaran mirror run".',
+}
+
 /** Returns the topics of this source, and those that are selected. */
 export async function selectMirrors(
   context: MirrorContext,
-  { topics: names = [] }: Pick<CutoverOptions, 'topics'>,
+  { topics = [] }: Pick<CutoverOptions, 'topics'>,
   states: readonly MirrorState[],
   { skipsSource = false } = {},
 ): Promise<{ all: CutoverTopic[]; selected: Cutover }> {
@@ -40,23 +48,18 @@ export async function selectMirrors(
       mirrors[0]?.sourceClusterId)
     : (await source.metadata([])).clusterId
   const all = mirrors.filter(each => each.sourceClusterId === (clusterId ?? '')).map(withDetails)
-  const suitable = all.filter(each => states.includes(each.state))
-  const expected = states.join(' or ')
-  refuseIfAny(
-    names.flatMap(pattern => {
-      if (suitable.some(({ name }) => matchesTopic(pattern, name))) return []
-      const found = all.find(({ name }) => matchesTopic(pattern, name))
-      if (found === undefined) return `"${pattern}" matches no mirror of the cluster ${clusterId}.`
-      return `The topic "${found.name}" is ${found.state}, not ${expected}.`
-    }),
+  const patterns = topics.length === 0 ? ['*'] : topics
+  const selected = all.filter(
+    ({ name, state }) => states.includes(state) && matchesAny(patterns, name),
   )
-  const selected = suitable.filter(
-    ({ name }) => names.length === 0 || names.some(pattern => matchesTopic(pattern, name)),
-  )
-  if (selected.length > 0) return { all, selected: new Cutover(context, selected) }
-  throw new Refusal(
-    `No topic of the cluster ${clusterId} is ${expected}. Check --source, and run "trimaran mirror status".`,
-  )
+  const reasons = patterns.flatMap(pattern => {
+    if (selected.some(({ name }) => matchesTopic(pattern, name))) return []
+    const found = all.find(({ name }) => matchesTopic(pattern, name))
+    if (found) return `The topic "${found.name}" is ${found.state}. ${nextSteps[found.state]}`
+    return `"${pattern}" matches no mirror of the cluster ${clusterId}. Check --source and --topic, or start the copy with "trimaran mirror run".`
+  })
+  refuseIfAny(reasons)
+  return { all, selected: new Cutover(context, selected) }
 }
 
 /** Leaves out the topics that were deleted or recreated, which must not block a cancellation. */
@@ -142,10 +145,7 @@ export const takenOver = (): Refusal =>
     'Another command has taken over these topics. "trimaran mirror status" shows their state.',
   )
 
-export async function requireConsent(
-  { confirm }: CutoverOptions,
-  changes: readonly string[],
-): Promise<void> {
+export async function requireConsent({ confirm }: CutoverOptions, changes: readonly string[]) {
   if (!(await confirm(changes)))
     throw new Refusal('The source was not changed. To consent without a prompt, add --yes.')
 }

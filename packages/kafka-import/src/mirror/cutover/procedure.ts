@@ -4,7 +4,6 @@ import type { MirrorContext } from '../context.ts'
 import { namesOf, refuseIfBlocked } from '../refusal.ts'
 import type { Side } from '../requests.ts'
 import { requireSchemaAccess } from '../schemas.ts'
-import type { Mirror } from '../target-state.ts'
 import { Cutover, type CutoverOptions, selectMirrors, takenOver } from './cutover.ts'
 import { requireQuiescence, requireUnchanged, type Snapshot } from './quiescence.ts'
 
@@ -16,7 +15,7 @@ export interface Procedure {
   readonly finalState: MirrorState
   /** The states in which a topic's applications already use the destination. */
   readonly arrivedStates: readonly MirrorState[]
-  checkSelection?(cutover: Cutover, all: readonly Mirror[], options: CutoverOptions): Promise<void>
+  checkSelection?(selected: Cutover, options: CutoverOptions): Promise<void>
   /** Checks what it can, requests consent, and makes the cluster that is left reject writes. */
   blockWrites(cutover: Cutover, snapshot: Snapshot, options: CutoverOptions): Promise<void>
   /** Copies records, group offsets and schemas. */
@@ -36,9 +35,12 @@ export async function cutOver(context: MirrorContext, options: CutoverOptions, s
   const { all, selected } = await selectMirrors(context, options, steps.states)
   requireSchemaAccess(options, all)
   const cutover = selected.filter(each => each.state !== steps.finalState)
-  await steps.checkSelection?.(cutover, all, options)
+  await steps.checkSelection?.(selected, options)
   const result = { topics: namesOf(selected.topics), groups: [] as string[] }
-  if (cutover.topics.length === 0) return result
+  if (cutover.topics.length === 0) {
+    context.onEvent({ kind: 'info', message: `The topics were already ${steps.finalState}.` })
+    return result
+  }
   const arrived = new Set(namesOf(all.filter(each => steps.arrivedStates.includes(each.state))))
   const mayLeave = (topic: string) => options.allowsSplitGroups === true || arrived.has(topic)
   const direction = { from: cutover[steps.from], to: cutover[steps.to], mayLeave }

@@ -7,7 +7,7 @@ import { syncTopics } from '../plan/prepare.ts'
 import { selectTopics } from '../plan/selection.ts'
 import { namesOf, refuseIfAny } from '../refusal.ts'
 import { listTopics } from '../requests.ts'
-import { awaitMirrors, describeMirrors, type Mirror } from '../target-state.ts'
+import { awaitMirrors, describeMirrors } from '../target-state.ts'
 import { requireSameLogs } from './comparison.ts'
 import {
   type Cutover,
@@ -74,19 +74,6 @@ async function fenceSource(cutover: Cutover, options: CutoverOptions): Promise<v
   await applyChanges(cutover, changes)
 }
 
-/** A topic that was created after the copy began has no mirror, which is easy to overlook. */
-async function warnAboutUnmirrored(cutover: Cutover, mirrors: readonly Mirror[]): Promise<void> {
-  const { topics } = await listTopics(cutover.source.client)
-  const { names } = selectTopics([...topics.values()], [], {
-    topics: [],
-    exclude: namesOf(mirrors),
-  })
-  if (names.length > 0)
-    cutover.warn(
-      `These topics have no mirror, and stay on the source: ${names.join(', ')}. To copy them, use "trimaran mirror run --topic".`,
-    )
-}
-
 function* findUnready({ topics }: Cutover) {
   for (const { name, state, step } of topics)
     if (state === 'preparing')
@@ -104,9 +91,13 @@ const promotion: Procedure = {
   states: ['preparing', 'mirroring', 'promoted'],
   finalState: 'promoted',
   arrivedStates: ['promoted'],
-  async checkSelection(cutover, all, { topics = [] }) {
-    refuseIfAny(findUnready(cutover))
-    if (topics.length === 0) await warnAboutUnmirrored(cutover, all)
+  async checkSelection(selected, { topics = [] }) {
+    refuseIfAny(findUnready(selected))
+    // A topic that was created or returned after the copy began is easy to overlook.
+    const available = [...(await listTopics(selected.source.client)).topics.values()]
+    const { names } = selectTopics(available, [], { topics, exclude: namesOf(selected.topics) })
+    const message = `These topics are not being mirrored, and stay on the source: ${names.join(', ')}. To copy them, use "trimaran mirror run --topic".`
+    if (names.length > 0) selected.warn(message)
   },
   async blockWrites(cutover, { bounds, groups }, options) {
     refuseIfAny(await findStaleOffsets(cutover, groups))

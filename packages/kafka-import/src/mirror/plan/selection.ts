@@ -1,5 +1,5 @@
 /** Decides which of the source's topics are mirrored. */
-import { namesOf, planError, type PlanIssue, planWarning } from '../refusal.ts'
+import { listNames, namesOf, planError, type PlanIssue, planWarning } from '../refusal.ts'
 import type { Mirror } from '../target-state.ts'
 
 export interface TopicPatterns {
@@ -20,6 +20,9 @@ const vendorTopic = /^(?:__|_confluent|_redpanda|_schemas$)/
 export const matchesTopic = (pattern: string, name: string): boolean =>
   pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern
 
+export const matchesAny = (patterns: readonly string[], name: string): boolean =>
+  patterns.some(pattern => matchesTopic(pattern, name))
+
 export const isCopying = ({ state }: Mirror): boolean =>
   state === 'preparing' || state === 'mirroring'
 
@@ -29,20 +32,20 @@ export function selectTopics(
   mirrors: readonly Mirror[],
   { topics, exclude = [] }: TopicPatterns,
 ): { names: string[]; skipped: string[]; issues: PlanIssue[] } {
-  const copying = new Set(mirrors.filter(isCopying).map(({ name }) => name))
+  const states = new Map(mirrors.map(each => [each.name, each.state]))
   const finished = new Set(mirrors.filter(each => !isCopying(each)).map(({ name }) => name))
   const isInternal = (name: string): boolean => internal.has(name) || brokerTopic.test(name)
   const internal = new Set(available.filter(each => each.isInternal).map(({ name }) => name))
   const all = namesOf(available).toSorted()
-  const isSelected = (name: string): boolean => {
-    if (isInternal(name) || exclude.some(pattern => matchesTopic(pattern, name))) return false
-    if (topics.includes(name)) return true
-    if (topics.length === 0) return mirrors.length > 0 ? copying.has(name) : !vendorTopic.test(name)
-    const patterns = vendorTopic.test(name) ? topics.filter(each => each !== '*') : topics
-    return !finished.has(name) && patterns.some(pattern => matchesTopic(pattern, name))
+  const isRequested = (name: string): boolean => {
+    if (isInternal(name) || matchesAny(exclude, name)) return false
+    if (topics.length === 0) return mirrors.length > 0 ? states.has(name) : !vendorTopic.test(name)
+    return matchesAny(vendorTopic.test(name) ? topics.filter(each => each !== '*') : topics, name)
   }
-  const names = all.filter(isSelected)
-  const skipped = all.filter(name => !isSelected(name) && !isInternal(name) && !finished.has(name))
+  const { names = [], moved = [] } = Object.groupBy(all.filter(isRequested), name =>
+    finished.has(name) && !topics.includes(name) ? 'moved' : 'names',
+  )
+  const skipped = all.filter(name => !isRequested(name) && !isInternal(name) && !finished.has(name))
   const isUnmatched = (pattern: string): boolean => !all.some(name => matchesTopic(pattern, name))
   const errors = topics.flatMap(pattern => {
     if (isInternal(pattern))
@@ -54,10 +57,15 @@ export function selectTopics(
   })
   if (names.length === 0 && errors.length === 0)
     errors.push(
-      'No topics are selected. Check --topic, --exclude, and that the source user has DESCRIBE on the topics.',
+      moved.length > 0
+        ? 'The topics are already promoted or returned. To add others, pass --topic.'
+        : 'No topics are selected. Check --topic, --exclude, and that the source user has DESCRIBE on the topics.',
     )
   const issues = errors.map(planError)
   for (const pattern of exclude.filter(isUnmatched))
     issues.push(planWarning(`--exclude ${pattern} matches no topic.`))
+  const returned = listNames(moved.filter(name => states.get(name) === 'returned'))
+  const advice = 'The topic was returned to the source. To copy it again, delete it on the target.'
+  if (returned !== '') issues.push(planWarning(`${returned}: ${advice}`))
   return { names, skipped, issues }
 }
