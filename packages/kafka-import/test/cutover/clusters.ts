@@ -10,7 +10,7 @@ import { describeMirrors } from '../../src/mirror/target-state.ts'
 const clock = {
   monotonicMs: () => performance.now(),
   wallMs: () => Date.now(),
-  wakeAt(deadlineMs, wake) {
+  wakeAt(deadlineMs: number, wake: () => void) {
     const timer = setTimeout(wake, Math.max(0, deadlineMs - performance.now()))
     return () => clearTimeout(timer)
   },
