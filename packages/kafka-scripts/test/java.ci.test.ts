@@ -136,9 +136,9 @@ test('Java outlives its terminal under nohup, and only then', async () => {
 test('without the jars, a script prints a command that gives Maven their list', async () => {
   program('path/java')
   program('path/mvn', `test -f "$3" && echo "$4 $5" >"$3.seen"`)
-  file('libs/connect-mirror-client-4.4.0.jar')
+  file('libs/connect-mirror-client-4.3.1.jar')
   await once(spawn('/bin/sh', ['-c', await advice('connect-mirror-maker')]), 'exit')
-  const pom = join(home, 'libs/apache-kafka-4.4.0.pom')
+  const pom = join(home, 'libs/apache-kafka-4.3.1.pom')
   expect(readFileSync(pom, 'utf8')).toContain('<artifactId>connect-mirror</artifactId>')
   expect(readFileSync(`${pom}.seen`, 'utf8')).toBe(
     'dependency:copy-dependencies -DoutputDirectory=.\n',
@@ -152,7 +152,7 @@ test('the command installs what else is missing, and no more', async () => {
   program('path/apt-get')
   const install = 'apt-get update && apt-get install -y default-jre-headless'
   expect(await advice()).toMatch(new RegExp(`^${install} maven && mvn `))
-  file('libs/connect-runtime-4.4.0.jar')
+  file('libs/connect-runtime-4.3.1.jar')
   expect(await advice()).toBe(install)
 })
 

@@ -7,8 +7,8 @@ import { formatErrorMessage } from '@trimaran/terminal/output'
 import type { ScriptContext } from '../script.ts'
 import { siblingOfBin } from './directories.ts'
 
-/** The release of Apache Kafka whose programs are fetched. */
-export const kafkaVersion = '4.4.0'
+/** The release whose programs are fetched. Raise it only if `apache-programs.extended` passes. */
+export const kafkaVersion = '4.3.1'
 const log4jVersion = '2.24.3'
 
 /**
