@@ -145,6 +145,14 @@ test('without the jars, a script prints a command that gives Maven their list', 
   )
 })
 
+test('a program that the downloaded jars lack names the release that it needs', async () => {
+  file('libs/kafka-tools-4.3.1.jar')
+  const error = async () => (await kafkaScript('connect-internal-topics', ['create'])).stderr
+  expect(await error()).toContain('needs the jars of Apache Kafka 4.4 or later')
+  file('libs/kafka-tools-4.10.0.jar')
+  expect(await error()).toContain('Missing dependencies: Java 17 or later.')
+})
+
 test('the command installs what else is missing, and no more', async () => {
   expect((await kafkaScript('trogdor', ['agent'])).stderr).toContain(
     'Install Java 17 or later and Maven',

@@ -44,6 +44,7 @@ const internalTopics: JavaProgram = {
   title: 'The Connect internal topics tool',
   name: 'connectInternalTopics',
   mainClass: 'org.apache.kafka.tools.ConnectInternalTopics',
+  since: '4.4',
 }
 const trogdorActions = new Map([
   ['agent', trogdorProgram('agent.Agent', 'INFO')],

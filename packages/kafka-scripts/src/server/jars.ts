@@ -70,9 +70,12 @@ export const classPathEntryNames = (classPath: readonly string[]): string[] =>
       : [basename(entry)],
   )
 
-/** Accepts any version, so that the `libs` of an existing Kafka installation can be used. */
-export const hasJar = (classPath: readonly string[], artifact: string): boolean =>
-  classPathEntryNames(classPath).some(name => new RegExp(`^${artifact}-\\d.*\\.jar$`).test(name))
+/** Accepts any version from `since`, so that an existing Kafka installation can be used. */
+export const hasJar = (classPath: readonly string[], artifact: string, since = '0'): boolean =>
+  classPathEntryNames(classPath).some(name => {
+    const [, version] = new RegExp(`^${artifact}-(\\d.*)\\.jar$`).exec(name) ?? []
+    return version !== undefined && version.localeCompare(since, 'en', { numeric: true }) >= 0
+  })
 
 /**
  * Writes a POM that lists the jars, and returns the Maven command that downloads them into `libs`.

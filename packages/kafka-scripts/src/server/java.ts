@@ -20,6 +20,8 @@ export interface JavaProgram {
   readonly mainClass: string
   /** The Apache Kafka artifact that contains the class, or null for a user's class. */
   readonly artifact: string | null
+  /** The first release with the program, if it is newer than the jars that we download. */
+  readonly since?: string
   /** A daemon writes to `logs/NAME.out`. */
   readonly name: string
   readonly heapOption: string
@@ -42,7 +44,12 @@ export async function launch(
 ): Promise<number> {
   const java = findJava(context.environment)
   const classPath = buildClassPath(context)
-  const hasJars = program.artifact === null || hasJar(classPath, program.artifact)
+  const { artifact, since } = program
+  const hasJars = artifact === null || hasJar(classPath, artifact, since)
+  if (!hasJars && since !== undefined)
+    throw new CliError(
+      `${program.title} needs the jars of Apache Kafka ${since} or later. Set CLASSPATH to the libs of such an installation, as in CLASSPATH='/opt/kafka/libs/*'.`,
+    )
   if (java === null || !hasJars)
     throw new CliError(
       missingDependenciesText(program, { hasJava: java !== null, hasJars }, context),
