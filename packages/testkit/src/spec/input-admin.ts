@@ -25,10 +25,17 @@ export async function withClient(
   await use(client).finally(() => client.close())
 }
 
+/** Repeats an idempotent operation, including its lookups, after a leader or coordinator change. */
+const withRetries: typeof withClient = (cluster, use) =>
+  withClient(cluster, client => client.retry(() => use(client)))
+
 function rejectErrors(action: string, results: readonly { readonly errorCode: number }[]): void {
   for (const { errorCode } of results)
     if (errorCode !== errorCodes.NONE)
-      throw new Error(`Cannot ${action}: ${errorInfo(errorCode).name}`)
+      throw new RetriableError(
+        `Cannot ${action}: ${errorInfo(errorCode).name}`,
+        errorInfo(errorCode).retriable,
+      )
 }
 
 /** Appends records to the partitions, and then deletes all their records, as retention does. */
@@ -41,8 +48,11 @@ export async function advanceLogStart(
     Array.from({ length: 100 * (3 - (partition % 3)) }, () => ({ partition, value: '' })),
   )
   await writeRecords(cluster, topic, expired)
-  await withClient(cluster, async client => {
-    for (const [leaderId, led] of byLeader(await client.topic(topic), indexes)) {
+  await withRetries(cluster, async client => {
+    const leaders = byLeader(await client.topic(topic), indexes)
+    if ([...leaders.values()].flat().length < new Set(indexes).size)
+      throw new RetriableError(`a partition of ${topic} has no leader`, true)
+    for (const [leaderId, led] of leaders) {
       const partitions = led.map(partitionIndex => ({ partitionIndex, offset: endOffset }))
       const leader = await client.broker(leaderId)
       const request = { topics: [{ name: topic, partitions }], timeoutMs: cluster.waitMs }
@@ -56,7 +66,7 @@ export async function advanceLogStart(
 }
 
 export const addPartitions = ({ cluster, topic }: Target, count: number): Promise<void> =>
-  withClient(cluster, async client => {
+  withRetries(cluster, async client => {
     const { results } = await client.administer(
       apis.createPartitions,
       {
@@ -66,7 +76,11 @@ export const addPartitions = ({ cluster, topic }: Target, count: number): Promis
       },
       response => response.results.map(({ errorCode }) => errorCode),
     )
-    rejectErrors(`add partitions to ${topic}`, results)
+    // An earlier attempt may have succeeded. The partition count is verified below.
+    rejectErrors(
+      `add partitions to ${topic}`,
+      results.filter(({ errorCode }) => errorCode !== errorCodes.INVALID_PARTITIONS),
+    )
     // A consumer that starts with stale metadata would not look again for minutes.
     await client.retry(async () => {
       for (const { nodeId } of (await client.metadata([])).brokers) {
@@ -80,7 +94,7 @@ export const addPartitions = ({ cluster, topic }: Target, count: number): Promis
 
 /** The group must have no members. */
 export const rewindGroup = ({ cluster, topic }: Target, groupId: string): Promise<void> =>
-  withClient(cluster, async client => {
+  withRetries(cluster, async client => {
     const { topicId, partitions } = await client.topic(topic)
     const coordinator = await client.coordinator(groupId)
     const offsets = partitions.map(({ partitionIndex }) => ({
