@@ -6,13 +6,14 @@ import { furtherFaults, selectFaults } from '../src/spec/select-faults.ts'
 const all = { only: [], runsAll: true }
 const faultsOf = options => faultTests(['a', options, () => {}], {}, String).map(each => each.fault)
 
-test('--all-faults leaves out only two input faults and the exceptions of the spec', () => {
+test('--all-faults leaves out only three input faults and the exceptions of the spec', () => {
   const selected = faultsOf(selectFaults({ except: ['aborted-input', 'tombstone'] }, all))
   const omitted = allFaults().flatMap(({ name }) => (selected.includes(name) ? [] : name))
   expect(omitted.sort()).toEqual([
     'aborted-input',
     'compressed-input',
     'duplicate-input',
+    'oversized-record',
     'tombstone',
   ])
 })

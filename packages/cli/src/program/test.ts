@@ -9,7 +9,7 @@ export const test = defineCommand('test', {
   ],
   options: {
     '--fault <name>': repeatable('run only this fault, after the run without faults'),
-    '--all-faults': 'add the opt-in faults, except duplicate-input and compressed-input',
+    '--all-faults': 'add the opt-in faults, except those that the spec must include',
     '--bail': 'stop at the first failure',
     '--junit <file>': 'write a JUnit XML report',
     '--jobs <count>': withDefault(1, wholeNumber('faults to run at the same time', 1)),

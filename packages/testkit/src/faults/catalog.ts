@@ -23,6 +23,7 @@ const ofSpec = {
   backlog: 'Up to thousands of records arrive at once.',
   'duplicate-input': 'Each input record is repeated, as by an upstream retry.',
   'large-record': 'Some input records are valid, but close to the size limit.',
+  'oversized-record': 'A valid input record exceeds the size limit of the output topics.',
   'idle-input': 'The input starts late and pauses, and idle connections are closed.',
   'sparse-input': 'Input pauses until the output of the earlier records is complete.',
   'offset-out-of-range': "Retention overtakes the stopped application's position.",

@@ -318,6 +318,7 @@ const planners: Record<FaultName, readonly [(facts: Facts) => Scenario[], string
   backlog: [() => [], noSpec],
   'duplicate-input': [() => [], noSpec],
   'large-record': [() => [], noSpec],
+  'oversized-record': [() => [], noSpec],
   'idle-input': [() => [], noSpec],
   'sparse-input': [() => [], noSpec],
   'offset-out-of-range': [() => [], noSpec],

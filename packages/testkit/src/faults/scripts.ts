@@ -198,6 +198,7 @@ const scripts: Readonly<Record<FaultName, Script | ((scenario: Partial<Scenario>
   backlog,
   'duplicate-input': changedInput,
   'large-record': changedInput,
+  'oversized-record': changedInput,
   'idle-input': changedInput,
   'sparse-input': changedInput,
   'offset-out-of-range': changedInput,

@@ -29,7 +29,11 @@ export class Caller {
   }
 
   /** `stage` decides when each record is sent. */
-  async send(input: CallInput, stage: ScenarioFixtures['send']): Promise<void> {
+  async send(
+    input: CallInput,
+    stage: ScenarioFixtures['send'],
+    afterCall?: (record: Seed) => Promise<void>,
+  ): Promise<void> {
     const { records } = input
     let isPreviousAcknowledged = false
     const failures: unknown[] = []
@@ -42,6 +46,7 @@ export class Caller {
         const delivery = await this.#deliver(input, record, name, mayGiveUp)
         isPreviousAcknowledged = delivery.isAcknowledged
         this.#deliveries.set(record, delivery)
+        await afterCall?.(record)
       } catch (error) {
         // This failure is final, but `stage` would retry it.
         failures.push(error)
@@ -50,10 +55,23 @@ export class Caller {
     if (failures.length > 0) throw failures[0]
   }
 
-  /** Permits one more copy of the output of a topic's record. */
+  isAcknowledged(record: Seed): boolean {
+    return this.#deliveries.get(record)?.isAcknowledged === true
+  }
+
+  /** Makes the output of a record that has been sent optional. */
+  allowLoss(record: Seed): void {
+    const { isAcknowledged, uncertainCopies } = this.#deliveries.get(record) ?? produced
+    this.#deliveries.set(record, {
+      isAcknowledged: false,
+      uncertainCopies: uncertainCopies + Number(isAcknowledged),
+    })
+  }
+
+  /** Permits one more copy of the output of a record that has been sent. */
   allowCopy(record: Seed): void {
-    const { uncertainCopies } = this.#deliveries.get(record) ?? produced
-    this.#deliveries.set(record, { ...produced, uncertainCopies: uncertainCopies + 1 })
+    const { isAcknowledged, uncertainCopies } = this.#deliveries.get(record) ?? produced
+    this.#deliveries.set(record, { isAcknowledged, uncertainCopies: uncertainCopies + 1 })
   }
 
   /** Returns the arguments of an assertion. */

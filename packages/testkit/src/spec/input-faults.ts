@@ -8,13 +8,18 @@ import { multiplyInput } from './multiply-input.ts'
 import { planOffsetGaps } from './offset-gaps.ts'
 import type { Spec } from './spec-types.ts'
 import { planAddedPartitions, planDuplicateInput, planOffsetOutOfRange } from './topic-changes.ts'
-import { planCompressedInput, planLargeRecord, planUnusualRecords } from './unusual-input.ts'
+import {
+  planCompressedInput,
+  planLargeRecord,
+  planOversizedRecord,
+  planUnusualRecords,
+} from './unusual-input.ts'
 
 /** They are opt-in for `test.underFaults`, where they cannot apply. */
 export const defaultInputFaults: readonly FaultName[] = ['offset-gaps', 'backlog', 'idle-input']
 
 /** The body restarts the usual timeout after it has written the input, and at each later step. */
-const extraMs = 3_600_000
+const stepsMs = 3_600_000
 
 type Planner = (spec: Spec, usage: Usage) => InputPlan
 
@@ -26,9 +31,10 @@ const forTopics =
 const planners: Partial<Record<FaultName, Planner>> = {
   'offset-gaps': forTopics(planOffsetGaps),
   tombstone: forTopics(planTombstones),
-  'malformed-input': forTopics(planMalformedInput),
+  'malformed-input': planMalformedInput,
   'duplicate-input': forTopics(planDuplicateInput),
   'large-record': planLargeRecord,
+  'oversized-record': planOversizedRecord,
   'idle-input': planIdleInput,
   'sparse-input': planSparseInput,
   'offset-out-of-range': planOffsetOutOfRange,
@@ -52,6 +58,8 @@ export class InputFaults {
   /** `usage` is that of the run without faults. */
   plan(usage: Usage): OfferedScenarios {
     const offered: OfferedScenarios = {}
+    // Each input has at most one idle period.
+    const extraMs = stepsMs + (this.#spec.idleMs ?? 0) * this.#spec.inputs.length
     for (const fault of this.#selected) {
       const plan = this.#planFault(fault, usage)
       if (typeof plan === 'string') offered[fault] = plan

@@ -2,9 +2,10 @@
 import type { Scenario } from '../faults/scenario.ts'
 import { encodeRecord, type Seed } from '../record.ts'
 import type { TestCluster } from '../test-cluster.ts'
+import type { CallRun } from './call-run.ts'
 import type { InputRun } from './input-run.ts'
 import type { PlacedRecord } from './partitioning.ts'
-import type { Spec } from './spec-types.ts'
+import type { Input, Spec } from './spec-types.ts'
 
 /** `produce` takes records as arguments, whose number the stack limits. */
 const recordsPerCall = 10_000
@@ -18,12 +19,14 @@ export interface InputScenario {
   readonly write?: (cluster: TestCluster, topic: string, records: PlacedRecord[]) => Promise<void>
   /** The records whose output may appear once more. */
   readonly copied?: readonly Seed[]
-  /** Replaces the input records and the expected output. */
+  /** The records whose output may be missing. */
+  readonly optional?: readonly Seed[]
+  /** Replaces the topics, the input records and the expected output. */
   readonly spec?: Spec
   /** Writes one topic's input and starts the application, after the other topics are written. */
   readonly steps?: { readonly topic: string; readonly run: (run: InputRun) => Promise<void> }
-  /** A pause in the middle of the calls, after which idle connections are closed. */
-  readonly idleMs?: number
+  /** Runs after each record of an HTTP or command input, before the next is sent. */
+  readonly afterCall?: (run: CallRun, record: Seed) => Promise<void>
 }
 
 /** The scenarios of a fault, or the reason why it does not apply. */
@@ -47,6 +50,8 @@ export const edited = (
 })
 
 export const middleOf = (items: readonly unknown[]): number => Math.floor((items.length - 1) / 2)
+
+export const middleRecord = ({ records }: Input): Seed | undefined => records[middleOf(records)]
 
 export const recordBytesMax = ({ topics }: Spec): number =>
   Math.min(

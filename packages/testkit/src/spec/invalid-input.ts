@@ -5,6 +5,7 @@ import type { Usage } from '../faults/scenario.ts'
 import type { Seed } from '../record.ts'
 import { ExactNumber } from '../records/exact-json.ts'
 import { fingerprint, isStruct } from '../records/fingerprint.ts'
+import { findCallStream } from './call-run.ts'
 import { type InputRun, lowestLag } from './input-run.ts'
 import {
   edited,
@@ -13,6 +14,7 @@ import {
   isCompacted,
   isDerived,
   middleOf,
+  middleRecord,
   recordBytesMax,
 } from './input-scenario.ts'
 import { isOrdered, type PlacedRecord, placeRecords } from './partitioning.ts'
@@ -60,7 +62,7 @@ function invalidValuesFor(field: unknown, length: number): unknown[] {
 }
 
 /** Returns copies in which one field is missing or invalid. */
-function withInvalidFields(spec: Spec, record: PlacedRecord): PlacedRecord[] {
+function withInvalidFields<Record extends Seed>(spec: Spec, record: Record): Record[] {
   const { value } = record
   if (!isStruct(value)) return []
   const names = Object.keys(value).slice(0, invalidFieldsMax)
@@ -144,7 +146,50 @@ function planWrongValues(spec: Spec, usage: Usage): InputScenario {
   }
 }
 
+/** A copy may get another output key, and be read from its partition before the original. */
+function withoutTopicOrder(spec: Spec): Spec {
+  const expectations = spec.expectations.map(each =>
+    typeof each.output === 'string'
+      ? { ...each, guarantees: each.guarantees.map(withoutOrder) }
+      : each,
+  )
+  return { ...spec, expectations }
+}
+
+function planMalformedCalls(spec: Spec): InputScenario[] {
+  const input = findCallStream(spec)
+  const middle = input && middleRecord(input)
+  if (input === undefined || middle === undefined) return []
+  const inserted = (label: string, records: readonly Seed[]): InputScenario => ({
+    scenario: { label, trigger: 'accepted' },
+    afterCall: async (run, record) => {
+      if (record === middle) await run.sendInvalid(input, records)
+    },
+  })
+  // A command accepts only text.
+  const values = [...wrongValues, invalidUtf8].filter(
+    value => 'url' in input.target || typeof value === 'string',
+  )
+  const wrong = inserted(
+    'calls with empty, truncated and unexpected values',
+    values.map(value => ({ value })),
+  )
+  const copies = isDerived(spec) ? withInvalidFields(spec, middle) : []
+  if (copies.length === 0) return [wrong]
+  return [
+    wrong,
+    {
+      ...inserted('calls with a missing field or an invalid one', copies),
+      copied: copies.map(() => middle),
+      spec: withoutTopicOrder(spec),
+    },
+  ]
+}
+
 export function planMalformedInput(spec: Spec, usage: Usage): InputPlan {
+  const calls = planMalformedCalls(spec)
+  if (!spec.inputs.some(each => 'topic' in each))
+    return calls.length > 0 ? calls : 'no input is a topic, or has several calls that cause output'
   const allowsOtherKeys =
     !spec.expectations.some(isOrdered) &&
     !spec.inputs.some(each => 'topic' in each && isCompacted(spec, each.topic))
@@ -153,20 +198,15 @@ export function planMalformedInput(spec: Spec, usage: Usage): InputPlan {
     { ...record, key: invalidUtf8 },
     record,
   ]
-  // A copy may get another output key, and be read from its partition before the original.
-  const expectations = spec.expectations.map(each =>
-    typeof each.output === 'string'
-      ? { ...each, guarantees: each.guarantees.map(withoutOrder) }
-      : each,
-  )
   return [
     planWrongValues(spec, usage),
     ...planCopies(spec, 'copies with a missing field or an invalid one, mid-batch', record =>
       withInvalidFields(spec, record),
-    ).map(each => ({ ...each, spec: { ...spec, expectations } })),
+    ).map(each => ({ ...each, spec: withoutTopicOrder(spec) })),
     ...(allowsOtherKeys
       ? planCopies(spec, 'copies with a missing or binary key, mid-batch', withOtherKeys)
       : []),
+    ...calls,
   ]
 }
 

@@ -33,6 +33,7 @@ const fieldNames = [
   'clientId',
   'timeoutMs',
   'outageMs',
+  'idleMs',
   'startTimeoutMs',
   'stopTimeoutMs',
   'discoveryTimeoutMs',
@@ -153,6 +154,7 @@ export function readSpec(file: string, text: string): Spec {
     reset: reset && readCommand(reset),
     ready: ready && readReadiness(ready, variables),
     discoveryTimeoutMs: fields.discoveryTimeoutMs && readDuration(fields.discoveryTimeoutMs),
+    idleMs: fields.idleMs && readDuration(fields.idleMs),
     timeouts: {
       startTimeoutMs: startTimeoutMs && readDuration(startTimeoutMs),
       stopTimeoutMs: stopTimeoutMs && readDuration(stopTimeoutMs),

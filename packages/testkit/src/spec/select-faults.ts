@@ -6,8 +6,15 @@ import type { Spec } from './spec-types.ts'
 /** These run by default, but leave out a check that depends on the application's contract. */
 const stricterIfNamed: readonly FaultName[] = ['aborted-input', 'crash-in-flight']
 
-/** Correct applications commonly fail these: kafkajs, for example, includes only gzip. */
-const onlyIfNamed: readonly FaultName[] = ['duplicate-input', 'compressed-input']
+/**
+ * Correct applications commonly fail these: kafkajs, for example, includes only gzip, and many
+ * applications halt rather than drop a valid record.
+ */
+const onlyIfNamed: readonly FaultName[] = [
+  'duplicate-input',
+  'compressed-input',
+  'oversized-record',
+]
 
 const isSelected = ({ faults, include, except }: Spec['options'], name: FaultName): boolean =>
   !except?.includes(name) && (include?.includes(name) || (faults?.includes(name) ?? !isOptIn(name)))

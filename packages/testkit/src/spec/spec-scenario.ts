@@ -10,12 +10,13 @@ import type { Output } from '../faults/types.ts'
 import type { ScenarioFixtures } from '../faults/under-faults.ts'
 import type { Readiness } from '../process/types.ts'
 import type { TestCluster } from '../test-cluster.ts'
+import { CallRun } from './call-run.ts'
 import { Caller } from './caller.ts'
 import { checkEffects, rejectStaleEffects } from './effects.ts'
 import { reservePort } from './free-port.ts'
 import type { InputFaults } from './input-faults.ts'
 import { InputRun } from './input-run.ts'
-import { isDerived, middleOf, writeRecords } from './input-scenario.ts'
+import { isDerived, writeRecords } from './input-scenario.ts'
 import { checkJavaPartitioning } from './output-partitions.ts'
 import { isOrdered, originsOf, partitionCountOf, placeRecords } from './partitioning.ts'
 import { runHelper, type ScenarioContext, toCommand } from './scenario-context.ts'
@@ -107,14 +108,6 @@ async function checkOutputs(
     throw assertionError('The application acknowledged no record that the spec expects output for.')
 }
 
-const withPause =
-  (send: ScenarioFixtures['send'], pause: () => Promise<void>): ScenarioFixtures['send'] =>
-  (items, deliver) =>
-    send(items, async item => {
-      await deliver(item)
-      if (item === items[middleOf(items)]) await pause()
-    })
-
 /**
  * Call it after a scenario. True if its effects are visible with another `TEST_DIR` and `PORT`, and
  * null if no command can list them there.
@@ -145,9 +138,10 @@ export async function runScenario(
     scenario,
     write = writeRecords,
     copied = [],
+    optional = [],
     spec: changed = spec,
     steps,
-    idleMs,
+    afterCall,
   } = inputFaults.find(fault, options.scenario) ?? {}
   const backlog = fault === 'backlog' ? inputFaults.backlog : null
   const timeoutMs = cluster.waitMs - (scenario?.extraMs ?? 0)
@@ -156,7 +150,7 @@ export async function runScenario(
   const channel = channelOf(cluster)
   const context = await openContext(spec, cluster, options)
   context.onStep('creating the topics')
-  for (const topic of spec.topics) await cluster.createTopic(topic)
+  for (const topic of changed.topics) await cluster.createTopic(topic)
   if (spec.reset !== undefined) {
     context.onStep('running the reset command')
     await runHelper(spec.reset, context)
@@ -184,17 +178,13 @@ export async function runScenario(
   await (steps?.run(
     new InputRun(steps.topic, { spec, cluster, context, supervisor, timeoutMs, start }),
   ) ?? start())
-  const stage =
-    idleMs === undefined
-      ? send
-      : withPause(send, async () => {
-          context.onStep(`no input arrives for ${idleMs} ms`)
-          await channel.call('closeIdleConnections', idleMs)
-          onProgress()
-        })
   const caller = new Caller(context, { mayGiveUp: fault !== null && isDerived(spec) })
+  const calls = new CallRun(caller, { spec, cluster, context, timeoutMs })
+  for (const input of changed.inputs)
+    if ('target' in input)
+      await caller.send(input, send, async record => afterCall?.(calls, record))
   for (const record of copied) caller.allowCopy(record)
-  for (const input of changed.inputs) if ('target' in input) await caller.send(input, stage)
+  for (const record of optional) caller.allowLoss(record)
   const sent = scenario && (await backlog?.run(scenario, { cluster, context, caller, onProgress }))
   context.onStep('checking the output')
   await checkOutputs(sent ?? changed, cluster, caller, context)

@@ -66,5 +66,6 @@ export interface Spec {
   readonly reset: CommandLine | undefined
   readonly ready: { readonly kind: 'output' | 'port' | 'url'; readonly text: string } | undefined
   readonly discoveryTimeoutMs: number | undefined
+  readonly idleMs: number | undefined
   readonly timeouts: Pick<CommandApplication, 'startTimeoutMs' | 'stopTimeoutMs'>
 }

@@ -1,4 +1,5 @@
 /** The opt-in faults whose records are valid, but unlike those of the spec. */
+import { createHash } from 'node:crypto'
 import { Producer } from '@trimaran/client'
 import type { Usage } from '../faults/scenario.ts'
 import { encodeRecord, type Seed } from '../record.ts'
@@ -26,6 +27,12 @@ const futureMs = 10_000
 const oldestMs = 3 * 86_400_000
 const codecs = ['gzip', 'snappy', 'lz4', 'zstd'] as const
 const extraFields = { _unknown: 'Grüße, 世界 🌍 "it\'s" \\\n\u2028.' }
+/** Quotes and backslashes would test the quoting in the spec's command, not the application. */
+const extraCommandFields = { _unknown: 'Grüße, 世界 🌍' }
+/** Kafka's default `max.message.bytes`, which exceeds the default limits of the common producers. */
+const defaultTopicBytesMax = 1_048_588
+/** Keeps the record well below the default `fetch.max.bytes` of 50 MiB. */
+const oversizedBytesMax = 20_000_000
 const extraHeaders = [
   { key: 'x-null', value: null },
   { key: 'x-binary', value: Uint8Array.of(0xff, 0x00, 0xfe) },
@@ -45,6 +52,9 @@ const matchesJsonText = ({ expectations }: Spec): boolean =>
 const withFields = <Record extends Seed>(record: Record, fields: Struct): Record =>
   isStruct(record.value) ? { ...record, value: { ...record.value, ...fields } } : record
 
+const padded = (record: Seed, bytes: number): Seed =>
+  withFields(record, { _padding: 'x'.repeat(Math.max(0, bytes - sizeOf(record))) })
+
 /** Returns a spec that expects the same output from the replaced records. */
 const withReplaced = (spec: Spec, replaced: ReadonlyMap<Seed | null, Seed>): Spec => ({
   ...spec,
@@ -61,8 +71,7 @@ const withReplaced = (spec: Spec, replaced: ReadonlyMap<Seed | null, Seed>): Spe
 /** A service may reject a call, and must acknowledge the next one, so only one call is changed. */
 function middleCall(spec: Spec, input: Input): Seed[] {
   const { records } = input
-  const mayBeRejected =
-    'target' in input && 'url' in input.target && isDerived(spec) && records.length > 1
+  const mayBeRejected = 'target' in input && isDerived(spec) && records.length > 1
   return mayBeRejected ? records.slice(middleOf(records), middleOf(records) + 1) : []
 }
 
@@ -76,34 +85,79 @@ export function planLargeRecord(spec: Spec): InputPlan {
         : middleCall(spec, input)
     })
     .filter(({ value }) => isStruct(value))
-  if (records.length === 0) return 'no value in the middle of a topic or HTTP input can be padded'
+  if (records.length === 0) return 'no value in the middle of an input can be padded'
   const bytes = Math.floor(largeShare * recordBytesMax(spec))
-  const pad = (record: Seed): Seed =>
-    withFields(record, { _padding: 'x'.repeat(Math.max(0, bytes - sizeOf(record))) })
   return [
     {
       scenario: { label: `records of ${bytes} bytes, mid-stream`, trigger: 'accepted' },
-      spec: withReplaced(spec, new Map(records.map(each => [each, pad(each)]))),
+      spec: withReplaced(spec, new Map(records.map(each => [each, padded(each, bytes)]))),
     },
   ]
 }
 
-function planUnusualCalls(spec: Spec, fields: Struct): InputScenario[] {
-  const calls = spec.inputs
-    .flatMap(each => middleCall(spec, each))
-    .filter(({ value }) => isStruct(value))
+/** The limit applies after compression, and no codec shrinks this text below `bytes`. */
+const incompressibleText = (bytes: number): string =>
+  createHash('shake128', { outputLength: bytes }).digest('base64url')
+
+export function planOversizedRecord(spec: Spec): InputPlan {
+  if (!isDerived(spec)) return 'listed output may depend on the oversized record'
+  const sources = new Set(spec.expectations.flatMap(({ items }) => items.map(each => each.source)))
+  const input = spec.inputs
+    .map(each => ({ ...each, records: each.records.filter(record => sources.has(record)) }))
+    .find(({ records }) => records.length > 1)
+  // An early record has the most records behind it in its partition.
+  const record = input?.records[input.records.length > 2 ? 1 : 0]
+  if (input === undefined || record === undefined || !isStruct(record.value))
+    return 'no input has several JSON objects that cause output'
+  const isInput = (name: string): boolean => 'topic' in input && input.topic === name
+  const limits = spec.topics
+    .filter(({ name }) => !isInput(name))
+    .map(({ configs }) => Number(configs?.['max.message.bytes'] ?? defaultTopicBytesMax))
+  if (limits.length === 0) return 'the spec has no output topic'
+  const limit = Math.max(...limits)
+  if (limit > oversizedBytesMax) return `a topic accepts more than ${oversizedBytesMax} bytes`
+  const oversized = withFields(record, { _padding: incompressibleText(limit) })
+  const configs = { 'max.message.bytes': String(sizeOf(oversized) + defaultTopicBytesMax) }
+  const changed = withReplaced(spec, new Map([[record, oversized]]))
+  const topics = spec.topics.map(each =>
+    isInput(each.name) ? { ...each, configs: { ...each.configs, ...configs } } : each,
+  )
+  // The application may publish a placeholder instead.
+  const expectations = changed.expectations.map(each => ({
+    ...each,
+    guarantees: each.guarantees.map(({ kind, options }) => ({
+      kind,
+      options: { allowOthers: true, ...options },
+    })),
+  }))
+  return [
+    {
+      scenario: { label: `a record of more than ${limit} bytes`, trigger: 'accepted' },
+      spec: { ...changed, topics, expectations },
+      optional: [oversized],
+    },
+  ]
+}
+
+function planUnusualCalls(spec: Spec): InputScenario[] {
+  const calls = spec.inputs.flatMap(input => {
+    const fields = 'target' in input && 'url' in input.target ? extraFields : extraCommandFields
+    return middleCall(spec, input)
+      .filter(({ value }) => isStruct(value))
+      .map(each => [each, withFields(each, fields)] as const)
+  })
   if (calls.length === 0 || matchesJsonText(spec)) return []
   return [
     {
       scenario: { label: 'an unknown field in a call', trigger: 'accepted' },
-      spec: withReplaced(spec, new Map(calls.map(each => [each, withFields(each, fields)]))),
+      spec: withReplaced(spec, new Map(calls)),
     },
   ]
 }
 
 export function planUnusualRecords(spec: Spec, usage: Usage): InputPlan {
   const fields = matchesJsonText(spec) ? {} : extraFields
-  const calls = planUnusualCalls(spec, fields)
+  const calls = planUnusualCalls(spec)
   const stream = findStream(spec, usage)
   if (typeof stream === 'string') return calls.length > 0 ? calls : stream
   // Windows, retention and timestamp validation give the time a meaning.
