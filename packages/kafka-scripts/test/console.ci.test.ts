@@ -6,12 +6,14 @@ import { promisify } from 'node:util'
 import { describe, expect, test, vi } from 'vitest'
 import { GroupMember, Producer, withClient } from '@trimaran/client'
 import { formatJavaDouble } from '@trimaran/dump/java-decimal'
+import { apis } from '@trimaran/protocol'
+import { fill } from '@trimaran/test-support/kafka-scripts/kafka-script'
 import { resolveDeserializer } from '../src/data/deserializers.ts'
 import { lineReader } from '../src/data/line-reader.ts'
 import { startTrimaran, type Outcome } from '@trimaran/test-support/cli/local-cli'
 import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
 
-const { cluster } = await sharedCluster(1)
+const { cluster, client: admin } = await sharedCluster(1)
 
 const script = (name: string, args: readonly string[], input?: string): Promise<Outcome> =>
   startTrimaran(
@@ -166,6 +168,29 @@ describe('kafka-console-producer and kafka-console-consumer', () => {
     const from = `--bootstrap-server ${cluster.bootstrapServers} --topic enough --from-beginning`
     const command = `"${process.execPath}" "${main}" script kafka-console-consumer ${from} | head -1`
     expect((await promisify(exec)(command)).stdout).toBe('one\n')
+  })
+
+  test.for([
+    ['native', 'consume'],
+    ['script', 'script kafka-console-consumer --topic'],
+  ])('unwritable output is a one-line error, and commits nothing: %s', async ([name, tool]) => {
+    await cluster.createTopic({ name, partitions: 1 })
+    await fill(admin, name, 0, 1)
+    const main = join(import.meta.dirname, '../../cli/src/main.ts')
+    const from = `--bootstrap-server ${cluster.bootstrapServers} --group ${name} --from-beginning`
+    // A read-only descriptor fails like a full disk, and macOS has no /dev/full.
+    const command = `"${process.execPath}" "${main}" ${tool} ${name} ${from} 1</dev/null`
+    await expect(promisify(exec)(command)).rejects.toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/^error: Cannot write to standard output.*EBADF.*\n$/),
+    })
+    const coordinator = await admin.coordinator(name)
+    const { topics } = await coordinator.requestUpTo(apis.offsetFetch, 7, {
+      groupId: name,
+      topics: null,
+    })
+    const offsets = topics.flatMap(each => each.partitions).map(each => each.committedOffset)
+    expect(offsets).not.toContain(1)
   })
 
   test('the consumer survives a deleted topic, and fails for an illegal name', async () => {
