@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest'
+import { createAcls } from '@trimaran/admin/acls'
 import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 
-const { cluster, script } = await sharedCluster(1, {
+const { cluster, client, script } = await sharedCluster(1, {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS;User:root',
 })
@@ -33,6 +34,16 @@ describe('acls', () => {
     const without = await run('acls check bob read --topic inner')
     expect([without.code, without.stderr]).toEqual([1, expect.stringContaining('--host')])
     expect((await run('acls check bob read --topic inner --host 10.0.0.1')).code).toBe(0)
+  })
+
+  test('list warns about hosts that match no client', async () => {
+    await run('acls deny dan read --topic hosts --host ::1')
+    expect((await run('acls list --topic hosts')).stderr).toBe('')
+    const resource = { resourceType: 2, resourceName: 'hosts', patternType: 3 }
+    const entry = { principal: 'User:dan', host: 'app.example', operation: 3, permissionType: 2 }
+    await createAcls(client, [{ ...resource, ...entry }])
+    expect((await run('acls list --topic hosts')).stderr).toMatch(/match no client.*app\.example/)
+    await run('acls delete --topic hosts')
   })
 
   test('list shows all ACLs that apply to a name, and delete removes only exact matches', async () => {

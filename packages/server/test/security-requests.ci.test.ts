@@ -235,3 +235,20 @@ test('UnregisterController is not forwarded to a 0.5.0 leader, which would drop 
   }
   expect(await unregister()).toBe(errorCodes.UNSUPPORTED_VERSION)
 })
+
+test('a subnet DENY that a 0.5.0 broker has forwarded is reported once', async () => {
+  const { nodes, call } = await start([1, 2, 3])
+  nodes.onTheWay = (_from, _to, frame) => {
+    const envelope = decodeEnvelope(frame)
+    if (envelope.kind !== 'request' || envelope.call !== 'createAcls') return frame
+    const acls = envelope.body.acls.flatMap(acl => [acl, { ...acl, host: '10.0.0.0/8' }])
+    return concatBytes(encodeEnvelope({ ...envelope, body: { ...envelope.body, acls } }))
+  }
+  for (const permissionType of [2, 3]) {
+    await call('admin', apis.createAcls, 3, { creations: [{ ...creations[0], permissionType }] })
+    await call('alice', apis.metadata, 4, { topics: [], allowAutoTopicCreation: false })
+  }
+  expect(nodes.logged.filter(({ phrase }) => phrase.startsWith('DENY ACLs are not'))).toMatchObject(
+    [{ count: 1, acl: 'DENY User:alice READ TOPIC:LITERAL:orders 10.0.0.0/8' }],
+  )
+})

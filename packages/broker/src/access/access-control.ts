@@ -1,12 +1,14 @@
 import type { Principal } from '@trimaran/common'
-import { type Image, parseAuthorizerSettings } from '@trimaran/metadata'
+import { canMatchHost, type Image, parseAuthorizerSettings } from '@trimaran/metadata'
 import {
   aclOperations,
+  aclPermissions,
   Authorizer,
   clusterResourceName,
   errorCodes,
   resourceTypes,
   type AccessRequest,
+  type Acl,
   type AuthorizerSettings,
   type RequestHeader,
 } from '@trimaran/protocol'
@@ -16,6 +18,7 @@ import {
   type Operation,
   type ResourceType,
 } from '@trimaran/protocol/connection'
+import { aclText } from '../api/acl-requests.ts'
 import type { AdminContext, AdminServices } from '../api/context.ts'
 import type { Handler } from '../api/handler.ts'
 import { Audit, type AuditedRequest, type Decision } from './audit.ts'
@@ -88,9 +91,24 @@ export class AccessControl {
     if (this.#settings === null) return null
     const { acls } = this.services.image()
     if (this.#current === null || this.#current.acls !== acls) {
+      this.#warnAboutUnenforcedAcls(acls)
       this.#current = { acls, authorizer: new Authorizer(acls.values(), this.#settings) }
     }
     return this.#current.authorizer
+  }
+
+  /** An earlier release or a restore can store a subnet DENY, which CreateAcls would reject. */
+  #warnAboutUnenforcedAcls(acls: Image['acls']): void {
+    const added: Acl[] = []
+    for (const [id, acl] of acls) {
+      if (acl.permissionType !== aclPermissions.deny || this.#current?.acls.has(id)) continue
+      if (!canMatchHost(acl)) added.push(acl)
+    }
+    if (added[0] === undefined) return
+    this.services.logEvent('warn', 'DENY ACLs are not enforced: their hosts are not IP addresses', {
+      count: added.length,
+      acl: aclText(added[0]),
+    })
   }
 }
 

@@ -9,6 +9,7 @@ import {
 import type { ClusterClient } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { CliError, formatCount, UsageError } from '@trimaran/common/tool'
+import { canMatchHost } from '@trimaran/metadata'
 import { type Acl, aclPermissions, Authorizer, patternTypes } from '@trimaran/protocol'
 import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice, printWarning, table } from '@trimaran/terminal/output'
@@ -66,6 +67,13 @@ export async function list(options: FilterOptions): Promise<void> {
   const acls = await withClient(options, client => describeAcls(client, filters))
   if (options.json === true) printJson(acls.map(aclJson))
   else printLine(acls.length === 0 ? 'No matching ACLs.' : formatTable(acls))
+  const hosts = new Set(acls.filter(acl => !canMatchHost(acl)).map(acl => `"${acl.host}"`))
+  if (hosts.size > 0)
+    printWarning(
+      printable(
+        `These hosts match no client, so their ACLs are not enforced: ${[...hosts].join(', ')}. Replace them with single IP addresses.`,
+      ),
+    )
 }
 
 const addCommand =
