@@ -127,3 +127,23 @@ These share groups were deleted successfully: 'idle'
 ])('kafka-share-groups %s', async (line, printed) => {
   expect(await script('share', line)).toEqual(printed)
 })
+
+test('naming an unusable dead-letter topic succeeds with a warning', async () => {
+  const set = async (resource: string, setting: string) => {
+    const outcome = await trimaran(
+      `configs alter ${resource} --set errors.deadletterqueue.${setting}`,
+    )
+    expect(outcome.code).toBe(0)
+    return outcome.stderr.match(/^warning: .*/m)?.[0] ?? null
+  }
+  const name = (topic: string) => set('group retries', `topic.name=${topic}`)
+  expect(await name('failed')).toContain('topic.name.prefix')
+  expect(await name('dlq.jobs')).toContain('does not exist')
+  await cluster.createTopic({ name: 'dlq.jobs', partitions: 1 })
+  expect(await name('dlq.jobs')).toContain('group.enable=true')
+  await set('topic dlq.jobs', 'group.enable=true')
+  expect(await name('dlq.jobs')).toBeNull()
+  await set('broker default', 'auto.create.topics.enable=true')
+  expect(await name('dlq.later')).toBeNull()
+  expect(await name('')).toBeNull()
+})

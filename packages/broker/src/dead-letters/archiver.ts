@@ -6,6 +6,7 @@ import type { StateWriter } from '../share/state-writer.ts'
 import type { ShareWindow } from '../share/window.ts'
 import type { DeadLetterContext, DeadLetterStall, Problem } from './context.ts'
 import type { DeadLetterBatch, Source } from './dead-letter-batch.ts'
+import { configProblem } from './destination.ts'
 import type { DeadLetterSender } from './sender.ts'
 
 const initialBackoffMs = 50
@@ -109,6 +110,9 @@ export class Archiver {
       return this.#finish(runs, Infinity)
     }
     if (settings.topicName === this.#options.replica.topicName) {
+      // An ordinary source topic that was named by mistake must not discard the records.
+      const problem = configProblem(this.#context, settings.topicName)
+      if (problem !== null) return this.#fail(problem)
       // The queue already has these records, and writing them again would never end.
       this.#warn('a share group consumes its own dead-letter queue', { records: this.pendingCount })
       return this.#finish(runs, Infinity)

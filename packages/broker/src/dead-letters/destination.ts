@@ -1,7 +1,12 @@
 /** Finds and validates the partition that receives a share partition's dead-letter records. */
 import { type BrokerId, noLeader } from '@trimaran/common'
 import type { AppendDeadLettersRequest, AppendDeadLettersResponse } from '@trimaran/coordinator'
-import { effectiveBrokerConfig, readOnlyReason, type TopicImage } from '@trimaran/metadata'
+import {
+  deadLetterEnableKey,
+  deadLetterTopicProblem,
+  effectiveBrokerConfig,
+  readOnlyReason,
+} from '@trimaran/metadata'
 import {
   type BatchCheckResult,
   checkBatches,
@@ -13,13 +18,9 @@ import { batchRules } from '../batch-rules.ts'
 import { topicConfig } from '../topic-configs.ts'
 import type { DeadLetterContext, Problem } from './context.ts'
 
-const enableKey = 'errors.deadletterqueue.group.enable'
-const prefixKey = 'errors.deadletterqueue.topic.name.prefix'
-const autoCreateKey = 'errors.deadletterqueue.auto.create.topics.enable'
-
 /** Kafka creates the topic with the same overrides. */
 const createdTopicConfigs = [
-  { name: enableKey, value: 'true' },
+  { name: deadLetterEnableKey, value: 'true' },
   { name: 'message.timestamp.type', value: 'CreateTime' },
 ]
 
@@ -39,19 +40,14 @@ export function findDestination(
 ): Destination | Problem {
   const { config, nodeId, topicCreator } = context
   const image = context.image()
-  const setting = (key: string): string =>
-    effectiveBrokerConfig(image, config.properties, nodeId, key)?.trim() ?? ''
-  if (!topicName.startsWith(setting(prefixKey)) || topicName.startsWith('__'))
-    return `the name of the dead-letter topic is not allowed by ${prefixKey}`
+  const problem = configProblem(context, topicName)
+  if (problem !== null) return problem
   const topic = image.topicsByName.get(topicName)
   if (topic === undefined) {
-    if (setting(autoCreateKey).toLowerCase() !== 'true')
-      return `the dead-letter topic does not exist, and ${autoCreateKey} is false`
     void topicCreator.create(topicName, null, null, createdTopicConfigs)
     return 'the dead-letter topic has not been created (see "topic not created automatically" in the log)'
   }
-  const problem = topicProblem(context, topic)
-  if (problem !== null) return problem
+  if (readOnlyReason(topic) !== null) return 'the dead-letter topic is read-only during a migration'
   const partition = sourcePartition % topic.partitions.length
   const leader = topic.partitions[partition]?.leader ?? noLeader
   if (leader === noLeader) return `partition ${partition} of the dead-letter topic has no leader`
@@ -72,14 +68,16 @@ export function findDestination(
   }
 }
 
-function topicProblem(
-  { image, config, nodeId }: DeadLetterContext,
-  topic: TopicImage,
-): Problem | null {
-  if (readOnlyReason(topic) !== null) return 'the dead-letter topic is read-only during a migration'
-  return topicConfig(image(), config, nodeId, topic.name).errorsDeadletterqueueGroupEnable
-    ? null
-    : `the dead-letter topic does not have ${enableKey}=true`
+const isEnabled = ({ image, config, nodeId }: DeadLetterContext, topicName: string): boolean =>
+  topicConfig(image(), config, nodeId, topicName).errorsDeadletterqueueGroupEnable === true
+
+export function configProblem(context: DeadLetterContext, name: string): Problem | null {
+  const { image, config, nodeId } = context
+  return deadLetterTopicProblem({ name, exists: image().topicsByName.has(name) }, key =>
+    key === deadLetterEnableKey
+      ? String(isEnabled(context, name))
+      : effectiveBrokerConfig(image(), config.properties, nodeId, key),
+  )
 }
 
 /** Validates and appends a batch on the destination's leader, like a produce with acks=all. */
@@ -97,7 +95,8 @@ export async function appendAsLeader(
   const checked = await threads.run(checkBatches, { data: [rules], bytes: [request.batch] })
   const outcome = checked.data[0] as BatchCheckResult
   if (typeof outcome !== 'string') return { errorCode: outcome.errorCode }
-  if (topicProblem(context, image().topicsById.get(topicId) ?? topic) !== null)
+  const current = image().topicsById.get(topicId) ?? topic
+  if (readOnlyReason(current) !== null || !isEnabled(context, current.name))
     return { errorCode: errorCodes.POLICY_VIOLATION }
   const batch = checked.bytes[0] ?? request.batch
   const header = readBatchHeader(batch, 0)

@@ -201,7 +201,9 @@ describe('dead-letter records', () => {
   })
 
   test('a record of the queue itself is not written again', async () => {
-    const queue = await start({ settings: { [deadLetterTopicKey]: 'jobs' } })
+    const properties = { 'errors.deadletterqueue.topic.name.prefix': 'job' }
+    const queue = await start({ properties, settings: { [deadLetterTopicKey]: 'jobs' } })
+    queue.cluster.setTopicConfig('jobs', enableKey, 'true')
     await queue.produce(1)
     await queue.rejectAll()
     expect(await queue.a.take()).toEqual([])
@@ -291,6 +293,11 @@ describe('a queue that cannot be written', () => {
     [
       'does not exist',
       (queue, isBroken) => queue.set(deadLetterTopicKey, isBroken ? 'dlq.no' : 'dlq.jobs'),
+    ],
+    // The source topic is named by mistake, and is not a dead-letter topic.
+    [
+      'not allowed',
+      (queue, isBroken) => queue.set(deadLetterTopicKey, isBroken ? 'jobs' : 'dlq.jobs'),
     ],
     [
       'prefix',

@@ -5,7 +5,15 @@ import { outcomeText, type ClusterClient, type KafkaConnection } from '@trimaran
 import { CliError, UsageError, parseSetting } from '@trimaran/common/tool'
 import { withClient } from '@trimaran/terminal/with-client'
 import { requireSuccess } from '@trimaran/admin/client'
-import { printJson, printLine, printNotice, printWarning, table } from '@trimaran/terminal/output'
+import { parseDeadLetterSettings } from '@trimaran/metadata'
+import {
+  formatErrorMessage,
+  printJson,
+  printLine,
+  printNotice,
+  printWarning,
+  table,
+} from '@trimaran/terminal/output'
 import type { ClientCommandOptions } from '../program/options.ts'
 import {
   resourceTypes,
@@ -18,6 +26,7 @@ import {
   resetToDefault,
   type ConfigResource,
 } from '@trimaran/admin/configs'
+import { deadLetterWarning } from './dead-letter-warning.ts'
 import { reportOutcomes } from './outcomes.ts'
 
 /** Labels for the ConfigSource values of DescribeConfigs. */
@@ -71,6 +80,16 @@ function warnAboutIgnoredKeys(dynamicKeys: readonly string[]): void {
   for (const warning of ignoredKeyWarnings(dynamicKeys)) printWarning(warning)
 }
 
+/** The config has already changed, so a failed check must not fail the command. */
+async function warnAboutDeadLetterTopic(client: ClusterClient, topicName: string): Promise<void> {
+  try {
+    const warning = await deadLetterWarning(client, topicName)
+    if (warning !== null) printWarning(warning)
+  } catch (error) {
+    printNotice(`The dead-letter topic was not checked: ${formatErrorMessage(error)}`)
+  }
+}
+
 export async function describe(
   kind: string,
   name: string,
@@ -109,10 +128,8 @@ interface AlterOptions extends ClientCommandOptions {
 
 export async function alter(kind: string, name: string, options: AlterOptions): Promise<void> {
   const resource = parseResource(kind, name)
-  const configs = [
-    ...options.set.map(text => parseSetting('--set', text)),
-    ...options.delete.map(resetToDefault),
-  ]
+  const settings = options.set.map(text => parseSetting('--set', text))
+  const configs = [...settings, ...options.delete.map(resetToDefault)]
   if (configs.length === 0)
     throw new UsageError('Nothing to change. Specify --set key=value or --delete key.')
   await withClient(options, async client => {
@@ -129,6 +146,8 @@ export async function alter(kind: string, name: string, options: AlterOptions): 
     )
     const isDone = outcomes.every(({ errorCode }) => errorCode === errorCodes.NONE)
     if (isDone) warnAboutIgnoredKeys(keys.slice(0, options.set.length))
+    const { topicName } = parseDeadLetterSettings(new Map(settings))
+    if (isDone && topicName !== '') await warnAboutDeadLetterTopic(client, topicName)
     if (!isDone || options.json === true) return
     const after = await fetchConfigs(connection, resource, keys)
     printChanges({ kind, name, overrideSource: overrideSourceOf(resource) }, before, after)
