@@ -26,11 +26,22 @@ function copierSpec(directory: string, reset: string): string {
 
 describe.concurrent('trimaran test', { timeout: 300_000 }, () => {
   test.for([
-    ['none', 0, /passed +backlog \(3 scenarios/],
+    ['none', 0, /passed +backlog \(4 scenarios/],
     ['drops-when-full', 4, /Missing.*Scenario: stalled output/s],
     ['skips-on-rebalance', 4, /Missing.*Scenario: a rebalance/s],
   ] as const)('backlog with the bug %s exits with %i', async ([bug, code, text]) => {
     const result = await run('queueing-relay.yaml', '--fault', 'backlog', ...relay(bug))
+    expect(result.stdout).toMatch(text)
+    expect(result.code).toBe(code)
+  })
+
+  test.for([
+    ['none', 0, /passed +backlog \(4 scenarios/],
+    ['retries-last', 4, /Scenario: produce errors/],
+    ['checkpoints-whole-page', 4, /Missing.*Scenario: repeated crashes/s],
+  ] as const)('a source with the bug %s exits with %i', async ([bug, code, text]) => {
+    const args = ['--all-faults', '--fault', 'backlog', '--', 'node', 'file-source.ts', bug]
+    const result = await run('file-source.yaml', ...args)
     expect(result.stdout).toMatch(text)
     expect(result.code).toBe(code)
   })

@@ -8,7 +8,9 @@ const [bug] = process.argv.slice(2)
 const kafka = new Kafka({ brokers: String(process.env['KAFKA_BROKERS']).split(',') })
 const producer = kafka.producer()
 const consumer = kafka.consumer({ groupId: 'relay', maxWaitTimeInMs: 100, heartbeatInterval: 200 })
-const send = (messages: Message[]) => producer.send({ topic: 'invoices', messages })
+// A rejected `writing` would fail every later batch, so only a restart recovers.
+const send = (messages: Message[]) =>
+  producer.send({ topic: 'invoices', messages }).catch(() => process.exit(1))
 const received = new Set<string>()
 let writing: Promise<unknown> = Promise.resolve()
 

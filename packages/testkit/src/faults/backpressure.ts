@@ -14,7 +14,7 @@ const rejoinMs = 3000
 const deliveryMsMax = 1000
 const handoverMs = 100
 /** An application that has stopped writing must fail on its missing output. */
-const firstWriteMsMax = 15_000
+export const firstWriteMsMax = 15_000
 
 function holdWrites(fault: InjectedFault, until: () => Promise<void>): void {
   fault.onProduce = ({ exchange, execute }) => exchange.hold(until(), execute)

@@ -10,6 +10,7 @@ import { evictWhere } from './actions.ts'
 import { discoveryApis, type Instance } from './instances.ts'
 import { Placement } from './placement.ts'
 import type { ScenarioHost } from './scenario-host.ts'
+import type { RestartKind } from './scenario.ts'
 import { type Script, scriptOf } from './scripts.ts'
 import type { Step } from './timeline.ts'
 import type { FaultStatus, NamedFault } from './types.ts'
@@ -144,12 +145,12 @@ export class InjectedFault {
   }
 
   /** Resolves when the next instance is about to start. The fault stays active. */
-  async restartGracefully(): Promise<void> {
+  async restart(kind: RestartKind): Promise<void> {
     if (this.#isDisarmed) return
     const hasStopped = (): boolean => !this.#continuesAfterRestart
     this.#continuesAfterRestart = true
-    this.note('the application is asked to stop')
-    this.host.restart.resolve('graceful')
+    this.note(kind === 'crash' ? 'the application crashed' : 'the application is asked to stop')
+    this.host.restart.resolve(kind)
     await this.until(hasStopped, 2 * restartMsMax)
     // The supervisor first waits until the instance is ready, for which it may need all its input.
     if (!hasStopped()) this.host.input.releaseAll()

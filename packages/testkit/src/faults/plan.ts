@@ -328,7 +328,10 @@ const planners: Record<FaultName, readonly [(facts: Facts) => Scenario[], string
 }
 
 /** The body that offers a stall does not know which outputs and dependencies were used. */
-function placeStall(scenario: Scenario, { dependencies, outputs }: Baseline): Scenario[] {
+function placeStall(scenario: Scenario, facts: Facts): Scenario[] {
+  const { dependencies, outputs } = facts.baseline
+  // Many producers accept that a crash loses their buffer.
+  if (scenario.variant === 'repeated crashes' && !facts.namesCrashInFlight) return []
   if (scenario.stall === undefined) return [scenario]
   if (scenario.failure === 'slow requests')
     return dependencies
@@ -361,7 +364,7 @@ export function planScenarios(fault: NamedFault, facts: Facts): Scenario[] | str
   const scenarios = [
     ...plan(facts),
     ...further,
-    ...offered.flatMap(each => placeStall(each, baseline)),
+    ...offered.flatMap(each => placeStall(each, facts)),
   ]
   if (scenarios.length > 0) return scenarios
   const isScoped = Object.values(scope).some(value => value !== undefined)

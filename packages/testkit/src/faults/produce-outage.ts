@@ -22,7 +22,7 @@ const bufferMs = 300
 const flushTimeoutMs = 7000
 
 /** Most clients hide retriable errors from the application for minutes, so the default is fatal. */
-async function fail(
+export async function failWrite(
   fault: InjectedFault,
   { exchange }: Call,
   selector: Selector,
@@ -45,12 +45,13 @@ function failTarget(fault: InjectedFault, call: Call, partition?: number): Promi
   const { outputs } = baselineOf(fault)
   const written = [...fault.host.traffic.outputs.keys()]
   const isNew = (name: string): boolean => isNewResource(name, outputs, written)
-  if (call.exchange.entry.topics.some(({ topic }) => isNew(topic))) return fail(fault, call, {})
+  if (call.exchange.entry.topics.some(({ topic }) => isNew(topic)))
+    return failWrite(fault, call, {})
   const topic = fault.placement.targetTopicIn(call.exchange)
   if (topic === undefined) return call.execute()
-  if (partition === undefined) return fail(fault, call, { topic })
+  if (partition === undefined) return failWrite(fault, call, { topic })
   return targetPartitionsIn(fault, call).includes(partition)
-    ? fail(fault, call, { topic, partition })
+    ? failWrite(fault, call, { topic, partition })
     : call.execute()
 }
 
@@ -117,10 +118,10 @@ export function failFinalFlush(fault: InjectedFault): Promise<void> {
   const fatalFromMs = realClock.monotonicMs() + flushTimeoutMs
   const onProduce = (call: Call): Promise<Response> =>
     realClock.monotonicMs() < fatalFromMs
-      ? fail(fault, call, {}, errorCodes.NOT_ENOUGH_REPLICAS)
-      : fail(fault, call, {})
+      ? failWrite(fault, call, {}, errorCodes.NOT_ENOUGH_REPLICAS)
+      : failWrite(fault, call, {})
   return duringOutage(fault, onProduce, async () => {
     await fault.sleep(bufferMs)
-    await fault.restartGracefully()
+    await fault.restart('graceful')
   })
 }

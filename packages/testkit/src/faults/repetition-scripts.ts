@@ -8,7 +8,7 @@ const idleMs = 500
 /** The second instance has a record in only one partition, and the third has none. */
 export async function restartRepeatedly(fault: InjectedFault): Promise<void> {
   const restart = async (): Promise<void> => {
-    await fault.restartGracefully()
+    await fault.restart('graceful')
     await fault.until(() => !fault.expectsRestart)
   }
   await awaitCommit(fault)
@@ -17,7 +17,7 @@ export async function restartRepeatedly(fault: InjectedFault): Promise<void> {
   await awaitCommit(fault)
   await restart()
   await fault.sleep(idleMs)
-  await fault.restartGracefully()
+  await fault.restart('graceful')
 }
 
 export async function evictRepeatedly(fault: InjectedFault): Promise<void> {

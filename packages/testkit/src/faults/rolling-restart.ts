@@ -87,7 +87,7 @@ export async function restartNodes(fault: InjectedFault): Promise<void> {
 
 export async function startDuringErrors(fault: InjectedFault): Promise<void> {
   await awaitCommit(fault)
-  await fault.restartGracefully()
+  await fault.restart('graceful')
   await fault.until(injectErrors(fault, startupErrorsMs), resumeMsMax.afterStartup)
   fault.onRequest = null
   fault.note('the leaders and coordinators are available again')

@@ -206,7 +206,10 @@ export class ScenarioRun {
   async #mayBeDeadLetters({ inputs, outputs }: Observation): Promise<boolean> {
     const { fault, scenario, baseline } = this.#setup
     const { violation, missingCount, expectedCount } = this.#watch
-    const isOutage = scenario?.dependency !== undefined || fault === 'produce-outage'
+    const isOutage =
+      scenario?.dependency !== undefined ||
+      fault === 'produce-outage' ||
+      scenario?.variant === 'produce errors'
     if (!isOutage || baseline === undefined || violation !== 'loss' || this.#hasTimedOut)
       return false
     // An application that reads a topic itself, such as a retry topic, still owes its records.

@@ -103,6 +103,8 @@ export type Variant =
   | 'after a revocation'
   | 'after a write'
   | 'output topics'
+  | 'produce errors'
+  | 'repeated crashes'
 
 /** One placement of a fault. */
 export interface Scenario {

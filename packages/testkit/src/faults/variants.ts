@@ -1,4 +1,5 @@
 /** The scripts of the scenarios that only commands get. */
+import { crashInBurst, failWritesInBurst } from './burst-scripts.ts'
 import { failFinalFlush, failPartition, failPartitionAndRecur } from './produce-outage.ts'
 import { evictRepeatedly, restartRepeatedly } from './repetition-scripts.ts'
 import { startDuringErrors } from './rolling-restart.ts'
@@ -19,4 +20,6 @@ export const variantScripts: Readonly<Record<Variant, Script>> = {
   'after a revocation': atHeartbeat(crashAfterRevocation),
   'after a write': { triggers: [], respond: timeOutAfterWrite },
   'output topics': { triggers: [], start: fault => hideTopics(fault, 'outputs') },
+  'produce errors': { triggers: [], start: failWritesInBurst },
+  'repeated crashes': { triggers: [], start: crashInBurst },
 }

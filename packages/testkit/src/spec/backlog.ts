@@ -5,7 +5,7 @@ import { isWindows } from '@trimaran/runtime/platform/system'
 import type { FaultName } from '../faults/catalog.ts'
 import { Guarantee } from '../faults/guarantees.ts'
 import { currentWatch } from '../faults/output-watch.ts'
-import { channelOf, type Scenario, type Usage } from '../faults/scenario.ts'
+import { channelOf, type Scenario, type Usage, type Variant } from '../faults/scenario.ts'
 import type { TestCluster } from '../test-cluster.ts'
 import type { Caller } from './caller.ts'
 import { checkEffects, rejectStaleEffects } from './effects.ts'
@@ -43,6 +43,7 @@ const restartFaults: readonly FaultName[] = [
   'crash-in-flight',
 ]
 const rebalanceFaults: readonly FaultName[] = ['rebalance', 'eviction', 'redelivery']
+const produceFaults: readonly FaultName[] = ['fatal-produce-error', 'produce-outage']
 
 export interface BacklogRun {
   readonly cluster: TestCluster
@@ -53,6 +54,12 @@ export interface BacklogRun {
 }
 
 const inputOf = ({ inputs }: Spec): Input => must(inputs[0], 'the spec has no input')
+
+const duringBurst = (variant: Variant): Scenario => ({
+  label: variant,
+  variant,
+  stall: { dependencyMs: 0 },
+})
 
 /** Resolves with false if the output stops growing before it is complete. */
 async function awaitOutput(expectation: Expectation, run: BacklogRun): Promise<boolean> {
@@ -122,6 +129,9 @@ export class Backlog {
       const stall = { dependencyMs: Math.min(outageMs, slowDependencyMs) }
       disruptions.push({ label: 'slow requests', failure: 'slow requests', stall })
     }
+    if (allows(produceFaults)) disruptions.push(duringBurst('produce errors'))
+    if (allows(restartFaults) && 'target' in inputOf(this.#extended))
+      disruptions.push(duringBurst('repeated crashes'))
     const consumes = inputs.length > 0 && 'topic' in inputOf(this.#extended)
     if (consumes && allows(rebalanceFaults) && groups.some(each => each.protocol === 'classic'))
       disruptions.push({ label: 'a rebalance', trigger: 'heartbeat', phase: 'early' })

@@ -1,0 +1,3 @@
+input: { command: 'echo "$(cat)" >> "$TEST_DIR/lines"', count: 6 }
+expect: { topic: lines, match: value.id, key: key, guarantee: ordered-by-key }
+timeoutMs: 30000
