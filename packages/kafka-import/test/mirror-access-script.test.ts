@@ -41,6 +41,9 @@ test.each([
   { acls: [{ ...acl, resourceName: 'a\nb' }] },
   { acls: [{ ...acl, resourceType: 7 }] },
   { acls: [{ ...acl, resourceType: 4 }] },
+  { acls: [{ ...acl, host: 'app.example' }] },
+  { acls: [{ ...acl, host: '10.0.0.0/8' }] },
+  { acls: [{ ...acl, resourceType: 3, operation: 4 }] },
   { quotas: [quota('a'), quota('a')] },
   { quotas: [quota('*')] },
   { quotas: [quota('User:a')] },
@@ -67,6 +70,6 @@ test('each principal is mapped once, also in quotas and user resources', () => {
     quotas: [quota('b'), quota(null)],
     unused: ['User:c'],
   })
-  for (const text of ['[]', '{', '{"User:a":"b"}', '{"User:a":"User:*"}'])
+  for (const text of ['[]', '{', '{"User:a":"b"}', '{"User:a":"User:*"}', '{"User:*":"User:b"}'])
     expect(() => parsePrincipalMap(text, 'map')).toThrow(/^map /)
 })

@@ -3,10 +3,11 @@ import { aclJson } from '@trimaran/admin/acl-text'
 import { quotaEntityTypes, type Quotas } from '@trimaran/admin/quotas'
 import { printable, printableJson, printableShellQuote } from '@trimaran/common/printable'
 import { UsageError } from '@trimaran/common/tool'
+import { canMatchHost } from '@trimaran/metadata'
 import {
   type Acl,
   clusterResourceName,
-  hasSubnet,
+  isOperationOf,
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'
@@ -29,6 +30,8 @@ export function parsePrincipalMap(text: string, file: string): Map<string, strin
   }
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed))
     throw new UsageError(`${file} must be a JSON object.`)
+  // A DENY for everyone would then restrict only one user.
+  if ('User:*' in parsed) throw new UsageError(`${file} must not map the wildcard "User:*".`)
   for (const [from, to] of Object.entries(parsed))
     // Mapping a user to the wildcard would grant its permissions to everyone.
     if (!isUser(to) || to === 'User:*')
@@ -59,9 +62,11 @@ export function mapPrincipals(access: Access, principals: ReadonlyMap<string, st
 }
 
 /** Returns null if no command has exactly this meaning. */
-function aclCommand(acl: ReturnType<typeof aclJson>): string[] | null {
+function aclCommand(entry: Acl): string[] | null {
+  if (!canMatchHost(entry) || !isOperationOf(entry.resourceType, entry.operation)) return null
+  const acl = aclJson(entry)
   const { permission, principal, operation, resourceType, resourceName: name, patternType } = acl
-  if (!isUser(principal) || hasSubnet(acl)) return null
+  if (!isUser(principal)) return null
   const command = ['acls', permission, principal, operation, `--host=${acl.host}`]
   if (resourceType === 'cluster' && name === clusterResourceName) return [...command, '--cluster']
   if (!['topic', 'group', 'transactional-id'].includes(resourceType)) return null
@@ -97,7 +102,7 @@ export function formatAccessScript(access: Access): string {
     for (const quotas of merged) add(quotas, merged.length === 1 ? quotaCommand(quotas) : null)
   // A failure must not leave an ALLOW without the DENY that restricts it.
   for (const isAllow of [false, true])
-    for (const acl of access.acls.map(aclJson))
-      if ((acl.permission === 'allow') === isAllow) add(acl, aclCommand(acl))
+    for (const acl of access.acls)
+      if ((aclJson(acl).permission === 'allow') === isAllow) add(aclJson(acl), aclCommand(acl))
   return ['#!/bin/sh', 'set -e', ...refusals, ...commands, ''].join('\n')
 }
