@@ -33,6 +33,7 @@ const nextStates: Readonly<Record<MirrorState, readonly MirrorState[]>> = {
   promoted: ['promoted', 'frozen', 'none'],
   frozen: ['frozen', 'returned', 'promoted', 'none'],
   returned: ['returned', 'none'],
+  unconfirmed: ['unconfirmed', 'mirroring', 'promoted'],
 }
 
 /** Enough for a few configs, and for three offsets of each partition. */
@@ -90,6 +91,25 @@ function changeProblem(cluster: Cluster, topic: TopicImage, change: Change): str
   return config.uncleanLeaderElectionEnable
     ? 'needs unclean.leader.election.enable=false until it is promoted'
     : null
+}
+
+function hasUnfinishedStep({ details }: TopicMirror): boolean {
+  try {
+    return (JSON.parse(details) as { step?: unknown }).step !== undefined
+  } catch {
+    // The details are empty until a command needs them.
+    return false
+  }
+}
+
+/** An unfinished cutover needs the topic's details to restore the configs of the source. */
+export function checkMirrorDeletion(name: string, mirror: TopicMirror): CallOutcome {
+  if (mirror.state !== 'frozen' && !hasUnfinishedStep(mirror)) return success
+  const command = `trimaran mirror ${mirror.state === 'frozen' ? 'back' : 'promote'}`
+  return failure(
+    'POLICY_VIOLATION',
+    `The topic ${name} cannot be deleted while "${command}" is unfinished, because it stores how to lift the source's fence. Finish that command, or run "${command} --cancel", with --source-fenced if the source is unreachable.`,
+  )
 }
 
 /**

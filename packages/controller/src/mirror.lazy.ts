@@ -1,2 +1,2 @@
 /** Mirrors. The built package loads this on first use. */
-export { alterMirrors } from './mirror-states.ts'
+export { alterMirrors, checkMirrorDeletion } from './mirror-states.ts'

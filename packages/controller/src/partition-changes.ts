@@ -1,5 +1,5 @@
 import { type BrokerId, noLeader, partitionKey, type TopicId } from '@trimaran/common'
-import { configKey, isInOfflineLogDir, isMigrating } from '@trimaran/metadata'
+import { configKey, isInOfflineLogDir, isMigrating, mayResumeCopy } from '@trimaran/metadata'
 import type {
   Image,
   MetadataRecord,
@@ -358,7 +358,7 @@ export function defaultChangeOptions(
     remoteLogs: cluster.image.tier === null ? undefined : cluster.image.remoteLogs,
     reportedLog: (topicId, partition, brokerId) => {
       const log = cluster.replicaReports.reportedLog(cluster.image, topicId, partition, brokerId)
-      return log && topic?.mirror?.state === 'mirroring' ? { ...log, isMirror: true } : log
+      return log && mayResumeCopy(topic) ? { ...log, isMirror: true } : log
     },
   }
 }

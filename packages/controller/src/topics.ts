@@ -20,6 +20,7 @@ import {
   tooManyRecords,
 } from './cluster.ts'
 import { collisionKey } from './cluster-index.ts'
+import { checkMirrorDeletion } from './mirror.lazy.ts'
 import { checkTopicConfigs } from './configs.ts'
 import { removalRecordCount, removeTopic } from './deletion.ts'
 import type { ChargeMutationQuota } from './mutation-quotas.ts'
@@ -322,6 +323,8 @@ export function deleteTopics(
     if (cluster.image.tier?.state === 'restoring') return respond(restoreInProgress)
     if (!('id' in topic)) return respond(topic)
     if (duplicates.has(topic.id)) return respond(failure('INVALID_REQUEST', 'Duplicate topic.'))
+    const mirrorOutcome = topic.mirror ? checkMirrorDeletion(topic.name, topic.mirror) : success
+    if (isFailure(mirrorOutcome)) return respond(mirrorOutcome)
     if (records.length + removalRecordCount(topic) > recordsPerOperationMax) {
       return respond(tooManyRecords)
     }

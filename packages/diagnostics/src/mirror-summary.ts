@@ -9,6 +9,8 @@ export function describeMirror({ state, sourceClusterId }: MirrorSnapshot): stri
   const source = `cluster ${printableLines(sourceClusterId.replaceAll(/\s/g, ' '))}`
   if (state === 'promoted') return `promoted from a mirror of ${source}`
   if (state === 'frozen') return `read-only while moving back to ${source}`
+  if (state === 'unconfirmed')
+    return `read-only mirror of ${source}, suspended by a quorum recovery`
   return state === 'returned'
     ? `read-only, moved back to ${source}`
     : `read-only mirror of ${source}`

@@ -8,6 +8,7 @@ import type { TopicId } from '@trimaran/common'
  * - `promoted`: an ordinary topic that was a mirror.
  * - `frozen`: read-only, while its newer records are replayed to the source.
  * - `returned`: read-only, because the applications use the source again.
+ * - `unconfirmed`: accepts no writes at all, because `quorum recover` may have lost its promotion.
  */
 export type MirrorState = (typeof mirrorStates)[number]
 
@@ -19,6 +20,7 @@ export const mirrorStates = [
   'promoted',
   'frozen',
   'returned',
+  'unconfirmed',
 ] as const
 
 export interface TopicMirror {
@@ -27,7 +29,7 @@ export interface TopicMirror {
   readonly state: MirrorState
   /** Increases with every change, for compare-and-set. */
   readonly revision: number
-  /** Opaque state of the mirror command. */
+  /** The mirror command's state, in JSON. Nodes read only `step`, which marks an unfinished one. */
   readonly details: string
 }
 
@@ -44,6 +46,8 @@ const readOnlyReasons: Partial<Record<MirrorState, string>> = {
   frozen:
     'is read-only while "trimaran mirror back" moves it to its source cluster. Finish or cancel that command',
   returned: 'is read-only, because "trimaran mirror back" has moved it. Use its source cluster',
+  unconfirmed:
+    'is read-only, because "trimaran quorum recover" may have lost its promotion. Confirm its state with "trimaran mirror recover"',
 }
 
 /** Returns why clients cannot write to the topic or commit its offsets, or null if they can. */
@@ -60,11 +64,21 @@ export function isMigrating(
   topic: { readonly mirror?: { readonly state: string } | null | undefined } | undefined,
 ): boolean {
   const state = topic?.mirror?.state
-  return state === 'preparing' || state === 'mirroring' || state === 'frozen'
+  return (
+    state === 'preparing' || state === 'mirroring' || state === 'frozen' || state === 'unconfirmed'
+  )
 }
+
+/** True if a copy may resume at the log's end, so that a gap in it would never be filled. */
+export const mayResumeCopy = (topic: Topic): boolean =>
+  topic?.mirror?.state === 'mirroring' || topic?.mirror?.state === 'unconfirmed'
+
+/** Returns the state after a loss of metadata, whose lost entries may include a promotion. */
+export const stateAfterRecovery = (state: MirrorState): MirrorState =>
+  state === 'preparing' || state === 'mirroring' ? 'unconfirmed' : state
 
 /** A frozen topic can hold the only copy of its newer records, so it must not be deleted. */
 export const uncleanElectionAlternatives =
   'Unclean elections are rejected during a migration. If no complete replica can be restored, ' +
-  'cancel "trimaran mirror back" first. For a mirror that was never promoted, delete the topic ' +
-  'and copy it again instead.'
+  'first cancel "trimaran mirror back", or run "trimaran mirror recover" after a quorum ' +
+  'recovery. For a mirror that was never promoted, delete the topic and copy it again instead.'

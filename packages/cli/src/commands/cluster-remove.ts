@@ -25,6 +25,7 @@ import {
   requireNode,
   writeState,
 } from '@trimaran/local-cluster/processes/state'
+import { uncleanElectionAlternatives } from '@trimaran/metadata/mirror'
 import { shellQuote } from '@trimaran/common'
 import { capitalize, formatNodes } from '@trimaran/common/format'
 import { formatCount, CliError, exitCodes, UsageError } from '@trimaran/common/tool'
@@ -37,6 +38,7 @@ import {
   deleteOrKeepNodeDirectory,
   listUnrestoredStrays,
 } from '../strays/removed-nodes.ts'
+import { findMigrating } from './leaderless.ts'
 import {
   reassignWithProgress,
   planText,
@@ -195,11 +197,24 @@ async function cancel(
   print(`Cancelled ${formatCount(cancelledPartitions, 'reassignment')}.${uncordonedText}`)
 }
 
+/** Offline mirrors are reported first, because the planner would suggest unclean elections. */
+async function planMoves({ client, ids, options, connectionFlags }: Removal, layout: Layout) {
+  const offline = layout.partitions.filter(
+    ({ leader, currentReplicas }) => leader < 0 && currentReplicas.some(id => ids.includes(id)),
+  )
+  const topics = [...new Set(offline.map(({ topic }) => topic))]
+  const migrating = topics.length > 0 ? await findMigrating(() => client.anyBroker(), topics) : null
+  const mirror = offline.find(({ topic }) => migrating?.has(topic))
+  if (mirror !== undefined)
+    throw new CliError(
+      `${toPartitionName(mirror)} has no leader to copy from. Start node ${mirror.currentReplicas.join(' or ')} and repeat this command. ${uncleanElectionAlternatives}`,
+    )
+  return planDecommission(layout, ids, mayReduceReplicas(options), connectionFlags)
+}
+
 /** Prints the plan. Throws, before changing anything, if the nodes cannot be removed. */
-async function planRemoval(
-  { client, ids, options, connectionFlags, print }: Removal,
-  layout: Layout,
-) {
+async function planRemoval(removal: Removal, layout: Layout) {
+  const { client, ids, options, print } = removal
   const voters = (await fetchVoters(client)).map(({ id }) => id)
   if (voters.length > 0 && voters.every(id => ids.includes(id))) {
     throw new CliError(
@@ -208,7 +223,7 @@ async function planRemoval(
   }
   if (layout.brokers.every(({ id, isUp }) => !isUp || ids.includes(id)))
     throw new CliError('The removal would leave no running broker.')
-  const moves = planDecommission(layout, ids, mayReduceReplicas(options), connectionFlags)
+  const moves = await planMoves(removal, layout)
   const report = planReport(layout, moves)
   if (report.partitions.length > 0) print(planText(report, options))
   const shrinking = moves
@@ -259,10 +274,8 @@ async function remove(removal: Removal, layout: Layout, local: LocalNodes | null
  * until the nodes are empty, because a topic created meanwhile with an explicit replica assignment
  * can use even a cordoned node.
  */
-async function drain(
-  { client, ids, options, connectionFlags }: Removal,
-  { brokers }: Layout,
-): Promise<number> {
+async function drain(removal: Removal, { brokers }: Layout): Promise<number> {
+  const { client, ids, options } = removal
   const live = brokers.filter(({ id, isUp }) => isUp && ids.includes(id))
   const rejections = await Promise.all(live.map(broker => cordonBroker(client, broker)))
   const rejection = rejections.find(each => each !== null)
@@ -271,12 +284,7 @@ async function drain(
       `This cluster does not support cordoning, so new topics may still be placed on the nodes being removed: ${rejection}`,
     )
   for (let moved = 0; ;) {
-    const moves = planDecommission(
-      await readLayout(client),
-      ids,
-      mayReduceReplicas(options),
-      connectionFlags,
-    )
+    const moves = await planMoves(removal, await readLayout(client))
     await reassignWithProgress(client, moves, options)
     if (moves.length === 0) return moved
     moved += moves.length

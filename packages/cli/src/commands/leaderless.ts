@@ -142,7 +142,7 @@ export async function findCorruptLeaders(
 }
 
 /** Returns the topics that `trimaran mirror` is moving. */
-async function findMigrating(
+export async function findMigrating(
   connect: () => Promise<KafkaConnection>,
   topics: readonly string[],
 ): Promise<Set<string>> {

@@ -25,7 +25,7 @@ import {
   liftLockdownCommand,
   lockdownAcls,
 } from '@trimaran/server/recovery/recovery-lockdown'
-import { Settings } from '@trimaran/metadata'
+import { Settings, stateAfterRecovery } from '@trimaran/metadata'
 import { requestRecovery } from '@trimaran/server/recovery/recovery-request'
 import { readConfigFile } from '@trimaran/server/run-node'
 import { missingLogDirText } from '@trimaran/server/stored-log-dirs'
@@ -236,6 +236,10 @@ function toPlanJson(plan: RecoveryPlan) {
     problem,
     topics: [...image.topicsByName.keys()].toSorted(),
     rebuiltTopics,
+    unconfirmedMirrors: [...image.topicsByName.values()]
+      .filter(({ mirror }) => mirror && stateAfterRecovery(mirror.state) === 'unconfirmed')
+      .map(({ name }) => name)
+      .toSorted(),
     missingLogDirs: plan.missingLogDirs,
     users: [...image.scramCredentials.keys()].toSorted(),
     aclCount: image.acls.size - lockdownAcls.filter(({ id }) => image.acls.has(id)).length,
@@ -294,6 +298,8 @@ function planText(plan: RecoveryPlan): string {
       '        If this node has missed ISR changes, an outdated replica may lead, and the others quarantine their newer records. Those can expire after a week. To check for them: trimaran strays restore --all --dry-run',
     ...(rest.isLockedDown ? lockdownLines : []),
     ...tierLines(plan),
+    rest.unconfirmedMirrors.length > 0 &&
+      `Mirror: a promotion may be lost, so ${formatNameList(rest.unconfirmedMirrors)} will accept neither writes nor copies until you run: trimaran mirror recover`,
     partitionsLedElsewhere.length > 0 &&
       `Waits:  ${formatCount(partitionsLedElsewhere.length, 'partition')} (${formatNameList(partitionsLedElsewhere)}) will be offline until other nodes return. To elect out-of-sync replicas instead, which can lose records: trimaran elect --type unclean`,
     ...plan.missingLogDirs.map(

@@ -1,4 +1,4 @@
-import { commandGroup, defineCommand, repeatable, wholeNumber } from './define-command.ts'
+import { commandGroup, defineCommand, repeatable, required, wholeNumber } from './define-command.ts'
 import { mirrorOptions, schemaOptions, selectionOptions, sourceOptions } from './mirror-options.ts'
 
 const cutoverOptions = {
@@ -58,15 +58,13 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
     description: 'fence the source, finish the copy, move the groups and make the topics writable',
     options: {
       ...cutoverOptions,
-      '--source-fenced': 'do not change the source, because you have blocked its producers',
+      '--source-fenced':
+        'do not change the source, because you have blocked its producers or, with --cancel, it is down',
       '--cancel': 'abandon an unfinished promotion, and lift its fence',
       ...mirrorOptions,
       ...schemaOptions,
     },
-    ignoredOptions: ({ cancel }) => ({
-      ...ignoredWhenCancelling(cancel),
-      sourceFenced: cancel === true && 'with --cancel',
-    }),
+    ignoredOptions: ({ cancel }) => ignoredWhenCancelling(cancel),
     examples: [
       'trimaran mirror promote --source old:9092 -b new:9092',
       'trimaran mirror promote --source old:9092 -b new:9092 --cancel',
@@ -79,15 +77,34 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
       ...cutoverOptions,
       '--cancel': 'abandon an unfinished return: fence the source, and make the topics writable',
       '--source-fenced': 'with --cancel: do not contact the source, which is down or blocked',
+      '--break-lock': 'confirm that an earlier command, which locked the group offsets, has exited',
       ...mirrorOptions,
       ...schemaOptions,
     },
     ignoredOptions: ({ cancel }) => ({
       ...ignoredWhenCancelling(cancel),
       sourceFenced: cancel !== true && 'without --cancel',
+      breakLock: cancel === true && 'with --cancel',
     }),
     examples: ['trimaran mirror back --source old:9092 -b new:9092 --topic orders'],
     load: async () => (await import('../commands/mirror/cutover.ts')).returnTopics,
+  }),
+  defineCommand('recover', {
+    description: 'after quorum recover, confirm whether the topics had been promoted',
+    options: {
+      '--state <state>': required<'promoted' | 'mirroring'>({
+        help: 'the state before the quorum was lost',
+        configure: option => option.choices(['promoted', 'mirroring']),
+      }),
+      '-t, --topic <name>': cutoverOptions['-t, --topic <name>'],
+      '--source-fenced': 'with --state promoted: do not check the source, which is down or blocked',
+      ...mirrorOptions,
+    },
+    ignoredOptions: ({ state }) => ({
+      sourceFenced: state === 'mirroring' && 'with --state mirroring',
+    }),
+    examples: ['trimaran mirror recover --source old:9092 -b new:9092 --state promoted'],
+    load: async () => (await import('../commands/mirror/cutover.ts')).recoverTopics,
   }),
   defineCommand('export-access', {
     description: "print the source's ACLs and quotas as a shell script, for review",

@@ -7,6 +7,7 @@ import { describeOmissions, type MirrorPlan, planMirror, type PlanOptions } from
 import { prepareTarget } from './plan/prepare.ts'
 import { namesOf } from './refusal.ts'
 import { recordSchemaCopy } from './schemas.ts'
+import { requireConfirmed } from './target-state.ts'
 
 interface RunOptions extends PlanOptions {
   readonly bytesPerSecond?: number | undefined
@@ -37,6 +38,7 @@ const stallTimeoutMs = 300_000
 
 function outcomeOf(copier: Copier, untilCaughtUp: boolean): CopyResult['outcome'] | null {
   const { mirrors, partitions, stopped } = copier
+  requireConfirmed(mirrors ?? [])
   const isDone = untilCaughtUp
     ? copier.hasReached(each => each.initialEndOffset ?? Infinity, stallTimeoutMs, true)
     : stopped.length === partitions.length

@@ -11,7 +11,7 @@ import { estimateRemainingMs, isBlocked, lagOf } from './copy/progress.ts'
 import { leaderPair, readRoutes, type Route } from './copy/routes.ts'
 import type { Stop } from './copy/stops.ts'
 import { type CutoverDetails, withDetails } from './cutover/details.ts'
-import { hasLaterWrites } from './cutover/replay.ts'
+import { findLaterWrites } from './cutover/later-writes.ts'
 import { matchesAny, matchesTopic } from './plan/selection.ts'
 import { failureMessage, requestBounds, responseProblem, withLeader } from './requests.ts'
 import { describeMirrors, type Mirror } from './target-state.ts'
@@ -29,6 +29,8 @@ interface PartitionStatus {
   readonly blockingTransaction: string | null
   /** The offsets that the source has gained since the promotion, if a producer wrote any. */
   readonly laterWrites: number | null
+  /** The gained offsets that could not be inspected, because the source has deleted them. */
+  readonly deletedOffsets: number | null
 }
 
 export interface TopicStatus extends Pick<Mirror, 'name' | 'state'> {
@@ -52,6 +54,7 @@ const unknown = {
   stop: null,
   problem: null,
   laterWrites: null,
+  deletedOffsets: null,
 }
 
 async function observeMirroring(context: MirrorContext, routes: readonly Route[]) {
@@ -80,11 +83,13 @@ async function observePromoted(context: MirrorContext, routes: readonly Route[])
   for (const bounds of sources) {
     const topic = topics.get(bounds.topic)
     const problem = responseProblem('source', bounds)
-    // Every record in a new partition or a recreated topic is a later write.
+    // Every record in a recreated topic is a later write.
     const copiedOffset = topic?.ends?.[bounds.partition] ?? 0
-    let laterWrites = problem === null ? Math.max(0, bounds.end - copiedOffset) : 0
-    if (laterWrites > 0 && topic && !(await hasLaterWrites(logs, topic, bounds))) laterWrites = 0
-    const status = { copiedOffset, sourceEndOffset: bounds.end, laterWrites }
+    const writes =
+      problem === null && topic
+        ? await findLaterWrites(logs, topic, bounds)
+        : { laterWrites: bounds.end }
+    const status = { copiedOffset, sourceEndOffset: bounds.end, ...writes }
     observations.push(problem === null ? status : { problem })
   }
   return observations

@@ -1,10 +1,10 @@
 /** Reads and changes the mirror's state on the target cluster. */
 import type { ResponseStatus } from '@trimaran/admin/client'
 import { ClientError, type ClusterClient, RetriableError } from '@trimaran/client'
-import type { MirrorState } from '@trimaran/metadata'
+import { type MirrorState, readOnlyReason } from '@trimaran/metadata'
 import { errorCodes, privateApis } from '@trimaran/protocol'
 import { ClusterLogs } from './cluster-logs.ts'
-import { namesOf } from './refusal.ts'
+import { namesOf, refuseIfAny } from './refusal.ts'
 import { checkResponse, requestMirrorEnds } from './requests.ts'
 
 /** A topic on the target, and its mirror state. */
@@ -60,6 +60,12 @@ export function describeMirrors(
   })
 }
 
+/** Until every state is confirmed, it is unknown which cluster the applications use. */
+export function requireConfirmed(mirrors: readonly Mirror[]): void {
+  const unconfirmed = mirrors.filter(({ state }) => state === 'unconfirmed')
+  refuseIfAny(unconfirmed.map(mirror => readOnlyReason({ name: mirror.name, mirror })!))
+}
+
 /**
  * Atomically stores each topic's `state` and `details`, if its `revision` is still current, and
  * returns the topics with their new revisions. Repeating a change succeeds. Brokers apply it
@@ -113,7 +119,8 @@ export function awaitMirrors(
       if (end.revision < revision)
         throw new RetriableError(`The leader of ${name} has not applied the mirror state.`, true)
       const isFinal =
-        end.revision === revision && ['preparing', 'frozen', 'returned'].includes(state)
+        end.revision === revision &&
+        ['preparing', 'frozen', 'returned', 'unconfirmed'].includes(state)
       if (isFinal && !end.isFullyReplicated)
         throw new RetriableError(`${name} is not fully replicated on the target.`, true)
     }

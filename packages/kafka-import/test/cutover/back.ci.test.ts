@@ -4,6 +4,7 @@ import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { createPartitions } from '@trimaran/admin/topics'
 import { KafkaConnection } from '@trimaran/client'
 import { apis, errorCodes } from '@trimaran/protocol'
+import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { begin } from '@trimaran/test-support/testkit/transactions'
 import { expect, test, vi } from 'vitest'
 import { back, cancelBack } from '../../src/mirror/cutover/back.ts'
@@ -118,7 +119,9 @@ test('it resumes after a crash at each step, and after a cancellation', async ()
     'Copying group',
     'target again',
   ])
-    await expect(back(before(step, crash), options)).rejects.toThrow('crashed')
+    await expect(
+      back(before(step, crash), { ...options, breaksLock: step === 'target again' }),
+    ).rejects.toThrow('crashed')
   expect(await cancelBack(context, options)).toEqual([name])
   expect(await source.overrides()).toEqual(fenceConfigs)
   expect(await target.produce('more')).toBe(errorCodes.NONE)
@@ -188,4 +191,54 @@ test('the requests for a group name only its own topics', async () => {
     ).length
   expect.soft(countOf(requestUpTo, apis.offsetFetch.name)).toBe(0)
   expect(countOf(request, 'DescribeMirrors')).toBeLessThan(10)
+})
+
+test('a command that is suspended at its offset commit cannot rewind the group', async () => {
+  const { source, target, context, options } = await promoted()
+  await target.commit(4)
+  const coordinator = await source.client.coordinator('any')
+  const request = coordinator.requestUpTo.bind(coordinator)
+  let second
+  using spy = vi.spyOn(coordinator, 'requestUpTo').mockImplementation(async (...args) => {
+    if (args[0].name === apis.offsetCommit.name) {
+      spy.mockRestore()
+      second = await back(context, options).then(() => 'finished', String)
+    }
+    return request(...args)
+  })
+  await back(context, options)
+  expect(second).toContain('--break-lock')
+  expect(await source.committed()).toEqual([4, -1, 'at 4'])
+})
+
+test('the lock on the group offsets outlasts a cancellation', async () => {
+  const { target, context, options, before, state } = await promoted()
+  await target.commit(4)
+  await expect(back(before('Copying group', crash), options)).rejects.toThrow('crashed')
+  await cancelBack(context, options)
+  await expect(back(context, options)).rejects.toThrow('--break-lock')
+  expect(await state()).toBe('promoted')
+})
+
+test('a topic cannot be deleted during its return', async () => {
+  const { name, target, context, options, before } = await promoted()
+  await expect(back(before('Lifting', crash), options)).rejects.toThrow('crashed')
+  await expect(target.cluster.deleteTopic(name)).rejects.toThrow('mirror back --cancel')
+  await back(context, options)
+  await target.cluster.deleteTopic(name)
+})
+
+test('status reports offsets that the source has deleted, but not as later writes', async () => {
+  const { name, source, target, context, options, before } = await promoted()
+  const line = `mirror status -t ${name} --source ${source.cluster.bootstrapServers} -b ${target.cluster.bootstrapServers}`
+  await expect(back(before('6 left', crash), options)).rejects.toThrow('crashed')
+  await cancelBack(context, options)
+  await deleteRecordsBefore(source.client, name, new Map([[0, 3]]))
+  expect(await command(line)).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('has deleted 2 offsets'),
+  })
+  await configure(source, name, limit)
+  await source.produce('foreign')
+  expect((await command(line)).code).toBe(1)
 })

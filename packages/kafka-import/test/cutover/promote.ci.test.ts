@@ -4,7 +4,7 @@ import { deleteGroup } from '@trimaran/admin/groups'
 import { logOffsets } from '@trimaran/admin/log-offsets'
 import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { alterShareOffsets, fetchShareOffsets } from '@trimaran/admin/share-offsets'
-import { earliest } from '@trimaran/client'
+import { earliest, KafkaConnection } from '@trimaran/client'
 import { apis, encodeBatch, errorCodes, privateApis } from '@trimaran/protocol'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { joinGroup } from '@trimaran/test-support/testkit/group-member'
@@ -211,8 +211,8 @@ test('without a selection, it warns about topics that have no mirror', async () 
   expect(events.join()).toContain('stay on the source: forgotten.')
 })
 
-test("the last check waits for a group's pending first commit", async () => {
-  const { name, source, context, options } = await mirrored()
+/** Returns a function that commits the transaction. */
+async function beginOffsetCommit({ name, source }) {
   const ids = { transactionalId: name, groupId: name }
   const send = (api, body) =>
     source.client.retry(async () => {
@@ -227,6 +227,12 @@ test("the last check waits for a group's pending first commit", async () => {
   await send(apis.addOffsetsToTxn, producer)
   const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }]
   await send(apis.txnOffsetCommit, { ...producer, topics: [{ name, partitions }] })
+  return () => send(apis.endTxn, { ...producer, committed: true })
+}
+
+test("the last check waits for a group's pending first commit", async () => {
+  const { name, source, context, options } = await mirrored()
+  const commit = await beginOffsetCommit({ name, source })
   const coordinator = await source.client.coordinator(name)
   const request = coordinator.requestUpTo.bind(coordinator)
   using _ = vi.spyOn(coordinator, 'requestUpTo').mockImplementation(async (...args) => {
@@ -235,8 +241,29 @@ test("the last check waits for a group's pending first commit", async () => {
       response.groups?.[0]?.topics?.[0]?.partitions[0].errorCode ===
       errorCodes.UNSTABLE_OFFSET_COMMIT
     )
-      await send(apis.endTxn, { ...producer, committed: true })
+      await commit()
     return response
   })
   await expect(promote(context, options)).rejects.toThrow('is still active')
+})
+
+test('a short transaction of another application does not make the last check quadratic', async () => {
+  const [other, { options, before }] = [await mirrored(), await mirrored()]
+  const commit = await beginOffsetCommit(other)
+  using requestUpTo = vi.spyOn(KafkaConnection.prototype, 'requestUpTo')
+  await promote(before('pending offset commits', commit), options)
+  const fetches = requestUpTo.mock.calls.filter(
+    ([api, , body]) => api.name === apis.offsetFetch.name && body.groupId === other.name,
+  )
+  expect(new Set(fetches.map(([, , body]) => body.topics))).toEqual(new Set([null]))
+})
+
+test('a topic cannot be deleted until its promotion is cancelled, even without the source', async () => {
+  const { name, target, context, options, before, events } = await mirrored(limit)
+  await expect(promote(before('Comparing', crash), options)).rejects.toThrow('crashed')
+  await expect(target.cluster.deleteTopic(name)).rejects.toThrow('mirror promote --cancel')
+  await cancelPromotion({ ...context, source: null }, { ...options, fence: 'external' })
+  expect(events.at(-1)).toContain('set max.message.bytes=5000')
+  expect(events.at(-1)).toContain('delete compression.type')
+  await target.cluster.deleteTopic(name)
 })

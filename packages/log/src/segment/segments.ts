@@ -572,7 +572,7 @@ export class Segments implements SegmentOwner {
     this.context.logEvent('error', 'corrupt records cannot be served', {
       directory: this.directory,
       err,
-      hint: 'once another replica is in sync, it becomes the leader and this replica is rebuilt from it. If there is none, `trimaran elect --type unclean` drops the corrupt records',
+      hint: 'once another replica is in sync, it becomes the leader and this replica is rebuilt from it. If there is none, `trimaran elect --type unclean` drops the corrupt records, except during a migration, for which `trimaran why` lists the alternatives',
     })
     return err
   }

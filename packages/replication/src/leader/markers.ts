@@ -36,6 +36,8 @@ export class Markers {
   #actionFor(topicId: TopicId, partition: number): 'append' | 'skip' | 'retry' {
     const { table } = this.#context
     const state = table.image.topicsById.get(topicId)?.mirror?.state
+    // The marker is needed if the topic was promoted, and harmful if it was not.
+    if (state === 'unconfirmed') return 'retry'
     if (state !== 'preparing') return state === 'mirroring' ? 'skip' : 'append'
     const hosted = table.get(topicId, partition)
     if (!hosted?.leading || hosted.logEndOffset > 0) return 'append'

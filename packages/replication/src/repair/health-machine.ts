@@ -2,6 +2,7 @@ import { ClusterError, type Offset, partitionKey, type TopicId } from '@trimaran
 import { type LogDirectory, type LogDirs, ReadError, systemCodeOf } from '@trimaran/log'
 import {
   deletableOffset,
+  isMigrating,
   type LocalPartition,
   type PartitionImage,
   partitionOf,
@@ -199,10 +200,12 @@ export class HealthMachine {
   }
 
   warnings(): string[] {
+    const { topicsByName } = this.#context.table.image
     const replicas = this.unhealthyReplicas().map(each => ({
       name: `${each.topicName}-${each.partition}`,
       health: each.health,
       deferral: this.#decide(each, each.image).deferral,
+      isMigrating: isMigrating(topicsByName.get(each.topicName)),
     }))
     const closed = [...this.#deferred].flatMap(([key, { decision }]) => {
       const health = this.#context.table.closed.get(key)

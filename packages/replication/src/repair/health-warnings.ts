@@ -1,4 +1,5 @@
 import { type BrokerId, warningWithPartitions } from '@trimaran/common'
+import { uncleanElectionAlternatives } from '@trimaran/metadata'
 import type { Deferral } from './decision-table.ts'
 import type { ClosedHealth, OpenHealth } from './replica-health.ts'
 
@@ -27,12 +28,20 @@ const deferralAdvice: Readonly<Record<Exclude<Deferral, 'onlyCopy'> | 'noIntactC
     'other replicas quarantine, which may have some of them.',
 }
 
+const migrationAdvice = {
+  ...deferralAdvice,
+  noIntactCopy:
+    'some records are corrupt on every in-sync replica. Run trimaran verify to list them, and ' +
+    `restore the files from a backup. ${uncleanElectionAlternatives}`,
+}
+
 export function healthWarnings(
   brokerId: BrokerId,
   replicas: readonly {
     readonly name: string
     readonly health: OpenHealth | ClosedHealth
     readonly deferral: Deferral | undefined
+    readonly isMigrating?: boolean
   }[],
 ): string[] {
   const warnings = new Set<string>()
@@ -47,14 +56,15 @@ export function healthWarnings(
         'records before the first segment after the unreadable one.',
     )
   const deferred = new Map<string, string[]>()
-  for (const { name, health, deferral } of replicas) {
+  for (const { name, health, deferral, isMigrating } of replicas) {
     if (deferral === undefined || deferral === 'onlyCopy') continue
     const reason = health.kind === 'corrupt' && health.hasNoIntactCopy ? 'noIntactCopy' : deferral
     const isUnreadable =
       health.kind === 'unreadable' ||
       (health.kind === 'unopenable' && health.log.readableState.gaps === null)
     const replica = isUnreadable ? 'an unreadable replica' : 'a corrupt replica'
-    const text = `Node ${brokerId} defers the repair of ${replica}, because ${deferralAdvice[reason]}`
+    const advice = (isMigrating ? migrationAdvice : deferralAdvice)[reason]
+    const text = `Node ${brokerId} defers the repair of ${replica}, because ${advice}`
     const names = deferred.get(text) ?? []
     names.push(name)
     deferred.set(text, names)

@@ -1,6 +1,6 @@
 import { ClusterError, type TopicId, type NewEvent } from '@trimaran/common'
 import type { CorruptLog, BrokerLogs, DataLoss } from '@trimaran/log'
-import type { PartitionImage } from '@trimaran/metadata'
+import { mayResumeCopy, type PartitionImage } from '@trimaran/metadata'
 import type { Services } from '../services.ts'
 import { roleIn } from '../isr.ts'
 import type { Partition } from '../partition.ts'
@@ -88,9 +88,8 @@ export class MissingRecords {
       nowWallMs: this.#context.clock.wallMs(),
       hasOtherReplicas,
     }
-    const { mirror } = this.#context.table.image.topicsById.get(partition.topicId) ?? {}
-    const reusesOffsets =
-      mirror?.state === 'mirroring' || (hasOtherReplicas && loss.isUnsyncedTailLoss)
+    const topic = this.#context.table.image.topicsById.get(partition.topicId)
+    const reusesOffsets = mayResumeCopy(topic) || (hasOtherReplicas && loss.isUnsyncedTailLoss)
     try {
       if (reusesOffsets) this.#logs.acceptLoss(loss)
       else this.#logs.resumeAfterLoss(partition.log, options)

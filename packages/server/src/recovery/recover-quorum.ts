@@ -16,6 +16,7 @@ import {
   recoveryProducerIdMargin,
   withSchemaIdMargin,
   snapshotRecords,
+  stateAfterRecovery,
 } from '@trimaran/metadata'
 import {
   decodeVoters,
@@ -191,16 +192,20 @@ function withNewTierId(image: Image, history: HistoryName): Image {
  */
 function recordsWithBumpedEpochs(image: Image): MetadataRecord[] {
   const nextProducerId = image.nextProducerId + recoveryProducerIdMargin
-  return [...snapshotRecords({ ...withSchemaIdMargin(image), nextProducerId })].map(record =>
-    record.kind === 'partition'
-      ? {
-          ...record,
-          leaderEpoch: record.leaderEpoch + recoveryEpochMargin,
-          partitionEpoch: record.partitionEpoch + recoveryEpochMargin,
-        }
-      : // The lost entries may have enabled compaction, so `isNeverCompacted` is dropped.
-        record.kind === 'topic'
-        ? { kind: 'topic', topicId: record.topicId, name: record.name }
-        : record,
-  )
+  return [...snapshotRecords({ ...withSchemaIdMargin(image), nextProducerId })].map(recoverRecord)
+}
+
+function recoverRecord(record: MetadataRecord): MetadataRecord {
+  if (record.kind === 'partition')
+    return {
+      ...record,
+      leaderEpoch: record.leaderEpoch + recoveryEpochMargin,
+      partitionEpoch: record.partitionEpoch + recoveryEpochMargin,
+    }
+  // The lost entries may have enabled compaction, so `isNeverCompacted` is dropped.
+  if (record.kind === 'topic') return { kind: 'topic', topicId: record.topicId, name: record.name }
+  if (record.kind !== 'mirror') return record
+  const { mirror } = record
+  const revision = mirror.revision + recoveryEpochMargin
+  return { ...record, mirror: { ...mirror, state: stateAfterRecovery(mirror.state), revision } }
 }

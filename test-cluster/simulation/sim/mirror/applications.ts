@@ -167,7 +167,8 @@ export class Applications {
     const groupId = this.#side === 'source' ? random.pick(groups) : groups[0]
     const commits = this.#migration.commits(groupId, name)
     // Another commit would hide that the first one was overwritten.
-    if (leader < 0 || commits.some(each => each.side === 'target' && each.isAcknowledged)) return
+    const hasMoved = commits.some(each => each.side === 'target' && each.isAcknowledged)
+    if (leader < 0 || (hasMoved && this.#side === 'target')) return
     const offset = await this.#cluster.endOffset(name)
     const nodeId = await this.#cluster.coordinator('group', groupId)
     const commit = {

@@ -102,16 +102,20 @@ export function killCutover(migration: Migration): Promise<void> {
 
 export function cutOverTwiceAtOnce(migration: Migration): Promise<void> {
   return roundTrip(migration, async name => {
-    const first = startCutover(migration, name)
-    // Late group offsets could overwrite what the group commits after the second promotion.
-    const delaysOffsets = name === 'promote' && migration.random.chance(1, 2)
+    const first = startCutover(migration, name, { breaksLock: false })
+    // Late group offsets could overwrite what the group commits after the second command.
+    const delaysOffsets = migration.random.chance(1, 2)
     const paused = interrupt(migration, first, 'pause', (apiName, { groupId }) =>
       delaysOffsets
-        ? apiName === 'CommitMirrorOffsets' && groupId === groups[0]
+        ? ['CommitMirrorOffsets', 'OffsetCommit'].includes(apiName) && groupId === groups[0]
         : atRandom(migration)(apiName),
     )
     await (migration.random.chance(2, 3) ? paused : migration.pause(0, 50))
-    await Promise.all([first.exited, startCutover(migration, name).exited])
+    const second = await startCutover(migration, name, { breaksLock: false }).exited
+    if (name === 'back' && second.kind === 'succeeded')
+      for (const partition of migration.partitions)
+        await new Applications(migration, 'source').commit(partition)
+    await first.exited
   })
 }
 

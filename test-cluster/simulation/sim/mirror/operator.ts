@@ -52,14 +52,21 @@ export function startStatus(migration: Migration) {
   })
 }
 
+interface CutoverChoices {
+  readonly consents?: boolean
+  readonly fence?: 'set' | 'external'
+  /** Must be false while another `back` can be running. */
+  readonly breaksLock?: boolean
+}
+
 export function startCutover(
   migration: Migration,
   name: Cutover,
-  { consents = true, fence = 'set' }: { consents?: boolean; fence?: 'set' | 'external' } = {},
+  { consents = true, fence = 'set', breaksLock = true }: CutoverChoices = {},
 ): Command {
   const confirm = (): Promise<boolean> => Promise.resolve(consents)
   const command = new Command(migration, name, async context => {
-    await (name === 'back' ? back(context, { confirm }) : promote(context, { fence, confirm }))
+    await (name === 'back' ? back : promote)(context, { fence, confirm, breaksLock })
     const state = name === 'back' ? 'returned' : 'promoted'
     const left = topics.find(topic => migration.target.stateOf(topic) !== state)
     if (left !== undefined) violated('X8', `${name} succeeds, but ${left} is not ${state}`)

@@ -78,4 +78,8 @@ export const mirrorMutations = {
     mirror('cutover/back')('await replay(', 'void ('),
     mirror('cutover/back')('await requireSameEnds(', 'void ('),
   ),
+  returnIgnoresLock: inMirror(
+    'a suspended back rewinds a group after another has finished',
+    mirror('cutover/back')('locked.length === 0 || breaksLock', 'true'),
+  ),
 } as const satisfies Record<string, Mutation>

@@ -1,8 +1,9 @@
-/** The terminal's side of `mirror promote` and `mirror back`. */
+/** The terminal's side of `mirror promote`, `mirror back` and `mirror recover`. */
 import { formatCount } from '@trimaran/common/tool'
 import type { MirrorContext } from '@trimaran/kafka-import/mirror/context'
 import { back, cancelBack } from '@trimaran/kafka-import/mirror/cutover/back'
 import { cancelPromotion, promote } from '@trimaran/kafka-import/mirror/cutover/promote'
+import { recoverMirrors } from '@trimaran/kafka-import/mirror/cutover/recover'
 import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine } from '@trimaran/terminal/output'
 import type { MirrorCommandOptions, SchemaOptions } from '../../program/mirror-options.ts'
@@ -15,6 +16,7 @@ interface Options extends MirrorCommandOptions, SchemaOptions {
   readonly cancel?: boolean
   readonly sourceFenced?: boolean
   readonly allowSplitGroups?: boolean
+  readonly breakLock?: boolean
 }
 
 async function libraryOptions(options: Options, context: MirrorContext, isBack: boolean) {
@@ -22,6 +24,7 @@ async function libraryOptions(options: Options, context: MirrorContext, isBack: 
     topics: options.topic,
     fence: options.sourceFenced === true ? ('external' as const) : ('set' as const),
     allowsSplitGroups: options.allowSplitGroups,
+    breaksLock: options.breakLock,
     skipSchemas: options.skipSchemas,
     schemas: options.cancel ? undefined : await connectSchemas(options, context, { isBack }),
     async confirm(changes: readonly string[]): Promise<boolean> {
@@ -47,7 +50,8 @@ async function cancel(options: Options, isBack: boolean): Promise<void> {
   if (options.json === true) return printJson({ cancelled })
   if (cancelled.length === 0) return printLine(`No ${noun} is unfinished.`)
   const topics = formatCount(cancelled.length, 'topic')
-  printLine(`Cancelled the ${noun} of ${topics}. Applications can use the ${side} again.`)
+  const next = !isBack && options.sourceFenced ? '' : ` Applications can use the ${side} again.`
+  printLine(`Cancelled the ${noun} of ${topics}.${next}`)
 }
 
 async function moveTopics(options: Options, { isBack }: { isBack: boolean }): Promise<void> {
@@ -62,5 +66,22 @@ async function moveTopics(options: Options, { isBack }: { isBack: boolean }): Pr
   )
 }
 
-export const promoteTopics = (options: Options) => moveTopics(options, { isBack: false })
+export const promoteTopics = (options: Omit<Options, 'breakLock'>) =>
+  moveTopics(options, { isBack: false })
 export const returnTopics = (options: Options) => moveTopics(options, { isBack: true })
+
+interface RecoverOptions extends MirrorCommandOptions, Pick<Options, 'topic' | 'sourceFenced'> {
+  readonly state: 'promoted' | 'mirroring'
+}
+
+export async function recoverTopics(options: RecoverOptions) {
+  const { state } = options
+  const fence = options.sourceFenced && state === 'promoted' ? 'external' : 'set'
+  const topics = await withMirror(options, context =>
+    recoverMirrors(context, { topics: options.topic, state, fence }),
+  )
+  if (options.json === true) return printJson({ topics, state })
+  const next =
+    state === 'promoted' ? 'Applications can use the target again.' : 'Restart trimaran mirror run.'
+  printLine(`Confirmed ${formatCount(topics.length, 'topic')} as ${state}. ${next}`)
+}

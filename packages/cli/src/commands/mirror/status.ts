@@ -9,6 +9,7 @@ import { withMirror } from './connect.ts'
 
 function unfinishedCommand({ state, step }: TopicStatus): string | null {
   if (state === 'preparing') return 'run'
+  if (state === 'unconfirmed') return null
   if (step === null && state !== 'frozen') return null
   const command = state === 'frozen' || step === 'replaying' ? 'back' : 'promote'
   return step === 'cancelling' ? `${command} --cancel` : command
@@ -22,7 +23,9 @@ function toRow({ name, state, partitions }: TopicStatus) {
   return [name, state, lagText, `${stoppedCount} of ${partitions.length}`]
 }
 
-function findErrors({ name, partitions }: TopicStatus): string[] {
+function findErrors({ name, state, partitions }: TopicStatus): string[] {
+  if (state === 'unconfirmed')
+    return [`${name}: a quorum recovery may have lost its promotion. Run trimaran mirror recover.`]
   const namesOf = (list: typeof partitions): string =>
     listNames(list.map(each => `${name}-${each.partition}`))
   const errors = [...new Set(partitions.flatMap(each => each.stop?.message ?? []))]
@@ -58,9 +61,14 @@ export async function status(
       printLine(
         `${name}: trimaran mirror ${command} has not finished. Run it again if it was interrupted.`,
       )
-    for (const { partition, blockingTransaction } of partitions)
+    for (const { partition, blockingTransaction, deletedOffsets } of partitions) {
       if (blockingTransaction !== null)
         printLine(printable(`${name}-${partition}: ${blockingTransaction}`))
+      if (deletedOffsets)
+        printLine(
+          `${name}-${partition}: the source has deleted ${formatCount(deletedOffsets, 'offset')} that it gained after the promotion. They may have been transaction markers, replayed records or writes of an application.`,
+        )
+    }
   }
   for (const error of errors) printLine(`${red('error:')} ${printable(error)}`)
   if (errors.length > 0 || !topics.some(each => each.state === 'mirroring')) return

@@ -3,7 +3,8 @@
  * the target before the batches are appended, so it also covers appends that arrive late.
  */
 import { splitIntoChunks } from '@trimaran/admin/request-round'
-import type { ClusterClient } from '@trimaran/client'
+import type { AssignedPartition, ClusterClient } from '@trimaran/client'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { noEpoch } from '@trimaran/common'
 import { mirrorGroupId } from '@trimaran/metadata'
 import { byPartition, fetchGroupOffsets } from '../requests.ts'
@@ -81,12 +82,15 @@ function decodeCheckpoint(text: string): Checkpoint {
   }
 }
 
-/** Returns the checkpoints in the order of `routes`. */
-export async function readCheckpoints(client: ClusterClient, routes: readonly Route[]) {
-  const offsets = await fetchGroupOffsets({ client, side: 'target' }, mirrorGroupId, routes)
+/** Returns the checkpoints in the order of `partitions`. */
+export async function readCheckpoints(
+  client: ClusterClient,
+  partitions: readonly AssignedPartition[],
+) {
+  const offsets = await fetchGroupOffsets({ client, side: 'target' }, mirrorGroupId, partitions)
   const stored = byPartition(offsets)
-  return routes.map((route): Checkpoint => {
-    const { metadata, offset: version = 0 } = stored.get(route.name) ?? {}
+  return partitions.map((each): Checkpoint => {
+    const { metadata, offset: version = 0 } = stored.get(toPartitionName(each)) ?? {}
     return { ...decodeCheckpoint(metadata || '{}'), version }
   })
 }

@@ -1,7 +1,7 @@
 /** Returns promoted topics to the source, with the records that were written since. */
 import { newProducerId } from '@trimaran/client/producer-id'
 import type { MirrorContext } from '../context.ts'
-import { namesOf } from '../refusal.ts'
+import { listNames, namesOf, Refusal } from '../refusal.ts'
 import { awaitMirrors } from '../target-state.ts'
 import { requireSameEnds } from './comparison.ts'
 import {
@@ -29,6 +29,14 @@ const wayBack: Procedure = {
   states: ['promoted', 'frozen', 'returned'],
   finalState: 'returned',
   arrivedStates: ['mirroring', 'returned'],
+  checkSelection({ topics }, { breaksLock }) {
+    const locked = namesOf(topics.filter(each => each.offsetsLock !== undefined))
+    if (locked.length === 0 || breaksLock) return
+    throw new Refusal(
+      `Another "trimaran mirror back" has locked the group offsets of ${listNames(locked)}. If it is running or suspended, it can still overwrite them on the source.`,
+      'Let it finish, or make sure that its process has exited and add --break-lock.',
+    )
+  },
   async blockWrites(cutover, { bounds, groups }, options) {
     await findTails(cutover, bounds)
     const names = namesOf(cutover.topics).join(', ')
@@ -43,7 +51,7 @@ const wayBack: Procedure = {
     await requireWriteAccess(cutover, groups)
     await requireConsent(options, changes)
     cutover.progress('Freezing the topics')
-    await cutover.store(() => ({ state: 'frozen' }))
+    await cutover.store(() => ({ state: 'frozen', offsetsLock: undefined }))
     await awaitMirrors(cutover.context.target, cutover.topics)
   },
   async transfer(cutover, { bounds, groups }, options) {
@@ -56,7 +64,13 @@ const wayBack: Procedure = {
     cutover.progress('Lifting the fence')
     await liftFence(cutover)
     await replay(cutover, bounds)
-    await copyGroupOffsets(cutover, groups, cutover.source, bounds)
+    if (groups.length > 0) {
+      // The source cannot reject a stale commit, so no other command may finish in the meantime.
+      // The value is unique to this command, because the target accepts an equal change as a retry.
+      await cutover.store(() => ({ offsetsLock: producer.producerId }))
+      await copyGroupOffsets(cutover, groups, cutover.source, bounds)
+      await cutover.store(() => ({ offsetsLock: undefined }))
+    }
     await requireSameEnds(cutover.source, bounds)
   },
   commit: cutover => cutover.store(() => ({ state: 'returned', step: undefined })),

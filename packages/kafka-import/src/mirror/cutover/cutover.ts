@@ -5,14 +5,14 @@
 import { fetchAuthorizedTopics } from '@trimaran/admin/client'
 import { splitIntoChunks } from '@trimaran/admin/request-round'
 import { CliError } from '@trimaran/common/tool'
-import type { MirrorState } from '@trimaran/metadata'
+import { isMigrating, type MirrorState } from '@trimaran/metadata'
 import { ClusterLogs } from '../cluster-logs.ts'
 import type { MirrorContext } from '../context.ts'
 import { isSameTopic } from '../plan/decision.ts'
 import { matchesAny, matchesTopic } from '../plan/selection.ts'
 import { namesOf, Refusal, refuseIfAny } from '../refusal.ts'
 import type { SchemaAccess } from '../schemas.ts'
-import { alterMirrors, describeMirrors } from '../target-state.ts'
+import { alterMirrors, describeMirrors, type Mirror } from '../target-state.ts'
 import { type CutoverTopic, type TopicChange, withChange, withDetails } from './details.ts'
 
 export interface CutoverOptions extends SchemaAccess {
@@ -24,6 +24,8 @@ export interface CutoverOptions extends SchemaAccess {
   readonly allowsSplitGroups?: boolean | undefined
   /** With `external`, the user has blocked writes, so the command does not set the fence. */
   readonly fence?: 'set' | 'external'
+  /** The user confirms that the `back` command that locked the group offsets has exited. */
+  readonly breaksLock?: boolean | undefined
 }
 
 const nextSteps: Partial<Record<MirrorState, string>> = {
@@ -32,6 +34,7 @@ const nextSteps: Partial<Record<MirrorState, string>> = {
   promoted: 'To return it to the source, run "trimaran mirror back".',
   frozen: 'Finish its return with "trimaran mirror back", or add --cancel to that command.',
   returned: 'To migrate it again, delete it on the target, and run "trimaran mirror run".',
+  unconfirmed: 'A quorum recovery may have lost its promotion. Run "trimaran mirror recover".',
 }
 
 /** Returns the topics of this source, and those that are selected. */
@@ -43,15 +46,15 @@ export async function selectMirrors(
 ): Promise<{ all: CutoverTopic[]; selected: Cutover }> {
   const { source, target } = context
   const mirrors = await describeMirrors(target)
+  const patterns = topics.length === 0 ? ['*'] : topics
+  const isSelected = ({ name, state }: Mirror) =>
+    states.includes(state) && matchesAny(patterns, name)
+  const unfinished = mirrors.find(mirror => isSelected(mirror) && isMigrating({ mirror }))
   const clusterId = skipsSource
-    ? (mirrors.find(each => each.state === 'frozen')?.sourceClusterId ??
-      mirrors[0]?.sourceClusterId)
+    ? (unfinished ?? mirrors[0])?.sourceClusterId
     : (await source.metadata([])).clusterId
   const all = mirrors.filter(each => each.sourceClusterId === (clusterId ?? '')).map(withDetails)
-  const patterns = topics.length === 0 ? ['*'] : topics
-  const selected = all.filter(
-    ({ name, state }) => states.includes(state) && matchesAny(patterns, name),
-  )
+  const selected = all.filter(isSelected)
   const reasons = patterns.flatMap(pattern => {
     if (selected.some(({ name }) => matchesTopic(pattern, name))) return []
     const found = all.find(({ name }) => matchesTopic(pattern, name))

@@ -28,7 +28,7 @@ export interface ConfigValue {
 export interface CutoverDetails {
   /** Set once a command was given both schema registries. */
   readonly copiesSchemas?: boolean | undefined
-  /** Set while a command is unfinished. */
+  /** Set while a command is unfinished. The controller then rejects the topic's deletion. */
   readonly step?: 'promoting' | 'cancelling' | 'replaying' | undefined
   /**
    * The source's values before the fence. They outlive the fence, because a delayed request of an
@@ -39,6 +39,8 @@ export interface CutoverDetails {
   readonly ends?: readonly number[] | undefined
   /** The producer that every `back` command uses for this topic. */
   readonly producer?: { readonly producerId: number; readonly producerEpoch: number } | undefined
+  /** Identifies the `back` command that may still commit group offsets on the source. */
+  readonly offsetsLock?: number | undefined
 }
 
 function decodeDetails(details: string): CutoverDetails {

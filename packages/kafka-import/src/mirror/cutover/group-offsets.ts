@@ -9,6 +9,7 @@ import { type AssignedPartition, RetriableError } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { apis } from '@trimaran/protocol'
 import { type BoundsByName, type ClusterLogs, offsetsTopic } from '../cluster-logs.ts'
+import { pause } from '../context.ts'
 import { Refusal } from '../refusal.ts'
 import {
   byNameVersions,
@@ -54,15 +55,32 @@ async function fetchStartOffsets({ client }: ClusterLogs, groupId: string): Prom
   )
 }
 
-/** A pending commit is an open transaction in the offsets topic, which the user may not see. */
-async function mayHavePendingCommits({ client }: ClusterLogs): Promise<boolean> {
+/** Waiting is worthwhile for about as long as querying every partition for every group takes. */
+const commitWaitMs = (queriedOffsets: number): number =>
+  Math.min(60_000, 200 + queriedOffsets / 100)
+const commitPollMs = 100
+
+/**
+ * Returns true once the commits that are pending now have ended. They are open transactions in the
+ * offsets topic, which the user may not see. It ignores later ones, as a busy cluster has many.
+ */
+async function awaitPendingCommits(cutover: Cutover, logs: ClusterLogs, partitionCount: number) {
+  const { client } = logs
   const { topics } = await client.metadata([offsetsTopic])
   const partitions = [...partitionsWithLeaders(topics).values()]
-  const round = new RequestRound(client)
-  const ends = await fetchOffsetBounds(round, partitions, 'end')
-  const stable = await fetchOffsetBounds(round, partitions, 'stable')
-  const isStable = (name: string) => (stable.get(name) ?? -1) >= (ends.get(name) ?? Infinity)
-  return partitions.length === 0 || !partitions.map(toPartitionName).every(isStable)
+  const ends = await fetchOffsetBounds(new RequestRound(client), partitions, 'end')
+  if (partitions.length === 0 || ends.size < partitions.length) return false
+  const { clock } = cutover.context
+  for (let deadlineMs: number | undefined; ;) {
+    const stable = await fetchOffsetBounds(new RequestRound(client), partitions, 'stable')
+    const isStable = (name: string) => (stable.get(name) ?? -1) >= (ends.get(name) ?? Infinity)
+    if (partitions.map(toPartitionName).every(isStable)) return true
+    if (clock.monotonicMs() >= (deadlineMs ?? Infinity)) return false
+    cutover.progress('Waiting for pending offset commits')
+    deadlineMs ??=
+      commitWaitMs((await listAllGroups(logs)).length * partitionCount) + clock.monotonicMs()
+    await pause(cutover.context, commitPollMs)
+  }
 }
 
 const isInactive = (state: string): boolean => state === 'Empty' || state === 'Dead'
@@ -79,7 +97,8 @@ export async function findGroups(
 ): Promise<Group[]> {
   const isSelected = ({ topic }: AssignedPartition) => logs.topicIds.has(topic)
   const partitions = await logs.partitions()
-  const namesPartitions = awaitsFirstCommits && (await mayHavePendingCommits(logs))
+  const namesPartitions =
+    awaitsFirstCommits && !(await awaitPendingCommits(cutover, logs, partitions.length))
   const listed = await listAllGroups(logs)
   return cutover.flatMap('Reading groups', listed, async (group): Promise<Group[]> => {
     const { groupId, state } = group

@@ -4,6 +4,7 @@ import type { MirrorContext } from '../context.ts'
 import { namesOf, refuseIfBlocked } from '../refusal.ts'
 import type { Side } from '../requests.ts'
 import { requireSchemaAccess } from '../schemas.ts'
+import { requireConfirmed } from '../target-state.ts'
 import { Cutover, type CutoverOptions, selectMirrors, takenOver } from './cutover.ts'
 import { requireQuiescence, requireUnchanged, type Snapshot } from './quiescence.ts'
 
@@ -15,7 +16,7 @@ export interface Procedure {
   readonly finalState: MirrorState
   /** The states in which a topic's applications already use the destination. */
   readonly arrivedStates: readonly MirrorState[]
-  checkSelection?(selected: Cutover, options: CutoverOptions): Promise<void>
+  checkSelection?(selected: Cutover, options: CutoverOptions): Promise<void> | void
   /** Checks what it can, requests consent, and makes the cluster that is left reject writes. */
   blockWrites(cutover: Cutover, snapshot: Snapshot, options: CutoverOptions): Promise<void>
   /** Copies records, group offsets and schemas. */
@@ -33,6 +34,7 @@ export interface Procedure {
  */
 export async function cutOver(context: MirrorContext, options: CutoverOptions, steps: Procedure) {
   const { all, selected } = await selectMirrors(context, options, steps.states)
+  requireConfirmed(all)
   requireSchemaAccess(options, all)
   const cutover = selected.filter(each => each.state !== steps.finalState)
   await steps.checkSelection?.(selected, options)

@@ -136,8 +136,26 @@ export async function promote(context: MirrorContext, options: CutoverOptions) {
   return result
 }
 
+/** The user may delete the topics next, so this prints what only they have recorded. */
+async function cancelWithoutSource(context: MirrorContext, options: Partial<CutoverOptions>) {
+  const states = ['mirroring', 'unconfirmed'] as const
+  const { selected } = await selectMirrors(context, options, states, { skipsSource: true })
+  const cutover = selected.filter(each => each.step)
+  for (const [name, changes] of lifting(cutover.topics)) {
+    const steps = changes.map(([key, value]) =>
+      value === null ? `delete ${key}` : `set ${key}=${value}`,
+    )
+    cutover.warn(
+      `The source topic "${name}" stays fenced. To lift the fence, repeat this command without --source-fenced, or ${steps.join(' and ')} there.`,
+    )
+  }
+  await cutover.store(() => ({ step: undefined }))
+  return namesOf(cutover.topics)
+}
+
 /** Lifts the fence of unfinished promotions, and returns their topics, which remain mirrors. */
 export async function cancelPromotion(context: MirrorContext, options: Partial<CutoverOptions>) {
+  if (options.fence === 'external') return cancelWithoutSource(context, options)
   const { selected } = await selectMirrors(context, options, ['mirroring'])
   const cutover = selected.filter(each => each.step)
   // The new revision keeps a running promotion from completing without its fence.

@@ -53,7 +53,7 @@ export async function readSourceRules({
     for (const [key] of changes.get(name) ?? []) configs[key] = fence![key]!
     if (isFence(configs['max.message.bytes']?.value))
       problems.push(
-        `The topic "${name}" has a fence that the promotion did not set. Restore its max.message.bytes on the source.`,
+        `The topic "${name}" has a fence that the target has no record of. Restore its max.message.bytes on the source, and its compression.type if that was changed too.`,
       )
     return [name, rulesOf(configs, context.clock.wallMs())] as const
   })

@@ -29,6 +29,7 @@ import { Refusal, refuseIfAny } from '../refusal.ts'
 import { byNameVersions, type LogBounds } from '../requests.ts'
 import { concurrentPartitionsMax, type Cutover } from './cutover.ts'
 import type { CutoverTopic } from './details.ts'
+import { hasOnlyReplayedRecords, promotionEnd } from './later-writes.ts'
 
 /** The offsets of a partition that the source still lacks. */
 export interface Tail extends AssignedPartition {
@@ -48,35 +49,6 @@ export const mirrorMakerAdvice =
 const headerPositions = { producerId: 43, producerEpoch: 51, baseSequence: 53 }
 /** Far below Kafka's default `socket.request.max.bytes` of 100 MiB. */
 const requestBytesMax = 8 * 1024 * 1024
-
-/** A partition that was added after the promotion starts empty on the source. */
-const promotionEnd = (topic: CutoverTopic, partition: number): number =>
-  topic.ends?.[partition] ?? 0
-
-async function hasOnlyReplayedRecords(
-  source: ClusterLogs,
-  topic: CutoverTopic,
-  bounds: LogBounds,
-): Promise<boolean> {
-  const { start, stable, end } = bounds
-  const count = end - promotionEnd(topic, bounds.partition)
-  if (count <= 0 || start === end || stable < end) return count === 0
-  const { value: batch } = await source.batches(bounds, end - 1, end).next()
-  if (batch === undefined) return false
-  const { producerId, lastSequence } = readBatchHeader(batch, 0)
-  return producerId === topic.producer?.producerId && lastSequence === sequenceAfter(0, count - 1)
-}
-
-/** The fence admits transaction markers, and a cancelled `back` leaves records on the source. */
-export async function hasLaterWrites(source: ClusterLogs, topic: CutoverTopic, bounds: LogBounds) {
-  let { end } = bounds
-  const from = Math.max(bounds.start, promotionEnd(topic, bounds.partition))
-  for (; end > from && end <= bounds.stable; end--) {
-    const { value: batch } = await source.batches(bounds, end - 1, end).next()
-    if (batch === undefined || !readBatchHeader(batch, 0).isControl) break
-  }
-  return !(await hasOnlyReplayedRecords(source, topic, { ...bounds, end }))
-}
 
 /** Refuses if the source has moved, or if the target has deleted records that the source lacks. */
 export async function findTails(cutover: Cutover, bounds: BoundsByName): Promise<Tail[]> {

@@ -2,7 +2,7 @@ import type { MirrorContext } from '../context.ts'
 import { listNames, namesOf, planError, type PlanIssue, promotionError } from '../refusal.ts'
 import { listTopics } from '../requests.ts'
 import { requireSchemaAccess, type SchemaCheck } from '../schemas.ts'
-import { describeMirrors } from '../target-state.ts'
+import { describeMirrors, requireConfirmed } from '../target-state.ts'
 import { decidePlan, type PlannedTopic, type PlanOptions } from './decision.ts'
 import { isCopying, selectTopics } from './selection.ts'
 import { readSource } from './source-facts.ts'
@@ -40,6 +40,7 @@ export async function planMirror(
   const mirrors = (await describeMirrors(target)).filter(
     each => each.sourceClusterId === sourceClusterId,
   )
+  requireConfirmed(mirrors)
   requireSchemaAccess(options, mirrors)
   const { names, skipped, issues } = selectTopics([...available.values()], mirrors, options)
   const missing = mirrors.filter(each => isCopying(each) && !available.has(each.name))

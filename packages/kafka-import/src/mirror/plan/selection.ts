@@ -24,7 +24,7 @@ export const matchesAny = (patterns: readonly string[], name: string): boolean =
   patterns.some(pattern => matchesTopic(pattern, name))
 
 export const isCopying = ({ state }: Mirror): boolean =>
-  state === 'preparing' || state === 'mirroring'
+  state === 'preparing' || state === 'mirroring' || state === 'unconfirmed'
 
 /** `mirrors` are the target's mirrors of this source. */
 export function selectTopics(
