@@ -15,12 +15,21 @@ const mappedPackages =
   /packages[\\/](broker|client|common|coordinator|listener|replication|testkit)[\\/]src[\\/]/
 
 /**
+ * core-config is mostly configuration definitions, the two commands run none of the user's code in
+ * their process, and the features are for operators or rarely used.
+ */
+const unmappedChunks = [
+  /^core-config$/,
+  /^test(?:-server)?$/,
+  /^lazy-(?:dead-letters|jbod|mirror|monitoring|share-groups|tiering)-\w+$/,
+]
+
+/**
  * To limit the installed size, a chunk has a source map only if it contains code that users are
- * likely to debug: the test kit, the client, or request handling. core-config is mostly
- * configuration definitions, and the excluded features are for operators or rarely used.
+ * likely to debug: the test kit, the client, or request handling.
  */
 const needsSourceMap = ({ name, moduleIds }: OutputChunk): boolean =>
-  !/^(?:core-config|lazy-(?:jbod|mirror|monitoring|share-groups|tiering)-\w+)$/.test(name) &&
+  !unmappedChunks.some(pattern => pattern.test(name)) &&
   moduleIds.some(id => /packages[\\/](broker|client|coordinator|testkit)[\\/]src/.test(id))
 
 /**
