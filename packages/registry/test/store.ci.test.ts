@@ -91,7 +91,9 @@ test('concurrent writers assign each ID once, and all see it (schema-registry#85
   const numbers = Array.from({ length: 30 }, (_, at) => at + 1)
   const ids = await Promise.all(
     numbers.map(async n => {
-      const { id } = await nodes[n % 3](versions, nth(n))
+      const response = await nodes[n % 3](versions, nth(n))
+      const { id } = response
+      expect(id, response.message).toBeDefined()
       expect(await nodes[(n + 1) % 3](`GET /schemas/ids/${id}`)).toMatchObject(nth(n))
       return id
     }),
