@@ -2,14 +2,14 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
+import { startApacheCluster } from '../../support/apache-cluster.ts'
+import { hasApacheKafka } from '../../support/apache.ts'
 import { CliCluster } from '../../support/cli-cluster.ts'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { measured, isolatedEnvironment, run } from '../../support/run.ts'
 
-/**
- * A directory with `wirediff.ts`, which compares responses field by field with Kafka's
- * (`golden.json`).
- */
+/** A directory with `wirediff.ts`, which compares responses field by field. */
 const tool = process.env['TRIMARAN_WIREDIFF'] ?? ''
 if (tool === '') {
   process.stdout.write(
@@ -28,15 +28,26 @@ const notServed = [
   '^frames/cut/GetTelemetrySubscriptions',
 ]
 /** With fewer comparisons, most of the cases were missing or did not run. */
-const comparisonsMin = 5000
-const timeout = 400_000
+const comparisonsMin = 8000
+const timeoutMs = 400_000
 
-describe.skipIf(tool === '')('responses compared with Apache Kafka 4.3.1', { timeout }, () => {
+async function wirediff(...args: string[]): Promise<string> {
+  const skipped = notServed.flatMap(id => ['--skip', id])
+  const { code, stdout, stderr } = await run(
+    process.execPath,
+    [join(tool, 'wirediff.ts'), ...args, ...skipped],
+    { env: isolatedEnvironment(), timeoutMs },
+  )
+  expect(code, `${stdout}\n${stderr}`).toBe(0)
+  return stdout
+}
+
+describe.skipIf(tool === '' || !hasApacheKafka)(`responses and Kafka ${kafkaVersion}'s`, () => {
   let cluster: CliCluster
   let directory: string
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'trimaran-wire-'))
-    // The reference cluster had the same settings.
+    // These are Kafka's defaults.
     const settings = {
       'group.initial.rebalance.delay.ms': '3000',
       'min.insync.replicas': '1',
@@ -49,28 +60,18 @@ describe.skipIf(tool === '')('responses compared with Apache Kafka 4.3.1', { tim
     await cluster?.down()
   })
 
-  test('differ only where wire-differences.txt says why', async () => {
+  test('differ only where wire-differences.txt says why', { timeout: 3 * timeoutMs }, async () => {
     const accepted = join(directory, 'accepted.txt')
     const own = readFileSync(join(import.meta.dirname, 'wire-differences.txt'), 'utf8')
     writeFileSync(accepted, `${own}\n${readFileSync(join(tool, 'kafka-quirks.txt'), 'utf8')}`)
-    const { code, stdout, stderr } = await run(
-      process.execPath,
-      [
-        join(tool, 'wirediff.ts'),
-        '--golden',
-        join(tool, 'golden.json'),
-        '--subject',
-        cluster.bootstrapServers,
-        '--accept',
-        accepted,
-        '--jobs',
-        '16',
-        ...notServed.flatMap(id => ['--skip', id]),
-      ],
-      { env: isolatedEnvironment(), timeoutMs: timeout },
-    )
+    // One cluster works at a time, because some cases depend on response times.
+    const recording = join(directory, 'kafka.json')
+    const kafka = await startApacheCluster(3)
+    await wirediff('--reference', kafka.bootstrapServers, '--record', recording)
+    await kafka.stop()
+    const subject = ['--subject', cluster.bootstrapServers, '--jobs', '16']
+    const stdout = await wirediff('--golden', recording, '--accept', accepted, ...subject)
     const summary = /^(\d+) comparisons in .*$/m.exec(stdout)
-    expect(code, `${stdout}\n${stderr}`).toBe(0)
     expect(Number(summary?.[1])).toBeGreaterThan(comparisonsMin)
     measured(summary?.[0] ?? stdout)
   })
