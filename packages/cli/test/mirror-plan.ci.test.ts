@@ -94,7 +94,7 @@ test('the plan needs only read access, and creates nothing', async () => {
   await produce('orders')
   const { code, stdout } = await mirror('reader', '-t orders')
   expect(stdout).toMatch(/orders +create +2 +1 +1\n/)
-  expect(stdout).toContain('Config unclean.leader.election.enable is not copied: orders.')
+  expect(stdout).toContain('orders: Config unclean.leader.election.enable is not copied.')
   expect(stdout.match(/warning.*/g)).toEqual([expect.stringContaining('ALTER_CONFIGS')])
   expect(code).toBe(0)
   expect(await mirror('admin', '-t typo')).toMatchObject({
@@ -139,7 +139,10 @@ async function sync(names) {
 test('a wrong source is reported as such', async () => {
   await using other = await startCluster({ nodes: 1 })
   const from = address => command(`mirror plan --source ${address} -b ${cluster.bootstrapServers}`)
-  expect((await from(cluster.bootstrapServers)).stdout).toContain('same cluster ID')
+  expect(await from(cluster.bootstrapServers)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('same cluster ID'),
+  })
   expect((await from(`${other.bootstrapServers},${cluster.bootstrapServers}`)).stderr).toContain(
     'one source',
   )
@@ -248,11 +251,11 @@ test('an old message format, an undrained share group and its configs are detect
   })
   const { issues } = await planMirror(context, { topics: ['jobs'], skipSchemas: true })
   expect(issues.map(each => each.message)).toEqual(
-    ['message format 0 or 1', 'not drained', 'are not copied'].map(text =>
+    ['not selected', 'message format 0 or 1', 'not drained', 'are not copied'].map(text =>
       expect.stringContaining(text),
     ),
   )
-  expect(issues[2].message).toContain('(share.auto.offset.reset=earliest)')
+  expect(issues[3].message).toContain('(share.auto.offset.reset=earliest)')
 })
 
 test('a rate-limited registry request is retried', async () => {

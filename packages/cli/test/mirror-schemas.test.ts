@@ -133,7 +133,9 @@ test('contexts are rejected, and a registry without that route is accepted', asy
   await expect(copy(responding({ status: 200, body: '[".",".staging"]' }))).rejects.toThrow(
     'contexts .staging',
   )
-  expect((await copy(responding({ status: 404, body: 'Not found' }))).issues).toEqual([])
+  expect((await copy(responding({ status: 404, body: 'Not found' }))).issues).toMatchObject([
+    { level: 'info' },
+  ])
 })
 
 test('the way back adds versions, but deletes and reconfigures nothing', async () => {
@@ -141,6 +143,7 @@ test('the way back adds versions, but deletes and reconfigures nothing', async (
   expect((await copy({ isAddOnly: true })).issues).toMatchObject([
     { level: 'warning' },
     { level: 'warning' },
+    { level: 'info' },
   ])
   expect(await target.versions('z/item')).toEqual([1, 2])
   expect(await target.setting('compatibility', null)).toBe('BACKWARD')
@@ -155,5 +158,8 @@ test('the way back keeps an IMPORT mode that it did not set, with a warning', as
     'IMPORT',
     null,
   ])
-  expect(issues).toMatchObject([{ level: 'warning', message: expect.stringContaining('IMPORT') }])
+  expect(issues).toMatchObject([
+    { level: 'warning', message: expect.stringContaining('IMPORT') },
+    { level: 'info' },
+  ])
 })

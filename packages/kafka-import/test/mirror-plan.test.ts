@@ -15,6 +15,8 @@ const retention = {
 }
 const withConfigs = values => ({ configs: [...defaults(retention), ...overrides(values)] })
 
+const withoutNotes = ({ issues }) => issues.filter(({ level }) => level !== 'info')
+
 function decide({
   source,
   target,
@@ -29,8 +31,8 @@ function decide({
     topicId: 'id',
     partitionCount: 2,
     replicationFactor: 3,
-    hasLeaderEpochs: true,
-    mayAlterConfigs: true,
+    partitions: [{ leaderId: 1, leaderEpoch: 0 }],
+    topicAuthorizedOperations: -1,
     firstBatches: ['supported'],
     ...withConfigs({}),
     ...source,
@@ -39,7 +41,6 @@ function decide({
     partitionCount: 0,
     replicationFactor: 1,
     configs: [],
-    creationError: null,
     ...target,
   }
   const state = { name: 'orders', sourceClusterId: 'old', sourceTopicId: 'id', state: 'mirroring' }
@@ -77,7 +78,11 @@ describe('the decision', () => {
     ['recreatedTopic', 'only copy', { mirror: { sourceTopicId: 'earlier' } }],
     ['messageFormat', 'MirrorMaker', { source: { firstBatches: ['supported', 'oldFormat'] } }],
     ['unverifiedSource', '--accept', { source: { topicId: zeroUuid } }],
-    ['unverifiedSource', '--accept', { source: { hasLeaderEpochs: false } }],
+    [
+      'unverifiedSource',
+      '--accept',
+      { source: { partitions: [{ leaderId: 1, leaderEpoch: -1 }] } },
+    ],
     ['config', 'fenced', { source: withConfigs(fenceConfigs) }],
     ['config', 'segment.bytes', { source: withConfigs({ 'segment.bytes': 100 }) }],
     ['permission', 'READ', { source: { firstBatches: ['denied'] } }],
@@ -102,7 +107,7 @@ describe('the decision', () => {
     ],
     ['a drained share group', shareGroup({ shareLag: 0 })],
     ['a share group of another topic', shareGroup({ topic: 'other' })],
-  ])('accepts %s', (_, facts) => expect(decide(facts).issues).toEqual([]))
+  ])('accepts %s', (_, facts) => expect(withoutNotes(decide(facts))).toEqual([]))
 
   test.each([
     [
@@ -203,10 +208,8 @@ describe('selection', () => {
     [[], [], started, ['a.2']],
     [['*'], [], started, ['a.2', 'ab']],
   ])('%j without %j, given the mirrors %j, selects %j', (topics, exclude, mirrors, names) => {
-    expect(selectTopics(available, mirrors, { topics, exclude })).toMatchObject({
-      names,
-      issues: [],
-    })
+    const selection = selectTopics(available, mirrors, { topics, exclude })
+    expect([selection.names, withoutNotes(selection)]).toEqual([names, []])
   })
 
   test.each([
@@ -216,6 +219,7 @@ describe('selection', () => {
   ])('%s is rejected with "%s"', (pattern, text) => {
     expect(selectTopics(available, [], { topics: ['ab', pattern] }).issues).toMatchObject([
       { level: 'error', message: expect.stringContaining(text) },
+      { level: 'info', message: 'Topics not selected: __heartbeat, _schemas, a.1, a.2.' },
     ])
   })
 })

@@ -1,7 +1,6 @@
 /** How the mirror's commands report that they will not proceed. */
 import { printable } from '@trimaran/common/printable'
 import { CliError } from '@trimaran/common/tool'
-import type { ImportIssue } from '../issues.ts'
 import type { MirrorContext } from './context.ts'
 
 /** One cause often affects every partition, and the first reasons should stay on the screen. */
@@ -25,7 +24,9 @@ export function refuseIfAny(reasons: Iterable<string>, advice?: string): void {
   if (all.length > 0) throw new Refusal(all, advice)
 }
 
-export interface PlanIssue extends ImportIssue {
+export interface PlanIssue {
+  readonly level: 'error' | 'warning' | 'info'
+  readonly message: string
   /**
    * The copy can start despite some errors: share groups need to be drained only for the promotion,
    * and the copier stops just the partitions of a recreated topic.
@@ -40,11 +41,12 @@ const issueOf =
 export const planError = issueOf('error', true)
 export const promotionError = issueOf('error', false)
 export const planWarning = issueOf('warning', false)
+export const planNote = issueOf('info', false)
 
-/** Reports the other issues as warnings, if there is a context. */
+/** Reports the other issues, if there is a context. */
 export function refuseIfBlocked(issues: readonly PlanIssue[], context?: MirrorContext): void {
-  for (const { blocksCopy, message } of issues)
-    if (!blocksCopy) context?.onEvent({ kind: 'warning', message })
+  for (const { level, blocksCopy, message } of issues)
+    if (!blocksCopy) context?.onEvent({ kind: level === 'info' ? level : 'warning', message })
   refuseIfAny(issues.filter(each => each.blocksCopy).map(each => each.message))
 }
 

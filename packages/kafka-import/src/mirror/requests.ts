@@ -21,6 +21,9 @@ import type { MirrorContext } from './context.ts'
 
 export type Side = 'source' | 'target'
 
+/** Allows for the TLS and SASL handshakes with a distant cluster. */
+export const brokerTimeoutMs = 10_000
+
 /** Returns the message of an operational failure, and rethrows any other error. */
 export function failureMessage(error: unknown): string {
   if (

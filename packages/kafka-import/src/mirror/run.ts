@@ -3,7 +3,7 @@ import { CliError, UsageError } from '@trimaran/common/tool'
 import type { MirrorContext } from './context.ts'
 import { Copier } from './copy/copier.ts'
 import type { StoppedPartition } from './copy/stops.ts'
-import { describeOmissions, type MirrorPlan, planMirror, type PlanOptions } from './plan/plan.ts'
+import { type MirrorPlan, planMirror, type PlanOptions } from './plan/plan.ts'
 import { prepareTarget } from './plan/prepare.ts'
 import { namesOf } from './refusal.ts'
 import { recordSchemaCopy } from './schemas.ts'
@@ -48,7 +48,6 @@ function outcomeOf(copier: Copier, untilCaughtUp: boolean): CopyResult['outcome'
 }
 
 function requireAllMirrors({ mirrors }: Copier, topics: readonly string[]): void {
-  if (topics.length === 0) throw new CliError('None of the selected topics can be mirrored.')
   const names = new Set(mirrors?.map(each => each.name))
   const missing = topics.filter(name => !names.has(name))
   if (missing.length > 0)
@@ -58,7 +57,6 @@ function requireAllMirrors({ mirrors }: Copier, topics: readonly string[]): void
 export async function runMirror(context: MirrorContext, options: RunOptions): Promise<CopyResult> {
   const { bytesPerSecond, untilCaughtUp = false, schemas } = options
   const plan = await planMirror(context, options)
-  for (const message of describeOmissions(plan)) context.onEvent({ kind: 'info', message })
   const gaps = new Set(options.acceptedGaps)
   if (!plan.issues.some(each => each.blocksCopy)) requireKnownPartitions(plan, gaps)
   await prepareTarget(context, plan)

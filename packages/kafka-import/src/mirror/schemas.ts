@@ -10,7 +10,6 @@ import { alterMirrors, describeMirrors, type Mirror, retryConflicts } from './ta
 
 export interface SchemaCheck {
   readonly issues: readonly PlanIssue[]
-  readonly counts: Record<'versionCount' | 'missingVersionCount' | 'changedSettingCount', number>
 }
 
 export interface SchemaAccess {

@@ -1,11 +1,15 @@
 import { printable } from '@trimaran/common/printable'
-import { exitCodes, formatCount, formatNumber } from '@trimaran/common/tool'
+import { exitCodes, formatCount } from '@trimaran/common/tool'
+import { type MirrorPlan, planMirror } from '@trimaran/kafka-import/mirror/plan/plan'
 import {
-  describeOmissions,
-  type MirrorPlan,
-  planMirror,
-} from '@trimaran/kafka-import/mirror/plan/plan'
-import { printJson, printLine, red, table, yellow } from '@trimaran/terminal/output'
+  dim,
+  printJson,
+  printLine,
+  printNotice,
+  red,
+  table,
+  yellow,
+} from '@trimaran/terminal/output'
 import type {
   MirrorCommandOptions,
   SchemaOptions,
@@ -16,12 +20,16 @@ import { connectSchemas } from './schemas/registries.ts'
 
 export type PlanCommandOptions = MirrorCommandOptions & SelectionOptions & SchemaOptions
 
+const colors = { error: red, warning: yellow, info: dim }
+
 export async function plan(options: PlanCommandOptions): Promise<void> {
   const planned = await withMirror(options, async context => {
     const schemas = await connectSchemas(options, context)
+    if (schemas === undefined && options.skipSchemas !== true)
+      printNotice('Schemas are not copied without --source-registry.')
     return planMirror(context, { ...options, topics: options.topic, schemas })
   })
-  const { schemas, issues } = planned
+  const { issues } = planned
   const errorCount = issues.filter(({ level }) => level === 'error').length
   if (errorCount > 0) process.exitCode = exitCodes.failed
   if (options.json === true) return printJson(planned)
@@ -30,16 +38,9 @@ export async function plan(options: PlanCommandOptions): Promise<void> {
   )
   if (planned.topics.length > 0) printTopics(planned)
   printLine()
-  for (const text of describeOmissions(planned)) printLine(printable(text))
-  if (schemas !== null)
-    printLine(
-      `Schemas: ${formatNumber(schemas.missingVersionCount)} of ${formatCount(schemas.versionCount, 'version')} and ${formatCount(schemas.changedSettingCount, 'compatibility setting')} to copy.`,
-    )
-  else if (options.skipSchemas !== true)
-    printLine('Schemas are not copied without --source-registry.')
   printLine('ACLs and quotas are not copied. Review them with trimaran mirror export-access.\n')
   for (const { level, message } of issues)
-    printLine(`${(level === 'error' ? red : yellow)(`${level}:`)} ${printable(message)}`)
+    printLine(`${colors[level](`${level}:`)} ${printable(message)}`)
   printLine(
     errorCount > 0
       ? `The plan has ${formatCount(errorCount, 'error')}. Nothing was changed.`

@@ -6,15 +6,16 @@ import {
   namesOf,
   planError,
   type PlanIssue,
+  planNote,
   planWarning,
   promotionError,
 } from '../refusal.ts'
+import { isDenied } from '../requests.ts'
 import type { SchemaAccess } from '../schemas.ts'
 import type { Mirror } from '../target-state.ts'
+import type { SourceFacts, SourceTopic, TargetFacts, TargetTopic } from './facts.ts'
 import { configValue, isFenced, minIsrKey, translateConfigs } from './mirrored-configs.ts'
 import { isCopying, type TopicPatterns } from './selection.ts'
-import type { SourceFacts, SourceTopic } from './source-facts.ts'
-import type { TargetFacts, TargetTopic } from './target-facts.ts'
 
 export interface PlanOptions extends TopicPatterns, SchemaAccess {
   /** Accepts a source without topic IDs or leader epochs. */
@@ -45,7 +46,8 @@ const isEnabled = ({ configs }: TargetTopic, key: string): boolean =>
 
 function* findErrors({ source, target, mirror, planned }: Candidate, options: PlanOptions) {
   const isNew = mirror === undefined
-  const isUnverified = source.topicId === zeroUuid || !source.hasLeaderEpochs
+  const hasEpochs = source.partitions.every(each => each.leaderEpoch >= 0 || each.leaderId < 0)
+  const isUnverified = source.topicId === zeroUuid || !hasEpochs
   if (target.hasRecords && isNew)
     yield "A topic that has had records on the target cannot take the source's offsets. Exclude it, or delete it on the target."
   if (target.partitionCount > source.partitionCount && isNew)
@@ -66,7 +68,7 @@ function* findErrors({ source, target, mirror, planned }: Candidate, options: Pl
     yield 'The source user cannot fetch records. Grant it READ.'
   if (source.configs === null)
     yield 'The source user cannot read the retention settings. Grant it DESCRIBE_CONFIGS.'
-  if (target.configs === null && target.creationError === null)
+  if (target.configs === null && target.creationError === undefined)
     yield 'The target user cannot read topic configs. Grant it DESCRIBE_CONFIGS and ALTER_CONFIGS.'
 }
 
@@ -78,15 +80,18 @@ function* findPromotionErrors({ source, mirror }: Candidate) {
 function* findWarnings({ source, target, planned }: Candidate) {
   const { configs } = source
   const retentionKeys = ['cleanup.policy', 'retention.ms', 'retention.bytes']
-  if (!source.mayAlterConfigs)
+  if (isDenied(source.topicAuthorizedOperations, 'alterConfigs'))
     yield 'The source user lacks ALTER_CONFIGS, which only mirror promote needs, to fence the source.'
   if (configs !== null && retentionKeys.some(key => configValue(configs, key) === undefined))
     yield 'The source does not report all of cleanup.policy, retention.ms and retention.bytes. Set the missing ones on the target before the promotion, or its defaults may delete copied records.'
   if (source.firstBatches.includes('unknown'))
     yield 'Some source partitions returned no records, so their message format is checked only during the copy.'
-  if (target.creationError === null && planned.replicationFactor < source.replicationFactor)
+  if (target.creationError === undefined && planned.replicationFactor < source.replicationFactor)
     yield 'The replication factor is lower on the target than on the source.'
 }
+
+const findDroppedConfigs = ({ planned }: Candidate): string[] =>
+  planned.droppedKeys.map(key => `Config ${key} is not copied.`)
 
 /** Returns each message once, with the topics that it applies to. */
 function collect(topics: readonly Candidate[], find: (topic: Candidate) => Iterable<string>) {
@@ -127,7 +132,7 @@ export function decidePlan(
       mirror?.state === 'mirroring' ? 'resume' : target.partitionCount > 0 ? 'reuse' : 'create'
     const { configs, droppedKeys, problems } = translateConfigs(name, source.configs ?? [])
     issues.push(...problems.map(action === 'resume' ? planWarning : planError))
-    if (target.creationError !== null)
+    if (target.creationError !== undefined)
       issues.push(planError(`Cannot create ${name} on the target: ${target.creationError}`))
     const replication = planReplication(source, target, targetFacts.brokerCount)
     if (replication.minInSyncReplicas > minIsrOf(target))
@@ -136,6 +141,7 @@ export function decidePlan(
     return { source, target, mirror, planned: { ...planned, action } }
   })
   issues.push(
+    ...collect(candidates, findDroppedConfigs).map(planNote),
     ...collect(candidates, each => findErrors(each, options)).map(planError),
     ...collect(candidates, findPromotionErrors).map(promotionError),
     ...collect(candidates, findWarnings).map(planWarning),

@@ -76,7 +76,7 @@ export async function syncTopics(
   context: MirrorContext,
   topics: readonly string[],
 ): Promise<string[]> {
-  const { target, onEvent } = context
+  const { source, target, onEvent } = context
   return target.retry(async () => {
     const problems: string[] = []
     const record = (change: string, results: readonly ItemStatus[]): void => {
@@ -87,7 +87,13 @@ export async function syncTopics(
       else
         problems.push(`Cannot change ${change} on the target: ${new ResponseError(failed).message}`)
     }
-    for (const { name, partitionCount, count, from, to } of await readPairs(context, topics)) {
+    const names = namesOf(await findFollowed(context, topics))
+    const sourceConfigs = await readConfigs(source, names)
+    const targetConfigs = await readConfigs(target, names)
+    // States and IDs are read again, which proves that the configs belong to neither a promoted nor
+    // a recreated topic.
+    for (const { name, partitionCount, count } of await findFollowed(context, names)) {
+      const [from, to] = [sourceConfigs.get(name), targetConfigs.get(name)]
       if (count > partitionCount) {
         const results = await createPartitions(target, [{ name, count, assignments: null }])
         // This error means that another command has added the partitions.
@@ -113,25 +119,13 @@ export async function syncTopics(
   })
 }
 
-async function readPairs({ source, target }: MirrorContext, names: readonly string[]) {
-  const readExisting = async (client: ClusterClient) => {
-    const { topics } = await listTopics(client)
-    const existing = new Set(names.filter(name => topics.has(name)))
-    return { existing, configs: await readConfigs(client, [...existing]) }
-  }
-  const from = await readExisting(source)
-  const to = await readExisting(target)
-  // States and IDs are read last, which proves that the configs belong to neither a promoted nor a
-  // recreated topic.
+/** Returns the mirroring topics that the source still has, with its partition `count`. */
+async function findFollowed({ source, target }: MirrorContext, names: readonly string[]) {
   const mirrors = await describeMirrors(target, names)
   const { clusterId, topics } = await listTopics(source)
   return mirrors.flatMap(mirror => {
-    const { name, state, sourceClusterId, partitionCount } = mirror
-    const topic = sourceClusterId === clusterId ? topics.get(name) : undefined
-    if (state !== 'mirroring' || topic === undefined || !isSameTopic(mirror, topic)) return []
-    if (!from.existing.has(name) || !to.existing.has(name))
-      throw new RetriableError(`A broker does not list the topic ${name}.`, true)
-    const count = topic.partitions.length
-    return { name, partitionCount, count, from: from.configs.get(name), to: to.configs.get(name) }
+    const topic = mirror.sourceClusterId === clusterId ? topics.get(mirror.name) : undefined
+    const isFollowed = mirror.state === 'mirroring' && topic && isSameTopic(mirror, topic)
+    return isFollowed ? { ...mirror, count: topic.partitions.length } : []
   })
 }

@@ -1,5 +1,5 @@
 /** Decides which of the source's topics are mirrored. */
-import { listNames, namesOf, planError, type PlanIssue, planWarning } from '../refusal.ts'
+import { listNames, namesOf, planError, type PlanIssue, planNote, planWarning } from '../refusal.ts'
 import type { Mirror } from '../target-state.ts'
 
 export interface TopicPatterns {
@@ -31,7 +31,7 @@ export function selectTopics(
   available: readonly { readonly name: string; readonly isInternal: boolean }[],
   mirrors: readonly Mirror[],
   { topics, exclude = [] }: TopicPatterns,
-): { names: string[]; skipped: string[]; issues: PlanIssue[] } {
+): { names: string[]; issues: PlanIssue[] } {
   const states = new Map(mirrors.map(each => [each.name, each.state]))
   const finished = new Set(mirrors.filter(each => !isCopying(each)).map(({ name }) => name))
   const isInternal = (name: string): boolean => internal.has(name) || brokerTopic.test(name)
@@ -67,5 +67,6 @@ export function selectTopics(
   const returned = listNames(moved.filter(name => states.get(name) === 'returned'))
   const advice = 'The topic was returned to the source. To copy it again, delete it on the target.'
   if (returned !== '') issues.push(planWarning(`${returned}: ${advice}`))
-  return { names, skipped, issues }
+  if (skipped.length > 0) issues.push(planNote(`Topics not selected: ${listNames(skipped)}.`))
+  return { names, issues }
 }

@@ -3,12 +3,7 @@ import { sleepFor } from '@trimaran/common'
 import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
 import type { MirrorContext } from '@trimaran/kafka-import/mirror/context'
 import type { SchemaAccess } from '@trimaran/kafka-import/mirror/schemas'
-import {
-  httpTransport,
-  RegistryClient,
-  RegistryClientError,
-  type RegistryTransport,
-} from '@trimaran/registry/rest-client'
+import { httpTransport, RegistryClient, RegistryClientError } from '@trimaran/registry/rest-client'
 import { systemClock } from '@trimaran/runtime/clock'
 import type { SchemaOptions, SourceOptions } from '../../../program/mirror-options.ts'
 import { registrySecurity } from '../../../schemas/registry-security.ts'
@@ -22,16 +17,17 @@ import { sourceProperties } from '../connect.ts'
 import { copySchemas } from './copy-schemas.ts'
 import { planSchemas, type SchemaCopy } from './schema-plan.ts'
 
-type Options = SourceOptions & SchemaOptions
-
 /** Managed registries limit the request rate. All of the mirror's requests are idempotent. */
 const retryBackoffsMs = [250, 1000, 2000, 5000]
 /** Longer than the 15 s for which a registry waits for a failover. */
 const timeoutMs = 20_000
 
-const withRetries =
-  (transport: RegistryTransport, side: string, configOption: string): RegistryTransport =>
-  async request => {
+type Security = Awaited<ReturnType<typeof registrySecurity>>
+
+function connect(side: 'source' | 'target', urls: readonly string[], security: Security) {
+  const transport = httpTransport(urls, { ...security, timeoutMs })
+  const configOption = side === 'source' ? '--source-config' : '--command-config'
+  return new RegistryClient(async request => {
     for (let attempt = 0; ; attempt++) {
       const response = await transport(request)
       const { status } = response
@@ -43,15 +39,21 @@ const withRetries =
       if ((status !== 429 && status < 500) || backoffMs === undefined) return response
       await sleepFor(systemClock, backoffMs)
     }
-  }
+  })
+}
 
-async function connect(options: Options, context: MirrorContext): Promise<SchemaCopy | null> {
-  if (options.skipSchemas === true) return null
+/** On the way back, the copy only adds missing versions to the source's registry. */
+export async function connectSchemas(
+  options: SourceOptions & SchemaOptions,
+  context: MirrorContext,
+  { isBack = false } = {},
+): Promise<SchemaAccess['schemas']> {
+  if (options.skipSchemas === true) return undefined
   const properties = sourceProperties(options)
   const urls =
     parseUrls('--source-registry', options.sourceRegistry) ?? urlsInProperties(properties)
   if (urls === null) {
-    if (options.registry['registry'] === undefined) return null
+    if (options.registry['registry'] === undefined) return undefined
     throw new UsageError(
       '--registry requires --source-registry, or schema.registry.url in --source-config.',
     )
@@ -67,15 +69,19 @@ async function connect(options: Options, context: MirrorContext): Promise<Schema
       'The source and the target have the same schema registry. Correct --registry, or pass --skip-schemas to keep using it.',
     )
   const sourceSecurity = await registrySecurity({ urls, properties, isBuiltIn: false }, {})
-  const from = httpTransport(urls, { ...sourceSecurity, timeoutMs })
-  const to = httpTransport(target.urls, { ...(await registrySecurity(target)), timeoutMs })
-  return {
-    from: new RegistryClient(withRetries(from, 'source', '--source-config')),
-    to: new RegistryClient(withRetries(to, 'target', '--command-config')),
+  const onSource = connect('source', urls, sourceSecurity)
+  const onTarget = connect('target', target.urls, await registrySecurity(target))
+  const copy: SchemaCopy = {
+    ...(isBack ? { from: onTarget, to: onSource } : { from: onSource, to: onTarget }),
+    isAddOnly: isBack,
     onProgress(message) {
       context.signal.throwIfAborted()
       context.onEvent({ kind: 'progress', message })
     },
+  }
+  return {
+    check: () => planSchemas(copy).catch(throwAsCliError),
+    copy: () => copySchemas(copy).catch(throwAsCliError),
   }
 }
 
@@ -83,19 +89,4 @@ function throwAsCliError(error: unknown): never {
   if (!(error instanceof RegistryClientError)) throw error
   const exitCode = error.failure === 'unreachable' ? exitCodes.unreachable : exitCodes.failed
   throw new CliError(`Cannot copy the schemas: ${error.message}.`, exitCode)
-}
-
-/** On the way back, the copy only adds missing versions to the source's registry. */
-export async function connectSchemas(
-  options: Options,
-  context: MirrorContext,
-  { isBack = false } = {},
-): Promise<SchemaAccess['schemas']> {
-  const found = await connect(options, context)
-  if (found === null) return undefined
-  const copy = isBack ? { ...found, from: found.to, to: found.from, isAddOnly: true } : found
-  return {
-    check: () => planSchemas(copy).catch(throwAsCliError),
-    copy: () => copySchemas(copy).catch(throwAsCliError),
-  }
 }

@@ -1,10 +1,13 @@
 /** Compares two registries, and decides what to change in the destination. Only reads. */
 import { isDeepStrictEqual } from 'node:util'
+import { formatCount, formatNumber } from '@trimaran/common/tool'
 import {
   listNames,
   planError,
   type PlanIssue,
+  planNote,
   planWarning,
+  Refusal,
 } from '@trimaran/kafka-import/mirror/refusal'
 import type { SchemaCheck } from '@trimaran/kafka-import/mirror/schemas'
 import type { ExportedVersion, RegistryClient } from '@trimaran/registry/rest-client'
@@ -44,19 +47,16 @@ export async function planSchemas(copy: SchemaCopy): Promise<SchemaPlan> {
   const { from, to, isAddOnly = false, onProgress } = copy
   const existing = await readInventory(to, onProgress)
   const inventory = await readInventory(from, onProgress)
-  const versionCount = inventory.versions.size
   const scopes = [...inventory.configs.keys()]
   const qualified = scopes.flatMap(subject => /^:(\.[^:]+):/.exec(subject ?? '')?.[1] ?? [])
   const contexts = [...new Set([...(await from.contexts()), ...qualified])].filter(
     each => each !== '.',
   )
+  if (contexts.length > 0)
+    throw new Refusal(
+      `The registry has the contexts ${listNames(contexts)}, whose schema IDs overlap. Trimaran has no contexts, so keep using that registry, and pass --skip-schemas.`,
+    )
   const modes = new Map<string | null, string | null>()
-  if (contexts.length > 0) {
-    const message = `The registry has the contexts ${listNames(contexts)}, whose schema IDs overlap. Trimaran has no contexts, so keep using that registry, and pass --skip-schemas.`
-    const counts = { versionCount, missingVersionCount: 0, changedSettingCount: 0 }
-    const issues = [planError(message)]
-    return { counts, imports: [], softDeletes: [], configs: [], modes, issues }
-  }
   await forEachSubject(scopes, async scope => modes.set(scope, await to.setting('mode', scope)))
   const issues = await findConflicts(copy, inventory, existing)
   const { imports, softDeletes } = planVersions(inventory, existing, isAddOnly, issues)
@@ -81,12 +81,10 @@ export async function planSchemas(copy: SchemaCopy): Promise<SchemaPlan> {
         `These subjects stay in IMPORT mode on the source, and reject new schemas: ${importing}. If an interrupted mirror back has set that mode, set it to READWRITE.`,
       ),
     )
-  const counts = {
-    versionCount,
-    missingVersionCount: imports.length,
-    changedSettingCount: configs.length,
-  }
-  return { counts, imports, softDeletes, configs, modes, issues }
+  const versions = formatCount(inventory.versions.size, 'version')
+  const settings = formatCount(configs.length, 'compatibility setting')
+  const summary = `Schemas: ${formatNumber(imports.length)} of ${versions} and ${settings} to copy.`
+  return { imports, softDeletes, configs, modes, issues: [...issues, planNote(summary)] }
 }
 
 export const inImportMode = (modes: SchemaPlan['modes']): string[] =>
