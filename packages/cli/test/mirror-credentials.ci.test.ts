@@ -68,15 +68,15 @@ test('exported ACLs and quotas are applied with mapped principals', async () => 
   expect(await list('quotas')).toEqual([{ entity: { user: 'CN=shop,O=x' }, values: shop.quotas }])
 })
 
-test('an export reports subnet ACLs, which stop its script', async () => {
+test.each(['10.0.0.0/8', 'app.example'])('an ACL for %s causes a warning', async host => {
   const resource = { resourceType: 2, resourceName: 'orders', patternType: 3 }
-  const entry = { principal: 'User:a', host: '10.0.0.0/8', operation: 3, permissionType: 3 }
+  const entry = { principal: 'User:a', host, operation: 3, permissionType: 3 }
   await withClient({ bootstrapServer: target.bootstrapServers }, client =>
     createAcls(client, [{ ...resource, ...entry }]),
   )
   const exported = await command(['mirror', 'export-access', '--source', target.bootstrapServers])
-  expect(exported.stderr).toContain('10.0.0.0/8')
-  expect(exported.stdout).toMatch(/^set -e\nprintf .*10\.0\.0\.0\/8.*; exit 1$/m)
+  expect(exported.stderr).toContain(host)
+  expect(exported.stdout).toMatch(new RegExp(`set -e\n(printf .*\n)*printf .*${host}.*; exit 1\n`))
 })
 
 test('an export without permission does not pass for an empty one', async () => {

@@ -19,7 +19,7 @@ const quota = user => ({ entity: { user }, values: { producer_byte_rate: 5 } })
 
 /** Runs the script with a `trimaran` that prints one argument per line. */
 function run(access, exitCode = 0) {
-  const script = formatAccessScript({ acls: [], quotas: [], ...access })
+  const { script } = formatAccessScript({ acls: [], quotas: [], ...access })
   const input = `trimaran() { printf '%s\\n' "$@"; return ${exitCode}; }\n${script}`
   return spawnSync('sh', { input, encoding: 'utf8' })
 }

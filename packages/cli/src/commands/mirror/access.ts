@@ -10,7 +10,7 @@ import {
   parsePrincipalMap,
 } from '@trimaran/kafka-import/mirror/plan/access-script'
 import { listNames } from '@trimaran/kafka-import/mirror/refusal'
-import { type Api, apis, errorCodes, hasSubnet } from '@trimaran/protocol'
+import { type Api, apis, errorCodes } from '@trimaran/protocol'
 import { printJson, printNotice, printWarning, writeStdout } from '@trimaran/terminal/output'
 import { readText } from '@trimaran/terminal/read-text'
 import type { SourceOptions } from '../../program/mirror-options.ts'
@@ -55,15 +55,13 @@ export async function exportAccess(
     printWarning(
       printable(`No ACL or quota has these principals of ${file}: ${listNames(unused)}.`),
     )
-  const subnets = [...new Set(acls.filter(hasSubnet).map(acl => acl.host))]
-  if (subnets.length > 0)
+  const { script, unsupported } = formatAccessScript({ acls, quotas })
+  if (unsupported.length > 0)
     printWarning(
-      printable(
-        `Trimaran does not support ACLs for subnets: ${listNames(subnets)}. Replace them with single IP addresses. Omitting a DENY can grant access.`,
-      ),
+      `The script stops before any change, because it cannot apply ${listNames(unsupported)}. An ACL needs a User principal, and * or a single IP address as its host. Omitting a DENY can grant access.`,
     )
   if (options.json === true) printJson({ acls: acls.map(aclJson), quotas })
-  else await writeStdout(formatAccessScript({ acls, quotas }))
+  else await writeStdout(script)
   printNotice(
     `Exported ${formatCount(acls.length, 'ACL')} and ${formatCount(quotas.length, 'quota')}. Passwords, super users, IAM policies and role bindings cannot be exported.`,
   )

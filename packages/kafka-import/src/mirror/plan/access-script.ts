@@ -86,15 +86,14 @@ function quotaCommand({ entity, values }: Quotas): string[] | null {
 }
 
 /** An entry that no command can apply stops the script before any change, as it may be a DENY. */
-export function formatAccessScript(access: Access): string {
-  const refusals: string[] = []
+export function formatAccessScript(access: Access): { script: string; unsupported: string[] } {
+  const unsupported: string[] = []
   const commands: string[] = []
   const add = (entry: object, words: string[] | null): void => {
-    const advice = `Apply this entry manually, then delete its line: ${JSON.stringify(entry)}`
     // Control characters could hide a part of the script from its reviewer.
     if (words?.every(word => printable(word) === word))
       commands.push(`trimaran ${words.map(printableShellQuote).join(' ')} "$@"`)
-    else refusals.push(`printf '%s\\n' ${printableShellQuote(printableJson(advice))} >&2; exit 1`)
+    else unsupported.push(printableJson(JSON.stringify(entry)))
   }
   const entityOf = ({ entity }: Quotas): string => JSON.stringify(entity, [...quotaEntityTypes])
   // The principal map can merge users, whose quotas would overwrite each other.
@@ -104,5 +103,9 @@ export function formatAccessScript(access: Access): string {
   for (const isAllow of [false, true])
     for (const acl of access.acls)
       if ((aclJson(acl).permission === 'allow') === isAllow) add(aclJson(acl), aclCommand(acl))
-  return ['#!/bin/sh', 'set -e', ...refusals, ...commands, ''].join('\n')
+  const refusals = unsupported.map(entry => {
+    const advice = `Apply or replace this entry manually, then delete its line: ${entry}`
+    return `printf '%s\\n' ${printableShellQuote(advice)} >&2; exit 1`
+  })
+  return { script: ['#!/bin/sh', 'set -e', ...refusals, ...commands, ''].join('\n'), unsupported }
 }
