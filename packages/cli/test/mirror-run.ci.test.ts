@@ -1,5 +1,5 @@
 import { deleteRecordsBefore } from '@trimaran/admin/records'
-import { withClient } from '@trimaran/client'
+import { TransactionalProducer, withClient } from '@trimaran/client'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { startCluster } from 'trimaran'
 import { expect, onTestFinished, test } from 'vitest'
@@ -29,6 +29,20 @@ test('mirror run and status fail for a stopped partition, and print a fix that w
     code: 0,
     stdout: expect.stringMatching(/orders +mirroring +0 +0 of 1/),
   })
+}, 60_000)
+
+test('status names the transaction of every blocked partition, and does not blame the copier', async () => {
+  const { from, mirror } = await startClusters()
+  await from.createTopic({ name: 'orders', partitions: 12 })
+  await mirror('run --until-caught-up')
+  await withClient({ bootstrapServer: from.bootstrapServers }, async source => {
+    const producer = await TransactionalProducer.open(source, { transactionalId: 'slow' })
+    for (let partition = 0; partition < 12; partition++)
+      await producer.send('orders', partition, [{ key: null, value: Buffer.from('x') }])
+  })
+  const { stdout } = await mirror('status')
+  expect.soft(stdout.match(/transactional ID "slow"/g)).toHaveLength(12)
+  expect(stdout).toContain('Lag: 12 offsets.\n')
 }, 60_000)
 
 test('commands in the wrong order name the next step, and omit no topic silently', async () => {

@@ -1,41 +1,49 @@
 /** `trimaran mirror status`. It changes nothing, and does not depend on a running copier. */
-import { describeProducers } from '@trimaran/admin/partition-producers'
-import { listTransactions } from '@trimaran/admin/transactions'
-import type { AssignedPartition, ClusterClient } from '@trimaran/client'
+import { RequestRound } from '@trimaran/admin/request-round'
+import { findBlockingTransactions } from '@trimaran/admin/transaction-snapshot'
+import { sleepFor } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { ClusterLogs } from './cluster-logs.ts'
-import { type MirrorContext, pause } from './context.ts'
+import type { MirrorContext } from './context.ts'
 import { readCheckpoints } from './copy/checkpoints.ts'
-import { type Position, readPositions } from './copy/positions.ts'
+import { readPositions } from './copy/positions.ts'
 import { estimateRemainingMs, isBlocked, lagOf } from './copy/progress.ts'
 import { leaderPair, readRoutes, type Route } from './copy/routes.ts'
 import type { Stop } from './copy/stops.ts'
 import { type CutoverDetails, withDetails } from './cutover/details.ts'
 import { findLaterWrites } from './cutover/later-writes.ts'
 import { matchesAny, matchesTopic } from './plan/selection.ts'
-import { failureMessage, requestBounds, responseProblem, withLeader } from './requests.ts'
+import {
+  brokerTimeoutMs,
+  byPartition,
+  failureMessage,
+  requestBounds,
+  responseProblem,
+  withLeader,
+} from './requests.ts'
 import { describeMirrors, type Mirror } from './target-state.ts'
 
-/** Null means unknown or not applicable. */
+/** A field is absent if it is unknown or not applicable. */
 interface PartitionStatus {
-  readonly partition: number
-  readonly copiedOffset: number | null
+  readonly copiedOffset?: number
   /** The source's high watermark. */
-  readonly sourceEndOffset: number | null
-  readonly lag: number | null
-  readonly stop: Stop | null
+  readonly sourceEndOffset?: number
+  readonly lag?: number
+  readonly stop?: Stop | null
   /** Why the partition could not be inspected. */
-  readonly problem: string | null
-  readonly blockingTransaction: string | null
+  readonly problem?: string | null
+  /** The source's last stable offset, if the copy is waiting there for a transaction. */
+  readonly blockedOffset?: number | undefined
+  blockingTransaction?: string
   /** The offsets that the source has gained since the promotion, if a producer wrote any. */
-  readonly laterWrites: number | null
+  readonly laterWrites?: number
   /** The gained offsets that could not be inspected, because the source has deleted them. */
-  readonly deletedOffsets: number | null
+  readonly deletedOffsets?: number | null
 }
 
 export interface TopicStatus extends Pick<Mirror, 'name' | 'state'> {
   readonly step: NonNullable<CutoverDetails['step']> | null
-  readonly partitions: readonly PartitionStatus[]
+  readonly partitions: readonly (PartitionStatus & { readonly partition: number })[]
 }
 
 interface MirrorStatus {
@@ -45,30 +53,19 @@ interface MirrorStatus {
   readonly remainingMs: number | null
 }
 
-type Observation = Partial<PartitionStatus> & { readonly position?: Position }
-
-const unknown = {
-  copiedOffset: null,
-  sourceEndOffset: null,
-  lag: null,
-  stop: null,
-  problem: null,
-  laterWrites: null,
-  deletedOffsets: null,
-}
-
 async function observeMirroring(context: MirrorContext, routes: readonly Route[]) {
   const positions = await readPositions(context, routes)
   const hasStop = positions.some(each => typeof each !== 'string' && each.stop !== null)
   const checkpoints = hasStop ? await readCheckpoints(context.target, routes) : []
-  return positions.map((position, index): Observation => {
+  return positions.map((position, index): PartitionStatus => {
     if (typeof position === 'string') return { problem: position }
     const { offset: copiedOffset, source } = position
     // If a copier has changed the checkpoint in the meantime, its verdict is the newer one.
     const { version, stop: storedStop } = checkpoints[index] ?? position.checkpoint
     const found = version === position.checkpoint.version ? position.stop : storedStop
     const stop = found && { kind: found.kind, message: found.message }
-    return { copiedOffset, sourceEndOffset: source.end, lag: lagOf(position), stop, position }
+    const blockedOffset = isBlocked(position) ? source.stable : undefined
+    return { copiedOffset, sourceEndOffset: source.end, lag: lagOf(position), stop, blockedOffset }
   })
 }
 
@@ -79,7 +76,7 @@ async function observePromoted(context: MirrorContext, routes: readonly Route[])
   const intact = [...new Set(routes.flatMap(each => (each.stop === null ? each.mirror : [])))]
   const topics = new Map(intact.map(each => [each.name, withDetails(each)]))
   const logs = new ClusterLogs(context.source, 'source', intact)
-  const observations: Observation[] = []
+  const observations: PartitionStatus[] = []
   for (const bounds of sources) {
     const topic = topics.get(bounds.topic)
     const problem = responseProblem('source', bounds)
@@ -96,7 +93,7 @@ async function observePromoted(context: MirrorContext, routes: readonly Route[])
 }
 
 /** Returns the status of a partition whose leaders cannot or need not be queried. */
-function statusFromRoute({ mirror, stop, problem, ...route }: Route): Observation | null {
+function statusFromRoute({ mirror, stop, problem, ...route }: Route): PartitionStatus | null {
   if (mirror.state === 'mirroring')
     return stop !== null ? { stop } : problem === null ? null : { problem }
   if (route.isOtherCluster)
@@ -131,34 +128,26 @@ async function takeSample(context: MirrorContext, topics: readonly string[]) {
   return { mirrors, routes, observations, lag, isHealthy, atMs: context.clock.monotonicMs() }
 }
 
-/** Each lookup takes several requests, and one transaction often blocks many partitions. */
-const transactionLookupsMax = 10
+type Sample = Awaited<ReturnType<typeof takeSample>>
 
-const blockedMessage = (offset: number): string =>
-  `Waiting for the open transaction at offset ${offset}`
-
-/** Names the oldest open transaction, as far as the source's version and ACLs allow. */
-async function describeBlocker(
-  source: ClusterClient,
-  at: AssignedPartition,
-  offset: number,
-): Promise<string> {
-  const facts: string[] = []
-  try {
-    const [oldest] = (await describeProducers(source, at)).filter(
-      each => each.startOffset !== null && each.startOffset <= offset,
-    )
-    if (oldest === undefined) return `${blockedMessage(offset)}.`
-    facts.push(`producer ID ${oldest.producerId}`)
-    const { transactions } = await listTransactions(source, {
-      producerIdFilters: [oldest.producerId],
-    })
-    for (const each of transactions)
-      facts.push(`transactional ID ${JSON.stringify(each.transactionalId)}`)
-  } catch (error) {
-    facts.push(`lookup failed: ${failureMessage(error)}`)
+/** Names the transactions that block both samples, as far as the source's version and ACLs allow. */
+async function nameBlockers({ source }: MirrorContext, first: Sample, last: Sample): Promise<void> {
+  const offsetIn = (sample: Sample, name: string) => sample.observations.get(name)?.blockedOffset
+  const blocked = last.routes.filter(
+    ({ name }) => offsetIn(last, name) === (offsetIn(first, name) ?? -1),
+  )
+  if (blocked.length === 0) return
+  const { topics } = await source.metadata([...new Set(blocked.map(each => each.topic))])
+  const found = await findBlockingTransactions(new RequestRound(source, brokerTimeoutMs), topics)
+  const open = found.blockingTransactions
+  const oldest = byPartition(open.toSorted((a, b) => b.startOffset - a.startOffset))
+  for (const { name } of blocked) {
+    const { producer, transactionalId, startOffset = offsetIn(last, name) } = oldest.get(name) ?? {}
+    let message = `Waiting for the open transaction at offset ${startOffset}`
+    if (producer) message += `, producer ID ${producer.producerId}`
+    if (transactionalId) message += `, transactional ID ${JSON.stringify(transactionalId)}`
+    last.observations.get(name)!.blockingTransaction = `${message}.`
   }
-  return `${blockedMessage(offset)} (${facts.join(', ')}).`
 }
 
 /** A second sample gives the rate, and shows whether a failure or a transaction persists. */
@@ -171,27 +160,17 @@ export async function mirrorStatus(
 ): Promise<MirrorStatus> {
   const first = await takeSample(context, topics)
   const isSettled = first.lag === 0 && first.isHealthy
-  if (!isSettled) await pause(context, sampleIntervalMs)
+  if (!isSettled) await sleepFor(context.clock, sampleIntervalMs)
   const last = isSettled ? first : await takeSample(context, topics)
-  let lookups = 0
-  const byTopic = new Map(last.mirrors.map(({ name }) => [name, [] as PartitionStatus[]]))
-  for (const route of last.routes) {
-    const { position, ...status } = { ...unknown, ...last.observations.get(route.name) }
-    const offset = first.observations.get(route.name)?.position?.source.stable
-    let blockingTransaction: string | null = null
-    if (position !== undefined && isBlocked(position) && position.source.stable === offset)
-      blockingTransaction =
-        ++lookups > transactionLookupsMax
-          ? `${blockedMessage(offset)}.`
-          : await describeBlocker(context.source, route, offset)
-    byTopic.get(route.topic)?.push({ partition: route.partition, ...status, blockingTransaction })
-  }
+  await nameBlockers(context, first, last)
+  const routes = Map.groupBy(last.routes, each => each.topic)
+  const statusOf = ({ name, partition }: Route) => ({ partition, ...last.observations.get(name) })
   return {
     topics: last.mirrors.map(withDetails).map(({ name, state, step = null }) => ({
       name,
       state,
       step,
-      partitions: byTopic.get(name)!,
+      partitions: routes.get(name)?.map(statusOf) ?? [],
     })),
     lag: last.lag,
     remainingMs: last.isHealthy ? estimateRemainingMs(first, last) : null,

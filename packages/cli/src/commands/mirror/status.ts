@@ -18,7 +18,7 @@ function unfinishedCommand({ state, step }: TopicStatus): string | null {
 function toRow({ name, state, partitions }: TopicStatus) {
   if (state !== 'mirroring') return [name, state, '-', '-']
   const lag = partitions.reduce((sum, each) => sum + (each.lag ?? Number.NaN), 0)
-  const stoppedCount = partitions.filter(each => each.stop !== null).length
+  const stoppedCount = partitions.filter(each => each.stop).length
   const lagText = Number.isNaN(lag) ? 'unknown' : formatNumber(lag)
   return [name, state, lagText, `${stoppedCount} of ${partitions.length}`]
 }
@@ -30,7 +30,7 @@ function findErrors({ name, state, partitions }: TopicStatus): string[] {
     listNames(list.map(each => `${name}-${each.partition}`))
   const errors = [...new Set(partitions.flatMap(each => each.stop?.message ?? []))]
   for (const [problem, affected] of Map.groupBy(partitions, each => each.problem))
-    if (problem !== null) errors.push(`${namesOf(affected)}: ${problem}`)
+    if (problem) errors.push(`${namesOf(affected)}: ${problem}`)
   for (const { partition, laterWrites, copiedOffset } of partitions) {
     if (!laterWrites) continue
     errors.push(
@@ -62,8 +62,7 @@ export async function status(
         `${name}: trimaran mirror ${command} has not finished. Run it again if it was interrupted.`,
       )
     for (const { partition, blockingTransaction, deletedOffsets } of partitions) {
-      if (blockingTransaction !== null)
-        printLine(printable(`${name}-${partition}: ${blockingTransaction}`))
+      if (blockingTransaction) printLine(printable(`${name}-${partition}: ${blockingTransaction}`))
       if (deletedOffsets)
         printLine(
           `${name}-${partition}: the source has deleted ${formatCount(deletedOffsets, 'offset')} that it gained after the promotion. They may have been transaction markers, replayed records or writes of an application.`,
@@ -73,5 +72,7 @@ export async function status(
   for (const error of errors) printLine(`${red('error:')} ${printable(error)}`)
   if (errors.length > 0 || !topics.some(each => each.state === 'mirroring')) return
   const hint = ' It did not decrease in the last second. Check that trimaran mirror run is running.'
-  printLine(formatLag(lag, remainingMs) + (remainingMs === null ? hint : ''))
+  const partitions = topics.flatMap(each => each.partitions)
+  const hasBacklog = partitions.some(each => each.lag && each.blockedOffset === undefined)
+  printLine(formatLag(lag, remainingMs) + (hasBacklog && remainingMs === null ? hint : ''))
 }
