@@ -1,5 +1,5 @@
 import type { ClusterClient } from '@trimaran/client'
-import type { Clock } from '@trimaran/common'
+import { type Clock, sleepFor } from '@trimaran/common'
 
 /** A sentence for the user. `progress` supersedes the previous event of that kind. */
 export interface MirrorEvent {
@@ -16,19 +16,4 @@ export interface MirrorContext {
   readonly onEvent: (event: MirrorEvent) => void
 }
 
-/** Resolves after the delay, or as soon as the signal is aborted. */
-export function pause(
-  { clock, signal }: Pick<MirrorContext, 'clock' | 'signal'>,
-  delayMs: number,
-): Promise<void> {
-  if (signal.aborted) return Promise.resolve()
-  return new Promise(resolve => {
-    const finish = (): void => {
-      cancel()
-      signal.removeEventListener('abort', finish)
-      resolve()
-    }
-    const cancel = clock.wakeAt(clock.monotonicMs() + delayMs, finish)
-    signal.addEventListener('abort', finish)
-  })
-}
+export const pause = ({ clock }: MirrorContext, delayMs: number) => sleepFor(clock, delayMs)

@@ -1,24 +1,15 @@
-/** Fetches from a source leader, and reduces each partition's response to its committed batches. */
-import { ClusterError, freeBuffer, noEpoch, runToCompletion } from '@trimaran/common'
+/** Reduces one partition's part of a Fetch response to its committed batches. */
+import { ClusterError, noEpoch, runToCompletion } from '@trimaran/common'
 import {
   batchBaseOffset,
-  errorCodes,
   forEachBatch,
   MAGIC,
   MAGIC_OFFSET,
   ProtocolError,
 } from '@trimaran/protocol'
 import { committedBatches } from '@trimaran/protocol/committed-batches'
-import type { MirrorContext } from '../context.ts'
-import {
-  byPartition,
-  type FetchLimits,
-  type LogBounds,
-  requestRecords,
-  responseProblem,
-  withLeader,
-} from '../requests.ts'
-import { onSource, type Route } from './routes.ts'
+import type { LogBounds, requestRecords } from '../requests.ts'
+import type { Route } from './routes.ts'
 import { type Stop, stops } from './stops.ts'
 
 interface Batches {
@@ -86,33 +77,4 @@ export function filterBatches(
     if (!(error instanceof ProtocolError || error instanceof ClusterError)) throw error
     return { ...nothing, stop: checkFormat() ?? stops.corrupt(route, fetchOffset, error.message) }
   }
-}
-
-/**
- * Returns a chunk or an error message for each partition, or null if the response omits it, as it
- * does when a quota is exceeded. The connection delays the next request by the throttle time.
- */
-export async function fetchChunks(
-  context: MirrorContext,
-  leaderId: number,
-  fetches: readonly { readonly route: Route; readonly fetchOffset: number }[],
-  limits: FetchLimits,
-): Promise<(Chunk | string | null)[]> {
-  const partitions = fetches.map(({ route, fetchOffset }) => ({ ...onSource(route), fetchOffset }))
-  const requestedAtMs = context.clock.wallMs()
-  const results = await withLeader(context, ['source', leaderId, 'fetch'], leader =>
-    requestRecords(leader, partitions, limits).then(byPartition),
-  )
-  const times = { requestedAtMs, receivedAtMs: context.clock.wallMs() }
-  const chunks = fetches.map(({ route, fetchOffset }) => {
-    const result = results.get(route.name)
-    if (result === undefined) return null
-    if (result.errorCode !== errorCodes.NONE) return responseProblem('source', result)
-    const { logStartOffset: start, lastStableOffset: stable, highWatermark: end } = result
-    const source = { topic: route.topic, partition: route.partition, start, stable, end }
-    const fetchedBytes = result.records?.length ?? 0
-    return { ...filterBatches(route, fetchOffset, result), ...times, source, fetchedBytes }
-  })
-  for (const { records } of results.values()) if (records !== null) freeBuffer(records)
-  return chunks
 }

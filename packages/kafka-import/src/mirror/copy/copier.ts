@@ -2,10 +2,10 @@
  * Schedules the pipeline: one fetch per source leader and one append per target leader at a time,
  * so an unavailable broker delays only its own partitions.
  */
-import { partitionKey, TokenBucket } from '@trimaran/common'
+import { partitionKey, sleepFor, TokenBucket } from '@trimaran/common'
 import { formatDuration } from '@trimaran/common/duration'
 import { CliError } from '@trimaran/common/tool'
-import { type MirrorContext, pause } from '../context.ts'
+import type { MirrorContext } from '../context.ts'
 import { syncTopics } from '../plan/prepare.ts'
 import { listNames } from '../refusal.ts'
 import { failureMessage } from '../requests.ts'
@@ -96,7 +96,7 @@ export class Copier {
         if (result !== null) return result
         report()
         this.#schedule()
-        await pause(this.#context, tickMs)
+        await sleepFor(this.#context.clock, tickMs)
       }
       return null
     } finally {

@@ -1,12 +1,19 @@
 /** The stages of the copier's pipeline. Each call serves many partitions of the same leader. */
+import { freeBuffer } from '@trimaran/common'
 import { privateApis } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
-import { failureMessage, responseProblem, withLeader } from '../requests.ts'
+import {
+  byPartition,
+  failureMessage,
+  requestRecords,
+  responseProblem,
+  withLeader,
+} from '../requests.ts'
 import { type Checkpoint, writeCheckpoints } from './checkpoints.ts'
-import { type Chunk, fetchChunks } from './chunks.ts'
+import { type Chunk, filterBatches } from './chunks.ts'
 import { isCurrent, type PartitionCopy, type Session } from './partition-copy.ts'
 import { readPositions, type VerifiedPosition } from './positions.ts'
-import type { Route } from './routes.ts'
+import { onSource, type Route } from './routes.ts'
 import { isUnreadable } from './stops.ts'
 import { acceptGap, nextAppend, nextCheckpoint, recordStop } from './transitions.ts'
 
@@ -61,7 +68,8 @@ const partitionBytesMin = 2 * 1024 * 1024
 
 /**
  * Queues a chunk for the sessions that have waited longest. Returns the bytes fetched, or null if
- * the source withheld the response because of a quota.
+ * the source withheld the response because of a quota. The connection then delays the next request
+ * by the throttle time.
  */
 export async function fetchStage(
   context: MirrorContext,
@@ -73,21 +81,37 @@ export async function fetchStage(
   const sessions = due
     .toSorted((a, b) => a.fetchAtMs - b.fetchAtMs)
     .filter(each => !each.hasBacklog || ++backlogs <= backlogsPerFetchMax)
-  const chunks = await fetchChunks(context, leaderId, sessions, {
+  const fetches = sessions.map(({ route, fetchOffset }) => ({ ...onSource(route), fetchOffset }))
+  const limits = {
     maxBytes,
     maxWaitMs: backlogs > 0 ? backlogWaitMs : 0,
     partitionMaxBytes: Math.max(partitionBytesMin, Math.floor(maxBytes / Math.max(1, backlogs))),
-  }).catch((error: unknown) => sessions.map(() => failureMessage(error)))
-  if (chunks.every(chunk => chunk === null)) return null
+  }
+  const requestedAtMs = context.clock.wallMs()
+  const results = await withLeader(context, ['source', leaderId, 'fetch'], leader =>
+    requestRecords(leader, fetches, limits),
+  ).then(byPartition, failureMessage)
+  if (typeof results === 'string') {
+    for (const { copy } of sessions.filter(isCurrent)) copy.fail(results, { keepsQueue: true })
+    return 0
+  }
+  const times = { requestedAtMs, receivedAtMs: context.clock.wallMs() }
   const nowMs = context.clock.monotonicMs()
   // A common schedule puts all idle partitions into one request.
   const pollAtMs = (Math.floor(nowMs / pollIntervalMs) + 1) * pollIntervalMs
   let fetchedBytes = 0
   for (const [index, session] of sessions.entries()) {
-    const chunk = chunks[index] ?? null
-    if (!isCurrent(session)) continue
-    if (typeof chunk === 'string') session.copy.fail(chunk, { keepsQueue: true })
-    if (typeof chunk === 'string' || chunk === null) continue
+    const result = results.get(session.route.name)
+    if (result === undefined || !isCurrent(session)) continue
+    const problem = responseProblem('source', result)
+    if (problem !== null) {
+      session.copy.fail(problem, { keepsQueue: true })
+      continue
+    }
+    const { logStartOffset: start, lastStableOffset: stable, highWatermark: end } = result
+    const source = { topic: result.topic, partition: result.partition, start, stable, end }
+    const batches = filterBatches(session.route, session.fetchOffset, result)
+    const chunk = { ...batches, ...times, source, fetchedBytes: result.records?.length ?? 0 }
     fetchedBytes += chunk.fetchedBytes
     session.hasBacklog = chunk.endOffset < chunk.source.stable
     if (session.hasBacklog && chunk.endOffset === session.fetchOffset && chunk.stop === null) {
@@ -102,7 +126,8 @@ export async function fetchStage(
     session.fetchOffset = chunk.endOffset
     session.fetchAtMs = session.hasBacklog ? nowMs : pollAtMs
   }
-  return fetchedBytes
+  for (const { records } of results.values()) if (records !== null) freeBuffer(records)
+  return results.size === 0 ? null : fetchedBytes
 }
 
 /** How long one partition with a slow follower can delay the others of its leader. */
