@@ -96,10 +96,10 @@ async function observePromoted(context: MirrorContext, routes: readonly Route[])
 function statusFromRoute({ mirror, stop, problem, ...route }: Route): PartitionStatus | null {
   if (mirror.state === 'mirroring')
     return stop !== null ? { stop } : problem === null ? null : { problem }
-  if (route.isOtherCluster)
+  if (stop?.kind === 'other-cluster')
     return { problem: `The source is not the cluster ${mirror.sourceClusterId}. Check --source.` }
   // After the promotion, users may delete the source topic or add partitions to the target.
-  if (route.isAbsentOnSource) return { laterWrites: 0 }
+  if (stop?.kind === 'deleted' || route.isOnlyOnTarget) return { laterWrites: 0 }
   return route.sourceLeaderId < 0 ? { problem } : null
 }
 
@@ -130,7 +130,7 @@ async function takeSample(context: MirrorContext, topics: readonly string[]) {
 
 type Sample = Awaited<ReturnType<typeof takeSample>>
 
-/** Names the transactions that block both samples, as far as the source's version and ACLs allow. */
+/** Names the transactions that block both samples, if the source's version and ACLs allow it. */
 async function nameBlockers({ source }: MirrorContext, first: Sample, last: Sample): Promise<void> {
   const offsetIn = (sample: Sample, name: string) => sample.observations.get(name)?.blockedOffset
   const blocked = last.routes.filter(

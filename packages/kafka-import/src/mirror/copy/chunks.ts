@@ -10,7 +10,7 @@ import {
 import { committedBatches } from '@trimaran/protocol/committed-batches'
 import type { LogBounds, requestRecords } from '../requests.ts'
 import type { Route } from './routes.ts'
-import { type Stop, stops } from './stops.ts'
+import { type Stop, stopOf } from './stops.ts'
 
 interface Batches {
   /** The committed batches, without producer fields. */
@@ -47,7 +47,7 @@ export function filterBatches(
   // A message in an old format can be shorter than a batch header, so it may look truncated.
   const checkFormat = (): Stop | null =>
     (fetched[length + MAGIC_OFFSET] ?? MAGIC) < MAGIC
-      ? stops.oldFormat(route, read.endOffset)
+      ? stopOf('old-format', route, read.endOffset)
       : null
   try {
     forEachBatch(
@@ -75,6 +75,9 @@ export function filterBatches(
     }
   } catch (error) {
     if (!(error instanceof ProtocolError || error instanceof ClusterError)) throw error
-    return { ...nothing, stop: checkFormat() ?? stops.corrupt(route, fetchOffset, error.message) }
+    return {
+      ...nothing,
+      stop: checkFormat() ?? stopOf('corrupt', route, fetchOffset, error.message),
+    }
   }
 }

@@ -11,7 +11,7 @@ import {
 } from '../requests.ts'
 import { type Checkpoint, readCheckpoints, resumeOffset } from './checkpoints.ts'
 import { onSource, type Route } from './routes.ts'
-import { isGap, isUnreadable, type Stop, stops } from './stops.ts'
+import { isGap, isUnreadable, type Stop, stopOf } from './stops.ts'
 
 interface TargetOffsets {
   readonly logStartOffset: number
@@ -34,13 +34,13 @@ function findStop(route: Route, position: Position, epochEnd: EpochEnd | undefin
   const { stop, epoch } = checkpoint
   const readEndOffset = checkpoint.readEndOffset ?? 0
   if (stop !== null && !isGap(stop) && !isUnreadable(stop)) return stop
-  if (target.logEndOffset > readEndOffset) return stops.noCheckpoint(route)
+  if (target.logEndOffset > readEndOffset) return stopOf('no-checkpoint', route)
   const hasDiverged =
     epochEnd === undefined
       ? source.end < readEndOffset
       : epochEnd.leaderEpoch !== epoch || epochEnd.endOffset < readEndOffset
-  if (hasDiverged) return stops.truncated(route, readEndOffset)
-  if (offset < source.start) return stops.overtaken(route, offset, source.start)
+  if (hasDiverged) return stopOf('truncated', route, readEndOffset)
+  if (offset < source.start) return stopOf('overtaken', route, offset, source.start)
   // An append that was in flight at the time of the stop may have delivered the missing records.
   return stop?.offset === offset ? stop : null
 }

@@ -9,7 +9,7 @@ import { configValue } from '../plan/mirrored-configs.ts'
 import { namesOf } from '../refusal.ts'
 import { responseProblem } from '../requests.ts'
 import type { Mirror } from '../target-state.ts'
-import { type Stop, stops } from './stops.ts'
+import { type Stop, stopOf } from './stops.ts'
 
 export interface Route extends AssignedPartition {
   /** `topic-partition`. */
@@ -22,8 +22,8 @@ export interface Route extends AssignedPartition {
   readonly deleteRetentionMs: number | null
   /** Set if the source is not the one that was mirrored. A lagging broker can cause it briefly. */
   readonly stop: Stop | null
-  readonly isOtherCluster: boolean
-  readonly isAbsentOnSource: boolean
+  /** The source has the topic, but not this partition. */
+  readonly isOnlyOnTarget: boolean
   /** Why the partition is unavailable. */
   readonly problem: string | null
 }
@@ -35,10 +35,13 @@ export function onSource({ topic, partition, mirror, sourceEpoch }: Route) {
   return { topic, partition, topicId: mirror.sourceTopicId, currentLeaderEpoch: sourceEpoch }
 }
 
-function checkTopicId(mirror: Mirror, topic: TopicMetadata | undefined): Stop | null {
-  if (topic?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) return stops.deleted(mirror.name)
+function checkIdentity(mirror: Mirror, clusterId: string | null, topic?: TopicMetadata) {
+  if (clusterId !== null && clusterId !== mirror.sourceClusterId)
+    return stopOf('other-cluster', mirror.name, mirror.sourceClusterId, clusterId)
+  if (topic?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+    return stopOf('deleted', mirror.name)
   if (topic?.errorCode !== errorCodes.NONE || mirror.sourceTopicId === zeroUuid) return null
-  return topic.topicId === mirror.sourceTopicId ? null : stops.recreated(mirror.name)
+  return topic.topicId === mirror.sourceTopicId ? null : stopOf('recreated', mirror.name)
 }
 
 const byIndex = (topic: TopicMetadata | undefined) =>
@@ -69,12 +72,7 @@ export async function readRoutes(
     const [policy, retention] = keys.map(key => configValue(config?.configs ?? [], key))
     const retentionMs = Number(retention ?? defaultDeleteRetentionMs)
     const deleteRetentionMs = policy?.includes('compact') ? retentionMs : null
-    const clusterId = sourceMetadata.clusterId ?? mirror.sourceClusterId
-    const isOtherCluster = clusterId !== mirror.sourceClusterId
-    const isDeleted = sourceTopics.get(topic)?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
-    const stop = isOtherCluster
-      ? stops.otherCluster(topic, mirror.sourceClusterId, clusterId)
-      : checkTopicId(mirror, sourceTopics.get(topic))
+    const stop = checkIdentity(mirror, sourceMetadata.clusterId, sourceTopics.get(topic))
     const topicProblem =
       responseProblem('source', sourceTopics.get(topic)) ??
       responseProblem('source', config) ??
@@ -92,8 +90,8 @@ export async function readRoutes(
       if (targetLeaderId < 0) problem ??= 'The partition has no leader on the target.'
       const leaders = { sourceLeaderId, sourceEpoch, targetLeaderId }
       const name = partitionName(topic, partition)
-      const isAbsentOnSource = isDeleted || (sources.size > 0 && !sources.has(partition))
-      const health = { stop, isOtherCluster, isAbsentOnSource, problem }
+      const isOnlyOnTarget = sources.size > 0 && !sources.has(partition)
+      const health = { stop, isOnlyOnTarget, problem }
       return { name, topic, partition, mirror, ...leaders, deleteRetentionMs, ...health }
     })
   })

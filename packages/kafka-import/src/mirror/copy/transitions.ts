@@ -4,7 +4,7 @@ import { addSkipped, type Checkpoint } from './checkpoints.ts'
 import type { Chunk } from './chunks.ts'
 import type { Position } from './positions.ts'
 import type { Route } from './routes.ts'
-import { type Stop, stops } from './stops.ts'
+import { type Stop, stopOf } from './stops.ts'
 
 export const recordStop = ({ checkpoint, offset }: Position, stop: Stop): Checkpoint => ({
   ...checkpoint,
@@ -68,10 +68,13 @@ export function nextCheckpoint(route: Route, position: Position, chunk: Chunk): 
   if (chunk.stop !== null) return recordStop(position, chunk.stop)
   // Batch boundaries change only if the log was rewritten.
   if (chunk.range !== null && chunk.range[0] < logEndOffset)
-    return recordStop(position, stops.truncated(route, logEndOffset))
+    return recordStop(position, stopOf('truncated', route, logEndOffset))
   const { isExposed, ...tombstones } = trackTombstones(route, position, chunk)
   if (isExposed)
-    return recordStop(position, stops.tombstones(route, offset, tombstones.deleteRetentionMs ?? 0))
+    return recordStop(
+      position,
+      stopOf('tombstones', route, offset, tombstones.deleteRetentionMs ?? 0),
+    )
   const isNew = chunk.endOffset > (checkpoint.readEndOffset ?? -1)
   const isDue =
     (tombstones.completeAtMs ?? 0) - (checkpoint.completeAtMs ?? 0) >= idleIntervalMs(route)
