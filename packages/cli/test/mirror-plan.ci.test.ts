@@ -21,7 +21,11 @@ import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { startCluster } from '@trimaran/testkit'
 import { afterAll, expect, test, vi } from 'vitest'
 import { fenceConfigs } from '../../kafka-import/src/mirror/cutover/details.ts'
-import { alterMirrors, describeMirrors } from '../../kafka-import/src/mirror/target-state.ts'
+import {
+  alterMirrors,
+  describeMirrors,
+  startMirrors,
+} from '../../kafka-import/src/mirror/target-state.ts'
 
 const users = {
   reader: {
@@ -152,6 +156,16 @@ test('a wrong source is reported as such', async () => {
   })
 })
 
+test("another source is rejected until the first one's topics are promoted", async () => {
+  await cluster.createTopic({ name: 'earlier' })
+  const { topicId } = await target.topic('earlier')
+  const ids = { topicId, sourceTopicId: topicId, sourceClusterId: 'first' }
+  const [earlier] = await startMirrors(target, [{ name: 'earlier', ...ids, details: '' }])
+  await expect(planMirror(context, { topics: ['orders'] })).rejects.toThrow('cluster first')
+  await alterMirrors(target, [{ ...earlier, state: 'promoted' }])
+  expect((await mirror('admin', '-t orders')).code).toBe(0)
+})
+
 test('concurrent commands create topics and reuse empty ones, with the effective configs', async () => {
   const names = ['empty', 'new']
   for (const name of names) await old.createTopic({ name, partitions: 3 })
@@ -255,6 +269,7 @@ test('an old message format, an undrained share group and its configs are detect
       expect.stringContaining(text),
     ),
   )
+  expect(issues[2]).toMatchObject({ level: 'error', blocksCopy: false })
   expect(issues[3].message).toContain('(share.auto.offset.reset=earliest)')
 })
 

@@ -2,6 +2,7 @@ import { zeroUuid } from '@trimaran/common'
 import { describe, expect, test } from 'vitest'
 import { fenceConfigs } from '../src/mirror/cutover/details.ts'
 import { decidePlan } from '../src/mirror/plan/decision.ts'
+import { findLeftBehind, findUndrained } from '../src/mirror/plan/groups.ts'
 import { diffConfigs, translateConfigs } from '../src/mirror/plan/mirrored-configs.ts'
 import { selectTopics } from '../src/mirror/plan/selection.ts'
 
@@ -17,15 +18,7 @@ const withConfigs = values => ({ configs: [...defaults(retention), ...overrides(
 
 const withoutNotes = ({ issues }) => issues.filter(({ level }) => level !== 'info')
 
-function decide({
-  source,
-  target,
-  mirror,
-  groups = [],
-  groupConfigs = new Map(),
-  brokerCount = 3,
-  options,
-} = {}) {
+function decide({ source, target, mirror, brokerCount = 3, options } = {}) {
   const topic = {
     name: 'orders',
     topicId: 'id',
@@ -45,8 +38,7 @@ function decide({
   }
   const state = { name: 'orders', sourceClusterId: 'old', sourceTopicId: 'id', state: 'mirroring' }
   return decidePlan(
-    'old',
-    { topics: [topic], groups, groupConfigs, mayDescribeCluster: true, unavailableBrokers: [] },
+    [topic],
     {
       brokerCount,
       topics: new Map([['orders', existing]]),
@@ -55,15 +47,6 @@ function decide({
     { topics: [], ...options },
   )
 }
-const shareGroup = position => ({
-  groups: [
-    {
-      groupId: 'jobs',
-      type: 'share',
-      partitions: [{ topic: 'orders', offset: 3, end: 5, ...position }],
-    },
-  ],
-})
 
 describe('the decision', () => {
   test.each([
@@ -72,7 +55,6 @@ describe('the decision', () => {
     ['target', 'tiered', { target: withConfigs({ 'remote.storage.enable': true }) }],
     ['target', 'unclean', { target: withConfigs({ 'unclean.leader.election.enable': 'TRUE' }) }],
     ['target', 'collides', { target: { creationError: 'collides', configs: null } }],
-    ['severalSources', 'other', { mirror: { name: 'b', sourceClusterId: 'other' } }],
     ['writesOnBothSides', 'promoted', { mirror: { state: 'promoted' } }],
     ['writesOnBothSides', 'mirror back', { mirror: { state: 'returned' } }],
     ['recreatedTopic', 'only copy', { mirror: { sourceTopicId: 'earlier' } }],
@@ -88,11 +70,9 @@ describe('the decision', () => {
     ['permission', 'READ', { source: { firstBatches: ['denied'] } }],
     ['permission', 'DESCRIBE_CONFIGS', { source: { configs: null } }],
     ['permission', 'target user', { target: { configs: null } }],
-    ['shareGroup', 'jobs', shareGroup({ shareLag: 2 })],
-    ['shareGroup', 'jobs', shareGroup({ shareLag: null, end: null })],
   ])('rejects with %s: %s', (kind, text, facts) => {
     const { issues } = decide(facts)
-    const blocksCopy = !['shareGroup', 'recreatedTopic'].includes(kind)
+    const blocksCopy = kind !== 'recreatedTopic'
     expect(issues).toEqual([{ level: 'error', blocksCopy, message: expect.stringContaining(text) }])
   })
 
@@ -100,26 +80,11 @@ describe('the decision', () => {
     ['a tiered source', { source: withConfigs({ 'remote.storage.enable': true }) }],
     ['a mirror with records', { mirror: {}, target: { hasRecords: true } }],
     ['the fence of a promotion', { mirror: {}, source: withConfigs(fenceConfigs) }],
-    ['an earlier source', { mirror: { name: 'b', sourceClusterId: 'other', state: 'promoted' } }],
     [
       'an accepted source',
       { source: { topicId: zeroUuid }, options: { acceptUnverifiedSource: true } },
     ],
-    ['a drained share group', shareGroup({ shareLag: 0 })],
-    ['a share group of another topic', shareGroup({ topic: 'other' })],
   ])('accepts %s', (_, facts) => expect(withoutNotes(decide(facts))).toEqual([]))
-
-  test.each([
-    [
-      'DESCRIBE_CONFIGS',
-      { ...shareGroup({ shareLag: 0 }), groupConfigs: new Map([['jobs', null]]) },
-    ],
-    ['also reads other', { groups: [{ partitions: [{ topic: 'orders' }, { topic: 'other' }] }] }],
-  ])('warns about a group: %s', (text, facts) => {
-    expect(decide(facts).issues).toMatchObject([
-      { level: 'warning', message: expect.stringContaining(text) },
-    ])
-  })
 
   test.each([
     [[3, 2], [1, 1], 3, [3, 2, '2']],
@@ -142,6 +107,36 @@ describe('the decision', () => {
       ]).toEqual(expected)
     },
   )
+})
+
+describe('groups', () => {
+  const selected = new Set(['orders'])
+  const shareGroup = position => ({
+    groupId: 'jobs',
+    type: 'share',
+    partitions: [{ topic: 'orders', offset: 3, end: 5, ...position }],
+  })
+
+  test.each([
+    [{ shareLag: 2 }, 1],
+    [{ shareLag: null, end: null }, 1],
+    [{ shareLag: 0 }, 0],
+    [{ topic: 'other' }, 0],
+  ])('a share group with %j causes %i errors', (position, count) => {
+    expect([...findUndrained([shareGroup(position)], selected)]).toHaveLength(count)
+  })
+
+  test.each([
+    ['DESCRIBE_CONFIGS', shareGroup({})],
+    [
+      'also reads other',
+      { type: 'classic', partitions: [{ topic: 'orders' }, { topic: 'other' }] },
+    ],
+  ])('a warning says "%s"', async (text, group) => {
+    const denying = { request: async () => ({ results: [{ errorCode: 30, configs: [] }] }) }
+    const warnings = await Array.fromAsync(findLeftBehind(denying, [group], selected))
+    expect(warnings).toEqual([expect.stringContaining(text)])
+  })
 })
 
 describe('configs', () => {

@@ -1,5 +1,4 @@
 /** Decides from the facts of both clusters whether and how the topics can be mirrored. */
-import type { GroupPartition } from '@trimaran/admin/group-snapshot'
 import { must, zeroUuid } from '@trimaran/common'
 import {
   listNames,
@@ -13,7 +12,7 @@ import {
 import { isDenied } from '../requests.ts'
 import type { SchemaAccess } from '../schemas.ts'
 import type { Mirror } from '../target-state.ts'
-import type { SourceFacts, SourceTopic, TargetFacts, TargetTopic } from './facts.ts'
+import type { SourceTopic, TargetFacts, TargetTopic } from './facts.ts'
 import { configValue, isFenced, minIsrKey, translateConfigs } from './mirrored-configs.ts'
 import { isCopying, type TopicPatterns } from './selection.ts'
 
@@ -107,24 +106,13 @@ export const isSameTopic = (
 ): boolean => sourceTopicId === zeroUuid || sourceTopicId === source.topicId
 
 export function decidePlan(
-  sourceClusterId: string,
-  sourceFacts: SourceFacts,
+  sources: readonly SourceTopic[],
   targetFacts: TargetFacts,
   options: PlanOptions,
 ): { topics: PlannedTopic[]; issues: PlanIssue[] } {
   const mirrors = new Map(targetFacts.mirrors.map(each => [each.name, each]))
-  const selected = new Set(namesOf(sourceFacts.topics))
   const issues: PlanIssue[] = []
-  const others = targetFacts.mirrors.filter(
-    each => isCopying(each) && each.sourceClusterId !== sourceClusterId,
-  )
-  if (others[0] !== undefined)
-    issues.push(
-      planError(
-        `The target is mirroring cluster ${others[0].sourceClusterId}, but --source is cluster ${sourceClusterId}, and their groups and schema IDs could collide. Correct --source, or first promote or delete ${listNames(namesOf(others))}.`,
-      ),
-    )
-  const candidates = sourceFacts.topics.map((source): Candidate => {
+  const candidates = sources.map((source): Candidate => {
     const { name, topicId: sourceTopicId, partitionCount } = source
     const target = must(targetFacts.topics.get(name), 'every selected topic has target facts')
     const mirror = mirrors.get(name)
@@ -145,8 +133,6 @@ export function decidePlan(
     ...collect(candidates, each => findErrors(each, options)).map(planError),
     ...collect(candidates, findPromotionErrors).map(promotionError),
     ...collect(candidates, findWarnings).map(planWarning),
-    ...Array.from(findUndrainedGroups(sourceFacts, selected), promotionError),
-    ...Array.from(findGroupWarnings(sourceFacts, selected), planWarning),
   )
   return { topics: candidates.map(each => each.planned), issues }
 }
@@ -168,34 +154,5 @@ function planReplication(source: SourceTopic, target: TargetTopic, brokerCount: 
   return {
     replicationFactor,
     minInSyncReplicas: Math.min(replicationFactor, Math.max(copied, minIsrOf(target))),
-  }
-}
-
-/** Kafka before 4.2 reports no lag. A partition without a start offset has no delivery state. */
-const isDrained = ({ offset, shareLag, end }: GroupPartition): boolean =>
-  offset === null || shareLag === 0 || (end !== null && offset >= end)
-
-function* findUndrainedGroups({ groups }: SourceFacts, selected: ReadonlySet<string>) {
-  for (const { groupId, type, partitions } of groups)
-    if (type === 'share' && partitions?.some(each => selected.has(each.topic) && !isDrained(each)))
-      yield `Share group ${groupId} is not drained, and individual acknowledgements cannot be copied. The copy can start, but the group must reach a lag of 0 before the promotion.`
-}
-
-function* findGroupWarnings(source: SourceFacts, selected: ReadonlySet<string>) {
-  const unreadable = source.groups.filter(each => !each.partitions).map(each => each.groupId)
-  if (unreadable.length > 0)
-    yield `Cannot read the offsets of the groups ${listNames(unreadable)}. The source user needs DESCRIBE on them for the promotion.`
-  if (!source.mayDescribeCluster)
-    yield 'The source user lacks DESCRIBE on the cluster, so groups that it may not describe are hidden and would lose their offsets. Grant it DESCRIBE on the cluster and on all groups.'
-  if (source.unavailableBrokers.length > 0)
-    yield `The list of groups may be incomplete, because these source brokers are unavailable: ${source.unavailableBrokers.join(', ')}.`
-  for (const { groupId, partitions } of source.groups) {
-    if (!partitions?.some(each => selected.has(each.topic))) continue
-    const others = new Set(partitions.map(each => each.topic).filter(name => !selected.has(name)))
-    if (others.size > 0)
-      yield `Group ${groupId} also reads ${listNames([...others])}. If these topics stay on the source, the promotion requires --allow-split-groups.`
-    const configs = source.groupConfigs.get(groupId)
-    if (configs === null || configs?.length)
-      yield `The configs of group ${groupId} are not copied (${configs?.join(', ') ?? 'listing them requires DESCRIBE_CONFIGS on the group'}). Set them with trimaran configs alter group before its consumers start on the target.`
   }
 }

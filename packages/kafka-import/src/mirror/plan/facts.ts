@@ -1,12 +1,9 @@
-/** Reads what the plan needs to know about both clusters. No request here changes anything. */
+/** Reads what the plan needs to know about the topics on both clusters, and changes nothing. */
 import { ResponseError } from '@trimaran/admin/client'
-import { configSources, describeConfigs, groupResource } from '@trimaran/admin/configs'
-import { describeAllGroups, type GroupWithOffsets } from '@trimaran/admin/group-snapshot'
 import {
   fetchOffsetBounds,
   fetchOneBatch,
   partitionsWithLeaders,
-  queryLeaders,
 } from '@trimaran/admin/leader-queries'
 import { logOffsets } from '@trimaran/admin/log-offsets'
 import { partitionsOfTopics } from '@trimaran/admin/partitions'
@@ -18,7 +15,7 @@ import { toPartitionName } from '@trimaran/client/partition-name'
 import { errorCodes, errorInfo, MAGIC, MAGIC_OFFSET } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
 import { namesOf } from '../refusal.ts'
-import { brokerTimeoutMs, listTopics, mayDescribeCluster } from '../requests.ts'
+import { brokerTimeoutMs, listTopics } from '../requests.ts'
 import { describeMirrors, type Mirror } from '../target-state.ts'
 import { type Configs, readConfigs, topicsPerRequest } from './mirrored-configs.ts'
 
@@ -49,20 +46,8 @@ export interface TargetFacts {
   readonly mirrors: readonly Mirror[]
 }
 
-export interface SourceFacts {
-  readonly topics: readonly SourceTopic[]
-  readonly groups: readonly GroupWithOffsets[]
-  /** Overrides as `key=value`, by group ID. Null if the source did not return them. */
-  readonly groupConfigs: ReadonlyMap<string, readonly string[] | null>
-  /** Without DESCRIBE on the cluster, ListGroups omits groups that the user may not describe. */
-  readonly mayDescribeCluster: boolean
-  readonly unavailableBrokers: readonly number[]
-}
-
 /** Each response holds a whole batch, usually of at most 1 MB. */
-const concurrentFetchesMax = 8
-
-const partitionNames = (topic: NamedTopic) => partitionsOfTopics([topic]).map(toPartitionName)
+const concurrentFetchesMax = 24
 
 async function withSettings(client: ClusterClient, topics: readonly NamedTopic[]) {
   const configs = await readConfigs(client, namesOf(topics))
@@ -75,70 +60,32 @@ async function withSettings(client: ClusterClient, topics: readonly NamedTopic[]
   }))
 }
 
-export async function readSource(
-  context: MirrorContext,
-  selected: readonly NamedTopic[],
-): Promise<SourceFacts> {
-  const { source } = context
-  const round = new RequestRound(source, brokerTimeoutMs)
-  const { groups, loading } = await describeAllGroups(round)
-  const logs = await probeLogs(context, round, selected)
-  const topics = (await source.retry(() => withSettings(source, selected))).map(topic => ({
-    ...topic,
-    firstBatches: partitionNames(topic).map(name => logs.get(name) ?? 'unknown'),
-  }))
-  return {
-    topics,
-    groups,
-    groupConfigs: await readGroupConfigs(source, groups),
-    mayDescribeCluster: await mayDescribeCluster(source),
-    unavailableBrokers: [...new Set([...round.unresponsive, ...loading])],
-  }
-}
-
 /** Formats are only upgraded, so the first batch has the oldest. The copier checks the rest. */
-async function probeLogs(
-  { signal, onEvent }: MirrorContext,
-  round: RequestRound,
-  topics: readonly TopicMetadata[],
-) {
-  const partitions = [...partitionsWithLeaders([...topics]).values()]
+export async function readSource(
+  { source, signal, onEvent }: MirrorContext,
+  selected: readonly NamedTopic[],
+): Promise<SourceTopic[]> {
+  const topics = await source.retry(() => withSettings(source, selected))
+  const round = new RequestRound(source, brokerTimeoutMs)
+  const partitions = [...partitionsWithLeaders(topics).values()]
   const starts = await fetchOffsetBounds(round, partitions, 'start')
-  const logs = new Map<string, FirstBatch>()
-  const probe = async (partition: (typeof partitions)[number]): Promise<void> => {
-    const name = toPartitionName(partition)
-    const start = starts.get(name)
-    if (start === undefined) return
-    const fetched = await fetchOneBatch(round, partition, start)
-    if (fetched?.errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED) logs.set(name, 'denied')
-    if (fetched?.errorCode !== errorCodes.NONE) return
+  const probe = async (partition: (typeof partitions)[number]): Promise<FirstBatch> => {
+    const start = starts.get(toPartitionName(partition))
+    const fetched = start === undefined ? null : await fetchOneBatch(round, partition, start)
+    if (fetched?.errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED) return 'denied'
+    if (fetched?.errorCode !== errorCodes.NONE) return 'unknown'
     const magic = fetched.highWatermark === start ? MAGIC : fetched.records?.[MAGIC_OFFSET]
-    if (magic !== undefined) logs.set(name, magic < MAGIC ? 'oldFormat' : 'supported')
+    return magic === undefined ? 'unknown' : magic < MAGIC ? 'oldFormat' : 'supported'
   }
-  await queryLeaders(partitions, async (_, led) => {
-    for (const chunk of splitIntoChunks(led, concurrentFetchesMax)) {
-      signal.throwIfAborted()
-      await Promise.all(chunk.map(probe))
-      onEvent({
-        kind: 'progress',
-        message: `Checked ${logs.size} of ${partitions.length} partitions.`,
-      })
-    }
-  })
-  return logs
-}
-
-/** Classic groups have no configs, and Kafka before 4.0 rejects this resource type. */
-async function readGroupConfigs(source: ClusterClient, groups: readonly GroupWithOffsets[]) {
-  const ids = groups.filter(({ type }) => type !== 'classic').map(each => each.groupId)
-  const results = ids.length === 0 ? [] : await describeConfigs(source, ids.map(groupResource))
-  return new Map(
-    results.map(({ resourceName, errorCode, configs }) => {
-      const overrides = configs.filter(each => each.configSource === configSources.group)
-      const settings = overrides.map(({ name, value }) => `${name}=${value}`)
-      return [resourceName, errorCode === errorCodes.NONE ? settings : null]
-    }),
-  )
+  const found: FirstBatch[] = []
+  for (const chunk of splitIntoChunks(partitions, concurrentFetchesMax)) {
+    signal.throwIfAborted()
+    found.push(...(await Promise.all(chunk.map(probe))))
+    const message = `Checked ${found.length} of ${partitions.length} partitions.`
+    onEvent({ kind: 'progress', message })
+  }
+  const byTopic = Map.groupBy(found, (_, index) => partitions[index]!.topic)
+  return topics.map(topic => ({ ...topic, firstBatches: byTopic.get(topic.name) ?? [] }))
 }
 
 export const readTarget = (target: ClusterClient, names: readonly string[]): Promise<TargetFacts> =>
@@ -151,10 +98,9 @@ export const readTarget = (target: ClusterClient, names: readonly string[]): Pro
     const mirrored = new Set(namesOf(await describeMirrors(target)))
     const ordinary = partitionsOfTopics(existing.filter(({ name }) => !mirrored.has(name)))
     const ends = await logOffsets(target, ordinary, latest)
-    for (const topic of await withSettings(target, existing)) {
-      const hasRecords = partitionNames(topic).some(name => (ends.get(name) ?? 0) > 0)
-      topics.set(topic.name, { ...topic, hasRecords })
-    }
+    const used = new Set(ordinary.filter(at => ends.get(toPartitionName(at))).map(at => at.topic))
+    for (const topic of await withSettings(target, existing))
+      topics.set(topic.name, { ...topic, hasRecords: used.has(topic.name) })
     // Read the states after the offsets, or a concurrent copier could be mistaken for a producer.
     const mirrors = await describeMirrors(target)
     return { brokerCount: (await registeredBrokers(target)).length, topics, mirrors }

@@ -5,6 +5,7 @@ import { requireSchemaAccess } from '../schemas.ts'
 import { alterMirrors, describeMirrors, requireConfirmed } from '../target-state.ts'
 import { decidePlan, type PlannedTopic, type PlanOptions } from './decision.ts'
 import { readSource, readTarget } from './facts.ts'
+import { checkGroups } from './groups.ts'
 import { isCopying, selectTopics } from './selection.ts'
 
 export type { PlanOptions }
@@ -32,9 +33,13 @@ export async function planMirror(
     )
   // The controller rejects any mirror while the target has mixed versions or is being restored.
   await alterMirrors(target, [], { validateOnly: true })
-  const mirrors = (await describeMirrors(target)).filter(
-    each => each.sourceClusterId === sourceClusterId,
-  )
+  const all = await describeMirrors(target)
+  const others = all.filter(each => isCopying(each) && each.sourceClusterId !== sourceClusterId)
+  if (others[0] !== undefined)
+    throw new Refusal(
+      `The target is mirroring cluster ${others[0].sourceClusterId}, but --source is cluster ${sourceClusterId}, and their groups and schema IDs could collide. Correct --source, or first promote or delete ${listNames(namesOf(others))}.`,
+    )
+  const mirrors = all.filter(each => each.sourceClusterId === sourceClusterId)
   requireConfirmed(mirrors)
   requireSchemaAccess(options, mirrors)
   const { names, issues } = selectTopics([...available.values()], mirrors, options)
@@ -48,8 +53,9 @@ export async function planMirror(
   const selected = names.map(name => available.get(name)!)
   const sourceFacts = await readSource(context, selected)
   const targetFacts = await readTarget(target, names)
-  const decision = decidePlan(sourceClusterId, sourceFacts, targetFacts, options)
+  const decision = decidePlan(sourceFacts, targetFacts, options)
+  const groupIssues = await checkGroups(source, new Set(names))
   const schemas = await options.schemas?.check()
-  issues.push(...decision.issues, ...(schemas?.issues ?? []))
+  issues.push(...decision.issues, ...groupIssues, ...(schemas?.issues ?? []))
   return { sourceClusterId, targetClusterId, topics: decision.topics, issues }
 }
