@@ -93,7 +93,7 @@ test('concurrent writers assign each ID once, and all see it (schema-registry#85
     numbers.map(async n => {
       const response = await nodes[n % 3](versions, nth(n))
       const { id } = response
-      expect(id, response.message).toBeDefined()
+      expect(id, `registration ${n}: ${response.message}`).toBeDefined()
       expect(await nodes[(n + 1) % 3](`GET /schemas/ids/${id}`)).toMatchObject(nth(n))
       return id
     }),
