@@ -1,7 +1,8 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
-import { expect, test, type TestContext } from 'vitest'
+import { expect, test, type TestContext, vi } from 'vitest'
+import { CallRun } from '../src/spec/call-run.ts'
 import { Caller } from '../src/spec/caller.ts'
 import { reservePort } from '../src/spec/free-port.ts'
 import { readSpec } from '../src/spec/read-spec.ts'
@@ -12,7 +13,12 @@ type Respond = (value: string, attempt: number) => number | 'disconnect'
 async function send(
   { onTestFinished, signal }: TestContext,
   respond: Respond,
-  { target = 'url: "http://127.0.0.1:$PORT"', values = ['a', 'b'], mayGiveUp = true } = {},
+  {
+    target = 'url: "http://127.0.0.1:$PORT"',
+    values = ['a', 'b'],
+    mayGiveUp = true,
+    invalidAfter = '',
+  } = {},
 ) {
   const spec = readSpec(
     'spec.yaml',
@@ -20,13 +26,13 @@ async function send(
       'expect: { topic: orders, guarantee: exactly-once }',
   )
   const { port, release } = await reservePort()
-  const cluster = { brokers: [], waitMs: 30_000 }
+  const cluster = { brokers: [], waitMs: 30_000, endWaitsIn: () => {} }
   const received: string[] = []
   const server = createServer(async (request, response) => {
     const value = await text(request)
     received.push(value)
     const attempt = received.filter(each => each === value).length
-    if (attempt > 10) cluster.waitMs = 100
+    if (attempt > 10 || value === '{') cluster.waitMs = 2000
     const status = respond(value, attempt)
     if (status === 'disconnect') response.destroy()
     else response.writeHead(status).end('reason')
@@ -35,13 +41,19 @@ async function send(
   const onStep = (step: string) => {
     if (step.startsWith('retrying') && !server.listening) server.listen(port, '127.0.0.1')
   }
-  const caller = new Caller(
-    { cluster, variables: { PORT: `${port}` }, signal, onStep },
-    { mayGiveUp },
+  const context = { cluster, variables: { PORT: `${port}` }, signal, onStep }
+  const caller = new Caller(context, { mayGiveUp })
+  const run = new CallRun(caller, { spec, cluster, context, timeoutMs: 30_000 })
+  vi.spyOn(run, 'note').mockResolvedValue()
+  await caller.send(
+    spec.inputs[0],
+    async (items, deliver) => {
+      for (const item of items) await deliver(item)
+    },
+    async ({ value }) => {
+      if (value === invalidAfter) await run.sendInvalid(spec.inputs[0], [{ value: '{' }])
+    },
   )
-  await caller.send(spec.inputs[0], async (items, deliver) => {
-    for (const item of items) await deliver(item)
-  })
   const { expected, uncertain } = caller.owed(spec.expectations[0])
   const valuesOf = items => items.map(({ value }) => value).join('')
   return { received, expected: valuesOf(expected), uncertain: valuesOf(uncertain) }
@@ -75,6 +87,11 @@ test.for(['bc', 'abc'])(
     await expect(sending).rejects.toThrow(`did not acknowledge input record ${values.length} of`)
   },
 )
+
+test('a call must be acknowledged after the invalid ones', async context => {
+  const sending = send(context, value => (value === 'a' ? 200 : 400), { invalidAfter: 'a' })
+  await expect(sending).rejects.toThrow('did not acknowledge input record 2 of 2')
+})
 
 test('the caller gives up on one record, but fails if the service never recovers', async context => {
   const sending = send(context, value => (value === 'a' ? 200 : 500), { values: [...'abcd'] })

@@ -3,6 +3,7 @@ import { Guarantee, itemOrigins } from '../src/faults/guarantees.ts'
 import { encodeRecord, toStored } from '../src/record.ts'
 import { originsOf, placeRecords } from '../src/spec/partitioning.ts'
 import { readSpec } from '../src/spec/read-spec.ts'
+import { planOversizedRecord } from '../src/spec/unusual-input.ts'
 
 const effects = 'command: rows, match: { id: value.id }'
 const topic = 'topic: out, match: value.id'
@@ -66,4 +67,9 @@ test.each([
 ])('{ %s } with %s is stored in partitions %j', (entry, guarantee, partitions) => {
   const spec = read([entry, entry], topic, guarantee)
   expect(placeRecords(spec, spec.inputs[0]).map(each => each.partition)).toEqual(partitions)
+})
+
+test('an oversized record has another record behind it in its partition', () => {
+  const spec = read(['partition: 0', 'partition: 1'], topic, 'at-least-once')
+  expect(planOversizedRecord(spec)[0].optional[0].value.id).toBe(1)
 })

@@ -38,6 +38,7 @@ describe.concurrent('trimaran test', { timeout: 300_000 }, () => {
   test.for([
     ['none', 0, /passed +backlog \(4 scenarios/],
     ['retries-last', 4, /Scenario: produce errors/],
+    ['dead-letters-one-of-three', 4, /Missing \(3\).*Scenario: produce errors/s],
     ['checkpoints-whole-page', 4, /Missing.*Scenario: repeated crashes/s],
   ] as const)('a source with the bug %s exits with %i', async ([bug, code, text]) => {
     const args = ['--all-faults', '--fault', 'backlog', '--', 'node', 'file-source.ts', bug]

@@ -7,6 +7,7 @@ const [bug] = process.argv.slice(2)
 const kafka = new Kafka({ brokers: String(process.env['KAFKA_BROKERS']).split(',') })
 const producer = kafka.producer()
 const read = (file: string): string => readFileSync(file, { encoding: 'utf8', flag: 'a+' })
+let skipped = 0
 
 function checkpoint(position: number): void {
   writeFileSync('position.tmp', String(position))
@@ -21,10 +22,16 @@ for (;;) {
   const end = position + lines.length
   for (let value = lines.shift(); value !== undefined; value = lines.shift()) {
     try {
-      await producer.send({ topic: 'lines', messages: [{ key: 'file', value }] })
+      if (skipped-- <= 0)
+        await producer.send({ topic: 'lines', messages: [{ key: 'file', value }] })
       checkpoint(bug === 'checkpoints-whole-page' ? end : end - lines.length)
     } catch {
-      lines[bug === 'retries-last' ? 'push' : 'unshift'](value)
+      if (bug === 'dead-letters-one-of-three' && read('failed') === '') {
+        writeFileSync('failed', value)
+        await producer.send({ topic: 'dead-letters', messages: [{ value }] })
+        skipped = 2
+        checkpoint(end - lines.length)
+      } else lines[bug === 'retries-last' ? 'push' : 'unshift'](value)
     }
   }
   await sleep(100)

@@ -17,16 +17,29 @@ const errorRounds = [
 ]
 /** The progress before each crash varies, so that no batch size aligns with all of them. */
 const stepsBeforeCrashes = [2, 1, 3]
-/** The time for a restart. An application that writes nothing for longer has finished the burst. */
+/** A running application that writes nothing for longer has finished the burst. */
 const nextWriteMsMax = 6000
 /** An instance is killed only once it is ready, for which it may need its write to succeed. */
 const killMsMax = 1000
+/** An active fault suspends the start timeout, which reports an instance that is never ready. */
+const readyMsMax = 30_000
 const noWrites = 'the application wrote too little during the burst'
 
 /** Kafka accepts any sequence from an unknown producer, so it cannot keep this batch in order. */
 const startsSequence = ({ exchange }: Call): boolean =>
   exchange.entry.transactionalIds.length === 0 &&
   producedBatches(exchange).some(each => each.producerId >= 0 && each.baseSequence === 0)
+
+/** A restart can take as long as the run without faults, as for a JVM on a busy machine. */
+async function awaitWrite(
+  fault: InjectedFault,
+  hasWritten: () => boolean,
+  isFirst: boolean,
+): Promise<void> {
+  await fault.until(hasWritten, isFirst ? firstWriteMsMax : nextWriteMsMax)
+  if (fault.host.instances.all.some(each => each.isFenced))
+    await fault.until(hasWritten, baselineOf(fault).durationMs)
+}
 
 /** Delays one write and then fails it. Resolves with false if there is none. */
 async function failNextWrite(
@@ -42,7 +55,7 @@ async function failNextWrite(
     delaying = fault.sleep(delayMs)
     return call.exchange.hold(delaying, () => failWrite(fault, call, {}))
   }
-  await fault.until(() => delaying !== undefined, isFirst ? firstWriteMsMax : nextWriteMsMax)
+  await awaitWrite(fault, () => delaying !== undefined, isFirst)
   await delaying
   return delaying !== undefined
 }
@@ -68,26 +81,31 @@ export async function failWritesInBurst(fault: InjectedFault): Promise<void> {
 async function crashAfter(fault: InjectedFault, steps: number, delayMs: number): Promise<boolean> {
   const { usesTransactions } = baselineOf(fault)
   let left = steps
-  let filling: Promise<void> | undefined
-  let restarting: Promise<void> | undefined
+  let filling: Promise<unknown> | undefined
+  let isFilled = false
+  let restarting: Promise<unknown> | undefined
+  let hasStopped = false
   fault.onRequest = ({ exchange, execute }) => {
     if (exchange.entry.api === 'endTxn' && isCommit(exchange)) left--
     return execute()
   }
   fault.onProduce = ({ exchange, execute }) => {
+    // Counting the concurrent requests to other leaders would crash it before any progress.
+    if (filling !== undefined && !isFilled) return exchange.hold(filling, execute)
     if (left > 0) {
       if (!usesTransactions) left--
-      return exchange.hold((filling ??= fault.sleep(delayMs)), execute)
+      filling ??= fault.sleep(delayMs).then(() => (isFilled = true))
+      return exchange.hold(filling, execute)
     }
-    restarting ??= fault.restart('crash')
+    restarting ??= fault.restart('crash').then(() => (hasStopped = true))
     return exchange.hold(fault.sleep(killMsMax), execute)
   }
-  await fault.until(() => filling !== undefined, delayMs > 0 ? firstWriteMsMax : nextWriteMsMax)
+  await awaitWrite(fault, () => filling !== undefined, delayMs > 0)
   await filling
   if (filling !== undefined) await fault.until(() => restarting !== undefined, nextWriteMsMax)
-  await restarting
+  if (restarting !== undefined) await fault.until(() => hasStopped, readyMsMax)
   fault.onProduce = fault.onRequest = null
-  return restarting !== undefined
+  return hasStopped
 }
 
 /** A source must resume in the middle of a unit of work, such as a file or a page of rows. */

@@ -38,6 +38,8 @@ export class OutputWatch {
   isProven = false
   missingCount = 0
   expectedCount = 0
+  /** The calls that a scenario adds to those of the run without faults. */
+  addedCallCount = 0
   readonly #channel: ScenarioChannel
   readonly #setup: Setup
   readonly #effects = new Map<Output, { readonly read: Read; discounted: readonly string[] }>()

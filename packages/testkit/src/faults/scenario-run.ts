@@ -226,7 +226,8 @@ export class ScenarioRun {
     const reads = await Promise.allSettled(added.map(({ name }) => this.#cluster.records(name)))
     const { length } = reads.flatMap(each => (each.status === 'fulfilled' ? each.value : []))
     const streams = inputs.filter(({ isStream }) => isStream || inputs.length === 1)
-    const inputCount = streams.reduce((sum, { records }) => sum + records, baseline.callCount)
+    const callCount = baseline.callCount + this.#watch.addedCallCount
+    const inputCount = streams.reduce((sum, { records }) => sum + records, callCount)
     const itemsPerRecord = Math.max(1, expectedCount / (inputCount || expectedCount))
     return length > 0 && Math.round(length * itemsPerRecord) >= missingCount
   }

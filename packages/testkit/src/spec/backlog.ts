@@ -51,6 +51,7 @@ export interface BacklogRun {
   readonly caller: Caller
   /** Restarts the scenario's timeout. */
   readonly onProgress: () => void
+  readonly untilReady: () => Promise<void>
 }
 
 const inputOf = ({ inputs }: Spec): Input => must(inputs[0], 'the spec has no input')
@@ -104,6 +105,13 @@ async function awaitOutput(expectation: Expectation, run: BacklogRun): Promise<b
 async function drain({ expectations }: Spec, run: BacklogRun): Promise<boolean> {
   for (const expectation of expectations) if (!(await awaitOutput(expectation, run))) return false
   return true
+}
+
+/** A script that waits for further writes must not use up the timeout of the checks. */
+async function awaitFaultEnd({ cluster, context, onProgress }: BacklogRun): Promise<void> {
+  while (channelOf(cluster).progress().isFaultActive)
+    await sleep(pollIntervalMs, null, { signal: context.signal })
+  onProgress()
 }
 
 export class Backlog {
@@ -173,7 +181,7 @@ export class Backlog {
     let spec = this.initialSpec(scenario)
     let startMs = performance.now()
     let isDrained = await drain(spec, run)
-    if (isDrained && scenario.stall) return this.#sendDuringStall(run)
+    if (isDrained && scenario.stall) return this.#sendDuringStall(scenario, run)
     let sent = this.#ownCount
     let size = Math.min(firstBurst, Math.ceil((sent * burstMs) / (performance.now() - startMs)))
     const lastStartMs = scenario.trigger === 'accepted' ? performance.now() + burstMs / 2 : 0
@@ -203,7 +211,7 @@ export class Backlog {
     return this.#upTo(this.#ownCount + Math.max(count, countMin))
   }
 
-  async #sendDuringStall(run: BacklogRun): Promise<Spec> {
+  async #sendDuringStall({ variant }: Scenario, run: BacklogRun): Promise<Spec> {
     const spec = this.#disruptedSpec()
     const input = inputOf(spec)
     await channelOf(run.cluster).call('beforeCall')
@@ -213,7 +221,7 @@ export class Backlog {
       await this.#send({ ...input, records: records.slice(at, at + size) }, run)
       await sleep(stallWrites.intervalMs, null, { signal: run.context.signal })
     }
-    await drain(spec, run)
+    if ((await drain(spec, run)) && variant !== undefined) await awaitFaultEnd(run)
     return spec
   }
 
@@ -222,15 +230,18 @@ export class Backlog {
     return canRepartition(this.#extended) ? inFirstPartition(records) : records
   }
 
-  async #send(input: Input, { cluster, caller, onProgress }: BacklogRun): Promise<void> {
+  async #send(input: Input, run: BacklogRun): Promise<void> {
+    const { cluster, caller, onProgress, untilReady } = run
     const spec = this.#extended
     if ('topic' in input)
       return writeRecords(cluster, input.topic, this.#skew(placeRecords(spec, input)))
+    must(currentWatch(cluster), 'no scenario is running').addedCallCount += input.records.length
     const isConcurrent = 'url' in input.target && !spec.expectations.some(isOrdered)
     return caller.send(input, async (items, deliver) => {
       const queue = items.values()
       const work = async (): Promise<void> => {
         for (const item of queue) {
+          await untilReady()
           await deliver(item)
           onProgress()
         }

@@ -29,7 +29,9 @@ export class CallRun extends ScenarioSteps {
   /** Delivers each record once. Any response is acceptable, and so is none. */
   async sendInvalid({ target }: CallInput, records: readonly Seed[]): Promise<void> {
     await this.note(`sending ${records.length} invalid call${records.length > 1 ? 's' : ''}`)
-    for (const record of records) {
+    this.#caller.requireRecovery()
+    for (const [at, record] of records.entries()) {
+      this.#context.onStep(`sending invalid call ${at + 1} of ${records.length}`)
       const body = encodeRecord(record).value ?? Buffer.alloc(0)
       for (let retry = 0; ; retry++) {
         const { result, description } = await callApplication(target, body, this.#context)

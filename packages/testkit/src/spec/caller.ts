@@ -22,6 +22,7 @@ export class Caller {
   readonly #deliveries = new Map<Seed, Delivery>()
   /** Never giving up twice in a row exposes a service that does not recover. */
   #hasJustGivenUp = false
+  #isPreviousAcknowledged = false
 
   constructor(context: ScenarioContext, { mayGiveUp }: { readonly mayGiveUp: boolean }) {
     this.#context = context
@@ -35,16 +36,16 @@ export class Caller {
     afterCall?: (record: Seed) => Promise<void>,
   ): Promise<void> {
     const { records } = input
-    let isPreviousAcknowledged = false
+    this.#isPreviousAcknowledged = false
     const failures: unknown[] = []
     await stage([...records.entries()], async ([at, record]) => {
       if (failures.length > 0) return
       const name = `record ${at + 1} of ${records.length}`
       // One of the last two records must be acknowledged, to show that the service has recovered.
-      const mayGiveUp = this.#mayGiveUp && (isPreviousAcknowledged || at < records.length - 1)
+      const mayGiveUp = this.#mayGiveUp && (this.#isPreviousAcknowledged || at < records.length - 1)
       try {
         const delivery = await this.#deliver(input, record, name, mayGiveUp)
-        isPreviousAcknowledged = delivery.isAcknowledged
+        this.#isPreviousAcknowledged = delivery.isAcknowledged
         this.#deliveries.set(record, delivery)
         await afterCall?.(record)
       } catch (error) {
@@ -53,6 +54,11 @@ export class Caller {
       }
     })
     if (failures.length > 0) throw failures[0]
+  }
+
+  /** After a disruption, the previous acknowledgement no longer shows that the service works. */
+  requireRecovery(): void {
+    this.#isPreviousAcknowledged = false
   }
 
   isAcknowledged(record: Seed): boolean {

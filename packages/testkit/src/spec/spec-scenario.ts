@@ -185,7 +185,8 @@ export async function runScenario(
       await caller.send(input, send, async record => afterCall?.(calls, record))
   for (const record of copied) caller.allowCopy(record)
   for (const record of optional) caller.allowLoss(record)
-  const sent = scenario && (await backlog?.run(scenario, { cluster, context, caller, onProgress }))
+  const parts = { cluster, context, caller, onProgress, untilReady: () => supervisor.untilReady() }
+  const sent = scenario && (await backlog?.run(scenario, parts))
   context.onStep('checking the output')
   await checkOutputs(sent ?? changed, cluster, caller, context)
   if (fault === null) await channel.call('offer', inputFaults.plan(await channel.call('observe')))

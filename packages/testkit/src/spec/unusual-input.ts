@@ -14,6 +14,7 @@ import {
   recordBytesMax,
   sizeOf,
 } from './input-scenario.ts'
+import { placeRecords } from './partitioning.ts'
 import type { Input, Spec } from './spec-types.ts'
 import { type Entry, findRestartableStream, findStream, split, stepped } from './stream.ts'
 
@@ -29,7 +30,7 @@ const codecs = ['gzip', 'snappy', 'lz4', 'zstd'] as const
 const extraFields = { _unknown: 'Grüße, 世界 🌍 "it\'s" \\\n\u2028.' }
 /** Quotes and backslashes would test the quoting in the spec's command, not the application. */
 const extraCommandFields = { _unknown: 'Grüße, 世界 🌍' }
-/** Kafka's default `max.message.bytes`, which exceeds the default limits of the common producers. */
+/** Kafka's default `max.message.bytes`, which exceeds the default limits of common producers. */
 const defaultTopicBytesMax = 1_048_588
 /** Keeps the record well below the default `fetch.max.bytes` of 50 MiB. */
 const oversizedBytesMax = 20_000_000
@@ -99,16 +100,25 @@ export function planLargeRecord(spec: Spec): InputPlan {
 const incompressibleText = (bytes: number): string =>
   createHash('shake128', { outputLength: bytes }).digest('base64url')
 
+/** Returns the longest sequence of records that cause output, and can block each other. */
+function longestSequence(spec: Spec, input: Input): Seed[] {
+  const sources = new Set(spec.expectations.flatMap(({ items }) => items.map(each => each.source)))
+  const placed = 'topic' in input ? placeRecords(spec, input) : []
+  const [longest = []] = [...Map.groupBy(input.records, (_, at) => placed[at]?.partition).values()]
+    .map(records => records.filter(each => sources.has(each)))
+    .sort((a, b) => b.length - a.length)
+  return longest
+}
+
 export function planOversizedRecord(spec: Spec): InputPlan {
   if (!isDerived(spec)) return 'listed output may depend on the oversized record'
-  const sources = new Set(spec.expectations.flatMap(({ items }) => items.map(each => each.source)))
   const input = spec.inputs
-    .map(each => ({ ...each, records: each.records.filter(record => sources.has(record)) }))
+    .map(each => ({ ...each, records: longestSequence(spec, each) }))
     .find(({ records }) => records.length > 1)
-  // An early record has the most records behind it in its partition.
-  const record = input?.records[input.records.length > 2 ? 1 : 0]
+  // The last call may be rejected, so two records follow if possible.
+  const record = input?.records[input.records.length > 3 ? 1 : 0]
   if (input === undefined || record === undefined || !isStruct(record.value))
-    return 'no input has several JSON objects that cause output'
+    return 'no partition or series of calls has several JSON objects that cause output'
   const isInput = (name: string): boolean => 'topic' in input && input.topic === name
   const limits = spec.topics
     .filter(({ name }) => !isInput(name))
