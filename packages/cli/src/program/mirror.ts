@@ -77,7 +77,7 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
       ...cutoverOptions,
       '--cancel': 'abandon an unfinished return: fence the source, and make the topics writable',
       '--source-fenced': 'with --cancel: do not contact the source, which is down or blocked',
-      '--break-lock': 'confirm that an earlier command, which locked the group offsets, has exited',
+      '--break-lock': 'confirm that no offset commit of an earlier command can reach the source',
       ...mirrorOptions,
       ...schemaOptions,
     },

@@ -1,12 +1,13 @@
 import { alterConfigs, topicResource } from '@trimaran/admin/configs'
 import { writeAbortMarker } from '@trimaran/admin/partition-producers'
 import { deleteRecordsBefore } from '@trimaran/admin/records'
+import { alterShareOffsets, fetchShareOffsets } from '@trimaran/admin/share-offsets'
 import { createPartitions } from '@trimaran/admin/topics'
-import { KafkaConnection } from '@trimaran/client'
+import { ConnectionError, KafkaConnection } from '@trimaran/client'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { begin } from '@trimaran/test-support/testkit/transactions'
-import { expect, test, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { back, cancelBack } from '../../src/mirror/cutover/back.ts'
 import { fenceConfigs } from '../../src/mirror/cutover/details.ts'
 import { promote } from '../../src/mirror/cutover/promote.ts'
@@ -210,6 +211,33 @@ test('a command that is suspended at its offset commit cannot rewind the group',
   expect(second).toContain('--break-lock')
   expect(await source.committed()).toEqual([4, -1, 'at 4'])
 })
+
+test.for(['OffsetCommit', 'AlterShareGroupOffsets'])(
+  'it does not finish while an %s request without a response can still arrive',
+  async apiName => {
+    const { name, source, target, context, options, state } = await promoted()
+    const offsets = [{ topic: name, partition: 0, offset: 9 }]
+    await alterShareOffsets(target.client, `${name}-share`, offsets)
+    await target.commit(4)
+    const coordinator = await source.client.coordinator('any')
+    let isLost = false
+    for (const method of ['request', 'requestUpTo']) {
+      const send = coordinator[method].bind(coordinator)
+      const spy = vi.spyOn(coordinator, method).mockImplementation(async (api, ...rest) => {
+        if (isLost || api.name !== apiName) return send(api, ...rest)
+        isLost = true
+        throw new ConnectionError('timed out')
+      })
+      onTestFinished(() => spy.mockRestore())
+    }
+    await expect(back(context, options)).rejects.toThrow(/timed out.*--break-lock/s)
+    await expect(back(context, options)).rejects.toThrow('has locked')
+    expect(await state()).toBe('frozen')
+    await back(context, { ...options, breaksLock: true })
+    expect(await source.committed()).toEqual([4, -1, 'at 4'])
+    expect(await fetchShareOffsets(source.client, `${name}-share`)).toMatchObject(offsets)
+  },
+)
 
 test('the lock on the group offsets outlasts a cancellation', async () => {
   const { target, context, options, before, state } = await promoted()

@@ -12,7 +12,7 @@ import {
   stillOnSource,
 } from './cutover.ts'
 import { fenceText, liftFence, setFence } from './fence.ts'
-import { copyGroupOffsets } from './group-offsets.ts'
+import { breakLockAdvice, copyGroupOffsets } from './group-offsets.ts'
 import { cutOver, type Procedure } from './procedure.ts'
 import { readSourceRules, requireReplayable, requireWriteAccess } from './replay-checks.ts'
 import { findTails, replay } from './replay.ts'
@@ -33,8 +33,8 @@ const wayBack: Procedure = {
     const locked = namesOf(topics.filter(each => each.offsetsLock !== undefined))
     if (locked.length === 0 || breaksLock) return
     throw new Refusal(
-      `Another "trimaran mirror back" has locked the group offsets of ${listNames(locked)}. If it is running or suspended, it can still overwrite them on the source.`,
-      'Let it finish, or make sure that its process has exited and add --break-lock.',
+      `Another "trimaran mirror back" has locked the group offsets of ${listNames(locked)}. If it is still running, let it finish.`,
+      breakLockAdvice,
     )
   },
   async blockWrites(cutover, { bounds, groups }, options) {

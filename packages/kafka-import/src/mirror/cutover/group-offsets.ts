@@ -3,9 +3,9 @@ import { describeGroup, type ListedGroup, listGroups } from '@trimaran/admin/gro
 import { fetchOffsetBounds, partitionsWithLeaders } from '@trimaran/admin/leader-queries'
 import { comparePartitions, groupByTopic } from '@trimaran/admin/partitions'
 import { RequestRound } from '@trimaran/admin/request-round'
-import { alterShareOffsets, fetchShareOffsets } from '@trimaran/admin/share-offsets'
+import { fetchShareOffsets } from '@trimaran/admin/share-offsets'
 import { hasAllCoordinators } from '@trimaran/admin/transactions'
-import { type AssignedPartition, RetriableError } from '@trimaran/client'
+import { type AssignedPartition, type KafkaConnection, RetriableError } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { apis } from '@trimaran/protocol'
 import { type BoundsByName, type ClusterLogs, offsetsTopic } from '../cluster-logs.ts'
@@ -14,6 +14,7 @@ import { Refusal } from '../refusal.ts'
 import {
   byNameVersions,
   checkResponse,
+  failureMessage,
   fetchGroupOffsets,
   mayDescribeCluster,
 } from '../requests.ts'
@@ -134,29 +135,37 @@ export async function findStaleOffsets(
     )
 }
 
-function commitToSource(
-  source: ClusterLogs,
-  groupId: string,
-  offsets: readonly GroupOffset[],
-): Promise<void> {
+/** Makes one attempt, and returns the statuses in the response. */
+async function requestCommit(coordinator: KafkaConnection, { groupId, isShare, offsets }: Group) {
   const topics = groupByTopic(offsets, each => ({
     partitionIndex: each.partition,
+    startOffset: each.offset,
     committedOffset: each.offset,
     // The clusters have unrelated leader epochs, and Java consumers would wait for a higher one.
     committedLeaderEpoch: -1,
     committedMetadata: each.metadata,
-  }))
+  })).map(each => ({ ...each, topicName: each.name }))
+  if (isShare) {
+    const response = await coordinator.request(apis.alterShareGroupOffsets, { groupId, topics })
+    return [response, ...response.responses.flatMap(each => each.partitions)]
+  }
   const request = { groupId, generationIdOrMemberEpoch: -1, memberId: '', topics }
-  return source.client.retry(async () => {
-    const coordinator = await source.client.coordinator(groupId)
-    const response = await coordinator.requestUpTo(
-      apis.offsetCommit,
-      byNameVersions.offsets,
-      request,
-    )
-    for (const { name, partitions } of response.topics)
-      for (const each of partitions)
-        checkResponse(`Committing the offsets of "${groupId}" for "${name}" on the source`, each)
+  const response = await coordinator.requestUpTo(apis.offsetCommit, byNameVersions.offsets, request)
+  return response.topics.flatMap(each => each.partitions)
+}
+
+export const breakLockAdvice =
+  'A delayed commit could rewind a group, so keep the consumers stopped. Once the command has exited, wait until the source has closed its connections (connections.max.idle.ms, 10 minutes by default), and run it again with --break-lock.'
+
+/** Retries only after a response, because a request without one can still take effect later. */
+function commitToSource({ client }: ClusterLogs, group: Group): Promise<void> {
+  const subject = `The offset commit for the group "${group.groupId}" on the source`
+  return client.retry(async () => {
+    const coordinator = await client.coordinator(group.groupId)
+    const statuses = await requestCommit(coordinator, group).catch((error: unknown) => {
+      throw new Refusal(`${subject} got no response: ${failureMessage(error)}`, breakLockAdvice)
+    })
+    for (const each of statuses) checkResponse(subject, each)
   })
 }
 
@@ -168,7 +177,8 @@ export async function copyGroupOffsets(
   bounds: BoundsByName,
 ): Promise<void> {
   const topics = new Map(cutover.topics.map(each => [each.name, each]))
-  await cutover.flatMap('Copying group offsets', groups, async ({ groupId, isShare, ...group }) => {
+  await cutover.flatMap('Copying group offsets', groups, async group => {
+    const { groupId, isShare } = group
     const offsets = group.offsets.map(each => {
       const name = toPartitionName(each)
       const end = bounds.get(name)?.end ?? 0
@@ -187,9 +197,7 @@ export async function copyGroupOffsets(
       await commitMirrorOffsets(to.client, groupId, own, { isShareGroup: isShare })
     else {
       await cutover.requireOwnership(own)
-      await (isShare
-        ? alterShareOffsets(to.client, groupId, offsets)
-        : commitToSource(to, groupId, offsets))
+      await commitToSource(to, { ...group, offsets })
     }
     return []
   })
