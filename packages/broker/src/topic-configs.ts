@@ -6,6 +6,7 @@ import {
   hasCopyLag,
   type Image,
   isMigrating,
+  mayResumeCopy,
   Settings,
   type TopicConfig,
 } from '@trimaran/metadata'
@@ -42,7 +43,7 @@ export function topicReplicaConfig(
       producerIdExpirationMs(image, config, brokerId),
     )
     // A mirror can run for weeks, so it is compacted. Replaying a frozen topic needs every record.
-    const compactionHold = topicImage?.mirror?.state === 'frozen' ? 'all' : 'tombstones'
+    const compactionHold = mayResumeCopy(topicImage) ? 'tombstones' : 'all'
     return { ...held, log: { ...held.log, compactionHold } }
   }
   // Any change of a broker config yields a new `topic`, so the cached expiration is never stale.

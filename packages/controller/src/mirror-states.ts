@@ -4,6 +4,7 @@ import {
   type CallOutcome,
   type ControllerRequests,
   internalTopics,
+  mayResumeCopy,
   type MetadataRecord,
   mirrorFormatVersion,
   type MirrorState,
@@ -33,7 +34,8 @@ const nextStates: Readonly<Record<MirrorState, readonly MirrorState[]>> = {
   promoted: ['promoted', 'frozen', 'none'],
   frozen: ['frozen', 'returned', 'promoted', 'none'],
   returned: ['returned', 'none'],
-  unconfirmed: ['unconfirmed', 'mirroring', 'promoted'],
+  unconfirmed: ['unconfirmed', 'mirroring', 'promoted', 'returned'],
+  suspended: ['promoted', 'frozen', 'returned', 'none'],
 }
 
 /** Enough for a few configs, and for three offsets of each partition. */
@@ -105,7 +107,7 @@ function hasUnfinishedStep({ details }: TopicMirror): boolean {
 /** An unfinished cutover needs the topic's details to restore the configs of the source. */
 export function checkMirrorDeletion(name: string, mirror: TopicMirror): CallOutcome {
   if (mirror.state !== 'frozen' && !hasUnfinishedStep(mirror)) return success
-  const command = `trimaran mirror ${mirror.state === 'frozen' ? 'back' : 'promote'}`
+  const command = `trimaran mirror ${mayResumeCopy({ name, mirror }) ? 'promote' : 'back'}`
   return failure(
     'POLICY_VIOLATION',
     `The topic ${name} cannot be deleted while "${command}" is unfinished, because it stores how to lift the source's fence. Finish that command, or run "${command} --cancel", with --source-fenced if the source is unreachable.`,

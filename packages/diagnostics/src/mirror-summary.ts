@@ -1,5 +1,6 @@
 /** Describes mirrored topics. A mirror state is information, and never a health problem. */
 import { printableLines } from '@trimaran/common/printable'
+import { needsConfirmation } from '@trimaran/metadata/mirror'
 import type { HealthSnapshot, MirrorSnapshot } from './health-snapshot.ts'
 
 const namesMax = 5
@@ -9,8 +10,8 @@ export function describeMirror({ state, sourceClusterId }: MirrorSnapshot): stri
   const source = `cluster ${printableLines(sourceClusterId.replaceAll(/\s/g, ' '))}`
   if (state === 'promoted') return `promoted from a mirror of ${source}`
   if (state === 'frozen') return `read-only while moving back to ${source}`
-  if (state === 'unconfirmed')
-    return `read-only mirror of ${source}, suspended by a quorum recovery`
+  if (needsConfirmation({ state }))
+    return `read-only since a quorum recovery, copied from ${source}`
   return state === 'returned'
     ? `read-only, moved back to ${source}`
     : `read-only mirror of ${source}`

@@ -9,6 +9,7 @@ import type { TopicId } from '@trimaran/common'
  * - `frozen`: read-only, while its newer records are replayed to the source.
  * - `returned`: read-only, because the applications use the source again.
  * - `unconfirmed`: accepts no writes at all, because `quorum recover` may have lost its promotion.
+ * - `suspended`: promoted but read-only, because `quorum recover` may have lost its return.
  */
 export type MirrorState = (typeof mirrorStates)[number]
 
@@ -21,6 +22,7 @@ export const mirrorStates = [
   'frozen',
   'returned',
   'unconfirmed',
+  'suspended',
 ] as const
 
 export interface TopicMirror {
@@ -48,6 +50,8 @@ const readOnlyReasons: Partial<Record<MirrorState, string>> = {
   returned: 'is read-only, because "trimaran mirror back" has moved it. Use its source cluster',
   unconfirmed:
     'is read-only, because "trimaran quorum recover" may have lost its promotion. Confirm its state with "trimaran mirror recover"',
+  suspended:
+    'is read-only, because "trimaran quorum recover" may have lost its return to the source cluster. Confirm its state with "trimaran mirror recover", or run "trimaran mirror finish" if the source is retired',
 }
 
 /** Returns why clients cannot write to the topic or commit its offsets, or null if they can. */
@@ -56,29 +60,31 @@ export function readOnlyReason(topic: Topic): string | null {
   return reason === undefined ? null : `The topic ${topic?.name} ${reason}.`
 }
 
+const migratingStates = new Set(['preparing', 'mirroring', 'frozen', 'unconfirmed', 'suspended'])
+
 /**
  * True while records move to or from the topic. Retention, offset expiration and unclean elections
  * are suspended, because the other cluster would not lose the same data.
  */
-export function isMigrating(
+export const isMigrating = (
   topic: { readonly mirror?: { readonly state: string } | null | undefined } | undefined,
-): boolean {
-  const state = topic?.mirror?.state
-  return (
-    state === 'preparing' || state === 'mirroring' || state === 'frozen' || state === 'unconfirmed'
-  )
-}
+): boolean => migratingStates.has(topic?.mirror?.state ?? 'none')
 
 /** True if a copy may resume at the log's end, so that a gap in it would never be filled. */
 export const mayResumeCopy = (topic: Topic): boolean =>
   topic?.mirror?.state === 'mirroring' || topic?.mirror?.state === 'unconfirmed'
 
-/** Returns the state after a loss of metadata, whose lost entries may include a promotion. */
-export const stateAfterRecovery = (state: MirrorState): MirrorState =>
-  state === 'preparing' || state === 'mirroring' ? 'unconfirmed' : state
+/** Returns the state after a loss of metadata, whose lost entries may include a cutover. */
+export function stateAfterRecovery(state: MirrorState): MirrorState {
+  if (state === 'preparing' || state === 'mirroring') return 'unconfirmed'
+  return state === 'promoted' || state === 'frozen' ? 'suspended' : state
+}
+
+export const needsConfirmation = ({ state }: { readonly state: string }): boolean =>
+  state === 'unconfirmed' || state === 'suspended'
 
 /** A frozen topic can hold the only copy of its newer records, so it must not be deleted. */
 export const uncleanElectionAlternatives =
   'Unclean elections are rejected during a migration. If no complete replica can be restored, ' +
-  'first cancel "trimaran mirror back", or run "trimaran mirror recover" after a quorum ' +
-  'recovery. For a mirror that was never promoted, delete the topic and copy it again instead.'
+  'first cancel "trimaran mirror back", or after a quorum recovery run "trimaran mirror recover" or "trimaran mirror finish". ' +
+  'For a mirror that was never promoted, delete the topic and copy it again instead.'

@@ -25,7 +25,7 @@ import {
   liftLockdownCommand,
   lockdownAcls,
 } from '@trimaran/server/recovery/recovery-lockdown'
-import { Settings, stateAfterRecovery } from '@trimaran/metadata'
+import { type MirrorState, Settings, stateAfterRecovery } from '@trimaran/metadata'
 import { requestRecovery } from '@trimaran/server/recovery/recovery-request'
 import { readConfigFile } from '@trimaran/server/run-node'
 import { missingLogDirText } from '@trimaran/server/stored-log-dirs'
@@ -227,6 +227,11 @@ function partitionsElsewhere({ survivingMetadata, identity: { nodeId } }: Recove
 function toPlanJson(plan: RecoveryPlan) {
   const { identity, survivingMetadata, problem, knownOffset, rebuiltTopics, otherVoters } = plan
   const { history, lastEpoch, endOffset, image } = survivingMetadata
+  const mirrorsThatBecome = (state: MirrorState): string[] =>
+    [...image.topicsByName.values()]
+      .filter(({ mirror }) => mirror && stateAfterRecovery(mirror.state) === state)
+      .map(({ name }) => name)
+      .toSorted()
   return {
     nodeId: identity.nodeId,
     history,
@@ -236,10 +241,8 @@ function toPlanJson(plan: RecoveryPlan) {
     problem,
     topics: [...image.topicsByName.keys()].toSorted(),
     rebuiltTopics,
-    unconfirmedMirrors: [...image.topicsByName.values()]
-      .filter(({ mirror }) => mirror && stateAfterRecovery(mirror.state) === 'unconfirmed')
-      .map(({ name }) => name)
-      .toSorted(),
+    unconfirmedMirrors: mirrorsThatBecome('unconfirmed'),
+    suspendedMirrors: mirrorsThatBecome('suspended'),
     missingLogDirs: plan.missingLogDirs,
     users: [...image.scramCredentials.keys()].toSorted(),
     aclCount: image.acls.size - lockdownAcls.filter(({ id }) => image.acls.has(id)).length,
@@ -300,6 +303,8 @@ function planText(plan: RecoveryPlan): string {
     ...tierLines(plan),
     rest.unconfirmedMirrors.length > 0 &&
       `Mirror: a promotion may be lost, so ${formatNameList(rest.unconfirmedMirrors)} will accept neither writes nor copies until you run: trimaran mirror recover`,
+    rest.suspendedMirrors.length > 0 &&
+      `Mirror: a return to the source may be lost, so ${formatNameList(rest.suspendedMirrors)} will be read-only until you run trimaran mirror recover. If the source is retired, run instead: trimaran mirror finish`,
     partitionsLedElsewhere.length > 0 &&
       `Waits:  ${formatCount(partitionsLedElsewhere.length, 'partition')} (${formatNameList(partitionsLedElsewhere)}) will be offline until other nodes return. To elect out-of-sync replicas instead, which can lose records: trimaran elect --type unclean`,
     ...plan.missingLogDirs.map(

@@ -1,8 +1,13 @@
+import type { ConfirmedState } from '@trimaran/kafka-import/mirror/cutover/recover'
 import { commandGroup, defineCommand, repeatable, required, wholeNumber } from './define-command.ts'
 import { mirrorOptions, schemaOptions, selectionOptions, sourceOptions } from './mirror-options.ts'
+import { clientOptions } from './options.ts'
 
-const cutoverOptions = {
+const topicOption = {
   '-t, --topic <name>': repeatable('a topic, or a prefix that ends in *; without it, all topics'),
+}
+const cutoverOptions = {
+  ...topicOption,
   '-y, --yes': 'consent to the changes on the source; required without a terminal',
   '--allow-split-groups': 'accept groups that also have offsets for topics that do not move',
 }
@@ -47,10 +52,7 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
   }),
   defineCommand('status', {
     description: 'show the lag, stopped partitions, and writes to the source after the promotion',
-    options: {
-      '-t, --topic <name>': repeatable('a topic, or a prefix that ends in *; without it, all'),
-      ...mirrorOptions,
-    },
+    options: { ...topicOption, ...mirrorOptions },
     examples: ['trimaran mirror status --source old:9092 -b new:9092'],
     load: async () => (await import('../commands/mirror/status.ts')).status,
   }),
@@ -89,19 +91,25 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
     examples: ['trimaran mirror back --source old:9092 -b new:9092 --topic orders'],
     load: async () => (await import('../commands/mirror/cutover.ts')).returnTopics,
   }),
+  defineCommand('finish', {
+    description: 'make promoted topics ordinary ones that cannot go back; needs no source',
+    options: { ...topicOption, '-y, --yes': 'do not ask for confirmation', ...clientOptions },
+    examples: ['trimaran mirror finish -b new:9092'],
+    load: async () => (await import('../commands/mirror/cutover.ts')).finishTopics,
+  }),
   defineCommand('recover', {
-    description: 'after quorum recover, confirm whether the topics had been promoted',
+    description: 'after quorum recover, confirm the state that the topics had',
     options: {
-      '--state <state>': required<'promoted' | 'mirroring'>({
+      '--state <state>': required<ConfirmedState>({
         help: 'the state before the quorum was lost',
-        configure: option => option.choices(['promoted', 'mirroring']),
+        configure: option => option.choices(['mirroring', 'promoted', 'frozen', 'returned']),
       }),
-      '-t, --topic <name>': cutoverOptions['-t, --topic <name>'],
+      ...topicOption,
       '--source-fenced': 'with --state promoted: do not check the source, which is down or blocked',
       ...mirrorOptions,
     },
     ignoredOptions: ({ state }) => ({
-      sourceFenced: state === 'mirroring' && 'with --state mirroring',
+      sourceFenced: state !== 'promoted' && `with --state ${state}`,
     }),
     examples: ['trimaran mirror recover --source old:9092 -b new:9092 --state promoted'],
     load: async () => (await import('../commands/mirror/cutover.ts')).recoverTopics,

@@ -1,7 +1,7 @@
 /** Reads and changes the mirror's state on the target cluster. */
 import type { ResponseStatus } from '@trimaran/admin/client'
 import { ClientError, type ClusterClient, RetriableError } from '@trimaran/client'
-import { type MirrorState, readOnlyReason } from '@trimaran/metadata'
+import { type MirrorState, needsConfirmation, readOnlyReason } from '@trimaran/metadata'
 import { errorCodes, privateApis } from '@trimaran/protocol'
 import { ClusterLogs } from './cluster-logs.ts'
 import { namesOf, refuseIfAny } from './refusal.ts'
@@ -62,7 +62,7 @@ export function describeMirrors(
 
 /** Until every state is confirmed, it is unknown which cluster the applications use. */
 export function requireConfirmed(mirrors: readonly Mirror[]): void {
-  const unconfirmed = mirrors.filter(({ state }) => state === 'unconfirmed')
+  const unconfirmed = mirrors.filter(needsConfirmation)
   refuseIfAny(unconfirmed.map(mirror => readOnlyReason({ name: mirror.name, mirror })!))
 }
 
@@ -118,9 +118,7 @@ export function awaitMirrors(
       const name = `${end.topic}-${end.partition}`
       if (end.revision < revision)
         throw new RetriableError(`The leader of ${name} has not applied the mirror state.`, true)
-      const isFinal =
-        end.revision === revision &&
-        ['preparing', 'frozen', 'returned', 'unconfirmed'].includes(state)
+      const isFinal = end.revision === revision && state !== 'mirroring' && state !== 'promoted'
       if (isFinal && !end.isFullyReplicated)
         throw new RetriableError(`${name} is not fully replicated on the target.`, true)
     }

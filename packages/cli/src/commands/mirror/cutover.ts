@@ -1,12 +1,19 @@
-/** The terminal's side of `mirror promote`, `mirror back` and `mirror recover`. */
+/** The terminal's side of `mirror promote`, `back`, `finish` and `recover`. */
+import { withClient } from '@trimaran/client'
 import { formatCount } from '@trimaran/common/tool'
 import type { MirrorContext } from '@trimaran/kafka-import/mirror/context'
 import { back, cancelBack } from '@trimaran/kafka-import/mirror/cutover/back'
 import { cancelPromotion, promote } from '@trimaran/kafka-import/mirror/cutover/promote'
-import { recoverMirrors } from '@trimaran/kafka-import/mirror/cutover/recover'
+import {
+  type ConfirmedState,
+  finishMirrors,
+  recoverMirrors,
+} from '@trimaran/kafka-import/mirror/cutover/recover'
+import { listNames } from '@trimaran/kafka-import/mirror/refusal'
 import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine } from '@trimaran/terminal/output'
 import type { MirrorCommandOptions, SchemaOptions } from '../../program/mirror-options.ts'
+import type { ClientCommandOptions } from '../../program/options.ts'
 import { withMirror } from './connect.ts'
 import { connectSchemas } from './schemas/registries.ts'
 
@@ -19,10 +26,13 @@ interface Options extends MirrorCommandOptions, SchemaOptions {
   readonly breakLock?: boolean
 }
 
+const fenceOf = ({ sourceFenced }: Options): 'external' | 'set' =>
+  sourceFenced ? 'external' : 'set'
+
 async function libraryOptions(options: Options, context: MirrorContext, isBack: boolean) {
   return {
     topics: options.topic,
-    fence: options.sourceFenced === true ? ('external' as const) : ('set' as const),
+    fence: fenceOf(options),
     allowsSplitGroups: options.allowSplitGroups,
     breaksLock: options.breakLock,
     skipSchemas: options.skipSchemas,
@@ -70,18 +80,32 @@ export const promoteTopics = (options: Omit<Options, 'breakLock'>) =>
   moveTopics(options, { isBack: false })
 export const returnTopics = (options: Options) => moveTopics(options, { isBack: true })
 
+export async function finishTopics(options: ClientCommandOptions & Pick<Options, 'topic' | 'yes'>) {
+  const consents = async (names: readonly string[]) =>
+    options.yes ?? confirm(`Permanently give up trimaran mirror back for ${listNames(names)}?`)
+  const topics = await withClient(options, target =>
+    finishMirrors(target, { topics: options.topic, confirm: consents }),
+  )
+  if (options.json === true) return printJson({ topics })
+  printLine(`Finished the migration of ${formatCount(topics.length, 'topic')}.`)
+}
+
 interface RecoverOptions extends MirrorCommandOptions, Pick<Options, 'topic' | 'sourceFenced'> {
-  readonly state: 'promoted' | 'mirroring'
+  readonly state: ConfirmedState
+}
+
+const afterRecovery: Record<ConfirmedState, string> = {
+  mirroring: 'Restart trimaran mirror run.',
+  promoted: 'Applications can use the target again.',
+  frozen: 'Resume or cancel trimaran mirror back.',
+  returned: 'Applications stay on the source.',
 }
 
 export async function recoverTopics(options: RecoverOptions) {
   const { state } = options
-  const fence = options.sourceFenced && state === 'promoted' ? 'external' : 'set'
   const topics = await withMirror(options, context =>
-    recoverMirrors(context, { topics: options.topic, state, fence }),
+    recoverMirrors(context, { topics: options.topic, fence: fenceOf(options) }, state),
   )
   if (options.json === true) return printJson({ topics, state })
-  const next =
-    state === 'promoted' ? 'Applications can use the target again.' : 'Restart trimaran mirror run.'
-  printLine(`Confirmed ${formatCount(topics.length, 'topic')} as ${state}. ${next}`)
+  printLine(`Confirmed ${formatCount(topics.length, 'topic')} as ${state}. ${afterRecovery[state]}`)
 }

@@ -3,13 +3,14 @@ import { exitCodes, formatCount, formatNumber } from '@trimaran/common/tool'
 import { formatLag } from '@trimaran/kafka-import/mirror/copy/progress'
 import { listNames } from '@trimaran/kafka-import/mirror/refusal'
 import { mirrorStatus, type TopicStatus } from '@trimaran/kafka-import/mirror/status'
+import { needsConfirmation } from '@trimaran/metadata/mirror'
 import { printJson, printLine, red, table } from '@trimaran/terminal/output'
 import type { MirrorCommandOptions } from '../../program/mirror-options.ts'
 import { withMirror } from './connect.ts'
 
 function unfinishedCommand({ state, step }: TopicStatus): string | null {
   if (state === 'preparing') return 'run'
-  if (state === 'unconfirmed') return null
+  if (needsConfirmation({ state })) return null
   if (step === null && state !== 'frozen') return null
   const command = state === 'frozen' || step === 'replaying' ? 'back' : 'promote'
   return step === 'cancelling' ? `${command} --cancel` : command
@@ -24,8 +25,8 @@ function toRow({ name, state, partitions }: TopicStatus) {
 }
 
 function findErrors({ name, state, partitions }: TopicStatus): string[] {
-  if (state === 'unconfirmed')
-    return [`${name}: a quorum recovery may have lost its promotion. Run trimaran mirror recover.`]
+  if (needsConfirmation({ state }))
+    return [`${name}: a quorum recovery may have lost a cutover. Run trimaran mirror recover.`]
   const namesOf = (list: typeof partitions): string =>
     listNames(list.map(each => `${name}-${each.partition}`))
   const errors = [...new Set(partitions.flatMap(each => each.stop?.message ?? []))]

@@ -5,14 +5,14 @@
 import { fetchAuthorizedTopics } from '@trimaran/admin/client'
 import { splitIntoChunks } from '@trimaran/admin/request-round'
 import { CliError } from '@trimaran/common/tool'
-import { isMigrating, type MirrorState } from '@trimaran/metadata'
+import type { MirrorState } from '@trimaran/metadata'
 import { ClusterLogs } from '../cluster-logs.ts'
 import type { MirrorContext } from '../context.ts'
 import { isSameTopic } from '../plan/decision.ts'
 import { matchesAny, matchesTopic } from '../plan/selection.ts'
 import { namesOf, Refusal, refuseIfAny } from '../refusal.ts'
 import type { SchemaAccess } from '../schemas.ts'
-import { alterMirrors, describeMirrors, type Mirror } from '../target-state.ts'
+import { alterMirrors, describeMirrors } from '../target-state.ts'
 import { type CutoverTopic, type TopicChange, withChange, withDetails } from './details.ts'
 
 export interface CutoverOptions extends SchemaAccess {
@@ -35,34 +35,40 @@ const nextSteps: Partial<Record<MirrorState, string>> = {
   frozen: 'Finish its return with "trimaran mirror back", or add --cancel to that command.',
   returned: 'To migrate it again, delete it on the target, and run "trimaran mirror run".',
   unconfirmed: 'A quorum recovery may have lost its promotion. Run "trimaran mirror recover".',
+  suspended: 'A quorum recovery may have lost its return. Run "trimaran mirror recover".',
 }
 
-/** Returns the topics of this source, and those that are selected. */
+/** Refuses if a pattern matches no topic in one of the states. */
+export function matchMirrors(
+  all: readonly CutoverTopic[],
+  topics: readonly string[],
+  states: readonly MirrorState[],
+): CutoverTopic[] {
+  const patterns = topics.length === 0 ? ['*'] : topics
+  const selected = all.filter(
+    each => states.includes(each.state) && matchesAny(patterns, each.name),
+  )
+  const reasons = patterns.flatMap(pattern => {
+    if (selected.some(({ name }) => matchesTopic(pattern, name))) return []
+    const found = all.find(({ name }) => matchesTopic(pattern, name))
+    if (found) return `The topic "${found.name}" is ${found.state}. ${nextSteps[found.state]}`
+    return `"${pattern}" matches no mirror. Check --topic and the cluster addresses. "trimaran mirror run" starts a copy.`
+  })
+  refuseIfAny(reasons)
+  return selected
+}
+
+/** Returns the topics of this source, or of any if it is skipped, and those that are selected. */
 export async function selectMirrors(
   context: MirrorContext,
   { topics = [] }: Pick<CutoverOptions, 'topics'>,
   states: readonly MirrorState[],
   { skipsSource = false } = {},
 ): Promise<{ all: CutoverTopic[]; selected: Cutover }> {
-  const { source, target } = context
-  const mirrors = await describeMirrors(target)
-  const patterns = topics.length === 0 ? ['*'] : topics
-  const isSelected = ({ name, state }: Mirror) =>
-    states.includes(state) && matchesAny(patterns, name)
-  const unfinished = mirrors.find(mirror => isSelected(mirror) && isMigrating({ mirror }))
-  const clusterId = skipsSource
-    ? (unfinished ?? mirrors[0])?.sourceClusterId
-    : (await source.metadata([])).clusterId
-  const all = mirrors.filter(each => each.sourceClusterId === (clusterId ?? '')).map(withDetails)
-  const selected = all.filter(isSelected)
-  const reasons = patterns.flatMap(pattern => {
-    if (selected.some(({ name }) => matchesTopic(pattern, name))) return []
-    const found = all.find(({ name }) => matchesTopic(pattern, name))
-    if (found) return `The topic "${found.name}" is ${found.state}. ${nextSteps[found.state]}`
-    return `"${pattern}" matches no mirror of the cluster ${clusterId}. Check --source and --topic, or start the copy with "trimaran mirror run".`
-  })
-  refuseIfAny(reasons)
-  return { all, selected: new Cutover(context, selected) }
+  const mirrors = await describeMirrors(context.target)
+  const id = skipsSource ? null : ((await context.source.metadata([])).clusterId ?? '')
+  const all = mirrors.filter(each => skipsSource || each.sourceClusterId === id).map(withDetails)
+  return { all, selected: new Cutover(context, matchMirrors(all, topics, states)) }
 }
 
 /** Leaves out the topics that were deleted or recreated, which must not block a cancellation. */

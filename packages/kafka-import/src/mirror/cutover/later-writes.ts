@@ -1,8 +1,12 @@
 /** Inspects what the source has appended since the promotion. */
+import { groupByTopic } from '@trimaran/admin/partitions'
 import { readBatchHeader, sequenceAfter } from '@trimaran/protocol'
 import type { ClusterLogs } from '../cluster-logs.ts'
 import type { LogBounds } from '../requests.ts'
 import type { CutoverDetails } from './details.ts'
+
+export const endsByTopic = (bounds: Iterable<Omit<LogBounds, 'start' | 'stable'>>) =>
+  new Map(groupByTopic([...bounds], each => each.end).map(each => [each.name, each.partitions]))
 
 /** A partition that was added after the promotion starts empty on the source. */
 export const promotionEnd = (topic: CutoverDetails, partition: number): number =>

@@ -1,5 +1,4 @@
 /** Makes mirrors writable, after fencing the source and verifying that the copy is complete. */
-import { groupByTopic } from '@trimaran/admin/partitions'
 import type { BoundsByName } from '../cluster-logs.ts'
 import type { MirrorContext } from '../context.ts'
 import { drain } from '../copy/drain.ts'
@@ -28,17 +27,13 @@ import {
   requestChanges,
 } from './fence.ts'
 import { copyGroupOffsets, findStaleOffsets } from './group-offsets.ts'
+import { endsByTopic } from './later-writes.ts'
 import { cutOver, type Procedure } from './procedure.ts'
-
-function endsByTopic(bounds: BoundsByName): Map<string, number[]> {
-  const topics = groupByTopic([...bounds.values()], each => each.end)
-  return new Map(topics.map(each => [each.name, each.partitions]))
-}
 
 async function catchUp(cutover: Cutover, bounds: BoundsByName, options: { pads: boolean }) {
   cutover.progress('Copying the remaining records')
   refuseIfAny(await syncTopics(cutover.context, namesOf(cutover.topics)))
-  const stopped = await drain(cutover.context, endsByTopic(bounds), options)
+  const stopped = await drain(cutover.context, endsByTopic(bounds.values()), options)
   refuseIfAny(stopped.map(each => each.message))
 }
 
@@ -117,7 +112,7 @@ const promotion: Procedure = {
   },
   commit(cutover, { bounds }) {
     cutover.progress('Promoting')
-    const ends = endsByTopic(bounds)
+    const ends = endsByTopic(bounds.values())
     const promoted = { state: 'promoted', step: undefined } as const
     return cutover.store(({ name }) => ({ ...promoted, ends: ends.get(name) }))
   },

@@ -1,76 +1,102 @@
 /**
- * Restores the states of mirrors after `quorum recover`. A promotion without later records leaves
- * no trace in the logs, so the user supplies the state, and this refuses if the logs contradict it.
+ * Restores the states of mirrors after `quorum recover`. A cutover without later records leaves no
+ * trace in the logs, so the user supplies the state, and this refuses if the clusters contradict it.
  */
-import { groupByTopic } from '@trimaran/admin/partitions'
-import { toPartitionName } from '@trimaran/client/partition-name'
+import type { ClusterClient } from '@trimaran/client'
+import { needsConfirmation } from '@trimaran/metadata'
 import type { MirrorContext } from '../context.ts'
 import { readCheckpoints } from '../copy/checkpoints.ts'
-import { namesOf, refuseIfAny } from '../refusal.ts'
-import { awaitMirrors } from '../target-state.ts'
-import { type Cutover, type CutoverOptions, selectMirrors } from './cutover.ts'
+import { namesOf, Refusal, refuseIfAny } from '../refusal.ts'
+import { byPartition } from '../requests.ts'
+import { alterMirrors, awaitMirrors, describeMirrors } from '../target-state.ts'
+import { Cutover, type CutoverOptions, matchMirrors, selectMirrors } from './cutover.ts'
 import { isFence } from './details.ts'
 import { agreedConfigs } from './fence.ts'
-import { findLaterWrites } from './later-writes.ts'
+import { endsByTopic, findLaterWrites, promotionEnd } from './later-writes.ts'
 
-interface RecoverOptions extends Pick<CutoverOptions, 'topics' | 'fence'> {
-  readonly state: 'promoted' | 'mirroring'
-}
+/** The states that the user can confirm, and the topics to which each applies. */
+const candidates = {
+  mirroring: ['unconfirmed'],
+  promoted: ['unconfirmed', 'suspended'],
+  frozen: ['suspended'],
+  returned: ['unconfirmed', 'suspended'],
+} as const
+export type ConfirmedState = keyof typeof candidates
 
-/** Where the copy ended, by topic and partition. */
-type Ends = ReadonlyMap<string, readonly number[]>
-
-/** The checkpoints are group offsets, so they survive the loss of metadata. */
-async function readCopiedEnds({ target }: Cutover): Promise<Ends> {
+/** Takes the ends of lost promotions from the checkpoints, which are not part of the metadata. */
+async function withEnds(cutover: Cutover): Promise<Cutover> {
+  const { target, topics } = cutover.filter(each => each.ends === undefined)
+  if (topics.length === 0) return cutover
   const partitions = await target.partitions()
   const checkpoints = await readCheckpoints(target.client, partitions)
-  const ends = partitions.map((each, index) => ({ ...each, ...checkpoints[index]! }))
-  const topics = groupByTopic(ends, each => each.readEndOffset ?? 0)
-  return new Map(topics.map(each => [each.name, each.partitions]))
-}
-
-async function requireOnlyCopies({ target, topics }: Cutover, ends: Ends): Promise<void> {
-  const reasons = (await awaitMirrors(target.client, topics)).flatMap(each => {
-    const end = ends.get(each.topic)?.[each.partition] ?? 0
-    if (each.logEndOffset <= end) return []
-    return `${toPartitionName(each)} has records from offset ${end} on that no checkpoint of the mirror covers.`
-  })
-  refuseIfAny(
-    reasons,
-    'Applications may have written them after a promotion. To keep them, select these topics with --topic and pass --state promoted. Only if a topic was never promoted, delete it and copy it again.',
+  const ends = endsByTopic(
+    partitions.map((each, index) => ({ ...each, end: checkpoints[index]!.readEndOffset ?? 0 })),
   )
+  const completed = cutover.topics.map(each => ({ ends: ends.get(each.name), ...each }))
+  return new Cutover(cutover.context, completed)
 }
 
-async function requireFencedSource(cutover: Cutover, ends: Ends): Promise<void> {
-  const { source } = cutover
-  const advice =
-    'If a topic was not promoted, select it with --topic and pass --state mirroring. If it was, block its producers on the source, and add --source-fenced.'
-  const unfenced = [...(await agreedConfigs(source))]
-    .filter(([, configs]) => !isFence(configs['max.message.bytes']?.value))
-    .map(([name]) => `The source topic "${name}" is not fenced.`)
-  refuseIfAny(unfenced, advice)
-  const bounds = await source.bounds()
-  const uncopied = await cutover.flatMap('Checking the source', bounds, async ([name, each]) => {
-    const { laterWrites } = await findLaterWrites(source, { ends: ends.get(each.topic) }, each)
-    return laterWrites > 0 ? [`${name} has records on the source that were not copied.`] : []
+async function* findContradictions(cutover: Cutover, state: ConfirmedState) {
+  const { source, target } = cutover
+  const topics = new Map(cutover.topics.map(each => [each.name, each]))
+  const copies = byPartition(await awaitMirrors(target.client, cutover.topics))
+  if (state === 'mirroring') {
+    for (const [name, { topic, partition, logEndOffset }] of copies) {
+      const end = promotionEnd(topics.get(topic)!, partition)
+      if (logEndOffset > end)
+        yield `${name} has records from offset ${end} on that no checkpoint covers. Only if it was never promoted, delete the topic and copy it again.`
+    }
+    return
+  }
+  for (const [name, configs] of await agreedConfigs(source)) {
+    const isFenced = isFence(configs['max.message.bytes']?.value)
+    if (isFenced !== (state === 'promoted'))
+      yield `The source topic "${name}" is ${isFenced ? 'fenced' : 'not fenced'}.`
+  }
+  const originals = await source.bounds()
+  if (state === 'returned') {
+    for (const [name, { logEndOffset }] of copies)
+      if (logEndOffset > (originals.get(name)?.end ?? 0))
+        yield `${name} has records on the target that were not replayed.`
+    return
+  }
+  yield* await cutover.flatMap('Checking the source', originals, async ([name, each]) => {
+    const topic = topics.get(each.topic)!
+    // A checkpoint is stored before its records, so it does not prove that they were appended.
+    const isBehind = (copies.get(name)?.logEndOffset ?? 0) < promotionEnd(topic, each.partition)
+    const isIncomplete = isBehind || (await findLaterWrites(source, topic, each)).laterWrites > 0
+    return isIncomplete ? [`${name} has records on the source that were not copied.`] : []
   })
-  refuseIfAny(uncopied, advice)
 }
 
-export async function recoverMirrors(context: MirrorContext, options: RecoverOptions) {
-  const { state } = options
-  const skipsSource = options.fence === 'external'
-  const { selected } = await selectMirrors(context, options, ['unconfirmed', state], {
-    skipsSource,
-  })
-  const cutover = selected.filter(each => each.state === 'unconfirmed')
-  if (cutover.topics.length === 0) return namesOf(selected.topics)
-  const ends = await readCopiedEnds(cutover)
-  if (state === 'mirroring') await requireOnlyCopies(cutover, ends)
-  else if (!skipsSource) await requireFencedSource(cutover, ends)
+export async function recoverMirrors(
+  context: MirrorContext,
+  options: Pick<CutoverOptions, 'topics' | 'fence'>,
+  state: ConfirmedState,
+) {
+  const skipsSource = options.fence === 'external' && state === 'promoted'
+  const states = [...candidates[state], state]
+  const { selected } = await selectMirrors(context, options, states, { skipsSource })
+  const cutover = await withEnds(selected.filter(needsConfirmation))
+  if (cutover.topics.length > 0 && !skipsSource && state !== 'frozen')
+    refuseIfAny(
+      await Array.fromAsync(findContradictions(cutover, state)),
+      'Select such topics with --topic, and pass another --state. To use them on the target regardless, block their producers on the source, and pass --state promoted --source-fenced.',
+    )
+  // An unfinished return may have lifted the fence, which its cancellation must then set again.
+  const step = state === 'frozen' ? 'replaying' : undefined
   // This does not wait for leaders, because an offline partition may need the new state to get one.
-  await cutover.store(({ name }) =>
-    state === 'promoted' ? { state, step: undefined, ends: ends.get(name) } : { state },
-  )
+  await cutover.store(({ ends }) => (state === 'mirroring' ? { state } : { state, step, ends }))
   return namesOf(selected.topics)
+}
+
+/** Gives up the way back, so that a quorum recovery has no return to lose. */
+export async function finishMirrors(
+  target: ClusterClient,
+  { topics = [], confirm }: CutoverOptions,
+) {
+  const selected = matchMirrors(await describeMirrors(target), topics, ['promoted', 'suspended'])
+  if (!(await confirm(namesOf(selected)))) throw new Refusal('Nothing was changed.')
+  const changes = selected.map(each => ({ ...each, state: 'none' as const, details: '' }))
+  return namesOf(await alterMirrors(target, changes))
 }
