@@ -127,6 +127,7 @@ const rejected = (outcome: CallOutcome): Decision<Call['response']> => ({
   records: [],
   response: { ...outcome, revisions: [] },
 })
+const conflict = (message: string) => rejected(failure('INVALID_UPDATE_VERSION', message))
 
 export function alterMirrors(
   cluster: Cluster,
@@ -140,17 +141,14 @@ export function alterMirrors(
   for (const change of request.topics) {
     const { topicId, expectedRevision, sourceClusterId, sourceTopicId, state, details } = change
     const topic = cluster.image.topicsById.get(topicId)
-    if (topic === undefined)
-      return rejected(
-        failure('INVALID_UPDATE_VERSION', `There is no topic with the ID ${topicId}.`),
-      )
+    if (topic === undefined) return conflict(`There is no topic with the ID ${topicId}.`)
     const storedRevision = topic.mirror?.revision ?? 0
     if (isApplied(topic, change)) {
       revisions.push(storedRevision)
       continue
     }
     if (expectedRevision !== visibleRevision(topic))
-      return rejected(failure('INVALID_UPDATE_VERSION', `The mirror ${topic.name} has changed.`))
+      return conflict(`The mirror ${topic.name} has changed.`)
     const problem = changeProblem(cluster, topic, change)
     if (problem !== null)
       return rejected(failure('POLICY_VIOLATION', `The topic ${topic.name} ${problem}.`))

@@ -1,26 +1,19 @@
 /** Reads and changes the mirror's state on the target cluster. */
 import type { ResponseStatus } from '@trimaran/admin/client'
 import { ClientError, type ClusterClient, RetriableError } from '@trimaran/client'
-import { type MirrorState, needsConfirmation, readOnlyReason } from '@trimaran/metadata'
+import { needsConfirmation, readOnlyReason, type TopicMirror } from '@trimaran/metadata'
 import { errorCodes, privateApis } from '@trimaran/protocol'
 import { ClusterLogs } from './cluster-logs.ts'
 import { namesOf, refuseIfAny } from './refusal.ts'
 import { checkResponse, requestMirrorEnds } from './requests.ts'
 
-/** A topic on the target, and its mirror state. */
-export interface Mirror {
+/** A topic on the target, and its mirror state. Without one, its revision is 0. */
+export interface Mirror extends Omit<TopicMirror, 'sourceTopicId'> {
   readonly name: string
   readonly topicId: string
   readonly partitionCount: number
-  readonly sourceClusterId: string
   readonly sourceTopicId: string
-  readonly state: MirrorState
-  /** 0 for a topic without a mirror state. */
-  readonly revision: number
-  readonly details: string
 }
-
-type PartitionEnd = Awaited<ReturnType<typeof requestMirrorEnds>>[number]
 
 /** Another command has changed a mirror state. Describe the mirrors again before continuing. */
 export class MirrorConflictError extends ClientError {}
@@ -56,7 +49,7 @@ export function describeMirrors(
     await requireMirrorSupport(target)
     const response = await target.request(privateApis.describeMirrors, { topics })
     throwOnError(response, 'describe the mirrors')
-    return response.topics.map(topic => ({ ...topic, state: topic.state as MirrorState }))
+    return response.topics.map(topic => ({ ...topic, state: topic.state as Mirror['state'] }))
   })
 }
 
@@ -82,10 +75,7 @@ export function alterMirrors(
     await requireMirrorSupport(target)
     const response = await target.request(privateApis.alterMirrors, { validateOnly, topics })
     throwOnError(response, 'change the mirror state')
-    return changes.map((change, index) => ({
-      ...change,
-      revision: response.revisions[index] as number,
-    }))
+    return changes.map((change, index) => ({ ...change, revision: response.revisions[index]! }))
   })
 }
 
@@ -99,17 +89,13 @@ async function queryEnds(target: ClusterClient, mirrors: readonly Mirror[]) {
  * the offsets of every partition. For a read-only state other than `mirroring`, it also waits until
  * the logs are fully replicated, so that only the markers of open transactions can follow.
  */
-export function awaitMirrors(
-  target: ClusterClient,
-  mirrors: readonly Mirror[],
-): Promise<PartitionEnd[]> {
+export function awaitMirrors(target: ClusterClient, mirrors: readonly Mirror[]) {
   const byName = new Map(mirrors.map(mirror => [mirror.name, mirror]))
-  const request = { topics: [] }
   return target.retry(async () => {
     // Any broker may be a group or transaction coordinator. This request makes it catch up.
     for (const { nodeId } of (await target.metadata([])).brokers) {
       const broker = await target.broker(nodeId)
-      const response = await broker.request(privateApis.describeMirrors, request)
+      const response = await broker.request(privateApis.describeMirrors, { topics: [] })
       throwOnError(response, `confirm the mirror state on broker ${nodeId}`)
     }
     const ends = await queryEnds(target, mirrors)
@@ -128,7 +114,7 @@ export function awaitMirrors(
 
 type NewMirror = Omit<Mirror, 'state' | 'revision'>
 
-const nonEmptyTopics = (ends: readonly PartitionEnd[]): Set<string> =>
+const nonEmptyTopics = (ends: readonly { topic: string; logEndOffset: number }[]): Set<string> =>
   new Set(ends.filter(end => end.logEndOffset > 0).map(end => end.topic))
 
 function rejectNonEmpty(names: ReadonlySet<string>): void {
@@ -151,10 +137,8 @@ async function tryStartMirrors(
   const existingNames = new Set(namesOf(existing))
   rejectNonEmpty(new Set([...used].filter(name => !existingNames.has(name))))
   const added = wanted.filter(({ name }) => !existingNames.has(name))
-  const preparing = [
-    ...existing.filter(({ state }) => state === 'preparing'),
-    ...(added.length === 0 ? [] : await alterMirrors(target, added)),
-  ]
+  if (added.length > 0) existing.push(...(await alterMirrors(target, added)))
+  const preparing = existing.filter(({ state }) => state === 'preparing')
   if (preparing.length > 0) {
     const written = nonEmptyTopics(await awaitMirrors(target, preparing))
     const verified = preparing.map((mirror): Mirror => ({

@@ -121,7 +121,7 @@ test('it resumes after a crash at each step, and after a cancellation', async ()
     'target again',
   ])
     await expect(
-      back(before(step, crash), { ...options, breaksLock: step === 'target again' }),
+      back(before(step, crash), { ...options, breakLock: step === 'target again' }),
     ).rejects.toThrow('crashed')
   expect(await cancelBack(context, options)).toEqual([name])
   expect(await source.overrides()).toEqual(fenceConfigs)
@@ -154,7 +154,7 @@ test('a foreign write stops the replay for good, which can be cancelled without 
   ).rejects.toThrow(`stored offset 2 of ${name}-0 at 3`)
   await expect(back(context, options)).rejects.toThrow('The source has moved')
   expect(await source.read()).toEqual(['0:first', '1:a', '2:foreign', '3:b'])
-  await cancelBack({ ...context, source: null }, { ...options, fence: 'external' })
+  await cancelBack({ ...context, source: null }, { ...options, sourceFenced: true })
   expect(await target.produce('more')).toBe(errorCodes.NONE)
 })
 
@@ -233,7 +233,7 @@ test.for(['OffsetCommit', 'AlterShareGroupOffsets'])(
     await expect(back(context, options)).rejects.toThrow(/timed out.*--break-lock/s)
     await expect(back(context, options)).rejects.toThrow('has locked')
     expect(await state()).toBe('frozen')
-    await back(context, { ...options, breaksLock: true })
+    await back(context, { ...options, breakLock: true })
     expect(await source.committed()).toEqual([4, -1, 'at 4'])
     expect(await fetchShareOffsets(source.client, `${name}-share`)).toMatchObject(offsets)
   },

@@ -121,7 +121,7 @@ export async function mirrorFactory() {
       target,
       context,
       events,
-      options: { topics: [name], fence: 'set', confirm: async () => true },
+      options: { topics: [name], confirm: async () => true },
       state: async () => (await describeMirrors(to.client, [name]))[0].state,
       /** Returns a context that awaits `action` before the first request after this progress. */
       before(step, action) {

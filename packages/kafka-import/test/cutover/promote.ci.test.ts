@@ -95,7 +95,7 @@ test('a group moves with all of its topics, unless the user allows a split', asy
   await a.source.commit(1)
   await b.source.commit(1, a.name)
   await expect(promote(a.context, a.options)).rejects.toThrow(`also reads ${b.name}`)
-  await promote(a.context, { ...a.options, allowsSplitGroups: true })
+  await promote(a.context, { ...a.options, allowSplitGroups: true })
   expect((await promote(b.context, b.options)).groups).toEqual([a.name])
 })
 
@@ -157,18 +157,18 @@ test('a cancellation stops a running promotion, whose offsets do not revive a gr
 })
 
 test.for([
-  ['is 2 instead of 1', 'external', ({ source }) => source.produce('late')],
-  ['is still active', 'set', ({ source }) => source.commit(1)],
+  ['is 2 instead of 1', true, ({ source }) => source.produce('late')],
+  ['is still active', false, ({ source }) => source.commit(1)],
   [
     'was removed',
-    'set',
+    false,
     ({ name, source }) =>
       alterConfigs(source.client, [topicResource(name)], [['max.message.bytes', null]]),
   ],
-])('the last check of the source reports "%s"', async ([reason, fence, disturb]) => {
+])('the last check of the source reports "%s"', async ([reason, sourceFenced, disturb]) => {
   const mirror = await mirrored()
   const disturbed = mirror.before('Copying schemas', () => disturb(mirror))
-  await expect(promote(disturbed, { ...mirror.options, fence })).rejects.toThrow(reason)
+  await expect(promote(disturbed, { ...mirror.options, sourceFenced })).rejects.toThrow(reason)
   expect(await mirror.state()).toBe('mirroring')
 })
 
@@ -262,7 +262,7 @@ test('a topic cannot be deleted until its promotion is cancelled, even without t
   const { name, target, context, options, before, events } = await mirrored(limit)
   await expect(promote(before('Comparing', crash), options)).rejects.toThrow('crashed')
   await expect(target.cluster.deleteTopic(name)).rejects.toThrow('mirror promote --cancel')
-  await cancelPromotion({ ...context, source: null }, { ...options, fence: 'external' })
+  await cancelPromotion({ ...context, source: null }, { ...options, sourceFenced: true })
   expect(events.at(-1)).toContain('set max.message.bytes=5000')
   expect(events.at(-1)).toContain('delete compression.type')
   await target.cluster.deleteTopic(name)

@@ -102,7 +102,7 @@ export function killCutover(migration: Migration): Promise<void> {
 
 export function cutOverTwiceAtOnce(migration: Migration): Promise<void> {
   return roundTrip(migration, async name => {
-    const first = startCutover(migration, name, { breaksLock: false })
+    const first = startCutover(migration, name, { breakLock: false })
     // Late group offsets could overwrite what the group commits after the second command.
     const delaysOffsets = migration.random.chance(1, 2)
     const paused = interrupt(migration, first, 'pause', (apiName, { groupId }) =>
@@ -111,7 +111,7 @@ export function cutOverTwiceAtOnce(migration: Migration): Promise<void> {
         : atRandom(migration)(apiName),
     )
     await (migration.random.chance(2, 3) ? paused : migration.pause(0, 50))
-    const second = await startCutover(migration, name, { breaksLock: false }).exited
+    const second = await startCutover(migration, name, { breakLock: false }).exited
     if (name === 'back' && second.kind === 'succeeded')
       for (const partition of migration.partitions)
         await new Applications(migration, 'source').commit(partition)
@@ -187,7 +187,7 @@ export async function cutOverWithStaleBroker(migration: Migration): Promise<void
 
 /** With `--source-fenced`, no config change reveals that a broker has lost its controller. */
 export async function promoteWithoutFence(migration: Migration): Promise<void> {
-  const start = () => startCutover(migration, 'promote', { consents: false, fence: 'external' })
+  const start = () => startCutover(migration, 'promote', { consents: false, sourceFenced: true })
   await mirrorLoad(migration)
   await withStaleBroker(migration, 'source', start)
   await succeed(start())

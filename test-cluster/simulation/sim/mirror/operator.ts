@@ -54,19 +54,19 @@ export function startStatus(migration: Migration) {
 
 interface CutoverChoices {
   readonly consents?: boolean
-  readonly fence?: 'set' | 'external'
+  readonly sourceFenced?: boolean
   /** Must be false while another `back` can be running. */
-  readonly breaksLock?: boolean
+  readonly breakLock?: boolean
 }
 
 export function startCutover(
   migration: Migration,
   name: Cutover,
-  { consents = true, fence = 'set', breaksLock = true }: CutoverChoices = {},
+  { consents = true, sourceFenced = false, breakLock = true }: CutoverChoices = {},
 ): Command {
   const confirm = (): Promise<boolean> => Promise.resolve(consents)
   const command = new Command(migration, name, async context => {
-    await (name === 'back' ? back : promote)(context, { fence, confirm, breaksLock })
+    await (name === 'back' ? back : promote)(context, { sourceFenced, confirm, breakLock })
     const state = name === 'back' ? 'returned' : 'promoted'
     const left = topics.find(topic => migration.target.stateOf(topic) !== state)
     if (left !== undefined) violated('X8', `${name} succeeds, but ${left} is not ${state}`)

@@ -80,6 +80,6 @@ export const mirrorMutations = {
   ),
   returnIgnoresLock: inMirror(
     'a suspended back rewinds a group after another has finished',
-    mirror('cutover/back')('locked.length === 0 || breaksLock', 'true'),
+    mirror('cutover/back')('locked.length === 0 || breakLock', 'true'),
   ),
 } as const satisfies Record<string, Mutation>

@@ -26,53 +26,38 @@ interface Options extends MirrorCommandOptions, SchemaOptions {
   readonly breakLock?: boolean
 }
 
-const fenceOf = ({ sourceFenced }: Options): 'external' | 'set' =>
-  sourceFenced ? 'external' : 'set'
-
 async function libraryOptions(options: Options, context: MirrorContext, isBack: boolean) {
   return {
+    ...options,
     topics: options.topic,
-    fence: fenceOf(options),
-    allowsSplitGroups: options.allowSplitGroups,
-    breaksLock: options.breakLock,
-    skipSchemas: options.skipSchemas,
     schemas: options.cancel ? undefined : await connectSchemas(options, context, { isBack }),
     async confirm(changes: readonly string[]): Promise<boolean> {
-      for (const message of [
-        `Changes on the source, ${options.source}:`,
-        ...changes.map(each => `  ${each}`),
-      ])
-        context.onEvent({ kind: 'info', message })
+      context.onEvent({ kind: 'info', message: `Changes on the source, ${options.source}:` })
+      for (const each of changes) context.onEvent({ kind: 'info', message: `  ${each}` })
       // Unlike other prompts, this one does not assume a script's consent.
       return options.yes === true || (process.stdin.isTTY && confirm('Change the source?'))
     },
   }
 }
 
-async function cancel(options: Options, isBack: boolean): Promise<void> {
-  const cancelled = await withMirror(options, async context =>
-    (isBack ? cancelBack : cancelPromotion)(
-      context,
-      await libraryOptions(options, context, isBack),
-    ),
-  )
+function printCancelled(options: Options, cancelled: readonly string[], isBack: boolean): void {
   const [noun, side] = isBack ? ['return', 'target'] : ['promotion', 'source']
   if (options.json === true) return printJson({ cancelled })
   if (cancelled.length === 0) return printLine(`No ${noun} is unfinished.`)
-  const topics = formatCount(cancelled.length, 'topic')
   const next = !isBack && options.sourceFenced ? '' : ` Applications can use the ${side} again.`
-  printLine(`Cancelled the ${noun} of ${topics}.${next}`)
+  printLine(`Cancelled the ${noun} of ${formatCount(cancelled.length, 'topic')}.${next}`)
 }
 
 async function moveTopics(options: Options, { isBack }: { isBack: boolean }): Promise<void> {
-  if (options.cancel === true) return cancel(options, isBack)
-  const moved = await withMirror(options, async context =>
-    (isBack ? back : promote)(context, await libraryOptions(options, context, isBack)),
+  const [move, cancel] = isBack ? [back, cancelBack] : [promote, cancelPromotion]
+  const result = await withMirror(options, async context =>
+    (options.cancel ? cancel : move)(context, await libraryOptions(options, context, isBack)),
   )
-  if (options.json === true) return printJson(moved)
+  if (Array.isArray(result)) return printCancelled(options, result, isBack)
+  if (options.json === true) return printJson(result)
   const servers = isBack ? options.source : options.bootstrapServer
   printLine(
-    `${isBack ? 'Returned' : 'Promoted'} ${formatCount(moved.topics.length, 'topic')}, and copied the offsets of ${formatCount(moved.groups.length, 'group')}. Start the applications on ${servers}.`,
+    `${isBack ? 'Returned' : 'Promoted'} ${formatCount(result.topics.length, 'topic')}, and copied the offsets of ${formatCount(result.groups.length, 'group')}. Start the applications on ${servers}.`,
   )
 }
 
@@ -103,8 +88,9 @@ const afterRecovery: Record<ConfirmedState, string> = {
 
 export async function recoverTopics(options: RecoverOptions) {
   const { state } = options
+  const sourceFenced = options.sourceFenced && state === 'promoted'
   const topics = await withMirror(options, context =>
-    recoverMirrors(context, { topics: options.topic, fence: fenceOf(options) }, state),
+    recoverMirrors(context, { topics: options.topic, sourceFenced, state }),
   )
   if (options.json === true) return printJson({ topics, state })
   printLine(`Confirmed ${formatCount(topics.length, 'topic')} as ${state}. ${afterRecovery[state]}`)

@@ -12,7 +12,7 @@ function unfinishedCommand({ state, step }: TopicStatus): string | null {
   if (state === 'preparing') return 'run'
   if (needsConfirmation({ state })) return null
   if (step === null && state !== 'frozen') return null
-  const command = state === 'frozen' || step === 'replaying' ? 'back' : 'promote'
+  const command = state === 'frozen' ? 'back' : 'promote'
   return step === 'cancelling' ? `${command} --cancel` : command
 }
 

@@ -11,7 +11,7 @@ import {
   selectMirrors,
   stillOnSource,
 } from './cutover.ts'
-import { fenceText, liftFence, setFence } from './fence.ts'
+import { describeFencing, liftFence, setFence } from './fence.ts'
 import { breakLockAdvice, copyGroupOffsets } from './group-offsets.ts'
 import { cutOver, type Procedure } from './procedure.ts'
 import { readSourceRules, requireReplayable, requireWriteAccess } from './replay-checks.ts'
@@ -29,9 +29,9 @@ const wayBack: Procedure = {
   states: ['promoted', 'frozen', 'returned'],
   finalState: 'returned',
   arrivedStates: ['mirroring', 'returned'],
-  checkSelection({ topics }, { breaksLock }) {
+  checkSelection({ topics }, { breakLock }) {
     const locked = namesOf(topics.filter(each => each.offsetsLock !== undefined))
-    if (locked.length === 0 || breaksLock) return
+    if (locked.length === 0 || breakLock) return
     throw new Refusal(
       `Another "trimaran mirror back" has locked the group offsets of ${listNames(locked)}. If it is still running, let it finish.`,
       breakLockAdvice,
@@ -68,20 +68,14 @@ const wayBack: Procedure = {
       // The source cannot reject a stale commit, so no other command may finish in the meantime.
       // The value is unique to this command, because the target accepts an equal change as a retry.
       await cutover.store(() => ({ offsetsLock: producer.producerId }))
-      await copyGroupOffsets(cutover, groups, cutover.source, bounds)
+      await copyGroupOffsets(cutover, 'source', { groups, bounds })
       await cutover.store(() => ({ offsetsLock: undefined }))
     }
     await requireSameEnds(cutover.source, bounds)
   },
   commit: cutover => cutover.store(() => ({ state: 'returned', step: undefined })),
   /** Makes the topics writable again, unless their replay has begun. */
-  async abandon(cutover) {
-    await unfreeze(cutover.filter(each => each.state === 'frozen' && each.step === undefined))
-    if (cutover.topics.some(each => each.step !== undefined))
-      cutover.warn(
-        'The return is unfinished, and the topics are read-only on the target. Run the command again to resume, or add --cancel to stay on the target.',
-      )
-  },
+  abandon: cutover => unfreeze(cutover.filter(each => each.state === 'frozen' && !each.step)),
   repairFence: current =>
     setFence(current.filter(each => each.state === 'promoted' || each.step === 'cancelling')),
 }
@@ -91,16 +85,13 @@ export const back = (context: MirrorContext, options: CutoverOptions) =>
 
 /** Replayed records stay on the source, and a later `back` continues after them. */
 export async function cancelBack(context: MirrorContext, options: CutoverOptions) {
+  const { selected } = await selectMirrors(context, options, ['promoted', 'frozen'])
+  const cutover = selected.filter(each => each.state === 'frozen')
   // The topics must not stay read-only because the source is lost.
-  const skipsSource = options.fence === 'external'
-  const found = await selectMirrors(context, options, ['promoted', 'frozen'], { skipsSource })
-  const cutover = found.selected.filter(each => each.state === 'frozen')
-  const lifted = cutover.filter(each => !skipsSource && each.step && each.fence)
+  const lifted = cutover.filter(each => !options.sourceFenced && each.step && each.fence)
   const names = new Set(namesOf((await stillOnSource(lifted)).topics))
   if (names.size > 0) {
-    await requireConsent(options, [
-      `Reject writes again by setting ${fenceText} on: ${[...names].join(', ')}.`,
-    ])
+    await requireConsent(options, [describeFencing([...names])])
     await cutover.store(() => ({ step: 'cancelling' }))
     await setFence(cutover.filter(each => names.has(each.name)))
   }

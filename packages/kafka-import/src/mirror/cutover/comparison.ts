@@ -70,7 +70,7 @@ export async function requireSameLogs(cutover: Cutover, drained: BoundsByName): 
   const copies = await requireSameEnds(cutover.target, drained)
   // Retention continues on the source, so the target's start must be between two of its starts.
   const current = await requireSameEnds(cutover.source, drained)
-  await cutover.verify('Comparing partitions', current, async ([name, bounds]) => {
+  const reasons = await cutover.flatMap('Comparing partitions', current, async ([name, bounds]) => {
     const { start } = copies.get(name)!
     if (start < drained.get(name)!.start || start > bounds.start)
       return `${name} starts at offset ${bounds.start} on the source, but at ${start} on the target.`
@@ -88,4 +88,5 @@ export async function requireSameLogs(cutover: Cutover, drained: BoundsByName): 
     if (different === undefined) return []
     return `${name} differs between the clusters at offset ${different.offset}. Cancel the promotion, delete the topic on the target, and copy it again.`
   })
+  refuseIfAny(reasons)
 }

@@ -21,11 +21,11 @@ export interface CutoverOptions extends SchemaAccess {
   /** Requests consent to the described changes on the source. */
   readonly confirm: (changes: readonly string[]) => Promise<boolean>
   /** Accepts groups that also have offsets for topics that stay on the other cluster. */
-  readonly allowsSplitGroups?: boolean | undefined
-  /** With `external`, the user has blocked writes, so the command does not set the fence. */
-  readonly fence?: 'set' | 'external'
-  /** The user confirms that the `back` command that locked the group offsets has exited. */
-  readonly breaksLock?: boolean | undefined
+  readonly allowSplitGroups?: boolean | undefined
+  /** The user has blocked writes, so the command does not set the fence. */
+  readonly sourceFenced?: boolean | undefined
+  /** The user confirms that no offset commit of an earlier `back` can reach the source. */
+  readonly breakLock?: boolean | undefined
 }
 
 const nextSteps: Partial<Record<MirrorState, string>> = {
@@ -41,8 +41,8 @@ const nextSteps: Partial<Record<MirrorState, string>> = {
 /** Refuses if a pattern matches no topic in one of the states. */
 export function matchMirrors(
   all: readonly CutoverTopic[],
-  topics: readonly string[],
   states: readonly MirrorState[],
+  topics: readonly string[] = [],
 ): CutoverTopic[] {
   const patterns = topics.length === 0 ? ['*'] : topics
   const selected = all.filter(
@@ -58,17 +58,16 @@ export function matchMirrors(
   return selected
 }
 
-/** Returns the topics of this source, or of any if it is skipped, and those that are selected. */
+/** Returns the topics of this source, or with `sourceFenced` of any, and the selected ones. */
 export async function selectMirrors(
   context: MirrorContext,
-  { topics = [] }: Pick<CutoverOptions, 'topics'>,
+  { topics, sourceFenced: skipsSource }: Partial<CutoverOptions>,
   states: readonly MirrorState[],
-  { skipsSource = false } = {},
 ): Promise<{ all: CutoverTopic[]; selected: Cutover }> {
   const mirrors = await describeMirrors(context.target)
   const id = skipsSource ? null : ((await context.source.metadata([])).clusterId ?? '')
   const all = mirrors.filter(each => skipsSource || each.sourceClusterId === id).map(withDetails)
-  return { all, selected: new Cutover(context, matchMirrors(all, topics, states)) }
+  return { all, selected: new Cutover(context, matchMirrors(all, states, topics)) }
 }
 
 /** Leaves out the topics that were deleted or recreated, which must not block a cancellation. */
@@ -122,11 +121,6 @@ export class Cutover {
       results.push(...(await Promise.all(chunk.map(map))))
     }
     return results.flat() as R[]
-  }
-
-  /** Refuses with the problems of all items. */
-  async verify<T>(step: string, items: Iterable<T>, find: (item: T) => Promise<string | string[]>) {
-    refuseIfAny(await this.flatMap<T, string>(step, items, find))
   }
 
   /** Changes all topics atomically. Details that `change` omits are kept. */

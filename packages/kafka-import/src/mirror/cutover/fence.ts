@@ -21,9 +21,10 @@ type Changes = ReadonlyMap<string, readonly ConfigChange[]>
 const overrideOf = (config: ConfigValue | undefined): string | null =>
   config?.isOverride === true ? config.value : null
 
-export const fenceText = Object.entries(fenceConfigs)
-  .map(entry => entry.join('='))
-  .join(' and ')
+export function describeFencing(topics: readonly string[]): string {
+  const configs = Object.entries(fenceConfigs).map(entry => entry.join('='))
+  return `Reject writes by setting ${configs.join(' and ')} on: ${topics.join(', ')}.`
+}
 
 /** Waits until all brokers report the same overrides, because any of them may be behind. */
 export function agreedConfigs(

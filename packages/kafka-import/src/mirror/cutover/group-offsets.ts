@@ -7,9 +7,9 @@ import { fetchShareOffsets } from '@trimaran/admin/share-offsets'
 import { hasAllCoordinators } from '@trimaran/admin/transactions'
 import { type AssignedPartition, type KafkaConnection, RetriableError } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
+import { sleepFor } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { type BoundsByName, type ClusterLogs, offsetsTopic } from '../cluster-logs.ts'
-import { pause } from '../context.ts'
 import { Refusal } from '../refusal.ts'
 import {
   byNameVersions,
@@ -17,6 +17,7 @@ import {
   failureMessage,
   fetchGroupOffsets,
   mayDescribeCluster,
+  type Side,
 } from '../requests.ts'
 import { commitMirrorOffsets } from '../target-state.ts'
 import type { Cutover } from './cutover.ts'
@@ -35,6 +36,11 @@ export interface Group {
   /** Only those of the selected topics. */
   readonly offsets: readonly GroupOffset[]
   readonly otherTopics: readonly string[]
+}
+
+export interface Snapshot {
+  readonly bounds: BoundsByName
+  readonly groups: readonly Group[]
 }
 
 /** ListGroups silently omits unauthorized groups, and those without a coordinator. */
@@ -80,7 +86,7 @@ async function awaitPendingCommits(cutover: Cutover, logs: ClusterLogs, partitio
     cutover.progress('Waiting for pending offset commits')
     deadlineMs ??=
       commitWaitMs((await listAllGroups(logs)).length * partitionCount) + clock.monotonicMs()
-    await pause(cutover.context, commitPollMs)
+    await sleepFor(clock, commitPollMs)
   }
 }
 
@@ -170,12 +176,7 @@ function commitToSource({ client }: ClusterLogs, group: Group): Promise<void> {
 }
 
 /** Share groups must be drained. `bounds` are the same on both clusters. */
-export async function copyGroupOffsets(
-  cutover: Cutover,
-  groups: readonly Group[],
-  to: ClusterLogs,
-  bounds: BoundsByName,
-): Promise<void> {
+export async function copyGroupOffsets(cutover: Cutover, to: Side, { groups, bounds }: Snapshot) {
   const topics = new Map(cutover.topics.map(each => [each.name, each]))
   await cutover.flatMap('Copying group offsets', groups, async group => {
     const { groupId, isShare } = group
@@ -193,11 +194,11 @@ export async function copyGroupOffsets(
       ...topics.get(each.name)!,
       ...each,
     }))
-    if (to.side === 'target')
-      await commitMirrorOffsets(to.client, groupId, own, { isShareGroup: isShare })
+    if (to === 'target')
+      await commitMirrorOffsets(cutover.target.client, groupId, own, { isShareGroup: isShare })
     else {
       await cutover.requireOwnership(own)
-      await commitToSource(to, { ...group, offsets })
+      await commitToSource(cutover.source, { ...group, offsets })
     }
     return []
   })

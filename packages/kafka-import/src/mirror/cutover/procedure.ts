@@ -6,7 +6,8 @@ import type { Side } from '../requests.ts'
 import { requireSchemaAccess } from '../schemas.ts'
 import { requireConfirmed } from '../target-state.ts'
 import { Cutover, type CutoverOptions, selectMirrors, takenOver } from './cutover.ts'
-import { requireQuiescence, requireUnchanged, type Snapshot } from './quiescence.ts'
+import type { Snapshot } from './group-offsets.ts'
+import { requireQuiescence, requireUnchanged } from './quiescence.ts'
 
 export interface Procedure {
   readonly from: Side
@@ -23,7 +24,7 @@ export interface Procedure {
   transfer(cutover: Cutover, snapshot: Snapshot, options: CutoverOptions): Promise<void>
   commit(cutover: Cutover, snapshot: Snapshot): Promise<void>
   /** Runs after a failure, if the command still owns the topics. */
-  abandon(cutover: Cutover): Promise<void> | void
+  abandon?(cutover: Cutover): Promise<void>
   /** After a takeover, this command's config change may have overwritten that of the other one. */
   repairFence(current: Cutover): Promise<void>
 }
@@ -33,7 +34,7 @@ export interface Procedure {
  * this command copied.
  */
 export async function cutOver(context: MirrorContext, options: CutoverOptions, steps: Procedure) {
-  const { all, selected } = await selectMirrors(context, options, steps.states)
+  const { all, selected } = await selectMirrors(context, { topics: options.topics }, steps.states)
   requireConfirmed(all)
   requireSchemaAccess(options, all)
   const cutover = selected.filter(each => each.state !== steps.finalState)
@@ -44,7 +45,7 @@ export async function cutOver(context: MirrorContext, options: CutoverOptions, s
     return result
   }
   const arrived = new Set(namesOf(all.filter(each => steps.arrivedStates.includes(each.state))))
-  const mayLeave = (topic: string) => options.allowsSplitGroups === true || arrived.has(topic)
+  const mayLeave = (topic: string) => options.allowSplitGroups === true || arrived.has(topic)
   const direction = { from: cutover[steps.from], to: cutover[steps.to], mayLeave }
   try {
     // Most refusals occur in this first pass, while the source is untouched.
@@ -53,13 +54,17 @@ export async function cutOver(context: MirrorContext, options: CutoverOptions, s
     await steps.blockWrites(cutover, first, options)
     const snapshot = await requireQuiescence(cutover, direction)
     await steps.transfer(cutover, snapshot, options)
-    await requireUnchanged(cutover, direction, snapshot)
+    await requireUnchanged(cutover, direction.from, snapshot)
     await steps.commit(cutover, snapshot)
     return { ...result, groups: snapshot.groups.map(each => each.groupId) }
   } catch (error) {
     const current = await cutover.findTakeover()
     if (current === null) {
-      await steps.abandon(cutover)
+      await steps.abandon?.(cutover)
+      if (cutover.topics.some(each => each.step !== undefined))
+        cutover.warn(
+          `The cutover is unfinished, and the ${steps.from} still rejects writes. Run the command again to resume, or add --cancel to stay on the ${steps.from}.`,
+        )
       throw error
     }
     if (cutover.hasAlteredConfigs) await steps.repairFence(new Cutover(context, current))

@@ -19,7 +19,7 @@ import { type CutoverTopic, fenceConfigs, isFence } from './details.ts'
 import {
   agreedConfigs,
   applyChanges,
-  fenceText,
+  describeFencing,
   fencing,
   findUnapplied,
   liftFence,
@@ -45,23 +45,20 @@ async function fenceSource(cutover: Cutover, options: CutoverOptions): Promise<v
     const isFenced = isFence(configs['max.message.bytes']?.value)
     // Recording the current values again would make the fence its own undo.
     if (topic.fence !== undefined && (isFenced || topic.step !== undefined)) return topic
-    if (options.fence === 'external') return { ...topic, fence: undefined }
+    if (options.sourceFenced) return { ...topic, fence: undefined }
     if (isFenced) problems.push(`The source topic "${topic.name}" already has a fence.`)
     for (const key of Object.keys(fenceConfigs))
       if (!(key in configs))
         problems.push(`The source topic "${topic.name}" does not report ${key}.`)
     return { ...topic, fence: configs }
   })
-  const changes = fencing(options.fence === 'external' ? [] : planned)
+  const changes = fencing(options.sourceFenced ? [] : planned)
   problems.push(...(await requestChanges(cutover.source, changes, { validateOnly: true })))
   refuseIfAny(
     problems,
     'Cannot fence the source. If you block its producers yourself, add --source-fenced.',
   )
-  if (changes.size > 0)
-    await requireConsent(options, [
-      `Reject writes by setting ${fenceText} on: ${namesOf(planned).join(', ')}.`,
-    ])
+  if (changes.size > 0) await requireConsent(options, [describeFencing(namesOf(planned))])
   cutover.progress('Fencing the source')
   const undo = new Map(planned.map(({ name, fence }) => [name, fence]))
   const schemas = options.schemas && { copiesSchemas: true }
@@ -102,10 +99,10 @@ const promotion: Procedure = {
   async transfer(cutover, { bounds, groups }, options) {
     await catchUp(cutover, bounds, { pads: true })
     await requireSameLogs(cutover, bounds)
-    await copyGroupOffsets(cutover, groups, cutover.target, bounds)
+    await copyGroupOffsets(cutover, 'target', { groups, bounds })
     cutover.progress('Copying schemas')
     await options.schemas?.copy()
-    if (options.fence === 'external') return
+    if (options.sourceFenced) return
     const unfenced = await findUnapplied(cutover.source, fencing(cutover.topics))
     const reasons = unfenced.map(name => `The fence on "${name}" was removed.`)
     refuseIfAny(reasons, "Pause any tool that manages the source's topic configs.")
@@ -115,12 +112,6 @@ const promotion: Procedure = {
     const ends = endsByTopic(bounds.values())
     const promoted = { state: 'promoted', step: undefined } as const
     return cutover.store(({ name }) => ({ ...promoted, ends: ends.get(name) }))
-  },
-  abandon(cutover) {
-    if (cutover.topics.some(each => each.step !== undefined))
-      cutover.warn(
-        'The promotion is unfinished, and the source stays fenced. Run the command again to resume, or add --cancel to stay on the source.',
-      )
   },
   repairFence: current => liftFence(current.filter(isWritableOnSource)),
 }
@@ -133,8 +124,7 @@ export async function promote(context: MirrorContext, options: CutoverOptions) {
 
 /** The user may delete the topics next, so this prints what only they have recorded. */
 async function cancelWithoutSource(context: MirrorContext, options: Partial<CutoverOptions>) {
-  const states = ['mirroring', 'unconfirmed'] as const
-  const { selected } = await selectMirrors(context, options, states, { skipsSource: true })
+  const { selected } = await selectMirrors(context, options, ['mirroring', 'unconfirmed'])
   const cutover = selected.filter(each => each.step)
   for (const [name, changes] of lifting(cutover.topics)) {
     const steps = changes.map(([key, value]) =>
@@ -150,7 +140,7 @@ async function cancelWithoutSource(context: MirrorContext, options: Partial<Cuto
 
 /** Lifts the fence of unfinished promotions, and returns their topics, which remain mirrors. */
 export async function cancelPromotion(context: MirrorContext, options: Partial<CutoverOptions>) {
-  if (options.fence === 'external') return cancelWithoutSource(context, options)
+  if (options.sourceFenced) return cancelWithoutSource(context, options)
   const { selected } = await selectMirrors(context, options, ['mirroring'])
   const cutover = selected.filter(each => each.step)
   // The new revision keeps a running promotion from completing without its fence.

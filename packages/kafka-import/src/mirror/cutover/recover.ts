@@ -1,6 +1,6 @@
 /**
  * Restores the states of mirrors after `quorum recover`. A cutover without later records leaves no
- * trace in the logs, so the user supplies the state, and this refuses if the clusters contradict it.
+ * trace in the logs, so the user supplies the state, and this refuses if a cluster contradicts it.
  */
 import type { ClusterClient } from '@trimaran/client'
 import { needsConfirmation } from '@trimaran/metadata'
@@ -69,16 +69,13 @@ async function* findContradictions(cutover: Cutover, state: ConfirmedState) {
   })
 }
 
-export async function recoverMirrors(
-  context: MirrorContext,
-  options: Pick<CutoverOptions, 'topics' | 'fence'>,
-  state: ConfirmedState,
-) {
-  const skipsSource = options.fence === 'external' && state === 'promoted'
-  const states = [...candidates[state], state]
-  const { selected } = await selectMirrors(context, options, states, { skipsSource })
+type RecoverOptions = Partial<CutoverOptions> & { readonly state: ConfirmedState }
+
+export async function recoverMirrors(context: MirrorContext, options: RecoverOptions) {
+  const { state } = options
+  const { selected } = await selectMirrors(context, options, [...candidates[state], state])
   const cutover = await withEnds(selected.filter(needsConfirmation))
-  if (cutover.topics.length > 0 && !skipsSource && state !== 'frozen')
+  if (cutover.topics.length > 0 && !options.sourceFenced && state !== 'frozen')
     refuseIfAny(
       await Array.fromAsync(findContradictions(cutover, state)),
       'Select such topics with --topic, and pass another --state. To use them on the target regardless, block their producers on the source, and pass --state promoted --source-fenced.',
@@ -91,11 +88,8 @@ export async function recoverMirrors(
 }
 
 /** Gives up the way back, so that a quorum recovery has no return to lose. */
-export async function finishMirrors(
-  target: ClusterClient,
-  { topics = [], confirm }: CutoverOptions,
-) {
-  const selected = matchMirrors(await describeMirrors(target), topics, ['promoted', 'suspended'])
+export async function finishMirrors(target: ClusterClient, { topics, confirm }: CutoverOptions) {
+  const selected = matchMirrors(await describeMirrors(target), ['promoted', 'suspended'], topics)
   if (!(await confirm(namesOf(selected)))) throw new Refusal('Nothing was changed.')
   const changes = selected.map(each => ({ ...each, state: 'none' as const, details: '' }))
   return namesOf(await alterMirrors(target, changes))

@@ -1,9 +1,9 @@
 /** Finds out, without writing, whether the source will accept a replay. */
 import { describeMemberships } from '@trimaran/admin/group-members'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { apis, type BatchRules, checkBatches, compressions, errorCodes } from '@trimaran/protocol'
+import { type BatchRules, checkBatches, compressions, errorCodes } from '@trimaran/protocol'
 import { Refusal, refuseIfAny } from '../refusal.ts'
-import { isDenied } from '../requests.ts'
+import { isDenied, listTopics } from '../requests.ts'
 import type { Cutover } from './cutover.ts'
 import { fenceConfigs, isFence } from './details.ts'
 import { agreedConfigs, lifting, requestChanges, type TopicConfigs } from './fence.ts'
@@ -66,17 +66,12 @@ export async function requireWriteAccess(
   groups: readonly Group[],
 ): Promise<void> {
   const { source } = cutover
-  const { topics } = await source.client.request(apis.metadata, {
-    topics: cutover.topics.map(({ name }) => ({ name })),
-    allowAutoTopicCreation: false,
-    includeTopicAuthorizedOperations: true,
+  const { topics } = await listTopics(source.client, { withPermissions: true })
+  const deniedTopics = cutover.topics.flatMap(({ name }) => {
+    const operations = topics.get(name)?.topicAuthorizedOperations ?? 0
+    if (!isDenied(operations, 'write') && !isDenied(operations, 'read')) return []
+    return `The replay requires READ and WRITE on the source topic "${name}".`
   })
-  const deniedTopics = topics
-    .filter(
-      ({ topicAuthorizedOperations: operations }) =>
-        isDenied(operations, 'write') || isDenied(operations, 'read'),
-    )
-    .map(({ name }) => `The replay requires READ and WRITE on the source topic "${name}".`)
   const deniedGroups = await cutover.flatMap('Checking permissions', groups, ({ groupId }) =>
     source.client.retry(async () => {
       const coordinator = await source.client.coordinator(groupId)

@@ -39,7 +39,7 @@ export interface Tail extends AssignedPartition {
 
 interface TailBatch extends AssignedPartition {
   readonly offset: number
-  readonly count: number
+  readonly recordCount: number
   readonly records: Uint8Array
 }
 
@@ -103,17 +103,12 @@ export async function* readTail(target: ClusterLogs, tail: Tail): AsyncGenerator
       throw new ClientError(
         `${name} is corrupt at offset ${offset} on the target. Run "trimaran verify".`,
       )
-    const {
-      baseOffset,
-      lastOffset,
-      recordCount: count,
-      isTransactional,
-    } = readBatchHeader(batch, 0)
+    const { baseOffset, lastOffset, recordCount, isTransactional } = readBatchHeader(batch, 0)
     if (isTransactional)
       throw gap(`the marker of the transaction at offset ${baseOffset} cannot be replayed`)
-    if (baseOffset !== offset || lastOffset !== offset + count - 1) break
-    yield { topic, partition, offset, count, records: toProduced(batch) }
-    offset += count
+    if (baseOffset !== offset || lastOffset !== offset + recordCount - 1) break
+    yield { topic, partition, offset, recordCount, records: toProduced(batch) }
+    offset += recordCount
   }
   if (offset !== tail.to)
     throw gap(`records from offset ${offset} on were removed, as by compaction`)
@@ -122,11 +117,8 @@ export async function* readTail(target: ClusterLogs, tail: Tail): AsyncGenerator
 function setProducer({ records, offset, partition }: TailBatch, topic: CutoverTopic): void {
   setInt64(records, headerPositions.producerId, topic.producer!.producerId)
   setInt16(records, headerPositions.producerEpoch, topic.producer!.producerEpoch)
-  setInt32(
-    records,
-    headerPositions.baseSequence,
-    sequenceAfter(0, offset - promotionEnd(topic, partition)),
-  )
+  const sequence = sequenceAfter(0, offset - promotionEnd(topic, partition))
+  setInt32(records, headerPositions.baseSequence, sequence)
   updateCrc(records, 0, records.length)
 }
 
@@ -195,7 +187,7 @@ async function replayTails(cutover: Cutover, tails: readonly Tail[]): Promise<vo
       setProducer(batch, topics.get(batch.topic)!)
       batches.push(batch)
       bytes += batch.records.length
-      remaining -= batch.count
+      remaining -= batch.recordCount
     }
     if (!(await produce(cutover.source, batches))) return
   }
