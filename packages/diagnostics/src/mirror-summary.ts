@@ -1,4 +1,4 @@
-/** Describes mirrored topics. A mirror state is information, and never a health problem. */
+/** Describes mirrored topics. The nodes themselves warn about states that need attention. */
 import { printableLines } from '@trimaran/common/printable'
 import { needsConfirmation } from '@trimaran/metadata/mirror'
 import type { HealthSnapshot, MirrorSnapshot } from './health-snapshot.ts'

@@ -55,6 +55,7 @@ import { openUnverifiedMarker } from './node/unverified-logs-marker.ts'
 import { OverrideMonitor } from './overrides/override-monitor.ts'
 import { createHashing } from '@trimaran/runtime/hashing'
 import type { Wait } from './readiness/unmet-conditions.ts'
+import { mirrorWarnings } from './recovery/mirror-warnings.ts'
 import { lockdownWarnings } from './recovery/recovery-lockdown.ts'
 import { PeerBrokerChannel } from '@trimaran/transport/rpc/broker-channel'
 import { type ClientResponse, relayTo } from '@trimaran/transport/rpc/client-request'
@@ -344,6 +345,7 @@ export class ClusterNode {
         ...this.#disks.warnings,
         ...this.#quorumProblems.warnings,
         ...lockdownWarnings(image, config.properties),
+        ...mirrorWarnings(image),
         ...(this.#overrides?.warnings() ?? []),
         ...(this.broker?.replicas.warnings() ?? []),
         ...(this.broker?.scrubber.warnings() ?? []),

@@ -101,7 +101,7 @@ test('a lost return leaves only the source writable', async () => {
   await mirror('recover --state promoted', '"left" is not fenced')
   await mirror('recover --state mirroring', 'is suspended')
   await mirror('recover --state returned', '"stayed" is fenced')
-  await mirror('recover --state returned', 'leaving-0 has records on the target')
+  await mirror('recover --state returned -t leaving', 'leaving-0 has records on the target')
   await mirror('recover --state returned -t left')
   await mirror('recover --state frozen -t leaving')
   await mirror('recover --state promoted')
@@ -124,8 +124,11 @@ test('a migration can be finished without its source, before or after a recovery
 
   expect(recovery.stdout).toContain('trimaran mirror finish')
   expect([await produce('early'), await produce('late')]).toEqual([0, 4])
+  expect((await run(target, 'why')).stdout).toContain('has a warning')
   expect((await run(target, 'mirror finish --yes')).code).toBe(0)
   expect([await produce('late'), await produce('unpromoted')]).toEqual([0, 4])
+  await mirror('recover --state mirroring')
+  await expect.poll(async () => (await run(target, 'why')).stdout).not.toContain('has a warning')
 }, 60_000)
 
 test('a checkpoint whose records were never appended does not confirm a promotion', async () => {

@@ -75,9 +75,7 @@ export async function finishTopics(options: ClientCommandOptions & Pick<Options,
   printLine(`Finished the migration of ${formatCount(topics.length, 'topic')}.`)
 }
 
-interface RecoverOptions extends MirrorCommandOptions, Pick<Options, 'topic' | 'sourceFenced'> {
-  readonly state: ConfirmedState
-}
+type RecoverOptions = MirrorCommandOptions & Pick<Options, 'topic' | 'sourceFenced'>
 
 const afterRecovery: Record<ConfirmedState, string> = {
   mirroring: 'Restart trimaran mirror run.',
@@ -86,7 +84,7 @@ const afterRecovery: Record<ConfirmedState, string> = {
   returned: 'Applications stay on the source.',
 }
 
-export async function recoverTopics(options: RecoverOptions) {
+export async function recoverTopics(options: RecoverOptions & { readonly state: ConfirmedState }) {
   const { state } = options
   const sourceFenced = options.sourceFenced && state === 'promoted'
   const topics = await withMirror(options, context =>

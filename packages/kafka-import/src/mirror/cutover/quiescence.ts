@@ -27,24 +27,24 @@ async function findUndrained(from: ClusterLogs, { offsets }: Group, bounds: Boun
   return null
 }
 
-async function* checkGroup({ from, to, mayLeave }: Direction, group: Group, bounds: BoundsByName) {
+async function checkGroup({ from, to, mayLeave }: Direction, group: Group, bounds: BoundsByName) {
   const { groupId, isShare } = group
-  const subject = `The ${isShare ? 'share group' : 'group'} "${groupId}"`
-  if (group.hasMembers) yield `${subject} has members on the ${from.side}. Stop them.`
-  const left = group.otherTopics.filter(topic => !mayLeave(topic))
-  if (left.length > 0)
-    yield `${subject} also reads ${left.join(', ')}. Move these topics too, or add --allow-split-groups.`
+  const left = group.otherTopics.filter(topic => !mayLeave(topic)).join(', ')
+  const undrained = isShare && (await findUndrained(from, group, bounds))
   const existing = await describeGroup(to.client, groupId)
-  if (existing !== null && existing.members.length > 0)
-    yield `${subject} has members on the ${to.side}. Stop them.`
-  if (existing !== null && (existing.type === 'share') !== isShare)
-    yield `${subject} has the type ${existing.type} on the ${to.side}. Delete it there.`
-  if (!isShare) return
-  const undrained = await findUndrained(from, group, bounds)
-  if (undrained !== null)
-    yield `${subject} has unacknowledged records in ${undrained}. Stop the producers and let it finish, or delete it.`
-  if ((await to.client.coordinator(groupId)).versionOf(apis.alterShareGroupOffsets) === null)
-    yield `${subject} cannot move, because the ${to.side} does not support share groups. Delete it.`
+  const hasOtherType = existing !== null && (existing.type === 'share') !== isShare
+  const isUnsupported =
+    isShare &&
+    (await to.client.coordinator(groupId)).versionOf(apis.alterShareGroupOffsets) === null
+  return [
+    undrained &&
+      `has unacknowledged records in ${undrained}. Stop the producers and let it finish, or delete it.`,
+    group.hasMembers && `has members on the ${from.side}. Stop them.`,
+    left && `also reads ${left}. Move these topics too, or add --allow-split-groups.`,
+    existing?.members.length && `has members on the ${to.side}. Stop them.`,
+    hasOtherType && `has the type ${existing.type} on the ${to.side}. Delete it there.`,
+    isUnsupported && `is a share group, which the ${to.side} does not support. Delete it.`,
+  ].flatMap(problem => (problem ? `The group "${groupId}" ${problem}` : []))
 }
 
 export async function requireQuiescence(cutover: Cutover, direction: Direction): Promise<Snapshot> {
@@ -56,7 +56,7 @@ export async function requireQuiescence(cutover: Cutover, direction: Direction):
   )
   refuseIfAny(open, 'Stop the producers, and wait until their transactions end or time out.')
   const groups = await findGroups(cutover, from)
-  const check = (group: Group) => Array.fromAsync(checkGroup(direction, group, bounds))
+  const check = (group: Group) => checkGroup(direction, group, bounds)
   refuseIfAny(await cutover.flatMap('Checking groups', groups, check))
   return { bounds, groups }
 }

@@ -36,31 +36,27 @@ async function withEnds(cutover: Cutover): Promise<Cutover> {
   return new Cutover(cutover.context, completed)
 }
 
-async function* findContradictions(cutover: Cutover, state: ConfirmedState) {
+async function findContradictions(cutover: Cutover, state: ConfirmedState): Promise<string[]> {
   const { source, target } = cutover
   const topics = new Map(cutover.topics.map(each => [each.name, each]))
   const copies = byPartition(await awaitMirrors(target.client, cutover.topics))
-  if (state === 'mirroring') {
-    for (const [name, { topic, partition, logEndOffset }] of copies) {
+  if (state === 'mirroring')
+    return [...copies].flatMap(([name, { topic, partition, logEndOffset }]) => {
       const end = promotionEnd(topics.get(topic)!, partition)
-      if (logEndOffset > end)
-        yield `${name} has records from offset ${end} on that no checkpoint covers. Only if it was never promoted, delete the topic and copy it again.`
-    }
-    return
-  }
-  for (const [name, configs] of await agreedConfigs(source)) {
-    const isFenced = isFence(configs['max.message.bytes']?.value)
-    if (isFenced !== (state === 'promoted'))
-      yield `The source topic "${name}" is ${isFenced ? 'fenced' : 'not fenced'}.`
-  }
+      if (logEndOffset <= end) return []
+      return `${name} has records from offset ${end} on that no checkpoint covers. Only if it was never promoted, delete the topic and copy it again.`
+    })
+  const needsFence = state === 'promoted'
+  const wrongFences = [...(await agreedConfigs(source))]
+    .filter(([, configs]) => isFence(configs['max.message.bytes']?.value) !== needsFence)
+    .map(([name]) => `The source topic "${name}" is ${needsFence ? 'not fenced' : 'fenced'}.`)
+  if (wrongFences.length > 0) return wrongFences
   const originals = await source.bounds()
-  if (state === 'returned') {
-    for (const [name, { logEndOffset }] of copies)
-      if (logEndOffset > (originals.get(name)?.end ?? 0))
-        yield `${name} has records on the target that were not replayed.`
-    return
-  }
-  yield* await cutover.flatMap('Checking the source', originals, async ([name, each]) => {
+  if (state === 'returned')
+    return [...copies]
+      .filter(([name, each]) => each.logEndOffset > (originals.get(name)?.end ?? 0))
+      .map(([name]) => `${name} has records on the target that were not replayed.`)
+  return cutover.flatMap('Checking the source', originals, async ([name, each]) => {
     const topic = topics.get(each.topic)!
     // A checkpoint is stored before its records, so it does not prove that they were appended.
     const isBehind = (copies.get(name)?.logEndOffset ?? 0) < promotionEnd(topic, each.partition)
@@ -77,7 +73,7 @@ export async function recoverMirrors(context: MirrorContext, options: RecoverOpt
   const cutover = await withEnds(selected.filter(needsConfirmation))
   if (cutover.topics.length > 0 && !options.sourceFenced && state !== 'frozen')
     refuseIfAny(
-      await Array.fromAsync(findContradictions(cutover, state)),
+      await findContradictions(cutover, state),
       'Select such topics with --topic, and pass another --state. To use them on the target regardless, block their producers on the source, and pass --state promoted --source-fenced.',
     )
   // An unfinished return may have lifted the fence, which its cancellation must then set again.
