@@ -5,4 +5,6 @@ const warning =
   'Mirrored topics are read-only after a quorum recovery. Run "trimaran mirror recover", or "trimaran mirror finish" if they were promoted and the source is retired.'
 
 export const mirrorWarnings = ({ topicsById }: Image): string[] =>
-  topicsById.values().some(({ mirror }) => mirror && needsConfirmation(mirror)) ? [warning] : []
+  [...topicsById.values()].some(({ mirror }) => mirror && needsConfirmation(mirror))
+    ? [warning]
+    : []
