@@ -1,5 +1,5 @@
 import type { ClusterClient } from '@trimaran/client'
-import { type Clock, sleepFor } from '@trimaran/common'
+import type { Clock } from '@trimaran/common'
 
 /** A sentence for the user. `progress` supersedes the previous event of that kind. */
 export interface MirrorEvent {
@@ -15,5 +15,3 @@ export interface MirrorContext {
   readonly signal: AbortSignal
   readonly onEvent: (event: MirrorEvent) => void
 }
-
-export const pause = ({ clock }: MirrorContext, delayMs: number) => sleepFor(clock, delayMs)
