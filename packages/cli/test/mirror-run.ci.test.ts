@@ -55,7 +55,7 @@ test('commands in the wrong order name the next step, and omit no topic silently
   }
   for (const name of ['shop.a', 'other']) await from.createTopic({ name, partitions: 1 })
   const run = 'run -t shop.* --until-caught-up'
-  await expectOutput('promote', 1, /no mirror.*--source.*mirror run/)
+  await expectOutput('promote', 1, /no mirror.*cluster addresses.*mirror run/)
   await expectOutput(`${run} --accept-gap typo`, 2, /matches no mirrored partition/)
   await expectOutput('status', 0, /has no mirrors/)
   await expectOutput(run, 0, /caught up/)
