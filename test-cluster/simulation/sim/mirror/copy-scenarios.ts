@@ -105,7 +105,11 @@ export async function writeBeforeMirror(migration: Migration): Promise<void> {
   await migration.pause(settleMs)
   const exit = await startRun(migration, { untilCaughtUp: true }).exited
   if (exit.kind === 'succeeded') return finish(migration, 'promote')
-  if (!migration.env.counts['targetRecords']) violated('X7', `run refuses: ${exit.message}`)
+  // The state change can fail a write after its append, so acknowledgements do not show them all.
+  let hasRecords = false
+  for (const topic of topics.filter(each => target.stateOf(each) !== 'mirroring'))
+    for (const name of target.partitionsOf(topic)) hasRecords ||= (await target.endOffset(name)) > 0
+  if (!hasRecords) violated('X7', `run refuses: ${exit.message}`)
   for (const name of topics.flatMap(topic => target.partitionsOf(topic)))
     migration.history(name).checkComplete('target', await target.dump(name), 'target')
 }
