@@ -1,4 +1,4 @@
-import { globSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ClusterClient } from '@trimaran/client'
 import { zeroUuid } from '@trimaran/common'
@@ -348,6 +348,12 @@ test('huge gaps, large batches and the log start survive failovers and restarts'
   const awaitHealthy = () =>
     expect.poll(async () => (await run('why --check')).code, polling).toBe(0)
   await awaitHealthy()
+  // A new log start offset is checkpointed after a delay, and until then only replicas preserve it.
+  const checkpointed = () =>
+    globSync('**/log-start-offset-checkpoint', { cwd: directory }).filter(path =>
+      readFileSync(join(directory, path), 'utf8').includes(`sparse 0 ${logStartOffset}`),
+    )
+  await expect.poll(checkpointed, polling).toHaveLength(3)
   for (const id of cluster.nodeIds) await cluster.kill(id)
   await Promise.all(cluster.nodeIds.map(id => cluster.restart(id)))
   await awaitHealthy()
