@@ -118,6 +118,14 @@ groups:
           severity: critical
         annotations:
           summary: A share group cannot write to its dead-letter queue.
+      - alert: TrimaranDeadLettersDropped
+        expr: >-
+          sum by (job, namespace)
+          (increase(kafka_server_sharegroupmetrics_deadletterqueuedroppedrecords_total[15m])) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: A dead-letter queue is misconfigured. The broker log has the dropped offsets.
       - alert: TrimaranTransactionHanging
         expr: max by (job, namespace) (trimaran_health_condition{rule="hanging"}) == 1
         for: 5m

@@ -232,14 +232,16 @@ export class CliCluster extends ProcessCluster {
   }
 
   /**
-   * Stops the nodes, checks that they stop cleanly and have logged no errors, and removes their
-   * data.
+   * Stops the nodes, checks that they stop cleanly and have logged no unexpected errors, and
+   * removes their data.
    */
-  async down(): Promise<void> {
+  async down({ expectedErrors }: { expectedErrors?: RegExp } = {}): Promise<void> {
     try {
       const { killed } = JSON.parse(await this.command('down', '--json')) as { killed: number[] }
       if (killed.length > 0) throw new Error(`nodes ${killed.join()} did not stop on SIGTERM`)
-      const complaints = this.complaints().slice(0, 5)
+      const complaints = this.complaints()
+        .filter(each => !expectedErrors?.test(each))
+        .slice(0, 5)
       if (complaints.length > 0) throw new Error(`nodes logged errors:\n${complaints.join('\n')}`)
     } finally {
       this.destroy()

@@ -177,13 +177,14 @@ export class Broker implements MetadataPublisher {
       metrics: this.metrics,
       replicas: this.#replicas,
       imageWaiters: this.#imageWaiters,
+      leaderLease: options.lease ?? permanentLease,
       producerIds: new ProducerIds({ controller, brokerId: nodeId, brokerEpoch }),
     }
     const propagation = new MetadataPropagation({ ...shared, controller, peers })
     const topicCreator = new TopicAutoCreator({ ...shared, controller, propagation })
     const forShares = { ...shared, peers, topicCreator, threads: ports.threads }
     this.shareState = new ShareState(forShares)
-    this.shares = new ShareLeader({ ...forShares, shareState: this.shareState })
+    this.shares = new ShareLeader({ ...forShares, controller, shareState: this.shareState })
     this.#groups = new Groups({ ...shared, persister: this.shareState.persister })
     const groups = this.#groups.coordinator
     this.transactions = new Transactions({ ...shared, groups, peers })
@@ -208,7 +209,6 @@ export class Broker implements MetadataPublisher {
       verification: this.transactions.verification,
       consumerSessions: new ConsumerSessions({ clock, random, slots: config.fetchSessionSlots }),
       controller,
-      leaderLease: options.lease ?? permanentLease,
       earlyBatches: new EarlyBatches(clock),
       recentlyFenced: this.#recentlyFenced,
       propagation,

@@ -12,6 +12,7 @@ import { cliMain, isolatedEnvironment, run, runOk, until } from '../../support/r
 
 const version = '4.4.0'
 const timeoutMs = 400_000
+const warningLevel = 40
 const eventually = { timeout: 120_000, interval: 1000 }
 
 /** Returns the address of a new single-node cluster. */
@@ -55,7 +56,7 @@ async function deadLettersOf(bootstrap: string): Promise<string[]> {
   const { stdout } = await runOk('java', [...args, bootstrap], { timeoutMs })
   return stdout
     .split('\n')
-    .filter(line => /^(dlq\.|config )/.test(line))
+    .filter(line => /^(dlq\.|config |misconfigured )/.test(line))
     .sort()
 }
 
@@ -64,7 +65,8 @@ describe.skipIf(!hasApacheKafka)('dead-letter queues', { timeout: 3 * timeoutMs 
   beforeAll(async () => {
     cluster = await CliCluster.up({ port: await allocatePorts() })
   }, timeoutMs)
-  afterAll(() => cluster?.down(), timeoutMs)
+  const expectedErrors = /"groupId":"(dlq\.|unprefixed).*archived without a dead-letter record/
+  afterAll(() => cluster?.down({ expectedErrors }), timeoutMs)
 
   test("Apache's share consumer gets the same records as on Kafka", async () => {
     const [actual, expected] = await Promise.all([
@@ -72,15 +74,20 @@ describe.skipIf(!hasApacheKafka)('dead-letter queues', { timeout: 3 * timeoutMs 
       startKafka().then(deadLettersOf),
     ])
     // Two groups fail four records in each of three partitions, and the new topic has two configs.
-    expect(expected).toHaveLength(26)
+    // Four more groups have a misconfigured queue.
+    expect(expected).toHaveLength(30)
+    expect(expected.filter(line => line.endsWith(' rejected=300'))).toHaveLength(4)
     expect(actual).toEqual(expected)
   })
 
-  test('why explains a stall, and the records survive the loss of their leader', async () => {
+  test('why reports a stall, and the records survive the loss of their leader', async () => {
     const { bootstrapServers, brokers } = cluster
     const trimaran = (line: string) => cluster.trimaran(...line.split(' '))
     await cluster.createTopic('mail', 1)
-    await cluster.createTopic('dlq.mail', 1)
+    await cluster.createTopic('dlq.mail', 1, {
+      'errors.deadletterqueue.group.enable': 'true',
+      'min.insync.replicas': '3',
+    })
     const set = '--set errors.deadletterqueue'
     await trimaran(
       `configs alter group senders --set share.auto.offset.reset=earliest ${set}.topic.name=dlq.mail ${set}.copy.record.enable=true`,
@@ -91,6 +98,9 @@ describe.skipIf(!hasApacheKafka)('dead-letter queues', { timeout: 3 * timeoutMs 
     const messages = [{ value: 'x'.repeat(9_000_000) }, { value: 'small' }]
     await producer.send({ topic: 'mail', messages, compression: kafkajs.CompressionTypes.GZIP })
     await producer.disconnect()
+    const leader = await cluster.leaderOf('mail', 0)
+    const follower = cluster.nodeIds.find(id => id !== leader)
+    await cluster.one('stop', follower)
     const consumer = new ShareConsumer({ bootstrapServers, groupId: 'senders', topics: ['mail'] })
     for (let left = messages.length; left > 0;) {
       const records = await consumer.poll()
@@ -108,9 +118,11 @@ describe.skipIf(!hasApacheKafka)('dead-letter queues', { timeout: 3 * timeoutMs 
           bootstrapServers,
         ])
       ).stdout
-    await expect.poll(why, eventually).toMatch(/share group senders .*group\.enable=true/)
-    await cluster.one('kill', await cluster.leaderOf('mail', 0))
-    await trimaran(`configs alter topic dlq.mail ${set}.group.enable=true`)
+    await expect.poll(why, eventually).toMatch(/mail.* cannot be written to a dead-letter queue/)
+    expect(cluster.complaints(warningLevel).join('\n')).toMatch(/senders.*NOT_ENOUGH_REPLICAS/)
+    await cluster.one('kill', leader)
+    await cluster.one('restart', follower)
+    await trimaran('configs alter topic dlq.mail --set min.insync.replicas=2')
     const read = async () =>
       (await run('kcat', ['-Ceq', '-b', bootstrapServers, '-t', 'dlq.mail', '-f', '%h %s\n']))
         .stdout

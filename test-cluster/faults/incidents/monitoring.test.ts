@@ -22,7 +22,9 @@ test('each rule has an alert, and each alert uses a series that a node exports',
   const series = metrics.match(/^\w\S+/gm)
   const known = new Set([...series, ...series.map(each => each.split('{')[0])])
   const expressions = read('deploy/prometheus/alerts.yml').match(/(?<=expr: ).*(\n {10}.*)*/g)
-  const selectors = expressions.flatMap(each => each.match(/trimaran_\w+(\{.*?\})?/g) ?? each)
+  const selectors = expressions.flatMap(
+    each => each.match(/(trimaran|kafka)_\w+(\{.*?\})?/g) ?? each,
+  )
   expect(selectors.filter(each => !known.has(each))).toEqual([])
   const withoutSelector = ruleNames.filter(
     rule => !selectors.includes(`trimaran_health_condition{rule="${rule}"}`),

@@ -32,7 +32,9 @@ test('a dead-letter record is copied from tiered storage', { timeout: 300_000 },
     (await runOk('kcat', ['-b', bootstrapServers, ...args])).stdout
   const prefix = 'errors.deadletterqueue'
   await cluster.createTopic('jobs', 1, tieredTopicConfigs(1024 * 1024))
+  await trimaran(`topics create dlq.jobs --config ${prefix}.group.enable=true`)
   for (const config of [
+    'share.record.lock.duration.ms=60000',
     'share.auto.offset.reset=earliest',
     `${prefix}.topic.name=dlq.jobs`,
     `${prefix}.copy.record.enable=true`,
@@ -41,14 +43,13 @@ test('a dead-letter record is copied from tiered storage', { timeout: 300_000 },
   await trimaran('produce jobs', 'poison\n')
   const consumer = new ShareConsumer({ bootstrapServers, groupId: 'workers', topics: ['jobs'] })
   const [record] = await consumer.poll(eventually.timeout)
-  consumer.acknowledge(record, 'reject')
-  expect(await consumer.close()).toEqual([])
 
-  // The queue is missing until the record has left the local disk.
+  // The record stays locked until it has left the local disk.
   await trimaran('produce jobs', `${'x'.repeat(600_000)}\n`.repeat(3))
   const client = new ClusterClient({ bootstrapServers })
   onTestFinished(() => client.close())
   await expect.poll(() => readOffsets(client, 'jobs', 'localStart'), eventually).not.toEqual([0])
-  await trimaran(`topics create dlq.jobs --config ${prefix}.group.enable=true`)
+  consumer.acknowledge(record, 'reject')
+  expect(await consumer.close()).toEqual([])
   await expect.poll(() => kcat('-Ceq', '-t', 'dlq.jobs'), eventually).toBe('poison\n')
 })

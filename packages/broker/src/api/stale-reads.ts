@@ -2,7 +2,10 @@
  * Prevents stale reads from a leader or coordinator that has not yet noticed that it was replaced.
  */
 import type { PartitionName } from '@trimaran/replication'
+import { forward } from '../forward.ts'
 import type { HandlerContext } from './context.ts'
+
+type LeaseContext = Pick<HandlerContext, 'leaderLease' | 'clock'>
 
 /** How long `confirmMetadata` waits. It exceeds the failover time of an unresponsive controller. */
 const confirmationTimeoutMs = 2_500
@@ -10,14 +13,33 @@ const confirmationTimeoutMs = 2_500
  * How long `tryRenewLeaderLease` waits: enough to catch up with the metadata after a process pause.
  */
 const renewalTimeoutMs = 500
+/** Long enough for a controller failover. */
+const describeTimeoutMs = 10_000
 
 /**
  * Confirms that the local metadata is current, for reads whose stale result would make a consumer
  * skip or repeat records. Resolves with true once the metadata includes every leader change that
  * preceded the call.
  */
-export const confirmMetadata = ({ leaderLease, clock }: HandlerContext): Promise<boolean> =>
+export const confirmMetadata = ({ leaderLease, clock }: LeaseContext): Promise<boolean> =>
   leaderLease.whenValid(confirmationTimeoutMs, clock.monotonicMs())
+
+/**
+ * Resolves with true once the image has everything that was committed before the call. Unlike
+ * `confirmMetadata`, it also requires a controller when the leader lease is disabled or waived.
+ */
+export async function catchUpMetadata(
+  context: LeaseContext & Pick<HandlerContext, 'controller' | 'image' | 'imageWaiters'>,
+): Promise<boolean> {
+  const { controller, image, imageWaiters } = context
+  // A deposed controller would report an old high watermark.
+  if (!(await confirmMetadata(context))) return false
+  const quorum = await forward(controller, 'describeQuorum', { isLocal: false }, describeTimeoutMs)
+  if (quorum.kind === 'failed') return false
+  const isCurrent = (): boolean => image().endOffset >= quorum.response.highWatermark
+  await imageWaiters.waitUntil(isCurrent)
+  return isCurrent()
+}
 
 /**
  * Waits briefly for a valid leader lease: a recent confirmation from the metadata quorum that this

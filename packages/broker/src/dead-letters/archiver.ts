@@ -1,10 +1,11 @@
 import { backoffMs, Timer } from '@trimaran/common'
-import { deadLetterSettingsOf } from '@trimaran/metadata'
+import { deadLetterSettingsOf, deadLetterTopicKey } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
+import { lengthOf } from '../share/range-length.ts'
 import { isArchiving, type Run } from '../share/runs.ts'
 import type { StateWriter } from '../share/state-writer.ts'
 import type { ShareWindow } from '../share/window.ts'
-import type { DeadLetterContext, DeadLetterStall, Problem } from './context.ts'
+import type { DeadLetterContext, DeadLetterStall } from './context.ts'
 import type { DeadLetterBatch, Source } from './dead-letter-batch.ts'
 import { configProblem } from './destination.ts'
 import type { DeadLetterSender } from './sender.ts'
@@ -28,7 +29,8 @@ export interface ArchiverOptions extends Source {
  * Moves the archiving records of one share partition to its dead-letter queue, during one
  * leadership. A record is written only after its archiving state is committed, and archived only
  * after that write is committed. A failover can therefore repeat a dead-letter record, but cannot
- * lose one, or deliver its source record again.
+ * lose one, or deliver its source record again. Only a configuration error archives a record
+ * without that write, as in Kafka, because waiting would stop the group indefinitely.
  */
 export class Archiver {
   readonly #context: DeadLetterContext
@@ -40,7 +42,7 @@ export class Archiver {
   readonly #warnedMs = new Map<string, number>()
   #progressMs = 0
   #failures = 0
-  #problem: Problem | null = null
+  #problem: string | null = null
 
   constructor(
     context: DeadLetterContext,
@@ -109,10 +111,8 @@ export class Archiver {
       this.#warnDiscarded('the group no longer has a dead-letter topic')
       return this.#finish(runs, Infinity)
     }
-    if (settings.topicName === this.#options.replica.topicName) {
-      // An ordinary source topic that was named by mistake must not discard the records.
-      const problem = configProblem(this.#context, settings.topicName)
-      if (problem !== null) return this.#fail(problem)
+    const isOwnQueue = settings.topicName === this.#options.replica.topicName
+    if (isOwnQueue && configProblem(this.#context, settings.topicName) === null) {
       // The queue already has these records, and writing them again would never end.
       this.#warn('a share group consumes its own dead-letter queue', { records: this.pendingCount })
       return this.#finish(runs, Infinity)
@@ -124,16 +124,30 @@ export class Archiver {
       this.#isRunning,
     )
     counters.writes.add()
-    if (typeof written === 'string') counters.failures.add()
+    if ('problem' in written) counters.failures.add()
     else this.#report(written)
     if (!this.#isRunning()) return
-    if (typeof written === 'string') return this.#fail(written)
+    if ('problem' in written)
+      return written.isPermanent ? this.#drop(runs, written.problem) : this.#fail(written.problem)
+    if (this.#failures >= failuresBeforeWarning)
+      this.#context.logEvent('info', 'dead-letter queue resumed', this.#logFields)
     this.#finish(runs, written.lastOffset)
   }
 
+  #drop(runs: readonly Run[], problem: string): void {
+    const records = runs.reduce((sum, run) => sum + lengthOf(run), 0)
+    this.#context.counters.droppedRecords.add(records)
+    this.#context.logEvent('error', 'records archived without a dead-letter record', {
+      ...this.#logFields,
+      offsets: runs.map(({ first, last }) => (first === last ? first : `${first}-${last}`)).join(),
+      records,
+      problem,
+      hint: `correct the dead-letter topic or the group's ${deadLetterTopicKey}, and read these offsets from the source topic before retention deletes them`,
+    })
+    this.#finish(runs, Infinity)
+  }
+
   #finish(runs: readonly Run[], lastOffset: number): void {
-    if (this.#failures >= failuresBeforeWarning)
-      this.#context.logEvent('info', 'dead-letter queue resumed', this.#logFields)
     this.#failures = 0
     this.#problem = null
     this.#options.window.finishArchiving(runs, lastOffset)
@@ -142,7 +156,7 @@ export class Archiver {
     this.#options.onArchived()
   }
 
-  #fail(problem: Problem): void {
+  #fail(problem: string): void {
     this.#problem = problem
     const delayMs = backoffMs(initialBackoffMs, this.#failures++, backoffMaxMs)
     this.#context.timers.arm(this.#retry, delayMs)

@@ -5,9 +5,9 @@ import type {
   SharePeerChannel,
 } from '@trimaran/coordinator'
 import type { Image } from '@trimaran/metadata'
-import type { ReplicaManager } from '@trimaran/replication'
-import type { TopicAutoCreator } from '../auto-create.ts'
+import type { ControllerChannel, LeaderLease, ReplicaManager } from '@trimaran/replication'
 import type { BrokerConfig } from '../config.ts'
+import type { ImageWaiters } from '../image-waiters.ts'
 import type { BrokerMetrics } from '../metrics.ts'
 import type { DeadLetterMetrics } from '../share/share-metrics.ts'
 
@@ -18,9 +18,11 @@ export interface DeadLetterServices {
   readonly clock: Clock
   readonly threads: Threads
   readonly image: () => Image
+  readonly imageWaiters: ImageWaiters
+  readonly controller: ControllerChannel
+  readonly leaderLease: LeaderLease
   readonly replicas: Pick<ReplicaManager, 'partition' | 'reads' | 'produces'>
   readonly peers: SharePeerChannel
-  readonly topicCreator: TopicAutoCreator
   readonly shareState: { archivingPartitions(): Iterable<SharePartitionKey> }
   readonly metrics: BrokerMetrics
   readonly logEvent: LogEvent
@@ -32,11 +34,16 @@ export interface DeadLetterContext extends DeadLetterServices {
   readonly resumeLocally: (request: ResumeDeadLettersRequest) => void
 }
 
-/**
- * Why an attempt failed. It names no topic or group, because it is shown to everyone who may
- * describe the source topic.
- */
-export type Problem = string
+/** Why an attempt failed. */
+export interface Failure {
+  /** Names no topic or group, because everyone who may describe the source topic can see it. */
+  readonly problem: string
+  /** True for a configuration error, which no retry can resolve. */
+  readonly isPermanent: boolean
+}
+
+export const transient = (problem: string): Failure => ({ problem, isPermanent: false })
+export const permanent = (problem: string): Failure => ({ problem, isPermanent: true })
 
 /** A share partition whose records have been waiting too long for the dead-letter queue. */
 export interface DeadLetterStall {

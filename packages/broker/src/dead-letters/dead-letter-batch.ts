@@ -14,7 +14,7 @@ import { type ExtractionFailure, extractRecords } from '@trimaran/protocol/extra
 import type { FetchResult, HostedPartition } from '@trimaran/replication'
 import { internalRequester } from '../coordinator-log.ts'
 import type { Run } from '../share/runs.ts'
-import type { DeadLetterContext, Problem } from './context.ts'
+import { type DeadLetterContext, type Failure, permanent, transient } from './context.ts'
 import type { Destination } from './destination.ts'
 
 /** A batch is encoded on the event loop, which takes a few milliseconds at these sizes. */
@@ -50,7 +50,7 @@ export async function buildBatch(
   source: Source,
   runs: readonly Run[],
   { copiesRecords, batchBytesMax, isCompacted }: Destination & { readonly copiesRecords: boolean },
-): Promise<DeadLetterBatch | Problem> {
+): Promise<DeadLetterBatch | Failure> {
   const entries: Entry[] = []
   for (const run of runs) {
     for (let offset = run.first; offset <= run.last && entries.length < batchRecordsMax; offset++)
@@ -60,7 +60,7 @@ export async function buildBatch(
   const contents = copiesRecords
     ? await readContents(context, source, offsets, batchBytesMax)
     : offsets.map((): Content => ({}))
-  if (typeof contents === 'string') return contents
+  if ('problem' in contents) return contents
   const timestampMs = Math.floor(context.clock.wallMs())
   const records: RecordToEncode[] = []
   const uncopied: DeadLetterBatch['uncopied'][number][] = []
@@ -88,7 +88,9 @@ export async function buildBatch(
   }
   const lastOffset = offsets[records.length - 1]
   if (lastOffset === undefined)
-    return `max.message.bytes of the dead-letter topic is below the ${sizeBytes} bytes that the headers need`
+    return permanent(
+      `max.message.bytes of the dead-letter topic is below the ${sizeBytes} bytes that the headers need`,
+    )
   return { bytes: encodeBatch({ records }), recordCount: records.length, lastOffset, uncopied }
 }
 
@@ -138,7 +140,7 @@ async function readContents(
   { key, replica }: Source,
   offsets: readonly Offset[],
   recordBytesMax: number,
-): Promise<Content[] | Problem> {
+): Promise<Content[] | Failure> {
   const deleted = offsets.filter(offset => offset < replica.logStartOffset)
   if (deleted.length > 0) return deleted.map(() => 'deleted')
   const fetchOffset = offsets[0] as Offset
@@ -162,7 +164,7 @@ async function readContents(
       errorCode === errorCodes.NONE
         ? `waiting for the ${waitsFor ?? 'log'}`
         : errorInfo(errorCode).name
-    return `the source record at offset ${fetchOffset} cannot be read (${cause})`
+    return transient(`the source record at offset ${fetchOffset} cannot be read (${cause})`)
   }
   let position = 0
   const take = (length: number): Uint8Array | null =>

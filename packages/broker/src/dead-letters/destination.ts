@@ -11,12 +11,14 @@ import {
   type BatchCheckResult,
   checkBatches,
   errorCodes,
+  errorInfo,
   readBatchHeader,
 } from '@trimaran/protocol'
 import type { AppendResult, PartitionName } from '@trimaran/replication'
 import { batchRules } from '../batch-rules.ts'
+import { forward } from '../forward.ts'
 import { topicConfig } from '../topic-configs.ts'
-import type { DeadLetterContext, Problem } from './context.ts'
+import { type DeadLetterContext, type Failure, permanent, transient } from './context.ts'
 
 /** Kafka creates the topic with the same overrides. */
 const createdTopicConfigs = [
@@ -24,6 +26,16 @@ const createdTopicConfigs = [
   { name: 'message.timestamp.type', value: 'CreateTime' },
 ]
 
+const permanentCreationErrors: ReadonlySet<number> = new Set([
+  errorCodes.INVALID_TOPIC_EXCEPTION,
+  errorCodes.INVALID_PARTITIONS,
+  errorCodes.INVALID_REPLICATION_FACTOR,
+  errorCodes.INVALID_CONFIG,
+  errorCodes.POLICY_VIOLATION,
+])
+
+/** Short, because a creation holds one of the sender's slots. */
+const creationTimeoutMs = 2000
 const produceVersion = 13
 
 export interface Destination extends PartitionName {
@@ -32,25 +44,26 @@ export interface Destination extends PartitionName {
   readonly isCompacted: boolean
 }
 
-/** Also starts to create a missing topic, if the broker's config allows that. */
-export function findDestination(
+/** Also creates a missing topic, if the broker's config allows that. */
+export async function findDestination(
   context: DeadLetterContext,
   topicName: string,
   sourcePartition: number,
-): Destination | Problem {
-  const { config, nodeId, topicCreator } = context
+): Promise<Destination | Failure> {
+  const { config, nodeId } = context
   const image = context.image()
   const problem = configProblem(context, topicName)
-  if (problem !== null) return problem
+  if (problem !== null) return permanent(problem)
   const topic = image.topicsByName.get(topicName)
-  if (topic === undefined) {
-    void topicCreator.create(topicName, null, null, createdTopicConfigs)
-    return 'the dead-letter topic has not been created (see "topic not created automatically" in the log)'
-  }
-  if (readOnlyReason(topic) !== null) return 'the dead-letter topic is read-only during a migration'
+  if (topic === undefined) return createTopic(context, topicName)
+  if (topic.mirror?.state === 'returned')
+    return permanent('the dead-letter topic was moved back to its source cluster')
+  if (readOnlyReason(topic) !== null)
+    return transient('the dead-letter topic is read-only during a migration')
   const partition = sourcePartition % topic.partitions.length
   const leader = topic.partitions[partition]?.leader ?? noLeader
-  if (leader === noLeader) return `partition ${partition} of the dead-letter topic has no leader`
+  if (leader === noLeader)
+    return transient(`partition ${partition} of the dead-letter topic has no leader`)
   const { maxMessageBytes, segmentBytes, cleanupPolicy } = topicConfig(
     image,
     config,
@@ -68,10 +81,34 @@ export function findDestination(
   }
 }
 
+/**
+ * The current attempt fails even if the creation succeeds, and its retry finds the topic.
+ * `TopicAutoCreator` is not used, because it caches failures and hides their error codes.
+ */
+async function createTopic(
+  { controller, config, image }: DeadLetterContext,
+  name: string,
+): Promise<Failure> {
+  const { brokers } = image()
+  const topics = [{ name, ...config.autoCreated, configs: createdTopicConfigs, assignments: [] }]
+  const request = { validateOnly: false, topics, client: null, asker: null }
+  const result = await forward(controller, 'createTopics', request, creationTimeoutMs)
+  const { errorCode } = result.kind === 'failed' ? result : result.response.topics[0]!
+  if (errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS)
+    return transient('the dead-letter topic is being created')
+  const isOutage =
+    errorCode === errorCodes.INVALID_REPLICATION_FACTOR &&
+    [...brokers.values()].some(broker => broker.fenced || broker.inControlledShutdown)
+  return {
+    problem: `the dead-letter topic cannot be created (${errorInfo(errorCode).name})`,
+    isPermanent: permanentCreationErrors.has(errorCode) && !isOutage,
+  }
+}
+
 const isEnabled = ({ image, config, nodeId }: DeadLetterContext, topicName: string): boolean =>
   topicConfig(image(), config, nodeId, topicName).errorsDeadletterqueueGroupEnable === true
 
-export function configProblem(context: DeadLetterContext, name: string): Problem | null {
+export function configProblem(context: DeadLetterContext, name: string): string | null {
   const { image, config, nodeId } = context
   return deadLetterTopicProblem({ name, exists: image().topicsByName.has(name) }, key =>
     key === deadLetterEnableKey
@@ -89,9 +126,14 @@ export async function appendAsLeader(
   const { topicId, partition, timeoutMs } = request
   const topic = image().topicsById.get(topicId)
   if (topic === undefined) return { errorCode: errorCodes.UNKNOWN_TOPIC_ID }
-  // The sender has applied the size limit. If a codec's framing or this broker's own default could
-  // still reject the batch, every retry would fail in the same way.
-  const rules = { ...batchRules(topic, produceVersion, context), maxMessageBytes: 2 ** 31 - 1 }
+  // The sender has applied the size limit and set the timestamps. If a codec's framing, this
+  // broker's own default or network latency could still reject the batch, every retry would fail.
+  const rules = {
+    ...batchRules(topic, produceVersion, context),
+    maxMessageBytes: 2 ** 31 - 1,
+    timestampBeforeMaxMs: Number.MAX_SAFE_INTEGER,
+    timestampAfterMaxMs: Number.MAX_SAFE_INTEGER,
+  }
   const checked = await threads.run(checkBatches, { data: [rules], bytes: [request.batch] })
   const outcome = checked.data[0] as BatchCheckResult
   if (typeof outcome !== 'string') return { errorCode: outcome.errorCode }

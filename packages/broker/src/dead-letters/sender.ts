@@ -1,9 +1,10 @@
 import { Semaphore } from '@trimaran/common'
 import { deadLetterSettingsOf } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
+import { catchUpMetadata } from '../api/stale-reads.ts'
 import type { Run } from '../share/runs.ts'
 import { PeerCalls } from '../transactions/peer-calls.ts'
-import type { DeadLetterContext, Problem } from './context.ts'
+import { type DeadLetterContext, type Failure, transient } from './context.ts'
 import { buildBatch, type DeadLetterBatch, type Source } from './dead-letter-batch.ts'
 import { appendAsLeader, type Destination, findDestination } from './destination.ts'
 
@@ -37,7 +38,7 @@ export class DeadLetterSender {
     runs: readonly Run[],
     isRetry: boolean,
     isLeader: () => boolean,
-  ): Promise<DeadLetterBatch | Problem> {
+  ): Promise<DeadLetterBatch | Failure> {
     const { groupId } = source.key
     const group = this.#groups.get(groupId) ?? {
       slots: new Semaphore(writesPerGroupMax),
@@ -46,7 +47,14 @@ export class DeadLetterSender {
     this.#groups.set(groupId, group)
     group.sendCount++
     const write = () => this.#writes.run(() => this.#write(source, runs, isLeader))
-    const outcome = await group.slots.run(isRetry ? () => this.#retries.run(write) : write)
+    const attempt = isRetry ? () => this.#retries.run(write) : write
+    const outcome = await group.slots.run(async () => {
+      const first = await attempt()
+      if (!('problem' in first && first.isPermanent)) return first
+      // A permanent failure drops records, and stale metadata may lack a new topic or a repair.
+      if (!(await catchUpMetadata(this.#context))) return metadataUnconfirmed
+      return this.#context.image().tier?.state === 'restoring' ? restoring : attempt()
+    })
     if (--group.sendCount === 0) this.#groups.delete(groupId)
     return outcome
   }
@@ -55,15 +63,17 @@ export class DeadLetterSender {
     source: Source,
     runs: readonly Run[],
     isLeader: () => boolean,
-  ): Promise<DeadLetterBatch | Problem> {
+  ): Promise<DeadLetterBatch | Failure> {
     if (!isLeader()) return leadershipEnded
     const { groupId, partition } = source.key
     const { topicName, copiesRecords } = deadLetterSettingsOf(this.#context.image(), groupId)
     if (topicName === '') return configChanged
-    const destination = findDestination(this.#context, topicName, partition)
-    if (typeof destination === 'string') return destination
+    const destination = await findDestination(this.#context, topicName, partition)
+    if ('problem' in destination) return destination
+    // The archiver handles a group that consumes its own queue.
+    if (topicName === source.replica.topicName) return configChanged
     const batch = await buildBatch(this.#context, source, runs, { ...destination, copiesRecords })
-    if (typeof batch === 'string') return batch
+    if ('problem' in batch) return batch
     // After a truncation, the offsets that were read may belong to other records.
     if (!isLeader()) return leadershipEnded
     const current = deadLetterSettingsOf(this.#context.image(), groupId)
@@ -75,18 +85,22 @@ export class DeadLetterSender {
   async #append(
     { topicId, partition, leader }: Destination,
     batch: Uint8Array,
-  ): Promise<Problem | null> {
+  ): Promise<Failure | null> {
     const { nodeId, peers } = this.#context
     const request = { topicId, partition, batch, timeoutMs: appendTimeoutMs(batch.length) }
     const response = await (leader === nodeId
       ? appendAsLeader(this.#context, request)
       : this.#calls.send(leader, () => peers.appendDeadLetters(leader, request)))
     if (response === null)
-      return `node ${leader}, which leads the dead-letter partition, does not respond`
+      return transient(`node ${leader}, which leads the dead-letter partition, does not respond`)
     if (response.errorCode === errorCodes.NONE) return null
-    return `partition ${partition} of the dead-letter topic returns ${errorInfo(response.errorCode).name}`
+    return transient(
+      `partition ${partition} of the dead-letter topic returns ${errorInfo(response.errorCode).name}`,
+    )
   }
 }
 
-const leadershipEnded: Problem = 'this broker no longer leads the source partition'
-const configChanged: Problem = "the group's config changed during the write"
+const leadershipEnded = transient('this broker no longer leads the source partition')
+const configChanged = transient("the group's config changed during the write")
+const restoring = transient('the cluster is being restored from tiered storage')
+const metadataUnconfirmed = transient('the broker cannot confirm its metadata with the controller')

@@ -5,8 +5,7 @@ import { logChange } from '../api/audit-log.ts'
 import { checkControllerFormat } from '../api/cluster-format.ts'
 import type { HandlerContext } from '../api/context.ts'
 import { forwardChange } from '../api/forward-change.ts'
-import { confirmMetadata } from '../api/stale-reads.ts'
-import { forward } from '../forward.ts'
+import { catchUpMetadata } from '../api/stale-reads.ts'
 
 type Describe = typeof privateApis.describeMirrors
 type Alter = typeof privateApis.alterMirrors
@@ -14,25 +13,11 @@ type Alter = typeof privateApis.alterMirrors
 /** Long enough for a controller failover. The client retries after a timeout. */
 const forwardTimeoutMs = 10_000
 
-const describeQuorum = ({ controller }: HandlerContext) =>
-  forward(controller, 'describeQuorum', { isLocal: false }, forwardTimeoutMs)
-
-/** Resolves with true once the image has everything that was committed before the call. */
-async function catchUp(context: HandlerContext): Promise<boolean> {
-  // A deposed controller would report an old high watermark.
-  if (!(await confirmMetadata(context))) return false
-  const quorum = await describeQuorum(context)
-  if (quorum.kind === 'failed') return false
-  const isCurrent = (): boolean => context.image().endOffset >= quorum.response.highWatermark
-  await context.imageWaiters.waitUntil(isCurrent)
-  return isCurrent()
-}
-
 export async function describeStates(
   request: RequestOf<Describe>,
   context: HandlerContext,
 ): Promise<ResponseOf<Describe>> {
-  if (!(await catchUp(context))) {
+  if (!(await catchUpMetadata(context))) {
     const errorMessage = 'The broker cannot confirm its metadata with the controller.'
     return { errorCode: errorCodes.REQUEST_TIMED_OUT, errorMessage, topics: [] }
   }

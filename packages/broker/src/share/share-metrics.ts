@@ -34,7 +34,7 @@ const gauges = [
 ] as const
 
 export type DeadLetterMetrics = Readonly<
-  Record<'records' | 'uncopiedRecords' | 'writes' | 'failures', Counter>
+  Record<'records' | 'droppedRecords' | 'uncopiedRecords' | 'writes' | 'failures', Counter>
 >
 
 function registerDeadLetterMetrics(
@@ -47,6 +47,10 @@ function registerDeadLetterMetrics(
   registry.gauge(name('PendingRecords', 'Records waiting for a dead-letter queue'), pendingCount)
   return {
     records: counter('RecordCount', 'Dead-letter records written'),
+    droppedRecords: counter(
+      'DroppedRecordsPerSec',
+      'Records archived without a dead-letter record because of a configuration error',
+    ),
     uncopiedRecords: counter(
       'UncopiedRecordsPerSec',
       'Dead-letter records whose key and value could not be copied',

@@ -1,4 +1,4 @@
-import { uuidFromBytes } from '@trimaran/common'
+import { ClusterError, uuidFromBytes } from '@trimaran/common'
 import {
   deadLetterCopyKey,
   deadLetterSettingsOf,
@@ -24,12 +24,20 @@ import { groupId, shareCluster } from '../support/share-cluster.ts'
 const { accept, gap, reject, release } = acknowledgeTypes
 const { NONE, TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED } = errorCodes
 const enableKey = 'errors.deadletterqueue.group.enable'
+const autoCreation = { 'errors.deadletterqueue.auto.create.topics.enable': 'true' }
+const dropped = 'records archived without a dead-letter record'
 const rejected = 'Offset rejected by client.'
 const exhausted = 'Offset delivery count exceeded the threshold.'
 const text = bytes => bytes && Buffer.from(bytes).toString()
 
 /** Broker 1 leads `jobs`, and broker 2 leads `dlq.jobs`. */
-async function start({ hasTopic = true, settings = {}, properties = {}, partitionCount = 1 } = {}) {
+async function start({
+  hasTopic = true,
+  hasLeader = true,
+  settings = {},
+  properties = {},
+  partitionCount = 1,
+} = {}) {
   const share = await shareCluster({
     partitionCount,
     properties: { 'request.stalled.after.ms': '5000', ...properties },
@@ -53,6 +61,7 @@ async function start({ hasTopic = true, settings = {}, properties = {}, partitio
       await cluster.addTopic('dlq.jobs', [[2]])
       cluster.setTopicConfig('dlq.jobs', enableKey, 'true')
     },
+    setLeader: leader => cluster.changePartition(cluster.topic('dlq.jobs'), 0, { leader }),
     async rejectAll() {
       const ranges = await queue.a.take({ maxRecords: 5000 })
       const acks = ranges.map(([first, last]) => [first, last, reject])
@@ -66,6 +75,7 @@ async function start({ hasTopic = true, settings = {}, properties = {}, partitio
   })
   queue.setLevel(2)
   if (hasTopic) await queue.createTopic()
+  if (!hasLeader) queue.setLeader(-1)
   return queue
 }
 
@@ -144,7 +154,7 @@ describe('dead-letter records', () => {
   })
 
   test('records that are deleted while archiving or locked keep their headers', async () => {
-    const queue = await start({ hasTopic: false })
+    const queue = await start({ hasLeader: false })
     await queue.produce(3)
     await queue.a.take()
     await queue.a.acknowledge([[0, 0, reject]])
@@ -154,7 +164,7 @@ describe('dead-letter records', () => {
       1000,
     )
     expect(await queue.a.acknowledge([[1, 2, reject]])).toBe(NONE)
-    await queue.createTopic()
+    queue.setLeader(2)
     expect((await queue.read()).map(each => each.value ?? each.error)).toEqual([
       'deleted',
       'deleted',
@@ -211,11 +221,25 @@ describe('dead-letter records', () => {
   })
 
   test('the topic is created on demand', async () => {
-    const properties = { 'errors.deadletterqueue.auto.create.topics.enable': 'true' }
-    const queue = await start({ hasTopic: false, properties })
+    const queue = await start({ hasTopic: false, properties: autoCreation })
     await queue.produce(1200)
     await queue.rejectAll()
     expect((await queue.read()).map(each => Number(each.offset))).toEqual([...Array(1200).keys()])
+  })
+
+  test("the topic's timestamp limits do not reject a delayed write", async () => {
+    const queue = await start()
+    const { cluster } = queue
+    cluster.setTopicConfig('dlq.jobs', 'message.timestamp.before.max.ms', '0')
+    const { shares } = cluster.broker(2)
+    const append = shares.appendDeadLetters.bind(shares)
+    shares.appendDeadLetters = async request => {
+      await new Promise(resolve => cluster.clock.wakeAt(cluster.clock.monotonicMs() + 5, resolve))
+      return append(request)
+    }
+    await queue.produce(1)
+    await queue.rejectAll()
+    expect(await queue.read()).toHaveLength(1)
   })
 
   test('share.version 1 disables the queue', async () => {
@@ -244,14 +268,14 @@ const storeArchiving = (queue, partition, deliveryCounts, group = groupId) =>
 
 describe('failover', () => {
   test('Q6: the next leader resumes without any member, and knows the cause', async () => {
-    const queue = await start({ hasTopic: false })
+    const queue = await start({ hasLeader: false })
     await queue.produce(2)
     await queue.a.take()
     await queue.a.acknowledge([[0, 1, release]])
     await queue.a.take()
     await queue.a.acknowledge([[0, 1, reject, release]])
     queue.cluster.changePartition(queue.topic, 0, { leader: 2 })
-    await queue.createTopic()
+    queue.setLeader(2)
     expect(await queue.read()).toMatchObject([
       { count: '2', message: rejected },
       { count: '2', message: exhausted },
@@ -274,9 +298,119 @@ const topicConfig =
   (queue, isBroken) =>
     queue.cluster.setTopicConfig('dlq.jobs', key, isBroken ? broken : repaired)
 
-describe('a queue that cannot be written', () => {
+const topicName = broken => (queue, isBroken) =>
+  queue.set(deadLetterTopicKey, isBroken ? broken : 'dlq.jobs')
+
+const mirrorState =
+  broken =>
+  ({ cluster }, isBroken) => {
+    const topicId = cluster.topic('dlq.jobs').id
+    const state = isBroken ? { state: broken, revision: 1 } : { state: 'promoted', revision: 2 }
+    const mirror = { ...state, sourceClusterId: 'kafka', sourceTopicId: topicId, details: '' }
+    cluster.controller.commit([{ kind: 'mirror', topicId, mirror }])
+  }
+
+const failCreation = ({ cluster }, error) => {
+  cluster.controller.overrides.createTopics = () => ({ topics: [{ errorCode: errorCodes[error] }] })
+}
+
+describe('a misconfigured queue', () => {
   test.for([
     ['does not have', topicConfig(enableKey, 'false', 'true')],
+    ['max.message.bytes', topicConfig('max.message.bytes', '100')],
+    ['does not exist', topicName('dlq.no')],
+    ['not allowed', topicName('jobs')],
+    ['prefix', topicName('failed'), autoCreation],
+    ['source cluster', mirrorState('returned')],
+    [
+      'INVALID_REPLICATION_FACTOR',
+      topicName('dlq.no'),
+      { ...autoCreation, 'default.replication.factor': '3' },
+    ],
+    [
+      'INVALID_TOPIC_EXCEPTION',
+      (queue, isBroken) => {
+        failCreation(queue, 'INVALID_TOPIC_EXCEPTION')
+        topicName('dlq.no')(queue, isBroken)
+      },
+      autoCreation,
+    ],
+  ])('does not stop the group, and is reported: %s', async ([message, setBroken, properties]) => {
+    const queue = await start({
+      properties,
+      settings: { 'share.partition.max.record.locks': '100' },
+    })
+    setBroken(queue, true)
+    await queue.produce(100)
+    await queue.a.take()
+    await queue.a.acknowledge([
+      [0, 1, reject, accept],
+      [2, 99, reject],
+    ])
+    await queue.produce(1)
+    expect(await queue.a.take()).toEqual([[100, 100, 1]])
+    const problem = expect.stringContaining(message)
+    expect(queue.logged(dropped)).toMatchObject([
+      { groupId, topic: 'jobs', partition: 0, offsets: '0,2-99', problem },
+    ])
+    expect(queue.cluster.broker(1).metrics.registry.prometheusText()).toContain(
+      'deadletterqueuedroppedrecords_total 99\n',
+    )
+    setBroken(queue, false)
+    await queue.a.acknowledge([[100, 100, reject]])
+    expect(await queue.read()).toMatchObject([{ offset: '100' }])
+    expect(await queue.startOffset()).toBe(101)
+  })
+
+  test.for([100, 20_000])('is not assumed from metadata that lags by %i ms', async lagMs => {
+    const queue = await start({ hasTopic: false })
+    const { controller, clock } = queue.cluster
+    await queue.produce(1)
+    const delayed = []
+    controller.publishers[0] = { onMetadata: (...update) => delayed.push(update) }
+    await queue.createTopic()
+    await queue.rejectAll()
+    await clock.run(lagMs)
+    controller.publishers[0] = queue.cluster.broker(1)
+    for (const update of delayed) queue.cluster.broker(1).onMetadata(...update)
+    expect(await queue.read()).toMatchObject([{ offset: '0' }])
+  })
+
+  test.for([
+    [
+      'no controller',
+      ({ cluster }) => {
+        cluster.controller.overrides.describeQuorum = () => {
+          throw new ClusterError('RPC_TIMEOUT', 'no response')
+        }
+      },
+    ],
+    ['UNKNOWN_SERVER_ERROR', failCreation, autoCreation],
+    [
+      'INVALID_REPLICATION_FACTOR',
+      (queue, error) => {
+        failCreation(queue, error)
+        const { controller } = queue.cluster
+        const broker = { brokerId: 1, brokerEpoch: controller.image.brokers.get(1).epoch }
+        controller.commit([
+          { kind: 'brokerChange', ...broker, fenced: null, inControlledShutdown: true },
+        ])
+      },
+      autoCreation,
+    ],
+  ])('is not assumed during an outage: %s', async ([error, fail, properties]) => {
+    const queue = await start({ hasTopic: false, properties })
+    fail(queue, error)
+    await queue.produce(1)
+    await queue.rejectAll()
+    await queue.cluster.clock.run(20_000)
+    await queue.createTopic()
+    expect(await queue.read()).toMatchObject([{ offset: '0' }])
+  })
+})
+
+describe('an unavailable queue', () => {
+  test.for([
     [
       'cannot be read',
       ({ cluster }, isBroken) => {
@@ -289,37 +423,8 @@ describe('a queue that cannot be written', () => {
             : fetch.call(reads, request, requester)
       },
     ],
-    ['max.message.bytes', topicConfig('max.message.bytes', '100')],
-    [
-      'does not exist',
-      (queue, isBroken) => queue.set(deadLetterTopicKey, isBroken ? 'dlq.no' : 'dlq.jobs'),
-    ],
-    // The source topic is named by mistake, and is not a dead-letter topic.
-    [
-      'not allowed',
-      (queue, isBroken) => queue.set(deadLetterTopicKey, isBroken ? 'jobs' : 'dlq.jobs'),
-    ],
-    [
-      'prefix',
-      (queue, isBroken) =>
-        queue.set('errors.deadletterqueue.topic.name.prefix', isBroken ? 'x' : '', 'broker', ''),
-    ],
-    [
-      'has no leader',
-      ({ cluster }, isBroken) =>
-        cluster.changePartition(cluster.topic('dlq.jobs'), 0, { leader: isBroken ? -1 : 2 }),
-    ],
-    [
-      'read-only',
-      ({ cluster }, isBroken) => {
-        const topicId = cluster.topic('dlq.jobs').id
-        const state = isBroken
-          ? { state: 'frozen', revision: 1 }
-          : { state: 'promoted', revision: 2 }
-        const mirror = { ...state, sourceClusterId: 'kafka', sourceTopicId: topicId, details: '' }
-        cluster.controller.commit([{ kind: 'mirror', topicId, mirror }])
-      },
-    ],
+    ['has no leader', (queue, isBroken) => queue.setLeader(isBroken ? -1 : 2)],
+    ['read-only', mirrorState('frozen')],
   ])('is reported, and resumes after the repair: %s', async ([message, setBroken]) => {
     const queue = await start()
     setBroken(queue, true)
@@ -338,7 +443,7 @@ describe('a queue that cannot be written', () => {
 
   test('stops deliveries at the lock limit, until it is removed', async () => {
     const queue = await start({
-      hasTopic: false,
+      hasLeader: false,
       settings: { 'share.partition.max.record.locks': '100' },
     })
     await queue.produce(100)
@@ -352,7 +457,7 @@ describe('a queue that cannot be written', () => {
   })
 
   test('is abandoned when the group is deleted', async () => {
-    const queue = await start({ hasTopic: false })
+    const queue = await start({ hasLeader: false })
     await queue.produce(1)
     await queue.rejectAll()
     await queue.administer('delete')

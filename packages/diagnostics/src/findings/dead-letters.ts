@@ -23,7 +23,7 @@ export const deadLettersStalled: HealthRule = cluster => {
     why: `On node ${node}, ${subject} has been waiting for ${duration}: ${displayName(error, Infinity)}. Deliveries stop once share.partition.max.record.locks is reached.`,
     remedies: [
       {
-        text: 'Create or repair the topic that the group config errors.deadletterqueue.topic.name names, or name another one. Deleting that config discards the waiting records.',
+        text: 'Restore the availability of the topic that the group config errors.deadletterqueue.topic.name names, or name another one. Deleting that config discards the waiting records.',
         command: null,
       },
     ],

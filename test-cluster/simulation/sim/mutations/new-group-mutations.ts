@@ -148,7 +148,7 @@ export const newGroupMutations = {
   deadLetterFailureIgnored: {
     ...bug(
       'a record is archived although its dead-letter write has failed',
-      archiver('this.#fail(written)', 'this.#finish(runs, Infinity)'),
+      archiver('this.#fail(written.problem)', 'this.#finish(runs, Infinity)'),
     ),
     focus: 'deadLetters',
     test: deadLetterTest('stops deliveries at the lock limit, until it is removed'),
