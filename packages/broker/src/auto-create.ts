@@ -71,7 +71,6 @@ export class TopicAutoCreator {
     name: string,
     origin: ChangeOrigin | null,
     client: MutationQuotaClient | null = null,
-    configs: TopicToCreate['configs'] = [],
   ): Promise<number> {
     const pending = this.#inFlight.get(name)
     if (pending !== undefined) return pending
@@ -79,7 +78,7 @@ export class TopicAutoCreator {
     const creation = waitAtMost(
       this.#clock,
       metadataWaitMs,
-      this.#create(this.#definition(name, configs), origin, client),
+      this.#create(this.#definition(name), origin, client),
     ).then(errorCode => errorCode ?? LEADER_NOT_AVAILABLE)
     this.#inFlight.set(name, creation)
     return creation
@@ -102,11 +101,11 @@ export class TopicAutoCreator {
     return LEADER_NOT_AVAILABLE
   }
 
-  #definition(name: string, configs: TopicToCreate['configs']): TopicToCreate {
+  #definition(name: string): TopicToCreate {
     if (name === consumerOffsetsTopic) return this.#config.consumerOffsetsTopic
     if (name === transactionStateTopic) return this.#config.transactionStateTopic
     if (name === shareGroupStateTopic) return this.#config.shareGroupStateTopic
-    return { name, ...this.#config.autoCreated, configs }
+    return { name, ...this.#config.autoCreated, configs: [] }
   }
 
   #fitToClusterSize(topic: TopicToCreate): TopicToCreate {

@@ -5,6 +5,7 @@ import {
   deadLetterEnableKey,
   deadLetterTopicProblem,
   effectiveBrokerConfig,
+  isCordoned,
   readOnlyReason,
 } from '@trimaran/metadata'
 import {
@@ -89,7 +90,7 @@ async function createTopic(
   { controller, config, image }: DeadLetterContext,
   name: string,
 ): Promise<Failure> {
-  const { brokers } = image()
+  const before = image()
   const topics = [{ name, ...config.autoCreated, configs: createdTopicConfigs, assignments: [] }]
   const request = { validateOnly: false, topics, client: null, asker: null }
   const result = await forward(controller, 'createTopics', request, creationTimeoutMs)
@@ -98,7 +99,9 @@ async function createTopic(
     return transient('the dead-letter topic is being created')
   const isOutage =
     errorCode === errorCodes.INVALID_REPLICATION_FACTOR &&
-    [...brokers.values()].some(broker => broker.fenced || broker.inControlledShutdown)
+    [...before.brokers].some(
+      ([id, broker]) => broker.fenced || broker.inControlledShutdown || isCordoned(before, id),
+    )
   return {
     problem: `the dead-letter topic cannot be created (${errorInfo(errorCode).name})`,
     isPermanent: permanentCreationErrors.has(errorCode) && !isOutage,

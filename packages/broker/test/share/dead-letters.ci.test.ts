@@ -387,6 +387,14 @@ describe('a misconfigured queue', () => {
     ],
     ['UNKNOWN_SERVER_ERROR', failCreation, autoCreation],
     [
+      'a cordoned broker',
+      queue => {
+        failCreation(queue, 'INVALID_REPLICATION_FACTOR')
+        queue.set('cordoned.log.dirs', '*', 'broker', '1')
+      },
+      autoCreation,
+    ],
+    [
       'INVALID_REPLICATION_FACTOR',
       (queue, error) => {
         failCreation(queue, error)
