@@ -64,12 +64,15 @@ test('after quorum recover, a lost promotion is restored and other mirrors conti
   })
 
   for (const line of ['run --until-caught-up', 'status', 'promote --yes', 'promote --cancel'])
-    await mirror(line, 'trimaran mirror recover')
+    await mirror(line, 'trimaran mirror recover --state')
+  await mirror('status', 'copying, moved: A quorum recovery')
   expect(recovery.stdout).toContain('trimaran mirror recover')
   expect((await run(target, 'produce moved', 'early')).stderr).toContain('trimaran mirror recover')
+  await mirror('recover --state returned', 'copying may never have been promoted')
   await mirror('recover --state mirroring', 'moved-0 has records from offset 1')
   await mirror('recover --state promoted', '"copying" is not fenced')
   await run(source, 'produce copying', 'later')
+  await mirror('recover --state promoted', 'copying-0 has records on the source')
   await setLimit('copying', '78')
   await mirror('recover --state promoted', 'copying-0 has records on the source')
   await setLimit('copying', null)
@@ -119,6 +122,7 @@ test('a migration can be finished without its source, before or after a recovery
   const produce = async topic => (await run(target, `produce ${topic}`, 'new')).code
   await mirror('promote -t early -t late --yes')
   expect((await run(target, 'mirror finish -t unpromoted --yes')).stderr).toContain('is mirroring')
+  expect((await run(target, 'mirror finish')).stderr).toMatch(/delete max.message.bytes.*--yes/s)
   await run(target, 'mirror finish -t early --yes')
   const recovery = await loseMetadataOf(() => {})
 
@@ -145,4 +149,18 @@ test('a checkpoint whose records were never appended does not confirm a promotio
   })
   await setLimit('behind', '78')
   await mirror('recover --state promoted', 'behind-0 has records on the source')
+}, 60_000)
+
+test('a topic whose mirror state was lost can be neither resumed nor promoted', async () => {
+  const { target, mirror, loseMetadataOf } = await mirrored(['known'])
+  await source.createTopic({ name: 'forgotten', partitions: 1 })
+  await run(source, 'produce forgotten', 'old')
+  await loseMetadataOf(() => mirror('run --until-caught-up -t forgotten'))
+  await run(source, 'produce forgotten', 'uncopied')
+  await mirror('recover --state mirroring')
+
+  expect(await read(target, 'forgotten')).toBe('old\n')
+  await mirror('run --until-caught-up -t forgotten', 'has had records on the target')
+  await mirror('status -t forgotten', 'no mirror of forgotten')
+  await mirror('promote -t forgotten --yes', 'matches no mirror')
 }, 60_000)

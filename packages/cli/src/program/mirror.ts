@@ -93,7 +93,7 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
   }),
   defineCommand('finish', {
     description: 'make promoted topics ordinary ones that cannot go back; needs no source',
-    options: { ...topicOption, '-y, --yes': 'do not ask for confirmation', ...clientOptions },
+    options: { ...topicOption, '-y, --yes': 'skip the prompt; scripts need it', ...clientOptions },
     examples: ['trimaran mirror finish -b new:9092'],
     load: async () => (await import('../commands/mirror/cutover.ts')).finishTopics,
   }),

@@ -23,9 +23,9 @@ import {
   requestRecords,
   type Side,
 } from './requests.ts'
-import type { Mirror } from './target-state.ts'
 
 export type BoundsByName = ReadonlyMap<string, LogBounds>
+export type TopicIds = Readonly<{ name: string; topicId: string; sourceTopicId?: string }>
 
 interface Leader extends PartitionAtEpoch {
   readonly topicId: string
@@ -53,11 +53,11 @@ export class ClusterLogs {
   readonly topicIds: ReadonlyMap<string, string>
   #leaders: Promise<Map<string, Leader>> | null = null
 
-  constructor(client: ClusterClient, side: Side, mirrors: readonly Mirror[]) {
+  constructor(client: ClusterClient, side: Side, mirrors: readonly TopicIds[]) {
     this.client = client
     this.side = side
     const key = side === 'source' ? 'sourceTopicId' : 'topicId'
-    this.topicIds = new Map(mirrors.map(each => [each.name, each[key]]))
+    this.topicIds = new Map(mirrors.map(each => [each.name, each[key] ?? zeroUuid]))
   }
 
   /**

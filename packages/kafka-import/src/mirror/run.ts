@@ -7,7 +7,7 @@ import { type MirrorPlan, planMirror, type PlanOptions } from './plan/plan.ts'
 import { prepareTarget } from './plan/prepare.ts'
 import { namesOf } from './refusal.ts'
 import { recordSchemaCopy } from './schemas.ts'
-import { requireConfirmed } from './target-state.ts'
+import { findDeleted, requireConfirmed } from './target-state.ts'
 
 interface RunOptions extends PlanOptions {
   readonly bytesPerSecond?: number | undefined
@@ -47,9 +47,10 @@ function outcomeOf(copier: Copier, untilCaughtUp: boolean): CopyResult['outcome'
   return stopped.length > 0 ? 'stopped' : 'caught-up'
 }
 
-function requireAllMirrors({ mirrors }: Copier, topics: readonly string[]): void {
+async function requireAllMirrors({ target }: MirrorContext, { mirrors }: Copier, topics: string[]) {
   const names = new Set(mirrors?.map(each => each.name))
-  const missing = topics.filter(name => !names.has(name))
+  const ordinary = topics.filter(name => !names.has(name))
+  const missing = ordinary.length === 0 ? [] : await findDeleted(target, ordinary)
   if (missing.length > 0)
     throw new CliError(`Deleted on the target: ${missing.join(', ')}. Copy again with --topic.`)
 }
@@ -69,7 +70,8 @@ export async function runMirror(context: MirrorContext, options: RunOptions): Pr
     acceptsGap: ({ topic, partition }) => gaps.has(topic) || gaps.has(`${topic}:${partition}`),
   })
   const outcome = await copier.run(() => outcomeOf(copier, untilCaughtUp))
-  if (outcome === 'caught-up' || outcome === 'promoted') requireAllMirrors(copier, topics)
+  if (outcome === 'caught-up' || outcome === 'promoted')
+    await requireAllMirrors(context, copier, topics)
   const { copiedBytes, stopped } = copier
   return { outcome: outcome ?? 'interrupted', copiedBytes, stopped }
 }

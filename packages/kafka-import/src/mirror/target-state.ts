@@ -1,11 +1,11 @@
 /** Reads and changes the mirror's state on the target cluster. */
 import type { ResponseStatus } from '@trimaran/admin/client'
 import { ClientError, type ClusterClient, RetriableError } from '@trimaran/client'
-import { needsConfirmation, readOnlyReason, type TopicMirror } from '@trimaran/metadata'
+import { needsConfirmation, type TopicMirror } from '@trimaran/metadata'
 import { errorCodes, privateApis } from '@trimaran/protocol'
-import { ClusterLogs } from './cluster-logs.ts'
-import { namesOf, refuseIfAny } from './refusal.ts'
-import { checkResponse, requestMirrorEnds } from './requests.ts'
+import { ClusterLogs, type TopicIds } from './cluster-logs.ts'
+import { listNames, namesOf, refuseIfAny } from './refusal.ts'
+import { checkResponse, listTopics, requestMirrorEnds } from './requests.ts'
 
 /** A topic on the target, and its mirror state. Without one, its revision is 0. */
 export interface Mirror extends Omit<TopicMirror, 'sourceTopicId'> {
@@ -53,11 +53,16 @@ export function describeMirrors(
   })
 }
 
-/** Until every state is confirmed, it is unknown which cluster the applications use. */
-export function requireConfirmed(mirrors: readonly Mirror[]): void {
-  const unconfirmed = mirrors.filter(needsConfirmation)
-  refuseIfAny(unconfirmed.map(mirror => readOnlyReason({ name: mirror.name, mirror })!))
+export const recoveryAdvice =
+  'A quorum recovery may have lost a cutover. Run "trimaran mirror recover --state STATE" with the previous state: mirroring, promoted, frozen or returned.'
+
+export function findUnconfirmed(mirrors: readonly Pick<Mirror, 'name' | 'state'>[]): string[] {
+  const names = listNames(namesOf(mirrors.filter(needsConfirmation)))
+  return names === '' ? [] : [`${names}: ${recoveryAdvice}`]
 }
+
+/** Until every state is confirmed, it is unknown which cluster the applications use. */
+export const requireConfirmed = (all: readonly Mirror[]): void => refuseIfAny(findUnconfirmed(all))
 
 /**
  * Atomically stores each topic's `state` and `details`, if its `revision` is still current, and
@@ -79,9 +84,17 @@ export function alterMirrors(
   })
 }
 
-async function queryEnds(target: ClusterClient, mirrors: readonly Mirror[]) {
+async function queryEnds(target: ClusterClient, mirrors: readonly TopicIds[]) {
   const logs = new ClusterLogs(target, 'target', mirrors)
   return logs.requestLeaders(await logs.partitions(), requestMirrorEnds)
+}
+
+/** Leaders report a revision for a finished topic too, but not for one that was recreated. */
+export async function findDeleted(target: ClusterClient, names: readonly string[]) {
+  const { topics } = await target.retry(() => listTopics(target))
+  const existing = names.flatMap(name => topics.get(name) ?? [])
+  const ends = await queryEnds(target, existing)
+  return names.filter(name => !ends.some(end => end.topic === name && end.revision > 0))
 }
 
 /**

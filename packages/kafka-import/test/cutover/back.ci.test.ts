@@ -11,7 +11,10 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { back, cancelBack } from '../../src/mirror/cutover/back.ts'
 import { fenceConfigs } from '../../src/mirror/cutover/details.ts'
 import { promote } from '../../src/mirror/cutover/promote.ts'
+import { finishMirrors } from '../../src/mirror/cutover/recover.ts'
+import { runMirror } from '../../src/mirror/run.ts'
 import { mirrorStatus } from '../../src/mirror/status.ts'
+import { alterMirrors, describeMirrors } from '../../src/mirror/target-state.ts'
 import { crash, mirrorFactory } from './clusters.ts'
 
 const mirrored = await mirrorFactory()
@@ -269,4 +272,32 @@ test('status reports offsets that the source has deleted, but not as later write
   await configure(source, name, limit)
   await source.produce('foreign')
   expect((await command(line)).code).toBe(1)
+})
+
+test('--source-fenced does not silently apply to the topics of another source', async () => {
+  const { name, target, context, options } = await promoted()
+  await target.cluster.createTopic({ name: 'foreign' })
+  const [own] = await describeMirrors(target.client, [name])
+  const { topicId } = await target.client.topic('foreign')
+  const foreign = { ...own, topicId, sourceClusterId: 'other', state: 'frozen', revision: 0 }
+  await alterMirrors(target.client, [foreign])
+  const cancel = topics => cancelBack(context, { ...options, topics, sourceFenced: true })
+  await expect(cancel([])).rejects.toThrow('several source clusters')
+  expect(await cancel(['foreign'])).toEqual(['foreign'])
+})
+
+test('a running copier tells a finished topic from a recreated one', async () => {
+  const runDuring = ({ context, options }, copy) =>
+    runMirror(context, { ...options, schemas: { check: async () => ({ issues: [] }), copy } })
+  const [finished, recreated] = [await mirrored(), await mirrored()]
+  const result = await runDuring(finished, async () => {
+    await promote(finished.context, { ...finished.options, skipSchemas: true })
+    await finishMirrors(finished.target.client, finished.options)
+  })
+  expect(result.outcome).toBe('promoted')
+  const running = runDuring(recreated, async () => {
+    await recreated.target.cluster.deleteTopic(recreated.name)
+    await recreated.target.cluster.createTopic({ name: recreated.name })
+  })
+  await expect(running).rejects.toThrow(`Deleted on the target: ${recreated.name}`)
 })

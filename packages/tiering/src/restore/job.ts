@@ -11,6 +11,7 @@ import {
   isBrokerActive,
   isCordoned,
   packedTierFormatVersion,
+  needsConfirmation,
   readOnlyReason,
   recoveryProducerIdMargin,
 } from '@trimaran/metadata'
@@ -198,8 +199,8 @@ function mirrorWarnings(source: Image): string[] {
     .filter(topic => readOnlyReason(topic) !== null)
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
   const byAdvice = Map.groupBy(readOnly, ({ mirror }) =>
-    mirror?.state === 'frozen'
-      ? 'Keep them: "trimaran mirror back" had not finished, so their source may lack their newer records.'
+    mirror && (mirror.state === 'frozen' || needsConfirmation(mirror))
+      ? 'Keep them: "trimaran mirror back" or "trimaran mirror recover" had not finished, so their source may lack their newer records.'
       : 'If their applications use the source cluster, delete them and mirror them again.',
   )
   return Array.from(

@@ -9,9 +9,8 @@ import {
   finishMirrors,
   recoverMirrors,
 } from '@trimaran/kafka-import/mirror/cutover/recover'
-import { listNames } from '@trimaran/kafka-import/mirror/refusal'
 import { confirm } from '@trimaran/terminal/confirm'
-import { printJson, printLine } from '@trimaran/terminal/output'
+import { printJson, printLine, printNotice } from '@trimaran/terminal/output'
 import type { MirrorCommandOptions, SchemaOptions } from '../../program/mirror-options.ts'
 import type { ClientCommandOptions } from '../../program/options.ts'
 import { withMirror } from './connect.ts'
@@ -66,8 +65,10 @@ export const promoteTopics = (options: Omit<Options, 'breakLock'>) =>
 export const returnTopics = (options: Options) => moveTopics(options, { isBack: true })
 
 export async function finishTopics(options: ClientCommandOptions & Pick<Options, 'topic' | 'yes'>) {
-  const consents = async (names: readonly string[]) =>
-    options.yes ?? confirm(`Permanently give up trimaran mirror back for ${listNames(names)}?`)
+  const consents = async (effects: readonly string[]) => {
+    for (const each of effects) printNotice(each)
+    return options.yes === true || (process.stdin.isTTY && confirm('Finish the migration?'))
+  }
   const topics = await withClient(options, target =>
     finishMirrors(target, { topics: options.topic, confirm: consents }),
   )

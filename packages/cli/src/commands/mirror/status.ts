@@ -3,6 +3,7 @@ import { exitCodes, formatCount, formatNumber } from '@trimaran/common/tool'
 import { formatLag } from '@trimaran/kafka-import/mirror/copy/progress'
 import { listNames } from '@trimaran/kafka-import/mirror/refusal'
 import { mirrorStatus, type TopicStatus } from '@trimaran/kafka-import/mirror/status'
+import { findUnconfirmed } from '@trimaran/kafka-import/mirror/target-state'
 import { needsConfirmation } from '@trimaran/metadata/mirror'
 import { printJson, printLine, red, table } from '@trimaran/terminal/output'
 import type { MirrorCommandOptions } from '../../program/mirror-options.ts'
@@ -24,9 +25,7 @@ function toRow({ name, state, partitions }: TopicStatus) {
   return [name, state, lagText, `${stoppedCount} of ${partitions.length}`]
 }
 
-function findErrors({ name, state, partitions }: TopicStatus): string[] {
-  if (needsConfirmation({ state }))
-    return [`${name}: a quorum recovery may have lost a cutover. Run trimaran mirror recover.`]
+function findErrors({ name, partitions }: TopicStatus): string[] {
   const namesOf = (list: typeof partitions): string =>
     listNames(list.map(each => `${name}-${each.partition}`))
   const errors = [...new Set(partitions.flatMap(each => each.stop?.message ?? []))]
@@ -49,7 +48,7 @@ export async function status(
 ): Promise<void> {
   const result = await withMirror(options, context => mirrorStatus(context, options.topic))
   const { topics, lag, remainingMs } = result
-  const errors = topics.flatMap(findErrors)
+  const errors = [...findUnconfirmed(topics), ...topics.flatMap(findErrors)]
   if (errors.length > 0) process.exitCode = exitCodes.failed
   if (options.json === true) return printJson(result)
   if (topics.length === 0)

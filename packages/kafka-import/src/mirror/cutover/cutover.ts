@@ -12,7 +12,7 @@ import { isSameTopic } from '../plan/decision.ts'
 import { matchesAny, matchesTopic } from '../plan/selection.ts'
 import { namesOf, Refusal, refuseIfAny } from '../refusal.ts'
 import type { SchemaAccess } from '../schemas.ts'
-import { alterMirrors, describeMirrors } from '../target-state.ts'
+import { alterMirrors, describeMirrors, recoveryAdvice } from '../target-state.ts'
 import { type CutoverTopic, type TopicChange, withChange, withDetails } from './details.ts'
 
 export interface CutoverOptions extends SchemaAccess {
@@ -30,12 +30,12 @@ export interface CutoverOptions extends SchemaAccess {
 
 const nextSteps: Partial<Record<MirrorState, string>> = {
   preparing: 'Start its copy with "trimaran mirror run".',
-  mirroring: 'To abandon an unfinished promotion, run "trimaran mirror promote --cancel".',
+  mirroring: 'Promote it first, or abandon an unfinished promotion with "promote --cancel".',
   promoted: 'To return it to the source, run "trimaran mirror back".',
   frozen: 'Finish its return with "trimaran mirror back", or add --cancel to that command.',
   returned: 'To migrate it again, delete it on the target, and run "trimaran mirror run".',
-  unconfirmed: 'A quorum recovery may have lost its promotion. Run "trimaran mirror recover".',
-  suspended: 'A quorum recovery may have lost its return. Run "trimaran mirror recover".',
+  unconfirmed: recoveryAdvice,
+  suspended: recoveryAdvice,
 }
 
 /** Refuses if a pattern matches no topic in one of the states. */
@@ -54,6 +54,9 @@ export function matchMirrors(
     if (found) return `The topic "${found.name}" is ${found.state}. ${nextSteps[found.state]}`
     return `"${pattern}" matches no mirror. Check --topic and the cluster addresses. "trimaran mirror run" starts a copy.`
   })
+  // That one source is fenced or retired says nothing about another.
+  if (topics.length === 0 && new Set(selected.map(each => each.sourceClusterId)).size > 1)
+    reasons.push('The target has topics from several source clusters. Select them with --topic.')
   refuseIfAny(reasons)
   return selected
 }

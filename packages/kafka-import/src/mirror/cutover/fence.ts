@@ -129,3 +129,12 @@ export async function liftFence(cutover: Cutover): Promise<void> {
   if (cutover.topics.length > 0)
     await applyChanges(cutover, lifting(cutover.topics, await agreedConfigs(cutover.source)))
 }
+
+/** For commands that leave the fence in place, after which its previous values may be lost. */
+export const describeLifting = (topics: readonly CutoverTopic[]): string[] =>
+  Array.from(lifting(topics), ([name, changes]) => {
+    const steps = changes.map(([key, old]) =>
+      old === null ? `delete ${key}` : `set ${key}=${old}`,
+    )
+    return `Any fence on the source topic "${name}" remains. To lift it, ${steps.join(' and ')} there.`
+  })

@@ -20,6 +20,7 @@ import {
   agreedConfigs,
   applyChanges,
   describeFencing,
+  describeLifting,
   fencing,
   findUnapplied,
   liftFence,
@@ -88,7 +89,7 @@ const promotion: Procedure = {
     // A topic that was created or returned after the copy began is easy to overlook.
     const available = [...(await listTopics(selected.source.client)).topics.values()]
     const { names } = selectTopics(available, [], { topics, exclude: namesOf(selected.topics) })
-    const message = `These topics are not being mirrored, and stay on the source: ${names.join(', ')}. To copy them, use "trimaran mirror run --topic".`
+    const message = `These topics are not being mirrored, and stay on the source: ${names.join(', ')}. Unless their migration is finished, copy them with "trimaran mirror run --topic".`
     if (names.length > 0) selected.warn(message)
   },
   async blockWrites(cutover, { bounds, groups }, options) {
@@ -110,8 +111,11 @@ const promotion: Procedure = {
   commit(cutover, { bounds }) {
     cutover.progress('Promoting')
     const ends = endsByTopic(bounds.values())
-    const promoted = { state: 'promoted', step: undefined } as const
-    return cutover.store(({ name }) => ({ ...promoted, ends: ends.get(name) }))
+    return cutover.store(({ name }) => ({
+      state: 'promoted',
+      step: undefined,
+      ends: ends.get(name),
+    }))
   },
   repairFence: current => liftFence(current.filter(isWritableOnSource)),
 }
@@ -126,14 +130,8 @@ export async function promote(context: MirrorContext, options: CutoverOptions) {
 async function cancelWithoutSource(context: MirrorContext, options: Partial<CutoverOptions>) {
   const { selected } = await selectMirrors(context, options, ['mirroring', 'unconfirmed'])
   const cutover = selected.filter(each => each.step)
-  for (const [name, changes] of lifting(cutover.topics)) {
-    const steps = changes.map(([key, value]) =>
-      value === null ? `delete ${key}` : `set ${key}=${value}`,
-    )
-    cutover.warn(
-      `The source topic "${name}" stays fenced. To lift the fence, repeat this command without --source-fenced, or ${steps.join(' and ')} there.`,
-    )
-  }
+  for (const each of describeLifting(cutover.topics))
+    cutover.warn(`${each} Or repeat this command without --source-fenced.`)
   await cutover.store(() => ({ step: undefined }))
   return namesOf(cutover.topics)
 }

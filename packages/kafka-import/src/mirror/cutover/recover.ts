@@ -6,12 +6,12 @@ import type { ClusterClient } from '@trimaran/client'
 import { needsConfirmation } from '@trimaran/metadata'
 import type { MirrorContext } from '../context.ts'
 import { readCheckpoints } from '../copy/checkpoints.ts'
-import { namesOf, Refusal, refuseIfAny } from '../refusal.ts'
+import { listNames, namesOf, Refusal, refuseIfAny } from '../refusal.ts'
 import { byPartition } from '../requests.ts'
 import { alterMirrors, awaitMirrors, describeMirrors } from '../target-state.ts'
 import { Cutover, type CutoverOptions, matchMirrors, selectMirrors } from './cutover.ts'
-import { isFence } from './details.ts'
-import { agreedConfigs } from './fence.ts'
+import { isFence, withDetails } from './details.ts'
+import { agreedConfigs, describeLifting } from './fence.ts'
 import { endsByTopic, findLaterWrites, promotionEnd } from './later-writes.ts'
 
 /** The states that the user can confirm, and the topics to which each applies. */
@@ -50,19 +50,21 @@ async function findContradictions(cutover: Cutover, state: ConfirmedState): Prom
   const wrongFences = [...(await agreedConfigs(source))]
     .filter(([, configs]) => isFence(configs['max.message.bytes']?.value) !== needsFence)
     .map(([name]) => `The source topic "${name}" is ${needsFence ? 'not fenced' : 'fenced'}.`)
-  if (wrongFences.length > 0) return wrongFences
   const originals = await source.bounds()
   if (state === 'returned')
     return [...copies]
       .filter(([name, each]) => each.logEndOffset > (originals.get(name)?.end ?? 0))
       .map(([name]) => `${name} has records on the target that were not replayed.`)
-  return cutover.flatMap('Checking the source', originals, async ([name, each]) => {
+      .concat(wrongFences)
+  const uncopied = await cutover.flatMap('Checking the source', originals, async ([name, each]) => {
     const topic = topics.get(each.topic)!
     // A checkpoint is stored before its records, so it does not prove that they were appended.
     const isBehind = (copies.get(name)?.logEndOffset ?? 0) < promotionEnd(topic, each.partition)
     const isIncomplete = isBehind || (await findLaterWrites(source, topic, each)).laterWrites > 0
     return isIncomplete ? [`${name} has records on the source that were not copied.`] : []
   })
+  // Missing records come first, because a long list is truncated.
+  return [...uncopied, ...wrongFences]
 }
 
 type RecoverOptions = Partial<CutoverOptions> & { readonly state: ConfirmedState }
@@ -70,11 +72,15 @@ type RecoverOptions = Partial<CutoverOptions> & { readonly state: ConfirmedState
 export async function recoverMirrors(context: MirrorContext, options: RecoverOptions) {
   const { state } = options
   const { selected } = await selectMirrors(context, options, [...candidates[state], state])
+  // A mirror that was never promoted passes the checks for a return, which would end its copy.
+  const copies = listNames(namesOf(selected.topics.filter(each => each.state === 'unconfirmed')))
+  if (state === 'returned' && copies !== '' && !options.topics?.length)
+    throw new Refusal(`${copies} may never have been promoted. Name returned topics with --topic.`)
   const cutover = await withEnds(selected.filter(needsConfirmation))
   if (cutover.topics.length > 0 && !options.sourceFenced && state !== 'frozen')
     refuseIfAny(
       await findContradictions(cutover, state),
-      'Select such topics with --topic, and pass another --state. To use them on the target regardless, block their producers on the source, and pass --state promoted --source-fenced.',
+      'Select such topics with --topic, and pass another --state. To use them on the target without any uncopied records or group offsets, block their producers on the source, and pass --state promoted --source-fenced.',
     )
   // An unfinished return may have lifted the fence, which its cancellation must then set again.
   const step = state === 'frozen' ? 'replaying' : undefined
@@ -86,7 +92,12 @@ export async function recoverMirrors(context: MirrorContext, options: RecoverOpt
 /** Gives up the way back, so that a quorum recovery has no return to lose. */
 export async function finishMirrors(target: ClusterClient, { topics, confirm }: CutoverOptions) {
   const selected = matchMirrors(await describeMirrors(target), ['promoted', 'suspended'], topics)
-  if (!(await confirm(namesOf(selected)))) throw new Refusal('Nothing was changed.')
+  const suspended = listNames(namesOf(selected.filter(needsConfirmation)))
+  const risk = `${suspended} will become writable. Unless the source is retired, run trimaran mirror recover instead.`
+  const loss = `trimaran mirror back will no longer be possible for ${listNames(namesOf(selected))}.`
+  const effects = [...describeLifting(selected.map(withDetails)), loss]
+  if (!(await confirm(suspended === '' ? effects : [...effects, risk])))
+    throw new Refusal('Nothing was changed. To consent without a prompt, add --yes.')
   const changes = selected.map(each => ({ ...each, state: 'none' as const, details: '' }))
   return namesOf(await alterMirrors(target, changes))
 }
