@@ -110,7 +110,7 @@ export function checkMirrorDeletion(name: string, mirror: TopicMirror): CallOutc
   const command = `trimaran mirror ${mayResumeCopy({ name, mirror }) ? 'promote' : 'back'}`
   return failure(
     'POLICY_VIOLATION',
-    `The topic ${name} cannot be deleted while "${command}" is unfinished, because it stores how to lift the source's fence. Finish that command, or run "${command} --cancel", with --source-fenced if the source is unreachable.`,
+    `The topic ${name} cannot be deleted while "${command}" is unfinished, because it stores how to lift the source's fence. Finish that command, or run "${command} --cancel", with --source-fenced if the source is unreachable. After a quorum recovery, run "trimaran mirror recover" first.`,
   )
 }
 

@@ -68,7 +68,7 @@ test('after quorum recover, a lost promotion is restored and other mirrors conti
   await mirror('status', 'copying, moved: A quorum recovery')
   expect(recovery.stdout).toContain('trimaran mirror recover')
   expect((await run(target, 'produce moved', 'early')).stderr).toContain('trimaran mirror recover')
-  await mirror('recover --state returned', 'copying may never have been promoted')
+  await mirror('recover --state returned', 'copying, moved may never have been promoted')
   await mirror('recover --state mirroring', 'moved-0 has records from offset 1')
   await mirror('recover --state promoted', '"copying" is not fenced')
   await run(source, 'produce copying', 'later')

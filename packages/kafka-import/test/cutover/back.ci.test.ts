@@ -275,29 +275,30 @@ test('status reports offsets that the source has deleted, but not as later write
 })
 
 test('--source-fenced does not silently apply to the topics of another source', async () => {
-  const { name, target, context, options } = await promoted()
+  const { name, target, context, options, events } = await promoted()
   await target.cluster.createTopic({ name: 'foreign' })
   const [own] = await describeMirrors(target.client, [name])
   const { topicId } = await target.client.topic('foreign')
   const foreign = { ...own, topicId, sourceClusterId: 'other', state: 'frozen', revision: 0 }
-  await alterMirrors(target.client, [foreign])
+  await alterMirrors(target.client, [{ ...foreign, details: '{"step":"replaying"}' }])
   const cancel = topics => cancelBack(context, { ...options, topics, sourceFenced: true })
   await expect(cancel([])).rejects.toThrow('several source clusters')
   expect(await cancel(['foreign'])).toEqual(['foreign'])
+  expect(events.at(-1)).toContain('"foreign" was not fenced again')
 })
 
-test('a running copier tells a finished topic from a recreated one', async () => {
-  const runDuring = ({ context, options }, copy) =>
-    runMirror(context, { ...options, schemas: { check: async () => ({ issues: [] }), copy } })
-  const [finished, recreated] = [await mirrored(), await mirrored()]
-  const result = await runDuring(finished, async () => {
-    await promote(finished.context, { ...finished.options, skipSchemas: true })
-    await finishMirrors(finished.target.client, finished.options)
-  })
-  expect(result.outcome).toBe('promoted')
-  const running = runDuring(recreated, async () => {
-    await recreated.target.cluster.deleteTopic(recreated.name)
-    await recreated.target.cluster.createTopic({ name: recreated.name })
-  })
-  await expect(running).rejects.toThrow(`Deleted on the target: ${recreated.name}`)
+test('run distinguishes a finished topic from a recreated one', async () => {
+  const [finished, recreated, last] = [await mirrored(), await mirrored(), await mirrored()]
+  const { context, options, target } = finished
+  await last.source.produce('second')
+  const topics = [finished.name, recreated.name, last.name]
+  const running = runMirror(context, { topics }).catch(String)
+  await expect.poll(() => last.target.read(), { timeout: 30_000 }).toHaveLength(2)
+  await promote(context, options)
+  await finishMirrors(target.client, options)
+  await target.cluster.deleteTopic(recreated.name)
+  await target.cluster.createTopic({ name: recreated.name })
+  await promote(context, last.options)
+  expect(await running).toContain(`Deleted on the target: ${recreated.name}.`)
+  await expect(runMirror(context, options)).rejects.toThrow(/^.*--exclude\.$/)
 })

@@ -4,17 +4,23 @@ import { formatLag } from '@trimaran/kafka-import/mirror/copy/progress'
 import { listNames } from '@trimaran/kafka-import/mirror/refusal'
 import { mirrorStatus, type TopicStatus } from '@trimaran/kafka-import/mirror/status'
 import { findUnconfirmed } from '@trimaran/kafka-import/mirror/target-state'
-import { needsConfirmation } from '@trimaran/metadata/mirror'
 import { printJson, printLine, red, table } from '@trimaran/terminal/output'
 import type { MirrorCommandOptions } from '../../program/mirror-options.ts'
 import { withMirror } from './connect.ts'
 
-function unfinishedCommand({ state, step }: TopicStatus): string | null {
-  if (state === 'preparing') return 'run'
-  if (needsConfirmation({ state })) return null
-  if (step === null && state !== 'frozen') return null
-  const command = state === 'frozen' ? 'back' : 'promote'
-  return step === 'cancelling' ? `${command} --cancel` : command
+function* findNotes({ name, state, step, partitions }: TopicStatus) {
+  const unfinished = (command: string): string =>
+    `${name}: trimaran mirror ${command} has not finished. Run it again if it was interrupted.`
+  const command = state === 'frozen' ? 'back' : step && state === 'mirroring' ? 'promote' : null
+  if (state === 'preparing') yield unfinished('run')
+  else if (command && step === 'cancelling') yield unfinished(`${command} --cancel`)
+  else if (command)
+    yield `${unfinished(command)} Until then, or until --cancel, both clusters may reject writes.`
+  for (const { partition, blockingTransaction, deletedOffsets } of partitions) {
+    if (blockingTransaction) yield `${name}-${partition}: ${blockingTransaction}`
+    if (deletedOffsets)
+      yield `${name}-${partition}: the source has deleted ${formatCount(deletedOffsets, 'offset')} that it gained after the promotion. They may have been transaction markers, replayed records or writes of an application.`
+  }
 }
 
 function toRow({ name, state, partitions }: TopicStatus) {
@@ -54,21 +60,7 @@ export async function status(
   if (topics.length === 0)
     return printLine('The target has no mirrors. Start one with trimaran mirror run.')
   printLine(`${table(['TOPIC', 'STATE', 'LAG', 'STOPPED'], topics.map(toRow))}\n`)
-  for (const topic of topics) {
-    const { name, partitions } = topic
-    const command = unfinishedCommand(topic)
-    if (command !== null)
-      printLine(
-        `${name}: trimaran mirror ${command} has not finished. Run it again if it was interrupted.`,
-      )
-    for (const { partition, blockingTransaction, deletedOffsets } of partitions) {
-      if (blockingTransaction) printLine(printable(`${name}-${partition}: ${blockingTransaction}`))
-      if (deletedOffsets)
-        printLine(
-          `${name}-${partition}: the source has deleted ${formatCount(deletedOffsets, 'offset')} that it gained after the promotion. They may have been transaction markers, replayed records or writes of an application.`,
-        )
-    }
-  }
+  for (const topic of topics) for (const note of findNotes(topic)) printLine(printable(note))
   for (const error of errors) printLine(`${red('error:')} ${printable(error)}`)
   if (errors.length > 0 || !topics.some(each => each.state === 'mirroring')) return
   const hint = ' It did not decrease in the last second. Check that trimaran mirror run is running.'

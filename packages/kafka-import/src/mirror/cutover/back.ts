@@ -95,6 +95,8 @@ export async function cancelBack(context: MirrorContext, options: CutoverOptions
     await cutover.store(() => ({ step: 'cancelling' }))
     await setFence(cutover.filter(each => names.has(each.name)))
   }
+  for (const { name } of cutover.topics.filter(each => each.step && !names.has(each.name)))
+    cutover.warn(`The source topic "${name}" was not fenced again. Keep its producers blocked.`)
   await unfreeze(cutover)
   return namesOf(cutover.topics)
 }

@@ -35,7 +35,7 @@ const nextSteps: Partial<Record<MirrorState, string>> = {
   frozen: 'Finish its return with "trimaran mirror back", or add --cancel to that command.',
   returned: 'To migrate it again, delete it on the target, and run "trimaran mirror run".',
   unconfirmed: recoveryAdvice,
-  suspended: recoveryAdvice,
+  suspended: 'Run "trimaran mirror recover" with --state promoted, frozen or returned.',
 }
 
 /** Refuses if a pattern matches no topic in one of the states. */

@@ -111,11 +111,8 @@ const promotion: Procedure = {
   commit(cutover, { bounds }) {
     cutover.progress('Promoting')
     const ends = endsByTopic(bounds.values())
-    return cutover.store(({ name }) => ({
-      state: 'promoted',
-      step: undefined,
-      ends: ends.get(name),
-    }))
+    const promoted = { state: 'promoted', step: undefined } as const
+    return cutover.store(({ name }) => ({ ...promoted, ends: ends.get(name) }))
   },
   repairFence: current => liftFence(current.filter(isWritableOnSource)),
 }

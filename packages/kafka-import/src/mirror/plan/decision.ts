@@ -43,10 +43,15 @@ const isEnabled = ({ configs }: TargetTopic, key: string): boolean =>
     ?.trim()
     .toLowerCase() === 'true'
 
-function* findErrors({ source, target, mirror, planned }: Candidate, options: PlanOptions) {
+function* findErrors(candidate: Candidate, options: PlanOptions): Generator<string, void, void> {
+  const { source, target, mirror, planned } = candidate
   const isNew = mirror === undefined
   const hasEpochs = source.partitions.every(each => each.leaderEpoch >= 0 || each.leaderId < 0)
   const isUnverified = source.topicId === zeroUuid || !hasEpochs
+  const isSourceFenced = isFenced(source.configs ?? []) && isNew
+  // The advice below would delete a finished topic, or make it writable on both clusters.
+  if (isSourceFenced && target.partitionCount > 0)
+    return yield 'The topic exists on the target and is fenced on the source, so its migration appears to be finished. Exclude it with --exclude.'
   if (target.hasRecords && isNew)
     yield "A topic that has had records on the target cannot take the source's offsets. Exclude it, or delete it on the target."
   if (target.partitionCount > source.partitionCount && isNew)
@@ -61,7 +66,7 @@ function* findErrors({ source, target, mirror, planned }: Candidate, options: Pl
     yield 'The topic has records in message format 0 or 1, which Trimaran does not store. Wait until they expire, or use MirrorMaker.'
   if (isUnverified && isNew && options.acceptUnverifiedSource !== true)
     yield 'The source reports no topic IDs or no leader epochs, so a recreated or truncated topic could go unnoticed. Upgrade it to Kafka 2.8 or later, or pass --accept-unverified-source.'
-  if (isFenced(source.configs ?? []) && isNew)
+  if (isSourceFenced)
     yield 'The source is fenced with max.message.bytes, so its real limit is unknown. Restore max.message.bytes and compression.type on the source.'
   if (source.firstBatches.includes('denied'))
     yield 'The source user cannot fetch records. Grant it READ.'

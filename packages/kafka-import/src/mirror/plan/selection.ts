@@ -58,7 +58,7 @@ export function selectTopics(
   if (names.length === 0 && errors.length === 0)
     errors.push(
       moved.length > 0
-        ? 'The topics are already promoted or returned. To add others, pass --topic.'
+        ? 'The topics are already promoted or returned, or are returning. To add others, pass --topic.'
         : 'No topics are selected. Check --topic, --exclude, and that the source user has DESCRIBE on the topics.',
     )
   const issues = errors.map(planError)
