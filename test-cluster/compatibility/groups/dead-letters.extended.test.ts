@@ -1,56 +1,29 @@
-import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { temporaryDirectory } from '@trimaran/test-support/kafka-import/kafka-node'
+import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import kafkajs from 'kafkajs'
 import { ShareConsumer } from 'trimaran/client'
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { hasApacheKafka, startApache } from '../../support/apache.ts'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { startApacheCluster } from '../../support/apache-cluster.ts'
+import { hasApacheKafka } from '../../support/apache.ts'
 import { CliCluster } from '../../support/cli-cluster.ts'
 import { javaArguments } from '../../support/java.ts'
-import { cliMain, isolatedEnvironment, run, runOk, until } from '../../support/run.ts'
+import { cliMain, isolatedEnvironment, run, runOk } from '../../support/run.ts'
 
-const version = '4.4.0'
 const timeoutMs = 400_000
 const warningLevel = 40
 const eventually = { timeout: 120_000, interval: 1000 }
 
-/** Returns the address of a new single-node cluster. */
-async function startKafka(): Promise<string> {
-  const directory = temporaryDirectory()
-  const port = await allocatePorts()
-  const file = join(directory, 'server.properties')
-  const settings = [
-    'node.id=1',
-    'process.roles=broker,controller',
-    `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${port + 1}`,
-    'controller.listener.names=CONTROLLER',
-    `controller.quorum.voters=1@127.0.0.1:${port + 1}`,
-    `log.dirs=${join(directory, 'data')}`,
-    'share.coordinator.state.topic.min.isr=1',
-    ...['offsets', 'share.coordinator.state'].flatMap(name => [
-      `${name}.topic.replication.factor=1`,
-      `${name}.topic.num.partitions=1`,
-    ]),
-  ]
-  writeFileSync(file, settings.join('\n'))
-  const format = ['format', '--cluster-id', 'DeadLetterQueuesTest0A', '--config', file]
-  expect(await startApache(version, 'kafka-storage', format).outcome(timeoutMs)).toMatchObject({
-    code: 0,
-  })
-  const server = startApache(version, 'kafka.Kafka', [file])
-  onTestFinished(() => server.kill())
-  const address = `127.0.0.1:${port}`
-  const isUp = async (): Promise<boolean> => {
-    server.assertAlive()
-    return (await run('kcat', ['-L', '-b', address])).code === 0
-  }
-  await until('Kafka has started', isUp, timeoutMs, 1000)
-  return address
-}
+const singleNodeSettings = [
+  'share.coordinator.state.topic.min.isr=1',
+  ...['offsets', 'share.coordinator.state'].flatMap(name => [
+    `${name}.topic.replication.factor=1`,
+    `${name}.topic.num.partitions=1`,
+  ]),
+]
 
 async function deadLettersOf(bootstrap: string): Promise<string[]> {
-  const env = isolatedEnvironment({ KAFKA_VERSION: version })
+  const env = isolatedEnvironment({ KAFKA_VERSION: kafkaVersion })
   const jars = await runOk(process.env['TRIMARAN_APACHE_KAFKA'], ['libs'], { env, timeoutMs })
   const args = javaArguments(jars.stdout.trim(), join(import.meta.dirname, 'DeadLetters.java'))
   const { stdout } = await runOk('java', [...args, bootstrap], { timeoutMs })
@@ -71,7 +44,9 @@ describe.skipIf(!hasApacheKafka)('dead-letter queues', { timeout: 3 * timeoutMs 
   test("Apache's share consumer gets the same records as on Kafka", async () => {
     const [actual, expected] = await Promise.all([
       deadLettersOf(cluster.bootstrapServers),
-      startKafka().then(deadLettersOf),
+      startApacheCluster(1, singleNodeSettings).then(kafka =>
+        deadLettersOf(kafka.bootstrapServers),
+      ),
     ])
     // Two groups fail four records in each of three partitions, and the new topic has two configs.
     // Four more groups have a misconfigured queue.
