@@ -11,6 +11,7 @@ import { estimateRemainingMs, isBlocked, lagOf } from './copy/progress.ts'
 import { leaderPair, readRoutes, type Route } from './copy/routes.ts'
 import type { Stop } from './copy/stops.ts'
 import { type CutoverDetails, withDetails } from './cutover/details.ts'
+import { findWrongFences } from './cutover/fence.ts'
 import { findLaterWrites } from './cutover/later-writes.ts'
 import { matchesAny, matchesTopic } from './plan/selection.ts'
 import {
@@ -30,7 +31,7 @@ interface PartitionStatus {
   readonly sourceEndOffset?: number
   readonly lag?: number
   readonly stop?: Stop | null
-  /** Why the partition could not be inspected. */
+  /** Why the partition could not be inspected, or how its fence contradicts its state. */
   readonly problem?: string | null
   /** The source's last stable offset, if the copy is waiting there for a transaction. */
   readonly blockedOffset?: number | undefined
@@ -122,6 +123,10 @@ async function takeSample(context: MirrorContext, topics: readonly string[]) {
       for (const [index, each] of results.entries()) observations.set(group[index]!.name, each)
     }),
   )
+  const intact = available.filter(each => !each.stop && !observations.get(each.name)?.problem)
+  const fences = await findWrongFences(context.source, new Set(intact.map(each => each.mirror)))
+  for (const { name, topic } of intact.filter(each => fences.has(each.topic)))
+    observations.set(name, { ...observations.get(name), problem: fences.get(topic)! })
   const statuses = [...observations.values()]
   const lag = statuses.reduce((sum, each) => sum + (each.lag ?? 0), 0)
   const isHealthy = statuses.every(each => !each.stop && !each.problem)

@@ -12,6 +12,7 @@ import { begin } from '@trimaran/test-support/testkit/transactions'
 import { expect, test, vi } from 'vitest'
 import { cancelPromotion, promote } from '../../src/mirror/cutover/promote.ts'
 import { runMirror } from '../../src/mirror/run.ts'
+import { mirrorStatus } from '../../src/mirror/status.ts'
 import { crash, mirrorFactory } from './clusters.ts'
 
 const mirrored = await mirrorFactory()
@@ -266,4 +267,19 @@ test('a topic cannot be deleted until its promotion is cancelled, even without t
   expect(events.at(-1)).toContain('set max.message.bytes=5000')
   expect(events.at(-1)).toContain('delete compression.type')
   await target.cluster.deleteTopic(name)
+})
+
+test('status reports a leftover fence and a missing one', async () => {
+  const { name, source, context, options, before } = await mirrored()
+  const problem = async () => (await mirrorStatus(context, [name])).topics[0].partitions[0].problem
+  await expect(promote(before('Comparing', crash), options)).rejects.toThrow('crashed')
+  expect(await problem()).toBeUndefined()
+  await cancelPromotion({ ...context, source: null }, { ...options, sourceFenced: true })
+  expect(await problem()).toContain('both clusters reject writes')
+  expect(await cancelPromotion(context, options)).toEqual([name])
+  expect([await problem(), await cancelPromotion(context, options)]).toEqual([undefined, []])
+  await promote(context, options)
+  expect(await problem()).toBeUndefined()
+  await alterConfigs(source.client, [topicResource(name)], [['max.message.bytes', null]])
+  await expect.poll(problem, { timeout: 10_000 }).toContain('both clusters accept writes')
 })

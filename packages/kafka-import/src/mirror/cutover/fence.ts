@@ -6,13 +6,14 @@ import {
   configSources,
   topicResource,
 } from '@trimaran/admin/configs'
-import { formatKafkaError, RetriableError } from '@trimaran/client'
+import { type ClusterClient, formatKafkaError, RetriableError } from '@trimaran/client'
 import { errorCodes } from '@trimaran/protocol'
 import type { ClusterLogs } from '../cluster-logs.ts'
-import { readConfigs } from '../plan/mirrored-configs.ts'
-import { Refusal, refuseIfAny } from '../refusal.ts'
+import { isFenced, readConfigs } from '../plan/mirrored-configs.ts'
+import { namesOf, Refusal, refuseIfAny } from '../refusal.ts'
+import type { Mirror } from '../target-state.ts'
 import type { Cutover } from './cutover.ts'
-import { type ConfigValue, type CutoverTopic, fenceConfigs } from './details.ts'
+import { type ConfigValue, type CutoverTopic, fenceConfigs, withDetails } from './details.ts'
 
 export type TopicConfigs = Readonly<Record<string, ConfigValue>>
 /** Config changes by topic name. */
@@ -21,10 +22,10 @@ type Changes = ReadonlyMap<string, readonly ConfigChange[]>
 const overrideOf = (config: ConfigValue | undefined): string | null =>
   config?.isOverride === true ? config.value : null
 
-export function describeFencing(topics: readonly string[]): string {
-  const configs = Object.entries(fenceConfigs).map(entry => entry.join('='))
-  return `Reject writes by setting ${configs.join(' and ')} on: ${topics.join(', ')}.`
-}
+const fenceSettings = Object.entries(fenceConfigs).map(entry => entry.join('='))
+
+export const describeFencing = (topics: readonly string[]): string =>
+  `Reject writes by setting ${fenceSettings.join(' and ')} on: ${topics.join(', ')}.`
 
 /** Waits until all brokers report the same overrides, because any of them may be behind. */
 export function agreedConfigs(
@@ -125,9 +126,30 @@ export async function applyChanges(cutover: Cutover, changes: Changes): Promise<
 
 export const setFence = (cutover: Cutover) => applyChanges(cutover, fencing(cutover.topics))
 
-export async function liftFence(cutover: Cutover): Promise<void> {
-  if (cutover.topics.length > 0)
-    await applyChanges(cutover, lifting(cutover.topics, await agreedConfigs(cutover.source)))
+/** Returns the topics that had a fence. */
+export async function liftFence(cutover: Cutover): Promise<string[]> {
+  if (cutover.topics.length === 0) return []
+  const changes = lifting(cutover.topics, await agreedConfigs(cutover.source))
+  await applyChanges(cutover, changes)
+  return [...changes.keys()]
+}
+
+const missingFence = `The source's fence is missing, so both clusters accept writes. Set ${fenceSettings.join(' and ')} there, or run "trimaran mirror finish" if its producers are gone.`
+const leftoverFence =
+  'The source is still fenced, so both clusters reject writes. Run "trimaran mirror promote --cancel".'
+
+/** Checks the fences that a cutover has set, unless one is under way. Returns problems by topic. */
+export async function findWrongFences(source: ClusterClient, mirrors: Iterable<Mirror>) {
+  const topics = Array.from(mirrors, withDetails).filter(each => each.fence && !each.step)
+  const current = await source.retry(() => readConfigs(source, namesOf(topics)))
+  const problems = new Map<string, string>()
+  for (const { name, state } of topics) {
+    const configs = current.get(name)
+    if (!configs) problems.set(name, 'The source user needs DESCRIBE_CONFIGS to check the fence.')
+    else if (isFenced(configs) !== (state === 'promoted'))
+      problems.set(name, state === 'promoted' ? missingFence : leftoverFence)
+  }
+  return problems
 }
 
 /** For commands that leave the fence in place, after which its previous values may be lost. */

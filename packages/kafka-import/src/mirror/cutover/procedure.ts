@@ -26,7 +26,7 @@ export interface Procedure {
   /** Runs after a failure, if the command still owns the topics. */
   abandon?(cutover: Cutover): Promise<void>
   /** After a takeover, this command's config change may have overwritten that of the other one. */
-  repairFence(current: Cutover): Promise<void>
+  repairFence(current: Cutover): Promise<unknown>
 }
 
 /**

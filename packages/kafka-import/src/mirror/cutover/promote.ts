@@ -145,6 +145,6 @@ export async function cancelPromotion(context: MirrorContext, options: Partial<C
   await applyChanges(fenced, lifting(fenced.topics))
   await cutover.store(() => ({ step: undefined }))
   // A delayed request may have set a fence again after an earlier cancellation.
-  await liftFence(await stillOnSource(selected.filter(each => each.fence && !each.step)))
-  return namesOf(cutover.topics)
+  const earlier = await stillOnSource(selected.filter(each => each.fence && !each.step))
+  return [...namesOf(cutover.topics), ...(await liftFence(earlier))]
 }
