@@ -5,7 +5,7 @@ import { kafkaVersion } from '@trimaran/test-support/kafka-version'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { onTestFinished } from 'vitest'
 import { apache, startApache } from './apache.ts'
-import { run, until } from './run.ts'
+import { run, type Running, until } from './run.ts'
 
 const clusterId = 'ReferenceKafkaTests00A'
 const startTimeoutMs = 300_000
@@ -15,9 +15,9 @@ export async function startApacheCluster(nodes: number, settings: readonly strin
   const directory = temporaryDirectory()
   const port = await allocatePorts()
   const ids = Array.from({ length: nodes }, (_, at) => at + 1)
-  const brokerOf = id => `127.0.0.1:${port + id - 1}`
-  const controllerOf = id => brokerOf(nodes + id)
-  const servers = []
+  const brokerOf = (id: number): string => `127.0.0.1:${port + id - 1}`
+  const controllerOf = (id: number): string => brokerOf(nodes + id)
+  const servers: Running[] = []
   const stop = async () => void (await Promise.all(servers.map(server => server.kill())))
   onTestFinished(stop)
   for (const id of ids) {
