@@ -271,7 +271,10 @@ test('status reports offsets that the source has deleted, but not as later write
   })
   await configure(source, name, limit)
   await source.produce('foreign')
-  expect((await command(line)).code).toBe(1)
+  // A missing fence would cause the same exit code.
+  await configure(source, name, { 'max.message.bytes': '78' })
+  const { code, stdout } = await command(line)
+  expect([code, stdout.match(/error: .*/g)]).toEqual([1, [expect.stringContaining('has grown by')]])
 })
 
 test('--source-fenced does not silently apply to the topics of another source', async () => {

@@ -10,6 +10,7 @@ import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { joinGroup } from '@trimaran/test-support/testkit/group-member'
 import { begin } from '@trimaran/test-support/testkit/transactions'
 import { expect, test, vi } from 'vitest'
+import { fenceConfigs } from '../../src/mirror/cutover/details.ts'
 import { cancelPromotion, promote } from '../../src/mirror/cutover/promote.ts'
 import { runMirror } from '../../src/mirror/run.ts'
 import { mirrorStatus } from '../../src/mirror/status.ts'
@@ -280,6 +281,10 @@ test('status reports a leftover fence and a missing one', async () => {
   expect([await problem(), await cancelPromotion(context, options)]).toEqual([undefined, []])
   await promote(context, options)
   expect(await problem()).toBeUndefined()
-  await alterConfigs(source.client, [topicResource(name)], [['max.message.bytes', null]])
-  await expect.poll(problem, { timeout: 10_000 }).toContain('both clusters accept writes')
+  for (const [key, value] of Object.entries(fenceConfigs)) {
+    await alterConfigs(source.client, [topicResource(name)], [[key, null]])
+    await expect.poll(problem, { timeout: 10_000 }).toContain('both clusters may accept writes')
+    await alterConfigs(source.client, [topicResource(name)], [[key, value]])
+    await expect.poll(problem, { timeout: 10_000 }).toBeUndefined()
+  }
 })

@@ -9,8 +9,9 @@ import {
 import { type ClusterClient, formatKafkaError, RetriableError } from '@trimaran/client'
 import { errorCodes } from '@trimaran/protocol'
 import type { ClusterLogs } from '../cluster-logs.ts'
-import { isFenced, readConfigs } from '../plan/mirrored-configs.ts'
+import { configValue, isFenced, readConfigs } from '../plan/mirrored-configs.ts'
 import { namesOf, Refusal, refuseIfAny } from '../refusal.ts'
+import { failureMessage } from '../requests.ts'
 import type { Mirror } from '../target-state.ts'
 import type { Cutover } from './cutover.ts'
 import { type ConfigValue, type CutoverTopic, fenceConfigs, withDetails } from './details.ts'
@@ -134,20 +135,23 @@ export async function liftFence(cutover: Cutover): Promise<string[]> {
   return [...changes.keys()]
 }
 
-const missingFence = `The source's fence is missing, so both clusters accept writes. Set ${fenceSettings.join(' and ')} there, or run "trimaran mirror finish" if its producers are gone.`
+const missingFence = `The source's fence is missing, so both clusters may accept writes. Set ${fenceSettings.join(' and ')} there, or run "trimaran mirror finish --topic TOPIC" if its producers are gone.`
 const leftoverFence =
-  'The source is still fenced, so both clusters reject writes. Run "trimaran mirror promote --cancel".'
+  'The source is still fenced, so both clusters reject writes. Run "trimaran mirror promote --cancel --topic TOPIC".'
 
 /** Checks the fences that a cutover has set, unless one is under way. Returns problems by topic. */
 export async function findWrongFences(source: ClusterClient, mirrors: Iterable<Mirror>) {
   const topics = Array.from(mirrors, withDetails).filter(each => each.fence && !each.step)
-  const current = await source.retry(() => readConfigs(source, namesOf(topics)))
+  const names = namesOf(topics)
+  const current = await source.retry(() => readConfigs(source, names)).catch(failureMessage)
+  if (typeof current === 'string') return new Map(names.map(name => [name, current]))
   const problems = new Map<string, string>()
   for (const { name, state } of topics) {
-    const configs = current.get(name)
-    if (!configs) problems.set(name, 'The source user needs DESCRIBE_CONFIGS to check the fence.')
-    else if (isFenced(configs) !== (state === 'promoted'))
-      problems.set(name, state === 'promoted' ? missingFence : leftoverFence)
+    const configs = current.get(name) ?? []
+    const isComplete = isFenced(configs) && configValue(configs, 'compression.type') === 'gzip'
+    if (!current.has(name)) problems.set(name, 'The source user needs DESCRIBE_CONFIGS.')
+    else if (state === 'promoted' && !isComplete) problems.set(name, missingFence)
+    else if (state === 'mirroring' && isFenced(configs)) problems.set(name, leftoverFence)
   }
   return problems
 }
