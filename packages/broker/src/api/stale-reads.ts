@@ -1,11 +1,27 @@
 /**
  * Prevents stale reads from a leader or coordinator that has not yet noticed that it was replaced.
  */
-import type { PartitionName } from '@trimaran/replication'
+import type { Clock } from '@trimaran/common'
+import type { Image } from '@trimaran/metadata'
+import type {
+  ControllerChannel,
+  LeaderLease,
+  PartitionName,
+  ReplicaManager,
+} from '@trimaran/replication'
 import { forward } from '../forward.ts'
-import type { HandlerContext } from './context.ts'
+import type { ImageWaiters } from '../image-waiters.ts'
 
-type LeaseContext = Pick<HandlerContext, 'leaderLease' | 'clock'>
+interface LeaseContext {
+  readonly leaderLease: LeaderLease
+  readonly clock: Clock
+}
+
+interface MetadataContext extends LeaseContext {
+  readonly controller: ControllerChannel
+  readonly image: () => Image
+  readonly imageWaiters: ImageWaiters
+}
 
 /** How long `confirmMetadata` waits. It exceeds the failover time of an unresponsive controller. */
 const confirmationTimeoutMs = 2_500
@@ -28,9 +44,7 @@ export const confirmMetadata = ({ leaderLease, clock }: LeaseContext): Promise<b
  * Resolves with true once the image has everything that was committed before the call. Unlike
  * `confirmMetadata`, it also requires a controller when the leader lease is disabled or waived.
  */
-export async function catchUpMetadata(
-  context: LeaseContext & Pick<HandlerContext, 'controller' | 'image' | 'imageWaiters'>,
-): Promise<boolean> {
+export async function catchUpMetadata(context: MetadataContext): Promise<boolean> {
   const { controller, image, imageWaiters } = context
   // A deposed controller would report an old high watermark.
   if (!(await confirmMetadata(context))) return false
@@ -46,7 +60,7 @@ export async function catchUpMetadata(
  * broker's leaderships are current. The caller continues even without one, so use this for reads
  * where a stale result is better than an error.
  */
-export async function tryRenewLeaderLease({ leaderLease }: HandlerContext): Promise<void> {
+export async function tryRenewLeaderLease({ leaderLease }: LeaseContext): Promise<void> {
   await leaderLease.whenValid(renewalTimeoutMs)
 }
 
@@ -56,7 +70,7 @@ export async function tryRenewLeaderLease({ leaderLease }: HandlerContext): Prom
  */
 export function isResigning(
   { topicId, partition }: PartitionName,
-  context: HandlerContext,
+  context: { readonly replicas: ReplicaManager; readonly image: () => Image },
 ): boolean {
   const hosted = context.replicas.partition(topicId, partition)
   const current = context.image().topicsById.get(topicId)?.partitions[partition]
