@@ -30,6 +30,8 @@ const notServed = [
 /** With fewer comparisons, most of the cases were missing or did not run. */
 const comparisonsMin = 8000
 const timeoutMs = 400_000
+/** The cases write records with old timestamps, which Kafka would delete 30 s after its start. */
+const retentionDelayMs = '3600000'
 
 async function wirediff(...args: string[]): Promise<string> {
   const skipped = notServed.flatMap(id => ['--skip', id])
@@ -45,15 +47,8 @@ async function wirediff(...args: string[]): Promise<string> {
 describe.skipIf(tool === '' || !hasApacheKafka)(`responses and Kafka ${kafkaVersion}'s`, () => {
   let cluster: CliCluster
   let directory: string
-  beforeAll(async () => {
+  beforeAll(() => {
     directory = mkdtempSync(join(tmpdir(), 'trimaran-wire-'))
-    // These are Kafka's defaults.
-    const settings = {
-      'group.initial.rebalance.delay.ms': '3000',
-      'min.insync.replicas': '1',
-      'default.replication.factor': '1',
-    }
-    cluster = await CliCluster.up({ port: await allocatePorts(), settings })
   })
   afterAll(async () => {
     rmSync(directory, { recursive: true, force: true })
@@ -66,9 +61,16 @@ describe.skipIf(tool === '' || !hasApacheKafka)(`responses and Kafka ${kafkaVers
     writeFileSync(accepted, `${own}\n${readFileSync(join(tool, 'kafka-quirks.txt'), 'utf8')}`)
     // One cluster works at a time, because some cases depend on response times.
     const recording = join(directory, 'kafka.json')
-    const kafka = await startApacheCluster(3)
+    const kafka = await startApacheCluster(3, [`log.initial.task.delay.ms=${retentionDelayMs}`])
     await wirediff('--reference', kafka.bootstrapServers, '--record', recording)
     await kafka.stop()
+    // These are Kafka's defaults.
+    const settings = {
+      'group.initial.rebalance.delay.ms': '3000',
+      'min.insync.replicas': '1',
+      'default.replication.factor': '1',
+    }
+    cluster = await CliCluster.up({ port: await allocatePorts(), settings })
     const subject = ['--subject', cluster.bootstrapServers, '--jobs', '16']
     const stdout = await wirediff('--golden', recording, '--accept', accepted, ...subject)
     const summary = /^(\d+) comparisons in .*$/m.exec(stdout)
