@@ -149,6 +149,11 @@ export interface RaftConfig {
   readonly formatVersion: number
   readonly electionTimeoutMs: number
   readonly fetchTimeoutMs: number
+  /**
+   * Added to a follower's fetch timeout if a failure detector reports unresponsive leaders, so that
+   * this timeout does not preempt it.
+   */
+  readonly suspicionTimeoutMs?: number
   readonly electionBackoffMaxMs: number
   /**
    * Voters to write as entry 0 of an empty log; the same on every voter. Empty on a node that only

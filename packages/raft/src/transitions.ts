@@ -25,8 +25,9 @@ export function becomeFollower(q: Quorum, leaderId: NodeId): void {
   assert(q.leaderOfEpoch === null || q.leaderOfEpoch === leaderId, 'two leaders in the same epoch')
   if (q.leaderOfEpoch === null) q.peerFetch.reset(q.nowMs)
   q.leaderOfEpoch = leaderId
-  const { fetchTimeoutMs } = q.config
-  const timeoutMs = fetchTimeoutMs + q.random.between(0, Math.floor(fetchTimeoutMs / 8))
+  const { fetchTimeoutMs, suspicionTimeoutMs = 0 } = q.config
+  const jitterMs = q.random.between(0, Math.floor(fetchTimeoutMs / 8))
+  const timeoutMs = fetchTimeoutMs + suspicionTimeoutMs + jitterMs
   // The connection to the leader is down, but other voters may still reach it. Retry the pre-vote
   // soon, with backoff.
   const linkIsBroken = q.unreachable.has(leaderId)

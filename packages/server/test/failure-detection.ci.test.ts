@@ -73,6 +73,31 @@ test.each(timeouts)(
   },
 )
 
+// Timeouts run from the last message, so this tries every phase of the fetch interval.
+test.each([0, 100, 200, 300, 400])(
+  'a quorum leader survives the same outage as a broker, starting after %i ms',
+  async phaseMs => {
+    const { nodes, leader, fences, elections, cut, heal } = await cluster()
+    await nodes.run(phaseMs)
+    cut(leader)
+    await nodes.run(1900)
+    heal()
+    for (const id of ids) if (id !== leader) nodes.running.get(id).raft.peerReachable(leader)
+    await nodes.run(5000)
+    expect([...fences, ...elections]).toEqual([])
+  },
+)
+
+test('a quorum leader that responds to probes but not to fetches is replaced within 5 s', async () => {
+  const { nodes, leader, leaderNow } = await cluster()
+  nodes.onTheWay = (from, _to, frame) =>
+    from === leader && decodeEnvelope(frame).kind === 'quorum' ? null : frame
+  await nodes.run(3900)
+  expect(leaderNow()).toBe(leader)
+  await nodes.run(1100)
+  expect(ids.filter(id => id !== leader)).toContain(leaderNow())
+})
+
 test('a node that sends nothing on its own, as with a hung disk, stays because it responds to probes', async () => {
   const { nodes, follower, fences } = await cluster()
   nodes.onTheWay = (from, _to, frame) =>

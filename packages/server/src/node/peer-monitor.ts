@@ -24,6 +24,10 @@ const detectorReplacesTimeout = (timeoutKey: string, settings: Settings): boolea
 export const fencesUnresponsive = (settings: Settings): boolean =>
   detectorReplacesTimeout('broker.session.timeout.ms', settings)
 
+/** Whether the failure detector's suspicion of the quorum leader starts an election. */
+export const replacesUnresponsiveLeader = (settings: Settings): boolean =>
+  detectorReplacesTimeout('controller.quorum.fetch.timeout.ms', settings)
+
 interface LinkLoss {
   readonly isRefused: boolean
   readonly wasSilent: boolean
@@ -84,10 +88,7 @@ export class PeerMonitor {
 
   constructor(options: ClusterNodeOptions, ports: Ports, node: Node, rpc: PeerRpc) {
     const settings = new Settings(options.config.properties)
-    this.#triggersElections = detectorReplacesTimeout(
-      'controller.quorum.fetch.timeout.ms',
-      settings,
-    )
+    this.#triggersElections = replacesUnresponsiveLeader(settings)
     this.#fencesBrokers = fencesUnresponsive(settings)
     this.#settings = settings
     this.#timing = new LinkTiming(settings)

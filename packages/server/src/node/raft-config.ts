@@ -2,6 +2,7 @@ import { type Clock, type Random, randomUuid } from '@trimaran/common'
 import { newestFormatVersion, type Settings } from '@trimaran/metadata'
 import type { HistoryName, QuorumCheckpoint, RaftConfig } from '@trimaran/raft'
 import type { NodeConfig } from './node-options.ts'
+import { replacesUnresponsiveLeader } from './peer-monitor.ts'
 
 /** A running cluster dials each of its members at least once a second. */
 const restoreDelayMs = 1_500
@@ -39,6 +40,9 @@ export function buildRaftConfig(
     formatVersion: newestFormatVersion,
     electionTimeoutMs: settings.number('controller.quorum.election.timeout.ms'),
     fetchTimeoutMs: settings.number('controller.quorum.fetch.timeout.ms'),
+    suspicionTimeoutMs: replacesUnresponsiveLeader(settings)
+      ? settings.number('silence.detection.min.timeout.ms')
+      : 0,
     electionBackoffMaxMs: settings.number('controller.quorum.election.backoff.max.ms'),
     bootstrapVoters: config.roles.controller && isVoter ? config.voters : [],
     bootstrapNodeIds: config.voters.map(({ nodeId }) => nodeId),
