@@ -3,7 +3,8 @@
  * and the console. It combines a snapshot of the cluster's current state with the event journals,
  * in which each Trimaran node records events such as elections and ISR changes.
  */
-import { ClientError, ConnectionError, type ClusterClient, type Metadata } from '@trimaran/client'
+import { ClientError, type ClusterClient, type Metadata } from '@trimaran/client'
+import { busyTimeoutMs } from '@trimaran/client/busy-broker'
 import type { ClusterEvent, NodeId } from '@trimaran/common'
 import { latestEventVersions } from '@trimaran/journal/file-format'
 import { dataLossEventFilter } from '@trimaran/diagnostics/findings/unchecked'
@@ -31,7 +32,8 @@ import {
   nodeTimeoutMs,
   type RegisteredBroker,
 } from './query-all-nodes.ts'
-import { describeNode, type NodeDescription } from './nodes.ts'
+import { awaitNode } from './node-request.ts'
+import { requestNodePages, type NodeDescription } from './nodes.ts'
 import { quorumHealth, type QuorumHealth } from './quorum-health.ts'
 
 export interface DiagnosisOptions extends RemedyContext {
@@ -94,7 +96,7 @@ export async function diagnose(
     includeReplicas: options.includeReplicas === true,
     includeWarningPartitions: true,
   }
-  const describing = queryAllNodes(client, connection => describeNode(connection, query), nodeQuery)
+  const describing = queryAllNodes(client, node => requestNodePages(node, query), nodeQuery)
   const [{ responses: descriptions, securityErrors }, journals] = await Promise.all([
     describing,
     fetchEvents(
@@ -293,14 +295,11 @@ async function fetchMetadata(
   const newest = mostCurrentNode(descriptions)
   const broker = brokers.find(({ nodeId }) => nodeId === newest?.id)
   if (broker === undefined) return client.metadata(null)
-  try {
-    const request = { topics: null, allowAutoTopicCreation: false }
-    const connection = await client.nodeAt(broker)
-    return await connection.requestListing(apis.metadata, request, 3 * nodeTimeoutMs)
-  } catch (error) {
-    if (!(error instanceof ConnectionError)) throw error
-    return client.metadata(null)
-  }
+  const request = { topics: null, allowAutoTopicCreation: false }
+  const opening = client.nodeAt(broker)
+  const listing = opening.then(node => node.request(apis.metadata, request, busyTimeoutMs))
+  const result = await awaitNode(client, broker, listing, 3 * nodeTimeoutMs, opening)
+  return result.kind === 'response' ? result.value : client.metadata(null)
 }
 
 const reportedMinIsr = (nodes: Descriptions): Map<string, number> =>

@@ -4,6 +4,7 @@
  * stream is paged separately, newest first.
  */
 import { ConnectionError, type ClusterClient, type KafkaConnection } from '@trimaran/client'
+import { busyTimeoutMs } from '@trimaran/client/busy-broker'
 import type { ClusterEvent, NodeId } from '@trimaran/common'
 import {
   lastTimeOf,
@@ -94,11 +95,9 @@ class StreamReader {
 
   async readPage(matches: EventSearch['matches'] = () => true): Promise<this> {
     const request = { ...this.#request, cursor: this.cursor }
-    const api = privateApis.describeEvents
     // A node with a hung disk responds to probes, but not to the request for a later page.
-    const page = await (this.cursor === null
-      ? this.#connection.requestListing(api, request, pageTimeoutMs)
-      : this.#connection.request(api, request, pageTimeoutMs))
+    const timeoutMs = this.cursor === null ? busyTimeoutMs : pageTimeoutMs
+    const page = await this.#connection.request(privateApis.describeEvents, request, timeoutMs)
     requireSuccess(page)
     for (const event of parseLines(new TextDecoder().decode(page.events))) {
       this.#readCount++

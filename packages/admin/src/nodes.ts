@@ -1,5 +1,6 @@
 /** Reads the state of Trimaran nodes through the private DescribeNode API. */
 import type { ClusterClient, KafkaConnection } from '@trimaran/client'
+import { awaitListing, busyTimeoutMs } from '@trimaran/client/busy-broker'
 import type { NodeId } from '@trimaran/common'
 import { privateApis, type IncomingResponseOf } from '@trimaran/protocol'
 import { requireSuccess } from './client.ts'
@@ -42,7 +43,16 @@ export interface NodeDescriptions {
 }
 
 /** Fetches all pages from one node. Returns null if it does not support the API. */
-export async function describeNode(
+export function describeNode(
+  connection: KafkaConnection,
+  query?: NodeQuery,
+): Promise<NodeDescription | null> {
+  const pages = requestNodePages(connection, query)
+  return awaitListing(connection, privateApis.describeNode, pages, 5 * nodeTimeoutMs)
+}
+
+/** Like `describeNode`, for a caller that probes the node itself, such as `queryAllNodes`. */
+export async function requestNodePages(
   connection: KafkaConnection,
   {
     topics = [],
@@ -57,11 +67,7 @@ export async function describeNode(
   const fetchPage = async (cursor: Page['nextCursor']): Promise<Page> => {
     const includes = { includeReplicas, includeRates, includeClients, includeWarningPartitions }
     const request = { topics, range, ...includes, cursor }
-    const page = await connection.requestListing(
-      privateApis.describeNode,
-      request,
-      5 * nodeTimeoutMs,
-    )
+    const page = await connection.request(privateApis.describeNode, request, busyTimeoutMs)
     requireSuccess(page)
     return page
   }
@@ -103,7 +109,7 @@ export async function describeNodes(
   query: NodeQuery = {},
 ): Promise<NodeDescriptions> {
   const brokers = await registeredBrokers(client)
-  const describe = (connection: KafkaConnection) => describeNode(connection, query)
+  const describe = (connection: KafkaConnection) => requestNodePages(connection, query)
   const options = { nodes: brokers, isListing: true }
   const { responses, unresponsive } = await queryAllNodes(client, describe, options)
   const nodes = new Map<NodeId, NodeDescription>()

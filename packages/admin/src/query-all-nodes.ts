@@ -79,9 +79,9 @@ export async function queryAllNodes<T>(
   const query = async (node: NodeAddress): Promise<readonly [NodeId, T] | null> => {
     const opening = client.nodeAt(node)
     const response = opening.then(connection => request(connection, node.nodeId))
-    const probe = isListing ? async () => (await opening).probe() : undefined
+    const probed = isListing ? opening : undefined
     try {
-      const result = await awaitNode(client, node, response, timeoutMs, probe)
+      const result = await awaitNode(client, node, response, timeoutMs, probed)
       return result.kind === 'response' ? [node.nodeId, result.value] : null
     } catch (error) {
       if (!isSecurityError(error)) throw error

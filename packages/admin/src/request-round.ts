@@ -1,6 +1,4 @@
 import type { ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
-import { softwareOf } from '@trimaran/client/handshake'
-import { apis, trimaranSoftwareName } from '@trimaran/protocol'
 import { nodeTimeoutMs } from './query-all-nodes.ts'
 import { awaitNode } from './node-request.ts'
 
@@ -49,40 +47,27 @@ export class RequestRound {
     nodeId: number,
     request: (node: KafkaConnection) => Promise<T>,
   ): Promise<T | null> {
-    const probe = this.#probes.get(nodeId) ?? this.#probe(nodeId)
+    // An initial probe detects a paused node sooner than the timeout of the request would.
+    const remainingMs = this.#startedMs + nodeTimeoutMs - performance.now()
+    const probe =
+      this.#probes.get(nodeId) ??
+      this.#send(Math.max(probeTimeoutMsMin, remainingMs), nodeId, node => node.probe())
     this.#probes.set(nodeId, probe)
     await probe
-    return this.#requestWithTimeout(requestTimeoutMs, nodeId, request, true)
+    return this.#send(requestTimeoutMs, nodeId, request)
   }
 
-  /** Sends a cheap request, to distinguish a paused node from one with a large response. */
-  #probe(nodeId: number): Promise<unknown> {
-    const timeoutMs = Math.max(
-      probeTimeoutMsMin,
-      this.#startedMs + nodeTimeoutMs - performance.now(),
-    )
-    return this.#requestWithTimeout(timeoutMs, nodeId, node =>
-      node.requestUpTo(apis.apiVersions, 3, softwareOf(trimaranSoftwareName)),
-    )
-  }
-
-  async #requestWithTimeout<T>(
+  async #send<T>(
     timeoutMs: number,
     nodeId: number,
     request: (node: KafkaConnection) => Promise<T>,
-    isListing = false,
   ): Promise<T | null> {
     if (this.#overdue.has(nodeId)) this.#unresponsive.add(nodeId)
     if (this.#unresponsive.has(nodeId)) return null
     const opening = this.client.broker(nodeId)
     const response = opening.then(request)
-    const result = await awaitNode(
-      this.client,
-      nodeId,
-      response,
-      Math.max(timeoutMs, this.#timeoutMsMin),
-      isListing ? async () => (await opening).probe() : undefined,
-    )
+    const waitMs = Math.max(timeoutMs, this.#timeoutMsMin)
+    const result = await awaitNode(this.client, nodeId, response, waitMs, opening)
     if (result.kind === 'response') return result.value
     if (result.kind === 'timeout') {
       const clearOverdue = () => this.#overdue.delete(nodeId)

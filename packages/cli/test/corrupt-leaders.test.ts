@@ -37,7 +37,7 @@ test.each([
     if (api.name === 'DescribeLogDirs') return { errorCode: 0, results }
     throw new ConnectionError(`${api.name} is not supported`)
   }
-  const broker = async () => ({ versionOf: () => 0, request, requestListing: request })
+  const broker = async () => ({ versionOf: () => 0, request })
   const partitions = [
     { partitionIndex: 0, leaderId, replicaNodes: [1, 2], isrNodes: [2], offlineReplicas: [2] },
   ]

@@ -3,39 +3,62 @@
  * which can take many seconds under load, but it responds to a small request at once.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import type { KafkaConnection } from './connection.ts'
+import { timeoutError } from './errors.ts'
 
 /** The longest wait for a broker that responds to probes, but not to the request itself. */
 export const busyTimeoutMs = 30_000
 /** The first probe must leave most of the timeout for its own connection and response. */
 const probesPerTimeout = 4
 
+export type WaitResult<T> =
+  | { readonly kind: 'response'; readonly value: T }
+  | { readonly kind: 'timeout'; readonly waitedMs: number }
+
 /**
- * Resolves with null if the response times out, which does not cancel its request. Each successful
- * `probe` restarts the timeout, until `busyTimeoutMs` has passed.
+ * A timeout does not cancel the request. With a `connection`, each successful probe restarts the
+ * timeout, until `busyTimeoutMs` has passed. The request itself needs a timeout of that length.
  */
 export async function awaitResponse<T>(
   response: Promise<T>,
   timeoutMs: number,
-  probe?: () => Promise<unknown>,
-): Promise<{ readonly value: T } | null> {
-  const timeout = Promise.withResolvers<null>()
+  connection?: KafkaConnection | Promise<KafkaConnection>,
+): Promise<WaitResult<T>> {
+  const timeout = Promise.withResolvers<WaitResult<T>>()
+  const startMs = performance.now()
+  const expired = { kind: 'timeout' as const, waitedMs: timeoutMs }
   // If the event loop was blocked, the response may already be in the socket, so poll once more.
-  const timer = setTimeout(() => timeout.resolve(nextTurn(null)), timeoutMs)
-  const lastRestartMs = performance.now() + busyTimeoutMs - timeoutMs
+  const timer = setTimeout(() => timeout.resolve(nextTurn(expired)), timeoutMs)
   let isWaiting = true
-  const onProbed = (): void => {
-    if (!isWaiting || performance.now() > lastRestartMs) return
+  const probe = async (): Promise<void> => {
+    await (await connection)?.probe()
+    const waitMs = Math.round(performance.now() - startMs) + timeoutMs
+    if (!isWaiting || waitMs > busyTimeoutMs) return
+    expired.waitedMs = waitMs
     timer.refresh()
     probeTimer?.refresh()
   }
   // The caller reports a failed probe as the timeout that follows it.
   const probeTimer =
-    probe && setTimeout(() => void probe().then(onProbed, () => {}), timeoutMs / probesPerTimeout)
+    connection && setTimeout(() => void probe().catch(() => {}), timeoutMs / probesPerTimeout)
   try {
-    return await Promise.race([response.then(value => ({ value })), timeout.promise])
+    const responded = response.then(value => ({ kind: 'response' as const, value }))
+    return await Promise.race([responded, timeout.promise])
   } finally {
     isWaiting = false
     clearTimeout(timer)
     clearTimeout(probeTimer)
   }
+}
+
+/** Like `awaitResponse` with probes, but throws a `ConnectionError` on timeout. */
+export async function awaitListing<T>(
+  connection: KafkaConnection,
+  api: { readonly name: string },
+  response: Promise<T>,
+  timeoutMs: number,
+): Promise<T> {
+  const result = await awaitResponse(response, timeoutMs, connection)
+  if (result.kind === 'response') return result.value
+  throw timeoutError(`${connection.host}:${connection.port}`, api.name, result.waitedMs)
 }

@@ -11,6 +11,7 @@ import {
   type IncomingResponseOf,
   type Struct,
 } from '@trimaran/protocol'
+import { awaitListing, busyTimeoutMs } from './busy-broker.ts'
 import type { Dial } from './channel.ts'
 import { KafkaConnection, type ConnectOptions } from './connection.ts'
 import { withErrorDetails } from './error-details.ts'
@@ -384,15 +385,17 @@ export class ClusterClient {
     allowAutoTopicCreation = false,
   ): Promise<Metadata> {
     const request = { topics: topics?.map(name => ({ name })) ?? null, allowAutoTopicCreation }
+    const timeoutMs = this.#queryTimeoutMs
+    const send = (broker: KafkaConnection): Promise<Metadata> => {
+      if (topics !== null) return broker.request(apis.metadata, request, timeoutMs)
+      const listing = broker.request(apis.metadata, request, timeoutMs + busyTimeoutMs)
+      return awaitListing(broker, apis.metadata, listing, timeoutMs)
+    }
     const response = await this.retry(async () => {
       const isControllerEndpoint = (await this.anyBroker()).versionOf(apis.metadata) === null
       const result = isControllerEndpoint
         ? await this.#describeControllers(topics)
-        : await this.#send(apis.metadata, broker =>
-            topics === null
-              ? broker.requestListing(apis.metadata, request, this.#queryTimeoutMs)
-              : broker.request(apis.metadata, request, this.#queryTimeoutMs),
-          )
+        : await this.#send(apis.metadata, send)
       // A broker that has just started lists no live brokers, not even itself.
       if (result.brokers.length === 0) throw new RetriableError(noBrokerReady, true)
       return result

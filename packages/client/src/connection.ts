@@ -8,9 +8,8 @@ import {
   type Encodable,
   type Struct,
 } from '@trimaran/protocol'
-import { awaitResponse, busyTimeoutMs } from './busy-broker.ts'
 import { Channel, type Dial } from './channel.ts'
-import { ConnectionError } from './errors.ts'
+import { ConnectionError, timeoutError } from './errors.ts'
 import { commonVersion, decodeResponseFrame, nextResponseFrame, softwareOf } from './handshake.ts'
 import type { ClientSecurity } from './security.ts'
 
@@ -73,6 +72,7 @@ export class KafkaConnection {
    */
   #lastInFlightId: number | null = null
   #closeError: Error | null = null
+  #probe: Promise<void> | null = null
   #probeConnection: Promise<KafkaConnection> | null = null
 
   private constructor(options: ConnectOptions) {
@@ -112,35 +112,25 @@ export class KafkaConnection {
   }
 
   /**
-   * Like `request`, for a response that grows with the cluster. It can exceed `timeoutMs` while the
-   * broker responds to `probe` within that time, up to 30 s.
+   * Sends a small request, on a second connection if it would wait for others on this one.
+   * Concurrent calls share that request, so that probes do not pile up on a paused broker.
    */
-  async requestListing<Q extends Struct, R extends Struct>(
-    definition: Api<Q, R>,
-    body: Encodable<Q>,
-    timeoutMs: number,
-  ): Promise<Decoded<R>> {
-    const startMs = performance.now()
-    const response = this.request(definition, body, timeoutMs + busyTimeoutMs)
-    const result = await awaitResponse(response, timeoutMs, () => this.probe())
-    if (result !== null) return result.value
-    const waitedMs = performance.now() - startMs
-    const roundedMs = Math.max(1, Math.floor(waitedMs / timeoutMs)) * timeoutMs
-    throw this.#timeoutError(definition, roundedMs)
+  probe(): Promise<void> {
+    return (this.#probe ??= this.#sendProbe().finally(() => (this.#probe = null)))
   }
 
-  /** Sends a small request on a second connection, where it does not wait for those on this one. */
-  async probe(): Promise<void> {
+  async #sendProbe(): Promise<void> {
     if (this.#closeError !== null) throw this.#closeError
+    if (this.#lastInFlightId === null && this.#queued.length === 0)
+      return void (await this.requestUpTo(apis.apiVersions, 3, softwareOf(trimaranSoftwareName)))
     const isReused = this.#probeConnection !== null
-    const opening = (this.#probeConnection ??= KafkaConnection.connect(this.#options))
     try {
-      await (await opening).requestUpTo(apis.apiVersions, 3, softwareOf(trimaranSoftwareName))
+      await (await (this.#probeConnection ??= KafkaConnection.connect(this.#options))).probe()
     } catch (error) {
-      if (this.#probeConnection === opening) this.#closeProbeConnection()
+      this.#closeProbeConnection()
       // The broker may have closed that connection because it was idle.
       if (!isReused) throw error
-      await this.probe()
+      await this.#sendProbe()
     }
   }
 
@@ -193,10 +183,6 @@ export class KafkaConnection {
     })
   }
 
-  #timeoutError({ name }: Api, timeoutMs: number): ConnectionError {
-    return new ConnectionError(`${this.#address} did not respond to ${name} within ${timeoutMs} ms`)
-  }
-
   #expire(correlationId: number, definition: Api, timeoutMs: number): void {
     const pending = this.#pending.get(correlationId) as PendingRequest
     const { throttledUntilMs } = this.#channel
@@ -208,7 +194,7 @@ export class KafkaConnection {
       )
       return
     }
-    const error = this.#timeoutError(definition, timeoutMs)
+    const error = timeoutError(this.#address, definition.name, timeoutMs)
     this.#pending.delete(correlationId)
     pending.fail(error)
     // The request was never sent, so re-authentication is stuck and the connection is unusable.

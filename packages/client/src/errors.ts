@@ -94,3 +94,6 @@ export const protocolMismatch = (message: string): ClientError =>
 export const isSecurityError = (error: unknown): error is ClientError =>
   error instanceof ClientError &&
   (error.problem.kind === 'authentication' || error.problem.kind === 'securityProtocol')
+
+export const timeoutError = (address: string, api: string, waitedMs: number): ConnectionError =>
+  new ConnectionError(`${address} did not respond to ${api} within ${waitedMs} ms`)

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { apis } from '@trimaran/protocol'
 import { standInBroker } from '@trimaran/test-support/client/stand-in-broker'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
-import { awaitResponse, busyTimeoutMs } from '../src/busy-broker.ts'
+import { awaitListing, awaitResponse, busyTimeoutMs } from '../src/busy-broker.ts'
 import { ClusterClient } from '../src/cluster-client.ts'
 
 afterEach(() => void vi.useRealTimers())
@@ -11,10 +12,11 @@ const never = () => new Promise(() => {})
 async function measureTimeout(probe) {
   vi.useFakeTimers()
   const startMs = performance.now()
-  const result = awaitResponse(never(), 1000, probe)
+  const result = awaitResponse(never(), 1000, { probe })
   await vi.runAllTimersAsync()
-  expect(await result).toBeNull()
-  return performance.now() - startMs
+  const waitedMs = performance.now() - startMs
+  expect(await result).toMatchObject({ kind: 'timeout', waitedMs })
+  return waitedMs
 }
 
 test.each([
@@ -33,6 +35,15 @@ test('a broker that responds only to probes times out at the limit', async () =>
   expect(await measureTimeout(async () => {})).toBe(busyTimeoutMs)
 })
 
+test("a listing's error has the time that it waited", async () => {
+  vi.useFakeTimers()
+  let count = 0
+  const connection = { host: 'a', port: 1, probe: async () => (++count > 3 ? never() : null) }
+  const failure = awaitListing(connection, apis.metadata, never(), 1000).catch(error => error)
+  await vi.runAllTimersAsync()
+  expect((await failure).message).toBe('a:1 did not respond to Metadata within 1750 ms')
+})
+
 test('a listing of all topics outlasts the query timeout, and closes its probe connection', async () => {
   const queryTimeoutMs = 1000
   const broker = await standInBroker({ Metadata: () => sleep(1.5 * queryTimeoutMs, {}) })
@@ -44,11 +55,29 @@ test('a listing of all topics outlasts the query timeout, and closes its probe c
   await expect.poll(() => broker.sockets.map(({ destroyed }) => destroyed)).toEqual([true, true])
 })
 
-test('a probe reconnects if the broker has closed its connection', async () => {
-  const broker = await standInBroker()
+async function connectToBusyBroker() {
+  const broker = await standInBroker({ Metadata: never })
   const client = new ClusterClient(broker)
   onTestFinished(() => client.close())
   const connection = await client.anyBroker()
+  const occupy = () => void connection.request(apis.metadata, { topics: null }).catch(() => {})
+  return { broker, connection, occupy }
+}
+
+test('concurrent probes share a request, and use a second connection only if needed', async () => {
+  const { broker, connection, occupy } = await connectToBusyBroker()
+  const heardBefore = broker.heard.length
+  await Promise.all([connection.probe(), connection.probe()])
+  expect(broker.heard).toHaveLength(heardBefore + 1)
+  expect(broker.sockets).toHaveLength(1)
+  occupy()
+  await connection.probe()
+  expect(broker.sockets).toHaveLength(2)
+})
+
+test('a probe reconnects if the broker has closed its connection', async () => {
+  const { broker, connection, occupy } = await connectToBusyBroker()
+  occupy()
   await connection.probe()
   broker.sockets[1].destroy()
   await Promise.all([connection.probe(), connection.probe()])

@@ -9,6 +9,6 @@ test('the node facts shared by all users contain no topic names', async () => {
     tier: { failures: [{ topic: 'salaries' }] },
   }
   const request = async () => ({ errorCode: 0, node, topics: [], nextCursor: null })
-  const { facts } = await sampleNode({ versionOf: () => 0, request, requestListing: request })
+  const { facts } = await sampleNode({ versionOf: () => 0, request })
   expect(facts).toEqual({ ...node, replicaProblems: [], tier: null })
 })

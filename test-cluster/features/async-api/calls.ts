@@ -67,8 +67,6 @@ export const clientCalls = {
     (await api.KafkaConnection.connect({ ...address, clientId: 'test' })).close(),
   'KafkaConnection.probe': ({ connection }) => connection.probe(),
   'KafkaConnection.request': ({ connection }) => connection.request(apis.metadata, query),
-  'KafkaConnection.requestListing': ({ connection }) =>
-    connection.requestListing(apis.metadata, query, 10_000),
   'KafkaConnection.requestUpTo': ({ connection }) =>
     connection.requestUpTo(apis.metadata, 9, query),
   'KafkaConnection.requestVersion': ({ connection }) =>
