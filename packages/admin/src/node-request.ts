@@ -14,8 +14,10 @@ export async function awaitNode<T>(
   response: Promise<T>,
   timeoutMs: number,
   connection?: Promise<KafkaConnection>,
+  waitMsMax?: number,
 ): Promise<NodeResult<T>> {
-  const result = await awaitResponse(response, timeoutMs, connection).catch((error: unknown) => {
+  const waiting = awaitResponse(response, timeoutMs, connection, waitMsMax)
+  const result = await waiting.catch((error: unknown) => {
     if (error instanceof ConnectionError) return { kind: 'unreachable' } as const
     throw error
   })

@@ -20,6 +20,8 @@ export interface NodeResponses<T> {
   readonly responses: ReadonlyMap<NodeId, T>
   /** Nodes that were unreachable or timed out. */
   readonly unresponsive: readonly NodeId[]
+  /** The unresponsive nodes that still responded to probes when the wait ended. */
+  readonly busy: readonly NodeId[]
   /** The TLS or SASL error of each unresponsive node that has one. */
   readonly securityErrors: ReadonlyMap<NodeId, Error>
 }
@@ -58,6 +60,8 @@ interface QueryOptions {
   readonly timeoutMs?: number
   /** The responses grow with the cluster, so wait for a busy node while it responds to probes. */
   readonly isListing?: boolean
+  /** The longest wait for such a node. The default is 30 s. */
+  readonly waitMsMax?: number
 }
 
 /**
@@ -73,15 +77,17 @@ export async function queryAllNodes<T>(
   request: (connection: KafkaConnection, nodeId: NodeId) => Promise<T>,
   options: QueryOptions = {},
 ): Promise<NodeResponses<T>> {
-  const { timeoutMs = nodeTimeoutMs, isListing = false } = options
+  const { timeoutMs = nodeTimeoutMs, isListing = false, waitMsMax } = options
   const nodes = options.nodes ?? (await registeredBrokers(client))
   const securityErrors = new Map<NodeId, Error>()
+  const busy: NodeId[] = []
   const query = async (node: NodeAddress): Promise<readonly [NodeId, T] | null> => {
     const opening = client.nodeAt(node)
     const response = opening.then(connection => request(connection, node.nodeId))
     const probed = isListing ? opening : undefined
     try {
-      const result = await awaitNode(client, node, response, timeoutMs, probed)
+      const result = await awaitNode(client, node, response, timeoutMs, probed, waitMsMax)
+      if (result.kind === 'timeout' && result.isBusy) busy.push(node.nodeId)
       return result.kind === 'response' ? [node.nodeId, result.value] : null
     } catch (error) {
       if (!isSecurityError(error)) throw error
@@ -95,5 +101,5 @@ export async function queryAllNodes<T>(
   const [securityError] = securityErrors.values()
   if (responses.size === 0 && securityError !== undefined) throw securityError
   const unresponsive = nodes.map(({ nodeId }) => nodeId).filter(nodeId => !responses.has(nodeId))
-  return { responses, unresponsive, securityErrors }
+  return { responses, unresponsive, busy, securityErrors }
 }

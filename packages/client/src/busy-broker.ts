@@ -13,27 +13,31 @@ const probesPerTimeout = 4
 
 export type WaitResult<T> =
   | { readonly kind: 'response'; readonly value: T }
-  | { readonly kind: 'timeout'; readonly waitedMs: number }
+  /** `isBusy` means that the broker still responded to probes. */
+  | { readonly kind: 'timeout'; readonly waitedMs: number; readonly isBusy: boolean }
 
 /**
  * A timeout does not cancel the request. With a `connection`, each successful probe restarts the
- * timeout, until `busyTimeoutMs` has passed. The request itself needs a timeout of that length.
+ * timeout, until `waitMsMax` has passed. The request itself needs a timeout of that length.
  */
 export async function awaitResponse<T>(
   response: Promise<T>,
   timeoutMs: number,
   connection?: KafkaConnection | Promise<KafkaConnection>,
+  waitMsMax = busyTimeoutMs,
 ): Promise<WaitResult<T>> {
   const timeout = Promise.withResolvers<WaitResult<T>>()
   const startMs = performance.now()
-  const expired = { kind: 'timeout' as const, waitedMs: timeoutMs }
+  const expired = { kind: 'timeout' as const, waitedMs: timeoutMs, isBusy: false }
   // If the event loop was blocked, the response may already be in the socket, so poll once more.
   const timer = setTimeout(() => timeout.resolve(nextTurn(expired)), timeoutMs)
   let isWaiting = true
   const probe = async (): Promise<void> => {
     await (await connection)?.probe()
     const waitMs = Math.round(performance.now() - startMs) + timeoutMs
-    if (!isWaiting || waitMs > busyTimeoutMs) return
+    if (!isWaiting) return
+    expired.isBusy = waitMs > waitMsMax
+    if (expired.isBusy) return
     expired.waitedMs = waitMs
     timer.refresh()
     probeTimer?.refresh()

@@ -51,6 +51,8 @@ export interface ClientOptions {
    * discovered brokers.
    */
   readonly prefersBootstrap?: boolean
+  /** Lists all topics on a separate connection, so that concurrent requests do not wait for it. */
+  readonly separatesListings?: boolean
   /** How long an operation is retried, for example during a leader change. */
   readonly retryTimeoutMs?: number
   /**
@@ -98,10 +100,10 @@ export function parseBootstrap(text: string): HostPort[] {
 
 /**
  * The purpose of a connection: `metadata` for requests to any broker, `data` for requests to a
- * leader or coordinator, `node` for `nodeAt`, and the others for long polls. A broker
- * handles a connection's requests in order, so those that can block need separate connections.
+ * leader or coordinator, `fetch` and `rebalance` for long polls, and the others for `nodeAt`. A
+ * broker handles a connection's requests in order, so those that can block need separate ones.
  */
-type ConnectionPurpose = 'metadata' | 'data' | 'node' | 'fetch' | 'rebalance'
+type ConnectionPurpose = 'metadata' | 'data' | 'fetch' | 'rebalance' | 'node' | 'listing' | 'poll'
 
 /** Discovers brokers, leaders and coordinators, and rediscovers them after a failover. */
 export class ClusterClient {
@@ -258,10 +260,13 @@ export class ClusterClient {
 
   /**
    * Opens a dedicated connection to one node, even a fenced one, so that queries about the node do
-   * not queue behind other requests.
+   * not queue behind other requests. Each `purpose` has its own connection.
    */
-  nodeAt({ host, port }: HostPort): Promise<KafkaConnection> {
-    return this.#open('node', host, port)
+  nodeAt(
+    { host, port }: HostPort,
+    purpose: 'node' | 'listing' | 'poll' = 'node',
+  ): Promise<KafkaConnection> {
+    return this.#open(purpose, host, port)
   }
 
   /**
@@ -386,10 +391,11 @@ export class ClusterClient {
   ): Promise<Metadata> {
     const request = { topics: topics?.map(name => ({ name })) ?? null, allowAutoTopicCreation }
     const timeoutMs = this.#queryTimeoutMs
-    const send = (broker: KafkaConnection): Promise<Metadata> => {
+    const send = async (broker: KafkaConnection): Promise<Metadata> => {
       if (topics !== null) return broker.request(apis.metadata, request, timeoutMs)
-      const listing = broker.request(apis.metadata, request, timeoutMs + busyTimeoutMs)
-      return awaitListing(broker, apis.metadata, listing, timeoutMs)
+      const node = this.#options.separatesListings ? await this.nodeAt(broker, 'listing') : broker
+      const listing = node.request(apis.metadata, request, timeoutMs + busyTimeoutMs)
+      return awaitListing(node, apis.metadata, listing, timeoutMs)
     }
     const response = await this.retry(async () => {
       const isControllerEndpoint = (await this.anyBroker()).versionOf(apis.metadata) === null

@@ -35,6 +35,19 @@ test('a broker that responds only to probes times out at the limit', async () =>
   expect(await measureTimeout(async () => {})).toBe(busyTimeoutMs)
 })
 
+test.each([
+  [true, async () => {}],
+  [false, never],
+])(
+  'a wait that probes cannot extend reports whether the broker is busy: %s',
+  async (isBusy, probe) => {
+    vi.useFakeTimers()
+    const result = awaitResponse(never(), 1000, { probe }, 1000)
+    await vi.runAllTimersAsync()
+    expect(await result).toEqual({ kind: 'timeout', waitedMs: 1000, isBusy })
+  },
+)
+
 test("a listing's error has the time that it waited", async () => {
   vi.useFakeTimers()
   let count = 0

@@ -6,6 +6,7 @@
 import { ResponseError } from '@trimaran/admin/client'
 import { describeConfigs, topicResource } from '@trimaran/admin/configs'
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
+import { awaitListing, busyTimeoutMs } from '@trimaran/client/busy-broker'
 import { isAuthorizationErrorCode } from '@trimaran/client/outcome'
 import { type NodeId, redactOverrideWarnings } from '@trimaran/common'
 import { isUnderMinIsr } from '@trimaran/diagnostics/partition-health'
@@ -19,6 +20,7 @@ import type { RequestContext } from './route.ts'
 import {
   createSampler,
   preferHealthyNodes,
+  sampleAgeMaxMs,
   type RateHistory,
   type Sample,
   type SampledNode,
@@ -50,6 +52,15 @@ export interface TopicStats {
   readonly traffic: readonly NonNullable<TopicSample['traffic']>[]
 }
 
+/** A node that is alive, but whose statistics are outdated because it responds slowly. */
+export interface BusyNode {
+  readonly nodeId: NodeId
+  /** The time of its statistics, or null if they are missing. */
+  readonly sampledMs: number | null
+}
+
+type UserMetadata = Awaited<ReturnType<typeof fetchUserMetadata>>
+
 export type RateSeries = Readonly<Record<keyof Rates, Points>>
 
 /** The value that brokers return when authorized operations are not reported (KIP-430). */
@@ -79,9 +90,12 @@ async function loadView(
   names: readonly string[] | null,
 ): Promise<AuthorizedView> {
   const sampler = context.shared(createSampler)
+  preferHealthyNodes(context.client, await sampler.latest())
+  const userMetadata = await (names === null
+    ? listUserMetadata(context.client)
+    : fetchUserMetadata(context.client, names))
+  // A listing can take many seconds, after which the first sample is outdated.
   const sample = await sampler.latest()
-  preferHealthyNodes(context.client, sample)
-  const userMetadata = await fetchUserMetadata(context.client, names)
   const nodesReportMinIsr = [...sample.nodes.values()].some(
     node =>
       !node.isUnresponsive && [...node.topics.values()].some(topic => topic.minInSyncReplicas >= 0),
@@ -119,28 +133,57 @@ async function fetchMinIsrs(
   )
 }
 
+/** Each user's latest listing of all topics. `isSent` is false while it waits for the previous. */
+const listings = new WeakMap<ClusterClient, { isSent: boolean; result: Promise<UserMetadata> }>()
+
+/**
+ * Keeps one listing per user in flight. Callers that arrive meanwhile share the next one, because
+ * the current one could lack their latest change.
+ */
+function listUserMetadata(client: ClusterClient): Promise<UserMetadata> {
+  const last = listings.get(client)
+  if (last?.isSent === false) return last.result
+  const send = async (): Promise<UserMetadata> => {
+    await Promise.allSettled([last?.result])
+    listing.isSent = true
+    try {
+      return await fetchUserMetadata(client, null)
+    } finally {
+      if (listings.get(client) === listing) listings.delete(client)
+    }
+  }
+  const listing = { isSent: false, result: send() }
+  listings.set(client, listing)
+  return listing.result
+}
+
 async function fetchUserMetadata(client: ClusterClient, names: readonly string[] | null) {
-  const broker = await client.quickestBroker()
-  const hasClusterBits = broker.versionOf(apis.describeCluster) !== null
-  const [metadata, cluster] = await Promise.all([
-    client.request(
-      apis.metadata,
-      {
-        topics: names?.map(name => ({ name })) ?? null,
-        allowAutoTopicCreation: false,
-        includeTopicAuthorizedOperations: true,
-        includeClusterAuthorizedOperations: !hasClusterBits,
-      },
-      queryTimeoutMs,
-    ),
-    hasClusterBits
-      ? client.request(
-          apis.describeCluster,
-          { includeClusterAuthorizedOperations: true, endpointType: 1 },
-          queryTimeoutMs,
-        )
-      : null,
-  ])
+  const [metadata, cluster] = await client.retry(async () => {
+    const quickest = await client.quickestBroker()
+    const broker = names === null ? await client.nodeAt(quickest, 'listing') : quickest
+    const hasClusterBits = broker.versionOf(apis.describeCluster) !== null
+    const responses = Promise.all([
+      broker.request(
+        apis.metadata,
+        {
+          topics: names?.map(name => ({ name })) ?? null,
+          allowAutoTopicCreation: false,
+          includeTopicAuthorizedOperations: true,
+          includeClusterAuthorizedOperations: !hasClusterBits,
+        },
+        busyTimeoutMs,
+      ),
+      hasClusterBits
+        ? broker.request(
+            apis.describeCluster,
+            { includeClusterAuthorizedOperations: true, endpointType: 1 },
+            busyTimeoutMs,
+          )
+        : null,
+    ])
+    // Even one topic can have thousands of partitions.
+    return awaitListing(broker, apis.metadata, responses, queryTimeoutMs)
+  })
   return {
     metadata,
     seesCluster: allows((cluster ?? metadata).clusterAuthorizedOperations, 'describe'),
@@ -163,7 +206,7 @@ export class AuthorizedView {
   constructor(
     sampler: Sampler,
     sample: Sample,
-    { metadata, seesCluster, seesConfigs }: Awaited<ReturnType<typeof fetchUserMetadata>>,
+    { metadata, seesCluster, seesConfigs }: UserMetadata,
     minIsrByTopic: ReadonlyMap<string, number>,
   ) {
     this.#minIsrByTopic = minIsrByTopic
@@ -194,13 +237,21 @@ export class AuthorizedView {
    * accept requests that another node's console relays.
    */
   get downNodes(): readonly NodeId[] {
-    const { nodes, unresponsive: unresponsiveNodes, quorum, timeMs } = this.#sample
+    const { nodes, unresponsive: unresponsiveNodes, busy, quorum, timeMs } = this.#sample
     if (unresponsiveNodes.length === 0) return unresponsiveNodes
-    const facts = [...nodes.values()].flatMap(node =>
-      node.isUnresponsive ? [] : (node.facts ?? []),
+    // A busy node's report may be from before the failure.
+    const facts = [...nodes].flatMap(([nodeId, node]) =>
+      node.isUnresponsive || busy.includes(nodeId) ? [] : (node.facts ?? []),
     )
     const quorumContacts = collectQuorumContacts(facts, quorum, timeMs)
     return unresponsiveNodes.filter(nodeId => !quorumContacts.has(nodeId))
+  }
+
+  get busyNodes(): BusyNode[] {
+    const { busy, nodes, timeMs } = this.#sample
+    return busy
+      .map(nodeId => ({ nodeId, sampledMs: nodes.get(nodeId)?.requestedMs ?? null }))
+      .filter(({ sampledMs }) => sampledMs === null || timeMs - sampledMs > sampleAgeMaxMs)
   }
 
   /** The nodes that respond, but whose metadata lags behind another node's. */

@@ -6,13 +6,14 @@
 import { ResponseError } from '@trimaran/admin/client'
 import { describeLogDirs, type LogDir } from '@trimaran/admin/log-dirs'
 import {
-  describeNode,
+  requestNodePages,
   type NodeDescription,
   type NodeInfo,
   type NodeTopic,
   type Traffic,
 } from '@trimaran/admin/nodes'
 import type { KafkaConnection, TopicMetadata } from '@trimaran/client'
+import { busyTimeoutMs } from '@trimaran/client/busy-broker'
 import { requestOffsets } from '@trimaran/client/list-offsets'
 import { apis, errorCodes } from '@trimaran/protocol'
 
@@ -57,7 +58,7 @@ const earliest = -2
  * support that request, in which case the caller uses `sampleBroker`.
  */
 export async function sampleNode(connection: KafkaConnection): Promise<NodeSample | null> {
-  const reported = await describeNode(connection, { topics: null, includeRates: true })
+  const reported = await requestNodePages(connection, { topics: null, includeRates: true })
   if (reported === null) return null
   const { node: facts, traffic, deletions } = reported
   return {
@@ -145,7 +146,7 @@ function summarizeDiskUsage(directories: readonly LogDir[]): NodeSample['disk'] 
 async function logDirsIfPermitted(connection: KafkaConnection): Promise<LogDir[] | null> {
   if (connection.versionOf(apis.describeLogDirs) === null) return null
   try {
-    return await describeLogDirs(connection, null, timeoutMs)
+    return await describeLogDirs(connection, null, busyTimeoutMs)
   } catch (error) {
     if (error instanceof ResponseError) return null
     throw error
@@ -162,7 +163,7 @@ export async function listOffsetsFromLeader(
     each.partitions.map(partition => ({ topic: each.name, partition })),
   )
   if (partitions.length === 0) return new Map()
-  const options = { timeoutMs, responseTimeoutMs: timeoutMs }
+  const options = { timeoutMs, responseTimeoutMs: busyTimeoutMs }
   const results = await requestOffsets(leader, partitions, timestamp, options)
   return new Map(
     [...Map.groupBy(results, each => each.topic)].map(([topic, group]) => [

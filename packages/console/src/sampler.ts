@@ -2,15 +2,24 @@
  * Samples all nodes on behalf of all users: every second while a page is open, and otherwise every
  * five seconds for the charts. The sample is unfiltered, so routes must read it only through
  * `loadAuthorizedView`.
+ *
+ * A round waits a second at most, so that a busy node does not delay detecting a failed one. The
+ * request to a busy node continues in the following rounds.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
+  nodeTimeoutMs,
   queryAllNodes,
   registeredBrokers,
   type RegisteredBroker,
 } from '@trimaran/admin/query-all-nodes'
 import { describeQuorum, type Quorum } from '@trimaran/admin/quorum'
-import type { ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
+import {
+  ConnectionError,
+  type ClusterClient,
+  type KafkaConnection,
+  type Metadata,
+} from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { TimeSeries, seriesStepMs } from './time-series.ts'
@@ -25,7 +34,7 @@ const activeWindowMs = 10_000
  * Requests reuse a sample up to this age. A hung node adds a second to every sampling round, and
  * this margin keeps requests from waiting for it.
  */
-const sampleAgeMaxMs = 2500
+export const sampleAgeMaxMs = 2500
 /**
  * Brokers without DescribeNode are sampled less often, since querying sizes and offsets is more
  * expensive.
@@ -42,15 +51,21 @@ const topicHistoriesMax = 2000
 export interface SampledNode extends NodeSample {
   /** True if the node did not respond. The other fields then hold its last response. */
   readonly isUnresponsive: boolean
+  /** When the request was sent. The data of a slow response can be this old. */
+  readonly requestedMs: number
   readonly rates: NodeRates
 }
 
 export interface Sample {
   readonly timeMs: number
   readonly brokers: readonly RegisteredBroker[]
-  /** Omits brokers that have never responded. */
+  /** Omits brokers that have never responded, and busy ones without a response since a failure. */
   readonly nodes: ReadonlyMap<NodeId, SampledNode>
   readonly unresponsive: readonly NodeId[]
+  /**
+   * Nodes that are alive, but need more than one round to respond. `nodes` has their last response.
+   */
+  readonly busy: readonly NodeId[]
   /** Nodes that respond, but lack metadata that another node has applied. */
   readonly stale: readonly NodeId[]
   /**
@@ -71,6 +86,10 @@ export class Sampler {
   readonly #nodeHistories = new Map<NodeId, RateHistory>()
   readonly #topicHistories = new Map<string, RateHistory>()
   readonly #recentSamples = new Map<NodeId, readonly NodeSample[]>()
+  /** The last response of each node, even if it arrived between two rounds. */
+  readonly #responses = new Map<NodeId, SampledNode>()
+  /** The one request in flight to each node. */
+  readonly #requests = new Map<NodeId, Promise<SampledNode>>()
   #lastSample: Sample | null = null
   #inFlight: Promise<Sample> | null = null
   #startedMs = -Infinity
@@ -120,47 +139,80 @@ export class Sampler {
     const { client } = this.#scope
     this.#startedMs = performance.now()
     const brokers = await registeredBrokers(client)
-    const before = this.#lastSample?.nodes
+    const { current, busy, unresponsive } = await this.#queryNodes(brokers)
+    const nodes = new Map(current)
+    for (const nodeId of [...busy, ...unresponsive]) {
+      const earlier = this.#responses.get(nodeId)
+      const isUnresponsive = unresponsive.includes(nodeId)
+      // A response from before a failure may describe the node's previous process.
+      if (earlier === undefined || (earlier.isUnresponsive && !isUnresponsive)) continue
+      const node = { ...earlier, isUnresponsive }
+      this.#responses.set(nodeId, node)
+      nodes.set(nodeId, node)
+    }
+    const timeMs = Date.now()
+    this.#recordRates(
+      timeMs,
+      new Map([...nodes].filter(([, node]) => !node.isUnresponsive)),
+      brokers,
+    )
+    const stale = staleNodes(current, this.#lastSample?.nodes ?? current)
+    const quorum = await this.#describeQuorumIfNeeded(current, busy)
+    const sample = { timeMs, brokers, nodes, unresponsive, busy, stale, quorum }
+    preferHealthyNodes(client, sample)
+    return (this.#lastSample = sample)
+  }
+
+  /** Runs one round. `current` has the responses to the requests that this round has sent. */
+  async #queryNodes(brokers: readonly RegisteredBroker[]) {
+    const { client } = this.#scope
     let metadata: Promise<Metadata> | undefined
-    const sampleOne = async (connection: KafkaConnection, nodeId: NodeId): Promise<SampledNode> => {
-      const earlier = before?.get(nodeId)
+    const loadMetadata = (): Promise<Metadata> => (metadata ??= client.metadata(null))
+    const overdue = new Set(this.#requests.keys())
+    const query = (connection: KafkaConnection, nodeId: NodeId): Promise<SampledNode> => {
+      const request =
+        this.#requests.get(nodeId) ??
+        this.#queryNode(connection, nodeId, loadMetadata).finally(() =>
+          this.#requests.delete(nodeId),
+        )
+      this.#requests.set(nodeId, request)
+      return request
+    }
+    const options = { nodes: brokers, isListing: true, waitMsMax: nodeTimeoutMs }
+    const { responses, busy, unresponsive } = await queryAllNodes(client, query, options)
+    const late = [...responses.keys()].filter(nodeId => overdue.has(nodeId))
+    return {
+      current: new Map([...responses].filter(([nodeId]) => !overdue.has(nodeId))),
+      busy: [...busy, ...late].sort((a, b) => a - b),
+      unresponsive: unresponsive.filter(nodeId => !busy.includes(nodeId)),
+    }
+  }
+
+  async #queryNode(
+    connection: KafkaConnection,
+    nodeId: NodeId,
+    loadMetadata: () => Promise<Metadata>,
+  ): Promise<SampledNode> {
+    const requestedMs = Date.now()
+    const earlier = this.#responses.get(nodeId)
+    try {
       let now = await sampleNode(connection)
       if (
         now === null &&
         earlier?.isUnresponsive === false &&
-        Date.now() - earlier.timeMs < brokerIntervalMs
+        requestedMs - earlier.requestedMs < brokerIntervalMs
       )
         return earlier
-      now ??= await sampleBroker(
-        connection,
-        nodeId,
-        (await (metadata ??= client.metadata(null))).topics,
-      )
-      return {
-        ...now,
-        isUnresponsive: false,
-        rates: computeRates(now, this.#baselineFor(nodeId, now)),
-      }
+      now ??= await sampleBroker(connection, nodeId, (await loadMetadata()).topics)
+      const rates = computeRates(now, this.#baselineFor(nodeId, now))
+      const node = { ...now, isUnresponsive: false, requestedMs, rates }
+      this.#responses.set(nodeId, node)
+      return node
+    } catch (error) {
+      // Disconnecting cancels a request that has timed out. The next one would wait behind it.
+      if (error instanceof ConnectionError) connection.close()
+      throw error
     }
-    const { responses, unresponsive } = await queryAllNodes(client, sampleOne, { nodes: brokers })
-    const nodes = new Map(responses)
-    for (const nodeId of unresponsive) {
-      const earlier = before?.get(nodeId)
-      if (earlier !== undefined) nodes.set(nodeId, { ...earlier, isUnresponsive: true })
-    }
-    const timeMs = Date.now()
-    this.#recordRates(timeMs, responses, brokers)
-    const quorum = await this.#describeQuorumIfNeeded(responses)
-    const sample = {
-      timeMs,
-      brokers,
-      nodes,
-      unresponsive,
-      stale: staleNodes(responses, before ?? responses),
-      quorum,
-    }
-    preferHealthyNodes(client, sample)
-    return (this.#lastSample = sample)
   }
 
   /**
@@ -178,8 +230,11 @@ export class Sampler {
    * DescribeQuorum blocks while there is no quorum, so it uses a separate connection and a short
    * timeout.
    */
-  async #describeQuorumIfNeeded(answers: ReadonlyMap<NodeId, SampledNode>): Promise<Quorum | null> {
-    const [nodeId] = answers.keys()
+  async #describeQuorumIfNeeded(
+    answers: ReadonlyMap<NodeId, SampledNode>,
+    busy: readonly NodeId[],
+  ): Promise<Quorum | null> {
+    const [nodeId] = [...answers.keys(), ...busy]
     const views = [...answers.values()].flatMap(({ facts }) => facts?.quorum ?? [])
     const isUnnecessary =
       views.some(view => view.role === 'leader') ||
@@ -202,24 +257,29 @@ export class Sampler {
     brokers: readonly RegisteredBroker[],
   ): void {
     const byTopic = new Map<string, Rates[]>()
-    for (const [nodeId, { rates, topics }] of answers) {
-      appendRates(this.#nodeHistories, nodeId, timeMs, rates.all)
+    // A busy node's outdated rates leave a gap in its charts and in those of its topics.
+    const outdatedTopics = new Set<string>()
+    for (const [nodeId, { rates, topics, timeMs: respondedMs }] of answers) {
+      const isOutdated = timeMs - respondedMs > rateSpanMs
+      if (!isOutdated) appendRates(this.#nodeHistories, nodeId, timeMs, rates.all)
       for (const [name, each] of rates.topics) {
         const key = `${topics.get(name)?.topicId} ${name}`
         byTopic.set(key, [...(byTopic.get(key) ?? []), each])
+        if (isOutdated) outdatedTopics.add(key)
       }
     }
     if (answers.size === 0) return
     for (const key of this.#topicHistories.keys())
       if (!byTopic.has(key)) this.#topicHistories.delete(key)
-    for (const byNode of [this.#nodeHistories, this.#recentSamples])
+    for (const byNode of [this.#nodeHistories, this.#recentSamples, this.#responses])
       for (const id of byNode.keys())
         if (!brokers.some(each => each.nodeId === id)) byNode.delete(id)
     for (const [key, parts] of byTopic) {
+      if (outdatedTopics.has(key)) continue
       const rates = sumRates(parts)
-      const isBusy = Object.values(rates).some(rate => rate !== null && rate > 0)
+      const hasTraffic = Object.values(rates).some(rate => rate !== null && rate > 0)
       if (
-        isBusy &&
+        hasTraffic &&
         !this.#topicHistories.has(key) &&
         this.#topicHistories.size < topicHistoriesMax
       ) {

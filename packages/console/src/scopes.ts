@@ -8,7 +8,7 @@ import { apis, trimaranSoftwareName } from '@trimaran/protocol'
 import type { ConsoleEnvironment, Identity } from './environment.ts'
 import type { Scope } from './route.ts'
 
-/** Limits the number of user scopes, since each has up to four connections to every node. */
+/** Limits the number of user scopes, since each has several connections to every node. */
 const scopesMax = 64
 const idleMs = 5 * 60_000
 export const clientId = 'trimaran-console'
@@ -22,6 +22,7 @@ export const createClient = (
 ): ClusterClient =>
   new ClusterClient({
     clientId,
+    separatesListings: !isForChange,
     ...(isForChange ? {} : readTimeouts),
     ...environment.clientOptionsFor(identity),
   })

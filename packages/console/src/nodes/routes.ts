@@ -17,6 +17,7 @@ export const nodeRoutes = {
       return {
         rows: buildNodeRows(view),
         quorum: getAuthorizedQuorum(view),
+        busy: view.busyNodes,
         clusterId,
         seesCluster,
         sampledMs,
@@ -34,6 +35,7 @@ export const nodeRoutes = {
       const live = node?.isUnresponsive === false ? node : null
       return {
         ...row,
+        busy: view.busyNodes.filter(each => each.nodeId === nodeId),
         facts: live?.facts ?? null,
         meters: live?.traffic ? buildMeterRows([live.traffic]) : [],
         ...buildTrafficCharts(view, view.nodeRateSeries(nodeId, chartSpanMs, chartPointCount)),

@@ -67,6 +67,7 @@ async function buildOverview(context: RequestContext) {
     /** The nodes whose journal could not be read. */
     silent: unresponsive,
     nodes: 'failure' in userView ? [] : buildNodeRows(userView),
+    busy: 'failure' in userView ? [] : userView.busyNodes,
     quorum: 'failure' in userView ? null : getAuthorizedQuorum(userView),
     topics,
     groups,
@@ -130,7 +131,7 @@ export const overviewRoutes = {
   consoles: get({
     input: {},
     async handle(context) {
-      const view = await loadAuthorizedView(context)
+      const view = await loadAuthorizedView(context, [])
       return view.brokers.flatMap(({ nodeId, host }) => {
         const port = view.node(nodeId)?.facts?.consolePort ?? -1
         return port < 0 ? [] : [{ nodeId, host, port }]

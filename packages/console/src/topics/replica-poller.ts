@@ -115,7 +115,8 @@ export class ReplicaPoller {
 
   async #query(node: NodeAddress, topic: TopicMetadata): Promise<void> {
     try {
-      const connection = await this.#client.nodeAt(node)
+      // On the default connection, this would wait behind the listings of the health check.
+      const connection = await this.#client.nodeAt(node, 'poll')
       const name = topic.name ?? ''
       const described = await describeNode(connection, {
         topics: [name],

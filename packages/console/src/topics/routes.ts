@@ -92,6 +92,7 @@ const topics = get({
       deletions: deletions.sort(byName).slice(0, input.limit),
       /** The unresponsive nodes. */
       silent: userView.unresponsiveNodes,
+      busy: userView.busyNodes,
       sampledMs: userView.sampledMs,
       curvesSinceMs: userView.curvesSinceMs,
       createCommand: equivalentCommand(context, 'topics create', ['orders']),
@@ -125,6 +126,7 @@ const topic = get({
       meters: (await context.isTrimaran()) ? buildMeterRows(view.statsOf(found).traffic) : [],
       ...buildTrafficCharts(view, view.topicRateSeries(found, chartSpanMs, chartPointCount)),
       silent: view.unresponsiveNodes,
+      busy: view.busyNodes,
       /**
        * For each action, the reason why it is disabled, or null. `grow` is adding partitions, and
        * `move` is reassigning them.

@@ -1,7 +1,8 @@
+import type { BusyNode } from '@trimaran/console/authorized-view'
 import type { ComponentChildren, ComponentType, VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import type { QueryState } from '../api.ts'
-import { joinWithAnd } from '../format.ts'
+import { formatTime, joinWithAnd } from '../format.ts'
 import { Empty } from './layout.tsx'
 import { Notice } from './state.tsx'
 
@@ -43,6 +44,14 @@ export const UnresponsiveNotice = ({
         : `Nodes ${joinWithAnd(nodes)} are not responding, so their data is missing.`}
     </Notice>
   )
+
+const describeBusyNode = ({ nodeId, sampledMs }: BusyNode): string =>
+  sampledMs === null
+    ? `Node ${nodeId} is busy, so its statistics are missing.`
+    : `Node ${nodeId} is busy, so its statistics are from ${formatTime(sampledMs)}.`
+
+export const BusyNotice = ({ nodes }: { readonly nodes: readonly BusyNode[] }): VNode | null =>
+  nodes.length === 0 ? null : <Notice>{nodes.map(describeBusyNode).join(' ')}</Notice>
 
 /** Wraps a component whose code is fetched on first render. */
 export function lazy<Props extends object>(

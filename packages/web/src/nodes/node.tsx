@@ -11,7 +11,17 @@ import {
   formatDuration,
   formatCoarseDuration,
 } from '../format.ts'
-import { Card, Empty, DescriptionList, lazy, Loaded, Notice, Tabs, Title } from '../kit/index.ts'
+import {
+  BusyNotice,
+  Card,
+  Empty,
+  DescriptionList,
+  lazy,
+  Loaded,
+  Notice,
+  Tabs,
+  Title,
+} from '../kit/index.ts'
 import { href } from '../location.ts'
 import { Charts, Meters } from '../topics/traffic.tsx'
 import { LogDirs } from './log-dirs.tsx'
@@ -139,6 +149,8 @@ export function Node({
         current={tab}
         tabs={tabs.map(([each, label]) => ({ id: each, label, href: href(['nodes', id, each]) }))}
       />
+      {/* The topic list has its own notice. */}
+      {tab !== 'topics' && <BusyNotice nodes={data?.busy ?? []} />}
       <Loaded key={id} query={query}>
         {render}
       </Loaded>

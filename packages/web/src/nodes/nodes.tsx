@@ -18,6 +18,7 @@ import {
   unknownText,
 } from '../format.ts'
 import {
+  BusyNotice,
   Card,
   Empty,
   lazy,
@@ -246,6 +247,7 @@ export function Nodes(): VNode {
           href: href(['nodes'], { tab: id === 'nodes' ? null : id }),
         }))}
       />
+      {tab === 'nodes' && <BusyNotice nodes={data?.busy ?? []} />}
       {tab === 'nodes' && <Loaded query={query}>{nodes => <NodeList {...nodes} />}</Loaded>}
       {tab === 'settings' && <Settings of="node" name="default" />}
       {tab === 'metadata' && <MetadataTree />}

@@ -8,6 +8,7 @@ import { useEffect } from 'preact/hooks'
 import { type ResponseOf, useApi } from '../api.ts'
 import { formatTime, pluralize, formatCoarseDuration, formatDuration } from '../format.ts'
 import {
+  BusyNotice,
   Card,
   classes,
   Command,
@@ -163,6 +164,7 @@ function OverviewContent({ overview }: { readonly overview: OverviewResponse }):
         {showsRecentIncidents && <RecentIncidents incidents={lately} nowMs={verdict.atMs} />}
       </section>
       {verdict.chain.length > 0 && <Chain overview={overview} />}
+      <BusyNotice nodes={overview.busy} />
       <NodeCards overview={overview} />
       <div class="halves">
         <WorstTopics overview={overview} />

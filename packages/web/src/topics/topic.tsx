@@ -7,6 +7,7 @@ import { useState } from 'preact/hooks'
 import { useApi, type ResponseOf } from '../api.ts'
 import { formatSize, formatNumber, pluralize } from '../format.ts'
 import {
+  BusyNotice,
   Card,
   Empty,
   lazy,
@@ -220,6 +221,7 @@ export function Topic({
         current={tab}
         tabs={tabs.map(([id, label]) => ({ id, label, href: href(['topics', name, id]) }))}
       />
+      <BusyNotice nodes={data?.busy ?? []} />
       <Loaded key={name} query={query}>
         {render}
       </Loaded>

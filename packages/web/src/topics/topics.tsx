@@ -14,6 +14,7 @@ import {
   formatRate,
 } from '../format.ts'
 import {
+  BusyNotice,
   Card,
   Checkbox,
   SegmentedControl,
@@ -248,6 +249,7 @@ interface RowsProps {
 const Rows = ({ list, sort, view, checkboxColumn, empty }: RowsProps): VNode => (
   <>
     <UnresponsiveNotice nodes={list.silent} />
+    <BusyNotice nodes={list.busy} />
     <Deletions list={list} />
     <Card
       foot={
