@@ -13,7 +13,8 @@ export interface HighWatermarkEntry extends CheckpointEntry {
 }
 
 type Lifecycle = 'wasCleanShutdown' | 'beginIncarnation' | 'invalidateIncarnationMarker' | 'close'
-type Access = 'log' | 'logs' | 'create' | 'delete' | 'checkpointRecoveryPoints' | 'reclaimSpace'
+type Access = 'log' | 'logs' | 'create' | 'delete' | 'reclaimSpace'
+type Checkpoints = 'checkpointHighWatermarksInSteps' | 'checkpointRecoveryPointsInSteps'
 type Corruption = 'corruptLog' | 'corruptLogs' | 'closeCorruptLog' | 'onCorruption' | 'salvage'
 type Removals = 'quarantine' | 'strayDirectories' | 'syncRemovals'
 type Losses = 'losses' | 'lossOf' | 'acceptLoss' | 'resumeAfterLoss' | 'lostPartitions'
@@ -22,12 +23,13 @@ type Completeness = 'previousBrokerEpoch' | 'isKnownEmpty' | 'trackFirstWrites'
 /** All logs of a broker: one `LogDirectory`, or `LogDirs` if it has several directories. */
 export interface BrokerLogs extends Pick<
   LogDirectory,
-  Lifecycle | Access | Corruption | Removals | Losses | Completeness
+  Lifecycle | Access | Checkpoints | Corruption | Removals | Losses | Completeness
 > {
   readonly missingPrefixes: Pick<
     MissingPrefixes,
     'get' | 'all' | 'setIntentionallyDeletedBelow' | 'findManuallyDeleted' | 'dropManuallyDeleted'
   >
   highWatermark(topicName: string, partition: number, topicId: TopicId): Offset
-  checkpointHighWatermarks(entries: Iterable<HighWatermarkEntry>): void
+  /** Sets the offset that the next high watermark checkpoint writes. */
+  setHighWatermark(entry: HighWatermarkEntry): void
 }

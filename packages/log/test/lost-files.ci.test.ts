@@ -77,7 +77,7 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
 
   test('a log with a loss has no high watermark, since a backup may hold records that were never committed', async () => {
     const bench = await fourSegments()
-    bench.directory.checkpointHighWatermarks([{ topicName, partition: 0, offset: 20 }])
+    bench.checkpointHighWatermark(20)
     await stop(bench)
     remove(bench, /15\./)
     bench.open()

@@ -1,6 +1,7 @@
 import {
   must,
   Prng,
+  runToCompletion,
   type DiskCalls,
   type ServingDisk,
   type ServingFile,
@@ -275,13 +276,14 @@ describe('checkpoints on a write-behind disk', () => {
       const { disk, late, completeOne } = slowDisk(seed)
       const logs = open(late)
       logs.create({ ...identity, config }).appendAsLeader(encodeBatch({ records }), 0)
-      logs.checkpointHighWatermarks([{ ...identity, offset: 1 }])
+      logs.setHighWatermark({ ...identity, offset: 1 })
+      runToCompletion(logs.checkpointHighWatermarksInSteps())
       late.startWriteBehind()
       // The next checkpoint waits for this work in another directory.
       late.makeDirectory('logs/b-0')
       for (let count = 0; count < 20; count++) late.queueDirectorySync('logs/b-0')
       logs.delete(identity.topicId, 0)
-      logs.checkpointHighWatermarks([])
+      runToCompletion(logs.checkpointHighWatermarksInSteps())
       const log = logs.create({ ...identity, config })
       log.appendAsLeader(encodeBatch({ records }), 0)
       while (log.writtenEndOffset === 0) await completeOne()

@@ -26,7 +26,6 @@ const ofFailingDisk: ReadonlySet<string> = new Set([
   'disk is full, its reserve is used up',
   'not enough disk space to quarantine records',
   'partition offline',
-  'checkpoint failed',
   'group coordinator cannot load its partition',
   'transaction coordinator cannot load its partition',
 ])

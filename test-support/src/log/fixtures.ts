@@ -4,6 +4,7 @@ import {
   inlineThreads,
   type Offset,
   Prng,
+  runToCompletion,
   type ServingDisk,
   type Threads,
   writeThrough,
@@ -156,7 +157,8 @@ export class Bench {
   }
 
   checkpointHighWatermark(offset: Offset): void {
-    this.directory.checkpointHighWatermarks([{ topicName, partition: 0, offset }])
+    this.directory.setHighWatermark({ topicName, partition: 0, offset })
+    runToCompletion(this.directory.checkpointHighWatermarksInSteps())
   }
 
   count(counted: DiskOperation): () => number {

@@ -8,7 +8,9 @@ import {
   type Random,
   type ServingDisk,
   GroupCommit,
+  schedulerOf,
   Semaphore,
+  type Steps,
   type Threads,
   type TopicId,
   unlimitedCapacity,
@@ -255,6 +257,20 @@ export class LogContext {
     this.logEvent('error', 'log directory failed', { path, code: error.code, err: error })
     this.observer?.failed()
     return error
+  }
+
+  /** Runs the steps until the directory fails or is closed. A disk error in a step fails it. */
+  *whileWritable(steps: Steps, path = this.directory): Steps {
+    try {
+      while (this.#failed === null && !this.#isStopped && steps.next().done !== true) yield
+    } catch (error) {
+      this.fail(error, path)
+    }
+  }
+
+  startJob(name: string, steps: Steps, path?: string): void {
+    const job = { name, isUrgent: true, owner: this }
+    schedulerOf(this.clock).start(job, this.whileWritable(steps, path))
   }
 
   #unload(segment: Segment): void {

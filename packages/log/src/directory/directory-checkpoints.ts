@@ -1,4 +1,5 @@
-import type { ServingDisk, LogEvent, Offset } from '@trimaran/common'
+import { runToCompletion, scanInSteps } from '@trimaran/common'
+import type { ServingDisk, LogEvent, Offset, Steps } from '@trimaran/common'
 import type { PartitionLog } from '../partition-log.ts'
 import type { LogCheckpoints } from '../recovery/recovery.ts'
 import { type CheckpointEntry, parseOffsets } from './checkpoints.ts'
@@ -23,6 +24,8 @@ class OffsetsFile {
   readonly #path: string
   readonly #offsets = new OffsetTable()
   #isDirty = false
+  /** An offset has decreased since the last write, so the file is ahead of the cache. */
+  hasUnwrittenDecrease = false
   /** Partitions deleted since the last write. */
   #deletedKeys = new Set<string>()
   /**
@@ -50,7 +53,9 @@ class OffsetsFile {
 
   /** A missing entry means offset 0, so empty logs need no entry. */
   set(topicName: string, partition: number, offset: Offset): void {
-    if ((this.#offsets.get(topicName, partition) ?? 0) === offset) return
+    const previous = this.get(topicName, partition)
+    if (previous === offset) return
+    this.hasUnwrittenDecrease ||= offset < previous
     this.#offsets.set(topicName, partition, offset)
     this.#isDirty = true
   }
@@ -61,6 +66,12 @@ class OffsetsFile {
     this.#isDirty = true
   }
 
+  /** The last step writes the entries as they are then, so it never undoes another write. */
+  *writeInSteps(): Steps {
+    if (this.#isDirty) yield* this.#offsets.encodeChanges()
+    this.write()
+  }
+
   write(): void {
     if (!this.#isDirty) return
     // Recovery trusts the checkpoint, so it must not reach the disk before the compaction or
@@ -68,6 +79,7 @@ class OffsetsFile {
     this.#disk.inOrder(this.#path)
     this.#disk.replaceFile(this.#path, this.#offsets.encode())
     this.#isDirty = false
+    this.hasUnwrittenDecrease = false
     const keys = this.#deletedKeys
     if (keys.size === 0) return
     this.#deletedKeys = new Set()
@@ -97,6 +109,9 @@ const toPartitionKey = (topicName: string, partition: number): string => `${topi
 /**
  * The checkpoint files of a data directory. A checkpointed recovery point covers only durable
  * bytes: it advances after a flush, and after a truncation it is lowered before the next append.
+ *
+ * Periodic checkpoints run in time slices. Each step stores what it reads from a log directly in
+ * the cache, where a truncation or deletion before the write corrects it.
  */
 export class DirectoryCheckpoints {
   readonly #disk: ServingDisk
@@ -148,8 +163,9 @@ export class DirectoryCheckpoints {
    * loss, recovery would mistake the truncation for data loss.
    */
   lowerHighWatermark({ topicName, partition, logEndOffset }: PartitionLogView): void {
-    if (this.highWatermark(topicName, partition) <= logEndOffset) return
-    this.writeHighWatermarks([{ topicName, partition, offset: logEndOffset }])
+    if (this.highWatermark(topicName, partition) > logEndOffset)
+      this.#highWatermarks.set(topicName, partition, logEndOffset)
+    if (this.#highWatermarks.hasUnwrittenDecrease) this.#highWatermarks.write()
   }
 
   /**
@@ -161,39 +177,47 @@ export class DirectoryCheckpoints {
     logs: Iterable<PartitionLog>,
     mayBeRestored: (log: PartitionLog) => boolean,
   ): void {
-    let hasDecreased = false
     for (const log of logs) {
       const { topicName, partition, logStartOffset } = log
       const stored = this.highWatermark(topicName, partition)
       const offsetMax = mayBeRestored(log) ? logStartOffset : log.logEndOffset
-      hasDecreased ||= stored > offsetMax
       const clamped = Math.min(Math.max(stored, logStartOffset), offsetMax)
       this.#highWatermarks.set(topicName, partition, clamped)
     }
-    if (hasDecreased) this.#highWatermarks.write()
+    if (this.#highWatermarks.hasUnwrittenDecrease) this.#highWatermarks.write()
   }
 
-  writeHighWatermarks(entries: Iterable<CheckpointEntry>): void {
-    for (const { topicName, partition, offset } of entries) {
-      this.#highWatermarks.set(topicName, partition, offset)
-    }
+  /** The next checkpoint writes it. */
+  setHighWatermark({ topicName, partition, offset }: CheckpointEntry): void {
+    this.#highWatermarks.set(topicName, partition, offset)
+  }
+
+  writeHighWatermark(entry: CheckpointEntry): void {
+    this.setHighWatermark(entry)
     this.#highWatermarks.write()
   }
 
+  writeHighWatermarksInSteps(): Steps {
+    return this.#highWatermarks.writeInSteps()
+  }
+
   writeOffsets(logs: Iterable<PartitionLog>): void {
-    for (const log of logs) {
-      if (!log.isOnDisk) continue
-      this.#recoveryPoints.set(log.topicName, log.partition, log.recoveryPoint)
-      if (log.firstDirtyOffset > 0) {
-        this.#firstDirtyOffsets.set(log.topicName, log.partition, log.firstDirtyOffset)
-      } else {
-        this.#firstDirtyOffsets.delete(log.topicName, log.partition)
-      }
+    runToCompletion(this.writeOffsetsInSteps(logs))
+  }
+
+  /** `logs` must be a live iterator, which skips a log that is removed between two steps. */
+  *writeOffsetsInSteps(logs: Iterable<PartitionLog>): Steps {
+    yield* scanInSteps(logs, log => {
+      if (!log.isOnDisk) return
+      const { topicName, partition, firstDirtyOffset } = log
+      this.#recoveryPoints.set(topicName, partition, log.recoveryPoint)
+      this.#firstDirtyOffsets.set(topicName, partition, firstDirtyOffset)
+      if (firstDirtyOffset === 0) this.#firstDirtyOffsets.delete(topicName, partition)
       this.#recordStartOffset(log)
-    }
-    this.#firstDirtyOffsets.write()
-    this.#logStartOffsets.write()
-    this.#recoveryPoints.write()
+    })
+    yield* this.#firstDirtyOffsets.writeInSteps()
+    yield* this.#logStartOffsets.writeInSteps()
+    yield* this.#recoveryPoints.writeInSteps()
   }
 
   scheduleLogStarts(context: LogContext, logs: { values(): Iterable<PartitionLog> }): void {
@@ -201,14 +225,13 @@ export class DirectoryCheckpoints {
     this.#isStartCheckpointScheduled = true
     context.schedule(startCheckpointDelayMs, () => {
       this.#isStartCheckpointScheduled = false
-      if (context.failed !== null) return
-      try {
-        for (const log of logs.values()) if (log.isOnDisk) this.#recordStartOffset(log)
-        this.#logStartOffsets.write()
-      } catch (error) {
-        context.fail(error, context.directory)
-      }
+      context.startJob('checkpoint', this.#writeLogStarts(logs.values()))
     })
+  }
+
+  *#writeLogStarts(logs: Iterable<PartitionLog>): Steps {
+    yield* scanInSteps(logs, log => log.isOnDisk && this.#recordStartOffset(log))
+    yield* this.#logStartOffsets.writeInSteps()
   }
 
   #recordStartOffset(log: PartitionLog): void {
@@ -229,7 +252,10 @@ export class DirectoryCheckpoints {
   lowerRecoveryPoint(log: PartitionLogView, logs: Iterable<PartitionLog>): void {
     const { recoveryPoint, firstDirtyOffset } = this.offsetsOf(log)
     const isCheckpointAhead =
-      recoveryPoint > log.recoveryPoint || firstDirtyOffset > log.firstDirtyOffset
+      this.#recoveryPoints.hasUnwrittenDecrease ||
+      this.#firstDirtyOffsets.hasUnwrittenDecrease ||
+      recoveryPoint > log.recoveryPoint ||
+      firstDirtyOffset > log.firstDirtyOffset
     if (isCheckpointAhead) this.writeOffsets(logs)
   }
 

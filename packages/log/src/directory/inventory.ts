@@ -4,7 +4,6 @@ import {
   noEpoch,
   type Offset,
   runToCompletion,
-  schedulerOf,
   type Steps,
 } from '@trimaran/common'
 import type { LogContext, LogIdentity, PartitionLogView } from './context.ts'
@@ -216,17 +215,7 @@ export class Inventory {
   }
 
   #startJob(steps: Steps): void {
-    const job = { name: 'log inventory', isUrgent: true, owner: this }
-    schedulerOf(this.#context.clock).start(job, this.#whileWritable(steps))
-  }
-
-  *#whileWritable(steps: Steps): Steps {
-    const context = this.#context
-    try {
-      while (context.failed === null && !context.isStopped && steps.next().done !== true) yield
-    } catch (error) {
-      context.fail(error, this.#path)
-    }
+    this.#context.startJob('log inventory', steps, this.#path)
   }
 
   #failOnError(write: () => void): void {

@@ -11,6 +11,7 @@ import {
   type Offset,
   partitionKey,
   Semaphore,
+  type Steps,
   type TopicId,
   type VolumeSize,
 } from '@trimaran/common'
@@ -422,7 +423,7 @@ export class LogDirectory {
     this.missingPrefixes.load(log)
     this.#inventory.beforeFirstWrite(log, log.directory)
     this.#inventory.raiseEndOffset(log, log.writtenEndOffset)
-    this.#checkpoints.writeHighWatermarks([{ topicName, partition, offset: highWatermark }])
+    this.#checkpoints.writeHighWatermark({ topicName, partition, offset: highWatermark })
     this.#checkpoints.writeOffsets([log])
   }
 
@@ -484,14 +485,21 @@ export class LogDirectory {
     return this.#checkpoints.highWatermark(topicName, partition)
   }
 
-  /** Partitions not in `entries` keep their checkpoints. */
-  checkpointHighWatermarks(entries: Iterable<CheckpointEntry>): void {
-    this.#failOnError(this.directory, () => this.#checkpoints.writeHighWatermarks(entries))
+  setHighWatermark(entry: CheckpointEntry): void {
+    this.#checkpoints.setHighWatermark(entry)
+  }
+
+  checkpointHighWatermarksInSteps(): Steps {
+    return this.#context.whileWritable(this.#checkpoints.writeHighWatermarksInSteps())
   }
 
   /** Writes the recovery point, log start offset and cleaner checkpoints, if they have changed. */
   checkpointRecoveryPoints(): void {
     this.#failOnError(this.directory, () => this.#checkpoints.writeOffsets(this.#logs.values()))
+  }
+
+  checkpointRecoveryPointsInSteps(): Steps {
+    return this.#context.whileWritable(this.#checkpoints.writeOffsetsInSteps(this.#logs.values()))
   }
 
   /**

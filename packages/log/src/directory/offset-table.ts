@@ -1,4 +1,4 @@
-import { type Offset, concatBytes } from '@trimaran/common'
+import { type Offset, concatBytes, type Steps } from '@trimaran/common'
 import { type CheckpointEntry, encodeText, formatHeader, formatOffsetLines } from './checkpoints.ts'
 
 /** Encoding a chunk takes about 30 µs. */
@@ -14,6 +14,9 @@ interface Chunk {
   /** Null if an entry has changed since the chunk was encoded. */
   bytes: Uint8Array | null
 }
+
+const encodeChunk = (chunk: Chunk): Uint8Array =>
+  (chunk.bytes ??= encodeText(formatOffsetLines(chunk.entries)))
 
 /**
  * The entries of a checkpoint file, in insertion order. The whole file is rewritten every few
@@ -52,11 +55,16 @@ export class OffsetTable {
     for (const chunk of this.#chunks) yield* chunk.entries.slice()
   }
 
+  /** Takes a step per changed chunk, so that `encode` only has to concatenate the chunks. */
+  *encodeChanges(): Steps {
+    for (const chunk of this.#chunks) if (chunk.bytes === null) yield void encodeChunk(chunk)
+  }
+
   encode(): Uint8Array {
     let count = 0
     const parts = Array.from(this.#chunks, chunk => {
       count += chunk.entries.length
-      return (chunk.bytes ??= encodeText(formatOffsetLines(chunk.entries)))
+      return encodeChunk(chunk)
     })
     return concatBytes([encodeText(formatHeader(count)), ...parts])
   }

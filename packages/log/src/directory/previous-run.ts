@@ -130,7 +130,7 @@ export class PreviousRun {
    * may hold records that were never committed.
    */
   markReplaced(log: InventoryLogId): void {
-    this.#checkpoints.writeHighWatermarks([{ ...log, offset: 0 }])
+    this.#checkpoints.writeHighWatermark({ ...log, offset: 0 })
     this.replacedLogs.push(log)
   }
 

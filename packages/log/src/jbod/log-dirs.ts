@@ -1,5 +1,5 @@
 import { ClusterError, must, noEpoch, partitionKey } from '@trimaran/common'
-import type { BrokerEpoch, LeaderEpoch, Offset, TopicId } from '@trimaran/common'
+import type { BrokerEpoch, LeaderEpoch, Offset, Steps, TopicId } from '@trimaran/common'
 import type { BrokerLogs, HighWatermarkEntry } from '../broker-logs.ts'
 import type { LogDirectoryOptions, LogIdentity, LogDescriptor } from '../directory/context.ts'
 import { placementFileName } from '../directory/file-names.ts'
@@ -272,8 +272,8 @@ export class LogDirs implements BrokerLogs {
   }
 
   /** Periodic writes skip a hung directory, where they would pile up in memory. */
-  #updateResponsiveDirs(change: (logs: LogDirectory) => void): void {
-    for (const dir of this.dirs) if (!dir.isHung()) dir.runIfOnline(change)
+  *#responsiveDirs(): Generator<LogDir> {
+    for (const dir of this.dirs) if (!dir.isHung()) yield dir
   }
 
   create(log: LogDescriptor): PartitionLog {
@@ -376,17 +376,22 @@ export class LogDirs implements BrokerLogs {
     return this.dirOf(topicId, partition)?.logs?.highWatermark(topicName, partition) ?? 0
   }
 
-  checkpointHighWatermarks(entries: Iterable<HighWatermarkEntry>): void {
-    const byDirectory = Map.groupBy(entries, entry => this.#logsOf(entry))
-    this.#updateOnlineDirs(logs => logs.checkpointHighWatermarks(byDirectory.get(logs) ?? []))
+  setHighWatermark(entry: HighWatermarkEntry): void {
+    this.#logsOf(entry)?.setHighWatermark(entry)
   }
 
-  checkpointRecoveryPoints(): void {
-    this.#updateResponsiveDirs(logs => logs.checkpointRecoveryPoints())
+  *checkpointHighWatermarksInSteps(): Steps {
+    for (const logs of this.#online) yield* logs.checkpointHighWatermarksInSteps()
+  }
+
+  *checkpointRecoveryPointsInSteps(): Steps {
+    for (const { logs } of this.#responsiveDirs())
+      if (logs !== null) yield* logs.checkpointRecoveryPointsInSteps()
   }
 
   reclaimSpace(): void {
-    this.#updateResponsiveDirs(logs => logs.diskCapacity.isLow && logs.reclaimSpace())
+    for (const dir of this.#responsiveDirs())
+      dir.runIfOnline(logs => logs.diskCapacity.isLow && logs.reclaimSpace())
   }
 
   trackFirstWrites(): void {

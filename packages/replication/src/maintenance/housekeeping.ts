@@ -1,13 +1,16 @@
 import {
   ClusterError,
   nextRunMs,
+  runToCompletion,
+  scanInSteps,
   type Timer,
   schedulerUntil,
   type Scheduler,
   type SlicedJob,
+  type Steps,
   type Task,
 } from '@trimaran/common'
-import { type HighWatermarkEntry, type BrokerLogs, ReadError } from '@trimaran/log'
+import { type BrokerLogs, ReadError } from '@trimaran/log'
 import type { Services } from '../services.ts'
 import type { Flusher } from '../flusher.ts'
 import type { LeaderSide } from '../leader/leader-side.ts'
@@ -56,6 +59,7 @@ const linkCheckMs = 1_000
 
 const isrCheck: SlicedJob = { name: 'ISR check', isUrgent: true }
 const flushCheck: SlicedJob = { name: 'flush check', isUrgent: true }
+const checkpointJob: SlicedJob = { name: 'checkpoint', isUrgent: true }
 const producerExpiry: SlicedJob = { name: 'producer expiry' }
 /** A test that advances the time of a small cluster expects retention to apply at once. */
 const retention: SlicedJob = { name: 'retention', untimedSteps: 64 }
@@ -82,7 +86,7 @@ export class Housekeeping {
   }
 
   start(): void {
-    const { context, leaderSide } = this.#options
+    const { context, leaderSide, logs } = this.#options
     const { config, table } = context
     this.#runEvery(config.replicaLagTimeMaxMs / 2, () =>
       this.#startJob(isrCheck, table, partition => leaderSide.tick([partition])),
@@ -92,8 +96,12 @@ export class Housekeeping {
         leaderSide.tick([partition]),
       ),
     )
-    this.#runEvery(config.highWatermarkCheckpointIntervalMs, () => this.checkpoint())
-    this.#runEvery(config.recoveryPointCheckpointIntervalMs, () => this.#checkpointRecoveryPoints())
+    this.#checkpointEvery(config.highWatermarkCheckpointIntervalMs, () =>
+      this.#checkpointHighWatermarks(),
+    )
+    this.#checkpointEvery(config.recoveryPointCheckpointIntervalMs, () =>
+      logs.checkpointRecoveryPointsInSteps(),
+    )
     this.#runEvery(config.retentionCheckIntervalMs, () => this.runRetention())
     this.#runEvery(config.producerExpirationCheckIntervalMs, () =>
       this.#startJob(producerExpiry, table, ({ log }) =>
@@ -160,36 +168,32 @@ export class Housekeeping {
    * Checkpoints the high watermarks, so that a restarted broker knows what consumers may have seen.
    */
   checkpoint(): void {
+    runToCompletion(this.#checkpointHighWatermarks())
+  }
+
+  *#checkpointHighWatermarks(): Steps {
     const { logs, context } = this.#options
-    const entries: HighWatermarkEntry[] = []
     const { awaitingCheckpoint } = context.table
-    for (const partition of awaitingCheckpoint) {
+    // Iterate over a copy, because writes keep adding partitions.
+    yield* scanInSteps([...awaitingCheckpoint], each => {
       // Skip a log whose directory does not exist yet. Creating the directory would remove its
       // checkpoint entry, which forces a rewrite of the whole file.
-      if (!partition.log.isOnDisk) continue
-      entries.push({
-        topicId: partition.topicId,
-        topicName: partition.topicName,
-        partition: partition.partition,
-        offset: partition.highWatermark,
-      })
-      awaitingCheckpoint.delete(partition)
-    }
-    this.#tryCheckpoint(() => logs.checkpointHighWatermarks(entries))
+      if (!each.log.isOnDisk || !awaitingCheckpoint.delete(each)) return
+      const { topicId, topicName, partition, highWatermark: offset } = each
+      logs.setHighWatermark({ topicId, topicName, partition, offset })
+    })
+    yield* logs.checkpointHighWatermarksInSteps()
   }
 
-  #checkpointRecoveryPoints(): void {
-    this.#tryCheckpoint(() => this.#options.logs.checkpointRecoveryPoints())
-  }
-
-  /** Failures of the directory itself are reported through `logs.failed`, which stops the node. */
-  #tryCheckpoint(job: () => void): void {
-    try {
-      job()
-    } catch (error) {
-      if (!(error instanceof ClusterError)) throw error
-      this.#options.context.logEvent('error', 'checkpoint failed', { err: error })
+  /** Skips a round while the previous one is running, so that jobs cannot pile up. */
+  #checkpointEvery(intervalMs: number, write: () => Steps): void {
+    let isRunning = false
+    function* run(): Steps {
+      isRunning = true
+      yield* write()
+      isRunning = false
     }
+    this.#runEvery(intervalMs, () => isRunning || this.#scheduler.start(checkpointJob, run()))
   }
 
   #applyRetention(partition: Partition): Promise<unknown> | undefined {
