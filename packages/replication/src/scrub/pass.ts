@@ -1,4 +1,13 @@
-import { ClusterError, partitionKey, TokenBucket } from '@trimaran/common'
+import {
+  ClusterError,
+  partitionKey,
+  scanInSteps,
+  schedulerOf,
+  sortInSteps,
+  type Steps,
+  TokenBucket,
+  type TopicId,
+} from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
 import { checkSlice } from './check-slice.ts'
 import { recordCompletedPass, saveCheckpoint } from './checkpoint.ts'
@@ -13,6 +22,13 @@ const readCostBytesMin = 64 * 1024
 /** Lets the reads catch up after a late timer. */
 const burstSeconds = 0.05
 const retryDelayMs = 10_000
+
+/** A pass keeps names instead of logs, because it can outlive a deleted or rebuilt log by days. */
+interface LogName {
+  readonly topicId: TopicId
+  readonly partition: number
+  readonly key: string
+}
 
 /** One throttled pass over the logs of a directory, in key order, starting at its checkpoint. */
 export class ScrubPass {
@@ -38,16 +54,8 @@ export class ScrubPass {
     const { logs, checkpoint } = this.#directory
     if (this.#isCanceled) return
     if (checkpoint.logKey === null) checkpoint.startedAtMs = clock.wallMs()
-    // Keep names instead of logs, because a pass can outlive a deleted or rebuilt log by days.
-    const remaining = [...logs.logs()]
-      .filter(log => log.isOnDisk)
-      .map(({ topicId, partition }) => ({
-        topicId,
-        partition,
-        key: partitionKey(topicId, partition),
-      }))
-      .filter(({ key }) => key >= (checkpoint.logKey ?? ''))
-      .sort((a, b) => (a.key < b.key ? -1 : 1))
+    const remaining = await schedulerOf(clock).run({ name: 'scrub' }, this.#listRemainingLogs())
+    if (this.#isCanceled) return
     for (const { topicId, partition, key } of remaining) {
       if (key !== checkpoint.logKey) checkpoint.offset = 0
       checkpoint.logKey = key
@@ -64,6 +72,16 @@ export class ScrubPass {
         elapsedMs: checkpoint.completedAtMs - checkpoint.startedAtMs,
       }),
     })
+  }
+
+  *#listRemainingLogs(): Steps<LogName[]> {
+    const { logs, checkpoint } = this.#directory
+    const names: LogName[] = []
+    yield* scanInSteps([...logs.logs()], ({ topicId, partition, isOnDisk }) => {
+      const key = partitionKey(topicId, partition)
+      if (isOnDisk && key >= (checkpoint.logKey ?? '')) names.push({ topicId, partition, key })
+    })
+    return yield* sortInSteps(names, (a, b) => (a.key < b.key ? -1 : 1))
   }
 
   async #scrubLog(log: PartitionLog): Promise<void> {
