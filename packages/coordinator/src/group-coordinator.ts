@@ -19,7 +19,6 @@ import {
   GroupShard,
   join,
   joinRequestError,
-  removePendingMember,
   heartbeat,
   leave,
   sync,
@@ -28,10 +27,10 @@ import {
   validateTransactionalOffsetCommit,
   commitError,
   commitRecords,
-  deleteOffsetsDecision,
+  deleteGroup,
+  deleteOffsets,
   failedCommit,
   fetchOffsets,
-  groupTombstones,
   prepareCommit,
   generationRecord,
   joinError,
@@ -459,20 +458,8 @@ export class GroupCoordinator {
     const errorResponse = (errorCode: number): DeleteOffsetsResponse => ({ errorCode, topics: [] })
     const errorCode = groupIdError(request.groupId)
     if (errorCode !== errorCodes.NONE) return Promise.resolve(errorResponse(errorCode))
-    const operate: GroupOperation<DeleteOffsetsResponse> = (shard, group, reply) => {
-      const decision = deleteOffsetsDecision(group, request)
-      if (decision.errorCode !== errorCodes.NONE || decision.records.length === 0) {
-        reply({ errorCode: decision.errorCode, topics: decision.topics })
-        return
-      }
-      const onComplete = (code: number) =>
-        reply(
-          code === errorCodes.NONE
-            ? { errorCode: code, topics: decision.topics }
-            : errorResponse(coordinatorError(code)),
-        )
-      shard.write(group.groupId, decision.records, { onComplete, onTimeout: onComplete })
-    }
+    const operate: GroupOperation<DeleteOffsetsResponse> = (shard, group, reply) =>
+      deleteOffsets(shard, group, request, reply)
     return this.#runInGroupQueue(request.groupId, errorResponse, operate, { waitsForWrites: true })
   }
 
@@ -556,33 +543,6 @@ function convertToClassic(shard: GroupShard, group: ClassicGroup, memberId: stri
   if (errorCode === errorCodes.NONE)
     shard.logEvent('info', 'group converted', { groupId, direction: 'empty', type: 'classic' })
   return errorCode
-}
-
-const deleteGroup: GroupOperation<{ readonly errorCode: number }> = (shard, group, reply) => {
-  const {
-    groupId,
-    stored: { modernGroup },
-  } = group
-  const isPrepared =
-    modernGroup === null ||
-    (groupTypeByName(modernGroup.type).deletion?.isPrepared(modernGroup) ?? true)
-  if (group.isNonexistent) {
-    reply({ errorCode: errorCodes.GROUP_ID_NOT_FOUND })
-  } else if (!group.summary.isEmpty) {
-    reply({ errorCode: errorCodes.NON_EMPTY_GROUP })
-  } else if (!isPrepared) {
-    // The group was used again after its deletion started, so the client must retry.
-    reply({ errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE })
-  } else {
-    for (const memberId of group.pendingMembers.keys()) removePendingMember(shard, group, memberId)
-    const records = groupTombstones(group)
-    const onComplete = (errorCode: number) => {
-      shard.decisionExecutor.onDeleted(groupId)
-      reply({ errorCode: coordinatorError(errorCode) })
-    }
-    if (records.length === 0) onComplete(errorCodes.NONE)
-    else shard.write(groupId, records, { onComplete, onTimeout: onComplete })
-  }
 }
 
 /**

@@ -3,17 +3,16 @@ export { describe as describeConsumerGroup } from './consumer/describe.ts'
 export { heartbeat as consumerHeartbeat } from './consumer/heartbeat.ts'
 export { consumerGroupError, consumerHeartbeatError } from './consumer/requests.ts'
 export { requestProblem } from './consumer/validation.ts'
+export { deleteGroup, deleteOffsets } from './group/deletion.ts'
 export { describeGroup, groupError, listFilter, toListedGroup } from './group/describe.ts'
 export { GroupShard } from './group/group-shard.ts'
-export { join, joinRequestError, removePendingMember } from './group/join.ts'
+export { join, joinRequestError } from './group/join.ts'
 export { heartbeat, leave, sync } from './group/membership.ts'
 export {
   commitError,
   commitRecords,
-  deleteOffsetsDecision,
   failedCommit,
   fetchOffsets,
-  groupTombstones,
   validateOffsetCommit,
   validateOffsetFetch,
   validateTransactionalOffsetCommit,

@@ -19,7 +19,6 @@ import type { ShardContext } from '../shard/shards.ts'
 import { ClassicGroup } from './group.ts'
 import type { ClassicGroupContext } from './context.ts'
 import { offsetDeletionJob } from '../offset-deletions.ts'
-import { expiredRecords, topicTombstones } from './offsets.ts'
 import type { PreparedCommit } from './prepared-commit.ts'
 import {
   failAwaitingRequests,
@@ -35,6 +34,7 @@ import {
 } from './records.ts'
 import { restoreGroup } from './restore.ts'
 import { StoredGroups } from './stored-groups.ts'
+import { expiredRecords, topicTombstones } from './tombstones.ts'
 
 /**
  * The backoff before retrying the tombstones for a deleted topic's offsets after the log rejected
@@ -288,24 +288,27 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
     this.enqueue(groupId, { run, reject: null })
   }
 
-  #deleteTopicOffsets(groupId: string, topic: string): void {
-    this.enqueue(groupId, {
-      waitsForWrites: true,
-      reject: null,
-      run: group => {
-        const currentId = this.config.topicIdOf(topic)
-        const records = topicTombstones(group, { name: topic, currentId })
-        if (records.length === 0) return
-        const onComplete = (errorCode: number) => {
-          if (errorCode === errorCodes.NONE) return
-          this.timers.arm(
-            new Timer(() => this.#deleteTopicOffsets(groupId, topic)),
-            tombstoneRetryMs,
-          )
-        }
-        this.write(groupId, records, { onComplete })
-      },
-    })
+  #deleteTopicOffsets(groupId: string, name: string): void {
+    const select = (group: ClassicGroup) =>
+      topicTombstones(group, { name, currentId: this.config.topicIdOf(name) })
+    const onComplete = (errorCode: number) => {
+      if (errorCode === errorCodes.NONE) return
+      this.timers.arm(new Timer(() => this.#deleteTopicOffsets(groupId, name)), tombstoneRetryMs)
+    }
+    this.#enqueueDeletion(groupId, select, records => this.write(groupId, records, { onComplete }))
+  }
+
+  /** Calls `write` in the group's operation queue, unless `select` returns no tombstones. */
+  #enqueueDeletion(
+    groupId: string,
+    select: (group: ClassicGroup) => Steps<readonly GroupRecord[]>,
+    write: (records: readonly GroupRecord[]) => void,
+  ): void {
+    const run = (group: ClassicGroup) =>
+      this.blockKeyDuringSteps(groupId, select(group), records => {
+        if (records.length > 0) write(records)
+      })
+    this.enqueue(groupId, { run, reject: null, waitsForWrites: true })
   }
 
   *#expireOffsets(): Steps {
@@ -316,19 +319,11 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
       yield
       // Skip groups with nothing to expire, because this operation blocks the group until its
       // in-flight commits complete.
-      if (expiryTombstones(this.peek(groupId)).length === 0) continue
-      this.enqueue(groupId, {
-        waitsForWrites: true,
-        reject: null,
-        run: group => {
-          const records = expiryTombstones(group)
-          if (records.length === 0) return
-          this.logEvent('info', 'offsets expired', { groupId, records: records.length })
-          // If the log rejects the tombstones, the next check retries them.
-          this.write(groupId, records, {
-            onComplete: () => this.decisionExecutor.onDeleted(groupId),
-          })
-        },
+      if ((yield* expiryTombstones(this.peek(groupId))).length === 0) continue
+      this.#enqueueDeletion(groupId, expiryTombstones, records => {
+        this.logEvent('info', 'offsets expired', { groupId, records: records.length })
+        // If the log rejects the tombstones, the next check retries them.
+        this.write(groupId, records, { onComplete: () => this.decisionExecutor.onDeleted(groupId) })
       })
     }
     this.timers.arm(this.#retentionTimer, this.config.offsetsRetentionCheckIntervalMs)

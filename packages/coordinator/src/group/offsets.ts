@@ -3,7 +3,6 @@ import { errorCodes, fitsShortString } from '@trimaran/protocol'
 import type { GroupConfig } from '../config.ts'
 import type {
   CommitOffsetsRequest,
-  DeleteOffsetsRequest,
   FetchOffsetsRequest,
   FetchOffsetsResponse,
   TopicErrors,
@@ -16,7 +15,7 @@ import { armSessionTimer } from './rebalance.ts'
 import type { CommittedOffset, GroupRecord } from './records.ts'
 import type { StoredGroup } from './stored-groups.ts'
 
-// Validation, storage and expiry of committed offsets.
+// Validation, storage and retrieval of committed offsets.
 
 /** The hidden group's offsets are versions that must increase, which gives a compare-and-set. */
 const hasStaleVersion = (stored: StoredGroup, { topics }: CommitOffsetsRequest): boolean =>
@@ -214,161 +213,4 @@ export function fetchOffsets(
       }),
     }
   })
-}
-
-const offsetTombstone = (groupId: string, topic: string, partition: number): GroupRecord => ({
-  kind: 'offset',
-  groupId,
-  topic,
-  partition,
-  value: null,
-})
-
-/** The partitions of a topic for which the group has a committed or a pending offset. */
-const partitionsWithOffsets = (group: ClassicGroup, topic: string): ReadonlySet<number> =>
-  new Set([
-    ...(group.stored.offsets.get(topic)?.keys() ?? []),
-    ...(group.pendingOffsets.get(topic)?.keys() ?? []),
-  ])
-
-const isPending = (group: ClassicGroup, topic: string, partition: number): boolean =>
-  group.pendingOffsets.get(topic)?.has(partition) === true
-
-export function groupTombstones(group: ClassicGroup): GroupRecord[] {
-  const { groupId, stored, pendingOffsets } = group
-  const records: GroupRecord[] = []
-  for (const topic of new Set([...stored.offsets.keys(), ...pendingOffsets.keys()])) {
-    for (const partition of partitionsWithOffsets(group, topic))
-      records.push(offsetTombstone(groupId, topic, partition))
-  }
-  return [...records, ...metadataTombstones(group)]
-}
-
-/** Returns tombstones for a group's non-offset records. Those of its current type come last. */
-function metadataTombstones({
-  groupId,
-  stored: { metadata, modernGroup, modernStates },
-}: ClassicGroup): GroupRecord[] {
-  const modernTombstones = modernStates.flatMap(state => state.tombstones())
-  const classicTombstones: GroupRecord[] =
-    metadata === null ? [] : [{ kind: 'group', groupId, value: null }]
-  return modernGroup === null
-    ? [...modernTombstones, ...classicTombstones]
-    : [...classicTombstones, ...modernTombstones]
-}
-
-/**
- * Returns tombstones for the offsets of a deleted topic. A partition gets no tombstone if its
- * committed or pending offset belongs to a new topic with the same name.
- */
-export function topicTombstones(
-  group: ClassicGroup,
-  { name, currentId }: { readonly name: string; readonly currentId: TopicId | undefined },
-): GroupRecord[] {
-  const isCurrent = (offset: CommittedOffset | undefined) =>
-    currentId !== undefined && offset?.topicId === currentId
-  const records: GroupRecord[] = []
-  for (const partition of partitionsWithOffsets(group, name)) {
-    const committed = group.stored.offsets.get(name)?.get(partition)
-    const pending = group.pendingOffsets.get(name)?.get(partition) ?? []
-    if (!isCurrent(committed) && !pending.some(({ value }) => isCurrent(value)))
-      records.push(offsetTombstone(group.groupId, name, partition))
-  }
-  return records
-}
-
-/** Handles OffsetDelete, which is allowed for topics that no member uses. */
-export function deleteOffsetsDecision(
-  group: ClassicGroup,
-  request: DeleteOffsetsRequest,
-): {
-  readonly errorCode: number
-  readonly records: readonly GroupRecord[]
-  readonly topics: readonly TopicErrors[]
-} {
-  const errorResponse = (errorCode: number) => ({ errorCode, records: [], topics: [] })
-  if (
-    group.isNonexistent ||
-    group.state === 'Dead' ||
-    group.stored.modernGroup?.offsetValidator === null
-  )
-    return errorResponse(errorCodes.GROUP_ID_NOT_FOUND)
-  const { summary } = group
-  if (!summary.isEmpty && summary.protocolType !== 'consumer')
-    return errorResponse(errorCodes.NON_EMPTY_GROUP)
-  const subscribed = summary.isEmpty ? new Set<string>() : summary.subscribedTopics()
-  const records: GroupRecord[] = []
-  const topics = request.topics.map(({ name, partitions }) => {
-    const inUse = subscribed === null || subscribed.has(name)
-    return {
-      name,
-      partitions: partitions.map(partition => {
-        if (inUse) return { partition, errorCode: errorCodes.GROUP_SUBSCRIBED_TO_TOPIC }
-        if (group.stored.offsets.get(name)?.has(partition) || isPending(group, name, partition)) {
-          records.push(offsetTombstone(group.groupId, name, partition))
-        }
-        return { partition, errorCode: errorCodes.NONE }
-      }),
-    }
-  })
-  return { errorCode: errorCodes.NONE, records, topics }
-}
-
-/**
- * Returns tombstones for expired offsets and groups (KIP-211). An offset's retention starts at its
- * commit, or when the group became empty if that is later. In a group with members, only offsets of
- * unsubscribed topics expire, and none during a classic rebalance. An empty group expires with its
- * last offset. A pending transactional offset keeps its group and its partition's offset alive,
- * because a tombstone would remove it from its transaction.
- */
-export function expiredRecords(
-  group: ClassicGroup,
-  clock: { readonly nowMs: number; readonly retentionMs: number },
-  retainsOffsets: GroupConfig['retainsOffsets'],
-): readonly GroupRecord[] {
-  const { stored, groupId } = group
-  const isExpired = expiryPredicate(group, clock)
-  const records: GroupRecord[] = []
-  let retainedCount = 0
-  for (const [topic, partitions] of stored.offsets) {
-    for (const [partition, offset] of partitions) {
-      if (
-        isExpired(topic, offset) &&
-        !isPending(group, topic, partition) &&
-        !retainsOffsets?.(topic)
-      )
-        records.push(offsetTombstone(groupId, topic, partition))
-      else retainedCount++
-    }
-  }
-  const isUnused = group.summary.isEmpty && group.pendingMembers.size === 0
-  const isAbandoned = retainedCount === 0 && group.pendingOffsets.size === 0 && isUnused
-  // Share groups, which have no `offsetValidator`, never expire: without committed offsets there is
-  // no sign of whether they are in use.
-  const expires = stored.modernGroup?.offsetValidator !== null
-  return isAbandoned && expires ? [...records, ...metadataTombstones(group)] : records
-}
-
-function expiryPredicate(
-  group: ClassicGroup,
-  clock: { readonly nowMs: number; readonly retentionMs: number },
-): (topic: string, offset: CommittedOffset) => boolean {
-  const { metadata, modernGroup, lastModernRecordMs } = group.stored
-  const isPastRetention = (offset: CommittedOffset, baseMs: number) =>
-    offset.expireTimestampMs >= 0
-      ? clock.nowMs >= offset.expireTimestampMs
-      : clock.nowMs - baseMs >= clock.retentionMs
-  if (group.summary.isEmpty) {
-    // An offset commit to an empty group restarts that offset's retention, because it shows that
-    // the group is in use.
-    const emptySinceMs =
-      modernGroup === null ? (metadata?.currentStateTimestampMs ?? -1) : lastModernRecordMs
-    return (_topic, offset) =>
-      isPastRetention(offset, Math.max(emptySinceMs, offset.commitTimestampMs))
-  }
-  const subscribed =
-    modernGroup !== null || group.state === 'Stable' ? group.summary.subscribedTopics() : null
-  if (subscribed === null) return () => false
-  return (topic, offset) =>
-    !subscribed.has(topic) && isPastRetention(offset, offset.commitTimestampMs)
 }

@@ -23,11 +23,22 @@ import {
   must,
   TimerQueue,
   type Scheduler,
+  schedulerOf,
   schedulerUntil,
+  type SlicedJob,
+  type Steps,
 } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { type Append, AppendQueue, type WriteCallbacks } from './append-queue.ts'
-import { serializeBatch, splitIntoBatches, type SplitOptions } from './batches.ts'
+import {
+  addTo,
+  type Batch,
+  emptyBatch,
+  fitsInto,
+  serializeBatch,
+  splitIntoBatches,
+  type SplitOptions,
+} from './batches.ts'
 import { type LoadOptions, ShardLoader } from './loader.ts'
 import { OperationQueue, type Operation } from './operation-queue.ts'
 import { Pipeline } from './pipeline.ts'
@@ -35,6 +46,11 @@ import type { ShardContext } from './shards.ts'
 
 /** The default of max.message.bytes, rounded down. */
 const defaultBatchBytesMax = 1 << 20
+
+/** Encoding a tombstone takes 1 to 2 µs. */
+const recordsPerStep = 100
+/** It is urgent because the requests for its key wait until it ends. */
+const writeJob: SlicedJob = { name: 'coordinator write', isUrgent: true }
 
 export interface ShardOptions<Rec> extends LoadOptions<Rec>, ShardContext {
   /** The prefix of log messages, as in `group coordinator loaded`. */
@@ -202,6 +218,21 @@ export abstract class Shard<Rec, KeyState> {
     })
   }
 
+  /**
+   * Runs `steps` as part of the current operation, and then `next` with their result. The key's
+   * other operations wait meanwhile, but a transaction marker may be replayed between two steps.
+   */
+  blockKeyDuringSteps<T>(
+    key: string,
+    steps: Steps<T>,
+    next: (result: T) => void,
+    reject: Operation<KeyState>['reject'] = null,
+  ): void {
+    const result = this.scheduler.run(writeJob, steps)
+    if (!(result instanceof Promise)) next(result)
+    else this.blockKeyDuring(key, result, { run: (_keyState, value) => next(value), reject })
+  }
+
   /** Returns undefined if the key has no operation queue at the moment. */
   keyStateOf(key: string): KeyState | undefined {
     return this.#queues.get(key)?.keyState
@@ -240,8 +271,8 @@ export abstract class Shard<Rec, KeyState> {
 
   /**
    * Appends the current operation's records and blocks the key until `onComplete` has run, which
-   * may write again. A large write is split into batches, each of which can be rejected
-   * independently.
+   * may write again. A large write is encoded in time slices and split into batches, each of which
+   * can be rejected independently.
    */
   write(key: string, records: readonly Rec[], callbacks: WriteCallbacks): void {
     assert(records.length > 0, `a write for ${key} has no records`)
@@ -374,14 +405,22 @@ export abstract class Shard<Rec, KeyState> {
   }
 
   #appendSplit(all: readonly Rec[], callbacks: Required<WriteCallbacks>): void {
+    const steps = this.#appendInSteps(all, callbacks)
+    // `this.scheduler` would drop the job when the shard closes, before it has called `onComplete`.
+    if (steps.next().done !== true) schedulerOf(this.#options.clock).start(writeJob, steps)
+  }
+
+  *#appendInSteps(all: readonly Rec[], callbacks: Required<WriteCallbacks>): Steps {
     const { log, stored } = this.#options
-    const batches = splitIntoBatches(
-      all,
-      this.#splitOptions(() => true),
-    )
-    let batchesLeft = batches.length
+    const splitting = this.#splitOptions(() => true)
+    // The batch that is being filled counts too.
+    let batchesLeft = 1
     let firstError: number = errorCodes.NONE
-    for (const batch of batches) {
+    const onComplete = (errorCode: number): void => {
+      if (firstError === errorCodes.NONE) firstError = errorCode
+      if (--batchesLeft === 0) callbacks.onComplete(firstError)
+    }
+    const append = (batch: Batch<Rec>): void => {
       const timestampMs = this.wallMs()
       const bytes = serializeBatch(batch, timestampMs)
       const { records } = batch
@@ -389,12 +428,24 @@ export abstract class Shard<Rec, KeyState> {
         start: () => log.append(this.partition, this.leaderEpoch, bytes),
         replay: () => records.forEach(record => stored.replay(record, undefined, timestampMs)),
         onTimeout: callbacks.onTimeout,
-        onComplete: errorCode => {
-          if (firstError === errorCodes.NONE) firstError = errorCode
-          if (--batchesLeft === 0) callbacks.onComplete(firstError)
-        },
+        onComplete,
       })
     }
+    let batch = emptyBatch<Rec>()
+    for (let start = 0; start < all.length; start += recordsPerStep) {
+      if (start > 0) yield
+      if (this.#phase === 'closed') return onComplete(errorCodes.NOT_COORDINATOR)
+      if (firstError !== errorCodes.NONE) return onComplete(firstError)
+      for (const part of splitIntoBatches(all.slice(start, start + recordsPerStep), splitting)) {
+        if (batch.records.length > 0 && !fitsInto(batch, part, splitting.batchBytesMax)) {
+          batchesLeft++
+          append(batch)
+          batch = emptyBatch()
+        }
+        addTo(batch, part)
+      }
+    }
+    append(batch)
   }
 
   #splitOptions(maySplit: SplitOptions<Rec>['maySplit']): SplitOptions<Rec> {
