@@ -13,7 +13,7 @@ import { checkTopicId, authorizeEach } from '../access/rules.ts'
 import { commitInSteps } from '../groups.lazy.ts'
 import type { HandlerContext } from './context.ts'
 import { handler } from './handler.ts'
-import { commitResponse, existingOffsets, findTopic, isLargeCommit } from './offset-commits.ts'
+import { type Commit, commitAtOnce, isLargeCommit } from './offset-commits.ts'
 
 type Request = RequestOf<typeof apis.offsetCommit>
 
@@ -31,16 +31,12 @@ export const offsetCommit = handler({
         : context.caller.check('read', 'topic', name),
     ),
   handle: (request, context) => {
-    if (!isLargeCommit(request.topics)) return commitAtOnce(request, context)
-    return commitInSteps(
-      {
-        topics: request.topics,
-        hasIds: context.header.apiVersion >= firstVersionWithTopicIds,
-        toRequest: offsets => toCommitRequest(request, offsets, context),
-        commitAtOnce: () => commitAtOnce(request, context),
-      },
-      context,
-    )
+    const commit: Commit = {
+      topics: request.topics,
+      hasIds: context.header.apiVersion >= firstVersionWithTopicIds,
+      toRequest: offsets => toCommitRequest(request, offsets, context),
+    }
+    return (isLargeCommit(request.topics) ? commitInSteps : commitAtOnce)(commit, context)
   },
   errorResponse: ({ topics }, errorCode) => ({
     topics: topics.map(({ name, topicId, partitions }) => ({
@@ -64,16 +60,3 @@ const toCommitRequest = (
   supportsMemberEpoch: header.apiVersion >= firstVersionWithGroupIdNotFound,
   topics,
 })
-
-async function commitAtOnce(request: Request, context: HandlerContext) {
-  const image = context.image()
-  const hasIds = context.header.apiVersion >= firstVersionWithTopicIds
-  const topicImages = request.topics.map(topic => findTopic(image, topic, hasIds))
-  const offsets = request.topics.map((topic, index) => existingOffsets(topic, topicImages[index]))
-  const committed = await context.groups.commitOffsets(toCommitRequest(request, offsets, context))
-  return commitResponse(
-    request.topics,
-    topicImages,
-    (topic, partition) => committed.topics[topic]?.partitions[partition]?.errorCode,
-  )
-}

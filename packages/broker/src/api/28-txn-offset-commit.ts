@@ -11,7 +11,7 @@
  *
  * Requests from one connection are appended in order, even if one waits for verification.
  */
-import { coordinatorError, type TransactionalCommitRequest } from '@trimaran/coordinator'
+import { coordinatorError } from '@trimaran/coordinator'
 import { consumerOffsetsTopic, type TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEach, checkTopicId } from '../access/rules.ts'
@@ -20,7 +20,13 @@ import { type Appended, inConnectionOrder } from '../transactions/connection-ord
 import type { VerificationResult } from '../transactions/verification.ts'
 import type { HandlerContext } from './context.ts'
 import { handler } from './handler.ts'
-import { commitResponse, existingOffsets, findTopic, isLargeCommit } from './offset-commits.ts'
+import {
+  type Commit,
+  commitAtOnce,
+  commitResponse,
+  findTopic,
+  isLargeCommit,
+} from './offset-commits.ts'
 
 type Request = RequestOf<typeof apis.txnOffsetCommit>
 type Response = ResponseOf<typeof apis.txnOffsetCommit>
@@ -87,34 +93,20 @@ function commit(
       rejectedResponse(request, coordinatorError(verification.errorCode), context),
     )
   const { apiVersion } = context.header
-  const toRequest: ToRequest = topics => ({
-    ...request,
-    guard: verification.guard,
-    requester: context.connection,
-    supportsMemberEpoch: apiVersion >= firstVersionWithMemberEpochErrors,
-    topics,
-  })
-  const commitAtOnce = () => commitOffsets(request, toRequest, context)
-  if (!isLargeCommit(request.topics)) return commitAtOnce()
-  const hasIds = apiVersion >= firstVersionWithTopicIds
+  const offsetCommit: Commit = {
+    topics: request.topics,
+    hasIds: apiVersion >= firstVersionWithTopicIds,
+    toRequest: topics => ({
+      ...request,
+      guard: verification.guard,
+      requester: context.connection,
+      supportsMemberEpoch: apiVersion >= firstVersionWithMemberEpochErrors,
+      topics,
+    }),
+  }
+  if (!isLargeCommit(request.topics)) return commitAtOnce(offsetCommit, context)
   // The append checks the guard, which also covers a transaction that ends between the steps.
-  return Promise.resolve(
-    commitInSteps({ topics: request.topics, hasIds, toRequest, commitAtOnce }, context),
-  )
-}
-
-type ToRequest = (offsets: TransactionalCommitRequest['topics']) => TransactionalCommitRequest
-
-async function commitOffsets(request: Request, toRequest: ToRequest, context: HandlerContext) {
-  const topicImages = resolveTopics(request, context)
-  const committed = await context.groups.commitTransactionalOffsets(
-    toRequest(request.topics.map((topic, index) => existingOffsets(topic, topicImages[index]))),
-  )
-  return commitResponse(
-    request.topics,
-    topicImages,
-    (topic, partition) => committed.topics[topic]?.partitions[partition]?.errorCode,
-  )
+  return Promise.resolve(commitInSteps(offsetCommit, context))
 }
 
 function resolveTopics({ topics }: Request, context: HandlerContext): (TopicImage | undefined)[] {

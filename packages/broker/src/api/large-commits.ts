@@ -1,10 +1,11 @@
 import { mapChunksInSteps, mapInSteps, type Steps } from '@trimaran/common'
-import type { CommitOffsetsRequest, TransactionalCommitRequest } from '@trimaran/coordinator'
 import { readOnlyReason, type TopicImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { HandlerContext } from './context.ts'
 import {
   type CodeAt,
+  type Commit,
+  commitAtOnce,
   type CommitResponse,
   existingOffsets,
   findTopic,
@@ -12,19 +13,9 @@ import {
   type RequestTopic,
 } from './offset-commits.ts'
 
-interface LargeCommit {
-  readonly topics: readonly RequestTopic[]
-  readonly hasIds: boolean
-  readonly toRequest: (
-    offsets: CommitOffsetsRequest['topics'],
-  ) => CommitOffsetsRequest | TransactionalCommitRequest
-  /** The fallback if a topic changes meanwhile. Another attempt in steps could be outdated too. */
-  readonly commitAtOnce: () => Promise<CommitResponse>
-}
-
 /** Validates and encodes the offsets in steps. The last step rechecks the topics and commits. */
 export function* commitInSteps(
-  { topics, hasIds, toRequest, commitAtOnce }: LargeCommit,
+  { topics, hasIds, toRequest }: Commit,
   context: HandlerContext,
 ): Steps<Promise<CommitResponse | Steps<CommitResponse>>> {
   const image = context.image()
@@ -51,7 +42,8 @@ export function* commitInSteps(
     topics.some(
       (topic, index) => !acceptsSame(topicImages[index], findTopic(latest, topic, hasIds)),
     )
-  if (isOutdated) return commitAtOnce()
+  // Another attempt in steps could be outdated too.
+  if (isOutdated) return commitAtOnce({ topics, hasIds, toRequest }, context)
   return commit().then(committed =>
     responseInSteps(
       topics,

@@ -2,14 +2,23 @@
  * OffsetCommit and TxnOffsetCommit pass only the existing partitions of writable topics to the
  * coordinator, and fail the others themselves.
  */
-import type { CommitOffsetsRequest } from '@trimaran/coordinator'
+import type { CommitOffsetsRequest, TransactionalCommitRequest } from '@trimaran/coordinator'
 import { type Image, readOnlyReason, type TopicImage } from '@trimaran/metadata'
 import { type apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { partitionOf } from '../topics.ts'
+import type { HandlerContext } from './context.ts'
 
 export type RequestTopic = RequestOf<typeof apis.txnOffsetCommit>['topics'][number]
 export type CommitResponse = ResponseOf<typeof apis.txnOffsetCommit>
 export type CodeAt = (topic: number, partition: number) => number | undefined
+
+export interface Commit {
+  readonly topics: readonly RequestTopic[]
+  readonly hasIds: boolean
+  readonly toRequest: (
+    offsets: CommitOffsetsRequest['topics'],
+  ) => CommitOffsetsRequest | TransactionalCommitRequest
+}
 
 /** A commit of up to this many topics and partitions takes less than 1 ms, and runs in one step. */
 const unslicedItemsMax = 256
@@ -18,6 +27,24 @@ export function isLargeCommit(topics: readonly RequestTopic[]): boolean {
   let count = topics.length
   for (const { partitions } of topics) count += partitions.length
   return count > unslicedItemsMax
+}
+
+export async function commitAtOnce(
+  { topics, hasIds, toRequest }: Commit,
+  context: HandlerContext,
+): Promise<CommitResponse> {
+  const { groups } = context
+  const image = context.image()
+  const topicImages = topics.map(topic => findTopic(image, topic, hasIds))
+  const request = toRequest(topics.map((each, index) => existingOffsets(each, topicImages[index])))
+  const committed = await ('guard' in request
+    ? groups.commitTransactionalOffsets(request)
+    : groups.commitOffsets(request))
+  return commitResponse(
+    topics,
+    topicImages,
+    (topic, partition) => committed.topics[topic]?.partitions[partition]?.errorCode,
+  )
 }
 
 export const findTopic = (image: Image, { name, topicId }: RequestTopic, hasIds: boolean) =>
