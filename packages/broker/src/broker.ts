@@ -19,6 +19,7 @@ import type { ObjectStore } from '@trimaran/common/object-store'
 import { type GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
 import type { LogDirectory, LogDirs } from '@trimaran/log'
 import {
+  type AclIndexer,
   emptyImage,
   type Delta,
   type Image,
@@ -84,6 +85,7 @@ export interface BrokerOptions {
     readonly threads: Threads
     readonly checkStores?: CheckStores | undefined
     readonly inspection: Inspection
+    readonly aclIndexer?: AclIndexer | null
     readonly objectStore?: ObjectStore | undefined
     /** Why the store settings are invalid, if they are. */
     readonly objectStoreProblem?: string | undefined
@@ -149,11 +151,10 @@ export class Broker implements MetadataPublisher {
   #stopped: Promise<void> | null = null
 
   constructor(options: BrokerOptions) {
-    const { nodeId, clusterId, config, ports, controller, peers } = options
+    const { nodeId, clusterId, config, ports, controller, peers } = (this.#options = options)
     const { clock, random, logEvent, emit } = ports
     const image = (): Image => this.#image
     const brokerEpoch = (): BrokerEpoch => this.brokerEpoch
-    this.#options = options
     this.metrics = options.metrics ?? new BrokerMetrics()
     this.#logDirReporter = this.#createLogDirReporter()
     this.#lifecycle = this.#createLifecycle()
@@ -199,6 +200,7 @@ export class Broker implements MetadataPublisher {
       readEvents: ports.readEvents,
       checkStores: ports.checkStores,
       inspection: ports.inspection,
+      aclIndexer: ports.aclIndexer,
       stalls: this.#stalls,
       scrubber: this.scrubber,
       requestStalls,

@@ -1,5 +1,5 @@
 import type { BrokerId, Clock, Hashing, LogEvent, ResponsePart } from '@trimaran/common'
-import type { Image, MetadataChannel } from '@trimaran/metadata'
+import type { AclIndexer, Image, MetadataChannel } from '@trimaran/metadata'
 import { apis } from '@trimaran/protocol'
 import { CloseConnection, type ConnectionContext } from '@trimaran/protocol/connection'
 import type { ControllerChannel } from '@trimaran/replication'
@@ -29,6 +29,7 @@ export interface ControllerEndpointOptions {
   readonly inspection: Inspection
   /** The newest metadata that the node has applied. */
   readonly image: () => Image
+  readonly aclIndexer?: AclIndexer | null
   readonly quorum: () => QuorumView
   /** False during startup, while the metadata image may still be stale. */
   readonly hasLoadedMetadata: () => boolean

@@ -177,8 +177,8 @@ export type UnfinishedChange =
 export const recordsPerOperationMax = 10_000
 
 /**
- * Records per entry for changes that may be split. A node applies an entry in one event loop
- * iteration, at about 20 µs per record, so small entries keep it responsive.
+ * Records per entry for changes that may be split. A node publishes an entry only after it has
+ * replayed all of it, at about 20 µs per record, so small entries take effect sooner.
  */
 export const recordsPerEntryMax = 500
 

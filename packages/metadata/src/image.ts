@@ -80,7 +80,7 @@ export const targetReplicationFactor = ({ replicas, removingReplicas }: Partitio
   replicas.filter(id => !removingReplicas.includes(id)).length
 
 /** Converts to a PersistentMap. Only images built by hand, as in tests, have other maps. */
-const persistent = <K extends MapKey, V>(map: ImageMap<K, V>): PersistentMap<K, V> =>
+export const persistent = <K extends MapKey, V>(map: ImageMap<K, V>): PersistentMap<K, V> =>
   map instanceof PersistentMap ? (map as PersistentMap<K, V>) : PersistentMap.from(map)
 
 export const createEditor = <K extends MapKey, V>(map: ImageMap<K, V>): MapEditor<K, V> =>

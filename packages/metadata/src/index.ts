@@ -1,4 +1,4 @@
-export { type AclIndex, indexAcls } from './acl-index.ts'
+export type { AclIndex, AclIndexer } from './acl-index.ts'
 export type { ChangeOrigin } from './change-origin.ts'
 export * from './controller-requests.ts'
 export type { ElectionBlocker } from './election-blocker.ts'

@@ -54,5 +54,8 @@ export function internOverrides(
   overrides: ReadonlyMap<string, string>,
 ): ReadonlyMap<string, string> {
   const entries = [...overrides].sort(([a], [b]) => (a < b ? -1 : 1))
+  // Serializing would be wasted on a map that is too large to intern, and it can have 40 MB.
+  const length = entries.reduce((sum, [key, value]) => sum + key.length + value.length, 0)
+  if (length > keyLengthMax) return new Map(entries)
   return overrideMaps.get(JSON.stringify(entries), () => new Map(entries))
 }

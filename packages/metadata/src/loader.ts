@@ -1,9 +1,10 @@
 import { assert, type Offset, runToCompletion, type Steps } from '@trimaran/common'
+import type { AclIndexer } from './acl-index.ts'
 import { Delta } from './delta.ts'
 import { deltaBetweenInSteps } from './delta-between.ts'
 import { emptyImage } from './image.ts'
 import type { Image } from './image-types.ts'
-import { decodeRecords } from './record-codec.ts'
+import { recordsIn } from './record-codec.ts'
 import type { MetadataRecord } from './records.ts'
 import { decodeSnapshotInSteps } from './snapshot.ts'
 import type { TransitionListener } from './state-change-log.ts'
@@ -41,6 +42,7 @@ export class MetadataLoader {
   readonly #publishers: readonly MetadataPublisher[]
   readonly #onTransition: TransitionListener | undefined
   readonly #observer: EntryObserver | undefined
+  readonly #aclIndexer: AclIndexer | null
   #image: Image = emptyImage
 
   constructor(options: {
@@ -51,10 +53,13 @@ export class MetadataLoader {
      */
     readonly onTransition?: TransitionListener
     readonly observer?: EntryObserver
+    /** Indexes the ACLs of each image before it is published. */
+    readonly aclIndexer?: AclIndexer | null
   }) {
     this.#publishers = options.publishers
     this.#onTransition = options.onTransition
     this.#observer = options.observer
+    this.#aclIndexer = options.aclIndexer ?? null
   }
 
   get image(): Image {
@@ -66,6 +71,11 @@ export class MetadataLoader {
    * offset, which may be beyond the last entry because Raft writes entries of its own.
    */
   committed(entries: readonly MetadataEntry[], endOffset: Offset): void {
+    runToCompletion(this.applyInSteps(entries, endOffset))
+  }
+
+  /** Works like `committed`, with one step per record. Only the last step changes `image`. */
+  *applyInSteps(entries: readonly MetadataEntry[], endOffset: Offset): Steps {
     assert(endOffset >= this.#image.endOffset, 'the committed end offset must not decrease')
     const delta = new Delta(this.#image, this.#onTransition)
     let next = this.#image.endOffset
@@ -74,14 +84,15 @@ export class MetadataLoader {
         offset >= next && offset < endOffset,
         'a committed entry is duplicated, out of order or out of range',
       )
-      for (const record of decodeRecords(payload)) {
+      for (const record of recordsIn(payload)) {
         this.#observer?.onRecord(record, delta.view)
         delta.replay(record)
+        yield
       }
       this.#observer?.onEntry(offset)
       next = offset + 1
     }
-    this.#publish(delta, delta.apply(endOffset))
+    yield* this.#publish(delta, delta.apply(endOffset))
   }
 
   /** Replaces the image with a snapshot that covers all entries below `endOffset`. */
@@ -96,11 +107,12 @@ export class MetadataLoader {
     const image = yield* decodeSnapshotInSteps(state, endOffset, () => hooks?.onRecord())
     yield* hooks?.prepare(image) ?? []
     const delta = yield* deltaBetweenInSteps(base, image)
-    assert(this.#image === base, 'the image must not change while a snapshot is loading')
-    this.#publish(delta, image)
+    yield* this.#publish(delta, image)
   }
 
-  #publish(delta: Delta, image: Image): void {
+  *#publish(delta: Delta, image: Image): Steps {
+    if (this.#aclIndexer !== null) yield* this.#aclIndexer.prepare(image.acls)
+    assert(this.#image === delta.base, 'the image must not change while the next one is built')
     this.#image = image
     for (const publisher of this.#publishers) publisher.onMetadata(delta, image)
   }

@@ -1,3 +1,4 @@
+import type { Steps } from '@trimaran/common'
 import type { ImageMap } from './image-types.ts'
 
 /**
@@ -111,6 +112,20 @@ function compareSlots<K, V>(
 
 const emptyBranch: Branch<never, never> = { kind: 'branch', owner: null, bitmap: 0, slots: [] }
 
+function* compareSlotsInSteps<K, V>(
+  listener: DifferenceListener<V>,
+  before: Slot<K, V> = emptyBranch,
+  after: Slot<K, V> = emptyBranch,
+): Steps {
+  if (before === after) return
+  if (before.kind !== 'branch' || after.kind !== 'branch')
+    return yield compareSlots(before, after, listener)
+  for (let bits = before.bitmap | after.bitmap; bits !== 0; bits &= bits - 1) {
+    const bit = bits & -bits
+    yield* compareSlotsInSteps(listener, slotAt(before, bit), slotAt(after, bit))
+  }
+}
+
 abstract class TrieMap<K extends MapKey, V> implements ImageMap<K, V> {
   protected root: Branch<K, V>
   protected count: number
@@ -176,6 +191,11 @@ export class PersistentMap<K extends MapKey, V> extends TrieMap<K, V> {
   /** Reports each key whose value is a different object in `other`. Shared branches are skipped. */
   compare(other: PersistentMap<K, V>, listener: DifferenceListener<V>): void {
     compareSlots(this.root, other.root, listener)
+  }
+
+  /** Works like `compare`, with about one step per difference. */
+  compareInSteps(other: PersistentMap<K, V>, listener: DifferenceListener<V>): Steps {
+    return compareSlotsInSteps(listener, this.root, other.root)
   }
 
   edit(): MapEditor<K, V> {

@@ -1,4 +1,4 @@
-import { Prng } from '@trimaran/common'
+import { Prng, randomUuid } from '@trimaran/common'
 import {
   aclOperations,
   aclPermissions,
@@ -6,8 +6,9 @@ import {
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'
-import { expect, test } from 'vitest'
-import { indexAcls, PersistentMap } from '../src/index.ts'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { AclIndexer } from '../src/acl-index.ts'
+import { encodeRecords, encodeSnapshot, MetadataLoader, PersistentMap } from '../src/index.ts'
 
 const settings = { superUsers: new Set(), allowsIfNoAclFound: false }
 const names = ['*', 'a', 'b', 'ab', 'ba', 'abc']
@@ -45,6 +46,7 @@ const decisionsOf = authorizer =>
 test('an updated index decides like a new one, and no later change affects it', () => {
   const random = new Prng(1)
   const editor = PersistentMap.empty().edit()
+  const indexer = new AclIndexer(settings)
   const versions = []
   for (let round = 0; round < 300; round++) {
     for (let count = random.between(1, 5); count > 0; count--) {
@@ -53,9 +55,65 @@ test('an updated index decides like a new one, and no later change affects it', 
       else editor.delete(id)
     }
     const acls = editor.freeze()
-    const index = indexAcls(acls, versions.at(-1)?.index ?? null, settings)
+    const index = indexer.indexOf(acls)
     versions.push({ index, expected: decisionsOf(new Authorizer(acls.values(), settings)) })
   }
   for (const { index, expected } of versions)
     expect(decisionsOf(index.authorizer)).toEqual(expected)
+})
+
+function aclEntry(count, seed) {
+  const random = new Prng(seed)
+  return encodeRecords(
+    Array.from({ length: count }, () => ({
+      kind: 'acl',
+      id: randomUuid(random),
+      ...randomAcl(random),
+    })),
+  )
+}
+
+test.for(['an entry', 'a snapshot'])('the ACLs of %s are indexed before publication', source => {
+  const entries = [aclEntry(3, 1), aclEntry(640, 2)].map((payload, offset) => ({ offset, payload }))
+  const reference = new MetadataLoader({ publishers: [] })
+  reference.committed(entries, 2)
+  const aclIndexer = new AclIndexer(settings)
+  const loader = new MetadataLoader({ publishers: [], aclIndexer })
+  loader.committed(entries.slice(0, 1), 1)
+  const before = loader.image
+  const { authorizer } = aclIndexer.indexOf(before.acls)
+  const decisions = decisionsOf(authorizer)
+  const withChanges = vi.spyOn(Authorizer.prototype, 'withChanges')
+  onTestFinished(() => withChanges.mockRestore())
+  const steps =
+    source === 'an entry'
+      ? loader.applyInSteps(entries.slice(1), 2)
+      : loader.loadSnapshotInSteps(encodeSnapshot(reference.image), 2)
+  let count = 0
+  for (const _ of steps) {
+    count++
+    expect(loader.image).toBe(before)
+    expect(aclIndexer.indexOf(before.acls).authorizer).toBe(authorizer)
+  }
+  // A step per record, and then four operations per ACL in steps of 32.
+  expect(count).toBeGreaterThan(640 + 70)
+  expect(withChanges).toHaveBeenCalledTimes(1)
+  expect(decisionsOf(aclIndexer.indexOf(loader.image.acls).authorizer)).toEqual(
+    decisionsOf(new Authorizer(reference.image.acls.values(), settings)),
+  )
+  expect(withChanges).toHaveBeenCalledTimes(1)
+  expect(decisionsOf(authorizer)).toEqual(decisions)
+})
+
+test('a DENY for a subnet is listed as unenforced until it is removed', () => {
+  const indexer = new AclIndexer(settings)
+  const deny = {
+    ...randomAcl(new Prng(1)),
+    permissionType: aclPermissions.deny,
+    host: '10.0.0.0/8',
+  }
+  const unenforced = acls => [...indexer.indexOf(PersistentMap.from(acls)).unenforced]
+  const allow = ['allow', { ...deny, permissionType: aclPermissions.allow }]
+  expect(unenforced([allow, ['deny', deny]])).toEqual([deny])
+  expect(unenforced([allow])).toEqual([])
 })

@@ -2,6 +2,7 @@
  * Evaluates ACLs like Kafka's StandardAuthorizer (KIP-801). Brokers enforce its decisions, and
  * tools explain them.
  */
+import { distinctInSteps, groupInSteps, runToCompletion, type Steps } from '@trimaran/common'
 import { aclOperations, aclPermissions, patternTypes, type Acl } from './acls.ts'
 import { ShardedMap } from './sharded-map.ts'
 
@@ -63,12 +64,13 @@ const copyPatterns = (base: Patterns | undefined): Patterns => ({
 })
 
 /** `changed` has the added and the removed ACLs of one resource type and pattern type. */
-function updatePatterns(
+function* updatePatterns(
   { literals, prefixes, prefixLengths }: Patterns,
   changed: readonly Acl[],
   removed: ReadonlySet<Acl>,
-): void {
-  for (const [name, acls] of Map.groupBy(changed, acl => acl.resourceName)) {
+): Steps {
+  for (const [name, acls] of yield* groupInSteps(changed, acl => acl.resourceName)) {
+    yield
     const isPrefix = acls.some(isPrefixed)
     const byName = isPrefix ? prefixes : literals
     const before = byName.get(name)
@@ -94,17 +96,17 @@ export class Authorizer {
 
   constructor(acls: Iterable<Acl>, settings: AuthorizerSettings) {
     this.#settings = settings
-    this.#update([...acls], [])
+    runToCompletion(this.#update([...acls], []))
   }
 
   /**
    * Returns a new authorizer, which shares the unchanged part of the index. This one stays as it
    * is, for requests in progress. ACLs are removed by object identity.
    */
-  withChanges(added: readonly Acl[], removed: readonly Acl[]): Authorizer {
+  *withChanges(added: readonly Acl[], removed: readonly Acl[]): Steps<Authorizer> {
     const next = new Authorizer([], this.#settings)
     for (const [type, patterns] of this.#byType) next.#byType.set(type, patterns)
-    next.#update(added, removed)
+    yield* next.#update(added, removed)
     return next
   }
 
@@ -153,12 +155,13 @@ export class Authorizer {
     )
   }
 
-  #update(added: readonly Acl[], removed: readonly Acl[]): void {
-    const removedSet = new Set(removed)
-    for (const [type, changed] of Map.groupBy(added.concat(removed), acl => acl.resourceType)) {
+  *#update(added: readonly Acl[], removed: readonly Acl[]): Steps {
+    const removedSet = yield* distinctInSteps(removed)
+    const byType = yield* groupInSteps(added.concat(removed), acl => acl.resourceType)
+    for (const [type, changed] of byType) {
       const patterns = copyPatterns(this.#byType.get(type))
-      for (const acls of Map.groupBy(changed, isPrefixed).values())
-        updatePatterns(patterns, acls, removedSet)
+      for (const acls of (yield* groupInSteps(changed, isPrefixed)).values())
+        yield* updatePatterns(patterns, acls, removedSet)
       this.#byType.set(type, patterns)
     }
   }

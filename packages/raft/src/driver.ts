@@ -11,6 +11,8 @@ import type {
   VoterChange,
   VoterChangeError,
 } from '@trimaran/common'
+import { isTask } from '@trimaran/common'
+import { ApplyJob } from './apply-job.ts'
 import { trailingControlChanges, LeaderObserver } from './change-reasons.ts'
 import type { Effects, Envelope, Input, Notice } from './effects.ts'
 import type { HistoryName } from './history-id.ts'
@@ -127,6 +129,7 @@ export class RaftDriver {
   readonly #options: RaftDriverOptions
   readonly #observer = new LeaderObserver()
   readonly #notices: Notice[] = []
+  readonly #applyJob: ApplyJob
   #notifying = false
   #hasCaughtUp = false
   /**
@@ -156,6 +159,7 @@ export class RaftDriver {
   constructor(options: RaftDriverOptions) {
     this.#options = options
     this.#raft = new Raft(options)
+    this.#applyJob = new ApplyJob(options.clock, () => this.#notify())
     this.#bytesLeft = this.#bytesPerIteration
     this.#lastHistoryStatusKey = this.#historyStatusKey
     this.#lastDirectoryId = this.#raft.state.directoryId
@@ -286,6 +290,7 @@ export class RaftDriver {
   stop(): void {
     this.#stopped = true
     this.#disarm()
+    this.#applyJob.stop()
     this.#cancelDeferredNotify?.()
     this.#resolveResignations()
   }
@@ -394,18 +399,28 @@ export class RaftDriver {
     if (this.#notifying || this.#cancelDeferredNotify !== null || this.isLoadingSnapshot) return
     this.#notifying = true
     try {
-      for (let next = this.#notices.shift(); next !== undefined; next = this.#notices.shift()) {
-        if (this.#stopped) return
+      while (this.#isListenerReady()) {
+        const next = this.#notices.shift()
+        if (next === undefined) {
+          this.#hasCaughtUp = this.#raft.state.hasCaughtUp
+          return
+        }
         this.#deliver(next.kind === 'committed' ? this.#takeWithinBudget(next) : next)
         if (this.isLoadingSnapshot) return
         if (this.#bytesLeft > 0) continue
         this.#deferNotify()
         return
       }
-      this.#hasCaughtUp = this.#raft.state.hasCaughtUp
     } finally {
       this.#notifying = false
     }
+  }
+
+  /** Only entries wait for time slices, because a former leader must stop acting at once. */
+  #isListenerReady(): boolean {
+    const job = this.#applyJob
+    if (!job.isIdle && this.#notices.some(({ kind }) => kind !== 'committed')) job.finish()
+    return job.isIdle && !this.#stopped
   }
 
   /**
@@ -436,9 +451,11 @@ export class RaftDriver {
   #deliver(notice: Notice): void {
     const { listener } = this.#options
     switch (notice.kind) {
-      case 'committed':
-        listener.committed(notice.entries, notice.endOffset)
+      case 'committed': {
+        const steps = listener.committed(notice.entries, notice.endOffset)
+        if (isTask(steps)) this.#applyJob.start(steps, notice.entries)
         break
+      }
       case 'snapshotLoaded':
         listener.snapshotLoaded(notice.snapshot)
         break

@@ -2,7 +2,7 @@
  * The interfaces between Raft and the rest of the node: storage, network, state machine and
  * configuration.
  */
-import type { NodeId, Offset, QuorumEpoch, QuorumFacts, Uuid, Voter } from '@trimaran/common'
+import type { NodeId, Offset, QuorumEpoch, QuorumFacts, Steps, Uuid, Voter } from '@trimaran/common'
 import type { HistoryName } from './history-id.ts'
 import type { Entry, Message, SnapshotId } from './messages.ts'
 
@@ -87,9 +87,10 @@ export interface RaftNetwork {
 export interface RaftListener {
   /**
    * `entries` are of kind `data`; `endOffset` is the offset after the last committed entry of any
-   * kind.
+   * kind. If this returns steps, the driver runs them in time slices, and calls `committed`,
+   * `snapshotLoaded`, `leading`, `resigned` and `leaderChanged` only after the last one.
    */
-  committed(entries: readonly CommittedEntry[], endOffset: Offset): void
+  committed(entries: readonly CommittedEntry[], endOffset: Offset): Steps | void
   /** The snapshot replaces all state; the next entries begin at `id.endOffset`. */
   snapshotLoaded(snapshot: Snapshot): void
   /** This node leads `epoch` and has committed and applied everything before its first entry. */

@@ -29,6 +29,8 @@ function rig(
     onNotification?: (rig: Rig, line: string) => void
     committedBytesPerIteration?: number
     loadBacklogBytesMax?: number
+    /** The listener yields this many times before it has applied a set of entries. */
+    applySteps?: number
   } = {},
 ): Rig {
   const { voters = [1], disk = new DurableLog(), onNotification = () => {} } = options
@@ -43,7 +45,8 @@ function rig(
     onNotification(made, line)
   }
   const listener: RaftListener = {
-    committed: (entries, endOffset) => {
+    *committed(entries, endOffset) {
+      for (let step = 0; entries.length > 0 && step < (options.applySteps ?? 0); step++) yield
       const texts = entries.map(({ offset, payload }) => `${offset}=${decode(payload)}`)
       notify(['committed', ...texts, `end=${endOffset}`].join(' '))
     },
@@ -422,4 +425,57 @@ test.for([
   if (isLoading) driver.beginSnapshotLoad()
   driver.receive(2, { ...header, kind: 'endQuorumEpoch', preferredSuccessors: [1, 3] })
   expect(driver.status.role).toBe(role)
+})
+
+/** A sole voter whose listener has run the first of three slices for the entry `a`. */
+function applying(onNotification?: (rig: Rig, line: string) => void): Rig {
+  const made = rig({ applySteps: 2, ...(onNotification && { onNotification }) })
+  made.clock.advance(1000)
+  made.clock.stepsPerSlice = 1
+  made.notifications.length = 0
+  made.driver.propose([encode('a')])
+  expect(made.notifications).toEqual([])
+  return made
+}
+
+const appliedOf = ({ notifications }: Rig): string[] =>
+  notifications.map(line => line.replace(/ \d+=(\w) end=\d+/, ' $1'))
+
+test('later entries wait until the listener has applied the earlier ones in slices', () => {
+  const made = applying(({ driver }, line) => line.includes('=a') && driver.propose([encode('c')]))
+  made.driver.propose([encode('b')])
+  const counts = []
+  while (made.clock.runIteration()) counts.push(made.notifications.length)
+  expect(counts).toEqual([0, 1, 2, 3])
+  expect(appliedOf(made)).toEqual(['committed a', 'committed b', 'committed c'])
+})
+
+test('a resignation does not wait for slices, and follows the entries before it', () => {
+  const made = applying()
+  made.driver.propose([encode('b')])
+  void made.driver.resign()
+  const delivered = appliedOf(made)
+  expect(delivered.slice(0, 3)).toEqual(['committed a', 'committed b', 'resigned 1'])
+  made.clock.advance(10)
+  expect(appliedOf(made)).toEqual(delivered)
+})
+
+test('a stopped driver runs no further step of its listener', () => {
+  const made = applying()
+  made.driver.stop()
+  made.clock.advance(10)
+  expect(made.notifications).toEqual([])
+})
+
+test('a restarted node has not caught up until its last entry is applied', () => {
+  const { disk } = applying()
+  const caughtUp = []
+  const { clock, driver } = rig({
+    disk,
+    applySteps: 2000,
+    onNotification: made => caughtUp.push(made.driver.status.hasCaughtUp),
+  })
+  clock.advance(1000)
+  expect(new Set(caughtUp)).toEqual(new Set([false]))
+  expect(driver.status.hasCaughtUp).toBe(true)
 })

@@ -24,6 +24,7 @@ import { MetricsRegistry } from '@trimaran/common/metrics'
 import { Controller, type PrepareHandover } from '@trimaran/controller'
 import type { BrokerLogs } from '@trimaran/log'
 import {
+  createAclIndexer,
   type Delta,
   handoverTimeouts,
   type Image,
@@ -129,7 +130,7 @@ export class ClusterNode {
     this.#addresses = new AddressBook(config, options.links)
     this.#peerHealth = new PeerHealth(options.links, this.#addresses, this)
     this.#events = new NodeEvents(config.nodeId, this.journal, this.#peerHealth, { clock, emit })
-    this.#ports = this.#createPorts()
+    const { aclIndexer } = (this.#ports = this.#createPorts())
     const settings = new Settings(config.properties)
     const diskPorts = { ...this.#ports, metrics: this.metrics, failed: this.#diskFailed }
     const disks = (this.#disks = new NodeDisks(options, settings, diskPorts))
@@ -139,7 +140,7 @@ export class ClusterNode {
     this.#quorumProblems = new QuorumProblemReporter(config, this.#ports, () => this.raft.status)
     this.raft = this.#createRaft(settings)
     const observer = new ReplicatedEvents(this.#record, logEvent)
-    this.#loader = new MetadataLoader({ publishers: [{ onMetadata: this.#publish }], observer })
+    this.#loader = new MetadataLoader({ publishers: this.#publishers, observer, aclIndexer })
     this.#metadataLog = new QuorumMetadataLog(this.raft, this.#loader, observer, settings, clock)
     this.#snapshotLoader = new SnapshotLoader(options, this.#ports, this, this.#loader)
     this.#imageWaiters = new ImageWaiters(clock, () => this.image)
@@ -185,6 +186,10 @@ export class ClusterNode {
 
   get image(): Image {
     return this.#loader.image
+  }
+
+  get aclIndexer(): NodePorts['aclIndexer'] {
+    return this.#ports.aclIndexer
   }
 
   /** The channel to the active controller, for requests that do not come from a client. */
@@ -419,6 +424,7 @@ export class ClusterNode {
       emit,
       readEvents: query => this.journal.read(query),
       checkStores,
+      aclIndexer: createAclIndexer(this.#options.config.properties),
       inspection: createInspection(this, this.#options, () => this.#disks.primary.space),
     }
   }
@@ -513,6 +519,8 @@ export class ClusterNode {
       this.#startGate.open()
     }
   }
+
+  readonly #publishers = [{ onMetadata: this.#publish }]
 
   #raftListener(): RaftListener {
     const { emit } = this.#ports

@@ -1,4 +1,4 @@
-import { spanSeconds } from '@trimaran/common'
+import { spanSeconds, runToCompletion } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { brokerConfig } from '@trimaran/broker'
 import { loadConfig } from '@trimaran/config/server-config'
@@ -47,11 +47,11 @@ test.each([
   const key = 'metadata.log.max.record.bytes.between.snapshots'
   let hasSnapshot = false
   const raft = { saveSnapshot: () => (hasSnapshot = true) }
-  const loader = { committed: () => {}, image: emptyImage }
+  const loader = { applyInSteps: () => [], image: emptyImage }
   const settings = new Settings(new Map([[key, String(bytes)]]))
   const log = new QuorumMetadataLog(raft, loader, {}, settings, new SimClock())
   const payload = new Uint8Array(100)
-  const commit = offset => log.committed([{ offset, payload }], offset + 1)
+  const commit = offset => runToCompletion(log.committed([{ offset, payload }], offset + 1))
   for (let offset = 1; offset < expected; offset++) commit(offset)
   expect(hasSnapshot).toBe(false)
   commit(expected)

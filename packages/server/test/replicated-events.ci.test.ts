@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { runToCompletion } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { decodeSnapshot, encodeRecords, MetadataLoader, Settings } from '@trimaran/metadata'
@@ -24,7 +25,8 @@ function rig() {
   const commit = (stamp, records = [], ownEntries = 0) => {
     const offset = loader.image.endOffset
     const noOp = { kind: 'noOp', ...(stamp && { stamp: { time: 5, node: 1, epoch: 1, ...stamp } }) }
-    log.committed([{ offset, payload: encodeRecords([noOp, ...records]) }], offset + 1 + ownEntries)
+    const payload = encodeRecords([noOp, ...records])
+    runToCompletion(log.committed([{ offset, payload }], offset + 1 + ownEntries))
   }
   return { events, lines, snapshots, states, clock, log, loader, commit }
 }

@@ -23,6 +23,7 @@ const unusedFeatures = {
   SASL: /protocol\/src\/sasl\/(session|plain|scram|oauth)/,
   'OAUTHBEARER settings': /config\/src\/(bearer-config|strimzi)/,
   'delegation tokens': /controller\/src\/delegation-tokens/,
+  ACLs: /metadata\/src\/acl-index|protocol\/src\/authorizer/,
   'inter-node authentication': /link-security\/(link-authenticator|handshake)/,
   'the console': /packages\/(console|web|admin)\/src\/|@bufbuild/,
   'the schema registry': /packages\/(registry|schema)\/src\/|server\/src\/(registry|in-process)\//,

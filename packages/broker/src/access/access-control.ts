@@ -1,23 +1,12 @@
 import { type Principal, runToCompletion, type Steps } from '@trimaran/common'
-import {
-  type AclIndex,
-  canMatchHost,
-  compareMaps,
-  emptyImage,
-  type Image,
-  indexAcls,
-  parseAuthorizerSettings,
-} from '@trimaran/metadata'
+import { type AclIndex, type AclIndexer, createAclIndexer, type Image } from '@trimaran/metadata'
 import {
   aclOperations,
-  aclPermissions,
   clusterResourceName,
   errorCodes,
   resourceTypes,
   type AccessRequest,
-  type Acl,
   type Authorizer,
-  type AuthorizerSettings,
   type RequestHeader,
 } from '@trimaran/protocol'
 import {
@@ -58,7 +47,7 @@ interface PermissionCache {
 export class AccessControl {
   readonly audit: Audit
   readonly services: AdminServices
-  readonly #settings: AuthorizerSettings | null
+  readonly #indexer: AclIndexer | null
   readonly #hasLoadedAcls: () => boolean
   readonly #permissions = new WeakMap<ConnectionContext, PermissionCache>()
   #current: AclIndex | null = null
@@ -67,12 +56,12 @@ export class AccessControl {
   constructor(services: AdminServices, hasLoadedAcls: () => boolean) {
     this.services = services
     this.audit = new Audit(services.clock, services.logEvent)
-    this.#settings = parseAuthorizerSettings(services.config.properties)
+    this.#indexer = services.aclIndexer ?? createAclIndexer(services.config.properties)
     this.#hasLoadedAcls = hasLoadedAcls
   }
 
   callerOf(connection: ConnectionContext, api: string, { clientId }: RequestHeader): Caller {
-    if (this.#settings === null && connection.ceiling === undefined) return unrestricted
+    if (this.#indexer === null && connection.ceiling === undefined) return unrestricted
     // Internal clients that act for no user, such as the schema registry, bypass the ACLs. Only
     // their permission limit applies.
     const isObserver = connection.isObserver === true && connection.ceiling !== undefined
@@ -91,28 +80,25 @@ export class AccessControl {
    */
   requirePrincipal({ principal }: ConnectionContext): Principal {
     if (principal === null) throw new CloseConnection('the client has not authenticated')
-    if (this.#settings === null || this.#settings.superUsers.has(principal)) return principal
+    if (this.#indexer === null || this.#indexer.settings.superUsers.has(principal)) return principal
     if (!this.#hasLoadedAcls()) throw new CloseConnection('the node has not loaded the ACLs yet')
     return principal
   }
 
   #authorizer(): Authorizer | null {
-    if (this.#settings === null) return null
+    if (this.#indexer === null) return null
     const { acls } = this.services.image()
     if (this.#current === null || this.#current.acls !== acls) {
-      this.#warnAboutUnenforcedAcls(acls)
-      this.#current = indexAcls(acls, this.#current, this.#settings)
+      const index = this.#indexer.indexOf(acls)
+      this.#warnAboutUnenforcedAcls(index)
+      this.#current = index
     }
     return this.#current.authorizer
   }
 
   /** An earlier release or a restore can store a subnet DENY, which CreateAcls would reject. */
-  #warnAboutUnenforcedAcls(acls: Image['acls']): void {
-    const added: Acl[] = []
-    compareMaps(this.#current?.acls ?? emptyImage.acls, acls, (before, acl) => {
-      if (before !== undefined || acl?.permissionType !== aclPermissions.deny) return
-      if (!canMatchHost(acl)) added.push(acl)
-    })
+  #warnAboutUnenforcedAcls({ unenforced }: AclIndex): void {
+    const added = [...unenforced].filter(acl => this.#current?.unenforced.has(acl) !== true)
     if (added[0] === undefined) return
     this.services.logEvent('warn', 'DENY ACLs are not enforced: their hosts are not IP addresses', {
       count: added.length,

@@ -9,7 +9,7 @@ import type {
   Threads,
 } from '@trimaran/common'
 import type { GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
-import type { Image } from '@trimaran/metadata'
+import type { AclIndexer, Image } from '@trimaran/metadata'
 import type { RequestHeader } from '@trimaran/protocol'
 import type { ConnectionContext } from '@trimaran/protocol/connection'
 import type {
@@ -60,6 +60,8 @@ export interface AdminServices {
   readonly logEvent: LogEvent
   /** The newest metadata that this node has applied. */
   image(): Image
+  /** Has the index of each image before it is published. Otherwise a request builds the index. */
+  readonly aclIndexer?: AclIndexer | null | undefined
   readonly controller: ControllerChannel
   /** Waits until this node's metadata image satisfies a condition. */
   readonly imageWaiters: ImageWaiters

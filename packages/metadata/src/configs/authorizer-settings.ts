@@ -1,6 +1,7 @@
 /** Parses the authorizer's settings from the node's properties. */
 import { ClusterError } from '@trimaran/common'
 import type { AuthorizerSettings } from '@trimaran/protocol'
+import { AclIndexer } from '../acls.lazy.ts'
 import { Settings } from './settings.ts'
 
 export const standardAuthorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
@@ -33,4 +34,10 @@ export function parseAuthorizerSettings(
     // Kafka treats any other value as false.
     allowsIfNoAclFound: settings.text('allow.everyone.if.no.acl.found')?.toLowerCase() === 'true',
   }
+}
+
+/** Returns null for a node without an authorizer. */
+export function createAclIndexer(properties: ReadonlyMap<string, string>): AclIndexer | null {
+  const settings = parseAuthorizerSettings(properties)
+  return settings && new AclIndexer(settings)
 }

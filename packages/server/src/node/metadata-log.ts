@@ -98,8 +98,8 @@ export class QuorumMetadataLog implements MetadataLog {
     return proposal && { offset: proposal.baseOffset, endOffset: proposal.endOffset }
   }
 
-  committed(entries: readonly MetadataEntry[], endOffset: Offset): void {
-    this.#loader.committed(entries, endOffset)
+  *committed(entries: readonly MetadataEntry[], endOffset: Offset): Steps {
+    yield* this.#loader.applyInSteps(entries, endOffset)
     const since = this.#sinceSnapshot
     for (const { payload } of entries) since.bytes += payload.length
     since.entries += entries.length

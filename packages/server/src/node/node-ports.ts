@@ -1,5 +1,6 @@
 import type { Inspection, ReadEvents } from '@trimaran/broker'
 import type { EmitEvent, Hashing, Threads } from '@trimaran/common'
+import type { AclIndexer } from '@trimaran/metadata'
 import type { ClusterNodeOptions } from './node-options.ts'
 
 /** The dependencies that a node injects into its components. */
@@ -12,4 +13,5 @@ export type NodePorts = Pick<
   readonly emit: EmitEvent
   readonly readEvents: ReadEvents
   readonly inspection: Inspection
+  readonly aclIndexer: AclIndexer | null
 }

@@ -6,13 +6,7 @@ import { registryListenerName } from '@trimaran/config/registry-listener'
 import type { Identity } from '@trimaran/console/environment'
 import { isWithinPermissionLimit, permissionText } from '@trimaran/console/permissions'
 import { RateLimitedLogger } from '@trimaran/listener/rate-limited-logger'
-import { type AclIndex, indexAcls, parseAuthorizerSettings } from '@trimaran/metadata'
-import {
-  aclOperations,
-  type Authorizer,
-  type AuthorizerSettings,
-  resourceTypes,
-} from '@trimaran/protocol'
+import { aclOperations, type Authorizer, resourceTypes } from '@trimaran/protocol'
 import {
   errorResponse,
   type RegistryRequest,
@@ -83,15 +77,11 @@ export class RegistryService {
   readonly #context: RegistryContext
   readonly #cache: ResponseCache
   readonly #logger: RateLimitedLogger
-  readonly #authorizerSettings: AuthorizerSettings | null
-  /** The authorizer for the latest ACLs. It is rebuilt when they change. */
-  #aclIndex: AclIndex | null = null
 
   constructor(context: RegistryContext) {
     this.#context = context
     this.#cache = new ResponseCache(context.config.memory.workerBytes.registry)
     this.#logger = new RateLimitedLogger(context.logEvent, () => performance.now())
-    this.#authorizerSettings = parseAuthorizerSettings(context.config.properties)
     this.thread = createThread(context, () => this.#cache.clear())
   }
 
@@ -175,10 +165,7 @@ export class RegistryService {
   }
 
   #authorizer(): Authorizer | null {
-    if (this.#authorizerSettings === null) return null
-    const { acls } = must(this.#context.host.node, 'the node has not started').image
-    if (this.#aclIndex?.acls !== acls)
-      this.#aclIndex = indexAcls(acls, this.#aclIndex, this.#authorizerSettings)
-    return this.#aclIndex.authorizer
+    const { aclIndexer, image } = must(this.#context.host.node, 'the node has not started')
+    return aclIndexer && aclIndexer.indexOf(image.acls).authorizer
   }
 }

@@ -1,0 +1,2 @@
+/** The ACL index. The built package loads this on first use. */
+export { AclIndexer } from './acl-index.ts'
