@@ -66,10 +66,9 @@ export function onPartReceived(q: Quorum, from: NodeId): void {
   const { role } = q
   if (role.kind !== 'follower' || from !== role.leaderId) return
   role.timesOutAtMs = Math.max(role.timesOutAtMs, q.nowMs + role.timeoutMs)
-  role.nextFetchAtMs = Math.max(
-    role.nextFetchAtMs,
-    q.nowMs + role.timeoutMs - fetchWaitMs(q.config),
-  )
+  // The retry must arrive before the leader resigns, which does not wait for the suspicion timeout.
+  const retryMs = role.timeoutMs - (q.config.suspicionTimeoutMs ?? 0) - fetchWaitMs(q.config)
+  role.nextFetchAtMs = Math.max(role.nextFetchAtMs, q.nowMs + retryMs)
 }
 
 /** Runs at the end of each step, and sends the fetch or leader query that is due. */

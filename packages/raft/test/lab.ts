@@ -44,6 +44,7 @@ export class Lab {
   readonly #knowsDirectories: boolean
   readonly #directories = new Map<NodeId, string>()
   readonly #limits: Limits
+  readonly #suspicionTimeoutMs: number
 
   constructor(options: {
     readonly voters: readonly NodeId[]
@@ -51,6 +52,7 @@ export class Lab {
     /** Nodes whose configuration names other voters. */
     readonly configuredVoters?: ReadonlyMap<NodeId, readonly NodeId[]>
     readonly limits?: Partial<Limits>
+    readonly suspicionTimeoutMs?: number
     /** False if the leader has yet to record the directory id of each voter. */
     readonly knowsDirectories?: boolean
   }) {
@@ -58,6 +60,7 @@ export class Lab {
     this.#configured = options.configuredVoters ?? new Map()
     this.#knowsDirectories = options.knowsDirectories ?? true
     this.#limits = { ...defaultLimits, ...options.limits }
+    this.#suspicionTimeoutMs = options.suspicionTimeoutMs ?? 0
     for (const nodeId of [...options.voters, ...(options.observers ?? [])]) {
       const disk = new DurableLog()
       const raft = this.#core(nodeId, disk)
@@ -240,6 +243,7 @@ export class Lab {
         directoryId: this.#directories.get(nodeId) ?? `directory-${nodeId}`,
         electionTimeoutMs,
         fetchTimeoutMs,
+        suspicionTimeoutMs: this.#suspicionTimeoutMs,
         electionBackoffMaxMs: 1000,
         bootstrapVoters: configured.map(id => ({
           nodeId: id,

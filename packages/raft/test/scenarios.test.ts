@@ -448,6 +448,22 @@ test('an observer whose leader is gone finds the next one', () => {
   expect(lab.state(9).leaderId).toBe(leader)
 })
 
+test.each([0, 2500])(
+  'a partly received response is retried before the leader resigns, with a suspicion timeout of %i',
+  suspicionTimeoutMs => {
+    const lab = quietCluster({ suspicionTimeoutMs })
+    lab.crash(3)
+    lab.passes = ({ message }) => message.kind !== 'fetchResponse'
+    lab.propose(1, 'large')
+    lab.step(2, { kind: 'partReceived', nodeId: 1 })
+    lab.settle()
+    lab.passes = () => true
+    lab.run(3 * fetchTimeoutMs)
+    expect(lab.node(1).notices).not.toContainEqual({ kind: 'resigned', epoch: 1 })
+    expect(lab.drawLog(2)).toContain('large')
+  },
+)
+
 test('a leader without a majority resigns after one and a half fetch timeouts, and reports it', () => {
   const lab = quietCluster()
   lab.passes = isolate(1)
