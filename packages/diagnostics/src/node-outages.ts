@@ -250,8 +250,8 @@ function collectDrafts(events: readonly ClusterEvent[], nowMs: number): OutageDr
 const confirmedWithinMs = 30_000
 
 /**
- * Ends an outage whose only evidence is an election. An unresponsive quorum leader is replaced
- * after two seconds, and if it recovers before anything else times out, no event marks its return.
+ * Ends an outage whose only evidence is an election. If an unresponsive quorum leader is replaced,
+ * but recovers before anything else times out, no event marks its return.
  */
 function endIfOnlyElection(draft: OutageDraft, nowMs: number): void {
   const lastMs = draft.evidence.at(-1)?.time ?? nowMs

@@ -98,6 +98,13 @@ test('a quorum leader that responds to probes but not to fetches is replaced wit
   expect(ids.filter(id => id !== leader)).toContain(leaderNow())
 })
 
+test('a quorum leader that sends but receives nothing is replaced when it resigns', async () => {
+  const { nodes, leader, leaderNow } = await cluster()
+  nodes.onTheWay = (_from, to, frame) => (to === leader ? null : frame)
+  await nodes.run(3200)
+  expect(ids.filter(id => id !== leader)).toContain(leaderNow())
+})
+
 test('a node that sends nothing on its own, as with a hung disk, stays because it responds to probes', async () => {
   const { nodes, follower, fences } = await cluster()
   nodes.onTheWay = (from, _to, frame) =>

@@ -35,8 +35,11 @@ import type { Stage } from './stage.ts'
 const stepMaxMs = 60_000
 /** How long empty voters wait for the other configured voters before bootstrapping. */
 const bootstrapWaitMs = 5_000
-/** An observer tries the voters in turn, and may wait for a fetch timeout at each. */
-const rejoinMaxMs = 6_000
+/**
+ * An observer tries the three voters in turn, and may wait for a fetch timeout at each. With
+ * adaptive failure detection, that is up to 4.75 s.
+ */
+const rejoinMaxMs = 15_000
 const pollIntervalMs = 400
 const folderName = `${witnessTopic}-0`
 
