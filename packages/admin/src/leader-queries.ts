@@ -14,6 +14,8 @@ export interface PartitionWithLeader extends AssignedPartition {
 }
 
 const partitionsPerRequest = 2000
+/** Shorter than a listing's timeout, because a node with a hung disk still responds to probes. */
+const recordTimeoutMs = 10_000
 
 /** Returns the partitions of topics by `topic-partition`. */
 export const partitionsWithLeaders = (
@@ -99,7 +101,7 @@ export async function firstRecordTime(
 ): Promise<{ readonly time: RecordTime; readonly bytes: number }> {
   let bytes = 0
   for (let fetchOffset = offset, fetches = 0; fetches <= markersMax; fetches++) {
-    const fetched = await fetchOneBatch(round, target, fetchOffset)
+    const fetched = await fetchOneBatch(round, target, fetchOffset, recordTimeoutMs)
     if (fetched?.errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED)
       return { time: 'denied', bytes }
     if (fetched?.errorCode !== errorCodes.NONE) break
@@ -120,18 +122,15 @@ export async function fetchOneBatch(
   round: RequestRound,
   target: PartitionWithLeader,
   fetchOffset: number,
+  timeoutMs?: number,
 ) {
   // A leader always returns the complete first batch, however low the limit is.
   const limitBytes = 1024
   const partitions = [{ partition: target.partition, fetchOffset, partitionMaxBytes: limitBytes }]
+  const topics = [{ topic: target.topic, partitions }]
+  const request = { maxWaitMs: 0, minBytes: 0, maxBytes: limitBytes, isolationLevel: 0, topics }
   const response = await round.request(target.leaderId, node =>
-    node.requestUpTo(apis.fetch, fetchByNameVersion, {
-      maxWaitMs: 0,
-      minBytes: 0,
-      maxBytes: limitBytes,
-      isolationLevel: 0,
-      topics: [{ topic: target.topic, partitions }],
-    }),
+    node.requestUpTo(apis.fetch, fetchByNameVersion, request, timeoutMs),
   )
   return response?.responses[0]?.partitions[0]
 }

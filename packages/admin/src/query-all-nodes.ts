@@ -62,6 +62,8 @@ interface QueryOptions {
   readonly isListing?: boolean
   /** The longest wait for such a node. The default is 30 s. */
   readonly waitMsMax?: number
+  /** Selects connections other than those that the client's queries share. */
+  readonly purpose?: Parameters<ClusterClient['nodeAt']>[1]
 }
 
 /**
@@ -82,7 +84,7 @@ export async function queryAllNodes<T>(
   const securityErrors = new Map<NodeId, Error>()
   const busy: NodeId[] = []
   const query = async (node: NodeAddress): Promise<readonly [NodeId, T] | null> => {
-    const opening = client.nodeAt(node)
+    const opening = client.nodeAt(node, options.purpose)
     const response = opening.then(connection => request(connection, node.nodeId))
     const probed = isListing ? opening : undefined
     try {

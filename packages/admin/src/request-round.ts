@@ -1,4 +1,9 @@
-import type { ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
+import {
+  ConnectionError,
+  type ClusterClient,
+  type KafkaConnection,
+  type Metadata,
+} from '@trimaran/client'
 import { nodeTimeoutMs } from './query-all-nodes.ts'
 import { awaitNode } from './node-request.ts'
 
@@ -64,8 +69,16 @@ export class RequestRound {
   ): Promise<T | null> {
     if (this.#overdue.has(nodeId)) this.#unresponsive.add(nodeId)
     if (this.#unresponsive.has(nodeId)) return null
-    const opening = this.client.broker(nodeId)
-    const response = opening.then(request)
+    const opening = this.client.broker(nodeId, 'snapshot')
+    const response = opening.then(async node => {
+      try {
+        return await request(node)
+      } catch (error) {
+        // Later rounds would wait behind a request that has timed out, while their probes succeed.
+        if (error instanceof ConnectionError) node.close()
+        throw error
+      }
+    })
     const waitMs = Math.max(timeoutMs, this.#timeoutMsMin)
     const result = await awaitNode(this.client, nodeId, response, waitMs, opening)
     if (result.kind === 'response') return result.value

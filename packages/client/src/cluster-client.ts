@@ -100,10 +100,12 @@ export function parseBootstrap(text: string): HostPort[] {
 
 /**
  * The purpose of a connection: `metadata` for requests to any broker, `data` for requests to a
- * leader or coordinator, `fetch` and `rebalance` for long polls, and the others for `nodeAt`. A
- * broker handles a connection's requests in order, so those that can block need separate ones.
+ * leader or coordinator, `fetch` and `rebalance` for long polls, and `snapshot` for descriptions of
+ * many groups, partitions or transactions. A broker handles a connection's requests in order, so
+ * those that can block need separate ones.
  */
-type ConnectionPurpose = 'metadata' | 'data' | 'fetch' | 'rebalance' | 'node' | 'listing' | 'poll'
+type ConnectionPurpose = 'metadata' | 'data' | 'fetch' | 'rebalance' | 'snapshot' | NodePurpose
+type NodePurpose = NonNullable<Parameters<ClusterClient['nodeAt']>[1]>
 
 /** Discovers brokers, leaders and coordinators, and rediscovers them after a failover. */
 export class ClusterClient {
@@ -157,7 +159,11 @@ export class ClusterClient {
       if (this.#isClosed || this.#connections.get(key) !== cached)
         return this.#open(purpose, host, port)
     }
-    const opening = KafkaConnection.connect(this.#connectOptions({ host, port }))
+    const options = this.#connectOptions({ host, port })
+    const requestTimeoutMs = Math.max(options.requestTimeoutMs ?? 0, busyTimeoutMs)
+    const opening = KafkaConnection.connect(
+      purpose === 'snapshot' ? { ...options, requestTimeoutMs } : options,
+    )
     this.#connections.set(key, opening)
     opening.catch(() => this.#connections.delete(key))
     return opening
@@ -264,7 +270,7 @@ export class ClusterClient {
    */
   nodeAt(
     { host, port }: HostPort,
-    purpose: 'node' | 'listing' | 'poll' = 'node',
+    purpose: 'node' | 'listing' | 'poll' | 'sample' = 'node',
   ): Promise<KafkaConnection> {
     return this.#open(purpose, host, port)
   }
@@ -295,11 +301,12 @@ export class ClusterClient {
 
   /**
    * Each `purpose` has its own connection. On a shared one, a fetch would delay the produce that it
-   * waits for, and a JoinGroup would delay the LeaveGroup that cancels it.
+   * waits for, and a JoinGroup would delay the LeaveGroup that cancels it. For `snapshot`, the
+   * default request timeout is at least 30 s.
    */
   async broker(
     nodeId: number,
-    purpose: 'data' | 'fetch' | 'rebalance' = 'data',
+    purpose: 'data' | 'fetch' | 'rebalance' | 'snapshot' = 'data',
   ): Promise<KafkaConnection> {
     if (!this.#addresses.has(nodeId)) await this.metadata([])
     const address = this.#addresses.get(nodeId)
