@@ -89,7 +89,7 @@ export class Sampler {
   /** The last response of each node, even if it arrived between two rounds. */
   readonly #responses = new Map<NodeId, SampledNode>()
   /** The one request in flight to each node. */
-  readonly #requests = new Map<NodeId, Promise<SampledNode>>()
+  readonly #requests = new Map<NodeId, Promise<SampledNode | null>>()
   #lastSample: Sample | null = null
   #inFlight: Promise<Sample> | null = null
   #startedMs = -Infinity
@@ -169,7 +169,7 @@ export class Sampler {
     let metadata: Promise<Metadata> | undefined
     const loadMetadata = (): Promise<Metadata> => (metadata ??= client.metadata(null))
     const overdue = new Set(this.#requests.keys())
-    const query = (connection: KafkaConnection, nodeId: NodeId): Promise<SampledNode> => {
+    const query = (connection: KafkaConnection, nodeId: NodeId): Promise<SampledNode | null> => {
       const request =
         this.#requests.get(nodeId) ??
         this.#queryNode(connection, nodeId, loadMetadata).finally(() =>
@@ -178,21 +178,30 @@ export class Sampler {
       this.#requests.set(nodeId, request)
       return request
     }
-    const options = { nodes: brokers, isListing: true, waitMsMax: nodeTimeoutMs }
-    const { responses, busy, unresponsive } = await queryAllNodes(client, query, options)
-    const late = [...responses.keys()].filter(nodeId => overdue.has(nodeId))
+    const { responses, busy, unresponsive } = await queryAllNodes(client, query, {
+      nodes: brokers,
+      isListing: true,
+      waitMsMax: nodeTimeoutMs,
+      // With --login, the user's requests share this client, and would time out behind a sample.
+      purpose: 'sample',
+    })
+    const current = new Map<NodeId, SampledNode>()
+    for (const [nodeId, node] of responses)
+      if (node !== null && !overdue.has(nodeId)) current.set(nodeId, node)
+    const late = [...responses.keys()].filter(nodeId => !current.has(nodeId))
     return {
-      current: new Map([...responses].filter(([nodeId]) => !overdue.has(nodeId))),
+      current,
       busy: [...busy, ...late].sort((a, b) => a - b),
       unresponsive: unresponsive.filter(nodeId => !busy.includes(nodeId)),
     }
   }
 
+  /** Resolves with null if the request has timed out, but the node still responds to a probe. */
   async #queryNode(
     connection: KafkaConnection,
     nodeId: NodeId,
     loadMetadata: () => Promise<Metadata>,
-  ): Promise<SampledNode> {
+  ): Promise<SampledNode | null> {
     const requestedMs = Date.now()
     const earlier = this.#responses.get(nodeId)
     try {
@@ -209,9 +218,11 @@ export class Sampler {
       this.#responses.set(nodeId, node)
       return node
     } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error
       // Disconnecting cancels a request that has timed out. The next one would wait behind it.
-      if (error instanceof ConnectionError) connection.close()
-      throw error
+      await connection.probe().finally(() => connection.close())
+      this.#responses.delete(nodeId)
+      return null
     }
   }
 

@@ -1,5 +1,7 @@
 import { connect } from 'node:net'
 import { Duplex } from 'node:stream'
+import { describeEvents } from '@trimaran/admin/events'
+import { ClusterClient } from '@trimaran/client'
 import {
   apis,
   codecsOf,
@@ -10,7 +12,8 @@ import {
 } from '@trimaran/protocol'
 import { testConsole } from '@trimaran/test-support/console/console-api'
 import { produceSomewhere, start } from '@trimaran/test-support/testkit/clusters'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
+import { createSampler } from '../src/sampler.ts'
 
 const waitOptions = { timeout: 10_000, interval: 100 }
 
@@ -62,7 +65,7 @@ async function startConsole() {
   }
   const { api } = await testConsole({ bootstrapServers: cluster.bootstrapServers, dial })
   const states = async () => (await api.request('nodes')).rows.map(({ state }) => state.text)
-  return { cluster, api, hold, states }
+  return { cluster, api, dial, hold, states }
 }
 
 test('a busy node is up, gets one listing, and its old statistics are labeled', async () => {
@@ -142,4 +145,18 @@ test('the partition table does not wait behind the listings of a health check', 
   ])
   release()
   expect((await overview).verdict.rule).toBe('well')
+})
+
+// With --login, the sampler uses the user's client.
+test("the journals do not wait behind a sample of the user's client", async () => {
+  const { cluster, dial, hold } = await startConsole()
+  const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers, dial })
+  const stopped = new AbortController()
+  onTestFinished(() => (stopped.abort(), client.close()))
+  hold(privateApis.describeNode)
+  const sampler = createSampler({ client, signal: stopped.signal })
+  await expect.poll(() => sampler.latest(), waitOptions).toMatchObject({ busy: [1, 2, 3] })
+  let described
+  void describeEvents(client).then(result => (described = result))
+  await expect.poll(() => described?.reportingNodes, { timeout: 4000 }).toEqual([1, 2, 3])
 })

@@ -28,7 +28,7 @@ export interface QuorumSummary {
 
 /**
  * A voter that has not fetched from the leader for this long is considered out of contact. A
- * healthy voter fetches at least twice per second, and a leader steps down after two seconds
+ * healthy voter fetches at least twice per second, and a leader steps down after three seconds
  * without a majority.
  */
 const fetchTimeoutMs = 3000
@@ -39,8 +39,10 @@ const fetchTimeoutMs = 3000
  */
 export function getAuthorizedQuorum(userView: AuthorizedView): QuorumSummary | null {
   const facts = new Map<NodeId, NodeInfo>()
+  // An outdated report would show a voter that has failed since then as fetching, or as the leader.
+  const outdated = new Set(userView.busyNodes.map(({ nodeId }) => nodeId))
   for (const { nodeId } of userView.brokers) {
-    const node = userView.node(nodeId)
+    const node = outdated.has(nodeId) ? null : userView.node(nodeId)
     if (node?.facts && !node.isUnresponsive) facts.set(nodeId, node.facts)
   }
   return summarizeQuorum(facts, userView.quorum, userView.sampledMs)
