@@ -7,10 +7,12 @@ import {
   type Clock,
   type Principal,
   type Random,
+  type Steps,
   type TopicId,
   ordinaryNameLengthMax,
 } from '@trimaran/common'
 import { errorCodes, type apis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import type { FetchPace } from './fetch-job.ts'
 
 type Request = RequestOf<typeof apis.fetch>
 type TopicRequest = Request['topics'][number]
@@ -73,6 +75,8 @@ export class ConsumerSession {
   /** The session epoch expected in the next request. */
   nextEpoch = 1
   lastUsedMs: number
+  /** True while only a part of a request's changes has been applied. */
+  isUpdating = false
   /**
    * Partitions in serving order. A partition that returned records moves to the end, for fairness.
    */
@@ -93,10 +97,12 @@ export class ConsumerSession {
     return `${this.usesTopicIds ? topic.topicId : topic.topic}/${partition}`
   }
 
-  update({ topics, forgottenTopicsData }: Pick<Request, 'topics' | 'forgottenTopicsData'>): void {
+  *update({ topics, forgottenTopicsData }: Request, pace: FetchPace): Steps {
+    let count = 0
     for (const topic of forgottenTopicsData) {
       for (const partition of topic.partitions) {
         this.#partitions.delete(this.#toPartitionKey(topic, partition))
+        if (pace.endsStep(++count)) yield
       }
     }
     for (const topic of topics) {
@@ -115,22 +121,27 @@ export class ConsumerSession {
             logStartOffset: -1,
           })
         }
+        if (pace.endsStep(++count)) yield
       }
     }
   }
 
   /** Lists all partitions of the session in request format. */
-  topics(): FetchedTopic[] {
+  *topics(pace: FetchPace): Steps<FetchedTopic[]> {
     const topics: FetchedTopic[] = []
     let last:
       | (TopicRequest & { partitions: PartitionRequest[]; cached: SessionPartition[] })
       | undefined
-    for (const cached of this.#partitions.values()) {
+    const partitions = this.#partitions.values()
+    let count = 0
+    // Between two steps, a request on another connection may reorder the partitions.
+    for (const cached of pace.isWide(this.size) ? [...partitions] : partitions) {
       const { topic, topicId } = cached
       if (last?.topic !== topic || last.topicId !== topicId)
         topics.push((last = { topic, topicId, partitions: [], cached: [] }))
       last.partitions.push(cached.requested)
       last.cached.push(cached)
+      if (pace.endsStep(++count)) yield
     }
     return topics
   }
@@ -189,30 +200,34 @@ export class ConsumerSessions {
     return this.#partitionCount
   }
 
-  fetch(request: Request, usesTopicIds: boolean, connection: Requester): SessionFetch {
+  *fetch(
+    request: Request,
+    usesTopicIds: boolean,
+    connection: Requester,
+    pace: FetchPace,
+  ): Steps<SessionFetch> {
     const { sessionId, sessionEpoch } = request
     const cachedSession = this.#sessions.get(sessionId)
     const session = cachedSession?.owner === connection.principal ? cachedSession : undefined
     if (sessionEpoch <= 0) {
       if (session !== undefined) this.#close(session)
       const created = sessionEpoch === 0 ? this.#create(request, usesTopicIds, connection) : null
-      return { kind: 'full', session: created }
+      const isOpen = created !== null && (yield* this.#update(created, request, pace))
+      return { kind: 'full', session: isOpen ? created : null }
     }
     if (session === undefined)
       return { kind: 'rejected', errorCode: errorCodes.FETCH_SESSION_ID_NOT_FOUND }
-    if (session.nextEpoch !== sessionEpoch)
+    if (session.nextEpoch !== sessionEpoch || session.isUpdating)
       return { kind: 'rejected', errorCode: errorCodes.INVALID_FETCH_SESSION_EPOCH }
     if (session.usesTopicIds !== usesTopicIds)
       return { kind: 'rejected', errorCode: errorCodes.FETCH_SESSION_TOPIC_ID_ERROR }
     session.nextEpoch = sessionEpoch === epochMax ? 1 : sessionEpoch + 1
     this.#touch(session)
-    this.#update(session, request)
-    if (session.size > 0 && this.#partitionCount <= partitionsMax && !hasLongName(request)) {
-      return { kind: 'incremental', session }
-    }
+    const isOpen = yield* this.#update(session, request, pace)
+    if (isOpen && session.size > 0 && !hasLongName(request)) return { kind: 'incremental', session }
     // Close an empty session, as Kafka does, or one that would exceed a limit.
     this.#close(session)
-    return session.size === 0
+    return isOpen && session.size === 0
       ? { kind: 'full', session: null }
       : { kind: 'rejected', errorCode: errorCodes.FETCH_SESSION_ID_NOT_FOUND }
   }
@@ -227,7 +242,6 @@ export class ConsumerSessions {
     const session = new ConsumerSession(this.#newId(), usesTopicIds, connection.principal, nowMs)
     this.#sessions.set(session.sessionId, session)
     this.#lastCreated.set(connection, session)
-    this.#update(session, request)
     return session
   }
 
@@ -256,10 +270,29 @@ export class ConsumerSessions {
     this.#sessions.set(session.sessionId, session)
   }
 
-  #update(session: ConsumerSession, request: Request): void {
-    const before = session.size
-    session.update(request)
-    this.#partitionCount += session.size - before
+  /**
+   * Returns false if the session was closed between two steps, or would exceed the limit. A session
+   * whose update fails or is cancelled is closed, because it differs from the client's.
+   */
+  *#update(session: ConsumerSession, request: Request, pace: FetchPace): Steps<boolean> {
+    const steps = session.update(request, pace)
+    session.isUpdating = true
+    try {
+      while (this.#sessions.get(session.sessionId) === session) {
+        const before = session.size
+        const { done } = steps.next()
+        this.#partitionCount += session.size - before
+        if (this.#partitionCount > partitionsMax) break
+        if (done === true) {
+          session.isUpdating = false
+          return true
+        }
+        yield
+      }
+      return false
+    } finally {
+      if (session.isUpdating) this.#close(session)
+    }
   }
 
   #close(session: ConsumerSession): void {

@@ -51,6 +51,8 @@ import { RequestJob } from './request-job.ts'
 
 /** The size of the API key, version and correlation id, which start the header in every version. */
 const headerStartBytes = 8
+/** Like the read-only APIs, these stop when their client leaves. */
+const logReadApiKeys: ReadonlySet<number> = new Set([apis.fetch.key, apis.listOffsets.key])
 
 interface Entry<S> {
   readonly handler: Handler<S & RequestOrigin>
@@ -210,7 +212,7 @@ export class Dispatcher<S extends AdminServices> {
     const context = createContext(this.#services, connection, header, caller, exchange.quota)
     const restricted =
       caller === unrestricted ? null : yield* authorize(entry.handler, request, context)
-    const isRead = readOnlyApiKeys.has(job.apiKey) || job.apiKey === apis.listOffsets.key
+    const isRead = readOnlyApiKeys.has(job.apiKey) || logReadApiKeys.has(job.apiKey)
     job.stage = isRead ? 'reading' : 'changing'
     if (restricted === null) return entry.handler.handle(request, context)
     if ('response' in restricted) return restricted.response

@@ -12,15 +12,15 @@ export interface ProducePart {
 export interface DelayedFetch {
   readonly request: FetchRequest
   readonly requester: Requester
-  /** The waiters of each requested partition. */
-  readonly partitionWaiters: readonly PartitionWaiters[]
+  /** The waiters of the requested partitions, or null until the fetch watches them. */
+  partitionWaiters: PartitionWaiters[] | null
   readonly respond: (results: readonly FetchResult[]) => void
   readonly deadlineMs: number
   timer: Timer | null
   unsubscribe: () => void
   /** The fetch must be completed with whatever data is available. */
   mustComplete: boolean
-  /** Whether a file read is in progress, and whether the fetch was woken during it. */
+  /** Whether an attempt waits for a file or a time slice, and whether it must be repeated. */
   reading: 'no' | 'yes' | 'woken'
 }
 

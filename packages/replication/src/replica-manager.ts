@@ -404,7 +404,7 @@ export class ReplicaManager {
     this.#health?.onUnhosted(partition)
     if (partition.health.kind !== 'healthy') this.#options.onDamagedReplicasChange?.()
     this.#leaderSide.sessions.onUnhosted(partition)
-    this.reads.purgatory.wake(partition)
+    this.reads.purgatory.onUnhosted(partition)
   }
 
   #delete(topicId: TopicId, index: number): void {

@@ -6,6 +6,7 @@ import type {
   LogEvent,
   Offset,
   Random,
+  SlicedJob,
   TopicId,
   VolumeSize,
   EmitEvent,
@@ -312,6 +313,11 @@ export interface FetchRequest {
   readonly isInternal?: boolean
   /** The partitions are served in this order until maxBytes is used up. */
   readonly partitions: readonly FetchPartition[]
+  /** Set for a wide fetch, which has so many partitions that it is read in time slices. */
+  readonly job?: WideFetchJob | undefined
+}
+export interface WideFetchJob extends SlicedJob {
+  readonly partitionsPerStep: number
 }
 export interface RegionFetchRequest extends FetchRequest {
   /** If true, large results are file regions, for zero-copy transfer. */
@@ -342,6 +348,8 @@ export interface FetchResult<Records extends FetchedRecords = FetchedRecords> {
   readonly records: Records
   readonly diverging: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | null
   readonly currentLeader?: CurrentLeader
+  /** The replica's leader epoch when it found the offset to be out of range or diverging. */
+  readonly leaderEpoch?: LeaderEpoch
   /**
    * Set if the log has more records that cannot be read yet: their `download` from tiered storage
    * is pending, the `objectStore` has failed to return them, or their `disk` does not respond.

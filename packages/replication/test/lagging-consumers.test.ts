@@ -1,4 +1,4 @@
-import { sleepFor, TimerQueue } from '@trimaran/common'
+import { runToCompletion, sleepFor, TimerQueue } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import { BulkReadScheduler } from '../src/bulk-read-scheduler.ts'
@@ -33,11 +33,13 @@ function broker({ produceRate, utilization, onTick = load => (load.readDoneMs = 
     void (async () => {
       for (; consumer.offset < endOffset(); consumer.offset += 4) {
         const reads = [{ part: request, log, offset: consumer.offset, endOffset: endOffset() }]
-        await fetches.load(
-          pending,
-          reads,
-          () => ({ request, hasCapacity: true }),
-          () => {},
+        await runToCompletion(
+          fetches.load(
+            pending,
+            reads,
+            () => ({ request, hasCapacity: true }),
+            () => {},
+          ),
         )
         const doneAtMs = (load.readWorkMs += 2)
         await sleepFor(clock, 2)

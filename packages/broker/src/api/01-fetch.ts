@@ -16,16 +16,33 @@
  *   changed. Every fetch rechecks READ on all topics in the session.
  * - With the rack-aware `replica.selector.class`, a consumer that sends its rack is redirected to a
  *   replica in that rack (KIP-392), and back to the leader if that replica cannot serve it.
+ * - A wide fetch, of 512 partitions or more, is read in time slices (`fetch-job.ts`). Each
+ *   partition is checked and read in one step, so their results are from different moments.
  * - Followers replicate over the inter-node channel. Here a replica id ≥ 0 has no effect and gets
  *   TOPIC_AUTHORIZATION_FAILED. Replica id −2 (kafka-replica-verification) may read from any
  *   replica.
  *
  * Limitation: a debugging consumer (replica id −2) can read only up to the high watermark.
  */
-import { emptyBytes, configLimits, mapInSteps, sleepFor, type Steps } from '@trimaran/common'
+import {
+  emptyBytes,
+  configLimits,
+  inSlices,
+  JobCancelled,
+  mapInSteps,
+  sleepFor,
+  type Steps,
+} from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import type { FetchPartition, RegionFetchRequest, FetchResult } from '@trimaran/replication'
+import {
+  type FetchPartition,
+  type FetchResult,
+  type RegionFetchRequest,
+  runFetchPass,
+} from '@trimaran/replication'
+import type { Verdict } from '../access/rules.ts'
 import { type ConsumerSession, type FetchedTopic, isUnchanged } from '../consumer-sessions.ts'
+import { FetchJob, FetchPace } from '../fetch-job.ts'
 import { recordSkipped, rotate, rotationStart } from '../fetch-rotation.ts'
 import { selectLeaderAfterError, selectReadReplica } from '../read-replica.ts'
 import { topicConfig } from '../topic-configs.ts'
@@ -37,6 +54,7 @@ import { topicMetricsOf } from './topic-metrics.ts'
 
 type Request = RequestOf<typeof apis.fetch>
 type TopicRequest = Request['topics'][number]
+type PartitionRequest = TopicRequest['partitions'][number]
 type Response = ResponseOf<typeof apis.fetch>
 type PartitionResponse = Response['responses'][number]['partitions'][number]
 
@@ -70,6 +88,7 @@ interface FetchPlan {
   /** True if the consumer has sent its rack and the rack-aware selector is configured. */
   readonly isRackAware: boolean
   readonly batchBytesMax: number
+  readonly pace: FetchPace
 }
 
 export const fetch = handler({
@@ -82,30 +101,23 @@ export const fetch = handler({
       )
     }
     // `planReads` authorizes each topic, because a session includes topics that the request omits,
-    // including denied ones. A consumer that may read none of the requested topics gets no session.
-    const readsNothing =
-      request.sessionEpoch === 0 &&
-      request.topics.every(requested => {
-        const name = resolveTopicName(requested, context)
-        return name === undefined || !context.caller.isAllowed('read', 'topic', name)
-      })
-    if (!readsNothing) return errorCodes.NONE
-    return () => ({
-      allowedRequest: { ...request, sessionEpoch: -1 },
-      mergeResponse: response => response,
-    })
+    // including denied ones.
+    return request.sessionEpoch === 0 ? authorizeSession(request, context) : errorCodes.NONE
   },
   *handle(request, context) {
     const { consumerSessions, connection, header } = context
     const quotaBytes = context.quota?.fetchBytes() ?? Infinity
     // As in Kafka, a throttled response has no partitions and no session.
     if (quotaBytes === 0) return failedSession(errorCodes.NONE)
-    const sessionFetch = consumerSessions.fetch(request, header.apiVersion >= 13, connection)
+    const pace = new FetchPace(context.clock)
+    const usesTopicIds = header.apiVersion >= 13
+    const sessionFetch = yield* consumerSessions.fetch(request, usesTopicIds, connection, pace)
     if (sessionFetch.kind === 'rejected') {
       return failedSession(sessionFetch.errorCode)
     }
-    const topics = sessionFetch.kind === 'full' ? request.topics : sessionFetch.session.topics()
-    const plan = yield* planReads(request, topics, context)
+    const topics =
+      sessionFetch.kind === 'full' ? request.topics : yield* sessionFetch.session.topics(pace)
+    const plan = yield* planReads(request, topics, pace, context)
     return readRecords(request, { plan, sessionFetch, quotaBytes }, context)
   },
   errorResponse: ({ topics }, errorCode) =>
@@ -119,6 +131,23 @@ export const fetch = handler({
           })),
         },
 })
+
+/** A consumer that may read none of the requested topics gets no session. */
+function* authorizeSession(
+  request: Request,
+  context: AdminContext,
+): Steps<Verdict<Request, Response>> {
+  for (const requested of request.topics) {
+    const name = resolveTopicName(requested, context)
+    if (name !== undefined && context.caller.isAllowed('read', 'topic', name))
+      return errorCodes.NONE
+    yield
+  }
+  return () => ({
+    allowedRequest: { ...request, sessionEpoch: -1 },
+    mergeResponse: response => response,
+  })
+}
 
 interface PlannedFetch {
   readonly plan: FetchPlan
@@ -141,6 +170,10 @@ async function readRecords(
   const allowsRegions = connection.acceptsFileRegions === true
   const rotates = sessionFetch.kind === 'full' && request.maxBytes >= rotatedBytesMin
   const start = rotates ? rotationStart(connection, plan.reads) : 0
+  const { pace } = plan
+  const job = pace.isWide(plan.reads.length)
+    ? new FetchJob(pace, connection, context.quota)
+    : undefined
   const fetchRequest: RegionFetchRequest = {
     maxWaitMs: plan.hasRedirect ? 0 : Math.min(Math.max(request.maxWaitMs, 0), waitMaxMs),
     minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),
@@ -152,12 +185,25 @@ async function readRecords(
     allowOutdated: replicaIdOf(request, context) === debuggingReplicaId,
     allowsRegions,
     partitions: rotate(plan.reads, start),
+    job,
   }
   const tiering = plan.hasRedirect ? null : context.replicas.tiering
-  let results = await context.replicas.reads.fetch(
-    tiering?.fetches.extendWait(fetchRequest) ?? fetchRequest,
-    connection,
-  )
+  let results: readonly FetchResult[]
+  try {
+    const extending = tiering
+      ? runFetchPass(
+          context.clock,
+          fetchRequest,
+          tiering.fetches.extendWait(fetchRequest),
+          fetchRequest,
+        )
+      : fetchRequest
+    const extended = extending instanceof Promise ? await extending : extending
+    results = await context.replicas.reads.fetch(extended, connection)
+  } finally {
+    job?.releaseMemory()
+  }
+  if (results.length < plan.reads.length) throw new JobCancelled('the reads were cancelled')
   if (rotates) recordSkipped(connection, fetchRequest, results)
   results = rotate(results, -start)
   // A leader lease is required under fast failure detection, which can replace this leader before
@@ -188,15 +234,12 @@ async function suppressStaleOutOfRange(
   results: readonly FetchResult[],
   context: HandlerContext,
 ): Promise<readonly FetchResult[]> {
-  const epochs = reads.map(
-    read => context.replicas.partition(read.topicId, read.partition)?.leaderEpoch,
-  )
   const isConfirmed = await confirmMetadata(context)
   return results.map((result, index) => {
     const read = reads[index] as FetchPartition
+    if (!isBeyondLog(read, result)) return result
     const current = context.image().topicsById.get(read.topicId)?.partitions[read.partition]
-    const isCurrent = isConfirmed && current?.leaderEpoch === epochs[index]
-    if (isCurrent || !isBeyondLog(read, result)) return result
+    if (isConfirmed && current?.leaderEpoch === result.leaderEpoch) return result
     return { ...result, errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER, diverging: null }
   })
 }
@@ -225,6 +268,7 @@ function resolveTopic(request: Request, requested: TopicRequest, context: Handle
 function* planReads(
   request: Request,
   fetchedTopics: readonly FetchedTopic[],
+  pace: FetchPace,
   context: HandlerContext,
 ): Steps<FetchPlan> {
   const { apiVersion } = context.header
@@ -232,10 +276,11 @@ function* planReads(
   const rack = context.config.usesRackAwareSelector && apiVersion >= 11 ? request.rackId : ''
   let hasRedirect = false
   let batchBytesMax = 0
-  const topics = yield* mapInSteps(fetchedTopics, topicRequest => {
+  const topics: FetchPlan['topics'] = []
+  for (const topicRequest of fetchedTopics) {
     const { topic, isDenied, maxMessageBytes } = resolveTopic(request, topicRequest, context)
     batchBytesMax = Math.max(batchBytesMax, maxMessageBytes)
-    const outcomes = topicRequest.partitions.map((requested): number | PartitionResponse => {
+    const outcomeOf = (requested: PartitionRequest): number | PartitionResponse => {
       const { partition } = requested
       if (isDenied) return failed(partition, errorCodes.TOPIC_AUTHORIZATION_FAILED)
       if (topic === undefined) return failed(partition, errorCodes.UNKNOWN_TOPIC_ID)
@@ -252,10 +297,15 @@ function* planReads(
       const redirect = rack === '' ? null : redirectToRack(read, rack, context)
       hasRedirect ||= redirect !== null
       return redirect ?? reads.push(read) - 1
-    })
-    return { request: topicRequest, name: topic?.name ?? null, outcomes }
-  })
-  return { reads, topics, hasRedirect, isRackAware: rack !== '', batchBytesMax }
+    }
+    const { partitions } = topicRequest
+    const outcomes = pace.isWide(partitions.length)
+      ? yield* inSlices(mapInSteps(partitions, outcomeOf), pace.partitionsPerStep)
+      : partitions.map(outcomeOf)
+    topics.push({ request: topicRequest, name: topic?.name ?? null, outcomes })
+    yield
+  }
+  return { reads, topics, hasRedirect, isRackAware: rack !== '', batchBytesMax, pace }
 }
 
 /** Redirects to a preferred read replica in the consumer's rack, if one has the record. */
@@ -302,7 +352,9 @@ function* buildResponse(
   let sizeBytes = 0
   for (const { request, name, outcomes } of plan.topics) {
     const partitions: PartitionResponse[] = []
+    const isWide = plan.pace.isWide(outcomes.length)
     for (let index = 0; index < outcomes.length; index++) {
+      if (isWide && plan.pace.endsStep(index + 1, outcomes.length)) yield
       let outcome = outcomes[index] as number | PartitionResponse
       let cached = request.cached?.[index]
       if (typeof outcome === 'number') {

@@ -1,4 +1,4 @@
-import type { Offset } from '@trimaran/common'
+import type { Offset, Steps } from '@trimaran/common'
 
 /** At this multiple of its producers' rate, a consumer makes up an hour of lag in an hour. */
 const catchUpFactor = 2
@@ -34,11 +34,11 @@ export class CatchUpTracker {
   }
 
   /** Records the positions of a fetch. Returns true if the consumer is falling behind. */
-  isTooSlow(
+  *isTooSlow(
     connection: object,
     reads: readonly (Position & { readonly log: object })[],
     nowMs: number,
-  ): boolean {
+  ): Steps<boolean> {
     const progress: Progress = this.#byConnection.get(connection) ?? {
       deficit: 0,
       checkedMs: nowMs,
@@ -48,6 +48,7 @@ export class CatchUpTracker {
     progress.checkedMs = nowMs
     let deficit: number | null = null
     for (const { log, offset, endOffset } of reads) {
+      yield
       const last = progress.positions.get(log)
       progress.positions.set(log, { offset, endOffset, atMs: nowMs })
       if (last === undefined || nowMs - last.atMs > positionAgeMaxMs) continue

@@ -1,10 +1,14 @@
 import {
+  awaited,
   type BrokerId,
   ClusterError,
   emptyBytes,
   freeBuffer,
   noEpoch,
   type Offset,
+  runToCompletion,
+  type Steps,
+  type Task,
   type TimerQueue,
   type TopicId,
   isBytes,
@@ -14,13 +18,12 @@ import {
   endOffsetIfAllEmpty,
   type FetchLimits,
   emptyFetchResult,
-  offsetAfter,
   sizeBytesFrom,
 } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
 import { clampToLogStart, findConsumerDivergence } from '../epoch-ends.ts'
 import { leaderEpochError, type PartitionTable } from '../partition-table.ts'
-import type { DelayedFetch, PartitionWaiters } from '../partition-waiters.ts'
+import type { DelayedFetch } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import type { RequestStall } from '../stalls/failure-streaks.ts'
 import { FetchStalls } from '../stalls/fetch-stalls.ts'
@@ -38,6 +41,7 @@ import type {
   HungDiskEffects,
   RegionFetchRequest,
 } from '../types.ts'
+import { type Attempt, hasBacklog, toAttempt } from './fetch-attempt.ts'
 import { type AttemptResult, FetchPurgatory } from './fetch-purgatory.ts'
 import {
   reserveFetchMemory,
@@ -45,6 +49,7 @@ import {
   releaseUnusedMemory,
   memoryWaitMinMs,
 } from './fetch-memory.ts'
+import { runFetchPass, somePartition } from './fetch-steps.ts'
 import { FileFetches, type LoadedReads, type FileFetchContext } from './file-fetches.ts'
 import {
   type FollowerReadServices,
@@ -90,19 +95,6 @@ const missesMax = 8
 const noop = (): void => {}
 
 /**
- * One attempt to complete a fetch. `files` holds the disk reads that were done for it. With 'wait',
- * records that are not in memory are read synchronously instead, blocking the event loop.
- */
-interface Attempt extends FittedRequest {
-  readonly files: LoadedReads | 'wait'
-}
-
-const toAttempt = (
-  { request, hasCapacity, isReduced = false }: FittedRequest,
-  files: LoadedReads,
-): Attempt => ({ request, hasCapacity, isReduced, files })
-
-/**
  * Serves the fetches and offset lookups of consumers. They see up to the high watermark or the last
  * stable offset.
  */
@@ -115,7 +107,7 @@ export class ConsumerReads {
   constructor(context: ConsumerReadContext) {
     this.#context = context
     this.#files = new FileFetches(context, (part, request) => this.#findDiskRead(part, request))
-    this.purgatory = new FetchPurgatory(context.clock, context.timers, fetch => this.#retry(fetch))
+    this.purgatory = new FetchPurgatory(context, fetch => this.#retry(fetch))
   }
 
   /** Created on first use, so that a broker whose fetches succeed tracks nothing. */
@@ -133,56 +125,70 @@ export class ConsumerReads {
 
   #retry(fetch: DelayedFetch): AttemptResult | Promise<AttemptResult> {
     const { request, requester } = fetch
+    if (request.job !== undefined)
+      return runFetchPass<AttemptResult>(this.#context.clock, request, this.#retryWide(fetch), [])
+    // The attempt follows the file reads synchronously, so that the logs cannot change in between.
+    const respond = (fitted: FittedRequest, files: LoadedReads): AttemptResult =>
+      runToCompletion(this.#attempt(toAttempt(fitted, files), fetch.mustComplete, requester))
+    return runToCompletion(this.#load(fetch, respond))
+  }
+
+  /**
+   * A partition can change after its step, so a fetch may wait only after an attempt during which
+   * it has watched all partitions. One that will probably find records saves the cost of watching.
+   */
+  *#retryWide(fetch: DelayedFetch): Task<AttemptResult> {
+    const { request, requester } = fetch
+    const hasRecords = ({ topicId, partition, fetchOffset }: FetchPartition): boolean =>
+      fetchOffset < (this.#context.table.get(topicId, partition)?.highWatermark ?? Infinity)
+    const mustWatch = fetch.partitionWaiters === null && !fetch.mustComplete
+    if (mustWatch && !(yield* somePartition(request, hasRecords)))
+      yield* this.purgatory.watch(fetch)
+    const attempt = yield* awaited(yield* this.#load(fetch, toAttempt))
+    const results = yield* this.#attempt(attempt, fetch.mustComplete, requester)
+    if (results !== null) return results
+    if (fetch.partitionWaiters === null || attempt.hasMissedRead) fetch.reading = 'woken'
+    if (fetch.partitionWaiters === null) yield* this.purgatory.watch(fetch)
+    return null
+  }
+
+  /** Reserves memory, and reads the files that the next attempt needs. */
+  *#load<T>(
+    fetch: DelayedFetch,
+    respond: (fitted: FittedRequest, files: LoadedReads) => T,
+  ): Steps<T | Promise<T>> {
+    const { request, requester } = fetch
     const reserveMemory = (): FittedRequest =>
       reserveFetchMemory(request, requester, () => this.purgatory.wakeFetch(fetch))
-    const respond = (fitted: FittedRequest, files: LoadedReads): AttemptResult =>
-      this.#attemptAndRelease(requester, toAttempt(fitted, files), fetch.mustComplete)
-    const diskReads = this.#files.plan(request)
+    const diskReads = yield* this.#files.plan(request)
     if (diskReads.length === 0) return respond(reserveMemory(), nothingLoaded)
-    return this.#files.load(fetch, diskReads, reserveMemory, respond)
+    return yield* this.#files.load(fetch, diskReads, reserveMemory, respond)
   }
 
   /**
-   * Attempts the fetch, and releases the reserved memory that its results do not need. If it got
-   * neither memory nor results, it keeps its place in the queue for memory.
-   */
-  #attemptAndRelease(requester: Requester, attempt: Attempt, mustComplete: boolean): AttemptResult {
-    const results = this.#attempt(attempt, mustComplete)
-    if (results !== null || attempt.hasCapacity)
-      releaseUnusedMemory(requester, attempt.request, results)
-    return results
-  }
-
-  /**
-   * Waits for `minBytes` or an error, until `maxWaitMs` passes or the connection closes. Never
-   * rejects.
+   * Waits for `minBytes` or an error, until `maxWaitMs` passes or the connection closes. Resolves
+   * with an empty list if the request's job is cancelled. Never rejects.
    */
   fetch(request: RegionFetchRequest, requester: Requester): Promise<readonly FetchResult[]>
   fetch(request: FetchRequest, requester: Requester): Promise<readonly FetchResult<Uint8Array>[]>
   fetch(original: FetchRequest, requester: Requester): Promise<readonly FetchResult[]> {
-    const needsFiles = original.partitions.some(part => this.#findDiskRead(part, original) !== null)
+    const isWide = original.job !== undefined
+    const needsFiles =
+      !isWide && original.partitions.some(part => this.#findDiskRead(part, original) !== null)
     const fitted = reserveFetchMemory(original, requester, noop)
     const { hasCapacity } = fitted
     const request = hasCapacity
       ? original
       : { ...original, maxWaitMs: Math.max(original.maxWaitMs, memoryWaitMinMs) }
-    const attemptsInPurgatory = (needsFiles || !hasCapacity) && !requester.closed
+    const attemptsInPurgatory = isWide || ((needsFiles || !hasCapacity) && !requester.closed)
     if (attemptsInPurgatory) releaseUnusedMemory(requester, request, null)
     else {
       const mustComplete = request.maxWaitMs <= 0 || requester.closed
       const attempt = toAttempt(fitted, nothingLoaded)
-      const results = this.#attemptAndRelease(requester, attempt, mustComplete)
+      const results = runToCompletion(this.#attempt(attempt, mustComplete, requester))
       if (results) return Promise.resolve(results)
     }
-    const partitionWaiters: PartitionWaiters[] = []
-    for (const { topicId, partition } of request.partitions) {
-      const hosted = this.#context.table.get(topicId, partition)
-      if (hosted) partitionWaiters.push(hosted.ensureWaiters())
-    }
-    return this.purgatory.addDelayedFetch(
-      { request, requester, partitionWaiters },
-      attemptsInPurgatory,
-    )
+    return this.purgatory.addDelayedFetch(request, requester, attemptsInPurgatory)
   }
 
   /**
@@ -219,7 +225,8 @@ export class ConsumerReads {
    */
   peek(request: FetchRequest): readonly FetchResult<Uint8Array>[]
   peek(request: FetchRequest): readonly FetchResult[] {
-    return this.#attempt({ request, hasCapacity: true, files: 'wait' }, true) ?? []
+    const attempt = toAttempt({ request, hasCapacity: true }, 'wait')
+    return runToCompletion(this.#attempt(attempt, true, null)) ?? []
   }
 
   /**
@@ -289,21 +296,51 @@ export class ConsumerReads {
     return hosted === undefined ? [] : followersWithOffset(this.#context, hosted, offset)
   }
 
-  /** Returns null if there is not enough data and no reason to respond early. */
-  #attempt(attempt: Attempt, mustComplete: boolean): readonly FetchResult[] | null {
-    const { request, files } = attempt
+  /**
+   * Returns null if there is not enough data and no reason to respond early. Each partition is
+   * checked and read in one step. Releases the reserved memory that the results do not need.
+   */
+  *#attempt(
+    attempt: Attempt,
+    mustComplete: boolean,
+    requester: Requester | null,
+  ): Steps<AttemptResult> {
+    const { request, results, hasCapacity } = attempt
+    const { partitions, job } = request
+    this.#readNext(attempt, job?.partitionsPerStep ?? partitions.length)
+    while (job !== undefined && results.length < partitions.length) {
+      yield
+      this.#readNext(attempt, job.partitionsPerStep)
+    }
+    const { tiering } = this.#context
+    // Records from tiered storage do not wait for `minBytes`, because they could be evicted from
+    // the cache meanwhile.
+    const hasRemoteRecords = tiering !== null && (yield* tiering.fetches.prefetch(request, results))
+    const isComplete =
+      mustComplete ||
+      attempt.isUrgent ||
+      hasRemoteRecords ||
+      attempt.usefulBytes >= request.minBytes ||
+      // An empty request has nothing to wait for.
+      partitions.length === 0 ||
+      (attempt.usefulBytes > 0 && hasCapacity && (yield* hasBacklog(attempt)))
+    // A fetch that got neither memory nor results keeps its place in the queue for memory.
+    if (requester !== null && (isComplete || hasCapacity))
+      releaseUnusedMemory(requester, request, isComplete ? attempt : null)
+    return isComplete ? results : null
+  }
+
+  #readNext(attempt: Attempt, partitionCount: number): void {
+    const { request, files, results } = attempt
     const loads = files === 'wait' || files.size === 0 ? null : files
     const totalBytesMax = totalBytesMaxOf(request)
-    const results: FetchResult[] = []
-    let sizeBytes = 0
-    let memoryBytes = 0
-    let usefulBytes = 0
-    let missCount = 0
-    let isUrgent = mustComplete
-    for (const part of request.partitions) {
+    const end = Math.min(results.length + partitionCount, request.partitions.length)
+    for (let index = results.length; index < end; index++) {
+      const part = request.partitions[index] as FetchPartition
+      const { sizeBytes, memoryBytes } = attempt
       const loaded = loads?.get(part)
       const regionBytes = Math.max(Math.min(part.maxBytes, totalBytesMax - sizeBytes), 0)
-      const isFull = missCount >= missesMax && loaded === undefined
+      const isFull = attempt.missCount >= missesMax && loaded === undefined
       const maxBytes = isFull
         ? 0
         : Math.max(Math.min(regionBytes, request.maxBytes - memoryBytes), 0)
@@ -313,30 +350,22 @@ export class ConsumerReads {
       results.push(result)
       if (records.length > 0) {
         this.#stalls?.onRecords(part)
-        sizeBytes += records.length
-        if (isBytes(records)) memoryBytes += records.length
+        attempt.sizeBytes += records.length
+        if (isBytes(records)) attempt.memoryBytes += records.length
         else records.monitor = call => this.stalls.trackSend(part, call)
         // Batches emptied by compaction must not wake a consumer, which would fetch them in a busy
         // loop.
-        if (endOffsetIfAllEmpty(records) === null) usefulBytes += records.length
+        if (endOffsetIfAllEmpty(records) === null) attempt.usefulBytes += records.length
       } else if (this.#mayBeStalled(part, attempt, result, sizeBytes === 0 ? null : maxBytes)) {
         this.stalls.onNoRecords(part, request.isolation, result)
       } else if (sizeBytes > 0 && part.fetchOffset < visibleEndOffset(result, request.isolation)) {
-        if (maxBytes < part.maxBytes || (loads !== null && loaded === undefined)) missCount++
+        if (maxBytes < part.maxBytes || (loads !== null && loaded === undefined))
+          attempt.missCount++
       }
       // An object store error waits for the deadline, because some clients retry without backoff.
       if ((result.errorCode !== errorCodes.NONE && !result.waitsFor) || result.diverging)
-        isUrgent = true
+        attempt.isUrgent = true
     }
-    // Records from tiered storage do not wait for `minBytes`, because they could be evicted from
-    // the cache meanwhile.
-    if (this.#context.tiering?.fetches.prefetch(request, results) === true) isUrgent = true
-    // An empty request has nothing to wait for.
-    if (isUrgent || usefulBytes >= request.minBytes || request.partitions.length === 0)
-      return results
-    return usefulBytes > 0 && attempt.hasCapacity && this.#hasBacklog(attempt, results)
-      ? results
-      : null
   }
 
   /**
@@ -361,39 +390,15 @@ export class ConsumerReads {
     return files === 'wait' || files.has(part) || hosted.log.isInMemory(part.fetchOffset, isolation)
   }
 
-  /**
-   * True if the fetch should respond although it has less than `minBytes`, because more records are
-   * available. Complete batches rarely fill a limit exactly, so a partition with more data counts
-   * as its full limit, as in Kafka. If all partitions have more data, waiting cannot enlarge the
-   * response.
-   */
-  #hasBacklog({ request, files, isReduced }: Attempt, results: readonly FetchResult[]): boolean {
-    let availableBytes = 0
-    let allHaveMore = true
-    for (const [index, part] of request.partitions.entries()) {
-      const result = results[index] as FetchResult
-      // Records that arrived during the read are not a backlog: they wake the fetch, which then
-      // reads them.
-      const loaded = files === 'wait' ? undefined : files.get(part)
-      const endOffset = loaded?.endOffset ?? visibleEndOffset(result, request.isolation)
-      const nextOffset = offsetAfter(result.records, part.fetchOffset)
-      const hasMore = nextOffset < endOffset
-      // Waiting would release the reservation, and there may be no memory at the deadline.
-      if (hasMore && isReduced === true) return true
-      availableBytes += Math.max(result.records.length, hasMore ? part.maxBytes : 0)
-      allHaveMore &&= hasMore
-    }
-    return allHaveMore || availableBytes >= request.minBytes
-  }
-
   /** `regionBytes` replaces `maxBytes` for a file region that was loaded. */
   #read(
     part: FetchPartition,
-    { request, files }: Attempt,
+    attempt: Attempt,
     maxBytes: number,
     regionBytes: number,
     isFirst: boolean,
   ): FetchResult {
+    const { request } = attempt
     const { partition, errorCode } = this.#find(part)
     if (!partition) return this.#failed(part, errorCode)
     const { log } = partition
@@ -421,7 +426,8 @@ export class ConsumerReads {
       return this.#failed(part, errorCodes.OFFSET_NOT_AVAILABLE)
     }
     if (diverging === 'unknown') return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
-    if (diverging) return { ...toResult(partition, noRecords), diverging }
+    if (diverging)
+      return { ...toResult(partition, noRecords), diverging, leaderEpoch: partition.leaderEpoch }
     if (fetchOffset > log.logEndOffset) return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
     const reader = request.isolation
     const endOffset = visibleEndOffset(partition, reader)
@@ -430,7 +436,10 @@ export class ConsumerReads {
       return toResult(partition, reader === 'readCommitted' ? noCommittedRecords : noRecords)
     const limits = { maxBytes, endOffset, minOneBatch: isFirst, reader }
     try {
-      return toResult(partition, this.#readFromSource(partition, part, limits, files, regionBytes))
+      return toResult(
+        partition,
+        this.#readFromSource(partition, part, limits, attempt, regionBytes),
+      )
     } catch (error) {
       if (!(error instanceof ClusterError)) {
         const outcome = { errorCode: errorCodes.UNKNOWN_SERVER_ERROR }
@@ -445,10 +454,11 @@ export class ConsumerReads {
     partition: Partition,
     part: FetchPartition,
     limits: FetchLimits & { readonly reader: FetchRequest['isolation'] },
-    files: Attempt['files'],
+    attempt: Attempt,
     regionBytes: number,
   ): SourceResult {
     const { tiering, stalledDirs } = this.#context
+    const { files } = attempt
     const { log } = partition
     const source = locate(this.#context, partition, part.fetchOffset, limits.reader)
     if (source === 'remote')
@@ -460,7 +470,10 @@ export class ConsumerReads {
     if (loaded?.isValidFor(log) === true)
       return loaded.take(loaded.region ? { ...limits, maxBytes: regionBytes } : limits)
     // Records that were not loaded for this response are left for the next fetch.
-    if (source === 'disk') return emptyFetchResult(limits)
+    if (source === 'disk') {
+      attempt.hasMissedRead ||= limits.minOneBatch
+      return emptyFetchResult(limits)
+    }
     stalledDirs?.onResume(log, partition, () => this.purgatory.wake(partition))
     return { ...emptyFetchResult(limits), waitsFor: 'disk' }
   }
@@ -512,6 +525,7 @@ export class ConsumerReads {
       records: emptyBytes,
       diverging: null,
     }
+    if (hosted && isOutOfRange) return { ...result, leaderEpoch: hosted.leaderEpoch }
     const hasLeaderChanged =
       errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER ||
       errorCode === errorCodes.FENCED_LEADER_EPOCH

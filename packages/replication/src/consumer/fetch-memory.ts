@@ -3,8 +3,7 @@
  * its turn to read from disk, so long polls cost nothing, and fetches that wake together are served
  * only as memory allows.
  */
-import { isBytes } from '@trimaran/common'
-import type { FetchRequest, FetchResult, Requester } from '../types.ts'
+import type { FetchRequest, Requester } from '../types.ts'
 
 /**
  * Without a reservation, a fetch still gets in-memory batches up to this size, so a quiet topic
@@ -50,14 +49,9 @@ export function reserveFetchMemory(
 export function releaseUnusedMemory(
   { recordRoom }: Requester,
   { maxBytes }: FetchRequest,
-  results: readonly FetchResult[] | null,
+  read: { readonly sizeBytes: number; readonly memoryBytes: number } | null,
 ): void {
-  if (recordRoom === undefined) return
-  let totalBytes = 0
-  let memoryBytes = 0
-  for (const { records } of results ?? []) {
-    totalBytes += records.length
-    if (isBytes(records)) memoryBytes += records.length
-  }
-  recordRoom.keep(Math.max(memoryBytes, Math.min(totalBytes, maxBytes)))
+  recordRoom?.keep(
+    read === null ? 0 : Math.max(read.memoryBytes, Math.min(read.sizeBytes, maxBytes)),
+  )
 }

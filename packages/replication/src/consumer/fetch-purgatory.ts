@@ -1,31 +1,49 @@
-import { type Clock, EndOfIterationTask, type TimerQueue } from '@trimaran/common'
-import type { DelayedFetch } from '../partition-waiters.ts'
+import {
+  type Clock,
+  EndOfIterationTask,
+  runToCompletion,
+  scanInSteps,
+  schedulerOf,
+  type Steps,
+  type TimerQueue,
+} from '@trimaran/common'
+import type { PartitionTable } from '../partition-table.ts'
+import type { DelayedFetch, PartitionWaiters } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
-import type { FetchResult } from '../types.ts'
+import type { FetchPartition, FetchRequest, FetchResult, Requester } from '../types.ts'
+import { endsStep } from './fetch-steps.ts'
+
+interface PurgatoryContext {
+  readonly clock: Clock
+  readonly timers: TimerQueue
+  readonly table: Pick<PartitionTable, 'get'>
+}
 
 export type AttemptResult = readonly FetchResult[] | null
 /**
  * Returns null if there is not enough data and the fetch has not expired. Returns a promise if
- * files must be read.
+ * files must be read, or if the fetch is wide.
  */
 type AttemptFetch = (fetch: DelayedFetch) => AttemptResult | Promise<AttemptResult>
 
 /**
- * Holds consumer fetches that are waiting for more data or for file reads. A partition change wakes
- * the delayed fetches of that partition. They are retried once, at the end of the event loop
- * iteration, so that one response covers everything appended in that iteration.
+ * Holds consumer fetches that are waiting for more data, file reads or time slices. A partition
+ * change wakes the delayed fetches of that partition. They are retried once, at the end of the
+ * event loop iteration, so that one response covers everything appended in that iteration.
  */
 export class FetchPurgatory {
   readonly #clock: Clock
   readonly #timers: TimerQueue
+  readonly #table: PurgatoryContext['table']
   readonly #attempt: AttemptFetch
   readonly #delayedFetches = new Set<DelayedFetch>()
   readonly #woken = new Set<DelayedFetch>()
   readonly #endOfIteration: EndOfIterationTask
 
-  constructor(clock: Clock, timers: TimerQueue, attempt: AttemptFetch) {
+  constructor({ clock, timers, table }: PurgatoryContext, attempt: AttemptFetch) {
     this.#clock = clock
     this.#timers = timers
+    this.#table = table
     this.#attempt = attempt
     this.#endOfIteration = new EndOfIterationTask(clock, () => this.#tryWoken())
   }
@@ -40,18 +58,19 @@ export class FetchPurgatory {
 
   /**
    * Adds a delayed fetch. With `attemptImmediately`, the first attempt runs right after it is
-   * added, so that no partition change is missed during its reads.
+   * added, so that no partition change is missed during its reads. The attempts of a wide fetch
+   * call `watch` themselves.
    */
   addDelayedFetch(
-    pending: Pick<DelayedFetch, 'request' | 'requester' | 'partitionWaiters'>,
+    request: FetchRequest,
+    requester: Requester,
     attemptImmediately: boolean,
   ): Promise<readonly FetchResult[]> {
-    const { request, requester, partitionWaiters } = pending
     return new Promise(respond => {
       const fetch: DelayedFetch = {
         request,
         requester,
-        partitionWaiters,
+        partitionWaiters: null,
         respond,
         deadlineMs: this.#clock.monotonicMs() + request.maxWaitMs,
         timer: null,
@@ -60,11 +79,34 @@ export class FetchPurgatory {
         reading: 'no',
       }
       this.#delayedFetches.add(fetch)
-      for (const waiters of partitionWaiters) waiters.addFetch(fetch)
+      if (request.job === undefined) runToCompletion(this.watch(fetch))
       fetch.timer = this.#timers.scheduleAt(fetch.deadlineMs, () => this.#expire(fetch))
       fetch.unsubscribe = requester.onClose(() => this.#expire(fetch))
       if (attemptImmediately) this.#tryComplete(fetch)
     })
+  }
+
+  /** Makes changes of its partitions wake the fetch. */
+  *watch(fetch: DelayedFetch): Steps {
+    const { request } = fetch
+    const watched: PartitionWaiters[] = (fetch.partitionWaiters = [])
+    for (let index = 0; index < request.partitions.length; index++) {
+      const { topicId, partition } = request.partitions[index] as FetchPartition
+      const waiters = this.#table.get(topicId, partition)?.ensureWaiters()
+      // A replica that is created before the fetch reads it would not wake the fetch.
+      if (waiters === undefined) fetch.mustComplete = true
+      else {
+        waiters.addFetch(fetch)
+        watched.push(waiters)
+      }
+      if (endsStep(request, index + 1)) yield
+    }
+  }
+
+  /** Completes the fetches of a removed replica, because its successor would not wake them. */
+  onUnhosted(partition: Partition): void {
+    for (const fetch of partition.waiters?.fetches ?? []) fetch.mustComplete = true
+    this.wake(partition)
   }
 
   wake(partition: Partition): void {
@@ -122,9 +164,20 @@ export class FetchPurgatory {
   #complete(fetch: DelayedFetch, results: readonly FetchResult[]): void {
     this.#delayedFetches.delete(fetch)
     this.#woken.delete(fetch)
-    for (const waiters of fetch.partitionWaiters) waiters.removeFetch(fetch)
+    this.#unwatch(fetch)
     if (fetch.timer) this.#timers.cancel(fetch.timer)
     fetch.unsubscribe()
     fetch.respond(results)
+  }
+
+  /** A wide fetch responds meanwhile, and ignores its remaining wake-ups. */
+  #unwatch(fetch: DelayedFetch): void {
+    const { partitionWaiters, request } = fetch
+    if (partitionWaiters === null) return
+    const remove = (waiters: PartitionWaiters): void => waiters.removeFetch(fetch)
+    if (request.job === undefined) return partitionWaiters.forEach(remove)
+    // The fetch's own job is cancelled when its client leaves.
+    const job = { name: request.job.name, owner: fetch.requester, isQueued: true }
+    schedulerOf(this.#clock).start(job, scanInSteps(partitionWaiters, remove))
   }
 }

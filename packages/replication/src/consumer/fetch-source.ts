@@ -1,5 +1,5 @@
 /** Decides where the next records of a consumer fetch come from. */
-import type { Offset } from '@trimaran/common'
+import type { Offset, Steps } from '@trimaran/common'
 import type { Fetched, FetchLimits } from '@trimaran/log'
 import type { Partition } from '../partition.ts'
 import type { StalledDirs } from '../stalled-dirs.ts'
@@ -27,7 +27,7 @@ export interface RemoteRecords {
    * Starts the downloads that a fetch needs after an attempt with these results. Returns true if
    * the results include records from tiered storage.
    */
-  prefetch(request: FetchRequest, results: readonly FetchResult[]): boolean
+  prefetch(request: FetchRequest, results: readonly FetchResult[]): Steps<boolean>
 }
 
 export interface FetchSources {

@@ -1,4 +1,4 @@
-import { Semaphore, type Clock } from '@trimaran/common'
+import { inSlices, Semaphore, type Clock, type Steps } from '@trimaran/common'
 import { regionBytesMin } from '@trimaran/log'
 import type { BulkReadScheduler } from '../bulk-read-scheduler.ts'
 import type { FileFetch } from '../file-fetch.ts'
@@ -6,6 +6,7 @@ import type { StalledDirs } from '../stalled-dirs.ts'
 import type { FetchPartition, FetchRequest, Requester } from '../types.ts'
 import { CatchUpTracker } from './catch-up-tracker.ts'
 import type { FittedRequest } from './fetch-memory.ts'
+import { endsStep, runFetchPass } from './fetch-steps.ts'
 import { RegionReadahead } from './region-readahead.ts'
 import {
   type DiskRead,
@@ -71,11 +72,13 @@ export class FileFetches {
   }
 
   /** Lists the disk reads that may fit into the response, in request order. */
-  plan(request: FetchRequest, loaded?: LoadedReads): DiskRead[] {
+  *plan(request: FetchRequest, loaded?: LoadedReads): Steps<DiskRead[]> {
     const reads: DiskRead[] = []
     let totalBytes = planFactor * totalBytesMaxOf(request)
     let memoryBytes = planFactor * request.maxBytes
-    for (const part of request.partitions) {
+    for (let index = 0; index < request.partitions.length; index++) {
+      if (endsStep(request, index + 1)) yield
+      const part = request.partitions[index] as FetchPartition
       const read = this.#findDiskRead(part, request)
       if (read === null || loaded?.get(part)?.isValidFor(read.log) === true) continue
       reads.push(read)
@@ -85,25 +88,31 @@ export class FileFetches {
       if (read.maxBytes < regionBytesMin) memoryBytes -= Math.min(read.maxBytes, request.maxBytes)
       if (reads.length === readsPerResponseMax || totalBytes < 0 || memoryBytes < 0) break
     }
-    return reads
+    if (request.job === undefined) return reads
+    // A replica may have been truncated or removed since its step.
+    return reads.flatMap(({ part }) => this.#findDiskRead(part, request) ?? [])
+  }
+
+  #planAgain(request: FetchRequest, loaded?: LoadedReads): DiskRead[] | Promise<DiskRead[]> {
+    return runFetchPass(this.#context.clock, request, this.plan(request, loaded), [])
   }
 
   /**
-   * Calls `reserveMemory` just before the reads start. Calls `respond` synchronously once
-   * everything is loaded, so that the logs cannot change in between.
+   * Calls `reserveMemory` just before the reads start, and `respond` synchronously once everything
+   * is loaded.
    */
-  load<T>(
+  *load<T>(
     pending: PendingFetch,
     planned: DiskRead[],
     reserveMemory: () => FittedRequest,
     respond: (fitted: FittedRequest, loaded: LoadedReads) => T,
-  ): Promise<T> {
+  ): Steps<Promise<T>> {
     if (!planned.some(isCold)) return this.#load(pending, reserveMemory(), respond, planned)
     const { clock, bulkReads } = this.#context
     const nowMs = clock.monotonicMs()
     const isFallingBehind =
       this.#catchUp.recentResult(pending.requester, pending.request.partitions.length, nowMs) ??
-      this.#catchUp.isTooSlow(pending.requester, this.#allColdReads(pending, planned), nowMs)
+      (yield* this.#isTooSlow(pending, planned, nowMs))
     this.#loads.set(pending, { sinceMs: nowMs, isQueued: true })
     return (isFallingBehind ? this.#catchUpSlots : this.#coldSlots).run(async () => {
       let fitted = reserveMemory()
@@ -118,16 +127,26 @@ export class FileFetches {
         await bulkReads.acquire(reader, Math.min(coldBytes, totalBytesMax))
       }
       this.#dequeuedMs = clock.monotonicMs()
-      return this.#load(pending, fitted, respond)
+      return this.#load(pending, fitted, respond, this.#planAgain(fitted.request))
     })
   }
 
   /** Whether a consumer catches up depends on all of its partitions. */
-  #allColdReads({ request }: PendingFetch, planned: readonly DiskRead[]): DiskRead[] {
-    const unplanned = request.partitions
-      .slice(request.partitions.indexOf((planned.at(-1) as DiskRead).part) + 1)
-      .flatMap(part => this.#findDiskRead(part, request) ?? [])
-    return [...planned, ...unplanned].filter(isCold)
+  *#isTooSlow(
+    { request, requester }: PendingFetch,
+    planned: readonly DiskRead[],
+    nowMs: number,
+  ): Steps<boolean> {
+    const { partitions } = request
+    const reads = planned.filter(isCold)
+    let index = partitions.indexOf((planned.at(-1) as DiskRead).part)
+    while (++index < partitions.length) {
+      const read = this.#findDiskRead(partitions[index] as FetchPartition, request)
+      if (read !== null && isCold(read)) reads.push(read)
+      if (endsStep(request, index)) yield
+    }
+    const check = this.#catchUp.isTooSlow(requester, reads, nowMs)
+    return yield* inSlices(check, request.job?.partitionsPerStep ?? Infinity)
   }
 
   /** Returns when the load of a fetch, or the queue ahead of it, last made progress. */
@@ -140,7 +159,7 @@ export class FileFetches {
     pending: PendingFetch,
     fitted: FittedRequest,
     respond: (fitted: FittedRequest, loaded: LoadedReads) => T,
-    planned = this.plan(fitted.request),
+    planned: DiskRead[] | Promise<DiskRead[]>,
   ): Promise<T> {
     const { requester } = pending
     const { request } = fitted
@@ -149,7 +168,7 @@ export class FileFetches {
     this.#loads.set(pending, { sinceMs, isQueued: false })
     const loaded = new Map<FetchPartition, FileFetch>()
     this.#readahead.cancel(requester)
-    let reads = planned
+    let reads = planned instanceof Promise ? await planned : planned
     while (reads.length > 0 && fitted.hasCapacity && !requester.closed) {
       const loader = new ResponseLoader(request, reads, loaded)
       while ((await loader.loadNext(stalledDirs)) && !requester.closed)
@@ -158,7 +177,8 @@ export class FileFetches {
       // Logs can change during a read, so recheck what is missing before returning an empty
       // response.
       if (this.#hasRecords(request, loaded)) break
-      reads = this.plan(request, loaded)
+      const missing = this.#planAgain(request, loaded)
+      reads = missing instanceof Promise ? await missing : missing
     }
     this.#loads.delete(pending)
     this.#readAhead(pending, reads, loaded)

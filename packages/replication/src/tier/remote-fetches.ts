@@ -1,4 +1,4 @@
-import { emptyBytes, markOwned, type Offset, must } from '@trimaran/common'
+import { emptyBytes, markOwned, type Offset, must, type Steps } from '@trimaran/common'
 import { batchesWithin, type FetchLimits, emptyFetchResult } from '@trimaran/log'
 import type { RemoteLog } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
@@ -10,6 +10,7 @@ import type {
 } from '@trimaran/tiering/read/remote-reader'
 import { type ConsumerReads, copyIfSparse } from '../consumer/consumer-reads.ts'
 import { localReadStart, type RemoteRecords, type SourceResult } from '../consumer/fetch-source.ts'
+import { endsStep, somePartition } from '../consumer/fetch-steps.ts'
 import type { PartitionTable } from '../partition-table.ts'
 import type { Partition } from '../partition.ts'
 import type { FetchPartition, FetchRequest, FetchResult } from '../types.ts'
@@ -57,8 +58,8 @@ export class RemoteFetches implements RemoteRecords {
    * If all partitions of the fetch are read from tiered storage, raises its wait to
    * `remote.fetch.max.wait.ms`. Any other fetch is unchanged, so that local reads are not delayed.
    */
-  extendWait<Request extends FetchRequest>(request: Request): Request {
-    if (request.partitions.some(requested => this.#requestedRemotePosition(requested) === null))
+  *extendWait<Request extends FetchRequest>(request: Request): Steps<Request> {
+    if (yield* somePartition(request, part => this.#requestedRemotePosition(part) === null))
       return request
     const maxWaitMs = Math.max(request.maxWaitMs, this.#context.config().fetchWaitMaxMs)
     return { ...request, maxWaitMs, minBytes: 1 }
@@ -93,12 +94,18 @@ export class RemoteFetches implements RemoteRecords {
     return { ...emptyFetchResult(limits), records: batchesWithin(read.emptyBatch, limits) }
   }
 
-  prefetch({ partitions }: FetchRequest, results: readonly FetchResult[]): boolean {
+  *prefetch(request: FetchRequest, results: readonly FetchResult[]): Steps<boolean> {
+    const remoteIndexes: number[] = []
+    for (const [index, requested] of request.partitions.entries()) {
+      if (this.#requestedRemotePosition(requested) !== null) remoteIndexes.push(index)
+      if (endsStep(request, index + 1)) yield
+    }
+    // A position refers to the current remote log, so it is valid only in its own step.
     const positions = []
-    for (const [index, requested] of partitions.entries()) {
+    for (const index of remoteIndexes) {
       const { errorCode, diverging, records } = results[index] as FetchResult
       if (errorCode !== errorCodes.NONE || diverging !== null) continue
-      const position = this.#requestedRemotePosition(requested)
+      const position = this.#requestedRemotePosition(request.partitions[index] as FetchPartition)
       if (position === null || this.#reader.gapEndOffset(position) >= position.localStartOffset)
         continue
       positions.push({ ...position, hasRecords: records.length > 0 })

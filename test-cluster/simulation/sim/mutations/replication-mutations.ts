@@ -291,6 +291,17 @@ export const replicationMutations = {
       ),
     ],
   },
+  wideFetchMissesAppend: {
+    row: null,
+    rule: 'a wide fetch waits without reading again the partitions that it was not yet watching',
+    edits: [
+      reads('fetch.partitionWaiters === null || attempt.hasMissedRead', 'attempt.hasMissedRead'),
+    ],
+    isBeyondSeeds: true,
+    test: testIn('broker/test/sliced-fetch.test.ts')(
+      'an append at any step wakes a fetch that has found too few records',
+    ),
+  },
   acksBelowMinIsr: {
     row: null,
     rule: 'a delayed produce is acknowledged when the ISR becomes too small',
