@@ -45,6 +45,10 @@ export class ProduceJob implements SlicedJob {
     this.untimedSteps = count < wideCount ? Math.ceil(wideCount / this.#stepSize) : undefined
   }
 
+  get isWide(): boolean {
+    return this.untimedSteps === undefined
+  }
+
   run<Result>(phase: Task<Result>): Result | Promise<Result> {
     if (this.#isSmall && this.quota === null) return runToCompletion(phase as Steps<Result>)
     this.#size = 0

@@ -41,7 +41,7 @@ import { type BatchOutcome, checkProduce, type TopicCheck } from '../produce-che
 import { ProduceJob } from '../produce-job.ts'
 import { LeaderHints, partitionOf } from '../topics.ts'
 import { type Appended, inConnectionOrder } from '../transactions/connection-order.ts'
-import { rejectIfAbandoned, withVerifiedBatches } from '../transactions/verified-batches.ts'
+import { type ApplyVerification, withVerifiedBatches } from '../transactions/verified-batches.ts'
 import type { AdminContext, HandlerContext } from './context.ts'
 import { handler } from './handler.ts'
 import { topicMetricsOf } from './topic-metrics.ts'
@@ -165,20 +165,26 @@ function verifyAndAppend(
     for (const outcome of outcomes) if (!('errorCode' in outcome)) batches.push(outcome)
   return withVerifiedBatches(
     verification,
-    { transactionalId, apiVersion: header.apiVersion, connection, batches },
-    verified => job.run(append(request, checks, verified, job, context)),
+    {
+      transactionalId,
+      apiVersion: header.apiVersion,
+      connection,
+      batches,
+      job: job.isWide ? job : undefined,
+    },
+    applyVerification => job.run(append(request, checks, applyVerification, job, context)),
   )
 }
 
 /**
- * Appends the valid batches, or their `verified` counterparts, and responds once `acks` is
- * satisfied. If `acks` is invalid, there are no valid batches. Must be called in the order of the
- * connection's requests. Its closures must not refer to the batches, which they would retain.
+ * Appends the valid batches, and responds once `acks` is satisfied. If `acks` is invalid, there are
+ * no valid batches. Must be called in the order of the connection's requests. Its closures must not
+ * refer to the batches, which they would retain.
  */
 function* append(
   request: Request,
   checks: readonly TopicCheck[],
-  verified: readonly AppendPartition[] | null,
+  applyVerification: ApplyVerification | null,
   job: ProduceJob,
   context: HandlerContext,
 ): Task<Appended<Response | null>> {
@@ -206,8 +212,8 @@ function* append(
       if (job.endsStep(records?.length)) yield
       for (let wait = open.window?.nextWait(); wait; wait = open.window?.nextWait()) yield wait
       let outcome = outcomes[partitions.length] as BatchOutcome
-      if (verified !== null && !('errorCode' in outcome))
-        outcome = rejectIfAbandoned(verified[open.parts.length] as AppendPartition, job.client)
+      if (applyVerification !== null && !('errorCode' in outcome))
+        outcome = applyVerification(outcome)
       partitions.push(appendBatch(open, check, data, outcome, context))
       recordBytes += records?.length ?? 0
       if (records !== null && records.buffer !== buffers.at(-1)?.buffer) buffers.push(records)

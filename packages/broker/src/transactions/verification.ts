@@ -8,7 +8,14 @@
  * offset before the check. It is passed to the log with the batch, and the log rejects the batch if
  * the transaction's marker has arrived since.
  */
-import { type Clock, type LogEvent, noEpoch, type TopicId } from '@trimaran/common'
+import {
+  type Clock,
+  type LogEvent,
+  noEpoch,
+  runToCompletion,
+  type Steps,
+  type TopicId,
+} from '@trimaran/common'
 import type { AddPartitionsResponse, AddOrVerifyRequest } from '@trimaran/coordinator'
 import { findDuplicate } from '@trimaran/log'
 import { type BatchHeader, errorCodes, errorInfo, type TransactionGuard } from '@trimaran/protocol'
@@ -35,7 +42,21 @@ export interface VerificationRequest {
   /** True for transaction version 2, which applies from Produce v12 and TxnOffsetCommit v5. */
   readonly addsPartitions: boolean
   readonly partitions: readonly PartitionToVerify[]
+  /** Set for a wide produce, which is verified in time slices. */
+  readonly job?: VerificationJob | undefined
 }
+
+export interface VerificationJob {
+  readonly client: { readonly closed: boolean }
+  run<Result>(steps: Steps<Result>): Result | Promise<Result>
+  /** Counts one partition, and returns true if the step is over. */
+  endsStep(): boolean
+}
+
+const run = <Result>(
+  { job }: VerificationRequest,
+  steps: Steps<Result>,
+): Result | Promise<Result> => (job === undefined ? runToCompletion(steps) : job.run(steps))
 
 export interface PartitionToVerify extends PartitionName {
   /**
@@ -62,6 +83,19 @@ const deferredToAppend: VerificationResult = {
   guard: { leaderEpoch: noEpoch, logEndOffset: 0, firstSequenceMax: 0 },
 }
 
+/**
+ * The client has abandoned the batch and may be in its next transaction, which the batch must not
+ * join.
+ */
+export const abandonedRejection: VerificationResult = {
+  kind: 'rejected',
+  errorCode: errorCodes.NETWORK_EXCEPTION,
+  errorMessage:
+    'the connection was closed while the batch was waiting for transaction verification',
+}
+
+type Results = readonly VerificationResult[]
+
 interface PartitionQuery {
   readonly index: number
   readonly topic: string
@@ -81,13 +115,17 @@ export class Verification {
 
   /**
    * Returns a result for each partition, in order. Returns a promise only if the coordinator must
-   * be called, and that promise never rejects.
+   * be called or the request's job is interrupted, and that promise never rejects.
    */
-  verify(
-    request: VerificationRequest,
-  ): readonly VerificationResult[] | Promise<readonly VerificationResult[]> {
+  verify(request: VerificationRequest): Results | Promise<Results> {
+    // A promise adopts the promise that the steps return.
+    return run(request, this.#verifyInSteps(request)) as Results | Promise<Results>
+  }
+
+  /** Each guard precedes the call to the coordinator, so it also covers the steps after its own. */
+  *#verifyInSteps(request: VerificationRequest): Steps<Results | Promise<Results>> {
     const queries: PartitionQuery[] = []
-    const results = request.partitions.map((part, index): VerificationResult => {
+    const check = (part: PartitionToVerify, index: number): VerificationResult => {
       const { topicId, partition, header } = part
       const hosted = this.#options.replicas.partition(topicId, partition)
       const entry = hosted?.producer(request.producerId)
@@ -106,7 +144,14 @@ export class Verification {
         queries.push({ index, topic: hosted.topicName, partition, coordinatorEpoch })
       const { leaderEpoch, logEndOffset } = hosted
       return { kind: 'guarded', guard: { leaderEpoch, logEndOffset, firstSequenceMax } }
-    })
+    }
+    const results: VerificationResult[] = []
+    for (const part of request.partitions) {
+      results.push(check(part, results.length))
+      if (request.job?.endsStep() === true) yield
+    }
+    // An abandoned request must not add its partitions to the producer's next transaction.
+    if (request.job?.client.closed === true) return results.fill(abandonedRejection)
     return queries.length === 0 ? results : this.#queryCoordinator(request, queries, results)
   }
 
@@ -114,12 +159,16 @@ export class Verification {
    * Called by Produce after its appends. Once a partition has state for the producer, the log
    * checks sequences itself.
    */
-  onAppended({ producerId, addsPartitions, partitions }: VerificationRequest): void {
-    if (addsPartitions) return
+  onAppended(request: VerificationRequest): void | Promise<void> {
+    if (!request.addsPartitions) return run(request, this.#forgetFirstSequences(request))
+  }
+
+  *#forgetFirstSequences({ producerId, partitions, job }: VerificationRequest): Steps {
     for (const part of partitions) {
       const hosted = this.#options.replicas.partition(part.topicId, part.partition)
       if (part.header && hasBatches(hosted, producerId))
         this.#firstSequences.forget(part, part.header)
+      if (job?.endsStep() === true) yield
     }
   }
 
@@ -140,7 +189,7 @@ export class Verification {
     request: VerificationRequest,
     queries: readonly PartitionQuery[],
     results: VerificationResult[],
-  ): Promise<readonly VerificationResult[]> {
+  ): Promise<Results> {
     const { transactionalId, producerId, producerEpoch, addsPartitions } = request
     const codes = await this.#options.addPartitions({
       transactionalId,
@@ -154,12 +203,23 @@ export class Verification {
       ),
       partitions: queries.map(({ topic, partition }) => ({ topic, partition })),
     })
+    return run(request, this.#applyErrorCodes(request, queries, codes, results))
+  }
+
+  *#applyErrorCodes(
+    request: VerificationRequest,
+    queries: readonly PartitionQuery[],
+    codes: AddPartitionsResponse,
+    results: VerificationResult[],
+  ): Steps<Results> {
+    const { producerId, producerEpoch, job } = request
     for (const [queryIndex, { index, topic, partition }] of queries.entries()) {
       const code = codes[queryIndex] ?? errorCodes.COORDINATOR_NOT_AVAILABLE
       if (code === errorCodes.NONE) continue
       results[index] = rejection(code, request)
       const fields = { topic, partition, producerId, producerEpoch, error: errorInfo(code).name }
       this.#options.logEvent('debug', 'verification rejected', fields)
+      if (job?.endsStep() === true) yield
     }
     return results
   }

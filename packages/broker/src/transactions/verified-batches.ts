@@ -1,6 +1,11 @@
 import { errorCodes } from '@trimaran/protocol'
 import type { AppendPartition } from '@trimaran/replication'
-import type { VerificationResult, Verification } from './verification.ts'
+import {
+  abandonedRejection,
+  type Verification,
+  type VerificationJob,
+  type VerificationResult,
+} from './verification.ts'
 
 /** The first Produce version in which the leader adds partitions to the transaction. */
 const addingVersionMin = 12
@@ -10,7 +15,14 @@ export interface TransactionalProduce {
   readonly apiVersion: number
   readonly connection: { readonly closed: boolean }
   readonly batches: readonly AppendPartition[]
+  readonly job: VerificationJob | undefined
 }
+
+/**
+ * Adds the verification guard (KIP-890) or the error to a transactional batch. Call it for each
+ * batch in order, in the step that appends it: the connection can close between two batches.
+ */
+export type ApplyVerification = (batch: AppendPartition) => AppendPartition
 
 const mixedProducersRejection: VerificationResult = {
   kind: 'rejected',
@@ -20,42 +32,21 @@ const mixedProducersRejection: VerificationResult = {
 }
 
 /**
- * The client has abandoned the batch and may be in its next transaction, which the batch must not
- * join.
- */
-const abandonedRejection = {
-  kind: 'rejected' as const,
-  errorCode: errorCodes.NETWORK_EXCEPTION,
-  errorMessage:
-    'the connection was closed while the batch was waiting for transaction verification',
-}
-
-/** Call it in the step that appends, because the connection can close between two batches. */
-export const rejectIfAbandoned = (
-  part: AppendPartition,
-  connection: TransactionalProduce['connection'],
-): AppendPartition =>
-  part.header.isTransactional && connection.closed
-    ? { ...part, rejection: abandonedRejection }
-    : part
-
-/**
- * Verifies a produce's transactional batches and calls `append` with all batches, each
- * transactional one with its verification guard (KIP-890) or its error. Returns a promise only if
- * the coordinator must be called, or if `append` returns one.
+ * Verifies a produce's transactional batches, and then calls `append`. Returns a promise only if
+ * the verification or `append` returns one.
  */
 export function withVerifiedBatches<T>(
   verification: Verification,
-  { transactionalId, apiVersion, connection, batches }: TransactionalProduce,
-  append: (batches: readonly AppendPartition[]) => T | Promise<T>,
+  { transactionalId, apiVersion, connection, batches, job }: TransactionalProduce,
+  append: (applyVerification: ApplyVerification | null) => T | Promise<T>,
 ): T | Promise<T> {
   const partitions = batches.filter(({ header }) => header.isTransactional)
-  if (partitions[0] === undefined) return append(batches)
+  if (partitions[0] === undefined) return append(null)
   const rejectAll = (result: VerificationResult): T | Promise<T> =>
     append(
-      withResults(
-        batches,
+      applyInOrder(
         partitions.map(() => result),
+        connection,
       ),
     )
   if (connection.closed) return rejectAll(abandonedRejection)
@@ -71,27 +62,28 @@ export function withVerifiedBatches<T>(
     producerEpoch,
     addsPartitions: apiVersion >= addingVersionMin,
     partitions,
+    job,
   }
   const finish = (results: readonly VerificationResult[]): T | Promise<T> => {
-    const appended = append(withResults(batches, results))
+    const appended = append(applyInOrder(results, connection))
     if (appended instanceof Promise) return appended.finally(() => verification.onAppended(request))
-    verification.onAppended(request)
-    return appended
+    const forgetting = verification.onAppended(request)
+    return forgetting instanceof Promise ? forgetting.then(() => appended) : appended
   }
   const results = verification.verify(request)
   return results instanceof Promise ? results.then(finish) : finish(results)
 }
 
-function withResults(
-  batches: readonly AppendPartition[],
+function applyInOrder(
   results: readonly VerificationResult[],
-): AppendPartition[] {
+  connection: TransactionalProduce['connection'],
+): ApplyVerification {
   let next = 0
-  return batches.map(part => {
+  return part => {
     if (!part.header.isTransactional) return part
-    const result = results[next++] as VerificationResult
+    const result = connection.closed ? abandonedRejection : (results[next++] as VerificationResult)
     return result.kind === 'guarded'
       ? { ...part, guard: result.guard }
       : { ...part, rejection: result }
-  })
+  }
 }
