@@ -7,7 +7,9 @@
  * - The request continues a session opened by ShareFetch. Epoch −1 closes the session and releases
  *   its locks.
  */
+import { runToCompletion } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
+import { FetchPace } from '../fetch-job.ts'
 import { closingEpoch, openingEpoch } from '../share/share-leader.ts'
 import { LeaderHints } from '../topics.ts'
 import { handler } from './handler.ts'
@@ -36,14 +38,15 @@ export const shareAcknowledge = handler({
       )
     const session = shares.openOrContinueSession(request, connection)
     if (typeof session === 'number') return failedRequest(session)
+    const pace = new FetchPace(context.clock)
     const pendingAcks = acknowledge(
       session,
-      requestedPartitions(request),
+      runToCompletion(requestedPartitions(request, pace)),
       request.isRenewAck,
       context,
     )
     if (request.shareSessionEpoch === closingEpoch) shares.close(session)
-    else session.leaveForgottenPartitions()
+    else runToCompletion(session.leaveForgottenPartitions(pace))
     const acknowledged = await pendingAcks
     const hints = new LeaderHints(context.image(), connection.listenerName)
     const responses = byTopic(acknowledged, each => ({

@@ -12,7 +12,7 @@ export interface VersionRange {
 
 /** A handler's result, possibly after time slices and waits in any order. */
 export type Outcome<Response> = Response | Promise<Response | Sliced<Response>> | Sliced<Response>
-type Sliced<Response> = Task<Response | Promise<Response | Task<Response>>>
+export type Sliced<Response> = Task<Response | Promise<Response | Sliced<Response>>>
 
 /** A type-erased handler, for handler tables. `C` is the context that it needs. */
 export interface Handler<C = HandlerContext> {

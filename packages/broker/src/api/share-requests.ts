@@ -1,8 +1,9 @@
 /** Helpers shared by ShareFetch and ShareAcknowledge. */
-import { TopicPartitionMap, type TopicId, keyLengthMax } from '@trimaran/common'
+import { TopicPartitionMap, type TopicId, keyLengthMax, type Steps } from '@trimaran/common'
 import { readOnlyReason } from '@trimaran/metadata'
 import { type apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import type { CurrentLeader, PartitionName } from '@trimaran/replication'
+import type { FetchPace } from '../fetch-job.ts'
 import type { AcknowledgementBatch } from '../share/acknowledgements.ts'
 import {
   parseAcknowledgements,
@@ -53,13 +54,18 @@ export interface RequestedPartition extends PartitionName {
 }
 
 /** Lists the request's partitions, merging duplicates. */
-export function requestedPartitions({ topics }: Request): RequestedPartition[] {
+export function* requestedPartitions(
+  { topics }: Request,
+  pace: FetchPace,
+): Steps<RequestedPartition[]> {
   const requested = new TopicPartitionMap<RequestedPartition>()
+  let count = 0
   for (const { topicId, partitions } of topics) {
     for (const { partitionIndex: partition, acknowledgementBatches } of partitions) {
       const merged = requested.get(topicId, partition) ?? { topicId, partition, batches: [] }
       requested.set(topicId, partition, merged)
       for (const batch of acknowledgementBatches) merged.batches.push(batch)
+      if (pace.endsStep(++count)) yield
     }
   }
   return [...requested.values()]

@@ -1,4 +1,4 @@
-import { emptyBytes, freeBuffer, type Timer } from '@trimaran/common'
+import { emptyBytes, freeBuffer, type Steps, type Timer } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import {
   memoryWaitMinMs,
@@ -7,6 +7,7 @@ import {
   type Isolation,
   type Requester,
 } from '@trimaran/replication'
+import type { FetchPace } from '../fetch-job.ts'
 import type { ShareContext } from './context.ts'
 import { parseBatches, type ReadBatch } from '../read-batches.ts'
 import { extractAcquiredBatches } from './log-batches.ts'
@@ -66,49 +67,81 @@ const isUnchanged = (a: TriedRange | undefined, b: AvailableRange): boolean =>
   a.visibleEnd === b.visibleEnd &&
   (!a.isStalled || a.wakeCount === b.wakeCount)
 
-/** One share fetch, from its first attempt until it has records, an error, or no time left. */
+/**
+ * One share fetch, from its first attempt until it has records, an error, or no time left.
+ *
+ * Choosing ranges and reserving their partitions must be one step, or members would read the same
+ * records. A wide fetch therefore visits all its partitions only in `start` and `finish`. Each of
+ * its attempts considers a limited number of them, beginning with those that have changed.
+ */
 export class ShareFetch implements Waiter {
   readonly #context: ShareContext
   readonly #memberId: string
   readonly #limits: ShareFetchLimits
   readonly #requester: Requester
   readonly #partitions: readonly SharePartition[]
+  readonly #pace: FetchPace
+  /** The partitions that may have something new for a wide fetch. Null if it is not wide. */
+  readonly #changed: Set<SharePartition> | null
   readonly #deliveries = new Map<SharePartition, Delivery>()
   /**
    * Partitions whose last read returned too little, with the range that was read. They are read
    * again after a change.
    */
   readonly #triedRanges = new Map<SharePartition, TriedRange>()
-  readonly #result = Promise.withResolvers<ReadonlyMap<SharePartition, Delivery>>()
+  readonly #result = Promise.withResolvers<void>()
   #timer: Timer | null = null
-  #phase: 'waiting' | 'reading' | 'responded' = 'waiting'
+  #phase: 'starting' | 'waiting' | 'reading' | 'responded' = 'starting'
   #isExpired = false
   #isCancelled = false
 
   /** The partitions are served in their order. */
   constructor(
     context: ShareContext,
-    member: { readonly memberId: string; readonly requester: Requester },
+    member: { readonly memberId: string; readonly requester: Requester; readonly pace: FetchPace },
     partitions: readonly SharePartition[],
     limits: ShareFetchLimits,
   ) {
     this.#context = context
     this.#memberId = member.memberId
     this.#requester = member.requester
+    this.#pace = member.pace
     this.#partitions = partitions
+    this.#changed = member.pace.isWide(partitions.length) ? new Set() : null
     this.#limits = limits
   }
 
-  /** Resolves with the partitions that have records or an error. Never rejects. */
-  run(): Promise<ReadonlyMap<SharePartition, Delivery>> {
+  /** Returns a promise that resolves when `finish` must be called. It never rejects. */
+  *start(): Steps<Promise<void>> {
     const { clock, timers } = this.#context
     const { deadlineMs } = this.#limits
-    for (const partition of this.#partitions) partition.waiters.add(this)
-    this.#isExpired = deadlineMs <= clock.monotonicMs()
-    this.wake()
-    if (this.#phase !== 'responded' && !this.#isExpired)
+    let count = 0
+    for (const partition of this.#partitions) {
+      // The partitions of a closed session must not be loaded again.
+      if (this.#isAbandoned) break
+      partition.waiters.add(this)
+      if (this.#changed !== null && this.#hasNews(partition)) this.#changed.add(partition)
+      if (this.#pace.endsStep(++count, this.#partitions.length)) yield
+    }
+    this.#isExpired ||= deadlineMs <= clock.monotonicMs()
+    this.#phase = 'waiting'
+    this.#attempt()
+    if (!this.#hasResponded && !this.#isExpired)
       this.#timer = timers.scheduleAt(deadlineMs, () => this.#expire())
     return this.#result.promise
+  }
+
+  /** Returns a delivery for each partition, or undefined where there is nothing to return. */
+  *finish(): Steps<(Delivery | undefined)[]> {
+    const { stalls } = this.#context.replicas.reads
+    const deliveries: (Delivery | undefined)[] = []
+    for (const partition of this.#partitions) {
+      const delivery = this.#deliveries.get(partition)
+      partition.waiters.delete(this)
+      stalls.onShareFetch(partition.key, partition.lacksState && delivery === undefined)
+      if (this.#pace.endsStep(deliveries.push(delivery), this.#partitions.length)) yield
+    }
+    return deliveries
   }
 
   /** Completes the fetch without acquiring anything more. */
@@ -118,15 +151,25 @@ export class ShareFetch implements Waiter {
   }
 
   fail(partition: SharePartition, outcome: ShareResult): void {
+    if (this.#hasResponded) return
     this.#deliveries.set(partition, deliveryWithoutRecords(outcome))
     this.#expire()
   }
 
-  wake(): void {
+  wake(partition: SharePartition): void {
+    this.#changed?.add(partition)
+    this.#attempt()
+  }
+
+  #attempt(): void {
     if (this.#phase !== 'waiting') return
     const reads = this.#isAbandoned ? [] : this.#plan()
     if (reads.length > 0) void this.#read(reads)
-    else if (this.#mustRespond) this.#finish()
+    else if (this.#mustRespond) this.#respond()
+  }
+
+  get #hasResponded(): boolean {
+    return this.#phase === 'responded'
   }
 
   get #isAbandoned(): boolean {
@@ -139,7 +182,7 @@ export class ShareFetch implements Waiter {
 
   #expire(): void {
     this.#isExpired = true
-    this.wake()
+    this.#attempt()
   }
 
   /**
@@ -149,7 +192,7 @@ export class ShareFetch implements Waiter {
   #plan(): Read[] {
     const reads: Read[] = []
     let remainingCount = this.#limits.maxRecords
-    for (const partition of this.#partitions) {
+    for (const partition of this.#candidates()) {
       if (!partition.refresh())
         this.#deliveries.set(partition, deliveryWithoutRecords(notLeaderResult))
       const range = remainingCount > 0 ? partition.availableRange(remainingCount) : null
@@ -159,6 +202,29 @@ export class ShareFetch implements Waiter {
     }
     const hasChanged = remainingCount < this.#limits.maxRecords
     return hasChanged || this.#mustRespond ? reads : []
+  }
+
+  /** A wide fetch adds the partitions that it has tried, whose records count toward `minBytes`. */
+  #candidates(): Iterable<SharePartition> {
+    if (this.#changed === null) return this.#partitions
+    const candidates = new Set<SharePartition>()
+    for (const partition of this.#changed) {
+      if (this.#pace.isWide(candidates.size)) break
+      if (this.#hasNews(partition)) candidates.add(partition)
+      else this.#changed.delete(partition)
+    }
+    for (const partition of this.#triedRanges.keys()) {
+      if (this.#pace.isWide(candidates.size)) break
+      candidates.add(partition)
+    }
+    return candidates
+  }
+
+  /** If this is false, the partition wakes the fetch when it has changed. */
+  #hasNews(partition: SharePartition): boolean {
+    if (!partition.refresh()) return true
+    const range = partition.availableRange(1)
+    return range !== null && !isUnchanged(this.#triedRanges.get(partition), range)
   }
 
   async #read(reads: readonly Read[]): Promise<void> {
@@ -183,13 +249,20 @@ export class ShareFetch implements Waiter {
     const responseBytes = this.#acquire(reads, results)
     // A read that timed out waiting for memory may have missed available records, so retry all
     // partitions.
-    if (clock.monotonicMs() - sinceMs >= memoryWaitMinMs) this.#triedRanges.clear()
+    if (clock.monotonicMs() - sinceMs >= memoryWaitMinMs) {
+      for (const partition of this.#triedRanges.keys()) this.#changed?.add(partition)
+      this.#triedRanges.clear()
+    }
     this.#requester.recordRoom?.keep(responseBytes)
     this.#phase = 'waiting'
     for (const { partition } of reads) partition.isBeingRead = false
-    if (this.#mustRespond) this.#finish()
-    else this.wake()
-    for (const { partition } of reads) partition.wake()
+    if (this.#mustRespond) this.#respond()
+    else this.#attempt()
+    for (const { partition } of reads) {
+      // A waiter would make a partition load its state, even if the session has closed it.
+      if (this.#hasResponded) partition.waiters.delete(this)
+      partition.wake()
+    }
   }
 
   #fetchPartitionFor({ partition, range }: Read): FetchPartition {
@@ -263,7 +336,7 @@ export class ShareFetch implements Waiter {
 
   /**
    * True if the fetch should respond with these results: it has `minBytes` or cannot wait, or a
-   * read hit its size limit, in which case waiting would not enlarge the response.
+   * read hit its limit on size or partitions, in which case waiting would not enlarge the response.
    */
   #isEnough(
     reads: readonly Read[],
@@ -273,20 +346,16 @@ export class ShareFetch implements Waiter {
     let sizeBytes = 0
     for (const { records } of results) sizeBytes += records.length
     if (this.#mustRespond || sizeBytes >= this.#limits.minBytes) return true
+    if (this.#pace.isWide(reads.length)) return true
     return reads.some(
       ({ range }, index) => (allBatches[index]?.at(-1)?.last ?? Infinity) < range.endOffset - 1,
     )
   }
 
-  #finish(): void {
+  #respond(): void {
     this.#phase = 'responded'
     if (this.#timer !== null) this.#context.timers.cancel(this.#timer)
-    const { stalls } = this.#context.replicas.reads
-    for (const partition of this.#partitions) {
-      partition.waiters.delete(this)
-      stalls.onShareFetch(partition.key, partition.lacksState && !this.#deliveries.has(partition))
-    }
-    this.#result.resolve(this.#deliveries)
+    this.#result.resolve()
   }
 }
 

@@ -1,8 +1,10 @@
 import {
   TopicPartitionMap,
   type EmitEvent,
+  must,
   TimerQueue,
   runToCompletion,
+  schedulerOf,
   type Steps,
 } from '@trimaran/common'
 import type {
@@ -20,6 +22,7 @@ import { errorCodes } from '@trimaran/protocol'
 import type { PartitionName, Requester } from '@trimaran/replication'
 import type { DeadLetterServices, DeadLetterStall } from '../dead-letters/context.ts'
 import { DeadLetterQueues } from '../dead-letters.lazy.ts'
+import { FetchPace } from '../fetch-job.ts'
 import type { ShareState } from '../share-state/share-state.ts'
 import type { ShareContext } from './context.ts'
 import { PoisonEvents } from './poison-events.ts'
@@ -49,6 +52,8 @@ interface Group {
   readonly groupId: string
   readonly sessions: Map<string, ShareSession>
   readonly partitions: TopicPartitionMap<SharePartition>
+  /** By member id, the partitions of closed wide sessions that the member has yet to leave. */
+  readonly leaving: Map<string, Set<SharePartition>>
 }
 
 /** The sessions of share consumers on this broker, and the share partitions that they use. */
@@ -141,8 +146,18 @@ export class ShareLeader {
     group.sessions.delete(session.memberId)
     this.#sessionCount--
     this.#sessionPartitionCount -= session.size
-    session.close()
+    this.#leave(group, session.memberId, session.close())
     this.#dropIfEmpty(group)
+  }
+
+  #leave({ leaving }: Group, memberId: string, partitions: Set<SharePartition>): void {
+    const { clock } = this.#context
+    const pending = leaving.get(memberId)
+    if (pending !== undefined) for (const partition of partitions) pending.add(partition)
+    else if (new FetchPace(clock).isWide(partitions.size)) {
+      leaving.set(memberId, partitions)
+      schedulerOf(clock).start({ name: 'share session close' }, leaveInSteps(leaving, memberId))
+    } else for (const partition of partitions) partition.leave(memberId)
   }
 
   /** Resolves at the deadline, or when the connection closes or the broker stops. */
@@ -234,6 +249,7 @@ export class ShareLeader {
       groupId,
       sessions: new Map(),
       partitions: new TopicPartitionMap(),
+      leaving: new Map(),
     }
     this.#groups.set(groupId, group)
     return group
@@ -242,9 +258,13 @@ export class ShareLeader {
   #open({ groupId, memberId }: SessionRequest): ShareSession {
     const group = this.#getOrCreateGroup(groupId)
     const key = { groupId: group.groupId, memberId }
-    const session = new ShareSession(this.#context, key, name =>
-      this.#getOrCreatePartition(group, name),
-    )
+    const session = new ShareSession(this.#context, key, name => {
+      // Leaving it later would release the locks of this session.
+      const existing = group.partitions.get(name.topicId, name.partition)
+      if (existing && group.leaving.get(memberId)?.delete(existing) === true)
+        existing.leave(memberId)
+      return this.#getOrCreatePartition(group, name)
+    })
     group.sessions.set(memberId, session)
     this.#sessionCount++
     return session
@@ -277,4 +297,14 @@ export class ShareLeader {
   #dropIfEmpty({ groupId, sessions, partitions }: Group): void {
     if (sessions.size === 0 && partitions.size === 0) this.#groups.delete(groupId)
   }
+}
+
+function* leaveInSteps(leaving: Group['leaving'], memberId: string): Steps {
+  const partitions = must(leaving.get(memberId), 'the member has no partitions to leave')
+  for (const partition of partitions) {
+    partitions.delete(partition)
+    partition.leave(memberId)
+    yield
+  }
+  leaving.delete(memberId)
 }

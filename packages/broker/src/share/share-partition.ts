@@ -29,7 +29,7 @@ const backoffMaxMs = 1000
 
 /** A share fetch that waits for the partition. */
 export interface Waiter {
-  wake(): void
+  wake(partition: SharePartition): void
   fail(partition: SharePartition, outcome: ShareResult): void
 }
 
@@ -193,7 +193,7 @@ export class SharePartition {
     const isLeader = this.refresh()
     for (const waiter of this.waiters) {
       if (isLeader && !this.isReady) return
-      waiter.wake()
+      waiter.wake(this)
     }
   }
 

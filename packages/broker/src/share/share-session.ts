@@ -1,5 +1,6 @@
-import { TopicPartitionMap, must } from '@trimaran/common'
+import { TopicPartitionMap, must, type Steps } from '@trimaran/common'
 import type { PartitionName, Requester } from '@trimaran/replication'
+import type { FetchPace } from '../fetch-job.ts'
 import type { ShareContext } from './context.ts'
 import { type Delivery, ShareFetch, type ShareFetchLimits } from './share-fetch.ts'
 import type { SharePartition } from './share-partition.ts'
@@ -12,8 +13,8 @@ export interface SessionPartition extends PartitionName {
 }
 
 /**
- * The partitions that one share group member fetches from this broker. Closing the session releases
- * the member's locks.
+ * The partitions that one share group member fetches from this broker. The member's locks are
+ * released when it leaves them.
  */
 export class ShareSession {
   readonly groupId: string
@@ -84,11 +85,14 @@ export class ShareSession {
   }
 
   /** Leaves the forgotten partitions in which the member no longer holds locks. */
-  leaveForgottenPartitions(): void {
+  *leaveForgottenPartitions(pace: FetchPace): Steps {
+    let count = 0
     for (const partition of this.#leaving) {
-      if (partition.window?.hasLocksOf(this.memberId) === true) continue
-      this.#leaving.delete(partition)
-      partition.leave(this.memberId)
+      if (partition.window?.hasLocksOf(this.memberId) !== true) {
+        this.#leaving.delete(partition)
+        partition.leave(this.memberId)
+      }
+      if (pace.endsStep(++count)) yield
     }
   }
 
@@ -104,33 +108,38 @@ export class ShareSession {
     )
   }
 
-  /** Resolves with a delivery for each partition, or undefined where there is nothing to return. */
-  async fetch(
+  /** Starts a fetch. It resolves with the steps of `ShareFetch.finish`, which must be run. */
+  *fetch(
     partitions: readonly SessionPartition[],
     limits: ShareFetchLimits,
     requester: Requester,
-  ): Promise<(Delivery | undefined)[]> {
+    pace: FetchPace,
+  ): Steps<Promise<Steps<(Delivery | undefined)[]>>> {
     const joined = partitions.map(each =>
       must(each.joined, 'cannot fetch from a share partition before joining it'),
     )
     const fetch = new ShareFetch(
       this.#context,
-      { memberId: this.memberId, requester },
+      { memberId: this.memberId, requester, pace },
       joined,
       limits,
     )
     this.#fetch = fetch
     this.#fetchCount++
-    const deliveries = await fetch.run()
-    if (this.#fetch === fetch) this.#fetch = null
-    return joined.map(partition => deliveries.get(partition))
+    return (yield* fetch.start()).then(() => {
+      if (this.#fetch === fetch) this.#fetch = null
+      return fetch.finish()
+    })
   }
 
-  close(): void {
+  /** Returns the partitions that the member has to leave. */
+  close(): Set<SharePartition> {
     this.advance(-1)
     this.unbind()
-    for (const each of this.partitions) this.forget(each)
-    for (const partition of this.#leaving) partition.leave(this.memberId)
+    const remaining = new Set(this.#leaving)
+    for (const { joined } of this.#partitions.values()) if (joined) remaining.add(joined)
+    this.#partitions.clear()
     this.#leaving.clear()
+    return remaining
   }
 }

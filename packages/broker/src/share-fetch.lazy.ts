@@ -1,0 +1,2 @@
+/** The ShareFetch handler. The built package loads this on first use. */
+export { serveShareFetch } from './api/serve-share-fetch.ts'
