@@ -15,9 +15,9 @@
  *   the records of at most 512 partitions.
  */
 import { apis } from '@trimaran/protocol'
-import { serveShareFetch } from '../share-fetch.lazy.ts'
+import { serveShareFetch } from '../share-requests.lazy.ts'
 import { handler } from './handler.ts'
-import { failedRequest, requireShareGroupAccess } from './share-requests.ts'
+import { failedRequest, requireShareGroupAccess } from './share-access.ts'
 
 export const shareFetch = handler({
   api: apis.shareFetch,

@@ -18,11 +18,11 @@ import { LeaderHints } from '../topics.ts'
 import { countFetched, waitMaxMs } from './01-fetch.ts'
 import type { HandlerContext } from './context.ts'
 import type { Sliced } from './handler.ts'
+import { failedRequest } from './share-access.ts'
 import {
   acknowledge,
   type Acknowledged,
   currentLeaderOf,
-  failedRequest,
   type RequestedPartition,
   requestedPartitions,
   hasMemberId,

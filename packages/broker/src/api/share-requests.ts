@@ -15,19 +15,13 @@ import type { SessionRequest } from '../share/share-leader.ts'
 import type { ShareSession } from '../share/share-session.ts'
 import type { ShareResult } from '../share/window.ts'
 import { type LeaderHints, partitionOf } from '../topics.ts'
-import type { AdminContext, HandlerContext } from './context.ts'
+import type { HandlerContext } from './context.ts'
+import { failedRequest } from './share-access.ts'
 
 type Request = RequestOf<typeof apis.shareAcknowledge>
 
 /** A member id is a UUID, in base64 or hyphenated form. */
 const memberIdLengthMax = 36
-
-/**
- * The handlers check READ on each topic themselves, since a session includes topics that the
- * request omits.
- */
-export const requireShareGroupAccess = ({ groupId }: Request, { caller }: AdminContext): number =>
-  groupId === null ? errorCodes.INVALID_REQUEST : caller.check('read', 'group', groupId)
 
 export const hasMemberId = <R extends Request>(request: R): request is R & SessionRequest =>
   request.groupId !== null &&
@@ -35,14 +29,6 @@ export const hasMemberId = <R extends Request>(request: R): request is R & Sessi
   request.memberId !== null &&
   request.memberId !== '' &&
   request.memberId.length <= memberIdLengthMax
-
-export const failedRequest = (errorCode: number, errorMessage: string | null = null) => ({
-  errorCode,
-  errorMessage,
-  acquisitionLockTimeoutMs: 0,
-  responses: [],
-  nodeEndpoints: [],
-})
 
 export const missingMemberResponse = failedRequest(
   errorCodes.INVALID_REQUEST,
