@@ -1,5 +1,12 @@
 import { expect, test } from 'vitest'
-import { type Bench, crashAt, tenBatches } from '@trimaran/test-support/log/fixtures'
+import {
+  batch,
+  Bench,
+  crashAt,
+  tenBatches,
+  topicId,
+  topicName,
+} from '@trimaran/test-support/log/fixtures'
 
 const offsetRange = ({ log }: Bench) => [log.logStartOffset, log.logEndOffset]
 
@@ -55,4 +62,41 @@ test('deleted records stay deleted if their segment is removed before any checkp
   bench.directory.checkpointRecoveryPoints()
   bench.kill('lose-all')
   expect(offsetRange(bench)).toEqual([5, 10])
+})
+
+/** The start offset 8 is checkpointed, and the recovery point is still 0. */
+async function startsInsideSegment(): Promise<Bench> {
+  const bench = new Bench()
+  bench.appendMany(10)
+  bench.log.incrementLogStartOffset(8)
+  await bench.clock.run(2000)
+  expect(bench.log.recoveryPoint).toBe(0)
+  return bench
+}
+
+// After an unclean election, a follower's log can start beyond the end of the leader's.
+test('a log that restarts below its checkpointed start offset keeps its new records', async () => {
+  const bench = await startsInsideSegment()
+  bench.log.truncateFullyAndStartAt(3)
+  bench.appendMany(2)
+  bench.kill('process')
+  expect(offsetRange(bench)).toEqual([3, 5])
+})
+
+test('a log keeps its new records if it restarts while its start offset is removed', async () => {
+  const bench = await startsInsideSegment()
+  const { clock, config, directory } = bench
+  bench.log.truncateFullyAndStartAt(20)
+  const other = directory.create({ topicId, topicName, partition: 1, config })
+  other.appendAsLeader(batch({ count: 2 }), 0)
+  await clock.run(2000)
+  other.incrementLogStartOffset(1)
+  // The first step removes the entry from the cache, but not yet from the file.
+  clock.stepsPerSlice = 1
+  clock.nowMs += 1000
+  clock.runIteration()
+  bench.log.truncateFullyAndStartAt(3)
+  bench.appendMany(2)
+  bench.kill('process')
+  expect(offsetRange(bench)).toEqual([3, 5])
 })

@@ -112,6 +112,7 @@ export interface PartitionLogView extends LogDescriptor {
   readonly isClosed: boolean
   readonly recoveryPoint: Offset
   readonly firstDirtyOffset: Offset
+  readonly logStartOffset: Offset
   readonly logEndOffset: Offset
   readonly writtenEndOffset: Offset
   readonly pendingWrite: Promise<void> | null

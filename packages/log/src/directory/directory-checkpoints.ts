@@ -240,22 +240,26 @@ export class DirectoryCheckpoints {
       return this.#logStartOffsets.set(topicName, partition, log.logStartOffset)
     // Without the entry, only the segment file names preserve the log start offset, so they must be
     // durable before the entry is removed.
-    if (this.#logStartOffsets.get(topicName, partition) > 0)
+    if (this.#logStartOffsets.get(topicName, partition) > 0) {
       this.#disk.queueDirectorySync(log.directory)
+      this.#logStartOffsets.hasUnwrittenDecrease = true
+    }
     this.#logStartOffsets.delete(topicName, partition)
   }
 
   /**
-   * Rewrites the checkpoints if the recovery point or first dirty offset is ahead of a truncated
-   * log, because recovery trusts both.
+   * Rewrites the checkpoints if the recovery point, first dirty offset or log start offset is ahead
+   * of a truncated log, because recovery trusts them.
    */
   lowerRecoveryPoint(log: PartitionLogView, logs: Iterable<PartitionLog>): void {
-    const { recoveryPoint, firstDirtyOffset } = this.offsetsOf(log)
+    const { recoveryPoint, firstDirtyOffset, logStartOffset } = this.offsetsOf(log)
     const isCheckpointAhead =
       this.#recoveryPoints.hasUnwrittenDecrease ||
       this.#firstDirtyOffsets.hasUnwrittenDecrease ||
+      this.#logStartOffsets.hasUnwrittenDecrease ||
       recoveryPoint > log.recoveryPoint ||
-      firstDirtyOffset > log.firstDirtyOffset
+      firstDirtyOffset > log.firstDirtyOffset ||
+      logStartOffset > log.logStartOffset
     if (isCheckpointAhead) this.writeOffsets(logs)
   }
 

@@ -65,6 +65,7 @@ export class Salvage {
       },
       recoveryPoint: 0,
       firstDirtyOffset: 0,
+      logStartOffset: 0,
       logEndOffset: 0,
       writtenEndOffset: 0,
       pendingWrite: null,
