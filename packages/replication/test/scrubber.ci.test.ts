@@ -3,7 +3,7 @@ import { MetricsRegistry } from '@trimaran/common/metrics'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { errorCodes } from '@trimaran/protocol'
 import { describe, expect, it } from 'vitest'
-import { Bench, topicId } from '@trimaran/test-support/log/fixtures'
+import { Bench, topicId, topicName } from '@trimaran/test-support/log/fixtures'
 import { type ScrubConfig, Scrubber } from '../src/index.ts'
 
 const checkpointPath = 'data/.trimaran_scrub'
@@ -118,6 +118,18 @@ describe('the scrubber', () => {
     await rig.restart()
     await rig.run(150)
     expect(rig.reports).toEqual(['CORRUPT'])
+  })
+
+  it('does not skip a pass that a shutdown interrupts while it lists the logs', async () => {
+    const rig = new Rig()
+    const { clock, config, directory } = rig.bench
+    for (let partition = 1; partition < 200; partition++)
+      directory.create({ topicId, topicName, partition, config })
+    await rig.run(9)
+    clock.stepsPerSlice = 1
+    while (!rig.scrubber.status().isRunning) clock.step()
+    await rig.restart()
+    expect(await rig.secondsUntilFirstPass()).toBeLessThan(130)
   })
 
   it('warns while a pass is overdue', async () => {

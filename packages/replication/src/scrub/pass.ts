@@ -53,9 +53,10 @@ export class ScrubPass {
     const { clock, logEvent } = this.#context
     const { logs, checkpoint } = this.#directory
     if (this.#isCanceled) return
-    if (checkpoint.logKey === null) checkpoint.startedAtMs = clock.wallMs()
     const remaining = await schedulerOf(clock).run({ name: 'scrub' }, this.#listRemainingLogs())
     if (this.#isCanceled) return
+    // Set this with the first key, because a start time without a key means a completed pass.
+    if (checkpoint.logKey === null) checkpoint.startedAtMs = clock.wallMs()
     for (const { topicId, partition, key } of remaining) {
       if (key !== checkpoint.logKey) checkpoint.offset = 0
       checkpoint.logKey = key
