@@ -228,6 +228,9 @@ function* append(
     context.requestStalls.endProduce(pending, results)
     return job.run(buildResponse(acks, topics, results, job, context))
   })
+  // Verification may need further time slices before the response is awaited. Until then a failure
+  // must not count as an unhandled rejection.
+  if (job.isWide) response.catch(() => {})
   return { response }
 }
 

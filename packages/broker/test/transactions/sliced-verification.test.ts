@@ -1,7 +1,8 @@
+import { setImmediate } from 'node:timers/promises'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
-import { afterEach, beforeEach, expect, test } from 'vitest'
-import { atEachYield, countReads } from '../support/yield-points.ts'
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
+import { atEachYield, countReads, track } from '../support/yield-points.ts'
 
 const { NONE, INVALID_TXN_STATE } = errorCodes
 const producer = { producerId: 1, producerEpoch: 0 }
@@ -17,12 +18,12 @@ afterEach(() => cluster.stop())
 async function newTopic() {
   const topic = await cluster.addTopic(`topic-${topicCount++}`, Array(3).fill([1]))
   const client = cluster.client()
-  const send = async (indexes = [0, 1, 2]) => {
+  const send = async (indexes = [0, 1, 2], acks = 1) => {
     const records = batchOf(['a'], { ...producer, baseSequence: 0, isTransactional: true })
     const topicData = [
       { name: topic.name, partitionData: indexes.map(index => ({ index, records })) },
     ]
-    const request = { transactionalId: 't', acks: 1, timeoutMs: 1000, topicData }
+    const request = { transactionalId: 't', acks, timeoutMs: 1000, topicData }
     const { responses } = await client.call(apis.produce, 11, request)
     return responses[0].partitionResponses.map(({ errorCode }) => errorCode)
   }
@@ -45,6 +46,25 @@ test('the work per event loop iteration does not grow with the partitions', asyn
   expect([callCount, new Set(response)]).toEqual([1, new Set([INVALID_TXN_STATE])])
   expect(total).toBeGreaterThanOrEqual(15_000)
   expect(iterationMax).toBeLessThan(1000)
+})
+
+// An unhandled rejection stops the node.
+test('a wide produce that fails with acks=0 closes only its connection', async () => {
+  const { send, replica } = await newTopic()
+  transactions.addPartitions = async ({ partitions }) => partitions.map(() => INVALID_TXN_STATE)
+  const onUnhandled = vi.fn()
+  process.on('unhandledRejection', onUnhandled)
+  onTestFinished(() => void process.off('unhandledRejection', onUnhandled))
+  // Only reads of producer state take time, so the response fails before verification has ended.
+  const { clock } = cluster
+  clock.stepsPerSlice = undefined
+  replica(0).producer = () => void (clock.nowMs += 0.1)
+  const outcome = track(send(Array(256).fill(0), 0))
+  // Node reports an unhandled rejection only between real event loop iterations.
+  do await setImmediate()
+  while (clock.runIteration())
+  expect(outcome.error?.message).toContain('produce with acks 0 failed')
+  expect(onUnhandled).not.toHaveBeenCalled()
 })
 
 test('a transaction that ends at any step is not reopened by its late batch', async () => {
