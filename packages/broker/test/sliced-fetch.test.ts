@@ -2,10 +2,11 @@ import { schedulerOf } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { permanentLease } from '@trimaran/replication'
 import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
+import { allowInternalErrors } from '@trimaran/test-support/internal-errors'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { ConsumerSessions } from '../src/consumer-sessions.ts'
 import { partitionsOf } from './support/share-cluster.ts'
-import { atEachYield, countReads } from './support/yield-points.ts'
+import { atEachYield, countReads, track } from './support/yield-points.ts'
 
 const { NONE, NOT_LEADER_OR_FOLLOWER, OFFSET_OUT_OF_RANGE } = errorCodes
 const batchBytes = batchOf(['a']).length
@@ -225,6 +226,22 @@ test('a fetch whose client leaves at any step stops, and retains nothing', async
   })
   expect([...holders]).toEqual(['RequestJob', 'FetchJob'])
 })
+
+test.each([511, 512])(
+  'an internal error in a fetch of %i partitions closes only its connection',
+  async count => {
+    allowInternalErrors(/a bug/)
+    const { replica, append, fetch } = await newTopic()
+    await cluster.runSlices(append(0))
+    replica(0).log.fetch = () => {
+      throw new TypeError('a bug')
+    }
+    const outcome = track(fetch({ indexes: Array(count).fill(0) }))
+    await cluster.clock.run(0)
+    expect(outcome.error?.message).toBe('internal error while handling the request')
+    expect(cluster.broker(1).replicas.reads.purgatory.size).toBe(0)
+  },
+)
 
 test.each(['closes', 'continues', 'disconnects'])(
   'a session has all of an update or is closed, if at any step its client %s',

@@ -14,7 +14,7 @@ export interface DelayedFetch {
   readonly requester: Requester
   /** The waiters of the requested partitions, or null until the fetch watches them. */
   partitionWaiters: PartitionWaiters[] | null
-  readonly respond: (results: readonly FetchResult[]) => void
+  readonly respond: (results: readonly FetchResult[] | Promise<never>) => void
   readonly deadlineMs: number
   timer: Timer | null
   unsubscribe: () => void

@@ -167,7 +167,7 @@ export class ConsumerReads {
 
   /**
    * Waits for `minBytes` or an error, until `maxWaitMs` passes or the connection closes. Resolves
-   * with an empty list if the request's job is cancelled. Never rejects.
+   * with an empty list if the request's job is cancelled. Rejects only with an internal error.
    */
   fetch(request: RegionFetchRequest, requester: Requester): Promise<readonly FetchResult[]>
   fetch(request: FetchRequest, requester: Requester): Promise<readonly FetchResult<Uint8Array>[]>

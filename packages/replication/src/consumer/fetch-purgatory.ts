@@ -150,7 +150,11 @@ export class FetchPurgatory {
     const attempted = this.#attempt(fetch)
     if (attempted instanceof Promise) {
       fetch.reading = 'yes'
-      void attempted.then(results => this.#afterReading(fetch, results))
+      void attempted.then(
+        results => this.#afterReading(fetch, results),
+        // The first attempt of a small fetch throws to its handler, and so must a wide one.
+        fetch.request.job && (() => this.#complete(fetch, attempted as Promise<never>)),
+      )
     } else if (attempted) this.#complete(fetch, attempted)
   }
 
@@ -161,7 +165,7 @@ export class FetchPurgatory {
     else if (wasWoken) this.#tryComplete(fetch)
   }
 
-  #complete(fetch: DelayedFetch, results: readonly FetchResult[]): void {
+  #complete(fetch: DelayedFetch, results: readonly FetchResult[] | Promise<never>): void {
     this.#delayedFetches.delete(fetch)
     this.#woken.delete(fetch)
     this.#unwatch(fetch)
