@@ -144,6 +144,13 @@ export class ShareFetch implements Waiter {
     return deliveries
   }
 
+  /** The index of the first partition that a wide fetch has left for the next one, or −1. */
+  firstSkippedIndex(): number {
+    for (const partition of this.#changed ?? [])
+      if (!this.#deliveries.has(partition)) return this.#partitions.indexOf(partition)
+    return -1
+  }
+
   /** Completes the fetch without acquiring anything more. */
   cancel(): void {
     this.#isCancelled = true

@@ -29,7 +29,7 @@ export class ShareSession {
   /** The member no longer fetches these, but may still have locks in them. */
   readonly #leaving = new Set<SharePartition>()
   #fetch: ShareFetch | null = null
-  #fetchCount = 0
+  #rotation = 0
   #generation = 0
 
   constructor(
@@ -59,7 +59,7 @@ export class ShareSession {
   /** The list rotates with each fetch, so that every partition is sometimes served first. */
   get partitions(): SessionPartition[] {
     const all = [...this.#partitions.values()]
-    return all.concat(all.splice(0, this.#fetchCount % all.length))
+    return all.concat(all.splice(0, this.#rotation % all.length))
   }
 
   /**
@@ -125,9 +125,10 @@ export class ShareSession {
       limits,
     )
     this.#fetch = fetch
-    this.#fetchCount++
     return (yield* fetch.start()).then(() => {
       if (this.#fetch === fetch) this.#fetch = null
+      // A wide fetch reads a limited number of partitions, so the next one continues after them.
+      this.#rotation += Math.max(fetch.firstSkippedIndex(), 1)
       return fetch.finish()
     })
   }

@@ -181,6 +181,19 @@ test('a wide fetch that reads its limit of partitions does not wait for minBytes
   expect(await served({ minBytes: 1e6 })).toEqual([0])
 })
 
+test('busy partitions do not starve those beyond the limit of a wide fetch', async () => {
+  const { share, cluster } = await start(6)
+  const member = share.member('a')
+  await member.fetch()
+  const served = []
+  for (let round = 0; round < 3; round++) {
+    for (let index = 0; index < 6; index++) await share.produce(1, { index })
+    cluster.clock.stepsPerSlice = 1
+    served.push(partitionsOf(await member.fetch()).map(({ partitionIndex }) => partitionIndex))
+  }
+  expect(served.flat()).toEqual([1, 2, 3, 4, 5, 0])
+})
+
 test('the records of a wide fetch add up to minBytes over several wake-ups', async () => {
   const { share, cluster } = await start(6)
   cluster.clock.stepsPerSlice = 3
