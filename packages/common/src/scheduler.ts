@@ -67,6 +67,13 @@ export function* awaited<Result>(value: Result | Promise<Result>): Task<Result> 
   return value instanceof Promise ? ((yield value) as Result) : value
 }
 
+/** Halts a node, because its clock passes the exception of a timer to its fail-stop handler. */
+export function throwFromTimer(clock: Clock, error: unknown): void {
+  clock.wakeAt(clock.monotonicMs(), () => {
+    throw error
+  })
+}
+
 /** A replicated write takes about ten event loop iterations, each of which may wait for a slice. */
 export const sliceMsMin = 0.3
 /**

@@ -225,3 +225,17 @@ test('split records are accepted together or not at all', async () => {
   await log.clock.run(1)
   expect([batchSizes(), trace.at(-1)]).toEqual([[1], 'lost'])
 })
+
+// A node's clock passes the exception of a timer to its fail-stop handler.
+test.for(['a late step', 'the continuation'])('a timer throws the error of %s', async place => {
+  const fail = (): never => {
+    throw new Error(place)
+  }
+  function* steps() {
+    yield
+    if (place === 'a late step') fail()
+  }
+  log.clock.stepsPerSlice = 1
+  shard.enqueue('a', { run: key => shard.blockKeyDuringSteps(key, steps(), fail), reject: null })
+  await expect(log.clock.run(1)).rejects.toThrow(place)
+})

@@ -27,6 +27,7 @@ import {
   schedulerUntil,
   type SlicedJob,
   type Steps,
+  throwFromTimer,
 } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { type Append, AppendQueue, type WriteCallbacks } from './append-queue.ts'
@@ -199,8 +200,8 @@ export abstract class Shard<Rec, KeyState> {
   }
 
   /**
-   * Blocks the key's operation queue while the current operation awaits `step`, which must not
-   * reject. `next` then runs with the result, or is rejected like any queued operation.
+   * Blocks the key's operation queue while the current operation awaits `step`. `next` then runs
+   * with the result, or is rejected like any queued operation. An error in either halts the node.
    */
   blockKeyDuring<T>(
     key: string,
@@ -212,10 +213,13 @@ export abstract class Shard<Rec, KeyState> {
     const run = (keyState: KeyState) =>
       next.run(keyState, must(done, 'the step has not ended').result)
     this.enqueue(key, { ...next, run }, 'first')
-    void step.then(result => {
-      done = { result }
-      queue?.release()
-    })
+    const { clock } = this.#options
+    step
+      .then(result => {
+        done = { result }
+        queue?.release()
+      })
+      .catch((error: unknown) => throwFromTimer(clock, error))
   }
 
   /**
