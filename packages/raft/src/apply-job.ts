@@ -1,4 +1,4 @@
-import { type Clock, schedulerOf, type Steps } from '@trimaran/common'
+import { type Clock, schedulerOf, type Steps, throwFromTimer } from '@trimaran/common'
 
 /**
  * A failover is a series of entries of up to 500 small records, and partitions are offline until it
@@ -40,7 +40,7 @@ export class ApplyJob {
   }
 
   *#run(steps: Steps): Steps {
-    while (this.#steps === steps) {
+    while (this.#steps === steps && !this.#isInStep) {
       this.#step(steps)
       if (this.isIdle) return this.#onComplete()
       yield
@@ -49,7 +49,14 @@ export class ApplyJob {
 
   #step(steps: Steps): void {
     this.#isInStep = true
-    if (steps.next().done === true) this.#steps = null
+    try {
+      if (steps.next().done === true) this.#steps = null
+    } catch (error) {
+      // The job stays in this step, because no entry may follow one that was partly applied. The
+      // node must therefore halt even if the caller catches the error.
+      throwFromTimer(this.#clock, error)
+      throw error
+    }
     this.#isInStep = false
   }
 }
