@@ -209,6 +209,15 @@ test('the delete horizon of a tombstone is set by the pass that scans it, not by
   expect(brief(bench)).toBe('1:b=null 2:c=1 3:a=null')
 })
 
+test('the highest delete.retention.ms keeps tombstones', () => {
+  const bench = new Bench({ config: { ...config, deleteRetentionMs: 2 ** 63 } })
+  appendAndRoll(bench, [put('a', '1'), put('a', null)])
+  compact(bench)
+  appendAndRoll(bench, [put('b', '1')])
+  compact(bench, startMs + 100 * 365 * 86_400_000)
+  expect(brief(bench)).toBe('1:a=null 2:b=1')
+})
+
 test('a segment that loses no records is not rewritten', () => {
   const bench = new Bench({ config })
   const copied = () => bench.events.filter(({ phrase }) => phrase === 'segment compacted')

@@ -96,6 +96,13 @@ export interface SegmentRules extends FilterRules {
 const isPastDeleteHorizon = (header: BatchHeader, rules: FilterRules): boolean =>
   rules.canRemoveTombstones && header.hasDeleteHorizon && rules.nowWallMs >= header.baseTimestampMs
 
+/**
+ * A `delete.retention.ms` of Long.MAX_VALUE means forever. The horizon becomes the batch's base
+ * timestamp, so it must leave the records' timestamp deltas exact. The limit is in the year 37,648.
+ */
+const deleteHorizonMs = (rules: FilterRules): number =>
+  Math.min(rules.nowWallMs + rules.deleteRetentionMs, 2 ** 50)
+
 /** Returns false if the batch can be filtered from its header alone. */
 export function needsKeys(header: BatchHeader, { aborted, scanned }: FilterRules): boolean {
   if (header.isControl || aborted.has(header)) return false
@@ -152,7 +159,7 @@ function planRewrite(
   }
   if (retainedCount === 0) return 'emptied'
   if (retainedCount === retained.length && !needsHorizon) return 'none'
-  return { retained, horizonMs: needsHorizon ? rules.nowWallMs + rules.deleteRetentionMs : null }
+  return { retained, horizonMs: needsHorizon ? deleteHorizonMs(rules) : null }
 }
 
 /**
@@ -170,7 +177,7 @@ function filterMarker(
   const isOpenInSnapshot = rules.openAtStart.delete(header.producerId)
   if (rules.producersWithData.delete(header.producerId)) return bytes
   if (!header.hasDeleteHorizon) {
-    return reencodeBatch(header, decodeRecords(bytes), rules.nowWallMs + rules.deleteRetentionMs)
+    return reencodeBatch(header, decodeRecords(bytes), deleteHorizonMs(rules))
   }
   const isNeeded =
     !isPastDeleteHorizon(header, rules) || isOpenInSnapshot || isLastOfProducer(header, rules)
