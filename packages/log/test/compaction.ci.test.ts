@@ -1,16 +1,9 @@
 import { Prng } from '@trimaran/common'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
-import {
-  BATCH_OVERHEAD,
-  decodeBatch,
-  encodeBatch,
-  forEachBatch,
-  updateCrc,
-} from '@trimaran/protocol'
+import { BATCH_OVERHEAD, encodeBatch, updateCrc } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { SimDisk } from '../src/testing/index.ts'
 import {
-  type BatchOptions,
   Bench,
   crashAt,
   errorWith,
@@ -19,93 +12,25 @@ import {
   marker,
   topicId,
 } from '@trimaran/test-support/log/fixtures'
-
-const startMs = 1_700_000_000_000
-const config = {
-  cleanupCompact: true,
-  cleanupDelete: false,
-  segmentBytes: 600,
-  indexIntervalBytes: 100,
-  minCleanableDirtyRatio: 0,
-  deleteRetentionMs: 1000,
-  producerIdExpirationMs: 1e15,
-}
+import {
+  append,
+  appendAndRoll,
+  brief,
+  compact,
+  config,
+  put,
+  startMs,
+  stored,
+} from './compaction-support.ts'
 
 /** A node opens its logs before it knows the settings of their topics. */
 const brokersPolicy = { ...config, cleanupCompact: false, cleanupDelete: true, retentionMs: -1 }
-
-interface Put {
-  readonly key: string | null
-  readonly value: string | null
-}
-const put = (key: string | null, value: string | null): Put => ({ key, value })
-
-function append(
-  bench: Bench,
-  puts: readonly Put[],
-  producer: Pick<
-    BatchOptions,
-    'producerId' | 'baseSequence' | 'isTransactional' | 'timestampMs'
-  > = {},
-): number {
-  const bytes = encodeBatch({
-    records: puts.map(({ key, value }) => ({
-      key: key === null ? null : Buffer.from(key),
-      value: value === null ? null : Buffer.from(value),
-      timestampMs: producer.timestampMs ?? startMs,
-    })),
-    producerId: producer.producerId ?? -1,
-    producerEpoch: producer.producerId === undefined ? -1 : 0,
-    baseSequence: producer.baseSequence ?? -1,
-    isTransactional: producer.isTransactional ?? false,
-  })
-  return bench.appendBytes(bytes, Math.max(0, bench.log.latestEpoch))
-}
-
-function appendAndRoll(...args: Parameters<typeof append>): void {
-  append(...args)
-  args[0].log.roll()
-}
-
-function compact(
-  bench: Bench,
-  nowWallMs = startMs,
-  highWatermark = bench.log.logEndOffset,
-): boolean {
-  const pass = bench.log.startCompaction(highWatermark, nowWallMs)
-  if (pass === null) return false
-  while (pass.step());
-  return true
-}
 
 function removeSnapshots(bench: Bench): void {
   for (const name of bench.disk.list(bench.logDirectory)) {
     if (name.endsWith('.snapshot')) bench.disk.removeFile(`${bench.logDirectory}/${name}`)
   }
 }
-
-interface Stored extends Put {
-  readonly offset: number
-}
-function stored(bench: Bench): Stored[] {
-  const found: Stored[] = []
-  const bytes = bench.readAll()
-  forEachBatch(bytes, (header, at) => {
-    if (header.isControl) return
-    for (const { offset, key, value } of decodeBatch(bytes, at).records) {
-      found.push({
-        offset,
-        key: key && Buffer.from(key).toString(),
-        value: value && Buffer.from(value).toString(),
-      })
-    }
-  })
-  return found
-}
-const brief = (bench: Bench): string =>
-  stored(bench)
-    .map(({ offset, key, value }) => `${offset}:${key}=${value}`)
-    .join(' ')
 
 test('only the newest record of each key is left below the active segment, at its old offset', () => {
   const bench = new Bench({ config })
@@ -201,23 +126,6 @@ test('keys that all repeat take several passes, and only the newest of each stay
   expect(brief(bench)).toBe(keys.map((key, at) => `${400 + at}:${key}=2`).join(' '))
 })
 
-test('the delete horizon of a tombstone is set by the pass that scans it, not by one that ends before it', () => {
-  const bench = new Bench({ config, compactionKeyBytesMax: 40 })
-  append(bench, [put('a', '1')])
-  appendAndRoll(bench, [put('b', null), put('c', '1'), put('a', null)])
-  for (let hours = 0; compact(bench, startMs + hours * 3_600_000); hours++);
-  expect(brief(bench)).toBe('1:b=null 2:c=1 3:a=null')
-})
-
-test('the highest delete.retention.ms keeps tombstones', () => {
-  const bench = new Bench({ config: { ...config, deleteRetentionMs: 2 ** 63 } })
-  appendAndRoll(bench, [put('a', '1'), put('a', null)])
-  compact(bench)
-  appendAndRoll(bench, [put('b', '1')])
-  compact(bench, startMs + 100 * 365 * 86_400_000)
-  expect(brief(bench)).toBe('1:a=null 2:b=1')
-})
-
 test('a segment that loses no records is not rewritten', () => {
   const bench = new Bench({ config })
   const copied = () => bench.events.filter(({ phrase }) => phrase === 'segment compacted')
@@ -253,41 +161,6 @@ test('nothing past the high watermark or an open transaction is compacted', () =
   append(bench, [put('a', '4')])
   compact(bench)
   expect(brief(bench)).toBe('1:a=2 2:a=3 3:a=4')
-})
-
-test('a tombstone outlives the first pass by delete.retention.ms', () => {
-  const bench = new Bench({ config })
-  append(bench, [put('a', '1')])
-  appendAndRoll(bench, [put('a', null), put('b', '1')])
-  compact(bench, startMs)
-  expect(brief(bench)).toBe('1:a=null 2:b=1')
-  const next = (nowWallMs: number): string => {
-    appendAndRoll(bench, [put('z', '1')])
-    compact(bench, nowWallMs)
-    return brief(bench)
-  }
-  expect(next(startMs + 999)).toContain('1:a=null')
-  expect(next(startMs + 1000)).not.toContain('a=')
-  // Readers can still begin at offset 0.
-  expect(bench.log.logStartOffset).toBe(0)
-})
-
-test('a tombstone is retained while a replica may lack it, and removed afterwards', () => {
-  const bench = new Bench({ config: { ...config, deleteRetentionMs: 0 } })
-  append(bench, [put('a', '1')])
-  append(bench, [put('a', null)])
-  const pass = (canRemoveTombstones: boolean): string => {
-    appendAndRoll(bench, [put('z', '1')])
-    const { log } = bench
-    const steps = log.startCompaction(log.logEndOffset, startMs + 10_000, canRemoveTombstones)
-    while (steps?.step());
-    return brief(bench)
-  }
-  expect([pass(false), pass(false), pass(true)]).toEqual([
-    '1:a=null 2:z=1',
-    '1:a=null 3:z=1',
-    '4:z=1',
-  ])
 })
 
 test('aborted records are removed immediately, and markers once their data is gone and the delete horizon has passed', () => {
