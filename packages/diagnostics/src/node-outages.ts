@@ -233,7 +233,7 @@ function collectDrafts(events: readonly ClusterEvent[], nowMs: number): OutageDr
       drafts.push(draft)
     }
     draft.evidence.push(event)
-    // A node's own pause event has the exact start. Peers only know their last contact.
+    // A node's own pause event is preferred, because peers only know their last contact.
     draft.startMs = event.kind === 'node.paused' ? startMs : Math.min(draft.startMs, startMs)
     if (event.kind === 'node.paused') draft.endMs = event.time
   }
@@ -389,12 +389,15 @@ function toOutageEvent(
   paused: readonly NodeId[],
   stall: StallFacts | undefined,
 ): NodeOutage {
-  const { node, evidence, startMs, endMs } = draft
+  const { node, evidence, endMs } = draft
   const mergedEvents = evidence.filter(isMergedIntoOutage)
   const ids = new Set(evidence.map(({ id }) => id))
   const eventWithCause = mergedEvents.find(({ cause }) => cause !== null && !ids.has(cause))
   const fatalExit = evidence.find(each => each.kind === 'node.died')
   const how = classifyFailure(draft)
+  // `node.paused` misses up to a second of the pause. A node with clients measures stalls better.
+  const stallStartMs = how === 'paused' && stall && endMs !== null ? endMs - stall.durationMs : null
+  const startMs = Math.min(draft.startMs, stallStartMs ?? Infinity)
   const lostPeer = how === 'cutOff' ? onlyLostPeerOf(draft) : undefined
   return {
     v: 1,

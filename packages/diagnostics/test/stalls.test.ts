@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { describeEvent } from '../src/describe-event.ts'
 import { EventHistory } from '../src/event-history.ts'
 import { renderIncidents } from '../src/incident-text.ts'
+import { buildIncidents } from '../src/incidents.ts'
 import { longestShortStalls } from '../src/short-stalls.ts'
 import { evaluateRunningCluster } from '../src/verdict.ts'
 import { hour, journal, second, titles, viewOf } from './support/events.ts'
@@ -21,7 +22,7 @@ test.each([
   ['job', 'Node 2 stalled for 3 s, running Metadata from ui at 10.0.0.7'],
   ['garbageCollection', 'Node 2 stalled for 3 s in garbage collection'],
   ['cpuStarvation', 'Node 2 stalled for 3 s, waiting for CPU time'],
-  ['notRunning', 'Node 2 was paused for 2 s'],
+  ['notRunning', 'Node 2 was paused for 3 s, suspended or blocked'],
   ['ofANewerRelease', 'Node 2 stalled for 3 s'],
 ])('a pause and its stall with the reason %s are one incident', (reason, title) => {
   const emit = journal()
@@ -34,6 +35,18 @@ test.each([
     pause(2, 40 * second),
   ]
   expect(titles(events)).toEqual([title, 'Node 3 was paused for 2 s', 'Node 2 was paused for 2 s'])
+})
+
+test.each([
+  [1706, 'Node 2 was paused for 1.7 s, suspended or blocked', 18_294],
+  [1010, 'Node 2 was paused for 1.1 s, suspended or blocked', 18_863],
+])('a pause of 1137 ms and a stall of %i ms show the longer one', (durationMs, title, startMs) => {
+  const emit = journal()
+  const events = [
+    emit(2, 20_000, 'node.paused', 2, {}, { cost: { pauseMs: 1137 } }),
+    emit(2, 20_090, 'node.stalled', 2, { ...stall, reason: 'notRunning', durationMs }),
+  ]
+  expect(buildIncidents(events)).toMatchObject([{ title, startMs }])
 })
 
 test('short stalls are listed separately, and do not affect health', () => {

@@ -100,10 +100,10 @@ function describePause(
       'Its event loop was not running. Typical causes are SIGSTOP, a suspended machine and swapping.'
     return { sentence, severity, rule }
   }
-  const measured = describeStall(nodeSubject(event), stall)
+  const opening = stall.reason === 'notRunning' ? sentence : undefined
+  const measured = describeStall(nodeSubject(event), stall, opening)
   return {
     ...measured,
-    ...(stall.reason === 'notRunning' && { sentence }),
     detail: [measured.detail, seenByText].filter(Boolean).join(', '),
     severity,
   }

@@ -43,8 +43,13 @@ function explain(stall: StallFacts): { readonly cause: string; readonly rule: st
   }
 }
 
-export function describeStall(subject: string, stall: StallFacts): DescriptionDraft {
-  const { reason, durationMs, job, cpuMs, cpuWaitMs, gcMs, majorPageFaults } = stall
+/** `opening` is the part of the sentence that precedes the cause. */
+export function describeStall(
+  subject: string,
+  stall: StallFacts,
+  opening = `${subject} stalled for ${formatDuration(stall.durationMs)}`,
+): DescriptionDraft {
+  const { reason, job, cpuMs, cpuWaitMs, gcMs, majorPageFaults } = stall
   const { cause, rule } = explain(stall)
   const measurements = [
     reason !== 'job' && job !== null && `during ${jobText(stall)}`,
@@ -54,7 +59,7 @@ export function describeStall(subject: string, stall: StallFacts): DescriptionDr
     majorPageFaults && pluralize(majorPageFaults, 'major page fault'),
   ]
   return {
-    sentence: `${subject} stalled for ${formatDuration(durationMs)}${cause}`,
+    sentence: opening + cause,
     detail: measurements.filter(Boolean).join(', '),
     rule,
   }
