@@ -74,6 +74,17 @@ test.each([
   ])
 })
 
+test.each([
+  ['garbageCollection', 38, { cpuMs: 6, cpuWaitMs: 13, gcMs: 17 }],
+  ['cpuStarvation', 57, { cpuMs: 16, cpuWaitMs: 20 }],
+  ['job', 63, { cpuMs: 22, cpuWaitMs: 19, gcMs: 8 }],
+  ['notRunning', 69, { cpuMs: 7, cpuWaitMs: 22 }],
+])('%s is the largest share of a stall of %i ms that used %j', (reason, durationMs, used) => {
+  const loop = eventLoop()
+  loop.run(metadata, durationMs, used)
+  expect(loop.takeStalls()).toMatchObject([{ reason, durationMs, ...used }])
+})
+
 test('a job is not blamed for the CPU time that was used before it', () => {
   const loop = eventLoop()
   loop.spend(50)

@@ -202,9 +202,16 @@ function classify(stall: Omit<StallFacts, 'reason'>): StallFacts['reason'] {
   const { durationMs, cpuMs, cpuWaitMs, gcMs, job } = stall
   // Work that would be a stall by itself remains the cause when a busy machine prolongs it.
   const wasRunning = cpuMs >= durationMs / (cpuMs >= stallMsMin ? 4 : 2)
-  if (!wasRunning && (cpuWaitMs ?? 0) >= (durationMs - cpuMs) / 2) return 'cpuStarvation'
+  const waitMs = cpuWaitMs ?? 0
   // During a collection, the thread may sleep while it waits for the collector's other threads.
-  if (gcMs >= durationMs / 2 && cpuMs >= durationMs / 10) return 'garbageCollection'
-  if (!wasRunning) return 'notRunning'
+  // With almost no CPU time, however, the process was suspended in the middle of one.
+  const collectionMs = cpuMs >= durationMs / 10 ? gcMs : 0
+  if (!wasRunning && waitMs >= (durationMs - cpuMs) / 2) return 'cpuStarvation'
+  if (collectionMs >= durationMs / 2) return 'garbageCollection'
+  if (!wasRunning) {
+    if (cpuMs + waitMs + collectionMs < durationMs / 2) return 'notRunning'
+    if (collectionMs >= Math.max(cpuMs, waitMs)) return 'garbageCollection'
+    if (waitMs > cpuMs) return 'cpuStarvation'
+  }
   return job === null ? 'otherWork' : 'job'
 }
