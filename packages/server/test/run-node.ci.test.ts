@@ -252,3 +252,19 @@ test('a node measures why its event loop stalled', async () => {
     .poll(() => node.lines.findLast(line => line.durationMs >= 1000), { timeout: 20_000 })
     .toMatchObject({ msg: 'event loop stalled', reason: 'notRunning' })
 })
+
+test('a node names the stall that starting a CPU profile causes', async () => {
+  const node = new NodeProcess({
+    ...anyPorts,
+    'http.listener': '127.0.0.1:0',
+    'log.dirs': join(scratch, 'profiled'),
+  })
+  const { port } = await node.logged('http served')
+  await node.logged('node is ready')
+  // Detection begins with the first event loop sample, so the first profile may precede it.
+  const stalledJobs = async () => {
+    await (await fetch(`http://127.0.0.1:${port}/profile?seconds=1`)).arrayBuffer()
+    return node.lines.filter(({ msg }) => msg === 'event loop stalled').map(({ job }) => job)
+  }
+  await expect.poll(stalledJobs, { timeout: 20_000 }).toContain('CPU profiler')
+})

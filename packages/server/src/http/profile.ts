@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Session } from 'node:inspector/promises'
 import type { Profiler } from 'node:inspector'
+import { schedulerOf } from '@trimaran/common'
 import { systemClock } from '@trimaran/runtime/clock'
 import { nextEvent } from './responses.ts'
 
@@ -86,7 +87,7 @@ async function recordProfile(
   seconds: number,
 ): Promise<Profiler.Profile | null> {
   await session.post('Profiler.enable')
-  await session.post('Profiler.start')
+  await asProfilerJob(() => session.post('Profiler.start'))
   await new Promise<void>(resolve => {
     const cancel = systemClock.wakeAt(systemClock.monotonicMs() + seconds * 1000, resolve)
     response.once('close', () => {
@@ -94,8 +95,17 @@ async function recordProfile(
       resolve()
     })
   })
-  const { profile } = await session.post('Profiler.stop')
+  const { profile } = await asProfilerJob(() => session.post('Profiler.stop'))
   return response.destroyed ? null : profile
+}
+
+/** The inspector runs a command synchronously, so this names the stall that it causes. */
+function asProfilerJob<Result>(post: () => Result): Result {
+  const startMs = systemClock.monotonicMs()
+  const result = post()
+  const durationMs = systemClock.monotonicMs() - startMs
+  schedulerOf(systemClock).report({ name: 'CPU profiler' }, startMs, durationMs)
+  return result
 }
 
 const nextIteration = (): Promise<void> =>
