@@ -45,6 +45,15 @@ function isReachedByPeer({ nodes, quorum, topics }: HealthSnapshot, target: Node
   )
 }
 
+/** Allows for reconnecting, and for reports that were collected before the node resumed. */
+const resumeGraceMs = 5000
+
+const recentlyResumedNodes = ({ history, nowMs }: ClusterState): NodeId[] =>
+  history.conditions.all
+    .filter(({ event }) => event.kind === 'node.away' && event.facts.how === 'paused')
+    .filter(({ endMs }) => endMs !== null && Math.abs(nowMs - endMs) < resumeGraceMs)
+    .map(({ node }) => node)
+
 export function findBrokenLinks(cluster: ClusterState): BrokenLink[] {
   const { snapshot, history, downNodes, lacksQuorum } = cluster
   if (snapshot === null) return []
@@ -56,7 +65,9 @@ export function findBrokenLinks(cluster: ClusterState): BrokenLink[] {
     (!(lacksQuorum || downNodes.includes(id) || withOutage.has(id)) &&
       isReachedByPeer(snapshot, id))
   const running = new Set(snapshot.nodes.filter(isRunning).map(({ id }) => id))
-  return reportedLinks(cluster).filter(({ to }) => running.has(to))
+  const links = reportedLinks(cluster).filter(({ to }) => running.has(to))
+  const resumed = links.length === 0 ? [] : recentlyResumedNodes(cluster)
+  return links.filter(({ from, to }) => !resumed.includes(from) && !resumed.includes(to))
 }
 
 /** Returns the broken links of a node. A link that both ends report is listed once. */

@@ -217,6 +217,23 @@ describe('a fenced node that is running', () => {
   })
 })
 
+test.for([[[]], [[2]]])('a node that has just resumed has no link fault (fenced: %j)', ([down]) => {
+  const view = viewOf({ down, silent: [], isr: [1, 3] })
+  const pairs = [1, 3].flatMap(peer => [
+    [peer, 2],
+    [2, peer],
+  ])
+  withoutLinks(view, pairs, 'no response to keepalives')
+  const verdictAfter = agoMs =>
+    evaluateRunningCluster(view, [
+      ...fencing(emit, 2, hour - agoMs - 10 * second, { reason: 'sessionTimeout' }),
+      emit(2, hour - agoMs, 'node.paused', 2, {}, { cost: { pauseMs: 10 * second } }),
+    ])
+  expect(verdictAfter(500).conditions).toMatchObject([{ rule: 'fragile' }])
+  expect(JSON.stringify(verdictAfter(500))).not.toMatch(/firewall|cannot reach/)
+  expect(verdictAfter(6 * second).remedies[0].text).toMatch(/^Check firewalls/)
+})
+
 test('nodes that reject each other get one remedy, which blames neither', () => {
   const view = withoutLinks(
     viewOf(),
