@@ -150,7 +150,7 @@ function buildIncident(
     const note = isOngoing ? undefined : restartNotes.get(step.event.id)
     steps.push({
       ...step,
-      detail: [step.detail ?? [], note ?? []].flat().join(', ') || null,
+      detail: [step.detail ?? [], completionText(events) ?? [], note ?? []].flat().join(', ') || null,
       omitted,
     })
     const rows = groupIntoRows(
@@ -175,6 +175,14 @@ function buildIncident(
     eventCount: members.length,
     steps,
   }
+}
+
+/** A row has the time of its first event, but a node may rejoin its other ISRs much later. */
+function completionText(events: readonly HistoryEvent[]): string | null {
+  const { kind, time: startMs } = events[0] as HistoryEvent
+  if (kind !== 'isr.expanded') return null
+  const spanMs = events.reduce((longest, { time }) => Math.max(longest, time - startMs), 0)
+  return spanMs < 1000 ? null : `completed ${formatDuration(spanMs)} later`
 }
 
 export const buildStep = (

@@ -110,6 +110,20 @@ describe('the event history', () => {
     ])
   })
 
+  test.each([
+    [7 * second, 'completed 7 s later'],
+    [200, null],
+  ])('ISR expansions over %i ms are one row with the detail %s', (spanMs, detail) => {
+    const emit = journal()
+    const back = emit('m', 0, 'broker.unfenced', 2, { awayMs: second })
+    const joined = [0, 100, spanMs].map((time, partition) =>
+      emit('m', time, 'isr.expanded', of('orders', partition), { added: [2] }, { cause: back.id }),
+    )
+    expect(buildIncidents([back, ...joined])[0].steps.slice(1)).toMatchObject([
+      { sentence: expect.stringContaining('in sync on 3 partitions'), detail },
+    ])
+  })
+
   test('10,000 effects of one kind are four rows, which include the requested event', () => {
     const emit = journal()
     const events = fencing(emit, 2, 0)
