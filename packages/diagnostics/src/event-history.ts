@@ -35,6 +35,8 @@ export class EventHistory {
   /** Each cause comes before its effects. */
   events: readonly HistoryEvent[] = []
   readonly conditions = new Conditions()
+  /** The nodes that are known to be suspended, even if no event shows their outage yet. */
+  paused: readonly NodeId[] = []
   #byId: ReadonlyMap<EventId, HistoryEvent> = new Map()
   #replacedBy: ReadonlyMap<EventId, EventId> = new Map()
 
@@ -55,6 +57,7 @@ export class EventHistory {
     reported: Iterable<ClusterEvent>,
     { paused = [], nowMs, untilMs = Infinity }: EventHistoryOptions,
   ): Steps {
+    this.paused = paused
     const ordered = withoutRemovedPeers(mergeJournals(reported))
     yield
     const { outages, outageByEvent, ...outageDetection } = detectNodeOutages(

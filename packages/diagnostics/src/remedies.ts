@@ -132,7 +132,7 @@ export class Remedies {
     }
     if (linkRemedies.length > 0) return linkRemedies
     if (snapshot === null) return preparation
-    if (failureMode === 'paused')
+    if (failureMode === 'paused' || history.paused.includes(node))
       return [{ text: `Resume node ${node}.`, command: this.#nodeCommand('resume', node) }]
     if (
       failureMode !== 'silent' &&

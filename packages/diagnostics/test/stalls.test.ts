@@ -78,3 +78,13 @@ test('a long stall with all its measurements fits in 80 columns', () => {
   expect(text.replaceAll(/\s+/g, ' ')).toMatch(/during Metadata from ui .* 7 major page faults/)
   expect(text.split('\n').filter(line => line.length > 80)).toEqual([])
 })
+
+test.each([
+  [[2], 'Node 2 is paused.', 'trimaran cluster resume 2'],
+  [[], 'Node 2 is down or unreachable.', 'trimaran cluster restart 2'],
+])('a node is fenced after the journals were read, while %j are paused', (paused, why, command) => {
+  const history = new EventHistory([], { paused })
+  expect(
+    evaluateRunningCluster(viewOf({ down: [2] }), history, { startedBy: 'cluster up' }),
+  ).toMatchObject({ why, remedies: [{ command }] })
+})

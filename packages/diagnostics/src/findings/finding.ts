@@ -114,8 +114,13 @@ export const partitionConditionEvents = (
 export const nodesWithVerb = (ids: readonly NodeId[], singular: string, plural: string): string =>
   `${capitalizeFirst(formatNodeList(ids))} ${ids.length === 1 ? singular : plural}`
 
-export const downNodesText = ({ downNodes }: ClusterState): string | null =>
-  downNodes.length === 0 ? null : `${nodesWithVerb(downNodes, 'is', 'are')} down or unreachable.`
+export function downNodesText(cluster: ClusterState, ids = cluster.downNodes): string | null {
+  const byState = Map.groupBy(ids, id =>
+    cluster.history.paused.includes(id) ? 'paused' : 'down or unreachable',
+  )
+  const texts = [...byState].map(([state, same]) => `${nodesWithVerb(same, 'is', 'are')} ${state}.`)
+  return texts.join(' ') || null
+}
 
 export const underReplicatedText = ({ underReplicated }: ClusterState): string | null =>
   underReplicated.length === 0

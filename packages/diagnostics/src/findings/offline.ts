@@ -14,7 +14,7 @@ import {
   partitionsWithVerb,
 } from '../format.ts'
 import {
-  nodesWithVerb,
+  downNodesText,
   type HealthRule,
   nodeConditionEvents,
   partitionConditionEvents,
@@ -105,7 +105,7 @@ export const offline: HealthRule = (cluster, remedies) => {
     why:
       corruption?.sentence ??
       (awaited.length > 0
-        ? `${nodesWithVerb(awaited, 'is', 'are')} down or unreachable.`
+        ? downNodesText(cluster, awaited)
         : (blocker ??
           (logDirs.length > 0
             ? null
