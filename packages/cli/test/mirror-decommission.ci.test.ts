@@ -6,7 +6,7 @@ import { startMirrors } from '../../kafka-import/src/mirror/target-state.ts'
 
 const { cluster, client } = await sharedCluster(3)
 
-test('a refused decommission suggests no unclean election for an offline mirror', async () => {
+test('a rejected decommission suggests no unclean election for an offline mirror', async () => {
   await cluster.createTopic({ name: 'orders', partitions: 1, replicationFactor: 1 })
   const { topicId } = await client.topic('orders')
   const source = { sourceClusterId: 'old', sourceTopicId: zeroUuid }

@@ -241,12 +241,12 @@ test('a read-only user copies schemas from a secured registry, and a cutover can
   })
   expect(await to.setting('mode', 'orders-value')).toBeNull()
 
-  const refusal = { code: 2, stderr: expect.stringContaining('includes schemas') }
+  const rejection = { code: 2, stderr: expect.stringContaining('includes schemas') }
   await from.register('orders-value', { schema: '"long"' })
-  expect(await mirror('admin', '-t orders --yes', 'promote')).toMatchObject(refusal)
+  expect(await mirror('admin', '-t orders --yes', 'promote')).toMatchObject(rejection)
   expect(await mirror('admin', `${line} --yes`, 'promote')).toMatchObject({ code: 0 })
   expect(await to.versions('orders-value')).toEqual([1, 2])
-  expect(await mirror('admin', '-t orders --yes', 'back')).toMatchObject(refusal)
+  expect(await mirror('admin', '-t orders --yes', 'back')).toMatchObject(rejection)
   expect(await mirror('admin', '-t orders --yes --skip-schemas', 'back')).toMatchObject({ code: 0 })
 })
 

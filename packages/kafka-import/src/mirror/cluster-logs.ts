@@ -12,7 +12,7 @@ import { decodeFetchedRecords } from '@trimaran/client/fetched-records'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { zeroUuid } from '@trimaran/common'
 import { apis, errorCodes, forEachBatch } from '@trimaran/protocol'
-import { Refusal } from './refusal.ts'
+import { Rejection } from './rejection.ts'
 import {
   byPartition,
   checkResponse,
@@ -97,7 +97,7 @@ export class ClusterLogs {
         )
       checkResponse(`The topic "${topic}" on the ${this.side}`, { errorCode })
       if (![topicId, zeroUuid].includes(this.topicIds.get(topic)!))
-        throw new Refusal(`The topic "${topic}" was recreated on the ${this.side}.`)
+        throw new Rejection(`The topic "${topic}" was recreated on the ${this.side}.`)
       return partitions.map(({ partitionIndex: partition, leaderId, leaderEpoch }) => ({
         topic,
         partition,

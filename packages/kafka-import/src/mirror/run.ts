@@ -5,7 +5,7 @@ import { Copier } from './copy/copier.ts'
 import type { StoppedPartition } from './copy/stops.ts'
 import { type MirrorPlan, planMirror, type PlanOptions } from './plan/plan.ts'
 import { prepareTarget } from './plan/prepare.ts'
-import { namesOf } from './refusal.ts'
+import { namesOf } from './rejection.ts'
 import { recordSchemaCopy } from './schemas.ts'
 import { findDeleted, requireConfirmed } from './target-state.ts'
 

@@ -5,7 +5,7 @@
 import { UsageError } from '@trimaran/common/tool'
 import type { MirrorContext } from './context.ts'
 import { withChange, withDetails } from './cutover/details.ts'
-import type { PlanIssue } from './refusal.ts'
+import type { PlanIssue } from './rejection.ts'
 import { alterMirrors, describeMirrors, type Mirror, retryConflicts } from './target-state.ts'
 
 export interface SchemaCheck {

@@ -4,7 +4,7 @@ import { ClientError, type ClusterClient, RetriableError } from '@trimaran/clien
 import { needsConfirmation, type TopicMirror } from '@trimaran/metadata'
 import { errorCodes, privateApis } from '@trimaran/protocol'
 import { ClusterLogs, type TopicIds } from './cluster-logs.ts'
-import { listNames, namesOf, refuseIfAny } from './refusal.ts'
+import { listNames, namesOf, rejectIfAny } from './rejection.ts'
 import { checkResponse, listTopics, requestMirrorEnds } from './requests.ts'
 
 /** A topic on the target, and its mirror state. Without one, its revision is 0. */
@@ -62,7 +62,7 @@ export function findUnconfirmed(mirrors: readonly Pick<Mirror, 'name' | 'state'>
 }
 
 /** Until every state is confirmed, it is unknown which cluster the applications use. */
-export const requireConfirmed = (all: readonly Mirror[]): void => refuseIfAny(findUnconfirmed(all))
+export const requireConfirmed = (all: readonly Mirror[]): void => rejectIfAny(findUnconfirmed(all))
 
 /**
  * Atomically stores each topic's `state` and `details`, if its `revision` is still current, and

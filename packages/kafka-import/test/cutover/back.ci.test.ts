@@ -89,7 +89,7 @@ test.for([
     },
   ],
 ])(
-  'it refuses with "%s" before writing, and leaves the target writable',
+  'it is rejected with "%s" before writing, and leaves the target writable',
   async ([reason, arrange]) => {
     const mirror = await promoted()
     const { source, target, context, options } = mirror

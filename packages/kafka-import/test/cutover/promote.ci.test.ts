@@ -85,7 +85,7 @@ test.for([
       await source.cluster.createTopic({ name })
     },
   ],
-])('it leaves the source alone when it refuses with "%s"', async ([reason, arrange]) => {
+])('it leaves the source alone when it is rejected with "%s"', async ([reason, arrange]) => {
   const mirror = await mirrored()
   await arrange(mirror)
   await expect(promote(mirror.context, mirror.options)).rejects.toThrow(reason)

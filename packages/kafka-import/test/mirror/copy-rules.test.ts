@@ -51,7 +51,7 @@ describe('the batch filter', () => {
     [0, 26],
     [1, 34],
     [1, 200],
-  ])('refuses format %i in a message of %i bytes', (magic, size) => {
+  ])('rejects format %i in a message of %i bytes', (magic, size) => {
     const message = Buffer.alloc(size)
     message.writeInt32BE(size - 12, 8)
     message[16] = magic

@@ -13,7 +13,7 @@ interface Producer {
   readonly transaction: Transaction | undefined
 }
 
-/** Compaction of the target's own records would leave gaps, which `back` refuses. */
+/** Compaction of the target's own records would leave gaps, which `back` rejects. */
 const plainTopics = { source: ['plain', 'compacted', 'trimmed'], target: ['plain', 'trimmed'] }
 
 type Activity = 'write' | 'writeIdempotently' | 'transact' | 'commit' | 'trim'

@@ -109,7 +109,7 @@ export async function writeBeforeMirror(migration: Migration): Promise<void> {
   let hasRecords = false
   for (const topic of topics.filter(each => target.stateOf(each) !== 'mirroring'))
     for (const name of target.partitionsOf(topic)) hasRecords ||= (await target.endOffset(name)) > 0
-  if (!hasRecords) violated('X7', `run refuses: ${exit.message}`)
+  if (!hasRecords) violated('X7', `run is rejected: ${exit.message}`)
   for (const name of topics.flatMap(topic => target.partitionsOf(topic)))
     migration.history(name).checkComplete('target', await target.dump(name), 'target')
 }

@@ -241,7 +241,8 @@ export async function writeDuringBack(migration: Migration): Promise<void> {
   await stray.stop()
   const exit = await startCutover(migration, 'back').exited
   if (exit.kind === 'succeeded') return finish(migration, 'back')
-  if (env.counts['sourceRecords'] === recordsBefore) violated('X7', `back refuses: ${exit.message}`)
+  if (env.counts['sourceRecords'] === recordsBefore)
+    violated('X7', `back is rejected: ${exit.message}`)
   for (const name of migration.partitions)
     migration.history(name).checkComplete('target', await target.dump(name), 'target')
 }

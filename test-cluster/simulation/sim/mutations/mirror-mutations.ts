@@ -11,7 +11,7 @@ const inMirror = (rule: string, ...edits: Edit[]): Mutation => ({
   focus: 'mirror',
 })
 
-/** The promotion's own comparison would refuse before the checkers see a wrong copy. */
+/** The promotion's own comparison would fail before the checkers see a wrong copy. */
 const skipsComparison = promote('await requireSameLogs(', 'void (')
 
 export const mirrorMutations = {

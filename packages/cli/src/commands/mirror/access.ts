@@ -9,7 +9,7 @@ import {
   mapPrincipals,
   parsePrincipalMap,
 } from '@trimaran/kafka-import/mirror/plan/access-script'
-import { listNames } from '@trimaran/kafka-import/mirror/refusal'
+import { listNames } from '@trimaran/kafka-import/mirror/rejection'
 import { type Api, apis, errorCodes } from '@trimaran/protocol'
 import { printJson, printNotice, printWarning, writeStdout } from '@trimaran/terminal/output'
 import { readText } from '@trimaran/terminal/read-text'

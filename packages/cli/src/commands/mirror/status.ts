@@ -1,7 +1,7 @@
 import { printable } from '@trimaran/common/printable'
 import { exitCodes, formatCount, formatNumber } from '@trimaran/common/tool'
 import { formatLag } from '@trimaran/kafka-import/mirror/copy/progress'
-import { listNames } from '@trimaran/kafka-import/mirror/refusal'
+import { listNames } from '@trimaran/kafka-import/mirror/rejection'
 import { mirrorStatus, type TopicStatus } from '@trimaran/kafka-import/mirror/status'
 import { findUnconfirmed } from '@trimaran/kafka-import/mirror/target-state'
 import { printJson, printLine, red, table } from '@trimaran/terminal/output'

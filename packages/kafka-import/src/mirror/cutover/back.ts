@@ -1,7 +1,7 @@
 /** Returns promoted topics to the source, with the records that were written since. */
 import { newProducerId } from '@trimaran/client/producer-id'
 import type { MirrorContext } from '../context.ts'
-import { listNames, namesOf, Refusal } from '../refusal.ts'
+import { listNames, namesOf, Rejection } from '../rejection.ts'
 import { awaitMirrors } from '../target-state.ts'
 import { requireSameEnds } from './comparison.ts'
 import {
@@ -32,7 +32,7 @@ const wayBack: Procedure = {
   checkSelection({ topics }, { breakLock }) {
     const locked = namesOf(topics.filter(each => each.offsetsLock !== undefined))
     if (locked.length === 0 || breakLock) return
-    throw new Refusal(
+    throw new Rejection(
       `Another "trimaran mirror back" has locked the group offsets of ${listNames(locked)}. If it is still running, let it finish.`,
       breakLockAdvice,
     )
@@ -56,7 +56,7 @@ const wayBack: Procedure = {
   },
   async transfer(cutover, { bounds, groups }, options) {
     await requireReplayable(cutover, await findTails(cutover, bounds))
-    // Additional schemas do no harm, so a registry that rejects them still leaves a clean refusal.
+    // Additional schemas do no harm, so the command can still stop cleanly if this fails.
     cutover.progress('Copying schemas')
     await options.schemas?.copy()
     const producer = await newProducerId(cutover.source.client, cutover.topics[0]!.name)

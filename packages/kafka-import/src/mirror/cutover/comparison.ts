@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto'
 import { encodeBatch } from '@trimaran/protocol'
 import type { BoundsByName, ClusterLogs } from '../cluster-logs.ts'
-import { refuseIfAny } from '../refusal.ts'
+import { rejectIfAny } from '../rejection.ts'
 import type { LogBounds } from '../requests.ts'
 import type { Cutover } from './cutover.ts'
 import { agreedConfigs } from './fence.ts'
@@ -61,7 +61,7 @@ export async function requireSameEnds(logs: ClusterLogs, expected: BoundsByName,
     if (end === wanted) return []
     return `The end offset of ${name} on the ${logs.side} is ${end} instead of ${wanted}.`
   })
-  refuseIfAny(reasons, advice)
+  rejectIfAny(reasons, advice)
   return actual
 }
 
@@ -88,5 +88,5 @@ export async function requireSameLogs(cutover: Cutover, drained: BoundsByName): 
     if (different === undefined) return []
     return `${name} differs between the clusters at offset ${different.offset}. Cancel the promotion, delete the topic on the target, and copy it again.`
   })
-  refuseIfAny(reasons)
+  rejectIfAny(reasons)
 }

@@ -10,7 +10,7 @@ import { ClusterLogs } from '../cluster-logs.ts'
 import type { MirrorContext } from '../context.ts'
 import { isSameTopic } from '../plan/decision.ts'
 import { matchesAny, matchesTopic } from '../plan/selection.ts'
-import { namesOf, Refusal, refuseIfAny } from '../refusal.ts'
+import { namesOf, rejectIfAny, Rejection } from '../rejection.ts'
 import type { SchemaAccess } from '../schemas.ts'
 import { alterMirrors, describeMirrors, recoveryAdvice } from '../target-state.ts'
 import { type CutoverTopic, type TopicChange, withChange, withDetails } from './details.ts'
@@ -38,7 +38,7 @@ const nextSteps: Partial<Record<MirrorState, string>> = {
   suspended: 'Run "trimaran mirror recover" with --state promoted, frozen or returned.',
 }
 
-/** Refuses if a pattern matches no topic in one of the states. */
+/** Rejects a pattern that matches no topic in one of the states. */
 export function matchMirrors(
   all: readonly CutoverTopic[],
   states: readonly MirrorState[],
@@ -57,7 +57,7 @@ export function matchMirrors(
   // That one source is fenced or retired says nothing about another.
   if (topics.length === 0 && new Set(selected.map(each => each.sourceClusterId)).size > 1)
     reasons.push('The target has topics from several source clusters. Select them with --topic.')
-  refuseIfAny(reasons)
+  rejectIfAny(reasons)
   return selected
 }
 
@@ -146,12 +146,12 @@ export class Cutover {
   }
 }
 
-export const takenOver = (): Refusal =>
-  new Refusal(
+export const takenOver = (): Rejection =>
+  new Rejection(
     'Another command has taken over these topics. "trimaran mirror status" shows their state.',
   )
 
 export async function requireConsent({ confirm }: CutoverOptions, changes: readonly string[]) {
   if (!(await confirm(changes)))
-    throw new Refusal('The source was not changed. To consent without a prompt, add --yes.')
+    throw new Rejection('The source was not changed. To consent without a prompt, add --yes.')
 }

@@ -10,7 +10,7 @@ import { type ClusterClient, formatKafkaError, RetriableError } from '@trimaran/
 import { errorCodes } from '@trimaran/protocol'
 import type { ClusterLogs } from '../cluster-logs.ts'
 import { configValue, isFenced, readConfigs } from '../plan/mirrored-configs.ts'
-import { namesOf, Refusal, refuseIfAny } from '../refusal.ts'
+import { namesOf, rejectIfAny, Rejection } from '../rejection.ts'
 import { failureMessage } from '../requests.ts'
 import type { Mirror } from '../target-state.ts'
 import type { Cutover } from './cutover.ts'
@@ -41,7 +41,7 @@ export function agreedConfigs(
       const described = await readConfigs(await client.broker(nodeId), topics, keys)
       for (const topic of topics) {
         const entries = described.get(topic)
-        if (!entries) throw new Refusal(`The source user needs DESCRIBE_CONFIGS on "${topic}".`)
+        if (!entries) throw new Rejection(`The source user needs DESCRIBE_CONFIGS on "${topic}".`)
         const configs = Object.fromEntries(
           entries.map(({ name, value, configSource }) => [
             name,
@@ -116,7 +116,7 @@ export async function applyChanges(cutover: Cutover, changes: Changes): Promise<
   await source.partitions()
   await cutover.requireOwnership()
   cutover.hasAlteredConfigs = true
-  refuseIfAny(await requestChanges(source, changes))
+  rejectIfAny(await requestChanges(source, changes))
   await source.client.retry(async () => {
     const [topic] = await findUnapplied(source, changes)
     if (topic === undefined) return

@@ -10,7 +10,7 @@ import { toPartitionName } from '@trimaran/client/partition-name'
 import { sleepFor } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { type BoundsByName, type ClusterLogs, offsetsTopic } from '../cluster-logs.ts'
-import { Refusal } from '../refusal.ts'
+import { Rejection } from '../rejection.ts'
 import {
   byNameVersions,
   checkResponse,
@@ -47,7 +47,7 @@ export interface Snapshot {
 function listAllGroups({ client, side }: ClusterLogs): Promise<ListedGroup[]> {
   return client.retry(async () => {
     if (!(await mayDescribeCluster(client)))
-      throw new Refusal(
+      throw new Rejection(
         `Finding all groups requires the DESCRIBE permission on the ${side} cluster.`,
       )
     if (!hasAllCoordinators(await client.metadata([offsetsTopic])))
@@ -169,7 +169,7 @@ function commitToSource({ client }: ClusterLogs, group: Group): Promise<void> {
   return client.retry(async () => {
     const coordinator = await client.coordinator(group.groupId)
     const statuses = await requestCommit(coordinator, group).catch((error: unknown) => {
-      throw new Refusal(`${subject} got no response: ${failureMessage(error)}`, breakLockAdvice)
+      throw new Rejection(`${subject} got no response: ${failureMessage(error)}`, breakLockAdvice)
     })
     for (const each of statuses) checkResponse(subject, each)
   })

@@ -1,7 +1,7 @@
 /** The outline of a cutover in either direction. `promote` and `back` supply its steps. */
 import type { MirrorState } from '@trimaran/metadata'
 import type { MirrorContext } from '../context.ts'
-import { namesOf, refuseIfBlocked } from '../refusal.ts'
+import { namesOf, rejectIfBlocked } from '../rejection.ts'
 import type { Side } from '../requests.ts'
 import { requireSchemaAccess } from '../schemas.ts'
 import { requireConfirmed } from '../target-state.ts'
@@ -48,9 +48,9 @@ export async function cutOver(context: MirrorContext, options: CutoverOptions, s
   const mayLeave = (topic: string) => options.allowSplitGroups === true || arrived.has(topic)
   const direction = { from: cutover[steps.from], to: cutover[steps.to], mayLeave }
   try {
-    // Most refusals occur in this first pass, while the source is untouched.
+    // Most rejections occur in this first pass, while the source is untouched.
     const first = await requireQuiescence(cutover, direction)
-    refuseIfBlocked((await options.schemas?.check())?.issues ?? [], context)
+    rejectIfBlocked((await options.schemas?.check())?.issues ?? [], context)
     await steps.blockWrites(cutover, first, options)
     const snapshot = await requireQuiescence(cutover, direction)
     await steps.transfer(cutover, snapshot, options)

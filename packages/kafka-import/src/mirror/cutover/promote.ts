@@ -4,7 +4,7 @@ import type { MirrorContext } from '../context.ts'
 import { drain } from '../copy/drain.ts'
 import { syncTopics } from '../plan/prepare.ts'
 import { selectTopics } from '../plan/selection.ts'
-import { namesOf, refuseIfAny } from '../refusal.ts'
+import { namesOf, rejectIfAny } from '../rejection.ts'
 import { listTopics } from '../requests.ts'
 import { awaitMirrors, describeMirrors } from '../target-state.ts'
 import { requireSameLogs } from './comparison.ts'
@@ -33,9 +33,9 @@ import { cutOver, type Procedure } from './procedure.ts'
 
 async function catchUp(cutover: Cutover, bounds: BoundsByName, options: { pads: boolean }) {
   cutover.progress('Copying the remaining records')
-  refuseIfAny(await syncTopics(cutover.context, namesOf(cutover.topics)))
+  rejectIfAny(await syncTopics(cutover.context, namesOf(cutover.topics)))
   const stopped = await drain(cutover.context, endsByTopic(bounds.values()), options)
-  refuseIfAny(stopped.map(each => each.message))
+  rejectIfAny(stopped.map(each => each.message))
 }
 
 async function fenceSource(cutover: Cutover, options: CutoverOptions): Promise<void> {
@@ -55,7 +55,7 @@ async function fenceSource(cutover: Cutover, options: CutoverOptions): Promise<v
   })
   const changes = fencing(options.sourceFenced ? [] : planned)
   problems.push(...(await requestChanges(cutover.source, changes, { validateOnly: true })))
-  refuseIfAny(
+  rejectIfAny(
     problems,
     'Cannot fence the source. If you block its producers yourself, add --source-fenced.',
   )
@@ -85,7 +85,7 @@ const promotion: Procedure = {
   finalState: 'promoted',
   arrivedStates: ['promoted'],
   async checkSelection(selected, { topics = [] }) {
-    refuseIfAny(findUnready(selected))
+    rejectIfAny(findUnready(selected))
     // A topic that was created or returned after the copy began is easy to overlook.
     const available = [...(await listTopics(selected.source.client)).topics.values()]
     const { names } = selectTopics(available, [], { topics, exclude: namesOf(selected.topics) })
@@ -93,7 +93,7 @@ const promotion: Procedure = {
     if (names.length > 0) selected.warn(message)
   },
   async blockWrites(cutover, { bounds, groups }, options) {
-    refuseIfAny(await findStaleOffsets(cutover, groups))
+    rejectIfAny(await findStaleOffsets(cutover, groups))
     await catchUp(cutover, bounds, { pads: false })
     await fenceSource(cutover, options)
   },
@@ -106,7 +106,7 @@ const promotion: Procedure = {
     if (options.sourceFenced) return
     const unfenced = await findUnapplied(cutover.source, fencing(cutover.topics))
     const reasons = unfenced.map(name => `The fence on "${name}" was removed.`)
-    refuseIfAny(reasons, "Pause any tool that manages the source's topic configs.")
+    rejectIfAny(reasons, "Pause any tool that manages the source's topic configs.")
   },
   commit(cutover, { bounds }) {
     cutover.progress('Promoting')

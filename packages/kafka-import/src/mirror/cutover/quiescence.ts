@@ -3,7 +3,7 @@ import { describeGroup } from '@trimaran/admin/groups'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { apis } from '@trimaran/protocol'
 import type { BoundsByName, ClusterLogs } from '../cluster-logs.ts'
-import { refuseIfAny } from '../refusal.ts'
+import { rejectIfAny } from '../rejection.ts'
 import { requireSameEnds } from './comparison.ts'
 import type { Cutover } from './cutover.ts'
 import { findGroups, type Group, type Snapshot } from './group-offsets.ts'
@@ -54,10 +54,10 @@ export async function requireQuiescence(cutover: Cutover, direction: Direction):
   const open = [...bounds].flatMap(([name, { stable, end }]) =>
     stable < end ? `${name} has an open transaction at offset ${stable} on the ${from.side}.` : [],
   )
-  refuseIfAny(open, 'Stop the producers, and wait until their transactions end or time out.')
+  rejectIfAny(open, 'Stop the producers, and wait until their transactions end or time out.')
   const groups = await findGroups(cutover, from)
   const check = (group: Group) => checkGroup(direction, group, bounds)
-  refuseIfAny(await cutover.flatMap('Checking groups', groups, check))
+  rejectIfAny(await cutover.flatMap('Checking groups', groups, check))
   return { bounds, groups }
 }
 
@@ -70,6 +70,6 @@ export async function requireUnchanged(cutover: Cutover, from: ClusterLogs, snap
   const groups = await findGroups(cutover, from, { awaitsFirstCommits: true })
   const active = groups.filter(group => !before.has(stateOf(group))).map(each => each.groupId)
   const reasons = active.map(id => `The group "${id}" is still active on the ${from.side}.`)
-  refuseIfAny(reasons, 'Stop the consumers.')
+  rejectIfAny(reasons, 'Stop the consumers.')
   await requireSameEnds(from, snapshot.bounds, 'Stop the producers.')
 }

@@ -1,12 +1,12 @@
 /**
  * Restores the states of mirrors after `quorum recover`. A cutover without later records leaves no
- * trace in the logs, so the user supplies the state, and this refuses if a cluster contradicts it.
+ * trace in the logs, so the user supplies the state, which is rejected if a cluster contradicts it.
  */
 import type { ClusterClient } from '@trimaran/client'
 import { needsConfirmation } from '@trimaran/metadata'
 import type { MirrorContext } from '../context.ts'
 import { readCheckpoints } from '../copy/checkpoints.ts'
-import { listNames, namesOf, Refusal, refuseIfAny } from '../refusal.ts'
+import { listNames, namesOf, rejectIfAny, Rejection } from '../rejection.ts'
 import { byPartition } from '../requests.ts'
 import { alterMirrors, awaitMirrors, describeMirrors } from '../target-state.ts'
 import { Cutover, type CutoverOptions, matchMirrors, selectMirrors } from './cutover.ts'
@@ -75,10 +75,12 @@ export async function recoverMirrors(context: MirrorContext, options: RecoverOpt
   // A mirror that was never promoted passes the checks for a return, which would end its copy.
   const copies = listNames(namesOf(selected.topics.filter(each => each.state === 'unconfirmed')))
   if (state === 'returned' && copies !== '' && !options.topics?.length)
-    throw new Refusal(`${copies} may never have been promoted. Name returned topics with --topic.`)
+    throw new Rejection(
+      `${copies} may never have been promoted. Name returned topics with --topic.`,
+    )
   const cutover = await withEnds(selected.filter(needsConfirmation))
   if (cutover.topics.length > 0 && !options.sourceFenced && state !== 'frozen')
-    refuseIfAny(
+    rejectIfAny(
       await findContradictions(cutover, state),
       'Select such topics with --topic, and pass another --state. To use them on the target without any uncopied records or group offsets, block their producers on the source, and pass --state promoted --source-fenced.',
     )
@@ -97,7 +99,7 @@ export async function finishMirrors(target: ClusterClient, { topics, confirm }: 
   const loss = `trimaran mirror back will no longer be possible for ${listNames(namesOf(selected))}.`
   const effects = [...describeLifting(selected.map(withDetails)), loss]
   if (!(await confirm(suspended === '' ? effects : [...effects, risk])))
-    throw new Refusal('Nothing was changed. To consent without a prompt, add --yes.')
+    throw new Rejection('Nothing was changed. To consent without a prompt, add --yes.')
   const changes = selected.map(each => ({ ...each, state: 'none' as const, details: '' }))
   return namesOf(await alterMirrors(target, changes))
 }

@@ -2,7 +2,7 @@
 import { describeMemberships } from '@trimaran/admin/group-members'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { type BatchRules, checkBatches, compressions, errorCodes } from '@trimaran/protocol'
-import { Refusal, refuseIfAny } from '../refusal.ts'
+import { rejectIfAny, Rejection } from '../rejection.ts'
 import { isDenied, listTopics } from '../requests.ts'
 import type { Cutover } from './cutover.ts'
 import { fenceConfigs, isFence } from './details.ts'
@@ -57,7 +57,7 @@ export async function readSourceRules({
       )
     return [name, rulesOf(configs, context.clock.wallMs())] as const
   })
-  refuseIfAny(problems)
+  rejectIfAny(problems)
   return new Map(rules)
 }
 
@@ -81,7 +81,7 @@ export async function requireWriteAccess(
       return isAllowed ? [] : [`Copying offsets requires READ on the source group "${groupId}".`]
     }),
   )
-  refuseIfAny([...deniedTopics, ...deniedGroups])
+  rejectIfAny([...deniedTopics, ...deniedGroups])
 }
 
 /** Reads all tails, and validates their batches as the source's leaders will. */
@@ -102,9 +102,9 @@ export async function requireReplayable(cutover: Cutover, tails: readonly Tail[]
         break
       }
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error
+      if (!(error instanceof Rejection)) throw error
       problems.push(...error.reasons)
     }
   }
-  refuseIfAny(problems, mirrorMakerAdvice)
+  rejectIfAny(problems, mirrorMakerAdvice)
 }

@@ -25,7 +25,7 @@ import {
   verifyBatchCrc,
 } from '@trimaran/protocol'
 import type { BoundsByName, ClusterLogs } from '../cluster-logs.ts'
-import { Refusal, refuseIfAny } from '../refusal.ts'
+import { rejectIfAny, Rejection } from '../rejection.ts'
 import { byNameVersions, type LogBounds } from '../requests.ts'
 import { concurrentPartitionsMax, type Cutover } from './cutover.ts'
 import type { CutoverTopic } from './details.ts'
@@ -50,7 +50,7 @@ const headerPositions = { producerId: 43, producerEpoch: 51, baseSequence: 53 }
 /** Far below Kafka's default `socket.request.max.bytes` of 100 MiB. */
 const requestBytesMax = 8 * 1024 * 1024
 
-/** Refuses if the source has moved, or if the target has deleted records that the source lacks. */
+/** Throws if the source has moved, or if the target has deleted records that the source lacks. */
 export async function findTails(cutover: Cutover, bounds: BoundsByName): Promise<Tail[]> {
   const topics = new Map(cutover.topics.map(each => [each.name, each]))
   const sourceBounds = await cutover.source.bounds()
@@ -74,10 +74,10 @@ export async function findTails(cutover: Cutover, bounds: BoundsByName): Promise
       problems.push(`${name} has a gap: the target has deleted offsets ${from} to ${start - 1}.`)
     return { topic, partition, from, to: end }
   })
-  refuseIfAny(problems, mirrorMakerAdvice)
+  rejectIfAny(problems, mirrorMakerAdvice)
   const absent = [...bounds.keys()].filter(name => !sourceBounds.has(name))
   const reasons = absent.map(name => `The partition ${name} does not exist on the source.`)
-  refuseIfAny(reasons, 'Add the partitions there with "trimaran topics alter TOPIC --partitions".')
+  rejectIfAny(reasons, 'Add the partitions there with "trimaran topics alter TOPIC --partitions".')
   return tails.filter(({ from, to }) => from < to)
 }
 
@@ -92,11 +92,11 @@ function toProduced(batch: Uint8Array): Uint8Array {
   return copy
 }
 
-/** Refuses at the first offset that does not hold an ordinary record. */
+/** Throws at the first offset that does not hold an ordinary record. */
 export async function* readTail(target: ClusterLogs, tail: Tail): AsyncGenerator<TailBatch, void> {
   const { topic, partition } = tail
   const name = toPartitionName(tail)
-  const gap = (text: string) => new Refusal(`${name} has a gap: ${text}.`, mirrorMakerAdvice)
+  const gap = (text: string) => new Rejection(`${name} has a gap: ${text}.`, mirrorMakerAdvice)
   let offset = tail.from
   for await (const batch of target.batches(tail, tail.from, tail.to)) {
     if (!verifyBatchCrc(batch, 0, batch.length))
@@ -160,7 +160,7 @@ async function produce(source: ClusterLogs, batches: readonly TailBatch[]): Prom
     if (!result.isInSequence || result.baseOffset === offset) return []
     return `The source has moved during the replay: it stored offset ${offset} of ${toPartitionName(result)} at ${result.baseOffset}.`
   })
-  refuseIfAny(displaced, mirrorMakerAdvice)
+  rejectIfAny(displaced, mirrorMakerAdvice)
   return results.every(each => each.isInSequence)
 }
 
@@ -198,7 +198,10 @@ export async function replay(cutover: Cutover, bounds: BoundsByName): Promise<vo
     const tails = await findTails(cutover, bounds)
     if (tails.length === 0) return
     if (recordCountOf(tails) >= remaining)
-      throw new Refusal('The source rejects the sequence numbers of the replay.', mirrorMakerAdvice)
+      throw new Rejection(
+        'The source rejects the sequence numbers of the replay.',
+        mirrorMakerAdvice,
+      )
     remaining = recordCountOf(tails)
     await cutover.requireOwnership()
     await replayTails(cutover, tails)

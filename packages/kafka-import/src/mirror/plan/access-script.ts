@@ -103,9 +103,9 @@ export function formatAccessScript(access: Access): { script: string; unsupporte
   for (const isAllow of [false, true])
     for (const acl of access.acls)
       if ((aclJson(acl).permission === 'allow') === isAllow) add(aclJson(acl), aclCommand(acl))
-  const refusals = unsupported.map(entry => {
+  const rejections = unsupported.map(entry => {
     const advice = `Apply or replace this entry manually, then delete its line: ${entry}`
     return `printf '%s\\n' ${printableShellQuote(advice)} >&2; exit 1`
   })
-  return { script: ['#!/bin/sh', 'set -e', ...refusals, ...commands, ''].join('\n'), unsupported }
+  return { script: ['#!/bin/sh', 'set -e', ...rejections, ...commands, ''].join('\n'), unsupported }
 }

@@ -8,7 +8,7 @@ import {
   planNote,
   planWarning,
   promotionError,
-} from '../refusal.ts'
+} from '../rejection.ts'
 import { isDenied } from '../requests.ts'
 import type { SchemaAccess } from '../schemas.ts'
 import type { Mirror } from '../target-state.ts'

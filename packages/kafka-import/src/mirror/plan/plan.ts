@@ -1,5 +1,5 @@
 import type { MirrorContext } from '../context.ts'
-import { listNames, namesOf, type PlanIssue, promotionError, Refusal } from '../refusal.ts'
+import { listNames, namesOf, type PlanIssue, promotionError, Rejection } from '../rejection.ts'
 import { listTopics } from '../requests.ts'
 import { requireSchemaAccess } from '../schemas.ts'
 import { alterMirrors, describeMirrors, requireConfirmed } from '../target-state.ts'
@@ -28,7 +28,7 @@ export async function planMirror(
   })
   const targetClusterId = (await target.metadata([])).clusterId ?? ''
   if (sourceClusterId === targetClusterId)
-    throw new Refusal(
+    throw new Rejection(
       `The source and the target have the same cluster ID, ${sourceClusterId}. Check --source and --bootstrap-server, or give a new target another ID.`,
     )
   // The controller rejects any mirror while the target has mixed versions or is being restored.
@@ -36,7 +36,7 @@ export async function planMirror(
   const all = await describeMirrors(target)
   const others = all.filter(each => isCopying(each) && each.sourceClusterId !== sourceClusterId)
   if (others[0] !== undefined)
-    throw new Refusal(
+    throw new Rejection(
       `The target is mirroring cluster ${others[0].sourceClusterId}, but --source is cluster ${sourceClusterId}, and their groups and schema IDs could collide. Correct --source, or first promote or delete ${listNames(namesOf(others))}.`,
     )
   const mirrors = all.filter(each => each.sourceClusterId === sourceClusterId)

@@ -9,17 +9,17 @@ import { createPartitions, createTopics } from '@trimaran/admin/topics'
 import { type ClusterClient, RetriableError } from '@trimaran/client'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
-import { namesOf, Refusal, refuseIfBlocked } from '../refusal.ts'
+import { namesOf, rejectIfBlocked, Rejection } from '../rejection.ts'
 import { listTopics } from '../requests.ts'
 import { describeMirrors, startMirrors } from '../target-state.ts'
 import { isSameTopic, type PlannedTopic } from './decision.ts'
 import { diffConfigs, readConfigs, topicsPerRequest } from './mirrored-configs.ts'
 import type { MirrorPlan } from './plan.ts'
 
-/** @throws Refusal */
+/** @throws Rejection */
 export async function prepareTarget(context: MirrorContext, plan: MirrorPlan): Promise<void> {
   const { target, signal, onEvent } = context
-  refuseIfBlocked(plan.issues, context)
+  rejectIfBlocked(plan.issues, context)
   const missing = plan.topics.filter(({ action }) => action === 'create')
   let createdCount = 0
   for (const chunk of splitIntoChunks(missing, topicsPerRequest)) {
@@ -65,7 +65,7 @@ async function start(
   )
   if (other === undefined) return
   const message = `Another command has made ${other.name} a mirror of cluster ${other.sourceClusterId}. Mirror one source at a time.`
-  throw new Refusal(message)
+  throw new Rejection(message)
 }
 
 /**

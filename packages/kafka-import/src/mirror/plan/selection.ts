@@ -1,5 +1,12 @@
 /** Decides which of the source's topics are mirrored. */
-import { listNames, namesOf, planError, type PlanIssue, planNote, planWarning } from '../refusal.ts'
+import {
+  listNames,
+  namesOf,
+  planError,
+  type PlanIssue,
+  planNote,
+  planWarning,
+} from '../rejection.ts'
 import type { Mirror } from '../target-state.ts'
 
 export interface TopicPatterns {

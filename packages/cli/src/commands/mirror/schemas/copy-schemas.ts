@@ -3,7 +3,7 @@
  * registry. The mode itself then marks unfinished work, so any later pass can restore it. On
  * the way back, the source's owner may have set the mode, so a pass ends only what it began.
  */
-import { refuseIfBlocked } from '@trimaran/kafka-import/mirror/refusal'
+import { rejectIfBlocked } from '@trimaran/kafka-import/mirror/rejection'
 import { nullIfDeleted, registryErrorCode } from './inventory.ts'
 import { inImportMode, planSchemas, type SchemaCopy, type SchemaPlan } from './schema-plan.ts'
 
@@ -13,12 +13,12 @@ const attemptsMax = 3
 
 /**
  * Runs one pass, and returns the plan that it applied.
- * @throws Refusal before any change, if the registries conflict
+ * @throws Rejection before any change, if the registries conflict
  */
 export async function copySchemas(copy: SchemaCopy): Promise<SchemaPlan> {
   for (let attempt = 1; ; attempt++) {
     const plan = await planSchemas(copy)
-    refuseIfBlocked(plan.issues)
+    rejectIfBlocked(plan.issues)
     try {
       await applyPlan(copy, plan)
       return plan

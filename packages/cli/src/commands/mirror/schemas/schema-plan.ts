@@ -7,8 +7,8 @@ import {
   type PlanIssue,
   planNote,
   planWarning,
-  Refusal,
-} from '@trimaran/kafka-import/mirror/refusal'
+  Rejection,
+} from '@trimaran/kafka-import/mirror/rejection'
 import type { SchemaCheck } from '@trimaran/kafka-import/mirror/schemas'
 import type { ExportedVersion, RegistryClient } from '@trimaran/registry/rest-client'
 import {
@@ -53,7 +53,7 @@ export async function planSchemas(copy: SchemaCopy): Promise<SchemaPlan> {
     each => each !== '.',
   )
   if (contexts.length > 0)
-    throw new Refusal(
+    throw new Rejection(
       `The registry has the contexts ${listNames(contexts)}, whose schema IDs overlap. Trimaran has no contexts, so keep using that registry, and pass --skip-schemas.`,
     )
   const modes = new Map<string | null, string | null>()

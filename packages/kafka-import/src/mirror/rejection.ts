@@ -7,7 +7,7 @@ import type { MirrorContext } from './context.ts'
 const printedReasonsMax = 20
 const listedNamesMax = 10
 
-export class Refusal extends CliError {
+export class Rejection extends CliError {
   readonly reasons: readonly string[]
 
   constructor(reason: string | readonly string[], advice?: string) {
@@ -19,9 +19,9 @@ export class Refusal extends CliError {
   }
 }
 
-export function refuseIfAny(reasons: Iterable<string>, advice?: string): void {
+export function rejectIfAny(reasons: Iterable<string>, advice?: string): void {
   const all = [...reasons]
-  if (all.length > 0) throw new Refusal(all, advice)
+  if (all.length > 0) throw new Rejection(all, advice)
 }
 
 export interface PlanIssue {
@@ -44,10 +44,10 @@ export const planWarning = issueOf('warning', false)
 export const planNote = issueOf('info', false)
 
 /** Reports the other issues, if there is a context. */
-export function refuseIfBlocked(issues: readonly PlanIssue[], context?: MirrorContext): void {
+export function rejectIfBlocked(issues: readonly PlanIssue[], context?: MirrorContext): void {
   for (const { level, blocksCopy, message } of issues)
     if (!blocksCopy) context?.onEvent({ kind: level === 'info' ? level : 'warning', message })
-  refuseIfAny(issues.filter(each => each.blocksCopy).map(each => each.message))
+  rejectIfAny(issues.filter(each => each.blocksCopy).map(each => each.message))
 }
 
 export function listNames(names: readonly string[]): string {
