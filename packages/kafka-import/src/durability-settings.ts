@@ -15,7 +15,7 @@ import {
   topicConfigs,
   topicDefaultText,
 } from '@trimaran/metadata'
-import { type ImportIssue, importWarning } from './issues.ts'
+import { type PlanIssue, planWarning } from '@trimaran/metadata/migration/plan-issues'
 
 type Properties = ReadonlyMap<string, string>
 type NodeSettings = Pick<ServerConfig, 'nodeId' | 'roles' | 'properties'>
@@ -124,16 +124,11 @@ function effectiveValue(
   return typeof value === 'number' && !Number.isSafeInteger(value) ? text.trim() : String(value)
 }
 
-export function describeSettingChange({
-  key,
-  kafka,
-  trimaran,
-  topics,
-}: SettingChange): ImportIssue {
+export function describeSettingChange({ key, kafka, trimaran, topics }: SettingChange): PlanIssue {
   const scope = topics === null ? '' : ` for ${formatCount(topics.length, 'topic')} and new topics`
   const brokerKey = topicConfigs.get(key)?.brokerSynonyms[0] ?? key
   const remedy = kafka === null ? `remove ${brokerKey}` : `set ${brokerKey}=${kafka}`
-  return importWarning(
+  return planWarning(
     `${key} changes from ${kafka ?? 'unset'} to ${trimaran ?? 'unset'}${scope}. To keep Kafka's value, ${remedy}.`,
   )
 }
@@ -142,14 +137,14 @@ export function describeSettingChange({
  * Unless Kafka has stored a cluster-wide minimum ISR, each broker applies its own. The controller
  * does not know those values, so it cannot track eligible leader replicas.
  */
-export function checkMinIsr(image: Image, node: NodeSettings): ImportIssue[] {
+export function checkMinIsr(image: Image, node: NodeSettings): PlanIssue[] {
   const { nodeId, roles } = node
   const value = effectiveValue(image, node, minIsrKey)
   const isStored = image.configs.get(configKey('broker', ''))?.has(minIsrKey) === true
   const isOnlyBroker = roles.controller && [...image.brokers.keys()].every(id => id === nodeId)
   if (isStored || isOnlyBroker || value === '1') return []
   return [
-    importWarning(
+    planWarning(
       `Kafka has no cluster-wide ${minIsrKey}, and this node has ${value}. Each broker keeps its own value. To enable eligible leader replicas after the import, run: trimaran configs alter broker default --set ${minIsrKey}=${value}`,
     ),
   ]

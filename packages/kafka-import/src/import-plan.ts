@@ -5,6 +5,7 @@ import type { ServerConfig } from '@trimaran/config/server-config'
 import { parseCleanShutdown } from '@trimaran/log/directory/checkpoints'
 import { cleanShutdownFileName } from '@trimaran/log/directory/file-names'
 import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
+import { planError, type PlanIssue, planWarning } from '@trimaran/metadata/migration/plan-issues'
 import type { QuorumCheckpoint, QuorumWrite } from '@trimaran/raft'
 import {
   checkMinIsr,
@@ -12,7 +13,6 @@ import {
   findSettingChanges,
   type SettingChange,
 } from './durability-settings.ts'
-import { type ImportIssue, importError, importWarning } from './issues.ts'
 import { type KafkaLog, latestVoters, readKafkaLog } from './kafka-log.ts'
 import {
   findPartitionDirectories,
@@ -97,11 +97,11 @@ export async function planImport(
     ...checkVoters(log, config),
   ]
   if (isRunning)
-    issues.unshift(importError(`Kafka is running on ${log.directory}. Stop all its nodes first.`))
+    issues.unshift(planError(`Kafka is running on ${log.directory}. Stop all its nodes first.`))
   const partitionDirectories = findPartitionDirectories(source, issues)
   const used = [...partitionDirectories.values()].filter(({ isUnused }) => !isUnused)
   if (!config.roles.broker && used[0] !== undefined)
-    issues.push(importError(`${used[0].path} has records. Add broker to process.roles.`))
+    issues.push(planError(`${used[0].path} has records. Add broker to process.roles.`))
   const volumes = await measureVolumes(targets.logDirs, leftovers)
   const placements = assignPartitionsToLogDirs(used, volumes, issues)
   const unlisted = checkDirectories(source, translator)
@@ -140,11 +140,11 @@ export async function planImport(
   }
 }
 
-const messagesOf = (issues: readonly ImportIssue[], level: ImportIssue['level']): string[] => [
+const messagesOf = (issues: readonly PlanIssue[], level: PlanIssue['level']): string[] => [
   ...new Set(issues.filter(each => each.level === level).map(({ message }) => message)),
 ]
 
-const uncleanShutdown = importWarning(
+const uncleanShutdown = planWarning(
   'Kafka did not shut down cleanly on this node. The partitions that it led stay offline until all their in-sync replicas have started.',
 )
 
@@ -168,7 +168,7 @@ function requireSameNode(
  * A broker in ZooKeeper mode has a metadata log once the migration is enabled. If that log includes
  * the broker's registration, it also has the migration state, which the translator checks.
  */
-function checkMigration({ nodeId, directories }: KafkaNodeFiles, image: Image): ImportIssue[] {
+function checkMigration({ nodeId, directories }: KafkaNodeFiles, image: Image): PlanIssue[] {
   const usedZookeeper = directories.some(each => each.wasFormattedForZookeeper)
   return usedZookeeper && !image.brokers.has(nodeId) ? [unfinishedMigration] : []
 }
@@ -177,27 +177,27 @@ function checkMigration({ nodeId, directories }: KafkaNodeFiles, image: Image): 
  * Checks that the configured voters are Kafka's. Only a majority of Kafka's own voters is sure to
  * have all committed metadata.
  */
-function checkVoters(log: KafkaLog, { nodeId, roles, voters }: ImportConfig): ImportIssue[] {
+function checkVoters(log: KafkaLog, { nodeId, roles, voters }: ImportConfig): PlanIssue[] {
   const stored = latestVoters(log)
   const voterIds = stored?.map(({ voterId }) => voterId) ?? log.staticVoterIds
   if (!roles.controller) {
     const message = `Node ${nodeId} is a voter in Kafka. Add controller to process.roles.`
-    return voterIds.includes(nodeId) ? [importError(message)] : []
+    return voterIds.includes(nodeId) ? [planError(message)] : []
   }
   const listOf = (ids: readonly number[]): string => ids.toSorted((a, b) => a - b).join(', ')
   if (stored !== null || listOf(voterIds) === listOf(voters.map(voter => voter.nodeId))) return []
   const message = `Kafka's quorum has the voters [${listOf(voterIds)}]. List exactly these in controller.quorum.voters; you can change them after the import.`
-  return [importError(message)]
+  return [planError(message)]
 }
 
 function checkDirectories(
   { nodeId, directories }: KafkaNodeFiles,
   translator: Translator,
-): ImportIssue[] {
+): PlanIssue[] {
   return (translator.kafkaDirectoryIds.get(nodeId) ?? [])
     .filter(id => !directories.some(({ directoryId }) => directoryId === id))
     .map(id =>
-      importError(
+      planError(
         `Broker ${nodeId} has another log directory, with directory.id=${id} in its meta.properties. List all of Kafka's log.dirs.`,
       ),
     )
@@ -211,7 +211,7 @@ function checkReplicas(
   { nodeId }: KafkaNodeFiles,
   translator: Translator,
   partitionDirectories: ReadonlyMap<string, PartitionDirectory>,
-): ImportIssue[] {
+): PlanIssue[] {
   return [...translator.kafkaPartitions()].flatMap(([name, state]) => {
     if (!state.replicas.includes(nodeId)) return []
     const partitionDirectory = partitionDirectories.get(name)
@@ -222,18 +222,18 @@ function checkReplicas(
       const isEmpty =
         partitionDirectory.isUnused && segmentPaths(partitionDirectory.path).length === 0
       return isEmpty
-        ? [importWarning(`${partitionDirectory.path} has no segments. The replica starts empty.`)]
+        ? [planWarning(`${partitionDirectory.path} has no segments. The replica starts empty.`)]
         : []
     }
     const problem = `Partition ${name} has no directory on this node`
     if (completeReplicas(state).some(id => id !== nodeId))
-      return [importWarning(`${problem}. It is replicated from other nodes.`)]
+      return [planWarning(`${problem}. It is replicated from other nodes.`)]
     const override =
       partitionDirectory === undefined
         ? `create the empty directory ${name} in one of Kafka's log directories`
         : `replace ${partitionDirectory.path}, which has another topic ID, with an empty directory`
     const message = `${problem}, and no other replica is in the ISR or ELR. Check that all of Kafka's log.dirs are listed and mounted, or restore the partition's directory. To accept the loss of its records, ${override}.`
-    return [importError(message)]
+    return [planError(message)]
   })
 }
 
@@ -241,7 +241,7 @@ function checkMissingSegments(
   image: Image,
   { properties }: ImportConfig,
   partitionDirectories: readonly PartitionDirectory[],
-): ImportIssue[] {
+): PlanIssue[] {
   return partitionDirectories.flatMap(partitionDirectory => {
     if (image.topicsByName.get(partitionDirectory.topicName)?.id !== partitionDirectory.topicId)
       return []
@@ -250,31 +250,31 @@ function checkMissingSegments(
   })
 }
 
-function checkLeaderCandidates(translator: Translator): ImportIssue[] {
+function checkLeaderCandidates(translator: Translator): PlanIssue[] {
   return [...translator.kafkaPartitions()]
     .filter(([, state]) => completeReplicas(state).length === 0)
     .map(([name]) =>
-      importWarning(
+      planWarning(
         `Partition ${name} has an empty ISR and ELR, so its next leader may lack committed records.`,
       ),
     )
 }
 
-function checkAuthorizer({ acls }: Image, { roles, links }: ImportConfig): ImportIssue[] {
+function checkAuthorizer({ acls }: Image, { roles, links }: ImportConfig): PlanIssue[] {
   if (acls.size === 0 || !roles.broker || links.authorizer !== null) return []
   return [
-    importWarning(
+    planWarning(
       'The imported ACLs will not be enforced. Set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer.',
     ),
   ]
 }
 
-function checkElections(image: Image, { properties }: ImportConfig): ImportIssue[] {
+function checkElections(image: Image, { properties }: ImportConfig): PlanIssue[] {
   return [...image.topicsById.values()]
     .filter(({ partitions }) => partitions.some(({ replicas }) => replicas.length > 1))
     .filter(({ name }) => effectiveTopicConfig(image, properties, name).uncleanLeaderElectionEnable)
     .map(({ name }) =>
-      importWarning(
+      planWarning(
         `Topic ${name} allows unclean leader elections, so it loses records if a lagging replica starts first. To prevent that, disable them in Kafka first.`,
       ),
     )
@@ -283,13 +283,13 @@ function checkElections(image: Image, { properties }: ImportConfig): ImportIssue
 function checkGroups(
   { featureLevels }: Translator,
   partitionDirectories: readonly PartitionDirectory[],
-): ImportIssue[] {
+): PlanIssue[] {
   if ((featureLevels.get('streams.version') ?? 0) === 0) return []
   return partitionDirectories
     .filter(({ topicName }) => topicName === '__consumer_offsets')
     .flatMap(({ path }) => findStreamsGroups(path))
     .map(id =>
-      importWarning(
+      planWarning(
         `Streams group ${id} is not supported, so only its committed offsets are imported. Run its application with group.protocol=classic.`,
       ),
     )

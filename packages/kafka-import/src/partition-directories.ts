@@ -5,8 +5,8 @@ import type { Offset, TopicId } from '@trimaran/common'
 import { withReadErrors } from '@trimaran/dump/read-only-file'
 import * as names from '@trimaran/log/directory/file-names'
 import { parseOffsets } from '@trimaran/log/formats'
+import { planError, type PlanIssue, planWarning } from '@trimaran/metadata/migration/plan-issues'
 import { batchSizeBytes, MAGIC, MAGIC_OFFSET } from '@trimaran/protocol'
-import { type ImportIssue, importError, importWarning } from './issues.ts'
 import {
   listNames,
   metadataLogDirectoryName,
@@ -63,7 +63,7 @@ export const segmentPaths = (partitionPath: string): string[] =>
 /** Returns the directories by name, and adds any problems to `issues`. */
 export function findPartitionDirectories(
   { directories }: KafkaNodeFiles,
-  issues: ImportIssue[],
+  issues: PlanIssue[],
 ): Map<string, PartitionDirectory> {
   const partitions = new Map<string, PartitionDirectory>()
   const others: { path: string; name: string }[] = []
@@ -86,7 +86,7 @@ export function findPartitionDirectories(
         })
       } else {
         const message = `Partition ${name} is in both ${duplicate.path} and ${path}. Move the outdated copy out of Kafka's directories.`
-        issues.push(importError(message))
+        issues.push(planError(message))
       }
     }
   }
@@ -101,21 +101,18 @@ function skippedDirectoryIssue(
   path: string,
   name: string,
   partitions: ReadonlyMap<string, PartitionDirectory>,
-): ImportIssue {
+): PlanIssue {
   const moved = /^(.+-\d+)\.[^.]+-future$/.exec(name)?.[1]
   if (moved === undefined)
-    return importWarning(`${path} is not an active partition and is not imported.`)
+    return planWarning(`${path} is not an active partition and is not imported.`)
   const subject = `${path} belongs to an unfinished move between log directories`
   return partitions.has(moved)
-    ? importWarning(`${subject}. The current replica is imported instead.`)
-    : importError(`${subject}, and ${moved} is missing. Start Kafka to finish the move.`)
+    ? planWarning(`${subject}. The current replica is imported instead.`)
+    : planError(`${subject}, and ${moved} is missing. Start Kafka to finish the move.`)
 }
 
 /** Returns the offsets by directory name and then by checkpoint file. */
-function readCheckpoints(
-  directory: string,
-  issues: ImportIssue[],
-): Map<string, Map<string, Offset>> {
+function readCheckpoints(directory: string, issues: PlanIssue[]): Map<string, Map<string, Offset>> {
   const byPartition = new Map<string, Map<string, Offset>>()
   for (const file of checkpointFileNames) {
     const path = join(directory, file)
@@ -123,7 +120,7 @@ function readCheckpoints(
     // Kafka creates the files empty.
     const entries = content === null || content.length === 0 ? [] : parseOffsets(content)
     if (entries === null)
-      issues.push(importError(`${path} is corrupt. Remove it, and let Kafka write it again.`))
+      issues.push(planError(`${path} is corrupt. Remove it, and let Kafka write it again.`))
     for (const { topicName, partition, offset } of entries ?? []) {
       const name = names.partitionDirectoryName(topicName, partition)
       byPartition.set(name, (byPartition.get(name) ?? new Map()).set(file, offset))
@@ -134,7 +131,7 @@ function readCheckpoints(
 
 function inspectPartitionDirectory(
   partitionPath: string,
-  issues: ImportIssue[],
+  issues: PlanIssue[],
 ): Pick<PartitionDirectory, 'topicId' | 'isUnused' | 'sizeBytes'> {
   let sizeBytes = 0
   let isUnused = true
@@ -147,13 +144,13 @@ function inspectPartitionDirectory(
   const legacy = segmentPaths(partitionPath).find(hasLegacyFormat)
   if (legacy !== undefined) {
     const message = `${legacy} has message format v0 or v1, from before Kafka 0.11. Delete those records, or copy the topic with MirrorMaker 2.`
-    issues.push(importError(message))
+    issues.push(planError(message))
   }
   const metadataFile = join(partitionPath, names.metadataFileName)
   const topicId = names.parsePartitionMetadata(readIfPresent(metadataFile)?.toString() ?? '')
   if (topicId === null && !isUnused) {
     const message = `${metadataFile} is missing or corrupt. Copy it from another replica of the topic.`
-    issues.push(importError(message))
+    issues.push(planError(message))
   }
   return { topicId, isUnused, sizeBytes }
 }

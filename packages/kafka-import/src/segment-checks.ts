@@ -3,7 +3,7 @@ import { formatBytes } from '@trimaran/common/format'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { highWatermarksFileName, recoveryPointsFileName } from '@trimaran/log/directory/file-names'
 import { effectiveTopicConfig, type TopicConfig } from '@trimaran/metadata'
-import { type ImportIssue, importError, importWarning } from './issues.ts'
+import { planError, type PlanIssue, planWarning } from '@trimaran/metadata/migration/plan-issues'
 import type { PartitionDirectory } from './partition-directories.ts'
 import { completeReplicas } from './partition-state.ts'
 import { type ScannedSegment, scanSegments } from './segment-scan.ts'
@@ -17,13 +17,13 @@ export function verifySegments(
   translator: Translator,
   { nodeId, properties }: Pick<ServerConfig, 'nodeId' | 'properties'>,
   onProgress: (verifiedBytes: number, totalBytes: number) => void,
-): ImportIssue[] {
+): PlanIssue[] {
   const states = new Map(translator.kafkaPartitions())
   const configOf = (topic: string): TopicConfig =>
     effectiveTopicConfig(translator.image, properties, topic, nodeId)
   const totalBytes = partitionDirectories.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
   const expiredBytesByTopic = new Map<string, number>()
-  const issues: ImportIssue[] = []
+  const issues: PlanIssue[] = []
   let doneBytes = 0
   for (const directory of partitionDirectories) {
     const { name, topicName, topicId } = directory
@@ -40,7 +40,7 @@ export function verifySegments(
   }
   for (const [topic, bytes] of expiredBytesByTopic) {
     const message = `Topic ${topic} has ${formatBytes(bytes, 'prose')} of records that Kafka has kept, but that retention.ms=${configOf(topic).retentionMs} will delete. If that is not intended, copy Kafka's log.retention.* and log.cleanup.policy settings.`
-    issues.push(importWarning(message))
+    issues.push(planWarning(message))
   }
   return issues
 }
@@ -64,7 +64,7 @@ function checkCorruption(
   { name, checkpoints }: PartitionDirectory,
   segments: readonly ScannedSegment[],
   { isOnlyCopy, config }: { readonly isOnlyCopy: boolean; readonly config: TopicConfig },
-): ImportIssue[] {
+): PlanIssue[] {
   const corrupt = segments.flatMap(each => (each.corruption ? { ...each, ...each.corruption } : []))
   const [first, last] = [corrupt[0], corrupt.at(-1)]
   if (first === undefined || last === undefined) return []
@@ -80,16 +80,16 @@ function checkCorruption(
   const subject = `Partition ${name} has ${count}: ${problem} in ${path} at byte ${position} (offset ${offset}).`
   if (!wasFlushed && offset >= (checkpoints.get(highWatermarksFileName) ?? 0)) {
     const message = `${subject} Kafka had not flushed that offset, so the log will be truncated there, as Kafka would.`
-    return [importWarning(message)]
+    return [planWarning(message)]
   }
   if (!isOnlyCopy) {
     const message = `${subject} This replica cannot be used until it is rebuilt. Check that another in-sync replica is imported without this warning.`
-    return [importWarning(message)]
+    return [planWarning(message)]
   }
   const deletion =
     last.endOffset < Infinity && config.cleanupPolicy.includes('delete')
       ? `, or delete the records before offset ${last.endOffset} with kafka-delete-records`
       : ''
   const message = `${subject} No other replica is in the ISR or ELR, so the partition would be offline. Restore the file from a backup${deletion}. To lose only the corrupt batches, import with --skip-verification, and run trimaran elect --type unclean for the partition after startup.`
-  return [importError(message)]
+  return [planError(message)]
 }

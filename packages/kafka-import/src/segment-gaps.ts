@@ -4,13 +4,13 @@ import type { Offset } from '@trimaran/common'
 import { ReadOnlyFile } from '@trimaran/dump/read-only-file'
 import * as names from '@trimaran/log/directory/file-names'
 import { readPlausibleHeader } from '@trimaran/log/formats'
+import { type PlanIssue, planWarning } from '@trimaran/metadata/migration/plan-issues'
 import { BATCH_OVERHEAD } from '@trimaran/protocol'
-import { type ImportIssue, importWarning } from './issues.ts'
 import { filesToCopy, type PartitionDirectory } from './partition-directories.ts'
 import { readIfPresent } from './source.ts'
 
 /** Reports the first gap. It is only a warning, because the topic may once have been compacted. */
-export function checkSegmentGaps({ path, checkpoints }: PartitionDirectory): ImportIssue[] {
+export function checkSegmentGaps({ path, checkpoints }: PartitionDirectory): PlanIssue[] {
   const logStartOffset = checkpoints.get(names.logStartOffsetsFileName) ?? 0
   const baseOffsets = filesToCopy(path).flatMap(name => {
     const parsed = names.parseSegmentFileName(name)
@@ -22,7 +22,7 @@ export function checkSegmentGaps({ path, checkpoints }: PartitionDirectory): Imp
     const endOffset = readEndOffset(path, baseOffset)
     if (endOffset === null || endOffset >= next) continue
     const message = `${path} has no segment for offsets ${endOffset} to ${next - 1}. Unless the topic was compacted earlier, records are missing: restore the directory from another replica, and import again.`
-    return [importWarning(message)]
+    return [planWarning(message)]
   }
   return []
 }

@@ -8,11 +8,11 @@ import { identityFile } from '@trimaran/config/data-directory'
 import { canonicalPath } from '@trimaran/config/log-dirs'
 import { withReadErrors } from '@trimaran/dump/read-only-file'
 import * as names from '@trimaran/log/directory/file-names'
+import { planError, type PlanIssue, planWarning } from '@trimaran/metadata/migration/plan-issues'
 import { identifyVolume } from '@trimaran/storage/mounts'
 import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-name'
 import { quorumStoreFileNames } from '@trimaran/storage/quorum-store/recovery-files'
 import { measureVolume } from '@trimaran/storage/volume-size'
-import { type ImportIssue, importError, importWarning } from './issues.ts'
 import { checkpointFileNames, type PartitionDirectory } from './partition-directories.ts'
 import { listNames, type KafkaNodeFiles, statOf } from './source.ts'
 import { markerFileName, ownDirectoryKey, readMarker } from './unfinished-marker.ts'
@@ -160,7 +160,7 @@ export async function measureVolumes(
 export function assignPartitionsToLogDirs(
   partitionDirectories: readonly PartitionDirectory[],
   volumes: ReadonlyMap<string, Volume>,
-  issues: ImportIssue[],
+  issues: PlanIssue[],
 ): LogDirAssignment[] {
   const placements = Array.from(volumes.keys(), (path): LogDirAssignment => ({
     path,
@@ -181,7 +181,7 @@ export function assignPartitionsToLogDirs(
     if (freeBytes >= 0) continue
     const paths = sharing.map(({ path }) => path).join(', ')
     const message = `Not enough space in ${paths}. Free another ${formatBytes(-freeBytes, 'prose')}, or use a larger volume.`
-    issues.push(importError(message))
+    issues.push(planError(message))
   }
   for (const [pool, sharing] of Map.groupBy(placements, each => volumeOf(each).pool))
     if (pool !== null) issues.push(...checkPool(pool, Map.groupBy(sharing, volumeOf)))
@@ -192,7 +192,7 @@ export function assignPartitionsToLogDirs(
  * Only warns, because a dataset with a quota reports less than its pool has, and `statfs` does not
  * show whether it has one.
  */
-function checkPool(pool: string, datasets: ReadonlyMap<Volume, LogDirAssignment[]>): ImportIssue[] {
+function checkPool(pool: string, datasets: ReadonlyMap<Volume, LogDirAssignment[]>): PlanIssue[] {
   let neededBytes = 0
   let poolFreeBytes = 0
   for (const [{ freeBytes }, placements] of datasets) {
@@ -205,5 +205,5 @@ function checkPool(pool: string, datasets: ReadonlyMap<Volume, LogDirAssignment[
   const message =
     `Several log directories share the ZFS pool ${pool}, and need ` +
     `${formatBytes(neededBytes, 'prose')} together. Check with zfs list that it has that space.`
-  return [importWarning(message)]
+  return [planWarning(message)]
 }

@@ -12,9 +12,9 @@ import {
   securityFormatVersion,
   toQuotaEntity,
 } from '@trimaran/metadata'
+import { planError, type PlanIssue, planWarning } from '@trimaran/metadata/migration/plan-issues'
+import { checkConfig, configResourceTypes } from '@trimaran/metadata/migration/unsupported'
 import { aclPermissions, hasSubnet } from '@trimaran/protocol'
-import { checkConfig, configResourceTypes } from './config-rules.ts'
-import { type ImportIssue, importError, importWarning } from './issues.ts'
 import { applyChange, offlineState } from './partition-state.ts'
 import type { KafkaChange, KafkaPartition } from './partition-state.ts'
 
@@ -25,7 +25,7 @@ const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as 
 /** Kafka's ZkMigrationState NONE and POST_MIGRATION. */
 const statesWithoutZookeeper = [0, 3]
 
-export const unfinishedMigration = importError(
+export const unfinishedMigration = planError(
   'The metadata is still being migrated from ZooKeeper. Finalize the migration to KRaft first.',
 )
 
@@ -44,7 +44,7 @@ export class Translator {
   /** Partitions that wait for a lower-numbered one, by topic ID and partition. */
   readonly #deferredPartitions = new Map<TopicId, Map<number, KafkaPartition>>()
   /** By resource and key, so that a later record can resolve an issue. */
-  readonly #issues = new Map<string, Map<string, ImportIssue>>()
+  readonly #issues = new Map<string, Map<string, PlanIssue>>()
   /**
    * Configs without a topic, which a migration from ZooKeeper can leave behind. Kafka applies them
    * to the next topic of that name, and its later snapshots show them as that topic's configs.
@@ -65,9 +65,9 @@ export class Translator {
     return this.#delta.view
   }
 
-  get issues(): ImportIssue[] {
+  get issues(): PlanIssue[] {
     const gaps = Array.from(this.#deferredPartitions.keys(), id =>
-      importError(
+      planError(
         `Kafka's metadata has no partition ${this.#partitionsOf(id).length} of topic ${this.image.topicsById.get(id)?.name}, but has later ones. In Kafka, copy the topic and delete it.`,
       ),
     )
@@ -77,12 +77,12 @@ export class Translator {
   }
 
   /** Kafka 4.4 enforces a stored subnet at any metadata.version, so no level makes a DENY safe. */
-  #subnetIssues(): ImportIssue[] {
+  #subnetIssues(): PlanIssue[] {
     return [...this.image.acls.values()].filter(hasSubnet).map(acl => {
       const problem = `The ACL of ${acl.principal} on ${acl.resourceName} names the subnet ${acl.host}, which matches no client in Trimaran.`
       return acl.permissionType === aclPermissions.deny
-        ? importError(`${problem} Replace it with ACLs for single IP addresses in Kafka first.`)
-        : importWarning(problem)
+        ? planError(`${problem} Replace it with ACLs for single IP addresses in Kafka first.`)
+        : planWarning(problem)
     })
   }
 
@@ -114,8 +114,8 @@ export class Translator {
     this.#output.push(record)
   }
 
-  #report(resource: string, key: string, issue: ImportIssue | null): void {
-    const byKey = this.#issues.get(resource) ?? new Map<string, ImportIssue>()
+  #report(resource: string, key: string, issue: PlanIssue | null): void {
+    const byKey = this.#issues.get(resource) ?? new Map<string, PlanIssue>()
     if (issue === null) byKey.delete(key)
     else this.#issues.set(resource, byKey.set(key, issue))
   }
@@ -302,7 +302,7 @@ export class Translator {
     const problem = aclProblem(record)
     if (problem === null) return this.#emit({ ...record, kind: 'acl' })
     const message = `The ACL of ${record.principal} on ${record.resourceName} is not supported (${problem}). Delete it in Kafka first.`
-    this.#report('acls', record.id, importError(message))
+    this.#report('acls', record.id, planError(message))
   }
 
   #changeCredential(

@@ -295,7 +295,11 @@ test('placement skips a full volume, and counts a shared volume once', () => {
   const shared = { freeBytes: 5e9 }
   place({ a: shared, b: shared })
   expect(findings).toEqual([
-    { level: 'error', message: expect.stringContaining('in a, b. Free another 3 GB') },
+    {
+      level: 'error',
+      blocksCopy: true,
+      message: expect.stringContaining('in a, b. Free another 3 GB'),
+    },
   ])
 })
 

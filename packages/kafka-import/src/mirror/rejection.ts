@@ -1,6 +1,7 @@
 /** How the mirror's commands report that they will not proceed. */
 import { printable } from '@trimaran/common/printable'
 import { CliError } from '@trimaran/common/tool'
+import type { PlanIssue } from '@trimaran/metadata/migration/plan-issues'
 import type { MirrorContext } from './context.ts'
 
 /** One cause often affects every partition, and the first reasons should stay on the screen. */
@@ -23,25 +24,6 @@ export function rejectIfAny(reasons: Iterable<string>, advice?: string): void {
   const all = [...reasons]
   if (all.length > 0) throw new Rejection(all, advice)
 }
-
-export interface PlanIssue {
-  readonly level: 'error' | 'warning' | 'info'
-  readonly message: string
-  /**
-   * The copy can start despite some errors: share groups need to be drained only for the promotion,
-   * and the copier stops just the partitions of a recreated topic.
-   */
-  readonly blocksCopy: boolean
-}
-
-const issueOf =
-  (level: PlanIssue['level'], blocksCopy: boolean) =>
-  (message: string): PlanIssue => ({ level, blocksCopy, message })
-
-export const planError = issueOf('error', true)
-export const promotionError = issueOf('error', false)
-export const planWarning = issueOf('warning', false)
-export const planNote = issueOf('info', false)
 
 /** Reports the other issues, if there is a context. */
 export function rejectIfBlocked(issues: readonly PlanIssue[], context?: MirrorContext): void {

@@ -3,9 +3,9 @@
  * includes them, or a command without the registry options would leave the newest ones behind.
  */
 import { UsageError } from '@trimaran/common/tool'
+import type { PlanIssue } from '@trimaran/metadata/migration/plan-issues'
 import type { MirrorContext } from './context.ts'
 import { withChange, withDetails } from './cutover/details.ts'
-import type { PlanIssue } from './rejection.ts'
 import { alterMirrors, describeMirrors, type Mirror, retryConflicts } from './target-state.ts'
 
 export interface SchemaCheck {

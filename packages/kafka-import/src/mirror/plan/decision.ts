@@ -1,14 +1,13 @@
 /** Decides from the facts of both clusters whether and how the topics can be mirrored. */
 import { must, zeroUuid } from '@trimaran/common'
 import {
-  listNames,
-  namesOf,
   planError,
   type PlanIssue,
   planNote,
   planWarning,
   promotionError,
-} from '../rejection.ts'
+} from '@trimaran/metadata/migration/plan-issues'
+import { listNames, namesOf } from '../rejection.ts'
 import { isDenied } from '../requests.ts'
 import type { SchemaAccess } from '../schemas.ts'
 import type { Mirror } from '../target-state.ts'

@@ -7,7 +7,12 @@ import {
 } from '@trimaran/admin/group-snapshot'
 import { RequestRound } from '@trimaran/admin/request-round'
 import type { ClusterClient } from '@trimaran/client'
-import { listNames, type PlanIssue, planWarning, promotionError } from '../rejection.ts'
+import {
+  type PlanIssue,
+  planWarning,
+  promotionError,
+} from '@trimaran/metadata/migration/plan-issues'
+import { listNames } from '../rejection.ts'
 import { brokerTimeoutMs, mayDescribeCluster } from '../requests.ts'
 
 type Groups = readonly GroupWithOffsets[]

@@ -8,8 +8,8 @@ import {
 import { splitIntoChunks } from '@trimaran/admin/request-round'
 import type { ClusterClient } from '@trimaran/client'
 import { topicConfigs } from '@trimaran/metadata'
+import { checkConfig } from '@trimaran/metadata/migration/unsupported'
 import { errorCodes } from '@trimaran/protocol'
-import { checkConfig } from '../../config-rules.ts'
 import { fenceConfigs, isFence } from '../cutover/details.ts'
 import { checkResponse } from '../requests.ts'
 

@@ -1,5 +1,6 @@
+import { type PlanIssue, promotionError } from '@trimaran/metadata/migration/plan-issues'
 import type { MirrorContext } from '../context.ts'
-import { listNames, namesOf, type PlanIssue, promotionError, Rejection } from '../rejection.ts'
+import { listNames, namesOf, Rejection } from '../rejection.ts'
 import { listTopics } from '../requests.ts'
 import { requireSchemaAccess } from '../schemas.ts'
 import { alterMirrors, describeMirrors, requireConfirmed } from '../target-state.ts'

@@ -1,12 +1,11 @@
 /** Decides which of the source's topics are mirrored. */
 import {
-  listNames,
-  namesOf,
   planError,
   type PlanIssue,
   planNote,
   planWarning,
-} from '../rejection.ts'
+} from '@trimaran/metadata/migration/plan-issues'
+import { listNames, namesOf } from '../rejection.ts'
 import type { Mirror } from '../target-state.ts'
 
 export interface TopicPatterns {

@@ -1,15 +1,14 @@
 /** Compares two registries, and decides what to change in the destination. Only reads. */
 import { isDeepStrictEqual } from 'node:util'
 import { formatCount, formatNumber } from '@trimaran/common/tool'
+import { listNames, Rejection } from '@trimaran/kafka-import/mirror/rejection'
+import type { SchemaCheck } from '@trimaran/kafka-import/mirror/schemas'
 import {
-  listNames,
   planError,
   type PlanIssue,
   planNote,
   planWarning,
-  Rejection,
-} from '@trimaran/kafka-import/mirror/rejection'
-import type { SchemaCheck } from '@trimaran/kafka-import/mirror/schemas'
+} from '@trimaran/metadata/migration/plan-issues'
 import type { ExportedVersion, RegistryClient } from '@trimaran/registry/rest-client'
 import {
   forEachSubject,
