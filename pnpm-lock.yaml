@@ -390,6 +390,9 @@ importers:
       '@trimaran/metadata':
         specifier: workspace:*
         version: link:../metadata
+      '@trimaran/mirror':
+        specifier: workspace:*
+        version: link:../mirror
       '@trimaran/perf':
         specifier: workspace:*
         version: link:../perf
@@ -624,12 +627,6 @@ importers:
 
   packages/kafka-import:
     dependencies:
-      '@trimaran/admin':
-        specifier: workspace:*
-        version: link:../admin
-      '@trimaran/client':
-        specifier: workspace:*
-        version: link:../client
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
@@ -770,6 +767,27 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+
+  packages/mirror:
+    dependencies:
+      '@trimaran/admin':
+        specifier: workspace:*
+        version: link:../admin
+      '@trimaran/client':
+        specifier: workspace:*
+        version: link:../client
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@trimaran/registry':
+        specifier: workspace:*
+        version: link:../registry
 
   packages/object-store:
     dependencies:
@@ -1324,9 +1342,6 @@ importers:
       '@trimaran/journal':
         specifier: workspace:*
         version: link:../packages/journal
-      '@trimaran/kafka-import':
-        specifier: workspace:*
-        version: link:../packages/kafka-import
       '@trimaran/listener':
         specifier: workspace:*
         version: link:../packages/listener
@@ -1339,6 +1354,9 @@ importers:
       '@trimaran/metadata':
         specifier: workspace:*
         version: link:../packages/metadata
+      '@trimaran/mirror':
+        specifier: workspace:*
+        version: link:../packages/mirror
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../packages/protocol

@@ -2,7 +2,7 @@ import { zeroUuid } from '@trimaran/common'
 import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { expect, test } from 'vitest'
-import { startMirrors } from '../../kafka-import/src/mirror/target-state.ts'
+import { startMirrors } from '../../mirror/src/target-state.ts'
 
 const { cluster, client } = await sharedCluster(3)
 

@@ -11,8 +11,8 @@ import {
 import { alterShareOffsets } from '@trimaran/admin/share-offsets'
 import { createPartitions } from '@trimaran/admin/topics'
 import { ClusterClient, clientSecurityOf } from '@trimaran/client'
-import { planMirror } from '@trimaran/kafka-import/mirror/plan/plan'
-import { prepareTarget, syncTopics } from '@trimaran/kafka-import/mirror/plan/prepare'
+import { planMirror } from '@trimaran/mirror/plan/plan'
+import { prepareTarget, syncTopics } from '@trimaran/mirror/plan/prepare'
 import { httpTransport, RegistryClient } from '@trimaran/registry/rest-client'
 import { systemClock } from '@trimaran/runtime/clock'
 import { parseProperties } from '@trimaran/security/properties-file'
@@ -20,12 +20,8 @@ import { closedPort, scratchDirectory } from '@trimaran/test-support/cli/fixture
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { startCluster } from '@trimaran/testkit'
 import { afterAll, expect, test, vi } from 'vitest'
-import { fenceConfigs } from '../../kafka-import/src/mirror/cutover/details.ts'
-import {
-  alterMirrors,
-  describeMirrors,
-  startMirrors,
-} from '../../kafka-import/src/mirror/target-state.ts'
+import { fenceConfigs } from '../../mirror/src/cutover/details.ts'
+import { alterMirrors, describeMirrors, startMirrors } from '../../mirror/src/target-state.ts'
 
 const users = {
   reader: {

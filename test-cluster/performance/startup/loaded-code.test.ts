@@ -37,7 +37,7 @@ const unusedFeatures = {
     /log\/src\/jbod\/(?!placement-file|checked-json)|secondary-(disk|storage)/,
   'object stores': /packages\/object-store\/|object-store-config\.ts|@aws-sdk|@smithy/,
   'request faults': /testkit\/src\/(requests|faults)\//,
-  mirrors: /src\/mirror(\/|-states)/,
+  mirrors: /packages\/mirror\/|src\/mirror(\/|-states)/,
   'compaction and scrubbing': /log\/src\/(compaction\/compaction\.ts|scrub\/)/,
   Jolokia: /http\/jolokia\//,
   'codecs of unused messages': /^(kafka\/(JoinGroup|DelegationToken)|rpc\/shareState)/,

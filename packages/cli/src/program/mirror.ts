@@ -1,4 +1,4 @@
-import type { ConfirmedState } from '@trimaran/kafka-import/mirror/cutover/recover'
+import type { ConfirmedState } from '@trimaran/mirror/cutover/recover'
 import { commandGroup, defineCommand, repeatable, required, wholeNumber } from './define-command.ts'
 import { mirrorOptions, schemaOptions, selectionOptions, sourceOptions } from './mirror-options.ts'
 import { clientOptions } from './options.ts'

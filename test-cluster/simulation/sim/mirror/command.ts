@@ -1,7 +1,7 @@
 import { ClusterClient, ConnectionError, RetriableError } from '@trimaran/client'
 import { type HostPort, must } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
-import type { MirrorContext } from '@trimaran/kafka-import/mirror/context'
+import type { MirrorContext } from '@trimaran/mirror/context'
 import { apiByKey, codecsOf, decodeRequestHeader, Reader } from '@trimaran/protocol'
 import type { Side } from '../../checkers/mirror/history.ts'
 import { checkSourceRequest, type CommandName } from '../../checkers/mirror/source-requests.ts'

@@ -1,6 +1,6 @@
 import { at, type Edit, type Mutation } from './mutation.ts'
 
-const mirror = (file: string) => at(`kafka-import/src/mirror/${file}.ts`)
+const mirror = (file: string) => at(`mirror/src/${file}.ts`)
 const promote = mirror('cutover/promote')
 const offsetSync = at('broker/src/mirror/offset-sync.ts')
 

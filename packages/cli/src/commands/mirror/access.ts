@@ -8,8 +8,8 @@ import {
   formatAccessScript,
   mapPrincipals,
   parsePrincipalMap,
-} from '@trimaran/kafka-import/mirror/plan/access-script'
-import { listNames } from '@trimaran/kafka-import/mirror/rejection'
+} from '@trimaran/mirror/plan/access-script'
+import { listNames } from '@trimaran/mirror/rejection'
 import { type Api, apis, errorCodes } from '@trimaran/protocol'
 import { printJson, printNotice, printWarning, writeStdout } from '@trimaran/terminal/output'
 import { readText } from '@trimaran/terminal/read-text'

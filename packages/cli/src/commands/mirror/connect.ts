@@ -11,7 +11,7 @@ import {
 } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { CliError, UsageError } from '@trimaran/common/tool'
-import type { MirrorContext, MirrorEvent } from '@trimaran/kafka-import/mirror/context'
+import type { MirrorContext, MirrorEvent } from '@trimaran/mirror/context'
 import { apis } from '@trimaran/protocol'
 import { systemClock } from '@trimaran/runtime/clock'
 import {

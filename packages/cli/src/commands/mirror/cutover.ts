@@ -1,20 +1,20 @@
 /** The terminal's side of `mirror promote`, `back`, `finish` and `recover`. */
 import { withClient } from '@trimaran/client'
 import { formatCount } from '@trimaran/common/tool'
-import type { MirrorContext } from '@trimaran/kafka-import/mirror/context'
-import { back, cancelBack } from '@trimaran/kafka-import/mirror/cutover/back'
-import { cancelPromotion, promote } from '@trimaran/kafka-import/mirror/cutover/promote'
+import type { MirrorContext } from '@trimaran/mirror/context'
+import { back, cancelBack } from '@trimaran/mirror/cutover/back'
+import { cancelPromotion, promote } from '@trimaran/mirror/cutover/promote'
 import {
   type ConfirmedState,
   finishMirrors,
   recoverMirrors,
-} from '@trimaran/kafka-import/mirror/cutover/recover'
+} from '@trimaran/mirror/cutover/recover'
 import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice } from '@trimaran/terminal/output'
 import type { MirrorCommandOptions, SchemaOptions } from '../../program/mirror-options.ts'
 import type { ClientCommandOptions } from '../../program/options.ts'
 import { withMirror } from './connect.ts'
-import { connectSchemas } from './schemas/registries.ts'
+import { connectSchemas } from './registries.ts'
 
 interface Options extends MirrorCommandOptions, SchemaOptions {
   readonly topic: readonly string[]

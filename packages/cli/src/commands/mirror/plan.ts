@@ -1,6 +1,6 @@
 import { printable } from '@trimaran/common/printable'
 import { exitCodes, formatCount } from '@trimaran/common/tool'
-import { type MirrorPlan, planMirror } from '@trimaran/kafka-import/mirror/plan/plan'
+import { type MirrorPlan, planMirror } from '@trimaran/mirror/plan/plan'
 import {
   dim,
   printJson,
@@ -16,7 +16,7 @@ import type {
   SelectionOptions,
 } from '../../program/mirror-options.ts'
 import { withMirror } from './connect.ts'
-import { connectSchemas } from './schemas/registries.ts'
+import { connectSchemas } from './registries.ts'
 
 export type PlanCommandOptions = MirrorCommandOptions & SelectionOptions & SchemaOptions
 

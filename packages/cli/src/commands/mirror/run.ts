@@ -1,11 +1,11 @@
 import { formatBytes } from '@trimaran/common/format'
 import { printable } from '@trimaran/common/printable'
 import { exitCodes } from '@trimaran/common/tool'
-import { type CopyResult, runMirror } from '@trimaran/kafka-import/mirror/run'
+import { type CopyResult, runMirror } from '@trimaran/mirror/run'
 import { printJson, printLine, red } from '@trimaran/terminal/output'
 import { withMirror } from './connect.ts'
 import type { PlanCommandOptions } from './plan.ts'
-import { connectSchemas } from './schemas/registries.ts'
+import { connectSchemas } from './registries.ts'
 
 interface Options extends PlanCommandOptions {
   readonly throttle?: number

@@ -15,7 +15,7 @@ import {
   describeMirrors,
   MirrorConflictError,
   startMirrors,
-} from '../src/mirror/target-state.ts'
+} from '../src/target-state.ts'
 
 const directory = scratchDirectory()
 const cluster = await startCluster({

@@ -1,7 +1,7 @@
 import { RegistryClient } from '@trimaran/registry/rest-client'
 import { memoryRegistry } from '@trimaran/test-support/schema/memory-registry'
 import { beforeEach, expect, test } from 'vitest'
-import { copySchemas } from '../src/commands/mirror/schemas/copy-schemas.ts'
+import { copySchemas } from '../src/schemas/copy-schemas.ts'
 
 let registries
 beforeEach(() => void (registries = [memoryRegistry(), memoryRegistry()]))

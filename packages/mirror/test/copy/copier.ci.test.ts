@@ -3,12 +3,12 @@ import { createPartitions } from '@trimaran/admin/topics'
 import { ClusterClient, TransactionalProducer } from '@trimaran/client'
 import { startCluster } from 'trimaran'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { emptyCheckpoint, writeCheckpoints } from '../../src/mirror/copy/checkpoints.ts'
-import { drain } from '../../src/mirror/copy/drain.ts'
-import { readRoutes } from '../../src/mirror/copy/routes.ts'
-import { runMirror } from '../../src/mirror/run.ts'
-import { mirrorStatus } from '../../src/mirror/status.ts'
-import { alterMirrors, awaitMirrors, describeMirrors } from '../../src/mirror/target-state.ts'
+import { emptyCheckpoint, writeCheckpoints } from '../../src/copy/checkpoints.ts'
+import { drain } from '../../src/copy/drain.ts'
+import { readRoutes } from '../../src/copy/routes.ts'
+import { runMirror } from '../../src/run.ts'
+import { mirrorStatus } from '../../src/status.ts'
+import { alterMirrors, awaitMirrors, describeMirrors } from '../../src/target-state.ts'
 
 /** Shortens the copier's intervals and grace periods. */
 const speed = 10

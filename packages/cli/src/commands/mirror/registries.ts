@@ -1,21 +1,21 @@
 /** Connects the schema copy to the registries of both clusters. */
 import { sleepFor } from '@trimaran/common'
 import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
-import type { MirrorContext } from '@trimaran/kafka-import/mirror/context'
-import type { SchemaAccess } from '@trimaran/kafka-import/mirror/schemas'
+import type { MirrorContext } from '@trimaran/mirror/context'
+import type { SchemaAccess } from '@trimaran/mirror/schemas'
+import { copySchemas } from '@trimaran/mirror/schemas/copy-schemas'
+import { planSchemas, type SchemaCopy } from '@trimaran/mirror/schemas/schema-plan'
 import { httpTransport, RegistryClient, RegistryClientError } from '@trimaran/registry/rest-client'
 import { systemClock } from '@trimaran/runtime/clock'
-import type { SchemaOptions, SourceOptions } from '../../../program/mirror-options.ts'
-import { registrySecurity } from '../../../schemas/registry-security.ts'
+import type { SchemaOptions, SourceOptions } from '../../program/mirror-options.ts'
+import { registrySecurity } from '../../schemas/registry-security.ts'
 import {
   areAllIn,
   parseUrls,
   selectRegistry,
   urlsInProperties,
-} from '../../../schemas/registry-selection.ts'
-import { sourceProperties } from '../connect.ts'
-import { copySchemas } from './copy-schemas.ts'
-import { planSchemas, type SchemaCopy } from './schema-plan.ts'
+} from '../../schemas/registry-selection.ts'
+import { sourceProperties } from './connect.ts'
 
 /** Managed registries limit the request rate. All of the mirror's requests are idempotent. */
 const retryBackoffsMs = [250, 1000, 2000, 5000]

@@ -4,8 +4,8 @@ import { decodeFetchedRecords } from '@trimaran/client/fetched-records'
 import { apis, encodeBatch } from '@trimaran/protocol'
 import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
 import { expect, onTestFinished } from 'vitest'
-import { runMirror } from '../../src/mirror/run.ts'
-import { describeMirrors } from '../../src/mirror/target-state.ts'
+import { runMirror } from '../../src/run.ts'
+import { describeMirrors } from '../../src/target-state.ts'
 
 const clock = {
   monotonicMs: () => performance.now(),

@@ -1,10 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { expect, test } from 'vitest'
-import {
-  formatAccessScript,
-  mapPrincipals,
-  parsePrincipalMap,
-} from '../src/mirror/plan/access-script.ts'
+import { formatAccessScript, mapPrincipals, parsePrincipalMap } from '../src/plan/access-script.ts'
 
 const acl = {
   principal: 'User:a',

@@ -3,7 +3,7 @@
  * registry. The mode itself then marks unfinished work, so any later pass can restore it. On
  * the way back, the source's owner may have set the mode, so a pass ends only what it began.
  */
-import { rejectIfBlocked } from '@trimaran/kafka-import/mirror/rejection'
+import { rejectIfBlocked } from '../rejection.ts'
 import { nullIfDeleted, registryErrorCode } from './inventory.ts'
 import { inImportMode, planSchemas, type SchemaCopy, type SchemaPlan } from './schema-plan.ts'
 

@@ -1,9 +1,9 @@
 import { decodeBatch, encodeBatch, forEachBatch, verifyBatchCrc } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
-import { emptyCheckpoint, resumeOffset } from '../../src/mirror/copy/checkpoints.ts'
-import { filterBatches } from '../../src/mirror/copy/chunks.ts'
-import { estimateRemainingMs } from '../../src/mirror/copy/progress.ts'
-import { acceptGap, nextCheckpoint } from '../../src/mirror/copy/transitions.ts'
+import { emptyCheckpoint, resumeOffset } from '../../src/copy/checkpoints.ts'
+import { filterBatches } from '../../src/copy/chunks.ts'
+import { estimateRemainingMs } from '../../src/copy/progress.ts'
+import { acceptGap, nextCheckpoint } from '../../src/copy/transitions.ts'
 
 const route = { name: 't-0', topic: 't', partition: 0, deleteRetentionMs: 10_000 }
 const batch = (baseOffset: number, fields = {}) =>

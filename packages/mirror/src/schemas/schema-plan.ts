@@ -1,8 +1,6 @@
 /** Compares two registries, and decides what to change in the destination. Only reads. */
 import { isDeepStrictEqual } from 'node:util'
 import { formatCount, formatNumber } from '@trimaran/common/tool'
-import { listNames, Rejection } from '@trimaran/kafka-import/mirror/rejection'
-import type { SchemaCheck } from '@trimaran/kafka-import/mirror/schemas'
 import {
   planError,
   type PlanIssue,
@@ -10,6 +8,8 @@ import {
   planWarning,
 } from '@trimaran/metadata/migration/plan-issues'
 import type { ExportedVersion, RegistryClient } from '@trimaran/registry/rest-client'
+import { listNames, Rejection } from '../rejection.ts'
+import type { SchemaCheck } from '../schemas.ts'
 import {
   forEachSubject,
   type Inventory,

@@ -1,10 +1,10 @@
 import { zeroUuid } from '@trimaran/common'
 import { describe, expect, test } from 'vitest'
-import { fenceConfigs } from '../src/mirror/cutover/details.ts'
-import { decidePlan } from '../src/mirror/plan/decision.ts'
-import { findLeftBehind, findUndrained } from '../src/mirror/plan/groups.ts'
-import { diffConfigs, translateConfigs } from '../src/mirror/plan/mirrored-configs.ts'
-import { selectTopics } from '../src/mirror/plan/selection.ts'
+import { fenceConfigs } from '../src/cutover/details.ts'
+import { decidePlan } from '../src/plan/decision.ts'
+import { findLeftBehind, findUndrained } from '../src/plan/groups.ts'
+import { diffConfigs, translateConfigs } from '../src/plan/mirrored-configs.ts'
+import { selectTopics } from '../src/plan/selection.ts'
 
 const fromSource = configSource => values =>
   Object.entries(values).map(([name, value]) => ({ name, value: String(value), configSource }))
