@@ -26,9 +26,9 @@ import { formatUpgradeBlocker } from './format-version.ts'
 type Call = ControllerRequests['alterMirrors']
 type Change = Call['request']['topics'][number]
 
-/** `none` to `frozen` undoes an import. A mirror is abandoned by deleting its topic. */
+/** A mirror is abandoned by deleting its topic. */
 const nextStates: Readonly<Record<MirrorState, readonly MirrorState[]>> = {
-  none: ['preparing', 'frozen'],
+  none: ['preparing'],
   preparing: ['preparing', 'mirroring', 'none'],
   mirroring: ['mirroring', 'promoted'],
   promoted: ['promoted', 'frozen', 'none'],

@@ -93,7 +93,8 @@ test('a delayed change does not match a later attempt to mirror the topic', asyn
 
 test('invalid transitions, other sources and oversized changes are rejected', async () => {
   const { change, send, alter, mirror } = await start()
-  expect(await alter('a', 'mirroring')).toContain('cannot change')
+  for (const state of ['mirroring', 'frozen'])
+    expect(await alter('a', state)).toContain('cannot change')
   await mirror('a')
   expect(await alter('a', 'promoted', { sourceTopicId: uuid(8) })).toContain('another cluster')
   expect(await alter('a', 'promoted', { details: 'x'.repeat(4161) })).toContain('at most 4160')

@@ -260,7 +260,7 @@ test('open transactions end without a marker on a mirror, and with one on a froz
 })
 
 test('a read-only topic rejects transactional offsets and share consumers', async () => {
-  const topic = await createTopic('jobs')
+  const topic = await change(await createMirror('jobs'), 'promoted')
   const transaction = await beginTransaction(topic, 'processor')
   await expect.poll(() => transaction.commitOffset('before'), polling).toBe('NONE')
   const leader = await leaderOf(topic)

@@ -8,11 +8,12 @@ test('a restore drops mirror states, and does not advise discarding the only cop
   const world = new World()
   world.formatVersion = mirrorFormatVersion
   const lost = await BackedUpCluster.start(world)
+  const promoted = ['preparing', 'mirroring', 'promoted']
   const histories = {
     copying: ['preparing', 'mirroring'],
-    moved: ['preparing', 'mirroring', 'promoted'],
-    replaying: ['frozen'],
-    replayed: ['frozen', 'returned'],
+    moved: promoted,
+    replaying: [...promoted, 'frozen'],
+    replayed: [...promoted, 'frozen', 'returned'],
   }
   for (const [name, states] of Object.entries(histories)) {
     await lost.base.metadata.topic(name, [[1]])

@@ -282,8 +282,9 @@ test('--source-fenced does not silently apply to the topics of another source', 
   await target.cluster.createTopic({ name: 'foreign' })
   const [own] = await describeMirrors(target.client, [name])
   const { topicId } = await target.client.topic('foreign')
-  const foreign = { ...own, topicId, sourceClusterId: 'other', state: 'frozen', revision: 0 }
-  await alterMirrors(target.client, [{ ...foreign, details: '{"step":"replaying"}' }])
+  const foreign = { ...own, topicId, sourceClusterId: 'other', details: '{"step":"replaying"}' }
+  for (const [revision, state] of ['preparing', 'mirroring', 'promoted', 'frozen'].entries())
+    await alterMirrors(target.client, [{ ...foreign, state, revision }])
   const cancel = topics => cancelBack(context, { ...options, topics, sourceFenced: true })
   await expect(cancel([])).rejects.toThrow('several source clusters')
   expect(await cancel(['foreign'])).toEqual(['foreign'])
