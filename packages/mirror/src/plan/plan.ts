@@ -6,7 +6,7 @@ import { requireSchemaAccess } from '../schemas.ts'
 import { alterMirrors, describeMirrors, requireConfirmed } from '../target-state.ts'
 import { decidePlan, type PlannedTopic, type PlanOptions } from './decision.ts'
 import { readSource, readTarget } from './facts.ts'
-import { checkGroups } from './groups.ts'
+import { checkReadiness } from './readiness.ts'
 import { isCopying, selectTopics } from './selection.ts'
 
 export type { PlanOptions }
@@ -55,8 +55,8 @@ export async function planMirror(
   const sourceFacts = await readSource(context, selected)
   const targetFacts = await readTarget(target, names)
   const decision = decidePlan(sourceFacts, targetFacts, options)
-  const groupIssues = await checkGroups(source, new Set(names))
+  const readiness = await checkReadiness(context, { topics: names })
   const schemas = await options.schemas?.check()
-  issues.push(...decision.issues, ...groupIssues, ...(schemas?.issues ?? []))
+  issues.push(...decision.issues, ...readiness, ...(schemas?.issues ?? []))
   return { sourceClusterId, targetClusterId, topics: decision.topics, issues }
 }
