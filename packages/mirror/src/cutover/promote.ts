@@ -7,6 +7,7 @@ import { selectTopics } from '../plan/selection.ts'
 import { namesOf, rejectIfAny } from '../rejection.ts'
 import { listTopics } from '../requests.ts'
 import { awaitMirrors, describeMirrors } from '../target-state.ts'
+import { commitPromotion } from './commit-promotion.ts'
 import { requireSameLogs } from './comparison.ts'
 import {
   type Cutover,
@@ -111,8 +112,10 @@ const promotion: Procedure = {
   commit(cutover, { bounds }) {
     cutover.progress('Promoting')
     const ends = endsByTopic(bounds.values())
-    const promoted = { state: 'promoted', step: undefined } as const
-    return cutover.store(({ name }) => ({ ...promoted, ends: ends.get(name) }))
+    return commitPromotion(cutover, {
+      isSourceLost: false,
+      detailsOf: ({ name }) => ({ ends: ends.get(name) }),
+    })
   },
   repairFence: current => liftFence(current.filter(isWritableOnSource)),
 }
