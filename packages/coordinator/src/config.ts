@@ -9,7 +9,10 @@ export interface GroupConfig {
   readonly topicIdOf: (topic: string) => TopicId | undefined
   /** True if the topic's offsets must not expire, because no consumer can renew them. */
   readonly retainsOffsets?: (topic: string) => boolean
-  /** A group whose offsets are not consumer positions. It is neither listed nor monitored. */
+  /**
+   * A group whose offsets are not consumer positions. Groups whose IDs start with this one are
+   * neither listed nor monitored.
+   */
   readonly hiddenGroupId?: string
   /** Returns a snapshot of the current topics. */
   readonly topics: () => TopicsView

@@ -420,13 +420,14 @@ export class GroupCoordinator {
   *listGroupsInSteps(request: ListGroupsRequest): Steps<ListGroupsResponse> {
     const shards = new Set(this.#shards.values())
     const matchesFilter = listFilter(request)
+    const { hiddenGroupId } = this.#options.config
     const groups: ListGroupsResponse['groups'][number][] = []
     for (const shard of shards) {
       const errorCode = shard.availabilityErrorCode
       if (errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS) return { errorCode, groups: [] }
       if (errorCode !== errorCodes.NONE) continue
       for (const group of shard.groups()) {
-        if (group.groupId === this.#options.config.hiddenGroupId) continue
+        if (hiddenGroupId && group.groupId.startsWith(hiddenGroupId)) continue
         if (!group.isNonexistent && matchesFilter(group.summary))
           groups.push(toListedGroup(group.summary))
       }

@@ -15,7 +15,7 @@ export function* committedOffsets(
     if (shard.availabilityErrorCode !== errorCodes.NONE) continue
     for (const { groupId, summary, stored } of Array.from(shard.groups())) {
       if (shard.availabilityErrorCode !== errorCodes.NONE) break
-      if (groupId === hiddenGroupId) continue
+      if (hiddenGroupId && groupId.startsWith(hiddenGroupId)) continue
       let topics: ReturnType<typeof summary.subscribedTopics> | undefined
       yield {
         groupId,

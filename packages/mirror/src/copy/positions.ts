@@ -29,16 +29,23 @@ export interface Position {
 
 type EpochEnd = Awaited<ReturnType<typeof requestEpochEnds>>[number]
 
+/** `epochEnd` is the source's end of the checkpoint's epoch, if it has epochs. */
+export const isTruncated = (
+  { epoch, readEndOffset }: Checkpoint,
+  source: LogBounds,
+  epochEnd: EpochEnd | undefined,
+): boolean =>
+  epochEnd === undefined
+    ? source.end < (readEndOffset ?? 0)
+    : epochEnd.leaderEpoch !== epoch || epochEnd.endOffset < (readEndOffset ?? 0)
+
 function findStop(route: Route, position: Position, epochEnd: EpochEnd | undefined): Stop | null {
   const { checkpoint, source, target, offset } = position
-  const { stop, epoch } = checkpoint
+  const { stop } = checkpoint
   const readEndOffset = checkpoint.readEndOffset ?? 0
   if (stop !== null && !isGap(stop) && !isUnreadable(stop)) return stop
   if (target.logEndOffset > readEndOffset) return stopOf('no-checkpoint', route)
-  const hasDiverged =
-    epochEnd === undefined
-      ? source.end < readEndOffset
-      : epochEnd.leaderEpoch !== epoch || epochEnd.endOffset < readEndOffset
+  const hasDiverged = isTruncated(checkpoint, source, epochEnd)
   if (hasDiverged) return stopOf('truncated', route, readEndOffset)
   if (offset < source.start) return stopOf('overtaken', route, offset, source.start)
   // An append that was in flight at the time of the stop may have delivered the missing records.

@@ -37,6 +37,8 @@ export interface CutoverDetails {
   readonly fence?: Readonly<Record<string, ConfigValue>> | undefined
   /** The log end offsets at promotion, by partition. */
   readonly ends?: readonly number[] | undefined
+  /** The time of a promotion with `--source-lost`. The source may have records beyond `ends`. */
+  readonly sourceLostAtMs?: number | undefined
   /** The producer that every `back` command uses for this topic. */
   readonly producer?: { readonly producerId: number; readonly producerEpoch: number } | undefined
   /** Identifies the `back` command that may still commit group offsets on the source. */

@@ -1,0 +1,123 @@
+/** Compares a source that has returned with the topics that were promoted without it. */
+import { encodeBatch } from '@trimaran/protocol'
+import { ClusterLogs } from '../cluster-logs.ts'
+import type { MirrorContext } from '../context.ts'
+import { readCheckpoints } from '../copy/checkpoints.ts'
+import { isTruncated } from '../copy/positions.ts'
+import { onSource, type Route } from '../copy/routes.ts'
+import { withDetails } from '../cutover/details.ts'
+import { promotionEnd } from '../cutover/later-writes.ts'
+import {
+  byPartition,
+  checkResponse,
+  type LogBounds,
+  requestBounds,
+  requestEpochEnds,
+  withLeader,
+} from '../requests.ts'
+
+export interface Divergence {
+  /**
+   * - `uncopied`: the source has records from `offset` on that the target lacks.
+   * - `truncated`: the source has lost records below `offset` that the mirror had read.
+   * - `recreated`: the source topic has another ID, so `offset` is 0.
+   */
+  readonly kind: 'uncopied' | 'truncated' | 'recreated'
+  readonly offset: number
+  /** Names the partition, and says what to do. */
+  readonly message: string
+}
+
+export interface SourceComparison {
+  /** The source's high watermark. */
+  readonly sourceEndOffset: number
+  readonly divergence: Divergence | null
+}
+
+const causes = {
+  uncopied: (offset: number) =>
+    `the source has records from offset ${offset} on that the target lacks. Produce those that you need to the target`,
+  truncated: (offset: number) =>
+    `the source has lost records below offset ${offset} that the mirror had read`,
+  recreated: () => 'the topic was deleted and created again on the source',
+}
+
+const diverged = ({ name }: Route, kind: Divergence['kind'], offset: number): Divergence => ({
+  kind,
+  offset,
+  message: `${name} has diverged since its promotion with --source-lost: ${causes[kind](offset)}. The same offsets can hold other records on the source, so keep all applications away from it.`,
+})
+
+/**
+ * Returns the first offset from `from` on at which the source has a committed record that the
+ * target lacks. The records are compared, because a running copier can append more until the moment
+ * of the promotion.
+ */
+async function findUncopied(
+  logs: Readonly<Record<'source' | 'target', ClusterLogs>>,
+  source: LogBounds,
+  from: number,
+): Promise<number | null> {
+  // Deleted offsets cannot be inspected, and may have held records.
+  if (from < source.start) return from
+  if (from >= source.stable) return null
+  const [target] = await logs.target.requestLeaders([source], requestBounds)
+  const copies = logs.target.records(source, Math.max(from, target!.start), target!.stable)
+  let copy = await copies.next()
+  for await (const record of logs.source.records(source, from, source.stable)) {
+    // The source may have compacted records that the target still has.
+    while (!copy.done && copy.value.offset < record.offset) copy = await copies.next()
+    if (copy.done || copy.value.offset > record.offset) return record.offset
+    const [original, copied] = [record, copy.value].map(each => encodeBatch({ records: [each] }))
+    if (Buffer.compare(original!, copied!) !== 0) return record.offset
+  }
+  return null
+}
+
+/**
+ * Returns a result for each route, in order. The routes must have the same source leader, and their
+ * topics must have `sourceLostAtMs`. Throws if either cluster is unavailable.
+ */
+export async function compareReturnedSource(
+  context: MirrorContext,
+  routes: readonly Route[],
+): Promise<SourceComparison[]> {
+  const checkpoints = await readCheckpoints(context.target, routes)
+  const epochs = routes.map((route, index) => ({
+    ...onSource(route),
+    leaderEpoch: checkpoints[index]!.epoch,
+  }))
+  const [sources, epochEnds] = await withLeader(
+    context,
+    ['source', routes[0]!.sourceLeaderId],
+    leader =>
+      Promise.all([
+        requestBounds(leader, routes),
+        requestEpochEnds(leader, epochs).then(byPartition),
+      ]),
+  )
+  const intact = [...new Set(routes.flatMap(each => (each.stop === null ? each.mirror : [])))]
+  const topics = new Map(intact.map(each => [each.name, withDetails(each)]))
+  const logs = {
+    source: new ClusterLogs(context.source, 'source', intact),
+    target: new ClusterLogs(context.target, 'target', intact),
+  }
+  const compare = async (route: Route, index: number): Promise<Divergence | null> => {
+    const [topic, source] = [topics.get(route.topic), sources[index]!]
+    const epochEnd = epochEnds.get(route.name)
+    checkResponse(`${route.name} on the source`, source)
+    if (topic === undefined) return diverged(route, 'recreated', 0)
+    if (epochEnd !== undefined) checkResponse(`${route.name} on the source`, epochEnd)
+    const end = promotionEnd(topic, route.partition)
+    // The checkpoint expires some days after the promotion. The end offset alone remains then.
+    const checkpoint = checkpoints[index]!
+    if (source.end < end || isTruncated(checkpoint, source, epochEnd))
+      return diverged(route, 'truncated', Math.max(end, checkpoint.readEndOffset ?? 0))
+    const offset = await findUncopied(logs, source, end)
+    return offset === null ? null : diverged(route, 'uncopied', offset)
+  }
+  const results: SourceComparison[] = []
+  for (const [index, route] of routes.entries())
+    results.push({ sourceEndOffset: sources[index]!.end, divergence: await compare(route, index) })
+  return results
+}
