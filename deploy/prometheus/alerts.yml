@@ -126,6 +126,15 @@ groups:
           severity: critical
         annotations:
           summary: A dead-letter queue is misconfigured. The broker log has the dropped offsets.
+      - alert: TrimaranCutoverInterrupted
+        expr: max by (job, namespace) (trimaran_health_condition{rule="cutoverInterrupted"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: A mirror's promotion or return was interrupted. Both clusters may reject writes.
+          description: >-
+            "trimaran why" names the topics, and the commands that continue or cancel it.
       - alert: TrimaranTransactionHanging
         expr: max by (job, namespace) (trimaran_health_condition{rule="hanging"}) == 1
         for: 5m

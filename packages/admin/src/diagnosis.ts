@@ -16,6 +16,7 @@ import {
 } from '@trimaran/diagnostics/verdict'
 import {
   knowsQuorumLeader,
+  mergeMirrorReports,
   mostCurrentReport,
   type HealthSnapshot,
   type NodeSnapshot,
@@ -337,6 +338,20 @@ async function fetchMinIsr(
   }
 }
 
+function mirrorSnapshots(nodes: Descriptions) {
+  const newest = nodes.get(mostCurrentNode(nodes)?.id ?? -1) ?? [...nodes.values()].find(Boolean)
+  const reports = Map.groupBy(
+    [...nodes.values()].flatMap(each => each?.topics.filter(({ mirror }) => mirror) ?? []),
+    ({ name }) => name,
+  )
+  const reportsOf = (name: string) => reports.get(name)?.map(({ mirror }) => mirror) ?? []
+  return new Map(
+    newest?.topics.flatMap(({ name, mirror }) =>
+      mirror ? [[name, mergeMirrorReports(mirror, reportsOf(name))] as const] : [],
+    ),
+  )
+}
+
 function topicSnapshots(
   { topics }: Metadata,
   minIsrByTopic: ReadonlyMap<string, number>,
@@ -364,15 +379,14 @@ function topicSnapshots(
         addingReplicas.map(each => [`${each.partition} ${name}`, each.nodes] as const),
       ),
   )
-  const newest = nodes.get(mostCurrentNode(nodes)?.id ?? -1) ?? [...nodes.values()].find(Boolean)
-  const mirrors = new Map(newest?.topics.map(({ name, mirror }) => [name, mirror]))
+  const mirrors = mirrorSnapshots(nodes)
   return topics.map(({ name: nullableName, partitions }) => {
     const name = nullableName ?? ''
     const minInSync = minIsrByTopic.get(name) ?? null
     return {
       name,
       minInSync,
-      mirror: mirrors.get(name) ?? undefined,
+      mirror: mirrors.get(name),
       partitions: partitions
         // This error means that there is a leader, but it lacks the listener this client uses.
         .filter(({ errorCode }) => errorCode !== errorCodes.LISTENER_NOT_FOUND)

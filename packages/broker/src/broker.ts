@@ -24,7 +24,9 @@ import {
   type Delta,
   type Image,
   isCompactingPolicy,
+  isMigrating,
   type MetadataPublisher,
+  type TopicImage,
   toTopicPartitions,
   parseAuthorizerSettings,
   awaitMetadataMaxMs,
@@ -62,6 +64,8 @@ import type { Inspection } from './inspection.ts'
 import { BrokerLifecycle, type LifecycleOptions, type LifecycleState } from './lifecycle.ts'
 import { LogDirReporter } from './jbod.lazy.ts'
 import { BrokerMetrics } from './metrics.ts'
+import { describeCutover } from './mirror.lazy.ts'
+import type { CutoverHeartbeats, CutoverStatus } from './mirror/cutovers.ts'
 import { ProducerIds } from './producer-ids.ts'
 import { MetadataPropagation } from './propagation.ts'
 import { RecentlyFencedBrokers } from './recently-fenced.ts'
@@ -147,6 +151,7 @@ export class Broker implements MetadataPublisher {
   readonly #dispatcher: Dispatcher<BrokerServices>
   readonly #imageWaiters: ImageWaiters
   readonly #recentlyFenced: RecentlyFencedBrokers
+  readonly #cutoverHeartbeats: CutoverHeartbeats = new Map()
   #image: Image = emptyImage
   #stopped: Promise<void> | null = null
 
@@ -202,6 +207,7 @@ export class Broker implements MetadataPublisher {
       inspection: ports.inspection,
       aclIndexer: ports.aclIndexer,
       stalls: this.#stalls,
+      cutoverHeartbeats: this.#cutoverHeartbeats,
       scrubber: this.scrubber,
       requestStalls,
       groups,
@@ -405,6 +411,13 @@ export class Broker implements MetadataPublisher {
       metadataOffset: this.#image.endOffset,
       replication: this.#replicas.status(),
     }
+  }
+
+  /** Null unless the topic is a mirror with an unfinished cutover. */
+  cutoverOf(topic: TopicImage): CutoverStatus | null {
+    if (!isMigrating(topic)) return null
+    const { clock } = this.#options.ports
+    return describeCutover({ clock, cutoverHeartbeats: this.#cutoverHeartbeats }, topic)
   }
 
   get groups(): GroupCoordinator {

@@ -1,4 +1,5 @@
 /** Mirrors. The built package loads this on first use. */
 export { appendToMirrors, failedAppend } from './mirror/append-at.ts'
+export { describeCutover } from './mirror/cutovers.ts'
 export { syncOffsets } from './mirror/offset-sync.ts'
 export { alterStates, describeStates } from './mirror/state-requests.ts'

@@ -9,6 +9,7 @@ import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { awaitListing, busyTimeoutMs } from '@trimaran/client/busy-broker'
 import { isAuthorizationErrorCode } from '@trimaran/client/outcome'
 import { type NodeId, redactOverrideWarnings } from '@trimaran/common'
+import { mergeMirrorReports, type MirrorSnapshot } from '@trimaran/diagnostics/health-snapshot'
 import { isUnderMinIsr } from '@trimaran/diagnostics/partition-health'
 import { aclOperations, apis, errorCodes } from '@trimaran/protocol'
 import type { Points } from './time-series.ts'
@@ -42,7 +43,7 @@ export interface TopicStats {
   readonly leaderBytes: number | null
   /** The size in tiered storage. Also null if the topic is not tiered. */
   readonly remoteBytes: number | null
-  readonly mirror: { readonly state: string; readonly sourceClusterId: string } | null
+  readonly mirror: MirrorSnapshot | null
   /**
    * The offsets between log start and high watermark. This overcounts because of compaction and
    * transaction markers.
@@ -367,6 +368,7 @@ export class AuthorizedView {
     }
     // Every node reports the remote size of the whole topic.
     const remoteBytes = Math.max(-1, ...nodeSamples.map(each => each.remoteBytes))
+    const mirrors = nodeSamples.flatMap(each => each.mirror ?? [])
     return {
       minInSyncReplicas: isMinIsrVisible ? minimum : null,
       underMinIsr,
@@ -374,7 +376,7 @@ export class AuthorizedView {
       sizeBytes: this.seesCluster ? total('sizeBytes') : null,
       leaderBytes: this.seesCluster ? total('leaderBytes') : null,
       remoteBytes: this.seesCluster && remoteBytes >= 0 ? remoteBytes : null,
-      mirror: nodeSamples.find(each => each.mirror)?.mirror ?? null,
+      mirror: mirrors[0] ? mergeMirrorReports(mirrors[0], mirrors) : null,
       records: total('leaderRecords'),
       rates: sumRates(nodeSamples.map(each => each.rates)),
       traffic: nodeSamples.flatMap(each => each.traffic ?? []),

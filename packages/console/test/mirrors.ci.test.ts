@@ -63,7 +63,7 @@ test('a mirror is shown as healthy and read-only, and changing it needs ALTER on
   expect(await topicRows({ client: owner, shared: () => sampler })).toMatchObject([
     {
       state: { tone: 'good' },
-      mirror: { isReadOnly: true, text: 'read-only mirror of cluster old' },
+      mirror: { isReadOnly: true, text: 'read-only mirror of cluster old', cutover: null },
     },
   ])
 })

@@ -8,6 +8,7 @@ import {
   type MetadataRecord,
   mirrorFormatVersion,
   type MirrorState,
+  parseMirrorDetails,
   type TopicImage,
   type TopicMirror,
 } from '@trimaran/metadata'
@@ -95,18 +96,9 @@ function changeProblem(cluster: Cluster, topic: TopicImage, change: Change): str
     : null
 }
 
-function hasUnfinishedStep({ details }: TopicMirror): boolean {
-  try {
-    return (JSON.parse(details) as { step?: unknown }).step !== undefined
-  } catch {
-    // The details are empty until a command needs them.
-    return false
-  }
-}
-
 /** An unfinished cutover needs the topic's details to restore the configs of the source. */
 export function checkMirrorDeletion(name: string, mirror: TopicMirror): CallOutcome {
-  if (mirror.state !== 'frozen' && !hasUnfinishedStep(mirror)) return success
+  if (mirror.state !== 'frozen' && parseMirrorDetails(mirror).step === undefined) return success
   const command = `trimaran mirror ${mayResumeCopy({ name, mirror }) ? 'promote' : 'back'}`
   return failure(
     'POLICY_VIOLATION',

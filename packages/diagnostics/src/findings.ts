@@ -20,6 +20,7 @@ import {
   nodeWarnings,
   writesRejected,
 } from './findings/service.ts'
+import { cutoverInterrupted } from './findings/cutovers.ts'
 import { deadLettersStalled } from './findings/dead-letters.ts'
 import { fetchStalled, produceStalled } from './findings/stalled-requests.ts'
 import { tierConflict, tierFailing, tierLag, tierUnavailable } from './findings/tier.ts'
@@ -48,6 +49,7 @@ const rules: Readonly<Record<HealthRuleName, HealthRule>> = {
   fetchStalled,
   produceStalled,
   deadLettersStalled,
+  cutoverInterrupted,
   hanging: hangingTransactions,
   stuck: stalledGroups,
   tierFailing,

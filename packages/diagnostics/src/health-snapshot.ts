@@ -109,6 +109,19 @@ export interface ReplicaProblem {
 export interface MirrorSnapshot {
   readonly state: string
   readonly sourceClusterId: string
+  /** An unfinished promotion or return, with the arguments of its `trimaran mirror` command. */
+  readonly cutover?: { readonly command: string; readonly isRunning: boolean } | null | undefined
+}
+
+/** A cutover is running if any broker receives its heartbeats, because one may just have started. */
+export function mergeMirrorReports(
+  newest: MirrorSnapshot,
+  reports: readonly (MirrorSnapshot | null)[],
+): MirrorSnapshot {
+  const { cutover } = newest
+  if (!cutover) return newest
+  const isRunning = reports.some(each => each?.cutover?.isRunning)
+  return { ...newest, cutover: { ...cutover, isRunning } }
 }
 
 export interface TopicSnapshot {

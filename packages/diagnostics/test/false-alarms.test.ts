@@ -20,6 +20,9 @@ const after = (...events) => ({ events })
 const withNode = node => ({ node })
 const withProblem = (kind, timeMs = -1) =>
   withNode({ replicaProblems: [{ topic: 'orders', partition: 0, kind, timeMs }] })
+const withMirror = (state, cutover) => ({
+  topic: { mirror: { state, sourceClusterId: 'old', cutover } },
+})
 const cannotReach = nodeId =>
   withNode({ unreachable: [{ nodeId, address: 'host:9093', reason: 'ECONNREFUSED' }] })
 const withSecondDir = state =>
@@ -232,6 +235,16 @@ const situations = {
     fires: withProblem('produceStalled', 0),
     quiet: { 'a past stall': pastStall('produce') },
   },
+  // cli/test/mirror-cutover-state.ci.test.ts
+  cutoverInterrupted: {
+    fires: withMirror('mirroring', { command: 'promote', isRunning: false }),
+    quiet: {
+      'a mirror that is being copied': withMirror('mirroring', null),
+      'a running promotion': withMirror('mirroring', { command: 'promote', isRunning: true }),
+      'a running return': withMirror('frozen', { command: 'back', isRunning: true }),
+      'a return on nodes that do not report its heartbeats': withMirror('frozen', null),
+    },
+  },
   // broker/test/share/dead-letters.ci.test.ts
   deadLettersStalled: {
     fires: withProblem('deadLettersStalled', 0),
@@ -321,8 +334,9 @@ const situations = {
   },
 }
 
-function evaluate({ view, node, events = [] }) {
+function evaluate({ view, node, topic, events = [] }) {
   const snapshot = viewOf(view)
+  Object.assign(snapshot.topics[0], topic)
   Object.assign(snapshot.nodes[1], node)
   const { status, conditions } = evaluateRunningCluster(snapshot, events)
   return { status, rules: conditions.map(({ rule }) => rule) }

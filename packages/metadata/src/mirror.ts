@@ -35,6 +35,15 @@ export interface TopicMirror {
   readonly details: string
 }
 
+export function parseMirrorDetails({ details }: Pick<TopicMirror, 'details'>): { step?: unknown } {
+  try {
+    return { ...(JSON.parse(details) as object) }
+  } catch {
+    // The details are empty until a command needs them.
+    return {}
+  }
+}
+
 /** The group in whose offsets the mirror command keeps its state for each partition. */
 export const mirrorGroupId = '__trimaran_mirror'
 

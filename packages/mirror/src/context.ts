@@ -14,4 +14,6 @@ export interface MirrorContext {
   readonly clock: Clock
   readonly signal: AbortSignal
   readonly onEvent: (event: MirrorEvent) => void
+  /** Called before a cutover changes the states of these topics. */
+  readonly onStore?: (topics: readonly { readonly topicId: string }[]) => void
 }

@@ -18,6 +18,7 @@ import { errorCodes, privateApis, type RequestOf, type ResponseOf } from '@trima
 import type { HostedPartition } from '@trimaran/replication'
 import { checkedByHandler } from '../access/rules.ts'
 import { isStallVisible } from '../access/visible-events.ts'
+import { describeCutover } from '../mirror.lazy.ts'
 import { visibleTierStatus } from '../tiering.lazy.ts'
 import { type AdminContext, withFixedImage } from './context.ts'
 import { handler } from './handler.ts'
@@ -157,8 +158,9 @@ function* describeTopic(
   from: number,
   to: number,
   request: Request,
-  { caller, inspection, metrics }: AdminContext,
+  context: AdminContext,
 ): Steps<Topic> {
+  const { caller, inspection, metrics } = context
   const canSeeSizes = caller.isAllowed('describe', 'cluster')
   const tier = canSeeSizes ? inspection.tier() : undefined
   const visibleSize = (bytes: number): number => (canSeeSizes ? bytes : -1)
@@ -198,7 +200,10 @@ function* describeTopic(
     remoteBytes: tier?.remoteBytes({ id, name }, from, to) ?? -1,
     traffic: metrics.trafficOf(name, request.includeRates),
     electionBlockers,
-    mirror: mirror === undefined || mirror.state === 'none' ? null : mirror,
+    mirror:
+      mirror === undefined || mirror.state === 'none'
+        ? null
+        : { ...mirror, cutover: describeCutover(context, { id, mirror }) },
     addingReplicas,
     replicas,
   }

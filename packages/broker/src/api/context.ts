@@ -27,6 +27,7 @@ import type { ImageWaiters } from '../image-waiters.ts'
 import type { Inspection } from '../inspection.ts'
 import type { StallDetector } from '../stalls.ts'
 import type { BrokerMetrics } from '../metrics.ts'
+import type { CutoverHeartbeats } from '../mirror/cutovers.ts'
 import type { ProducerIds } from '../producer-ids.ts'
 import type { MetadataPropagation } from '../propagation.ts'
 import type { RequestQuota } from '../quotas/client-quotas.ts'
@@ -74,6 +75,8 @@ export interface AdminServices {
   readonly inspection: Inspection
   /** Lists stalled groups and hanging transactions. Absent on a controller's listeners. */
   readonly stalls?: Pick<StallDetector, 'active'>
+  /** Absent on a controller's listeners. */
+  readonly cutoverHeartbeats?: CutoverHeartbeats
 }
 
 /** The services available to all handlers of a broker. There is one instance per broker. */

@@ -6,6 +6,7 @@ import { checkControllerFormat } from '../api/cluster-format.ts'
 import type { HandlerContext } from '../api/context.ts'
 import { forwardChange } from '../api/forward-change.ts'
 import { catchUpMetadata } from '../api/stale-reads.ts'
+import { recordHeartbeat } from './cutovers.ts'
 
 type Describe = typeof privateApis.describeMirrors
 type Alter = typeof privateApis.alterMirrors
@@ -42,6 +43,10 @@ export async function alterStates(
   request: RequestOf<Alter>,
   context: HandlerContext,
 ): Promise<ResponseOf<Alter>> {
+  if (request.topics.length === 0 && request.heartbeatTopicIds.length > 0) {
+    recordHeartbeat(context, context.connection, request.heartbeatTopicIds)
+    return { errorCode: errorCodes.NONE, errorMessage: null, revisions: [] }
+  }
   const topics = request.topics.map(topic => ({ ...topic, state: topic.state as MirrorState }))
   if (topics.some(({ state }) => !mirrorStates.includes(state)))
     return failed(errorCodes.INVALID_REQUEST, `The states are ${mirrorStates.join(', ')}.`)
@@ -55,7 +60,7 @@ export async function alterStates(
   const forwarded = await forwardChange(
     context,
     'alterMirrors',
-    { ...request, topics },
+    { validateOnly: request.validateOnly, topics },
     forwardTimeoutMs,
   )
   if (forwarded.kind === 'failed') return failed(forwarded.errorCode, forwarded.errorMessage)

@@ -1,5 +1,5 @@
 /** Builds the rows of the console's topic list: each topic's health, size, traffic and balance. */
-import { describeMirror } from '@trimaran/diagnostics/mirror-summary'
+import { describeCutover, describeMirror } from '@trimaran/diagnostics/mirror-summary'
 import type { TopicMetadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import type { Points } from '../time-series.ts'
@@ -44,7 +44,12 @@ export interface TopicRow {
   /** The size in tiered storage. Also null if the topic is not tiered. */
   readonly remoteBytes: number | null
   /** Null for a topic that `trimaran mirror` has not moved. */
-  readonly mirror: { readonly isReadOnly: boolean; readonly text: string } | null
+  readonly mirror: {
+    readonly isReadOnly: boolean
+    readonly text: string
+    /** Null unless a promotion or return is unfinished. */
+    readonly cutover: { readonly isRunning: boolean; readonly text: string } | null
+  } | null
   /**
    * The offsets between start and high watermark, which count compacted records and markers too.
    */
@@ -78,6 +83,7 @@ export function buildTopicRow(view: AuthorizedView, topic: TopicMetadata): Topic
   const stats = view.statsOf(topic)
   const { partitions } = topic
   const { downNodes } = view
+  const cutover = stats.mirror?.cutover
   return {
     name: topic.name ?? '',
     topicId: topic.topicId,
@@ -95,6 +101,7 @@ export function buildTopicRow(view: AuthorizedView, topic: TopicMetadata): Topic
     mirror: stats.mirror && {
       isReadOnly: stats.mirror.state !== 'promoted',
       text: describeMirror(stats.mirror),
+      cutover: cutover ? { isRunning: cutover.isRunning, text: describeCutover(cutover) } : null,
     },
     records: stats.records,
     rates: stats.rates,

@@ -33,6 +33,7 @@ export type HealthRuleName =
   | 'fetchStalled'
   | 'produceStalled'
   | 'deadLettersStalled'
+  | 'cutoverInterrupted'
   | 'hanging'
   | 'stuck'
   | 'tierFailing'

@@ -129,6 +129,7 @@ export class Cutover {
   /** Changes all topics atomically. Details that `change` omits are kept. */
   async store(change: (topic: CutoverTopic) => TopicChange): Promise<void> {
     const changes = this.topics.map(topic => withChange(topic, change(topic)))
+    this.context.onStore?.(changes)
     if (changes.length > 0) this.topics = await alterMirrors(this.context.target, changes)
   }
 

@@ -43,6 +43,8 @@ export interface CutoverDetails {
   readonly producer?: { readonly producerId: number; readonly producerEpoch: number } | undefined
   /** Identifies the `back` command that may still commit group offsets on the source. */
   readonly offsetsLock?: number | undefined
+  /** The state before the last `quorum recover`. Release 0.6.0 did not record it. */
+  readonly lastKnownState?: MirrorState | undefined
 }
 
 function decodeDetails(details: string): CutoverDetails {

@@ -210,6 +210,13 @@ const replica = struct({
   tier: tagged(0, '0+', nullable(tieredReplica), null),
 })
 
+const mirror = struct({
+  state: string,
+  sourceClusterId: string,
+  /** See `CutoverStatus` in `broker/src/mirror/cutovers.ts`. */
+  cutover: tagged(0, '0+', nullable(struct({ command: string, isRunning: boolean })), null),
+})
+
 const topic = struct({
   name: string,
   topicId: uuid,
@@ -245,7 +252,7 @@ const topic = struct({
   /** The replicas that reassignments are adding to the partitions led by this node. */
   addingReplicas: tagged(22, '0+', array(struct({ partition: int32, nodes: array(int32) }))),
   /** See `TopicMirror` in `metadata/src/mirror.ts`. Null for an ordinary topic. */
-  mirror: tagged(23, '0+', nullable(struct({ state: string, sourceClusterId: string })), null),
+  mirror: tagged(23, '0+', nullable(mirror), null),
 })
 
 /** Connections, grouped by the first five fields. */

@@ -1,4 +1,15 @@
-import { api, array, boolean, int16, int32, nullable, string, struct, uuid } from '../schema.ts'
+import {
+  api,
+  array,
+  boolean,
+  int16,
+  int32,
+  nullable,
+  string,
+  struct,
+  tagged,
+  uuid,
+} from '../schema.ts'
 
 /** AlterMirrors, a private API, changes the mirror states of topics atomically. */
 export const alterMirrors = api({
@@ -20,6 +31,11 @@ export const alterMirrors = api({
         details: string,
       }),
     ),
+    /**
+     * In a request without `topics`, reports to this broker that a cutover of these topics is
+     * running. Release 0.6.0 ignores it.
+     */
+    heartbeatTopicIds: tagged(0, '0+', array(uuid)),
   },
   response: {
     /** INVALID_UPDATE_VERSION if a topic does not have the expected revision. */

@@ -110,11 +110,15 @@ function* cachedEventHistory(journal: Journal, nowMs: number): Steps<EventHistor
   return entry.history
 }
 
-function* topicSnapshots({ image, config }: StatusSources): Steps<TopicSnapshot[]> {
+function* topicSnapshots({ image, config, broker }: StatusSources): Steps<TopicSnapshot[]> {
+  // A cutover sends no heartbeats to a fenced broker, which would take it for an interrupted one.
+  const observer = broker?.isRegisteredAndUnfenced ? broker : null
   const topics: TopicSnapshot[] = []
-  yield* scanInSteps(image.topicsById.values(), ({ name, partitions }) => {
+  yield* scanInSteps(image.topicsById.values(), topic => {
+    const { name, partitions } = topic
+    const mirror = topic.mirror && { ...topic.mirror, cutover: observer?.cutoverOf(topic) ?? null }
     const minInSync = effectiveTopicConfig(image, config.properties, name).minInsyncReplicas
-    topics.push({ name, minInSync, partitions })
+    topics.push({ name, minInSync, mirror, partitions })
   })
   return topics
 }

@@ -6,6 +6,7 @@ import { partitionKey, type NodeId } from '@trimaran/common'
 import {
   isLogDirFull,
   knowsQuorumLeader,
+  mergeMirrorReports,
   mostCurrentReport,
   type HealthSnapshot,
   type NodeSnapshot,
@@ -109,8 +110,25 @@ function topicSnapshots(newest: NodeStatus, statuses: readonly NodeStatus[]): To
     const electionBlockers = reports.flatMap(({ local }) => local?.electionBlocker ?? [])
     return { ...each, electionBlockers }
   })
+  // A dedicated controller receives no heartbeats of a cutover, and reports none.
+  const brokers = statuses.filter(({ broker }) => broker !== null)
+  const reports = Map.groupBy(
+    brokers.flatMap(({ cutovers = [] }) => cutovers),
+    ({ topic }) => topic,
+  )
+  const mirrors = new Map(
+    mostCurrentReport(brokers)?.cutovers?.map(({ topic, ...mirror }) => [
+      topic,
+      mergeMirrorReports(mirror, reports.get(topic) ?? []),
+    ]),
+  )
   return Array.from(
     Map.groupBy(withBlockers, ({ topic }) => topic),
-    ([name, partitions]) => ({ name, minInSync: minimums.get(name) ?? null, partitions }),
+    ([name, partitions]) => ({
+      name,
+      minInSync: minimums.get(name) ?? null,
+      mirror: mirrors.get(name),
+      partitions,
+    }),
   )
 }

@@ -13,6 +13,7 @@ import type {
 import type { TierStatus } from '@trimaran/common/tier-status'
 import type {
   Broker,
+  CutoverStatus,
   HostedPartition,
   IncompleteReplica,
   LifecycleState,
@@ -102,6 +103,15 @@ export interface NodeStatus {
   /** The partitions on which fetch or produce requests keep failing. Older nodes omit it. */
   readonly stalledPartitions?: readonly StalledPartition[]
   readonly deadLetterStalls?: readonly DeadLetterStall[]
+  /** The mirrors with an unfinished promotion or return. Absent if there are none. */
+  readonly cutovers?: readonly TopicCutover[]
+}
+
+interface TopicCutover {
+  readonly topic: string
+  readonly state: string
+  readonly sourceClusterId: string
+  readonly cutover: CutoverStatus
 }
 
 export type { StrayStatus }
@@ -215,11 +225,21 @@ export function* scanNodeStatus(
   const incomplete = incompleteReplicasOf(sources)
   const summary = summarize(sources, replication, incomplete)
   const topics = yield* sortedTopics(sources.image)
+  const cutovers: TopicCutover[] = []
+  yield* scanInSteps(topics, topic => {
+    const cutover = sources.broker?.cutoverOf(topic)
+    if (!cutover) return
+    const { state, sourceClusterId } = topic.mirror!
+    cutovers.push({ topic: topic.name, state, sourceClusterId, cutover })
+  })
   function* partitions(): Generator<PartitionStatus> {
     for (const topic of topics)
       for (const state of topic.partitions) yield partitionStatus(sources, incomplete, topic, state)
   }
-  return { summary, partitions: partitions() }
+  return {
+    summary: cutovers.length > 0 ? { ...summary, cutovers } : summary,
+    partitions: partitions(),
+  }
 }
 
 /** Returns the `warnings` of the node's status, without listing its partitions. */

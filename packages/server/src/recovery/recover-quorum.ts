@@ -16,6 +16,7 @@ import {
   recoveryProducerIdMargin,
   withSchemaIdMargin,
   snapshotRecords,
+  parseMirrorDetails,
   stateAfterRecovery,
 } from '@trimaran/metadata'
 import {
@@ -207,5 +208,9 @@ function recoverRecord(record: MetadataRecord): MetadataRecord {
   if (record.kind !== 'mirror') return record
   const { mirror } = record
   const revision = mirror.revision + recoveryEpochMargin
-  return { ...record, mirror: { ...mirror, state: stateAfterRecovery(mirror.state), revision } }
+  const state = stateAfterRecovery(mirror.state)
+  if (state === mirror.state) return { ...record, mirror: { ...mirror, revision } }
+  // The user must confirm or correct this state, so `mirror status` shows it.
+  const details = JSON.stringify({ ...parseMirrorDetails(mirror), lastKnownState: mirror.state })
+  return { ...record, mirror: { ...mirror, state, revision, details } }
 }

@@ -61,8 +61,10 @@ const general: readonly Column<TopicRow>[] = [
     title: 'State',
     sortKey: 'state',
     cell: ({ state, mirror }) => (
-      <StatusLabel tone={state.tone}>
-        {mirror?.isReadOnly ? `${state.text}, read-only mirror` : state.text}
+      <StatusLabel tone={mirror?.cutover?.isRunning === false ? 'bad' : state.tone}>
+        {mirror?.isReadOnly
+          ? `${state.text}, ${mirror.cutover?.text ?? 'read-only mirror'}`
+          : state.text}
       </StatusLabel>
     ),
   },

@@ -1,8 +1,9 @@
 /** The terminal's side of `mirror promote`, `back`, `finish` and `recover`. */
-import { withClient } from '@trimaran/client'
+import { ClusterClient, withClient } from '@trimaran/client'
 import { formatCount } from '@trimaran/common/tool'
 import type { MirrorContext } from '@trimaran/mirror/context'
 import { back, cancelBack } from '@trimaran/mirror/cutover/back'
+import { withHeartbeats } from '@trimaran/mirror/cutover/heartbeat'
 import { cancelPromotion, promote } from '@trimaran/mirror/cutover/promote'
 import {
   type ConfirmedState,
@@ -47,10 +48,15 @@ function printCancelled(options: Options, cancelled: readonly string[], isBack: 
   printLine(`Cancelled the ${noun} of ${formatCount(cancelled.length, 'topic')}.${next}`)
 }
 
+const heartbeatClient = ({ bootstrapServer, security }: ClientCommandOptions): ClusterClient =>
+  new ClusterClient({ bootstrapServers: bootstrapServer, clientId: 'trimaran-mirror', security })
+
 async function moveTopics(options: Options, { isBack }: { isBack: boolean }): Promise<void> {
   const [move, cancel] = isBack ? [back, cancelBack] : [promote, cancelPromotion]
-  const result = await withMirror(options, async context =>
-    (options.cancel ? cancel : move)(context, await libraryOptions(options, context, isBack)),
+  const result = await withMirror(options, base =>
+    withHeartbeats(base, heartbeatClient(options), async context =>
+      (options.cancel ? cancel : move)(context, await libraryOptions(options, context, isBack)),
+    ),
   )
   if (Array.isArray(result)) return printCancelled(options, result, isBack)
   if (options.json === true) return printJson(result)
