@@ -1,4 +1,5 @@
 import { deleteRecordsBefore } from '@trimaran/admin/records'
+import { alterShareOffsets } from '@trimaran/admin/share-offsets'
 import { TransactionalProducer, withClient } from '@trimaran/client'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { startCluster } from 'trimaran'
@@ -18,16 +19,20 @@ test('mirror run and status fail for a stopped partition, and print a fix that w
   const first = await mirror('run --until-caught-up --json')
   expect([first.code, JSON.parse(first.stdout).outcome]).toEqual([0, 'caught-up'])
   await from.produce('orders', { value: 'b' }, { value: 'c' })
-  await withClient({ bootstrapServer: from.bootstrapServers }, source =>
-    deleteRecordsBefore(source, 'orders', new Map([[0, 2]])),
-  )
+  await withClient({ bootstrapServer: from.bootstrapServers }, async source => {
+    await alterShareOffsets(source, 'workers', [{ topic: 'orders', partition: 0, offset: 0 }])
+    await deleteRecordsBefore(source, 'orders', new Map([[0, 2]]))
+  })
   const fix = 'run --accept-gap orders:0'
   for (const line of ['status', 'run'])
     expect(await mirror(line)).toMatchObject({ code: 1, stdout: expect.stringContaining(fix) })
-  expect((await mirror(`${fix} --until-caught-up`)).code).toBe(0)
+  expect(await mirror(`${fix} --until-caught-up`)).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('orders: skipped 1 offset'),
+  })
   expect(await mirror('status')).toMatchObject({
     code: 0,
-    stdout: expect.stringMatching(/orders +mirroring +0 +0 of 1/),
+    stdout: expect.stringMatching(/orders +mirroring +0 +0 of 1.*orders: skipped 1 offset/s),
   })
 }, 60_000)
 

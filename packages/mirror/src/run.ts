@@ -2,6 +2,7 @@
 import { CliError, UsageError } from '@trimaran/common/tool'
 import type { MirrorContext } from './context.ts'
 import { Copier } from './copy/copier.ts'
+import type { MissedPartition } from './copy/missed-offsets.ts'
 import type { StoppedPartition } from './copy/stops.ts'
 import { type MirrorPlan, planMirror, type PlanOptions } from './plan/plan.ts'
 import { prepareTarget } from './plan/prepare.ts'
@@ -21,6 +22,8 @@ export interface CopyResult {
   readonly outcome: 'caught-up' | 'promoted' | 'stopped' | 'interrupted'
   readonly copiedBytes: number
   readonly stopped: readonly StoppedPartition[]
+  /** Covers the whole life of the mirror. It is absent if no offset was missed. */
+  readonly missed?: readonly MissedPartition[]
 }
 
 function requireKnownPartitions({ topics }: MirrorPlan, names: Iterable<string>): void {
@@ -72,6 +75,7 @@ export async function runMirror(context: MirrorContext, options: RunOptions): Pr
   const outcome = await copier.run(() => outcomeOf(copier, untilCaughtUp))
   if (outcome === 'caught-up' || outcome === 'promoted')
     await requireAllMirrors(context, copier, topics)
-  const { copiedBytes, stopped } = copier
-  return { outcome: outcome ?? 'interrupted', copiedBytes, stopped }
+  const { copiedBytes, stopped, missed } = copier
+  const result = { outcome: outcome ?? 'interrupted', copiedBytes, stopped }
+  return missed.length === 0 ? result : { ...result, missed }
 }

@@ -30,6 +30,8 @@ interface PartitionStatus {
   /** The source's high watermark. */
   readonly sourceEndOffset?: number
   readonly lag?: number
+  /** The offsets that the source deleted before they were copied, and that the copy skipped. */
+  readonly missedOffsets?: number
   readonly stop?: Stop | null
   /** Why the partition could not be inspected, or how its fence contradicts its state. */
   readonly problem?: string | null
@@ -66,7 +68,9 @@ async function observeMirroring(context: MirrorContext, routes: readonly Route[]
     const found = version === position.checkpoint.version ? position.stop : storedStop
     const stop = found && { kind: found.kind, message: found.message }
     const blockedOffset = isBlocked(position) ? source.stable : undefined
-    return { copiedOffset, sourceEndOffset: source.end, lag: lagOf(position), stop, blockedOffset }
+    const { missedOffsets } = position.checkpoint
+    const progress = { copiedOffset, sourceEndOffset: source.end, lag: lagOf(position) }
+    return { ...progress, missedOffsets, stop, blockedOffset }
   })
 }
 

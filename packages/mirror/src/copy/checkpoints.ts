@@ -10,9 +10,7 @@ import { mirrorGroupId } from '@trimaran/metadata'
 import { byPartition, fetchGroupOffsets } from '../requests.ts'
 import { commitMirrorOffsets } from '../target-state.ts'
 import type { Route } from './routes.ts'
-import type { Stop } from './stops.ts'
-
-type OffsetRange = readonly [start: number, end: number]
+import type { OffsetRange, Stop } from './stops.ts'
 
 export interface Checkpoint {
   /** Stored as the committed offset. The broker accepts each version once: a compare-and-set. */
@@ -25,6 +23,13 @@ export interface Checkpoint {
   readonly targetEndOffset: number
   /** Sorted ranges with nothing to copy, such as markers, which the target's log cannot show. */
   readonly skipped: readonly OffsetRange[]
+  /** How many offsets the source has deleted before they were copied, including markers. */
+  readonly missedOffsets: number
+  /**
+   * The source's log start when the copy began, or when the user last accepted a gap. A group below
+   * it had already lost its position then.
+   */
+  readonly waivedOffset: number
   /** The source's last stable offset at a time. Later tombstones had not begun to expire then. */
   readonly milestone: { readonly offset: number; readonly atMs: number } | null
   /** No missing tombstone began to expire before this time. Null if the user accepted the risk. */
@@ -41,6 +46,8 @@ export const emptyCheckpoint: Checkpoint = {
   epoch: noEpoch,
   targetEndOffset: 0,
   skipped: [],
+  missedOffsets: 0,
+  waivedOffset: 0,
   milestone: null,
   completeAtMs: null,
   deleteRetentionMs: null,

@@ -10,6 +10,7 @@ import { syncTopics } from '../plan/prepare.ts'
 import { listNames } from '../rejection.ts'
 import { failureMessage } from '../requests.ts'
 import { describeMirrors, type Mirror } from '../target-state.ts'
+import type { MissedPartition } from './missed-offsets.ts'
 import { PartitionCopy, type Session } from './partition-copy.ts'
 import { progressReporter } from './progress.ts'
 import { leaderPair, readRoutes, type Route } from './routes.ts'
@@ -80,6 +81,12 @@ export class Copier {
   get stopped(): StoppedPartition[] {
     return this.partitions.flatMap(({ route: { topic, partition }, stop }) =>
       stop === null ? [] : { topic, partition, ...stop },
+    )
+  }
+
+  get missed(): MissedPartition[] {
+    return this.partitions.flatMap(({ route: { topic, partition }, missedOffsets }) =>
+      missedOffsets === 0 ? [] : { topic, partition, missedOffsets },
     )
   }
 

@@ -1,4 +1,5 @@
 import { backoffMs, type Clock } from '@trimaran/common'
+import type { Checkpoint } from './checkpoints.ts'
 import type { Chunk } from './chunks.ts'
 import type { Position } from './positions.ts'
 import { leaderPair, type Route } from './routes.ts'
@@ -42,6 +43,8 @@ export class PartitionCopy {
   initialEndOffset: number | null = null
   /** The end of the last chunk that this copier has completed, with its log start and padding. */
   completedOffset = -1
+  /** The count in the latest checkpoint, which includes the gaps that other commands skipped. */
+  missedOffsets = 0
   problem: { readonly message: string; readonly sinceMs: number } | null = null
   readonly #clock: Clock
   readonly #acceptsGap: boolean
@@ -92,6 +95,14 @@ export class PartitionCopy {
       this.problem = null
     this.position = position
     this.initialEndOffset ??= position.source.end
+    this.missedOffsets = position.checkpoint.missedOffsets
+  }
+
+  /** The fetch that found the gap failed, but frequent deletions are no reason to back off. */
+  skip({ missedOffsets }: Checkpoint): void {
+    this.missedOffsets = missedOffsets
+    this.problem = null
+    this.#failures = 0
   }
 
   open(route: Route, position: Position): void {

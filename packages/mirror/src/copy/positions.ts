@@ -1,7 +1,9 @@
 /** Reads where partitions stand on both clusters, and decides whether their copy may continue. */
+import { toPartitionName } from '@trimaran/client/partition-name'
 import type { MirrorContext } from '../context.ts'
 import {
   byPartition,
+  failureMessage,
   type LogBounds,
   requestBounds,
   requestEpochEnds,
@@ -10,6 +12,7 @@ import {
   withLeader,
 } from '../requests.ts'
 import { type Checkpoint, readCheckpoints, resumeOffset } from './checkpoints.ts'
+import { checkGaps, hasGap } from './gaps.ts'
 import { onSource, type Route } from './routes.ts'
 import { isGap, isUnreadable, type Stop, stopOf } from './stops.ts'
 
@@ -47,12 +50,31 @@ function findStop(route: Route, position: Position, epochEnd: EpochEnd | undefin
   if (target.logEndOffset > readEndOffset) return stopOf('no-checkpoint', route)
   const hasDiverged = isTruncated(checkpoint, source, epochEnd)
   if (hasDiverged) return stopOf('truncated', route, readEndOffset)
-  if (offset < source.start) return stopOf('overtaken', route, offset, source.start)
+  // `checkGaps` decides about any other gap.
+  if (hasGap(position)) return stop?.needsConsent ? stop : null
   // An append that was in flight at the time of the stop may have delivered the missing records.
   return stop?.offset === offset ? stop : null
 }
 
+/** Without a stop, the copy may skip any gap between `offset` and the source's log start. */
 export type VerifiedPosition = Position & { readonly stop: Stop | null }
+
+type Result = VerifiedPosition | string
+
+const isUndecided = (result: Result): result is VerifiedPosition =>
+  typeof result !== 'string' && result.stop === null && hasGap(result)
+
+/** If the groups are unavailable, so are the partitions with a gap, but not the others. */
+async function decideGaps({ source }: MirrorContext, results: Result[]): Promise<Result[]> {
+  const undecided = results.filter(isUndecided)
+  if (undecided.length === 0) return results
+  const stops = await checkGaps(source, undecided).catch(failureMessage)
+  return results.map(each => {
+    if (!isUndecided(each)) return each
+    if (typeof stops === 'string') return stops
+    return { ...each, stop: stops.get(toPartitionName(each.source)) ?? null }
+  })
+}
 
 /**
  * Returns each partition's position, or the reason why it is unavailable. All routes must have the
@@ -62,7 +84,7 @@ export type VerifiedPosition = Position & { readonly stop: Stop | null }
 export async function readPositions(
   context: MirrorContext,
   routes: readonly Route[],
-): Promise<(VerifiedPosition | string)[]> {
+): Promise<Result[]> {
   const { sourceLeaderId, targetLeaderId } = routes[0] as Route
   const checkpoints = await readCheckpoints(context.target, routes)
   const epochs = routes.map((route, index) => ({
@@ -79,7 +101,7 @@ export async function readPositions(
   const targets = await withLeader(context, ['target', targetLeaderId], leader =>
     requestMirrorEnds(leader, partitions),
   )
-  return routes.map((route, index) => {
+  const results = routes.map((route, index) => {
     const [checkpoint, source, target] = [checkpoints[index]!, sources[index]!, targets[index]!]
     const epochEnd = epochEnds.get(route.name)
     const problem =
@@ -97,4 +119,5 @@ export async function readPositions(
     const position = { checkpoint, source, target, offset }
     return { ...position, stop: findStop(route, position, epochEnd) }
   })
+  return decideGaps(context, results)
 }

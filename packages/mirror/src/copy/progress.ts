@@ -5,6 +5,7 @@ import { formatCount } from '@trimaran/common/tool'
 import type { MirrorContext } from '../context.ts'
 import { listNames } from '../rejection.ts'
 import type { Copier } from './copier.ts'
+import { describeMissed, sumMissed } from './missed-offsets.ts'
 import type { PartitionCopy } from './partition-copy.ts'
 import type { Position } from './positions.ts'
 
@@ -38,6 +39,7 @@ const warnAfterMs = 5000
 export function progressReporter({ clock, onEvent }: MirrorContext, copier: Copier): () => void {
   let samples: (LagSample & { readonly bytes: number; readonly count: number })[] = []
   let reported = new Map<string, string>()
+  const topicsWithGaps = new Set<string>()
   let reportedAtMs = clock.monotonicMs()
   return () => {
     const atMs = clock.monotonicMs()
@@ -51,6 +53,11 @@ export function progressReporter({ clock, onEvent }: MirrorContext, copier: Copi
     if (warnings.size === 0 && reported.size > 0)
       onEvent({ kind: 'info', message: 'No partition is stopped or unavailable now.' })
     reported = warnings
+    // Kafka Streams causes gaps all the time, so later ones only update the progress line.
+    const { missed } = copier
+    for (const message of describeMissed(missed.filter(each => !topicsWithGaps.has(each.topic))))
+      onEvent({ kind: 'info', message })
+    for (const { topic } of missed) topicsWithGaps.add(topic)
     const positions = active.flatMap(each => each.position ?? [])
     if (positions.length === 0) return
     const lag = positions.reduce((sum, each) => sum + lagOf(each), 0)
@@ -68,6 +75,8 @@ export function progressReporter({ clock, onEvent }: MirrorContext, copier: Copi
       [positions.filter(isBlocked), 'waiting for a transaction'],
     ] as const)
       if (length > 0) message += ` ${formatCount(length, 'partition')} ${state}.`
+    if (missed.length > 0)
+      message += ` ${formatCount(sumMissed(missed), 'deleted offset')} skipped.`
     onEvent({ kind: 'progress', message })
   }
 }

@@ -11,11 +11,12 @@ import {
 } from '../requests.ts'
 import { type Checkpoint, writeCheckpoints } from './checkpoints.ts'
 import { type Chunk, filterBatches } from './chunks.ts'
+import { hasGap } from './gaps.ts'
 import { isCurrent, type PartitionCopy, type Session } from './partition-copy.ts'
 import { readPositions, type VerifiedPosition } from './positions.ts'
 import { onSource, type Route } from './routes.ts'
 import { isUnreadable } from './stops.ts'
-import { acceptGap, nextAppend, nextCheckpoint, recordStop } from './transitions.ts'
+import { acceptGap, nextAppend, nextCheckpoint, recordStop, skipGap } from './transitions.ts'
 
 /** Verifies the partitions' positions, and opens a session for each that may continue. */
 export async function openSessions(
@@ -26,6 +27,7 @@ export async function openSessions(
   try {
     const positions = await readPositions(context, routes)
     const updates: { copy: PartitionCopy; route: Route; checkpoint: Checkpoint }[] = []
+    const accepted = new Set<PartitionCopy>()
     for (const [index, copy] of copies.entries()) {
       // After a leader change, another call may have been faster.
       if (copy.session !== null) continue
@@ -40,16 +42,22 @@ export async function openSessions(
       // A failover can still drop what is above the high watermark.
       if (target.highWatermark < target.logEndOffset)
         copy.fail('The target has not replicated the last append yet.')
+      else if (stop === null && hasGap(position))
+        updates.push({ copy, route, checkpoint: skipGap(position) })
       else if (stop === null || isUnreadable(stop)) copy.open(route, position)
-      else if (copy.accepts(stop)) updates.push({ copy, route, checkpoint: acceptGap(position) })
-      else if (stop.message === copy.stop?.message) copy.halt(stop)
+      else if (copy.accepts(stop)) {
+        accepted.add(copy)
+        updates.push({ copy, route, checkpoint: acceptGap(position) })
+      } else if (stop.message === copy.stop?.message) copy.halt(stop)
       else updates.push({ copy, route, checkpoint: recordStop(position, stop) })
     }
     if (context.signal.aborted) return
     await writeCheckpoints(context.target, updates)
     for (const { copy, route, checkpoint } of updates) {
       if (checkpoint.stop !== null) copy.halt(checkpoint.stop)
-      else context.onEvent({ kind: 'info', message: `Accepted the gap in ${route.name}.` })
+      else copy.skip(checkpoint)
+      if (accepted.has(copy))
+        context.onEvent({ kind: 'info', message: `Accepted the gap in ${route.name}.` })
     }
   } catch (error) {
     const message = failureMessage(error)

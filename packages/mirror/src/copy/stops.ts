@@ -4,9 +4,24 @@ import { type AssignedPartition, toPartitionName } from '@trimaran/client/partit
 export interface Stop {
   readonly kind: keyof typeof messages
   readonly message: string
+  /** Only `--accept-gap` continues, because that deletes the last copy of unconsumed records. */
+  readonly needsConsent?: true
 }
 
 export interface StoppedPartition extends AssignedPartition, Stop {}
+
+export type OffsetRange = readonly [start: number, end: number]
+
+export interface GroupPosition {
+  readonly groupId: string
+  readonly offset: number
+}
+
+/** A stop is stored in a checkpoint, whose size is limited. */
+const abbreviate = (text: string): string => (text.length > 120 ? `${text.slice(0, 120)}…` : text)
+
+const formatRange = ([start, end]: OffsetRange): string =>
+  end - start === 1 ? `offset ${start}` : `offsets ${start} to ${end - 1}`
 
 const copyAgain = (topic: string): string =>
   `delete the topic on the target and run \`trimaran mirror run --topic ${topic}\`, in addition ` +
@@ -14,6 +29,30 @@ const copyAgain = (topic: string): string =>
 
 const accept = ({ topic, partition }: AssignedPartition): string =>
   `run \`trimaran mirror run --accept-gap ${topic}:${partition}\``
+
+/** `group` is null if the groups cannot be read. Only the target still has `lastCopy`. */
+function describeGap(
+  at: AssignedPartition,
+  gap: OffsetRange,
+  group: GroupPosition | null,
+  lastCopy: OffsetRange | null,
+): string {
+  const cause =
+    group === null
+      ? 'the source user may not read all groups to check whether one needed them. Grant it ' +
+        'DESCRIBE on the cluster and on all groups'
+      : `the group "${abbreviate(group.groupId)}" is still at offset ${group.offset}. ` +
+        (lastCopy === null
+          ? 'Unless they held only transaction markers, it has lost records on the source too. ' +
+            'The copy continues once that group has passed them or is deleted'
+          : `The target holds the only copy of ${formatRange(lastCopy)}, which that group has ` +
+            'not consumed either. Save the records that you need')
+  return (
+    `${toPartitionName(at)}: the source deleted records before they were copied ` +
+    `(${formatRange(gap)}), and ${cause}. To continue without them, ${accept(at)}. The target ` +
+    'then also deletes its earlier records.'
+  )
+}
 
 const messages = {
   truncated: (at: AssignedPartition, readEndOffset: number): string =>
@@ -29,11 +68,7 @@ const messages = {
   deleted: (topic: string): string =>
     `${topic} no longer exists on the source. The target may hold the only copy of its ` +
     'records. Save those that you need, then delete the topic on the target.',
-  overtaken: (at: AssignedPartition, offset: number, startOffset: number): string =>
-    `${toPartitionName(at)}: the source deleted offsets ${offset} to ${startOffset - 1} before ` +
-    'they were read, so the mirror cannot tell whether they held committed records, or only ' +
-    `transaction markers and aborted records. To continue without them, ${accept(at)}. The ` +
-    'target then also deletes its earlier records.',
+  overtaken: describeGap,
   tombstones: (at: AssignedPartition, offset: number, retentionMs: number): string =>
     `${toPartitionName(at)}: the copy was behind for longer than delete.retention.ms ` +
     `(${retentionMs}), and the source has compacted records from offset ${offset} on, so ` +

@@ -2,6 +2,7 @@
 import { noEpoch } from '@trimaran/common'
 import { addSkipped, type Checkpoint } from './checkpoints.ts'
 import type { Chunk } from './chunks.ts'
+import { hasGap } from './gaps.ts'
 import type { Position } from './positions.ts'
 import type { Route } from './routes.ts'
 import { type Stop, stopOf } from './stops.ts'
@@ -12,20 +13,27 @@ export const recordStop = ({ checkpoint, offset }: Position, stop: Stop): Checkp
   stop: { ...stop, offset },
 })
 
-/** Skips to the source's log start, and suspends the tombstone check until the copy catches up. */
-export function acceptGap({ checkpoint, offset, source, target }: Position): Checkpoint {
+/** Skips to the source's log start. The next append deletes the target's earlier records. */
+export function skipGap({ checkpoint, offset, source, target }: Position): Checkpoint {
   const isUnread = source.start > (checkpoint.readEndOffset ?? 0)
   return {
     ...checkpoint,
     ...(isUnread ? { readEndOffset: source.start, epoch: noEpoch } : {}),
     version: checkpoint.version + 1,
     skipped: addSkipped(checkpoint, [offset, source.start], target.logEndOffset),
+    missedOffsets: checkpoint.missedOffsets + Math.max(0, source.start - offset),
     targetEndOffset: target.logEndOffset,
-    milestone: null,
-    completeAtMs: null,
     stop: null,
   }
 }
+
+/** Also waives the groups that are behind, and the tombstone check until the copy catches up. */
+export const acceptGap = (position: Position): Checkpoint => ({
+  ...skipGap(position),
+  ...(hasGap(position) ? { waivedOffset: position.source.start } : {}),
+  milestone: null,
+  completeAtMs: null,
+})
 
 function trackTombstones(route: Route, { checkpoint, offset, target }: Position, chunk: Chunk) {
   const newest = { offset: chunk.source.stable, atMs: chunk.requestedAtMs }
@@ -84,6 +92,7 @@ export function nextCheckpoint(route: Route, position: Position, chunk: Chunk): 
   return {
     ...checkpoint,
     ...tombstones,
+    ...(checkpoint.readEndOffset === null ? { waivedOffset: offset } : {}),
     ...(isNew ? { readEndOffset: chunk.endOffset, epoch: chunk.epoch } : {}),
     version: checkpoint.version + 1,
     targetEndOffset: logEndOffset,

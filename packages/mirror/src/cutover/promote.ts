@@ -2,6 +2,7 @@
 import type { BoundsByName } from '../cluster-logs.ts'
 import type { MirrorContext } from '../context.ts'
 import { drain } from '../copy/drain.ts'
+import { reportMissed } from '../copy/missed-offsets.ts'
 import { syncTopics } from '../plan/prepare.ts'
 import { selectTopics } from '../plan/selection.ts'
 import { namesOf, rejectIfAny } from '../rejection.ts'
@@ -101,6 +102,7 @@ const promotion: Procedure = {
   async transfer(cutover, { bounds, groups }, options) {
     await catchUp(cutover, bounds, { pads: true })
     await requireSameLogs(cutover, bounds)
+    await reportMissed(cutover.context, [...bounds.values()])
     await copyGroupOffsets(cutover, 'target', { groups, bounds })
     cutover.progress('Copying schemas')
     await options.schemas?.copy()

@@ -1,87 +1,12 @@
-import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { createPartitions } from '@trimaran/admin/topics'
 import { ClusterClient, TransactionalProducer } from '@trimaran/client'
-import { startCluster } from 'trimaran'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { emptyCheckpoint, writeCheckpoints } from '../../src/copy/checkpoints.ts'
 import { drain } from '../../src/copy/drain.ts'
 import { readRoutes } from '../../src/copy/routes.ts'
 import { runMirror } from '../../src/run.ts'
-import { mirrorStatus } from '../../src/status.ts'
-import { alterMirrors, awaitMirrors, describeMirrors } from '../../src/target-state.ts'
-
-/** Shortens the copier's intervals and grace periods. */
-const speed = 10
-const clock = {
-  monotonicMs: () => performance.now() * speed,
-  wallMs: () => Date.now(),
-  wakeAt(deadlineMs: number, wake: () => void) {
-    const timer = setTimeout(wake, Math.max(0, deadlineMs / speed - performance.now()))
-    return () => clearTimeout(timer)
-  },
-}
-const values = (count: number, partition = 0) =>
-  Array.from({ length: count }, (_, index) => ({ key: `k${index}`, value: `v${index}`, partition }))
-const patiently = { timeout: 20_000 }
-
-async function setUp({ sourceNodes = 1, targetNodes = 1, ...topic } = {}) {
-  const [from, to] = await Promise.all(
-    [sourceNodes, targetNodes].map(nodes => startCluster({ nodes })),
-  )
-  const [source, target] = [from, to].map(
-    ({ bootstrapServers }) => new ClusterClient({ bootstrapServers, clientId: 'mirror' }),
-  )
-  const controller = new AbortController()
-  onTestFinished(async () => {
-    controller.abort()
-    await Promise.all([source.close(), target.close()])
-    await Promise.all([from.stop(), to.stop()])
-  })
-  for (const cluster of [from, to]) cluster.endWaitsIn(60_000)
-  await from.createTopic({ name: 't', partitions: 2, ...topic })
-  const messages: string[] = []
-  const context = {
-    source,
-    target,
-    clock,
-    signal: controller.signal,
-    onEvent: ({ message }) => messages.push(message),
-  }
-  const dump = async cluster =>
-    (await cluster.records('t'))
-      .map(({ partition, offset, key, value, timestamp, headers }) => ({
-        partition,
-        offset,
-        key,
-        value,
-        timestamp,
-        headers,
-      }))
-      .toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)
-  const run = (options = {}) =>
-    runMirror(context, { topics: ['t'], untilCaughtUp: true, ...options })
-  const status = async () => (await mirrorStatus(context)).topics[0].partitions
-  return {
-    from,
-    to,
-    context,
-    controller,
-    messages,
-    run,
-    status,
-    follow: () => run({ untilCaughtUp: false }),
-    deleteBefore: (offset: number, partition = 0) =>
-      deleteRecordsBefore(source, 't', new Map([[partition, offset]])),
-    ends: async () => awaitMirrors(target, await describeMirrors(target)),
-    expectSame: async () => expect.poll(() => dump(to), patiently).toEqual(await dump(from)),
-    async expectStop(kind: string) {
-      const { outcome, stopped } = await run()
-      expect([outcome, stopped[0]]).toMatchObject(['stopped', { partition: 0, kind }])
-      expect((await status())[0].stop).toEqual({ kind, message: stopped[0].message })
-      expect((await drain(context, new Map([['t', [0]]])))[0]).toMatchObject({ kind })
-    },
-  }
-}
+import { alterMirrors, describeMirrors } from '../../src/target-state.ts'
+import { clock, patiently, setUp, values } from './fixture.ts'
 
 describe('the copier', { timeout: 60_000 }, () => {
   test('copies committed records from a log start inside a batch, and pads only on request', async () => {
@@ -105,28 +30,6 @@ describe('the copier', { timeout: 60_000 }, () => {
     expect(await ends()).toMatchObject(
       [11, 3].map(end => ({ logStartOffset: end, logEndOffset: end })),
     )
-  })
-
-  test('stops one overtaken partition until the gap is accepted', async () => {
-    const { from, run, status, deleteBefore, expectStop, expectSame } = await setUp()
-    await from.produce('t', ...values(2))
-    await run()
-    await from.produce('t', ...values(4), ...values(3, 1))
-    await deleteBefore(4)
-    await expectStop('overtaken')
-    expect(await status()).toMatchObject([{ lag: 4 }, { lag: 0, stop: null }])
-    await expect(run({ acceptedGaps: ['t:2'] })).rejects.toThrow('matches no mirrored partition')
-    expect((await run({ acceptedGaps: ['t:1'] })).outcome).toBe('stopped')
-    expect((await run({ acceptedGaps: ['t:0'] })).outcome).toBe('caught-up')
-    await expectSame()
-  })
-
-  test('says that deleted offsets may have been only markers', async () => {
-    const { from, run, deleteBefore } = await setUp()
-    await run()
-    await from.produceAborted('t', ...values(1))
-    await deleteBefore(2)
-    expect((await run()).stopped[0].message).toMatch(/cannot tell .* only transaction markers/)
   })
 
   test('gives up catching up if an error persists, after copying the other partitions', async () => {

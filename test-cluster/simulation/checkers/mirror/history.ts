@@ -66,6 +66,13 @@ export class PartitionHistory {
     }
   }
 
+  /** Checks X6 for the offsets that were deleted since the copy was at `copiedOffset`. */
+  checkMissed(reported: number, copiedOffset: Offset): void {
+    const missed = Math.max(0, this.deleted.acknowledged - copiedOffset)
+    if (reported !== missed)
+      violated('X6', `${this.#name} has missed ${missed} offsets, but run reports ${reported}`)
+  }
+
   /** Checks X2 for the side that applications now use. Call `checkServed` for both sides first. */
   checkComplete(side: Side, { records, startOffset }: Dump, writtenTo?: Side): void {
     const served = new Set(records.map(format))

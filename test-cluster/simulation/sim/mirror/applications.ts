@@ -3,7 +3,7 @@ import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
 import type { Side, Transaction, Write } from '../../checkers/mirror/history.ts'
 import { violated } from '../../checkers/violation.ts'
 import type { MirrorCluster } from './cluster.ts'
-import { groups, type Migration, topics } from './migration.ts'
+import { groups, type Migration, settleMs, topics } from './migration.ts'
 
 interface Producer {
   readonly transactionalId: string | null
@@ -16,7 +16,7 @@ interface Producer {
 /** Compaction of the target's own records would leave gaps, which `back` rejects. */
 const plainTopics = { source: ['plain', 'compacted', 'trimmed'], target: ['plain', 'trimmed'] }
 
-type Activity = 'write' | 'writeIdempotently' | 'transact' | 'commit' | 'trim'
+type Activity = 'write' | 'writeIdempotently' | 'transact' | 'commit' | 'trim' | 'purge'
 
 /** The producers and groups of one side. They send each request once, and ignore errors. */
 export class Applications {
@@ -162,14 +162,25 @@ export class Applications {
 
   /** Commits the high watermark, which follows a marker in a transactional topic. */
   async commit(name = this.#pick(...topics)): Promise<void> {
-    const { env, random } = this.#migration
-    const { topic, topicId, partition, leader } = this.#cluster.locate(name)
+    const { random } = this.#migration
+    const { leader } = this.#cluster.locate(name)
     const groupId = this.#side === 'source' ? random.pick(groups) : groups[0]
     const commits = this.#migration.commits(groupId, name)
     // Another commit would hide that the first one was overwritten.
     const hasMoved = commits.some(each => each.side === 'target' && each.isAcknowledged)
     if (leader < 0 || (hasMoved && this.#side === 'target')) return
-    const offset = await this.#cluster.endOffset(name)
+    await this.#commitAt(groupId, name, await this.#cluster.endOffset(name))
+  }
+
+  /** Returns once all groups are at `offset`, and no delayed commit can rewind them. */
+  async moveGroups(name: string, offset: Offset): Promise<void> {
+    for (const groupId of groups)
+      while (!(await this.#commitAt(groupId, name, offset))) await this.#migration.pause(settleMs)
+  }
+
+  async #commitAt(groupId: string, name: string, offset: Offset): Promise<boolean> {
+    const { env } = this.#migration
+    const { topic, topicId, partition } = this.#cluster.locate(name)
     const nodeId = await this.#cluster.coordinator('group', groupId)
     const commit = {
       side: this.#side,
@@ -177,7 +188,7 @@ export class Applications {
       metadata: `commit ${env.nextId()}`,
       isAcknowledged: false,
     }
-    commits.push(commit)
+    this.#migration.commits(groupId, name).push(commit)
     const partitions = [
       {
         partitionIndex: partition,
@@ -194,6 +205,18 @@ export class Applications {
     })
     commit.isAcknowledged = response?.topics[0]?.partitions[0]?.errorCode === errorCodes.NONE
     if (commit.isAcknowledged) env.count(`${this.#side}Commits`)
+    return commit.isAcknowledged
+  }
+
+  /** Like Kafka Streams, deletes what the groups have committed, whether or not it was copied. */
+  async purge(): Promise<void> {
+    const name = 'trimmed-0'
+    await this.write(name)
+    // A deposed leader can report an earlier end.
+    const { requested } = this.#migration.history(name).deleted
+    const offset = Math.max(requested, await this.#cluster.endOffset(name))
+    await this.moveGroups(name, offset)
+    await this.deleteBelow(name, offset)
   }
 
   /** Deletes only records that the target has, often up to the middle of a batch. */

@@ -210,19 +210,58 @@ export async function recreateSourceTopic(migration: Migration): Promise<void> {
   })
 }
 
+async function countMissed(run: ReturnType<typeof startRun>, name: string): Promise<number> {
+  const { missed = [] } = await succeed(run)
+  return missed.find(each => `${each.topic}-${each.partition}` === name)?.missedOffsets ?? 0
+}
+
 /** DeleteRecords advances the log start as retention does, but to an exact offset. */
 export async function overtakeCopy(migration: Migration): Promise<void> {
   const { source, random } = migration
   const name = 'plain-0'
+  const applications = new Applications(migration, 'source')
   await mirrorLoad(migration)
+  await applications.writeTo([name])
   await catchUp(migration)
+  const copied = await source.endOffset(name)
+  const holdsLastCopy = random.chance(1, 2)
+  await applications.moveGroups(name, holdsLastCopy ? copied - 1 : copied)
   await expectStop(migration, name, 'overtaken', async () => {
-    const applications = new Applications(migration, 'source')
-    const copied = await source.endOffset(name)
     await applications.writeTo([name, name])
     await applications.deleteBelow(name, random.between(copied + 1, await source.endOffset(name)))
   })
-  await succeed(startRun(migration, { untilCaughtUp: true, acceptedGaps: ['plain:0'] }))
+  // The groups reset their offsets, which is no consent to delete the records that they missed.
+  await applications.moveGroups(name, await source.endOffset(name))
+  if (holdsLastCopy) await expectStop(migration, name, 'overtaken', () => Promise.resolve())
   migration.broken.clear()
+  const acceptedGaps = holdsLastCopy ? ['plain:0'] : []
+  const run = startRun(migration, { untilCaughtUp: true, acceptedGaps })
+  migration.history(name).checkMissed(await countMissed(run, name), copied)
+  await finish(migration, 'promote')
+}
+
+/** Records that every group has consumed are deleted at once, up to the promotion. */
+export async function purgeSource(migration: Migration): Promise<void> {
+  const { source, random } = migration
+  const name = 'trimmed-0'
+  const catchUpAndCount = () => countMissed(startRun(migration, { untilCaughtUp: true }), name)
+  await catchUp(migration)
+  const load = new Applications(migration, 'source').start(['write', 'purge'])
+  const endFaults = startFaults(migration)
+  const untilMs = source.world.nowMs + 4_000
+  const copiers = await Promise.all(
+    [0, 1].map(() => keepRestarting(migration, untilMs, () => startRun(migration))),
+  )
+  await endFaults()
+  await load.stop()
+  for (const copier of copiers) copier.kill()
+  await migration.pause(settleMs)
+  const before = await catchUpAndCount()
+  const copied = await source.endOffset(name)
+  if (before > copied) violated('X6', `${name} has missed ${before} of its ${copied} offsets`)
+  await load.purge()
+  migration.history(name).checkMissed((await catchUpAndCount()) - before, copied)
+  await load.purge()
+  if (random.chance(1, 2)) await load.writeTo([name])
   await finish(migration, 'promote')
 }

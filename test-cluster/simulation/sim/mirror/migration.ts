@@ -17,6 +17,9 @@ export const topics = Object.keys(topicConfigs)
 /** Only the first group commits on the target too. */
 export const groups = ['active', 'idle'] as const
 
+/** Delayed requests have arrived by then, and abandoned transactions have timed out. */
+export const settleMs = 2_500
+
 /** The two clusters of a run, and what applications have done to them. */
 export class Migration {
   readonly env: ScenarioEnvironment

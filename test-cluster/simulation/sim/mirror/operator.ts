@@ -12,8 +12,7 @@ import { type Migration, topics } from './migration.ts'
 
 export type Cutover = 'promote' | 'back'
 
-/** Delayed requests have arrived by then, and abandoned transactions have timed out. */
-export const settleMs = 2_500
+export { settleMs } from './migration.ts'
 
 function checkStop({ broken }: Migration, name: string, message: string): void {
   if (!broken.has(name)) violated('X7', `${name} is stopped without cause: ${message}`)

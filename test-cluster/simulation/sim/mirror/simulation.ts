@@ -7,6 +7,7 @@ import {
   copyUnattended,
   copyWithTwoCopiers,
   overtakeCopy,
+  purgeSource,
   recreateSourceTopic,
   truncateSource,
   writeBeforeMirror,
@@ -42,6 +43,7 @@ export const scenarios = [
   changeFencedSource,
   promoteWithNodeDown,
   promoteWithoutFence,
+  purgeSource,
 ]
 
 const needsThreeNodes = new Set([

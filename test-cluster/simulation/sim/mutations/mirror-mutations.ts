@@ -39,11 +39,23 @@ export const mirrorMutations = {
     mirror('copy/routes')('topic.topicId === mirror.sourceTopicId', 'true'),
   ),
   mirrorAcceptsEveryGap: inMirror(
-    'records that the source has deleted are skipped without consent',
+    'deleted records that a group needed are skipped without consent',
     mirror('copy/partition-copy')(
       'this.#acceptsGap && isGap(stop) && this.completedOffset < 0',
       'isGap(stop)',
     ),
+  ),
+  mirrorStopsAtEveryGap: inMirror(
+    'the deletion of consumed records stops the copy',
+    mirror('copy/gaps')('group !== null || !isComplete', 'true'),
+  ),
+  mirrorDeletesLastCopy: inMirror(
+    'the target deletes unconsumed records once their group has reset its offset',
+    mirror('copy/positions')('stop?.needsConsent ? stop : null', 'null'),
+  ),
+  mirrorHidesMissedOffsets: inMirror(
+    'skipped offsets are not counted',
+    mirror('copy/transitions')('Math.max(0, source.start - offset)', '0'),
   ),
   mirrorAcceptsProduce: inMirror(
     'producers can write to a mirror',

@@ -1,6 +1,7 @@
 import { formatBytes } from '@trimaran/common/format'
 import { printable } from '@trimaran/common/printable'
 import { exitCodes } from '@trimaran/common/tool'
+import { describeMissed } from '@trimaran/mirror/copy/missed-offsets'
 import { type CopyResult, runMirror } from '@trimaran/mirror/run'
 import { printJson, printLine, red } from '@trimaran/terminal/output'
 import { withMirror } from './connect.ts'
@@ -30,10 +31,11 @@ export async function run(options: Options): Promise<void> {
       schemas: await connectSchemas(options, context),
     }),
   )
-  const { outcome, copiedBytes, stopped } = result
+  const { outcome, copiedBytes, stopped, missed = [] } = result
   const isIncomplete = outcome === 'interrupted' && options.untilCaughtUp === true
   if (stopped.length > 0 || isIncomplete) process.exitCode = exitCodes.failed
   if (options.json === true) return printJson(result)
+  for (const message of describeMissed(missed)) printLine(printable(message))
   for (const message of new Set(stopped.map(each => each.message)))
     printLine(`${red('stopped:')} ${printable(message)}`)
   printLine(`Copied ${formatBytes(copiedBytes, 'prose')}. ${conclusions[outcome]}`)

@@ -1,5 +1,6 @@
 import { printable } from '@trimaran/common/printable'
 import { exitCodes, formatCount, formatNumber } from '@trimaran/common/tool'
+import { describeMissed } from '@trimaran/mirror/copy/missed-offsets'
 import { formatLag } from '@trimaran/mirror/copy/progress'
 import { listNames } from '@trimaran/mirror/rejection'
 import { mirrorStatus, type TopicStatus } from '@trimaran/mirror/status'
@@ -16,6 +17,7 @@ function* findNotes({ name, state, step, partitions }: TopicStatus) {
   else if (command && step === 'cancelling') yield unfinished(`${command} --cancel`)
   else if (command)
     yield `${unfinished(command)} Until then, or until --cancel, both clusters may reject writes.`
+  yield* describeMissed(partitions.map(each => ({ missedOffsets: 0, ...each, topic: name })))
   for (const { partition, blockingTransaction, deletedOffsets } of partitions) {
     if (blockingTransaction) yield `${name}-${partition}: ${blockingTransaction}`
     if (deletedOffsets)

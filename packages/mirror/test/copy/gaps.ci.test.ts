@@ -1,0 +1,189 @@
+import { deleteGroup } from '@trimaran/admin/groups'
+import { ClusterClient, clientSecurityOf } from '@trimaran/client'
+import { parseProperties } from '@trimaran/security/properties-file'
+import { apis } from '@trimaran/protocol'
+import { startCluster } from 'trimaran'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { emptyCheckpoint, readCheckpoints, writeCheckpoints } from '../../src/copy/checkpoints.ts'
+import { checkGaps } from '../../src/copy/gaps.ts'
+import { readRoutes } from '../../src/copy/routes.ts'
+import { promote } from '../../src/cutover/promote.ts'
+import { describeMirrors } from '../../src/target-state.ts'
+import { commitOffset, patiently, setUp, values } from './fixture.ts'
+
+/** The target has the offsets 0 and 1 of t-0, and the source has 4 and 5. */
+async function setUpGap() {
+  const fixture = await setUp()
+  await fixture.from.produce('t', ...values(2))
+  await fixture.run()
+  await fixture.from.produce('t', ...values(4), ...values(3, 1))
+  await fixture.deleteBefore(4)
+  return fixture
+}
+
+const caughtUp = (missedOffsets: number) => ({
+  outcome: 'caught-up',
+  missed: [{ topic: 't', partition: 0, missedOffsets }],
+})
+
+describe('a deletion of uncopied records', { timeout: 60_000 }, () => {
+  test('is skipped and counted once if the groups had consumed them', async () => {
+    const { from, messages, controller, commit, deleteBefore, follow, run, status, expectSame } =
+      await setUpGap()
+    await commit('tally', 4)
+    await commit('other-partition', 0, 1)
+    expect((await status())[0]).toMatchObject({ stop: null, missedOffsets: 0 })
+    const copiers = [follow(), follow()]
+    await expectSame()
+    await expect
+      .poll(() => messages.join('\n'), patiently)
+      .toMatch(/t: skipped 2 offsets.* 2 deleted offsets skipped/s)
+    controller.abort()
+    await Promise.all(copiers)
+    await from.produceAborted('t', ...values(2))
+    await commit('tally', 9)
+    await deleteBefore(9)
+    for (let round = 0; round < 2; round++)
+      expect(await run({}, new AbortController().signal)).toMatchObject(caughtUp(5))
+    expect((await status())[0]).toMatchObject({ lag: 0, missedOffsets: 5 })
+    await expectSame()
+  })
+
+  test('is skipped and reported by the promotion', async () => {
+    const { context, messages, commit, expectSame } = await setUpGap()
+    await commit('tally', 5)
+    await promote(context, { confirm: async () => true })
+    await expectSame()
+    expect(messages.join('\n')).toContain('t: skipped 2 offsets')
+  })
+
+  test('is skipped in a partition that version 0.6.0 has stopped', async () => {
+    const { context, run, expectSame } = await setUpGap()
+    const [route] = await readRoutes(context, await describeMirrors(context.target))
+    const [{ missedOffsets: _, waivedOffset: __, version, ...released }] = await readCheckpoints(
+      context.target,
+      [route],
+    )
+    const stop = { kind: 'overtaken', message: 't-0: the source deleted offsets 2 to 3', offset: 2 }
+    const checkpoint = { ...released, version: version + 1, stop }
+    await writeCheckpoints(context.target, [{ route, checkpoint }])
+    expect(await run()).toMatchObject(caughtUp(2))
+    await expectSame()
+  })
+
+  test('keeps the last copy of unconsumed records until the gap is accepted', async () => {
+    const { from, to, commit, deleteBefore, run, status, expectStop, expectSame } = await setUpGap()
+    await commit('slow', 1)
+    await commit('abandoned', 3)
+    await expectStop('overtaken')
+    expect(await status()).toMatchObject([
+      { lag: 4, stop: { message: expect.stringMatching(/"slow".*only copy of offset 1,/) } },
+      { lag: 0, stop: null },
+    ])
+    await commit('slow', 100)
+    await commit('abandoned', 100)
+    await expectStop('overtaken')
+    expect(await to.records('t')).toHaveLength(5)
+    await commit('abandoned', 3)
+    await expect(run({ acceptedGaps: ['t:2'] })).rejects.toThrow('matches no mirrored partition')
+    expect((await run({ acceptedGaps: ['t:1'] })).outcome).toBe('stopped')
+    expect(await run({ acceptedGaps: ['t:0'] })).toMatchObject(caughtUp(2))
+    await expectSame()
+    // The consent covers the group that was behind then.
+    await from.produce('t', ...values(2))
+    await deleteBefore(7)
+    expect(await run()).toMatchObject(caughtUp(3))
+  })
+
+  test('stops only while a group is behind, if the target has nothing for it', async () => {
+    const { context, commit, run, status, expectStop } = await setUpGap()
+    await commit('slow', 2)
+    await expectStop('overtaken')
+    expect((await status())[0].stop.message).toMatch(/offsets 2 to 3.*only transaction markers/)
+    await deleteGroup(context.source, 'slow')
+    expect(await run()).toMatchObject(caughtUp(2))
+  })
+
+  test('ignores a group that had lost its position before the copy began', async () => {
+    const { from, commit, deleteBefore, run } = await setUp()
+    await from.produce('t', ...values(2))
+    await commit('abandoned', 0)
+    await deleteBefore(1)
+    expect((await run()).missed).toBeUndefined()
+    await from.produce('t', ...values(2))
+    await deleteBefore(3)
+    expect(await run()).toMatchObject(caughtUp(1))
+  })
+
+  test('waits for an unavailable coordinator, and for a pending offset commit', async () => {
+    const { from, context, commit, run, status } = await setUpGap()
+    await commit('tally', 1)
+    const error = 'COORDINATOR_LOAD_IN_PROGRESS'
+    const outage = from.failNext({ api: 'listGroups', error, times: Infinity })
+    expect(await status()).toMatchObject([
+      { problem: expect.stringContaining('coordinator is unavailable') },
+      { stop: null },
+    ])
+    outage.cancel()
+    // The commit becomes visible only to a request that waits for it.
+    const coordinator = await context.source.coordinator('tally')
+    const requestUpTo = coordinator.requestUpTo.bind(coordinator)
+    coordinator.requestUpTo = async (api, version, body) => {
+      if (api === apis.offsetFetch && body.requireStable) await commit('tally', 4)
+      return requestUpTo(api, version, body)
+    }
+    expect(await run()).toMatchObject(caughtUp(2))
+  })
+
+  test('stops if the user may not read every group', async () => {
+    const topic = { allow: 'describe', topic: '*' }
+    const users = {
+      complete: { acls: [topic, { allow: 'describe', group: '*', cluster: true }] },
+      lister: { acls: [topic, { allow: 'describe', cluster: true }] },
+      visitor: { acls: [topic] },
+    }
+    const security = { protocol: 'SASL_PLAINTEXT', mechanism: 'PLAIN', users }
+    await using cluster = await startCluster({ nodes: 1, security })
+    await cluster.createTopic({ name: 't', partitions: 1, records: values(4) })
+    async function connect(user: string) {
+      const client = new ClusterClient({
+        bootstrapServers: cluster.bootstrapServers,
+        security: await clientSecurityOf(parseProperties(cluster.credentials(user).properties)),
+      })
+      onTestFinished(() => client.close())
+      return client
+    }
+    const admin = await connect('admin')
+    await commitOffset(admin, 'tally', 4)
+    const position = {
+      checkpoint: emptyCheckpoint,
+      source: { topic: 't', partition: 0, start: 4 },
+      target: { logStartOffset: 0, logEndOffset: 2 },
+      offset: 2,
+    }
+    const check = async (user: string) =>
+      (await checkGaps(await connect(user), [position])).get('t-0')
+    expect(await check('complete')).toBeUndefined()
+    for (const user of ['lister', 'visitor'])
+      expect(await check(user)).toEqual({
+        kind: 'overtaken',
+        message: expect.stringMatching(/Grant it DESCRIBE.*--accept-gap t:0/),
+      })
+  })
+})
+
+test('tombstones never expire on a source that reports delete.retention.ms=-1', async () => {
+  const { context, run } = await setUp({ configs: { 'cleanup.policy': 'compact' } })
+  await run()
+  const mirrors = await describeMirrors(context.target)
+  expect((await readRoutes(context, mirrors))[0].deleteRetentionMs).toBe(86_400_000)
+  const broker = await context.source.anyBroker()
+  const request = broker.request.bind(broker)
+  broker.request = async (api, ...rest) => {
+    const response = await request(api, ...rest)
+    for (const config of api === apis.describeConfigs ? response.results[0].configs : [])
+      if (config.name === 'delete.retention.ms') config.value = '-1'
+    return response
+  }
+  expect((await readRoutes(context, mirrors))[0].deleteRetentionMs).toBeNull()
+}, 60_000)
