@@ -3,7 +3,7 @@ import type { Checkpoint } from './checkpoints.ts'
 import type { Chunk } from './chunks.ts'
 import type { Position } from './positions.ts'
 import { leaderPair, type Route } from './routes.ts'
-import { isGap, type Stop } from './stops.ts'
+import { isGap, isRejected, isUnreadable, type Stop } from './stops.ts'
 
 /**
  * A copy from a verified position, under one source epoch and one target leader. Any failure ends
@@ -70,6 +70,11 @@ export class PartitionCopy {
   /** The user's consent covers only a gap that existed when the command started. */
   accepts(stop: Stop): boolean {
     return this.#acceptsGap && isGap(stop) && this.completedOffset < 0
+  }
+
+  /** Each command repeats a rejected append once, because one of the sides may be newer now. */
+  retries(stop: Stop): boolean {
+    return isUnreadable(stop) || (isRejected(stop) && !isRejected(this.#stop))
   }
 
   reroute(route: Route): void {

@@ -14,7 +14,7 @@ import {
 import { type Checkpoint, readCheckpoints, resumeOffset } from './checkpoints.ts'
 import { checkGaps, hasGap } from './gaps.ts'
 import { onSource, type Route } from './routes.ts'
-import { isGap, isUnreadable, type Stop, stopOf } from './stops.ts'
+import { isGap, isRejected, isUnreadable, type Stop, stopOf } from './stops.ts'
 
 interface TargetOffsets {
   readonly logStartOffset: number
@@ -46,7 +46,7 @@ function findStop(route: Route, position: Position, epochEnd: EpochEnd | undefin
   const { checkpoint, source, target, offset } = position
   const { stop } = checkpoint
   const readEndOffset = checkpoint.readEndOffset ?? 0
-  if (stop !== null && !isGap(stop) && !isUnreadable(stop)) return stop
+  if (stop !== null && !isGap(stop) && !isUnreadable(stop) && !isRejected(stop)) return stop
   if (target.logEndOffset > readEndOffset) return stopOf('no-checkpoint', route)
   const hasDiverged = isTruncated(checkpoint, source, epochEnd)
   if (hasDiverged) return stopOf('truncated', route, readEndOffset)

@@ -68,7 +68,9 @@ export function progressReporter({ clock, onEvent }: MirrorContext, copier: Copi
     const bytesPerSecond = ((last.bytes - first.bytes) * 1000) / (atMs - first.atMs)
     const rate = first === last ? '' : ` at ${formatBytes(bytesPerSecond, 'prose')}/s`
     let message = `Copied ${formatBytes(last.bytes, 'prose')}${rate}. `
-    message += formatLag(lag, estimateRemainingMs(first, last))
+    // The other partitions say nothing about when a stopped or unavailable one will catch up.
+    const isHealthy = failing.length === 0 && active.length === copier.partitions.length
+    message += formatLag(lag, isHealthy ? estimateRemainingMs(first, last) : null)
     for (const [{ length }, state] of [
       [failing, 'unavailable'],
       [copier.stopped, 'stopped'],

@@ -1,6 +1,7 @@
 /** The stages of the copier's pipeline. Each call serves many partitions of the same leader. */
+import { formatKafkaError } from '@trimaran/client'
 import { freeBuffer } from '@trimaran/common'
-import { privateApis } from '@trimaran/protocol'
+import { errorCodes, privateApis } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
 import {
   byPartition,
@@ -15,8 +16,14 @@ import { hasGap } from './gaps.ts'
 import { isCurrent, type PartitionCopy, type Session } from './partition-copy.ts'
 import { readPositions, type VerifiedPosition } from './positions.ts'
 import { onSource, type Route } from './routes.ts'
-import { isUnreadable } from './stops.ts'
-import { acceptGap, nextAppend, nextCheckpoint, recordStop, skipGap } from './transitions.ts'
+import {
+  acceptGap,
+  nextAppend,
+  nextCheckpoint,
+  recordRejection,
+  recordStop,
+  skipGap,
+} from './transitions.ts'
 
 /** Verifies the partitions' positions, and opens a session for each that may continue. */
 export async function openSessions(
@@ -44,7 +51,7 @@ export async function openSessions(
         copy.fail('The target has not replicated the last append yet.')
       else if (stop === null && hasGap(position))
         updates.push({ copy, route, checkpoint: skipGap(position) })
-      else if (stop === null || isUnreadable(stop)) copy.open(route, position)
+      else if (stop === null || copy.retries(stop)) copy.open(route, position)
       else if (copy.accepts(stop)) {
         accepted.add(copy)
         updates.push({ copy, route, checkpoint: acceptGap(position) })
@@ -141,6 +148,16 @@ export async function fetchStage(
 /** How long one partition with a slow follower can delay the others of its leader. */
 const appendTimeoutMs = 5000
 
+/**
+ * These errors concern the content of an append, so a retry would get them again. Other errors that
+ * Kafka does not call retriable mean that another copier was first, or that the state has changed.
+ */
+const rejections: ReadonlySet<number> = new Set([
+  errorCodes.INVALID_RECORD,
+  errorCodes.INVALID_REQUEST,
+  errorCodes.OFFSET_OUT_OF_RANGE,
+])
+
 /** Stores the checkpoints, appends each session's oldest chunk, and returns the bytes appended. */
 export async function appendStage(
   context: MirrorContext,
@@ -172,13 +189,21 @@ export async function appendStage(
         : await withLeader(context, ['target', leaderId, 'fetch'], leader =>
             leader.request(privateApis.appendAt, { timeoutMs: appendTimeoutMs, partitions }),
           )
+    const rejected: { session: Session; route: Route; checkpoint: Checkpoint }[] = []
     let index = 0
-    for (const { session, chunk, checkpoint, append } of steps) {
+    for (const { session, route, chunk, checkpoint, append } of steps) {
       const result = append === null ? undefined : response?.partitions[index++]
       const problem = append === null ? null : responseProblem('target', result)
       if (!isCurrent(session)) continue
       if (checkpoint.stop !== null) session.copy.halt(checkpoint.stop)
-      else if (problem !== null) session.copy.fail(problem)
+      else if (result !== undefined && rejections.has(result.errorCode)) {
+        const reason = formatKafkaError(result.errorCode, result.errorMessage)
+        rejected.push({
+          session,
+          route,
+          checkpoint: recordRejection(session.position, checkpoint, reason),
+        })
+      } else if (problem !== null) session.copy.fail(problem)
       else {
         // The response's log end may include another copier's later append.
         const previous = session.position.target
@@ -194,6 +219,8 @@ export async function appendStage(
         appendedBytes += chunk.records.length
       }
     }
+    await writeCheckpoints(context.target, rejected)
+    for (const { session, checkpoint } of rejected) session.copy.halt(checkpoint.stop!)
   } catch (error) {
     const message = failureMessage(error)
     for (const session of sessions.filter(isCurrent)) session.copy.fail(message)

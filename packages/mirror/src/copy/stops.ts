@@ -83,6 +83,11 @@ const messages = {
     `${toPartitionName(at)}: the source returned corrupt data for offset ${offset} ` +
     `(${reason}). Elect an intact replica as the source's leader, and run ` +
     '`trimaran mirror run`.',
+  rejected: (at: AssignedPartition, offset: number, reason: string): string =>
+    `${toPartitionName(at)}: the target rejected the records from offset ${offset} on: ` +
+    `${abbreviate(reason)}. If the command and the target have different versions, upgrade the ` +
+    'older one and run `trimaran mirror run` again. Otherwise, delete the topic on the target ' +
+    'and copy it with MirrorMaker.',
   'no-checkpoint': (at: AssignedPartition): string =>
     `${toPartitionName(at)}: the mirror's checkpoint on the target is missing or outdated, so ` +
     `the copy cannot be verified against the source. To start over, ${copyAgain(at.topic)}.`,
@@ -97,6 +102,9 @@ export function stopOf<Kind extends Stop['kind']>(kind: Kind, ...details: StopDe
 
 /** Another fetch may succeed, for example from another leader. */
 export const isUnreadable = ({ kind }: Stop): boolean => kind === 'corrupt' || kind === 'old-format'
+
+/** Repeating the append is futile, but another version of either side may succeed. */
+export const isRejected = (stop: Stop | null): boolean => stop?.kind === 'rejected'
 
 /** The user can accept that records are missing. */
 export const isGap = ({ kind }: Stop): boolean => kind === 'overtaken' || kind === 'tombstones'

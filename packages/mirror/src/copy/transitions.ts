@@ -1,6 +1,6 @@
 /** Derives a partition's next checkpoint and append. This module performs no I/O. */
 import { noEpoch } from '@trimaran/common'
-import { addSkipped, type Checkpoint } from './checkpoints.ts'
+import { addSkipped, type Checkpoint, resumeOffset } from './checkpoints.ts'
 import type { Chunk } from './chunks.ts'
 import { hasGap } from './gaps.ts'
 import type { Position } from './positions.ts'
@@ -12,6 +12,13 @@ export const recordStop = ({ checkpoint, offset }: Position, stop: Stop): Checkp
   version: checkpoint.version + 1,
   stop: { ...stop, offset },
 })
+
+/** `checkpoint` is the one that was stored for the rejected append. */
+export function recordRejection(position: Position, checkpoint: Checkpoint, reason: string) {
+  const offset = resumeOffset(checkpoint, position.target.logEndOffset)
+  const stop = stopOf('rejected', position.source, offset, reason)
+  return recordStop({ ...position, checkpoint, offset }, stop)
+}
 
 /** Skips to the source's log start. The next append deletes the target's earlier records. */
 export function skipGap({ checkpoint, offset, source, target }: Position): Checkpoint {

@@ -32,6 +32,38 @@ describe('the copier', { timeout: 60_000 }, () => {
     )
   })
 
+  test('stops a partition whose records the target rejects, without a retry or an estimate', async () => {
+    const { from, context, messages, run, status, expectStop, expectSame } = await setUp()
+    await run()
+    await from.produceAborted('t', ...values(1))
+    await from.produce('t', ...values(2))
+    for (let index = 0; index < 8; index++)
+      await from.produce('t', { partition: 1, value: 'x'.repeat(10_000) })
+    const leader = await context.target.broker(1, 'fetch')
+    const request = leader.request.bind(leader)
+    let attempts = 0
+    leader.request = (api, body) => {
+      const records = body.partitions.find(each => each.partition === 0)?.records
+      if (records) {
+        attempts++
+        records[records.length - 1] ^= 1
+      }
+      return request(api, body)
+    }
+    // The throttle keeps the command running beyond its next check of the stopped partition.
+    const { stopped } = await run({ bytesPerSecond: 10_000 })
+    expect(attempts).toBe(1)
+    expect(stopped[0].message).toMatch(/t-0: .* offset 2 on: .*INVALID_RECORD.*MirrorMaker/)
+    const progress = messages.filter(each => each.includes('1 partition stopped')).join()
+    expect(progress).toContain('Lag: ')
+    expect(progress).not.toContain('remaining')
+    await expectStop('rejected')
+    leader.request = request
+    expect((await run()).outcome).toBe('caught-up')
+    expect((await status())[0].stop).toBeNull()
+    await expectSame()
+  })
+
   test('gives up catching up if an error persists, after copying the other partitions', async () => {
     const { from, to, context } = await setUp()
     await from.produce('t', ...values(1), ...values(1, 1))

@@ -29,7 +29,9 @@ export async function commitOffset(
   committedOffset: number,
   partitionIndex = 0,
 ) {
-  const topics = [{ name: 't', partitions: [{ partitionIndex, committedOffset }] }]
+  const topics = [
+    { name: 't', partitions: [{ partitionIndex, committedOffset, committedMetadata: '' }] },
+  ]
   const request = { groupId, generationIdOrMemberEpoch: -1, memberId: '', topics }
   await source.retry(async () => {
     const coordinator = await source.coordinator(groupId)
