@@ -6,6 +6,7 @@ import { parseCleanShutdown } from '@trimaran/log/directory/checkpoints'
 import { cleanShutdownFileName } from '@trimaran/log/directory/file-names'
 import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
 import { planError, type PlanIssue, planWarning } from '@trimaran/metadata/migration/plan-issues'
+import { checkGroupType } from '@trimaran/metadata/migration/unsupported'
 import type { QuorumCheckpoint, QuorumWrite } from '@trimaran/raft'
 import {
   checkMinIsr,
@@ -288,11 +289,7 @@ function checkGroups(
   return partitionDirectories
     .filter(({ topicName }) => topicName === '__consumer_offsets')
     .flatMap(({ path }) => findStreamsGroups(path))
-    .map(id =>
-      planWarning(
-        `Streams group ${id} is not supported, so only its committed offsets are imported. Run its application with group.protocol=classic.`,
-      ),
-    )
+    .flatMap(id => checkGroupType('streams', id) ?? [])
 }
 
 /** A shutdown was clean only if all directories with partitions record the same broker epoch. */

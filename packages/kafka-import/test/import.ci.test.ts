@@ -264,6 +264,7 @@ test('warnings name topics with unclean elections, and streams groups', async ()
   const { a, plan } = createNode([
     ...kafka.topic('logs', [2, 3]),
     config(4, '', 'unclean.leader.election.enable', 'true'),
+    config(32, 'app', 'streams.num.standby.replicas', '1'),
     record('FeatureLevelRecord', { name: 'streams.version', featureLevel: 1 }),
   ])
   const records = [
@@ -278,6 +279,7 @@ test('warnings name topics with unclean elections, and streams groups', async ()
   kafka.writePartition(a, '__consumer_offsets', [])
   writeFiles(a, { [`__consumer_offsets-0/${firstSegment}`]: encodeBatch({ records }) })
   expect((await plan()).warnings).toEqual([
+    expect.stringContaining('Set num.standby.replicas in the application'),
     expect.stringContaining('Topic logs allows unclean'),
     expect.stringContaining('Streams group app'),
   ])

@@ -2,6 +2,7 @@
  * Decides which parts of a Kafka cluster Trimaran does not support, for both the import and the
  * mirror. Messages never include a secret.
  */
+import { capitalize } from '@trimaran/common/format'
 import { parseConfigValue } from '../configs/config-def.ts'
 import { configDefOf } from '../configs/config-tables.ts'
 import { cordonedLogDirsKey } from '../configs/cordon.ts'
@@ -19,6 +20,8 @@ export const configResourceTypes: ReadonlyMap<number, ConfigResourceType> = new 
   [32, 'group'],
 ] as const)
 
+const notSupported = 'is not supported and is not copied.'
+
 /** Returns why a dynamic config cannot be migrated, or null if it can. */
 export function checkConfig(
   type: ConfigResourceType | undefined,
@@ -27,7 +30,7 @@ export function checkConfig(
   value: string,
 ): PlanIssue | null {
   if (type === undefined)
-    return planWarning(`Client metrics subscription ${name} is not supported and is not imported.`)
+    return planWarning(`Client metrics subscription ${name} is not supported and is not copied.`)
   const subject = `Config ${key} of ${name === '' ? 'all brokers' : `${type} ${name}`}`
   if (key === 'remote.storage.enable' && value.trim().toLowerCase() === 'true') {
     return planError(
@@ -36,11 +39,42 @@ export function checkConfig(
   }
   const brokerIssue = type === 'broker' ? checkBrokerConfig(subject, name, key, value) : null
   if (brokerIssue !== null) return brokerIssue
+  const groupProblem = type === 'group' ? groupConfigProblem(key) : null
+  if (groupProblem !== null) return planWarning(`${subject} ${groupProblem}`)
   const def = configDefOf(type, key)
   if (def === undefined || (type === 'broker' && def.dynamic === 'readOnly'))
-    return planWarning(`${subject} is not supported and is not imported.`)
+    return planWarning(`${subject} ${notSupported}`)
   const parsed = parseConfigValue(def, value)
-  return parsed.ok ? null : planError(`${subject} must be changed in Kafka first. ${parsed.error}`)
+  if (parsed.ok) return null
+  return planError(`${subject} must be changed on the source cluster first. ${parsed.error}`)
+}
+
+/** The configs of a streams group that Kafka Streams sets itself under the classic protocol. */
+const streamsClientKeys: ReadonlySet<string> = new Set([
+  'heartbeat.interval.ms',
+  'num.standby.replicas',
+  'rack.aware.assignment.tags',
+  'session.timeout.ms',
+])
+
+/** Completes a sentence about a group config that cannot be set at all, or returns null. */
+export function groupConfigProblem(key: string): string | null {
+  const clientKey = /^streams\.(.*)/.exec(key)?.[1]
+  if (clientKey === undefined) return configDefOf('group', key) === undefined ? notSupported : null
+  if (!streamsClientKeys.has(clientKey)) return notSupported
+  return `${notSupported} Set ${clientKey} in the application instead.`
+}
+
+/** Returns what to do about a group that cannot keep its type, or null. */
+export function checkGroupType(type: string, groupId: string): PlanIssue | null {
+  if (['classic', 'consumer', 'share'].includes(type)) return null
+  const advice =
+    type === 'streams'
+      ? ', so its application cannot start with group.protocol=streams. Run it with group.protocol=classic, and set num.standby.replicas there if it needs standbys'
+      : ''
+  return planWarning(
+    `${capitalize(type)} group ${groupId} is not supported${advice}. Only its committed offsets are copied.`,
+  )
 }
 
 function checkBrokerConfig(
@@ -50,7 +84,7 @@ function checkBrokerConfig(
   value: string,
 ): PlanIssue | null {
   if (key === cordonedLogDirsKey && !['', '*'].includes(value.trim()))
-    return planWarning(`${subject} names Kafka's directories and is not imported.`)
+    return planWarning(`${subject} names Kafka's directories and is not copied.`)
   if (key === 'min.insync.replicas' && name !== '')
     return planError(`${subject} is not supported. In Kafka, set it for all brokers or per topic.`)
   if (dynamicSecurityProblem(key, { isForAllBrokers: name === '', isSecured: true }) === null)
