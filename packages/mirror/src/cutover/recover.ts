@@ -8,7 +8,7 @@ import type { MirrorContext } from '../context.ts'
 import { readCheckpoints } from '../copy/checkpoints.ts'
 import { listNames, namesOf, rejectIfAny, Rejection } from '../rejection.ts'
 import { byPartition } from '../requests.ts'
-import { alterMirrors, awaitMirrors, describeMirrors } from '../target-state.ts'
+import { alterMirrors, awaitMirrors, describeMirrors, recoveryAdvice } from '../target-state.ts'
 import { Cutover, type CutoverOptions, matchMirrors, selectMirrors } from './cutover.ts'
 import { isFence, withDetails } from './details.ts'
 import { agreedConfigs, describeLifting } from './fence.ts'
@@ -93,11 +93,15 @@ export async function recoverMirrors(context: MirrorContext, options: RecoverOpt
 
 /** Gives up the way back, so that a quorum recovery has no return to lose. */
 export async function finishMirrors(target: ClusterClient, { topics, confirm }: CutoverOptions) {
-  const selected = matchMirrors(await describeMirrors(target), ['promoted', 'suspended'], topics)
+  const all = await describeMirrors(target)
+  const selected = matchMirrors(all, ['promoted', 'suspended'], topics)
+  const unconfirmed = listNames(namesOf(all.filter(each => each.state === 'unconfirmed')))
   const suspended = listNames(namesOf(selected.filter(needsConfirmation)))
   const risk = `${suspended} will become writable. Unless the source is retired, run trimaran mirror recover instead.`
   const loss = `trimaran mirror back will no longer be possible for ${listNames(namesOf(selected))}.`
   const effects = [...describeLifting(selected.map(withDetails)), loss]
+  if (unconfirmed !== '')
+    effects.push(`${unconfirmed} will remain unconfirmed and read-only. ${recoveryAdvice}`)
   if (!(await confirm(suspended === '' ? effects : [...effects, risk])))
     throw new Rejection('Nothing was changed. To consent without a prompt, add --yes.')
   const changes = selected.map(each => ({ ...each, state: 'none' as const, details: '' }))
