@@ -112,7 +112,7 @@ export async function describeLeaderProducers(
  * True if the user may describe every transactional id. ListTransactions silently omits
  * unauthorized ids, so this describes an id that nobody uses, which only a wildcard ACL permits.
  */
-async function mayDescribeAnyId({ client }: RequestRound): Promise<boolean> {
+export async function mayDescribeAnyId({ client }: RequestRound): Promise<boolean> {
   const request = { transactionalIds: ['__any_transactional_id'] }
   const { transactionStates } = await client.request(apis.describeTransactions, request)
   return transactionStates[0]?.errorCode !== errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED

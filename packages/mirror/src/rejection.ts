@@ -32,9 +32,17 @@ export function rejectIfBlocked(issues: readonly PlanIssue[], context?: MirrorCo
   rejectIfAny(issues.filter(each => each.blocksCopy).map(each => each.message))
 }
 
-export function listNames(names: readonly string[]): string {
+export function listNames(names: readonly string[], separator = ', '): string {
   const omitted = names.length - listedNamesMax
-  return names.slice(0, listedNamesMax).join(', ') + (omitted > 0 ? ` and ${omitted} more` : '')
+  const listed = names.slice(0, listedNamesMax).join(separator)
+  return omitted > 0 ? `${listed} and ${omitted} more` : listed
 }
+
+/** Returns each text once, after the names that it applies to. */
+export const describeByText = (found: readonly { name: string; text: string }[]): string[] =>
+  Array.from(
+    Map.groupBy(found, each => each.text),
+    ([text, affected]) => `${listNames(namesOf(affected))}: ${text}`,
+  )
 
 export const namesOf = (items: readonly { name: string }[]) => items.map(({ name }) => name)

@@ -2,7 +2,7 @@ import { zeroUuid } from '@trimaran/common'
 import { describe, expect, test } from 'vitest'
 import { fenceConfigs } from '../src/cutover/details.ts'
 import { decidePlan } from '../src/plan/decision.ts'
-import { findLeftBehind, findUndrained } from '../src/plan/groups.ts'
+import { findMissingConfigs, findSplit, findUndrained } from '../src/plan/groups.ts'
 import { diffConfigs, translateConfigs } from '../src/plan/mirrored-configs.ts'
 import { selectTopics } from '../src/plan/selection.ts'
 
@@ -126,16 +126,23 @@ describe('groups', () => {
     expect([...findUndrained([shareGroup(position)], selected)]).toHaveLength(count)
   })
 
-  test.each([
-    ['DESCRIBE_CONFIGS', shareGroup({})],
-    [
-      'also reads other',
-      { type: 'classic', partitions: [{ topic: 'orders' }, { topic: 'other' }] },
-    ],
-  ])('a warning says "%s"', async (text, group) => {
-    const denying = { request: async () => ({ results: [{ errorCode: 30, configs: [] }] }) }
-    const warnings = await Array.fromAsync(findLeftBehind(denying, [group], selected))
-    expect(warnings).toEqual([expect.stringContaining(text)])
+  test('a warning names the missing permission for group configs', async () => {
+    const results = [{ resourceName: 'jobs', errorCode: 30, configs: [] }]
+    const source = { request: async () => ({ results }) }
+    expect(await findMissingConfigs({ source }, [shareGroup({})])).toEqual([
+      expect.stringMatching(/^Group jobs: .*DESCRIBE_CONFIGS/),
+    ])
+  })
+
+  test('one warning covers all groups that also read other topics', () => {
+    const partitions = [{ topic: 'orders' }, { topic: 'other' }]
+    const groups = Array.from({ length: 5000 }, (_, index) => ({
+      groupId: `g${index}`,
+      partitions,
+    }))
+    expect(findSplit(groups, topic => selected.has(topic))).toEqual([
+      expect.stringMatching(/^Group g0 also reads other; .* and 4990 more\./),
+    ])
   })
 })
 
@@ -164,6 +171,19 @@ describe('configs', () => {
       'segment.ms': '604800000',
     })
     expect(droppedKeys).toEqual(Object.keys(dropped))
+  })
+
+  test.each([
+    ['delete.retention.ms', '-1', '9223372036854'],
+    ['segment.ms', '-1', '9223372036854'],
+    ['min.cleanable.dirty.ratio', '-1', '0.5'],
+    ['compression.type', 'none', 'producer'],
+    ['cleanup.policy', 'none', ''],
+  ])("Redpanda's %s=%s becomes %j, and is then in sync", (key, value, expected) => {
+    const source = defaults({ [key]: value })
+    const { configs, translations } = translateConfigs('orders', source)
+    expect([configs, translations.length]).toEqual([{ [key]: expected }, 1])
+    expect(diffConfigs('orders', source, overrides(configs))).toEqual({ changes: [], problems: [] })
   })
 
   test('the target keeps its value if the source has a fence, an invalid value or none', () => {

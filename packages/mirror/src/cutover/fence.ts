@@ -79,22 +79,29 @@ export function lifting(
   return new Map(changes.filter(([, keys]) => keys.length > 0))
 }
 
+/** Sends the changes, and returns the results that have an error. */
+export async function findRejectedChanges(
+  client: ClusterClient,
+  changes: Changes,
+  { validateOnly = false } = {},
+): Promise<ItemStatus[]> {
+  const alterations = Array.from(changes, ([name, keys]) => [topicResource(name), keys] as const)
+  const results = await retryForwarding(client, () =>
+    alterConfigsPerResource(client, alterations, { validateOnly }),
+  )
+  return results.filter(({ errorCode }) => errorCode !== errorCodes.NONE)
+}
+
 /** Returns the reasons for which the source rejects the changes. */
 export async function requestChanges(
   { client }: ClusterLogs,
   changes: Changes,
   { validateOnly = false } = {},
 ): Promise<string[]> {
-  const alterations = Array.from(changes, ([name, keys]) => [topicResource(name), keys] as const)
-  const results = await retryForwarding(client, () =>
-    alterConfigsPerResource(client, alterations, { validateOnly }),
+  return (await findRejectedChanges(client, changes, { validateOnly })).map(
+    ({ resourceName, errorCode, errorMessage }) =>
+      `The source rejects changing the configs of "${resourceName}": ${formatKafkaError(errorCode, errorMessage)}`,
   )
-  return results
-    .filter(({ errorCode }) => errorCode !== errorCodes.NONE)
-    .map(
-      ({ resourceName, errorCode, errorMessage }: ItemStatus) =>
-        `The source rejects changing the configs of "${resourceName}": ${formatKafkaError(errorCode, errorMessage)}`,
-    )
 }
 
 /** Returns the topics on which the changes are not in effect. */

@@ -3,12 +3,10 @@ import { must, zeroUuid } from '@trimaran/common'
 import {
   planError,
   type PlanIssue,
-  planNote,
   planWarning,
   promotionError,
 } from '@trimaran/metadata/migration/plan-issues'
-import { listNames, namesOf } from '../rejection.ts'
-import { isDenied } from '../requests.ts'
+import { describeByText } from '../rejection.ts'
 import type { SchemaAccess } from '../schemas.ts'
 import type { Mirror } from '../target-state.ts'
 import type { SourceTopic, TargetFacts, TargetTopic } from './facts.ts'
@@ -83,8 +81,6 @@ function* findPromotionErrors({ source, mirror }: Candidate) {
 function* findWarnings({ source, target, planned }: Candidate) {
   const { configs } = source
   const retentionKeys = ['cleanup.policy', 'retention.ms', 'retention.bytes']
-  if (isDenied(source.topicAuthorizedOperations, 'alterConfigs'))
-    yield 'The source user lacks ALTER_CONFIGS, which only mirror promote needs, to fence the source.'
   if (configs !== null && retentionKeys.some(key => configValue(configs, key) === undefined))
     yield 'The source does not report all of cleanup.policy, retention.ms and retention.bytes. Set the missing ones on the target before the promotion, or its defaults may delete copied records.'
   if (source.firstBatches.includes('unknown'))
@@ -93,14 +89,10 @@ function* findWarnings({ source, target, planned }: Candidate) {
     yield 'The replication factor is lower on the target than on the source.'
 }
 
-const findDroppedConfigs = ({ planned }: Candidate): string[] =>
-  planned.droppedKeys.map(key => `Config ${key} is not copied.`)
-
 /** Returns each message once, with the topics that it applies to. */
 function collect(topics: readonly Candidate[], find: (topic: Candidate) => Iterable<string>) {
   const found = topics.flatMap(each => Array.from(find(each), text => ({ ...each.planned, text })))
-  const byText = Map.groupBy(found, each => each.text)
-  return Array.from(byText, ([text, affected]) => `${listNames(namesOf(affected))}: ${text}`)
+  return describeByText(found)
 }
 
 /** A source without topic IDs gets them when it is upgraded. */
@@ -133,7 +125,6 @@ export function decidePlan(
     return { source, target, mirror, planned: { ...planned, action } }
   })
   issues.push(
-    ...collect(candidates, findDroppedConfigs).map(planNote),
     ...collect(candidates, each => findErrors(each, options)).map(planError),
     ...collect(candidates, findPromotionErrors).map(promotionError),
     ...collect(candidates, findWarnings).map(planWarning),

@@ -12,6 +12,7 @@ import { checkConfig } from '@trimaran/metadata/migration/unsupported'
 import { errorCodes } from '@trimaran/protocol'
 import { fenceConfigs, isFence } from '../cutover/details.ts'
 import { checkResponse } from '../requests.ts'
+import { toKafkaValue } from './vendor-values.ts'
 
 interface ConfigEntry {
   readonly name: string
@@ -45,8 +46,11 @@ const clusterSpecificKey = /^(?:remote\.|local\.retention\.|unclean\.)|\.throttl
 const isCopied = (key: string): boolean =>
   topicConfigs.has(key) && key !== minIsrKey && !clusterSpecificKey.test(key)
 
-export const configValue = (configs: Configs, key: string): string | undefined =>
-  configs.find(({ name }) => name === key)?.value ?? undefined
+/** Translates a vendor's value. */
+export function configValue(configs: Configs, key: string): string | undefined {
+  const value = configs.find(({ name }) => name === key)?.value ?? undefined
+  return value && toKafkaValue(key, value)
+}
 
 export const isFenced = (configs: Configs): boolean =>
   isFence(configValue(configs, 'max.message.bytes'))
@@ -55,6 +59,7 @@ export function translateConfigs(topic: string, source: Configs) {
   const configs: Record<string, string> = {}
   const droppedKeys: string[] = []
   const problems: string[] = []
+  const translations: string[] = []
   /** The target keeps its current value of these keys. */
   const heldKeys = new Set(isFenced(source) ? Object.keys(fenceConfigs) : [])
   for (const { name, value, configSource } of source) {
@@ -65,14 +70,17 @@ export function translateConfigs(topic: string, source: Configs) {
       droppedKeys.push(name)
       continue
     }
-    const issue = checkConfig('topic', topic, name, value)
-    if (issue === null) configs[name] = value
+    const translated = toKafkaValue(name, value)
+    if (translated !== value)
+      translations.push(`Config ${name}=${value} becomes ${translated || 'an empty list'}.`)
+    const issue = checkConfig('topic', topic, name, translated)
+    if (issue === null) configs[name] = translated
     else {
       problems.push(issue.message)
       heldKeys.add(name)
     }
   }
-  return { configs, droppedKeys: droppedKeys.toSorted(), problems, heldKeys }
+  return { configs, droppedKeys: droppedKeys.toSorted(), translations, problems, heldKeys }
 }
 
 export function diffConfigs(topic: string, source: Configs, target: Configs) {

@@ -24,9 +24,7 @@ export async function planMirror(
   options: PlanOptions,
 ): Promise<MirrorPlan> {
   const { source, target } = context
-  const { clusterId: sourceClusterId, topics: available } = await listTopics(source, {
-    withPermissions: true,
-  })
+  const { clusterId: sourceClusterId, topics: available } = await listTopics(source)
   const targetClusterId = (await target.metadata([])).clusterId ?? ''
   if (sourceClusterId === targetClusterId)
     throw new Rejection(
@@ -55,7 +53,12 @@ export async function planMirror(
   const sourceFacts = await readSource(context, selected)
   const targetFacts = await readTarget(target, names)
   const decision = decidePlan(sourceFacts, targetFacts, options)
-  const readiness = await checkReadiness(context, { topics: names })
+  const { topics: patterns, exclude } = options
+  const decided = new Set(decision.issues.map(each => each.message))
+  const readiness = (await checkReadiness(context, { topics: names, patterns, exclude })).filter(
+    each => !decided.has(each.message),
+  )
+  context.signal.throwIfAborted()
   const schemas = await options.schemas?.check()
   issues.push(...decision.issues, ...readiness, ...(schemas?.issues ?? []))
   return { sourceClusterId, targetClusterId, topics: decision.topics, issues }

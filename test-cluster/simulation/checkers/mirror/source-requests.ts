@@ -28,7 +28,8 @@ export function checkSourceRequest(
 ): void {
   if (body.allowAutoTopicCreation && body.topics?.length)
     violated('X5', `${command} may create a topic on the source`)
-  if (isRead(apiName)) return
+  // The readiness check validates the fence.
+  if (isRead(apiName) || (apiName === 'IncrementalAlterConfigs' && body.validateOnly)) return
   if (!allowedWrites[command].includes(apiName))
     violated('X5', `${command} sends ${apiName} to the source`)
   if (!hasConsent && !body.validateOnly)
