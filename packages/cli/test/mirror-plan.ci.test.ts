@@ -27,7 +27,7 @@ const users = {
   reader: {
     acls: [
       { allow: ['read', 'describeConfigs'], topic: '*' },
-      { allow: 'describe', group: '*', cluster: true },
+      { allow: 'describe', group: '*', transactionalId: '*', cluster: true },
     ],
   },
   visitor: { acls: [{ allow: 'describe', topic: '*' }] },
@@ -107,6 +107,7 @@ test('the plan needs only read access, and creates nothing', async () => {
 
 test.each([
   ['visitor', '-t orders', /Grant it READ.*DESCRIBE_CONFIGS.*DESCRIBE on the cluster/s],
+  ['visitor', '-t orders', /check the configs.*validate the fence.*list all transactional IDs/s],
   ['admin', `--source ${cluster.bootstrapServers}`, /one source/],
   ['admin', `--source-registry ${old.registryUrl}`, /target's schema registry/],
   [
@@ -240,7 +241,9 @@ test('a read-only user copies schemas from a secured registry, and a cutover can
   const rejection = { code: 2, stderr: expect.stringContaining('includes schemas') }
   await from.register('orders-value', { schema: '"long"' })
   expect(await mirror('admin', '-t orders --yes', 'promote')).toMatchObject(rejection)
-  expect(await mirror('admin', `${line} --yes`, 'promote')).toMatchObject({ code: 0 })
+  expect(await mirror('admin', `${line} --yes --quiet-period 0`, 'promote')).toMatchObject({
+    code: 0,
+  })
   expect(await to.versions('orders-value')).toEqual([1, 2])
   expect(await mirror('admin', '-t orders --yes', 'back')).toMatchObject(rejection)
   expect(await mirror('admin', '-t orders --yes --skip-schemas', 'back')).toMatchObject({ code: 0 })
@@ -261,8 +264,8 @@ test('an old message format, an undrained share group and its configs are detect
   })
   const { issues } = await planMirror(context, { topics: ['jobs'], skipSchemas: true })
   expect(issues.map(each => each.message)).toEqual(
-    ['not selected', 'message format 0 or 1', 'not drained', 'are not copied'].map(text =>
-      expect.stringContaining(text),
+    ['not selected', 'message format 0 or 1', 'not drained', 'are not copied', 'Producers'].map(
+      text => expect.stringContaining(text),
     ),
   )
   expect(issues[2]).toMatchObject({ level: 'error', blocksCopy: false })

@@ -67,7 +67,7 @@ test('commands in the wrong order name the next step, and omit no topic silently
   await expectOutput('status -t shop.*', 0, /shop.a +mirroring/)
   await expectOutput('status -t other*', 1, /no mirror of other/)
   await expectOutput('back', 1, /is mirroring.*promote --cancel/)
-  await expectOutput('promote -y', 0, /Promoted 1 topic/)
+  await expectOutput('promote -y --quiet-period 0', 0, /Promoted 1 topic/)
   await expectOutput('promote -y', 0, /already promoted/)
   await expectOutput('promote --cancel', 1, /is promoted.*mirror back/)
   await expectOutput(run, 1, /already promoted/)

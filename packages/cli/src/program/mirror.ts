@@ -60,13 +60,24 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
     description: 'fence the source, finish the copy, move the groups and make the topics writable',
     options: {
       ...cutoverOptions,
+      '--allow-running-producers': 'fence the source even if it is still receiving records',
+      '--quiet-period <seconds>': wholeNumber(
+        'how long the source must receive no records before it is fenced; 5 by default',
+        0,
+      ),
       '--source-fenced':
         'do not change the source, because you have blocked its producers or, with --cancel, it is down',
       '--cancel': 'abandon an unfinished promotion, and lift its fence',
       ...mirrorOptions,
       ...schemaOptions,
     },
-    ignoredOptions: ({ cancel }) => ignoredWhenCancelling(cancel),
+    ignoredOptions: ({ cancel, allowRunningProducers }) => ({
+      ...ignoredWhenCancelling(cancel),
+      allowRunningProducers: cancel === true && 'with --cancel',
+      quietPeriod: cancel
+        ? 'with --cancel'
+        : allowRunningProducers === true && 'with --allow-running-producers',
+    }),
     examples: [
       'trimaran mirror promote --source old:9092 -b new:9092',
       'trimaran mirror promote --source old:9092 -b new:9092 --cancel',

@@ -22,6 +22,12 @@ export interface CutoverOptions extends SchemaAccess {
   readonly confirm: (changes: readonly string[]) => Promise<boolean>
   /** Accepts groups that also have offsets for topics that stay on the other cluster. */
   readonly allowSplitGroups?: boolean | undefined
+  /** Fences the source even if producers are writing to it. */
+  readonly allowRunningProducers?: boolean | undefined
+  /** How long the source must have received no records before it is fenced. */
+  readonly quietPeriodMs?: number | undefined
+  /** How long to wait for the groups' members to leave. */
+  readonly departureTimeoutMs?: number | undefined
   /** The user has blocked writes, so the command does not set the fence. */
   readonly sourceFenced?: boolean | undefined
   /** The user confirms that no offset commit of an earlier `back` can reach the source. */

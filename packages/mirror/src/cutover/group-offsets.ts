@@ -1,4 +1,5 @@
 /** Finds the groups that read the selected topics, and copies their offsets. */
+import type { DescribedMember } from '@trimaran/admin/group-members'
 import { describeGroup, type ListedGroup, listGroups } from '@trimaran/admin/groups'
 import { fetchOffsetBounds, partitionsWithLeaders } from '@trimaran/admin/leader-queries'
 import { comparePartitions, groupByTopic } from '@trimaran/admin/partitions'
@@ -33,6 +34,8 @@ export interface Group {
   readonly groupId: string
   readonly isShare: boolean
   readonly hasMembers: boolean
+  /** Empty for a streams group, whose members cannot be described. */
+  readonly members: readonly DescribedMember[]
   /** Only those of the selected topics. */
   readonly offsets: readonly GroupOffset[]
   readonly otherTopics: readonly string[]
@@ -100,13 +103,13 @@ const isInactive = (state: string): boolean => state === 'Empty' || state === 'D
 export async function findGroups(
   cutover: Cutover,
   logs: ClusterLogs,
-  { awaitsFirstCommits = false } = {},
+  { awaitsFirstCommits, only }: { awaitsFirstCommits?: boolean; only?: ReadonlySet<string> } = {},
 ): Promise<Group[]> {
   const isSelected = ({ topic }: AssignedPartition) => logs.topicIds.has(topic)
   const partitions = await logs.partitions()
   const namesPartitions =
     awaitsFirstCommits && !(await awaitPendingCommits(cutover, logs, partitions.length))
-  const listed = await listAllGroups(logs)
+  const listed = (await listAllGroups(logs)).filter(each => only?.has(each.groupId) ?? true)
   return cutover.flatMap('Reading groups', listed, async (group): Promise<Group[]> => {
     const { groupId, state } = group
     const isShare = group.type.toLowerCase() === 'share'
@@ -121,7 +124,8 @@ export async function findGroups(
     if (offsets.length === 0 && !isAssigned) return []
     const others = new Set(all.filter(each => !isSelected(each)).map(each => each.topic))
     const hasMembers = !isInactive(described?.state ?? state)
-    return [{ groupId, isShare, hasMembers, offsets, otherTopics: [...others].sort() }]
+    const members = described?.members ?? []
+    return [{ groupId, isShare, hasMembers, members, offsets, otherTopics: [...others].sort() }]
   })
 }
 

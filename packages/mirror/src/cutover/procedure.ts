@@ -7,7 +7,8 @@ import { requireSchemaAccess } from '../schemas.ts'
 import { requireConfirmed } from '../target-state.ts'
 import { Cutover, type CutoverOptions, selectMirrors, takenOver } from './cutover.ts'
 import type { Snapshot } from './group-offsets.ts'
-import { requireQuiescence, requireUnchanged } from './quiescence.ts'
+import type { ProducerWatch } from './producer-watch.ts'
+import { awaitQuiescence, requireQuiescence, requireUnchanged } from './quiescence.ts'
 
 export interface Procedure {
   readonly from: Side
@@ -18,8 +19,15 @@ export interface Procedure {
   /** The states in which a topic's applications already use the destination. */
   readonly arrivedStates: readonly MirrorState[]
   checkSelection?(selected: Cutover, options: CutoverOptions): Promise<void> | void
+  /** Runs before all other checks of the applications. */
+  watchProducers?(cutover: Cutover, options: CutoverOptions): Promise<ProducerWatch>
   /** Checks what it can, requests consent, and makes the cluster that is left reject writes. */
-  blockWrites(cutover: Cutover, snapshot: Snapshot, options: CutoverOptions): Promise<void>
+  blockWrites(
+    cutover: Cutover,
+    snapshot: Snapshot,
+    options: CutoverOptions,
+    producers?: ProducerWatch,
+  ): Promise<void>
   /** Copies records, group offsets and schemas. */
   transfer(cutover: Cutover, snapshot: Snapshot, options: CutoverOptions): Promise<void>
   commit(cutover: Cutover, snapshot: Snapshot): Promise<void>
@@ -49,10 +57,15 @@ export async function cutOver(context: MirrorContext, options: CutoverOptions, s
   const direction = { from: cutover[steps.from], to: cutover[steps.to], mayLeave }
   try {
     // Most rejections occur in this first pass, while the source is untouched.
-    const first = await requireQuiescence(cutover, direction)
+    const producers = await steps.watchProducers?.(cutover, options)
+    const first = await awaitQuiescence(cutover, direction, {
+      timeoutMs: options.departureTimeoutMs,
+      check: () => producers?.requireIdle(),
+    })
     rejectIfBlocked((await options.schemas?.check())?.issues ?? [], context)
-    await steps.blockWrites(cutover, first, options)
+    await steps.blockWrites(cutover, first, options, producers)
     const snapshot = await requireQuiescence(cutover, direction)
+    await producers?.warnAboutFenced(snapshot.bounds)
     await steps.transfer(cutover, snapshot, options)
     await requireUnchanged(cutover, direction.from, snapshot)
     await steps.commit(cutover, snapshot)

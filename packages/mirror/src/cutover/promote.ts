@@ -4,9 +4,8 @@ import type { MirrorContext } from '../context.ts'
 import { drain } from '../copy/drain.ts'
 import { reportMissed } from '../copy/missed-offsets.ts'
 import { syncTopics } from '../plan/prepare.ts'
-import { selectTopics } from '../plan/selection.ts'
-import { namesOf, rejectIfAny } from '../rejection.ts'
-import { listTopics } from '../requests.ts'
+import { checkReadiness } from '../plan/readiness.ts'
+import { namesOf, rejectIfAny, rejectIfBlocked } from '../rejection.ts'
 import { awaitMirrors, describeMirrors } from '../target-state.ts'
 import { commitPromotion } from './commit-promotion.ts'
 import { requireSameLogs } from './comparison.ts'
@@ -32,6 +31,7 @@ import {
 import { copyGroupOffsets, findStaleOffsets } from './group-offsets.ts'
 import { endsByTopic } from './later-writes.ts'
 import { cutOver, type Procedure } from './procedure.ts'
+import { ProducerWatch } from './producer-watch.ts'
 
 async function catchUp(cutover: Cutover, bounds: BoundsByName, options: { pads: boolean }) {
   cutover.progress('Copying the remaining records')
@@ -40,7 +40,11 @@ async function catchUp(cutover: Cutover, bounds: BoundsByName, options: { pads: 
   rejectIfAny(stopped.map(each => each.message))
 }
 
-async function fenceSource(cutover: Cutover, options: CutoverOptions): Promise<void> {
+async function fenceSource(
+  cutover: Cutover,
+  options: CutoverOptions,
+  producers?: ProducerWatch,
+): Promise<void> {
   const current = await agreedConfigs(cutover.source)
   const problems: string[] = []
   const planned = cutover.topics.map(topic => {
@@ -62,6 +66,7 @@ async function fenceSource(cutover: Cutover, options: CutoverOptions): Promise<v
     'Cannot fence the source. If you block its producers yourself, add --source-fenced.',
   )
   if (changes.size > 0) await requireConsent(options, [describeFencing(namesOf(planned))])
+  await producers?.awaitQuietPeriod()
   cutover.progress('Fencing the source')
   const undo = new Map(planned.map(({ name, fence }) => [name, fence]))
   const schemas = options.schemas && { copiesSchemas: true }
@@ -86,18 +91,20 @@ const promotion: Procedure = {
   states: ['preparing', 'mirroring', 'promoted'],
   finalState: 'promoted',
   arrivedStates: ['promoted'],
-  async checkSelection(selected, { topics = [] }) {
-    rejectIfAny(findUnready(selected))
-    // A topic that was created or returned after the copy began is easy to overlook.
-    const available = [...(await listTopics(selected.source.client)).topics.values()]
-    const { names } = selectTopics(available, [], { topics, exclude: namesOf(selected.topics) })
-    const message = `These topics are not being mirrored, and stay on the source: ${names.join(', ')}. Unless their migration is finished, copy them with "trimaran mirror run --topic".`
-    if (names.length > 0) selected.warn(message)
+  checkSelection: selected => rejectIfAny(findUnready(selected)),
+  async watchProducers(cutover, options) {
+    const { context, topics } = cutover
+    const producers = await ProducerWatch.start(cutover, options)
+    const scope = { topics: namesOf(topics), patterns: options.topics, isPromoting: true }
+    rejectIfBlocked(await checkReadiness(context, scope), context)
+    // A busy producer would make the later checks wait for replication until they time out.
+    await producers.requireIdle()
+    return producers
   },
-  async blockWrites(cutover, { bounds, groups }, options) {
+  async blockWrites(cutover, { bounds, groups }, options, producers) {
     rejectIfAny(await findStaleOffsets(cutover, groups))
     await catchUp(cutover, bounds, { pads: false })
-    await fenceSource(cutover, options)
+    await fenceSource(cutover, options, producers)
   },
   async transfer(cutover, { bounds, groups }, options) {
     await catchUp(cutover, bounds, { pads: true })

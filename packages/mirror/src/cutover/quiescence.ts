@@ -6,6 +6,7 @@ import type { BoundsByName, ClusterLogs } from '../cluster-logs.ts'
 import { rejectIfAny } from '../rejection.ts'
 import { requireSameEnds } from './comparison.ts'
 import type { Cutover } from './cutover.ts'
+import { awaitDepartures, type DepartureOptions } from './departures.ts'
 import { findGroups, type Group, type Snapshot } from './group-offsets.ts'
 
 interface Direction {
@@ -13,6 +14,8 @@ interface Direction {
   readonly to: ClusterLogs
   /** Whether a moving group may also have offsets for this topic, which is not selected. */
   readonly mayLeave: (topic: string) => boolean
+  /** The caller waits for the members on the cluster that is left. */
+  readonly allowsMembers?: boolean
 }
 
 /** Returns the first partition in which the share group has unacknowledged records. */
@@ -27,7 +30,8 @@ async function findUndrained(from: ClusterLogs, { offsets }: Group, bounds: Boun
   return null
 }
 
-async function checkGroup({ from, to, mayLeave }: Direction, group: Group, bounds: BoundsByName) {
+async function checkGroup(direction: Direction, group: Group, bounds: BoundsByName) {
+  const { from, to, mayLeave, allowsMembers } = direction
   const { groupId, isShare } = group
   const left = group.otherTopics.filter(topic => !mayLeave(topic)).join(', ')
   const undrained = isShare && (await findUndrained(from, group, bounds))
@@ -39,7 +43,7 @@ async function checkGroup({ from, to, mayLeave }: Direction, group: Group, bound
   return [
     undrained &&
       `has unacknowledged records in ${undrained}. Stop the producers and let it finish, or delete it.`,
-    group.hasMembers && `has members on the ${from.side}. Stop them.`,
+    group.hasMembers && !allowsMembers && `has members on the ${from.side}. Stop them.`,
     left && `also reads ${left}. Move these topics too, or add --allow-split-groups.`,
     existing?.members.length && `has members on the ${to.side}. Stop them.`,
     hasOtherType && `has the type ${existing.type} on the ${to.side}. Delete it there.`,
@@ -59,6 +63,19 @@ export async function requireQuiescence(cutover: Cutover, direction: Direction):
   const check = (group: Group) => checkGroup(direction, group, bounds)
   rejectIfAny(await cutover.flatMap('Checking groups', groups, check))
   return { bounds, groups }
+}
+
+/** Reports all other problems first, so that the user does not wait only to learn of them. */
+export async function awaitQuiescence(
+  cutover: Cutover,
+  direction: Direction,
+  options: DepartureOptions,
+): Promise<Snapshot> {
+  const snapshot = await requireQuiescence(cutover, { ...direction, allowsMembers: true })
+  const occupied = snapshot.groups.filter(each => each.hasMembers)
+  if (occupied.length === 0) return snapshot
+  await awaitDepartures(cutover, direction.from, occupied, options)
+  return requireQuiescence(cutover, direction)
 }
 
 /** Detects producers, and consumers that commit offsets without joining their group. */

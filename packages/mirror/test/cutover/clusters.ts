@@ -121,7 +121,12 @@ export async function mirrorFactory() {
       target,
       context,
       events,
-      options: { topics: [name], confirm: async () => true },
+      options: {
+        topics: [name],
+        confirm: async () => true,
+        quietPeriodMs: 0,
+        departureTimeoutMs: 0,
+      },
       state: async () => (await describeMirrors(to.client, [name]))[0].state,
       /** Returns a context that awaits `action` before the first request after this progress. */
       before(step, action) {

@@ -196,7 +196,7 @@ test.for([
 
 test('without a terminal, the command changes the source only with --yes', async () => {
   const { name, source, target } = await mirrored()
-  const line = `mirror promote -t ${name} --source ${source.cluster.bootstrapServers} --bootstrap-server ${target.cluster.bootstrapServers}`
+  const line = `mirror promote --quiet-period 0 -t ${name} --source ${source.cluster.bootstrapServers} --bootstrap-server ${target.cluster.bootstrapServers}`
   expect(await command(line)).toMatchObject({ code: 1, stderr: expect.stringContaining('--yes') })
   expect(JSON.parse((await command(`${line} --source-fenced --json`)).stdout)).toEqual({
     topics: [name],
@@ -205,12 +205,11 @@ test('without a terminal, the command changes the source only with --yes', async
   expect(await source.overrides()).toEqual({})
 })
 
-test('without a selection, it warns about topics that have no mirror', async () => {
-  const { source, context, options, events } = await mirrored()
-  await source.cluster.createTopic({ name: 'forgotten' })
-  const interrupted = { ...context, signal: AbortSignal.abort() }
-  await expect(promote(interrupted, { ...options, topics: [] })).rejects.toThrow('interrupted')
-  expect(events.join()).toContain('stay on the source: forgotten.')
+test('it warns about matching topics that have no mirror', async () => {
+  const { name, source, context, options, events } = await mirrored()
+  await source.cluster.createTopic({ name: `${name}.forgotten` })
+  await promote(context, { ...options, topics: [`${name}*`] })
+  expect(events.join()).toContain(`stay on the source: ${name}.forgotten.`)
 })
 
 /** Returns a function that commits the transaction. */

@@ -56,16 +56,19 @@ interface CutoverChoices {
   readonly sourceFenced?: boolean
   /** Must be false while another `back` can be running. */
   readonly breakLock?: boolean
+  /** By default `promote` fences stray producers, because that race must be safe too. */
+  readonly allowRunningProducers?: boolean
 }
 
 export function startCutover(
   migration: Migration,
   name: Cutover,
-  { consents = true, sourceFenced = false, breakLock = true }: CutoverChoices = {},
+  { consents = true, ...choices }: CutoverChoices = {},
 ): Command {
   const confirm = (): Promise<boolean> => Promise.resolve(consents)
   const command = new Command(migration, name, async context => {
-    await (name === 'back' ? back : promote)(context, { sourceFenced, confirm, breakLock })
+    const defaults = { breakLock: true, allowRunningProducers: true, quietPeriodMs: 100 }
+    await (name === 'back' ? back : promote)(context, { ...defaults, ...choices, confirm })
     const state = name === 'back' ? 'returned' : 'promoted'
     const left = topics.find(topic => migration.target.stateOf(topic) !== state)
     if (left !== undefined) violated('X8', `${name} succeeds, but ${left} is not ${state}`)
@@ -133,7 +136,7 @@ export async function useTarget(migration: Migration): Promise<void> {
 
 /** Repeats the command, which must succeed, and checks that only the new side accepts writes. */
 export async function finish(migration: Migration, name: Cutover): Promise<void> {
-  await succeed(startCutover(migration, name))
+  await succeed(startCutover(migration, name, { allowRunningProducers: false }))
   const [from, to] =
     name === 'back' ? (['target', 'source'] as const) : (['source', 'target'] as const)
   for (const partition of migration.partitions)

@@ -24,12 +24,16 @@ interface Options extends MirrorCommandOptions, SchemaOptions {
   readonly sourceFenced?: boolean
   readonly allowSplitGroups?: boolean
   readonly breakLock?: boolean
+  readonly allowRunningProducers?: boolean
+  /** In seconds. */
+  readonly quietPeriod?: number
 }
 
 async function libraryOptions(options: Options, context: MirrorContext, isBack: boolean) {
   return {
     ...options,
     topics: options.topic,
+    quietPeriodMs: options.quietPeriod && options.quietPeriod * 1000,
     schemas: options.cancel ? undefined : await connectSchemas(options, context, { isBack }),
     async confirm(changes: readonly string[]): Promise<boolean> {
       context.onEvent({ kind: 'info', message: `Changes on the source, ${options.source}:` })
@@ -68,7 +72,8 @@ async function moveTopics(options: Options, { isBack }: { isBack: boolean }): Pr
 
 export const promoteTopics = (options: Omit<Options, 'breakLock'>) =>
   moveTopics(options, { isBack: false })
-export const returnTopics = (options: Options) => moveTopics(options, { isBack: true })
+export const returnTopics = (options: Omit<Options, 'allowRunningProducers' | 'quietPeriod'>) =>
+  moveTopics(options, { isBack: true })
 
 export async function finishTopics(options: ClientCommandOptions & Pick<Options, 'topic' | 'yes'>) {
   const consents = async (effects: readonly string[]) => {
