@@ -46,6 +46,11 @@ const suites = {
     python: isCiTier ? {} : { confluent: 'group_member' },
     java: [],
   },
+  batches: {
+    go: { 'franz-go': 'batches', 'kafka-go': 'batches', sarama: 'batches' },
+    python: { confluent: 'batches', 'kafka-python': 'batches' },
+    java: apacheVersions,
+  },
   production: { go: { 'franz-go': 'production' }, python: { librdkafka: 'production' }, java: [] },
 }
 type Suite = keyof typeof suites
@@ -79,7 +84,7 @@ const toolchains: readonly Toolchain[] = [
   {
     needs: [['go', 'version']],
     build: async (directory, suite) => {
-      await buildGoPrograms(directory, Object.values(suites[suite].go))
+      await buildGoPrograms(directory, [...new Set(Object.values(suites[suite].go))])
       return Object.entries(suites[suite].go).map(([id, name]) => ({
         id,
         command: join(directory, name),
@@ -105,6 +110,7 @@ const toolchains: readonly Toolchain[] = [
       ['mvn', '--version'],
     ],
     build: async (directory, suite) => {
+      const source = suite === 'batches' ? 'Batches.java' : 'Client.java'
       const programs: Program[] = []
       for (const version of suites[suite].java) {
         const jars = join(directory, version)
@@ -112,7 +118,7 @@ const toolchains: readonly Toolchain[] = [
         programs.push({
           id: `java-${version}`,
           command: 'java',
-          args: javaArguments(jars, join(sourceDirectory, 'java', 'Client.java')),
+          args: javaArguments(jars, join(sourceDirectory, 'java', source)),
         })
       }
       return programs

@@ -1,4 +1,4 @@
-import { at, type Edit, type Mutation } from './mutation.ts'
+import { at, type Edit, type Mutation, testIn } from './mutation.ts'
 
 const mirror = (file: string) => at(`mirror/src/${file}.ts`)
 const promote = mirror('cutover/promote')
@@ -49,10 +49,15 @@ export const mirrorMutations = {
     'the deletion of consumed records stops the copy',
     mirror('copy/gaps')('group !== null || !isComplete', 'true'),
   ),
-  mirrorDeletesLastCopy: inMirror(
-    'the target deletes unconsumed records once their group has reset its offset',
-    mirror('copy/positions')('stop?.needsConsent ? stop : null', 'null'),
-  ),
+  mirrorDeletesLastCopy: {
+    ...inMirror(
+      'the target deletes unconsumed records once their group has reset its offset',
+      mirror('copy/positions')('stop?.needsConsent ? stop : null', 'null'),
+    ),
+    test: testIn('mirror/test/copy/gaps.ci.test.ts')(
+      'keeps the last copy of unconsumed records until the gap is accepted',
+    ),
+  },
   mirrorHidesMissedOffsets: inMirror(
     'skipped offsets are not counted',
     mirror('copy/transitions')('Math.max(0, source.start - offset)', '0'),
