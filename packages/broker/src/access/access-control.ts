@@ -1,5 +1,11 @@
 import { type Principal, runToCompletion, type Steps } from '@trimaran/common'
-import { type AclIndex, type AclIndexer, createAclIndexer, type Image } from '@trimaran/metadata'
+import {
+  type AclIndex,
+  type AclIndexer,
+  createAclIndexer,
+  type Image,
+  mirrorGroupId,
+} from '@trimaran/metadata'
 import {
   aclOperations,
   clusterResourceName,
@@ -139,6 +145,12 @@ const errorResponder =
   (request: unknown, errorCode: number): unknown =>
     errorResponse(request as never, errorCode, image)
 
+/** The groups in which mirrors store their state also need the permission of the mirror APIs. */
+const isMirrorState = (type: ResourceType, name: string): boolean =>
+  type === 'group' && name.startsWith(mirrorGroupId)
+const toClusterOperation = (operation: Operation): Operation =>
+  operation === 'describe' || operation === 'describeConfigs' ? 'describe' : 'alter'
+
 class RestrictedCaller implements Caller {
   readonly #accessControl: AccessControl
   readonly #permissions: PermissionCache
@@ -153,6 +165,8 @@ class RestrictedCaller implements Caller {
   check(operation: Operation, type: ResourceType, name = clusterResourceName): number {
     const cached = type === 'topic' ? this.#permissions.topics[operation] : undefined
     if (cached?.has(name)) return errorCodes.NONE
+    if (isMirrorState(type, name) && this.check(toClusterOperation(operation), 'cluster'))
+      return denialCodes.group
     const accessRequest = this.#accessRequest(operation, type, name)
     const decision = this.#decide(accessRequest, operation, type)
     if (decision !== null) this.#accessControl.audit.record(accessRequest, decision, this.#request)
@@ -165,6 +179,8 @@ class RestrictedCaller implements Caller {
   }
 
   isAllowed(operation: Operation, type: ResourceType, name = clusterResourceName): boolean {
+    if (isMirrorState(type, name) && !this.isAllowed(toClusterOperation(operation), 'cluster'))
+      return false
     return (
       this.#decide(this.#accessRequest(operation, type, name), operation, type)?.isAllowed ?? true
     )
