@@ -185,7 +185,7 @@ export class Broker implements MetadataPublisher {
       replicas: this.#replicas,
       imageWaiters: this.#imageWaiters,
       leaderLease: options.lease ?? permanentLease,
-      producerIds: new ProducerIds({ controller, brokerId: nodeId, brokerEpoch }),
+      producerIds: new ProducerIds({ controller, brokerId: nodeId, brokerEpoch, image }),
     }
     const propagation = new MetadataPropagation({ ...shared, controller, peers })
     const topicCreator = new TopicAutoCreator({ ...shared, controller, propagation })

@@ -1,5 +1,6 @@
 import type { BrokerEpoch, BrokerId, ProducerId } from '@trimaran/common'
 import type { NextProducerId } from '@trimaran/coordinator'
+import { type Image, isForeignProducerId } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { ControllerChannel } from '@trimaran/replication'
 import { forward } from './forward.ts'
@@ -24,6 +25,7 @@ export class ProducerIds {
   readonly #controller: ControllerChannel
   readonly #brokerId: BrokerId
   readonly #brokerEpoch: () => BrokerEpoch
+  readonly #image: () => Image
   #current: Block = { next: 0, end: 0 }
   #prefetched: Block | null = null
   /**
@@ -36,15 +38,19 @@ export class ProducerIds {
     readonly controller: ControllerChannel
     readonly brokerId: BrokerId
     readonly brokerEpoch: () => BrokerEpoch
+    readonly image: () => Image
   }) {
     this.#controller = options.controller
     this.#brokerId = options.brokerId
     this.#brokerEpoch = options.brokerEpoch
+    this.#image = options.image
   }
 
   async next(): Promise<NextProducerId> {
     for (;;) {
       const producerId = this.#take()
+      // A mirror's source may have assigned the ids of a block that is older than the mirror.
+      if (producerId !== null && isForeignProducerId(this.#image(), producerId)) continue
       if (producerId !== null) return { kind: 'assigned', producerId }
       const errorCode = await this.#requestBlock()
       if (errorCode !== errorCodes.NONE) return { kind: 'unavailable', errorCode }

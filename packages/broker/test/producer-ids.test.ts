@@ -4,9 +4,10 @@ import { expect, test } from 'vitest'
 import { ProducerIds } from '../src/producer-ids.ts'
 import { StandInController } from '@trimaran/test-support/replication/stand-in-controller'
 
-function given(): { controller: StandInController; ids: ProducerIds } {
+function given() {
   const controller = new StandInController()
-  return { controller, ids: new ProducerIds({ controller, brokerId: 1, brokerEpoch: () => 5 }) }
+  const options = { controller, brokerId: 1, brokerEpoch: () => 5, image: () => controller.image }
+  return { controller, ids: new ProducerIds(options) }
 }
 
 test('no producer id is given twice, across blocks', async () => {

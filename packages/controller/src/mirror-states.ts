@@ -1,14 +1,18 @@
 /** Changes the mirror states of topics. See docs/internals/mirror.md. */
-import { noLeader } from '@trimaran/common'
+import { noLeader, type TopicId } from '@trimaran/common'
 import {
   type CallOutcome,
   type ControllerRequests,
   internalTopics,
   mayResumeCopy,
   type MetadataRecord,
+  mirroredEpochMax,
   mirrorFormatVersion,
+  mirrorProducerIdMin,
   type MirrorState,
   parseMirrorDetails,
+  type PartitionImage,
+  producerIdRangeSize,
   type TopicImage,
   type TopicMirror,
 } from '@trimaran/metadata'
@@ -18,6 +22,7 @@ import {
   failure,
   findDuplicates,
   isFailure,
+  recordsPerEntryMax,
   recordsPerOperationMax,
   resolveTopicConfig,
   success,
@@ -107,13 +112,33 @@ export function checkMirrorDeletion(name: string, mirror: TopicMirror): CallOutc
 }
 
 /**
- * A new epoch makes the followers reconcile their logs with the leader's. An offline partition gets
- * one at its election, and a recovering leader would mistake it for another unclean election.
+ * An offline partition gets a new epoch at its election, and a recovering leader would mistake one
+ * for another unclean election.
  */
-const epochBumps = ({ id: topicId, partitions }: TopicImage): MetadataRecord[] =>
-  partitions
-    .filter(({ leader, recovering }) => leader !== noLeader && !recovering)
-    .map(({ partition, leader }) => ({ kind: 'partitionChange', topicId, partition, leader }))
+const canBumpEpoch = ({ leader, recovering }: PartitionImage): boolean =>
+  leader !== noLeader && !recovering
+
+const epochBump = (topicId: TopicId, { partition, leader }: PartitionImage): MetadataRecord => ({
+  kind: 'partitionChange',
+  topicId,
+  partition,
+  leader,
+})
+
+/** A new epoch makes the followers reconcile their logs with the leader's. */
+const epochBumps = ({ id, partitions }: TopicImage): MetadataRecord[] =>
+  partitions.filter(canBumpEpoch).map(each => epochBump(id, each))
+
+/** All ranges end below 2⁵¹, so that every client can represent their IDs. */
+const producerIdRangeCount = 2 ** 20
+
+/** A producer that still has an ID of the source would share its sequence numbers with another. */
+function leaveSourceProducerIds({ image, random }: Cluster): MetadataRecord[] {
+  if (image.nextProducerId >= mirrorProducerIdMin) return []
+  const range = random.between(0, producerIdRangeCount - 1)
+  const nextProducerId = mirrorProducerIdMin + range * producerIdRangeSize
+  return [{ kind: 'producerIds', brokerId: -1, nextProducerId }]
+}
 
 const rejected = (outcome: CallOutcome): Decision<Call['response']> => ({
   records: [],
@@ -121,12 +146,42 @@ const rejected = (outcome: CallOutcome): Decision<Call['response']> => ({
 })
 const conflict = (message: string) => rejected(failure('INVALID_UPDATE_VERSION', message))
 
+/**
+ * Repeats the record that raises an epoch by one. A record that sets it would need a new metadata
+ * format, and so prevent a rollback. Revisions stay the same, so no running command is fenced.
+ */
+function raiseLeaderEpochs(
+  cluster: Cluster,
+  { topics, validateOnly, leaderEpochs: wanted }: Call['request'],
+): Decision<Call['response']> {
+  const names = (wanted ?? []).map(each => `${each.topicId} ${each.partition}`)
+  if (topics.length > 0 || validateOnly || findDuplicates(names).size > 0)
+    return rejected(failure('INVALID_REQUEST', 'List each partition once, and nothing else.'))
+  const bumps: MetadataRecord[] = []
+  const leaderEpochs: number[] = []
+  for (const { topicId, partition, leaderEpoch } of wanted ?? []) {
+    const topic = cluster.image.topicsById.get(topicId)
+    const current = topic?.mirror?.state === 'mirroring' ? topic.partitions[partition] : undefined
+    if (current === undefined) return conflict(`The topic with the ID ${topicId} is not mirroring.`)
+    if (leaderEpoch > mirroredEpochMax)
+      return rejected(failure('INVALID_REQUEST', `The highest epoch is ${mirroredEpochMax}.`))
+    const missing = canBumpEpoch(current) ? Math.max(0, leaderEpoch - current.leaderEpoch) : 0
+    const length = Math.min(missing, recordsPerEntryMax - bumps.length)
+    bumps.push(...Array.from({ length }, () => epochBump(topicId, current)))
+    leaderEpochs.push(current.leaderEpoch + length)
+  }
+  // A mirror that an earlier release started has not moved the producer IDs yet.
+  const records = leaderEpochs.length === 0 ? [] : [...leaveSourceProducerIds(cluster), ...bumps]
+  return { records, response: { ...success, revisions: [], leaderEpochs } }
+}
+
 export function alterMirrors(
   cluster: Cluster,
   request: Call['request'],
 ): Decision<Call['response']> {
   const outcome = checkRequest(cluster, request.topics)
   if (isFailure(outcome)) return rejected(outcome)
+  if (request.leaderEpochs) return raiseLeaderEpochs(cluster, request)
   const records: MetadataRecord[] = []
   const changedTopics: TopicImage[] = []
   const revisions: number[] = []
@@ -153,6 +208,7 @@ export function alterMirrors(
   if (request.validateOnly || records.length === 0) return { records: [], response }
   if (cluster.image.formatVersion < mirrorFormatVersion)
     records.unshift({ kind: 'formatVersion', version: mirrorFormatVersion })
+  records.push(...leaveSourceProducerIds(cluster))
   // The states come first, so they share an entry even if the epoch bumps need several.
   return { records: [...records, ...changedTopics.flatMap(epochBumps)], response }
 }

@@ -82,6 +82,48 @@ test('a change is atomic and repeatable, and only a new state raises the leader 
   expect(topic('a')).toMatchObject({ mirror: { revision: 2 }, partitions: [{ leaderEpoch: 1 }] })
 })
 
+test('the first mirror moves the producer IDs far from those of a source, once', async () => {
+  const { cluster, change, send, mirror } = await start()
+  await send([change('a', 'preparing')], true)
+  expect(cluster.image.nextProducerId).toBe(0)
+  await mirror('a')
+  const { nextProducerId } = cluster.image
+  expect(nextProducerId).toBeGreaterThanOrEqual(2 ** 50)
+  expect(nextProducerId).toBeLessThan(2 ** 51)
+  await mirror('b')
+  expect(cluster.image.nextProducerId).toBe(nextProducerId)
+})
+
+test('leader epochs rise in bounded steps, without a new revision or format', async () => {
+  const { cluster, topic, alter, mirror } = await start()
+  const raise = async (...wanted) => {
+    const response = await cluster.request('alterMirrors', {
+      validateOnly: false,
+      topics: [],
+      leaderEpochs: wanted.map(([name, leaderEpoch, partition = 0]) => ({
+        topicId: topic(name).id,
+        partition,
+        leaderEpoch,
+      })),
+    })
+    return response.errorCode === 0 ? response.leaderEpochs : nameOf(response.errorCode)
+  }
+  expect(await raise(['a', 5])).toBe('INVALID_UPDATE_VERSION')
+  for (const name of ['a', 'b']) await mirror(name)
+  expect(await raise(['a', 302], ['b', 400])).toEqual([302, 202])
+  expect(await raise(['a', 7], ['b', 400])).toEqual([302, 400])
+  expect(topic('b')).toMatchObject({ mirror: { revision: 2 }, partitions: [{ leaderEpoch: 400 }] })
+  expect(cluster.image.formatVersion).toBe(5)
+  expect(await raise(['a', 303], ['a', 303])).toBe('INVALID_REQUEST')
+  expect(await raise(['a', 50_001])).toBe('INVALID_REQUEST')
+  expect(await raise(['a', 303, 1])).toBe('INVALID_UPDATE_VERSION')
+  await alter('b', 'promoted')
+  expect(await raise(['b', 500])).toBe('INVALID_UPDATE_VERSION')
+  for (const id of [2, 1]) cluster.kill(id)
+  const offline = cluster.partition('a', 0)
+  expect([offline.leader, await raise(['a', 400])]).toEqual([-1, [offline.leaderEpoch]])
+})
+
 test('a delayed change does not match a later attempt to mirror the topic', async () => {
   const { change, send, alter } = await start()
   await alter('a', 'preparing')

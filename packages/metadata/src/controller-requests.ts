@@ -27,7 +27,7 @@ import { type ChangeOrigin, asker } from './change-origin.ts'
 import { outcome } from './call-outcome.ts'
 import { handoverReport } from './handover.ts'
 import { logDirState, topicPartitions } from './log-dir-state.ts'
-import { mirrorStates } from './mirror.ts'
+import { alterMirrors } from './mirror-requests.ts'
 import { securityCalls } from './security-requests.ts'
 import { tierCalls } from './tier-requests.ts'
 
@@ -551,22 +551,7 @@ export const controllerCalls = {
       ),
     },
   },
-  alterMirrors: {
-    number: 60,
-    request: {
-      validateOnly: bool(1),
-      topics: list(2, {
-        topicId: text<TopicId>(1),
-        expectedRevision: int(2),
-        sourceClusterId: text(3),
-        sourceTopicId: text<TopicId>(4),
-        state: enumField(5, mirrorStates),
-        details: text(6),
-      }),
-      asker,
-    },
-    response: { ...outcome, revisions: ints(3) },
-  },
+  alterMirrors,
   ...securityCalls,
   ...tierCalls,
 } satisfies Record<string, ControllerCall>

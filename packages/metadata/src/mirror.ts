@@ -31,11 +31,17 @@ export interface TopicMirror {
   readonly state: MirrorState
   /** Increases with every change, for compare-and-set. */
   readonly revision: number
-  /** The mirror command's state, in JSON. Nodes read only `step`, which marks an unfinished one. */
+  /**
+   * The mirror command's state, in JSON. Nodes read only `step`, which marks an unfinished command,
+   * and `epochs`, the last leader epoch of each partition before its promotion.
+   */
   readonly details: string
 }
 
-export function parseMirrorDetails({ details }: Pick<TopicMirror, 'details'>): { step?: unknown } {
+export function parseMirrorDetails({ details }: Pick<TopicMirror, 'details'>): {
+  step?: unknown
+  epochs?: unknown
+} {
   try {
     return { ...(JSON.parse(details) as object) }
   } catch {
@@ -46,6 +52,24 @@ export function parseMirrorDetails({ details }: Pick<TopicMirror, 'details'>): {
 
 /** The group in whose offsets the mirror command keeps its state for each partition. */
 export const mirrorGroupId = '__trimaran_mirror'
+
+/** A mirror follows its source's leader epoch up to this one. Each step takes a metadata record. */
+export const mirroredEpochMax = 50_000
+
+/**
+ * A cluster that has had a mirror allocates its producer IDs in a random range from here on. Kafka
+ * counts from 0, and a source that was itself a mirror's target has another range.
+ */
+export const mirrorProducerIdMin = 2 ** 50
+export const producerIdRangeSize = 2 ** 30
+
+/** True if the cluster has had a mirror, and the ID is from its source or from before that. */
+export const isForeignProducerId = (
+  { nextProducerId }: { readonly nextProducerId: number },
+  producerId: number,
+): boolean =>
+  nextProducerId >= mirrorProducerIdMin &&
+  Math.abs(nextProducerId - producerId) > producerIdRangeSize
 
 type Topic = { readonly name: string; readonly mirror?: TopicMirror } | undefined
 

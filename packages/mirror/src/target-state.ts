@@ -84,6 +84,23 @@ export function alterMirrors(
   })
 }
 
+/**
+ * Raises the leader epochs of mirroring partitions toward the given ones, and returns their current
+ * epochs. Returns null if the broker or the controller is of an earlier release.
+ * @throws MirrorConflictError if a topic is not mirroring
+ */
+export function requestLeaderEpochs(
+  target: ClusterClient,
+  leaderEpochs: readonly { topicId: string; partition: number; leaderEpoch: number }[],
+): Promise<readonly number[] | null> {
+  return target.retry(async () => {
+    const request = { validateOnly: false, topics: [], leaderEpochs }
+    const response = await target.request(privateApis.alterMirrors, request)
+    throwOnError(response, 'raise the leader epochs')
+    return response.leaderEpochs
+  })
+}
+
 async function queryEnds(target: ClusterClient, mirrors: readonly TopicIds[]) {
   const logs = new ClusterLogs(target, 'target', mirrors)
   return logs.requestLeaders(await logs.partitions(), requestMirrorEnds)

@@ -2,11 +2,13 @@
  * OffsetForLeaderEpoch v2–4: the leader returns the end offset of a leader epoch, which lets
  * consumers detect log truncation (KIP-320). An unknown epoch returns −1/−1.
  *
- * The replica id is ignored, because followers detect divergence through their fetches.
+ * The replica id is ignored, because followers detect divergence through their fetches. In a topic
+ * that is or was a mirror, the epochs of its source are valid too.
  */
 import { mapInSteps } from '@trimaran/common'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
+import { findMirroredEpochEnd } from '../mirror.lazy.ts'
 import { partitionOf } from '../topics.ts'
 import { handler } from './handler.ts'
 
@@ -37,7 +39,10 @@ export const offsetForLeaderEpoch = handler({
               return failed(partition, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
             }
             const requested = { topicId: topic.id, partition, currentLeaderEpoch, leaderEpoch }
-            return { partition, ...context.replicas.reads.offsetForLeaderEpoch(requested) }
+            const end = topic.mirror
+              ? findMirroredEpochEnd(context.replicas, topic.mirror, requested)
+              : context.replicas.reads.offsetForLeaderEpoch(requested)
+            return { partition, ...end }
           },
         ),
       })

@@ -5,9 +5,13 @@
  *   may end a transaction without partitions (KIP-890).
  * - The response is sent once the outcome is stored, before the markers are written. As in Kafka, a
  *   read right after a commit may not see the transaction yet.
+ * - A commit by a producer of a mirror's source gets PRODUCER_FENCED. Flink repeats the last commit
+ *   when it restores a savepoint, and continues after that error, but not after an unknown producer
+ *   id. Success would be wrong if the source had aborted the transaction.
  */
 import { producerIdErrorResponse } from '@trimaran/coordinator'
-import { apis } from '@trimaran/protocol'
+import { isForeignProducerId } from '@trimaran/metadata'
+import { apis, errorCodes } from '@trimaran/protocol'
 import { handler } from './handler.ts'
 
 const firstVersionWithEpochBump = 5
@@ -17,12 +21,19 @@ export const endTxn = handler({
   versions: { min: 0, max: 5 },
   access: ({ transactionalId }, { caller }) =>
     caller.check('write', 'transactionalId', transactionalId),
-  handle: ({ committed, ...transaction }, { transactions, header, connection }) =>
-    transactions.coordinator.endTransaction({
+  handle: ({ committed, ...transaction }, { transactions, header, connection, image }) => {
+    const ended = transactions.coordinator.endTransaction({
       ...transaction,
       isCommit: committed,
       transactionVersion: header.apiVersion >= firstVersionWithEpochBump ? 2 : 0,
       connection,
-    }),
+    })
+    if (!committed || !isForeignProducerId(image(), transaction.producerId)) return ended
+    return ended.then(response =>
+      response.errorCode === errorCodes.INVALID_PRODUCER_ID_MAPPING
+        ? producerIdErrorResponse(errorCodes.PRODUCER_FENCED)
+        : response,
+    )
+  },
   errorResponse: (_request, errorCode) => ({ ...producerIdErrorResponse(errorCode) }),
 })

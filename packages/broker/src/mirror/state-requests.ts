@@ -60,7 +60,7 @@ export async function alterStates(
   const forwarded = await forwardChange(
     context,
     'alterMirrors',
-    { validateOnly: request.validateOnly, topics },
+    { validateOnly: request.validateOnly, topics, leaderEpochs: request.leaderEpochs },
     forwardTimeoutMs,
   )
   if (forwarded.kind === 'failed') return failed(forwarded.errorCode, forwarded.errorMessage)

@@ -6,6 +6,7 @@ import { partitionKey, sleepFor, TokenBucket } from '@trimaran/common'
 import { formatDuration } from '@trimaran/common/duration'
 import { CliError } from '@trimaran/common/tool'
 import type { MirrorContext } from '../context.ts'
+import { followLeaderEpochs } from '../leader-epochs.ts'
 import { syncTopics } from '../plan/prepare.ts'
 import { listNames } from '../rejection.ts'
 import { failureMessage } from '../requests.ts'
@@ -205,9 +206,13 @@ export class Copier {
   }
 
   async #syncTopics(): Promise<void> {
-    this.syncProblems = await syncTopics(this.#context, this.#options.topics).catch(
-      (error: unknown) => [`Cannot update the topics, retrying: ${failureMessage(error)}`],
-    )
+    try {
+      this.syncProblems = await syncTopics(this.#context, this.#options.topics)
+      // Its warnings are printed when the command starts.
+      await followLeaderEpochs(this.#context, this.#options.topics)
+    } catch (error) {
+      this.syncProblems = [`Cannot update the topics, retrying: ${failureMessage(error)}`]
+    }
     this.#syncedAtMs = this.#context.clock.monotonicMs()
   }
 

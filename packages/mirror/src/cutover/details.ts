@@ -39,6 +39,11 @@ export interface CutoverDetails {
   readonly ends?: readonly number[] | undefined
   /** The time of a promotion with `--source-lost`. The source may have records beyond `ends`. */
   readonly sourceLostAtMs?: number | undefined
+  /**
+   * The last leader epochs before the promotion, by partition. Brokers read them, so they outlive
+   * `mirror finish`.
+   */
+  readonly epochs?: readonly number[] | undefined
   /** The producer that every `back` command uses for this topic. */
   readonly producer?: { readonly producerId: number; readonly producerEpoch: number } | undefined
   /** Identifies the `back` command that may still commit group offsets on the source. */

@@ -3,6 +3,7 @@ import type { BoundsByName } from '../cluster-logs.ts'
 import type { MirrorContext } from '../context.ts'
 import { drain } from '../copy/drain.ts'
 import { reportMissed } from '../copy/missed-offsets.ts'
+import { followLeaderEpochs } from '../leader-epochs.ts'
 import { syncTopics } from '../plan/prepare.ts'
 import { checkReadiness } from '../plan/readiness.ts'
 import { namesOf, rejectIfAny, rejectIfBlocked } from '../rejection.ts'
@@ -103,6 +104,8 @@ const promotion: Procedure = {
   },
   async blockWrites(cutover, { bounds, groups }, options, producers) {
     rejectIfAny(await findStaleOffsets(cutover, groups))
+    for (const warning of await followLeaderEpochs(cutover.context, namesOf(cutover.topics)))
+      cutover.warn(warning)
     await catchUp(cutover, bounds, { pads: false })
     await fenceSource(cutover, options, producers)
   },

@@ -104,6 +104,9 @@ export async function finishMirrors(target: ClusterClient, { topics, confirm }: 
     effects.push(`${unconfirmed} will remain unconfirmed and read-only. ${recoveryAdvice}`)
   if (!(await confirm(suspended === '' ? effects : [...effects, risk])))
     throw new Rejection('Nothing was changed. To consent without a prompt, add --yes.')
-  const changes = selected.map(each => ({ ...each, state: 'none' as const, details: '' }))
+  const changes = selected.map(each => {
+    const details = JSON.stringify({ epochs: withDetails(each).epochs })
+    return { ...each, state: 'none' as const, details }
+  })
   return namesOf(await alterMirrors(target, changes))
 }

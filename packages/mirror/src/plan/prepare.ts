@@ -9,6 +9,7 @@ import { createPartitions, createTopics } from '@trimaran/admin/topics'
 import { type ClusterClient, RetriableError } from '@trimaran/client'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
+import { followLeaderEpochs } from '../leader-epochs.ts'
 import { namesOf, rejectIfBlocked, Rejection } from '../rejection.ts'
 import { listTopics } from '../requests.ts'
 import { describeMirrors, startMirrors } from '../target-state.ts'
@@ -31,6 +32,7 @@ export async function prepareTarget(context: MirrorContext, plan: MirrorPlan): P
   const added = plan.topics.filter(({ action }) => action !== 'resume')
   if (added.length > 0) await start(target, plan.sourceClusterId, added)
   const problems = await syncTopics(context, namesOf(plan.topics))
+  problems.push(...(await followLeaderEpochs(context, namesOf(plan.topics))))
   for (const message of problems) onEvent({ kind: 'warning', message })
 }
 

@@ -7,7 +7,7 @@ import { expect, onTestFinished } from 'vitest'
 import { runMirror } from '../../src/run.ts'
 import { describeMirrors } from '../../src/target-state.ts'
 
-const clock = {
+export const clock = {
   monotonicMs: () => performance.now(),
   wallMs: () => Date.now(),
   wakeAt(deadlineMs: number, wake: () => void) {

@@ -5,17 +5,22 @@ import {
   int16,
   int32,
   nullable,
+  since,
   string,
   struct,
   tagged,
   uuid,
 } from '../schema.ts'
 
-/** AlterMirrors, a private API, changes the mirror states of topics atomically. */
+/**
+ * AlterMirrors, a private API, changes the mirror states of topics atomically.
+ *
+ * - v1: raises leader epochs
+ */
 export const alterMirrors = api({
   key: 32_008,
   name: 'AlterMirrors',
-  versions: '0',
+  versions: '0-1',
   flexible: '0+',
   request: {
     /** Without topics, this checks that the cluster can have mirrors. */
@@ -32,6 +37,14 @@ export const alterMirrors = api({
       }),
     ),
     /**
+     * Instead of changing `topics`, raises the leader epochs of mirroring partitions toward these.
+     * One request does a bounded part of that work, and skips partitions without a leader.
+     */
+    leaderEpochs: since(
+      '1+',
+      nullable(array(struct({ topicId: uuid, partition: int32, leaderEpoch: int32 }))),
+    ),
+    /**
      * In a request without `topics`, reports to this broker that a cutover of these topics is
      * running. Release 0.6.0 ignores it.
      */
@@ -43,5 +56,7 @@ export const alterMirrors = api({
     errorMessage: nullable(string),
     /** The new revisions, in request order. */
     revisions: array(int32),
+    /** The resulting epochs, in request order. Null if the controller cannot raise them. */
+    leaderEpochs: since('1+', nullable(array(int32))),
   },
 })

@@ -12,6 +12,7 @@ import {
   type Image,
   MetadataLoader,
   type MetadataRecord,
+  mirroredEpochMax,
   newTier,
   recoveryProducerIdMargin,
   withSchemaIdMargin,
@@ -193,16 +194,21 @@ function withNewTierId(image: Image, history: HistoryName): Image {
  */
 function recordsWithBumpedEpochs(image: Image): MetadataRecord[] {
   const nextProducerId = image.nextProducerId + recoveryProducerIdMargin
-  return [...snapshotRecords({ ...withSchemaIdMargin(image), nextProducerId })].map(recoverRecord)
+  const records = [...snapshotRecords({ ...withSchemaIdMargin(image), nextProducerId })]
+  return records.map(record => recoverRecord(record, image))
 }
 
-function recoverRecord(record: MetadataRecord): MetadataRecord {
-  if (record.kind === 'partition')
+function recoverRecord(record: MetadataRecord, image: Image): MetadataRecord {
+  if (record.kind === 'partition') {
+    // The lost entries may have raised a mirror's epochs to those of its source.
+    const state = image.topicsById.get(record.topicId)?.mirror?.state ?? 'none'
+    const raised = stateAfterRecovery(state) === 'unconfirmed' ? mirroredEpochMax : 0
     return {
       ...record,
-      leaderEpoch: record.leaderEpoch + recoveryEpochMargin,
-      partitionEpoch: record.partitionEpoch + recoveryEpochMargin,
+      leaderEpoch: Math.max(record.leaderEpoch, raised) + recoveryEpochMargin,
+      partitionEpoch: record.partitionEpoch + raised + recoveryEpochMargin,
     }
+  }
   // The lost entries may have enabled compaction, so `isNeverCompacted` is dropped.
   if (record.kind === 'topic') return { kind: 'topic', topicId: record.topicId, name: record.name }
   if (record.kind !== 'mirror') return record

@@ -127,7 +127,6 @@ export class Applications {
     return { transactionalId, producerId, producerEpoch, sequences: new Map(), transaction }
   }
 
-  /** Both clusters assign the same producer IDs, so copied ones would collide. */
   async writeIdempotently(): Promise<void> {
     const producer = await this.#newProducer('any', null)
     if (producer !== null && (await this.write(this.#pick('idempotent'), producer)))

@@ -4,6 +4,7 @@ import { PartitionHistory, type Side } from '../../checkers/mirror/history.ts'
 import { violated } from '../../checkers/violation.ts'
 import type { ScenarioEnvironment } from '../scenarios/environment.ts'
 import { MirrorCluster } from './cluster.ts'
+import { checkStoredPosition } from './stored-positions.ts'
 
 const topicConfigs = {
   plain: { 'max.message.bytes': 500_000 },
@@ -34,6 +35,8 @@ export class Migration {
   bootstrapIndex: number | undefined
   /** The only partitions that the mirror may stop. */
   readonly broken = new Set<string>()
+  /** The source's leader epochs when the first promotion began, by partition. */
+  sourceEpochs: ReadonlyMap<string, number> | undefined
   readonly #histories = new Map<string, PartitionHistory>()
   readonly #commits = new Map<string, Commit[]>()
 
@@ -91,6 +94,8 @@ export class Migration {
           'X1',
           `${name} ends at ${after.endOffset} on the ${side}, not at ${before.endOffset}`,
         )
+      const sourceEpoch = side === 'target' ? this.sourceEpochs?.get(name) : undefined
+      if (sourceEpoch !== undefined) await checkStoredPosition(active, name, before, sourceEpoch)
       this.env.count('recordsCompared', after.records.length)
       for (const groupId of groups) {
         const stored = await active.groupOffset(groupId, name)

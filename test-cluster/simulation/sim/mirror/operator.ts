@@ -9,6 +9,7 @@ import { LivenessError } from '../failure.ts'
 import { Applications } from './applications.ts'
 import { Command } from './command.ts'
 import { type Migration, topics } from './migration.ts'
+import { leaderEpochOf } from './stored-positions.ts'
 
 export type Cutover = 'promote' | 'back'
 
@@ -66,6 +67,8 @@ export function startCutover(
   { consents = true, ...choices }: CutoverChoices = {},
 ): Command {
   const confirm = (): Promise<boolean> => Promise.resolve(consents)
+  const { source, partitions } = migration
+  migration.sourceEpochs ??= new Map(partitions.map(each => [each, leaderEpochOf(source, each)]))
   const command = new Command(migration, name, async context => {
     const defaults = { breakLock: true, allowRunningProducers: true, quietPeriodMs: 100 }
     await (name === 'back' ? back : promote)(context, { ...defaults, ...choices, confirm })

@@ -74,6 +74,10 @@ export const mirrorMutations = {
     'a delayed copy of group offsets overwrites later commits',
     offsetSync("mirror?.revision !== revision || mirror.state !== 'mirroring'", 'false'),
   ),
+  mirrorForgetsSourceEpochs: inMirror(
+    "a leader epoch of the source ends where the target's epoch of that number does",
+    at('broker/src/mirror/source-epochs.ts')('leaderEpoch >= lastEpoch', 'true'),
+  ),
   promotesWithoutFence: inMirror(
     'the source stays writable after the promotion',
     mirror('cutover/fence')('Object.entries(fenceConfigs)]', "[['compression.type', 'gzip']]]"),
