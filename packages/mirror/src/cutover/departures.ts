@@ -6,8 +6,9 @@ import { toPartitionName } from '@trimaran/client/partition-name'
 import { sleepFor } from '@trimaran/common'
 import { formatCount } from '@trimaran/common/tool'
 import type { ClusterLogs } from '../cluster-logs.ts'
+import type { MirrorEvent } from '../context.ts'
 import { listNames, rejectIfAny } from '../rejection.ts'
-import type { Cutover } from './cutover.ts'
+import { Cutover } from './cutover.ts'
 import { findGroups, type Group } from './group-offsets.ts'
 
 /** Exceeds the default session timeout of every group protocol, which is 45 s. */
@@ -48,6 +49,11 @@ export async function awaitDepartures(
   // An operator who sees a running consumer here can stop it without repeating the command.
   const message = `${listNames(describe(groups), ' ')} Waiting for their sessions to time out. Stop any that are still running.`
   onEvent({ kind: 'info', message })
+  // The progress of each poll would replace the countdown.
+  const omitProgress = (event: MirrorEvent): void => {
+    if (event.kind !== 'progress') onEvent(event)
+  }
+  const polling = new Cutover({ ...cutover.context, onEvent: omitProgress }, cutover.topics)
   for (let waiting = groups; waiting.length > 0;) {
     const remainingMs = deadlineMs - clock.monotonicMs()
     if (remainingMs <= 0)
@@ -61,7 +67,7 @@ export async function awaitDepartures(
     )
     await sleepFor(clock, Math.min(remainingMs, pollIntervalMs))
     await check?.()
-    const current = await findGroups(cutover, from, { only: new Set(ids) })
+    const current = await findGroups(polling, from, { only: new Set(ids) })
     waiting = current.filter(each => each.hasMembers)
     const running = waiting.filter(each => isRunning(initial.get(each.groupId)!, each))
     rejectIfAny(

@@ -138,7 +138,9 @@ test('it waits for a departing member with progress, and the wait counts as the 
   const result = await withWaits(mirror, poll => poll === 7 && expire(mirror, mirror.source))
   expect(result).toMatchObject({ error: null, polls: 7 })
   expect(mirror.events.join('\n')).toMatch(/has members on the source \(.* at .*\)\. Waiting/)
-  expect(mirror.events.join('\n')).toMatch(/Waiting up to 50 s for the members of 1 group/)
+  expect(mirror.events.join('\n')).toMatch(
+    /(Waiting up to \d+ s for the members of 1 group .*\n){7}/,
+  )
   expect(await mirror.target.committed()).toEqual([0, -1, ''])
 })
 
