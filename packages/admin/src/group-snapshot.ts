@@ -3,7 +3,7 @@
  * because FindCoordinator can create the offsets topic and this must be read-only. A `RequestRound`
  * sends the requests of one snapshot, and skips nodes that do not respond.
  */
-import type { Metadata } from '@trimaran/client'
+import type { KafkaConnection, Metadata } from '@trimaran/client'
 import { isAuthorizationErrorCode } from '@trimaran/client/outcome'
 import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { apis, errorCodes } from '@trimaran/protocol'
@@ -224,25 +224,28 @@ async function fetchShareOffsets(
   )
 }
 
+/** Requests all offsets of these groups from their coordinator, in one request if it can. */
+export async function requestOffsetsOfGroups(node: KafkaConnection, ids: readonly string[]) {
+  const requestOffsets = (groupId: string, others: readonly string[]) =>
+    node.requestUpTo(apis.offsetFetch, offsetsByNameVersion, {
+      groupId,
+      topics: null,
+      groups: others.map(each => ({ groupId: each, memberId: null, topics: null })),
+    })
+  if ((node.versionOf(apis.offsetFetch) ?? 0) >= firstBatchedOffsetFetchVersion)
+    return (await requestOffsets('', ids)).groups
+  return Promise.all(
+    ids.map(async groupId => ({ ...(await requestOffsets(groupId, [])), groupId })),
+  )
+}
+
 async function fetchOffsets(
   round: RequestRound,
   nodeId: number,
   ids: readonly string[],
 ): Promise<Map<string, FetchedOffsets>> {
   if (ids.length === 0) return new Map()
-  const groups = await round.request(nodeId, async node => {
-    const requestOffsets = (groupId: string, others: readonly string[]) =>
-      node.requestUpTo(apis.offsetFetch, offsetsByNameVersion, {
-        groupId,
-        topics: null,
-        groups: others.map(each => ({ groupId: each, memberId: null, topics: null })),
-      })
-    if ((node.versionOf(apis.offsetFetch) ?? 0) >= firstBatchedOffsetFetchVersion)
-      return (await requestOffsets('', ids)).groups
-    return Promise.all(
-      ids.map(async groupId => ({ ...(await requestOffsets(groupId, [])), groupId })),
-    )
-  })
+  const groups = await round.request(nodeId, node => requestOffsetsOfGroups(node, ids))
   return new Map(
     groups?.map(({ groupId, errorCode, topics }) => {
       const offsets = new Map<string, Position>()

@@ -4,13 +4,14 @@ import type { MirrorContext } from './context.ts'
 import { Copier } from './copy/copier.ts'
 import type { MissedPartition } from './copy/missed-offsets.ts'
 import type { StoppedPartition } from './copy/stops.ts'
-import { type MirrorPlan, planMirror, type PlanOptions } from './plan/plan.ts'
+import { type MirrorPlan, planMirror } from './plan/plan.ts'
 import { prepareTarget } from './plan/prepare.ts'
 import { namesOf } from './rejection.ts'
 import { recordSchemaCopy } from './schemas.ts'
+import { Standby, type StandbyOptions } from './standby/standby.ts'
 import { findDeleted, requireConfirmed } from './target-state.ts'
 
-interface RunOptions extends PlanOptions {
+interface RunOptions extends StandbyOptions {
   readonly bytesPerSecond?: number | undefined
   /** Ends once everything that the source had at the start is copied. */
   readonly untilCaughtUp?: boolean | undefined
@@ -66,13 +67,26 @@ export async function runMirror(context: MirrorContext, options: RunOptions): Pr
   await prepareTarget(context, plan)
   const topics = namesOf(plan.topics)
   if (schemas !== undefined) await recordSchemaCopy(context, plan.sourceClusterId)
+  const schemasAtMs = schemas === undefined ? null : context.clock.wallMs()
   await schemas?.copy()
   const copier = new Copier(context, {
     topics,
     bytesPerSecond,
     acceptsGap: ({ topic, partition }) => gaps.has(topic) || gaps.has(`${topic}:${partition}`),
   })
-  const outcome = await copier.run(() => outcomeOf(copier, untilCaughtUp))
+  const standby = new Standby(
+    context,
+    { ...options, followNewTopics: options.followNewTopics && !untilCaughtUp },
+    { sourceClusterId: plan.sourceClusterId, topics, stopped: () => copier.stopped },
+  )
+  let outcome: CopyResult['outcome'] | null
+  try {
+    standby.start(schemasAtMs)
+    outcome = await copier.run(() => outcomeOf(copier, untilCaughtUp))
+    if (outcome === 'caught-up' || outcome === 'stopped') await standby.finish()
+  } finally {
+    await standby.stop()
+  }
   if (outcome === 'caught-up' || outcome === 'promoted')
     await requireAllMirrors(context, copier, topics)
   const { copiedBytes, stopped, missed } = copier

@@ -1,5 +1,5 @@
 /**
- * Schemas are copied when `run` starts and at a cutover. The target records that a migration
+ * Schemas are copied periodically by `run`, and at a cutover. The target records that a migration
  * includes them, or a command without the registry options would leave the newest ones behind.
  */
 import { UsageError } from '@trimaran/common/tool'
@@ -12,9 +12,18 @@ export interface SchemaCheck {
   readonly issues: readonly PlanIssue[]
 }
 
+/** Either can end a pass by throwing. */
+export interface SchemaHooks {
+  readonly onProgress: (message: string) => void
+  /** Runs between the comparison of the registries and the first change. */
+  readonly beforeWrites?: () => Promise<void>
+}
+
 export interface SchemaAccess {
   /** Copies in the direction of the command. `check` writes nothing. */
-  readonly schemas?: { check(): Promise<SchemaCheck>; copy(): Promise<unknown> } | undefined
+  readonly schemas?:
+    | { check(): Promise<SchemaCheck>; copy(hooks?: SchemaHooks): Promise<unknown> }
+    | undefined
   readonly skipSchemas?: boolean | undefined
 }
 

@@ -4,7 +4,7 @@
  * coordinator accepts under a later revision.
  */
 import { must } from '@trimaran/common'
-import { featureLevelOf } from '@trimaran/metadata'
+import { featureLevelOf, mirrorGroupId } from '@trimaran/metadata'
 import { errorCodes, type privateApis, type RequestOf } from '@trimaran/protocol'
 import { withCheckpoints } from '../api/91-alter-share-group-offsets.ts'
 import type { HandlerContext } from '../api/context.ts'
@@ -72,10 +72,43 @@ async function setShareOffsets(request: Request, context: HandlerContext): Promi
   return response.errorCode || firstError(response.responses)
 }
 
+/** OffsetDelete has no revision, so a delayed one could delete offsets after the promotion. */
+async function deleteOffsets(request: Request, context: HandlerContext): Promise<number> {
+  const { groupId } = request
+  const topics = request.topics.map(({ topicId, partitions }) => {
+    const name = topicNameOf(topicId, context)
+    return { name, topicName: name, partitions: partitions.map(each => each.partition) }
+  })
+  if (request.isShareGroup) {
+    const { errorCode, responses } = await context.shareGroups.deleteOffsets({ groupId, topics })
+    return unlessAbsent(errorCode) || firstError([{ partitions: responses.filter(hasFailed) }])
+  }
+  const deleted = await context.groups.deleteOffsets({ groupId, topics })
+  return unlessAbsent(deleted.errorCode) || firstError(deleted.topics)
+}
+
+/** A repeated deletion succeeds. */
+const unlessAbsent = (errorCode: number): number =>
+  errorCode === errorCodes.GROUP_ID_NOT_FOUND || errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+    ? errorCodes.NONE
+    : errorCode
+
+const hasFailed = ({ errorCode }: { readonly errorCode: number }): boolean =>
+  unlessAbsent(errorCode) !== errorCodes.NONE
+
+/** The checkpoints' offsets are versions, which only increase. */
+const isDeletion = ({ groupId, topics }: Request): boolean =>
+  groupId !== mirrorGroupId &&
+  topics.length > 0 &&
+  topics.every(
+    ({ partitions }) => partitions.length > 0 && partitions.every(at => at.offset === -1),
+  )
+
 export async function syncOffsets(
   request: Request,
   context: HandlerContext,
 ): Promise<{ errorCode: number }> {
-  const store = request.isShareGroup ? setShareOffsets : commitOffsets
+  const commit = request.isShareGroup ? setShareOffsets : commitOffsets
+  const store = isDeletion(request) ? deleteOffsets : commit
   return { errorCode: checkRevisions(request, context) || (await store(request, context)) }
 }

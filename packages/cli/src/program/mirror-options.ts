@@ -1,6 +1,6 @@
 /** The options that the `mirror` commands share. The usual client options name the target. */
 import { UsageError } from '@trimaran/common/tool'
-import { repeatable, required } from './define-command.ts'
+import { type OptionSpec, repeatable, required } from './define-command.ts'
 import {
   type ClientCommandOptions,
   clientOptions,
@@ -8,17 +8,19 @@ import {
   type RegistryOptions,
 } from './options.ts'
 
+const sourceServers: OptionSpec<string> = {
+  help: 'bootstrap servers of the source cluster',
+  configure: option =>
+    option.argParser((value, previous?: string) => {
+      if (previous === undefined) return value
+      throw new UsageError(
+        'A mirror has one source. Specify --source once, with brokers of one cluster.',
+      )
+    }),
+}
+
 export const sourceOptions = {
-  '--source <host:port,…>': required<string>({
-    help: 'bootstrap servers of the source cluster',
-    configure: option =>
-      option.argParser((value, previous?: string) => {
-        if (previous === undefined) return value
-        throw new UsageError(
-          'A mirror has one source. Specify --source once, with brokers of one cluster.',
-        )
-      }),
-  }),
+  '--source <host:port,…>': required<string>(sourceServers),
   '--source-config <file>': 'Kafka client properties file for the source and its schema registry',
   '--source-token-command <command>':
     'a shell command that prints an OAUTHBEARER token for the source, as for MSK IAM',
@@ -31,6 +33,10 @@ export interface SourceOptions {
 
 export const mirrorOptions = { ...sourceOptions, ...clientOptions }
 export interface MirrorCommandOptions extends SourceOptions, ClientCommandOptions {}
+
+/** For the commands that can work without the source. */
+export const optionalSourceOptions = { ...mirrorOptions, '--source <host:port,…>': sourceServers }
+export interface OptionalSourceOptions extends Partial<SourceOptions>, ClientCommandOptions {}
 
 export const selectionOptions = {
   '-t, --topic <name>': repeatable(

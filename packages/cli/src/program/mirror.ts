@@ -1,6 +1,12 @@
 import type { ConfirmedState } from '@trimaran/mirror/cutover/recover'
 import { commandGroup, defineCommand, repeatable, required, wholeNumber } from './define-command.ts'
-import { mirrorOptions, schemaOptions, selectionOptions, sourceOptions } from './mirror-options.ts'
+import {
+  mirrorOptions,
+  optionalSourceOptions,
+  schemaOptions,
+  selectionOptions,
+  sourceOptions,
+} from './mirror-options.ts'
 import { clientOptions } from './options.ts'
 
 const topicOption = {
@@ -8,7 +14,7 @@ const topicOption = {
 }
 const cutoverOptions = {
   ...topicOption,
-  '-y, --yes': 'consent to the changes on the source; required without a terminal',
+  '-y, --yes': 'consent without a prompt; required without a terminal',
   '--allow-split-groups': 'accept groups that also have offsets for topics that do not move',
 }
 
@@ -33,19 +39,25 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
     load: async () => (await import('../commands/mirror/plan.ts')).plan,
   }),
   defineCommand('run', {
-    description: 'create the topics and copy their records until they are promoted; resumable',
+    description: 'copy records, group offsets and schemas until the topics are promoted; resumable',
     options: {
       ...selectionOptions,
       '--throttle <bytes>': wholeNumber('limit for reading the source, in bytes per second', 1),
       '--until-caught-up': 'exit once the records that the source had at the start are copied',
+      '--follow-new-topics':
+        'also mirror later topics that match --topic; without --topic, all topics, old or new',
       '--accept-gap <name[:partition]>': repeatable(
         'continue a topic or partition that has stopped because the source deleted uncopied records',
       ),
       ...mirrorOptions,
       ...schemaOptions,
     },
+    ignoredOptions: ({ untilCaughtUp }) => ({
+      followNewTopics: untilCaughtUp === true && 'with --until-caught-up',
+    }),
     examples: [
       'trimaran mirror run --source old:9092 -b new:9092',
+      'trimaran mirror run --source old:9092 -b standby:9092 --follow-new-topics',
       'trimaran mirror run --source old:9092 --throttle 50000000 --until-caught-up',
     ],
     load: async () => (await import('../commands/mirror/run.ts')).run,
@@ -68,19 +80,30 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
       '--source-fenced':
         'do not change the source, because you have blocked its producers or, with --cancel, it is down',
       '--cancel': 'abandon an unfinished promotion, and lift its fence',
-      ...mirrorOptions,
+      '--source-lost':
+        'fail over without the source, and lose what was not copied; needs no --source',
+      '--allow-stopped': 'with --source-lost: also promote partitions whose copy had stopped',
+      ...optionalSourceOptions,
       ...schemaOptions,
     },
-    ignoredOptions: ({ cancel, allowRunningProducers }) => ({
-      ...ignoredWhenCancelling(cancel),
-      allowRunningProducers: cancel === true && 'with --cancel',
-      quietPeriod: cancel
-        ? 'with --cancel'
-        : allowRunningProducers === true && 'with --allow-running-producers',
-    }),
+    ignoredOptions: ({ cancel, sourceLost, allowRunningProducers }) => {
+      const lost = sourceLost === true && 'with --source-lost'
+      const unused = cancel === true ? 'with --cancel' : lost
+      return {
+        ...ignoredWhenCancelling(cancel),
+        source: lost,
+        sourceFenced: lost,
+        sourceRegistry: unused,
+        registry: unused,
+        allowStopped: sourceLost !== true && 'without --source-lost',
+        allowRunningProducers: unused,
+        quietPeriod: unused || (allowRunningProducers === true && 'with --allow-running-producers'),
+      }
+    },
     examples: [
       'trimaran mirror promote --source old:9092 -b new:9092',
       'trimaran mirror promote --source old:9092 -b new:9092 --cancel',
+      'trimaran mirror promote --source-lost -b standby:9092',
     ],
     load: async () => (await import('../commands/mirror/cutover.ts')).promoteTopics,
   }),
@@ -91,7 +114,7 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
       '--cancel': 'abandon an unfinished return: fence the source, and make the topics writable',
       '--source-fenced': 'with --cancel: do not contact the source, which is down or blocked',
       '--break-lock': 'confirm that no offset commit of an earlier command can reach the source',
-      ...mirrorOptions,
+      ...optionalSourceOptions,
       ...schemaOptions,
     },
     ignoredOptions: ({ cancel }) => ({
@@ -117,7 +140,7 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
       }),
       ...topicOption,
       '--source-fenced': 'with --state promoted: do not check the source, which is down or blocked',
-      ...mirrorOptions,
+      ...optionalSourceOptions,
     },
     ignoredOptions: ({ state }) => ({
       sourceFenced: state !== 'promoted' && `with --state ${state}`,

@@ -84,6 +84,7 @@ async function decideGaps({ source }: MirrorContext, results: Result[]): Promise
 export async function readPositions(
   context: MirrorContext,
   routes: readonly Route[],
+  { decidesGaps = true } = {},
 ): Promise<Result[]> {
   const { sourceLeaderId, targetLeaderId } = routes[0] as Route
   const checkpoints = await readCheckpoints(context.target, routes)
@@ -119,5 +120,5 @@ export async function readPositions(
     const position = { checkpoint, source, target, offset }
     return { ...position, stop: findStop(route, position, epochEnd) }
   })
-  return decideGaps(context, results)
+  return decidesGaps ? decideGaps(context, results) : results
 }

@@ -30,6 +30,11 @@ const wayBack: Procedure = {
   finalState: 'returned',
   arrivedStates: ['mirroring', 'returned'],
   checkSelection({ topics }, { breakLock }) {
+    const diverged = namesOf(topics.filter(each => each.sourceLostAtMs !== undefined))
+    if (diverged.length > 0)
+      throw new Rejection(
+        `${listNames(diverged)}: A promotion with --source-lost cannot be reversed, because the source can hold other records at the same offsets. To fail back, copy the topics to an empty cluster, with a new mirror or with MirrorMaker.`,
+      )
     const locked = namesOf(topics.filter(each => each.offsetsLock !== undefined))
     if (locked.length === 0 || breakLock) return
     throw new Rejection(

@@ -29,7 +29,7 @@ export interface CutoverDetails {
   /** Set once a command was given both schema registries. */
   readonly copiesSchemas?: boolean | undefined
   /** Set while a command is unfinished. The controller then rejects the topic's deletion. */
-  readonly step?: 'promoting' | 'cancelling' | 'replaying' | undefined
+  readonly step?: 'promoting' | 'failing-over' | 'cancelling' | 'replaying' | undefined
   /**
    * The source's values before the fence. They outlive the fence, because a delayed request of an
    * interrupted command can set it again.

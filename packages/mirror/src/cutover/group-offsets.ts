@@ -129,22 +129,6 @@ export async function findGroups(
   })
 }
 
-/** A cancelled promotion leaves offsets on the target, which the source may since have deleted. */
-export async function findStaleOffsets(
-  cutover: Cutover,
-  groups: readonly Group[],
-): Promise<string[]> {
-  const keysOf = ({ groupId, offsets }: Group) =>
-    offsets.map(each => `${toPartitionName(each)} ${groupId}`)
-  const current = new Set(groups.flatMap(keysOf))
-  return (await findGroups(cutover, cutover.target))
-    .filter(group => keysOf(group).some(key => !current.has(key)))
-    .map(
-      ({ groupId }) =>
-        `The group "${groupId}" has offsets on the target that the source lacks. Delete its offsets for these topics on the target.`,
-    )
-}
-
 /** Makes one attempt, and returns the statuses in the response. */
 async function requestCommit(coordinator: KafkaConnection, { groupId, isShare, offsets }: Group) {
   const topics = groupByTopic(offsets, each => ({

@@ -82,7 +82,7 @@ export async function cutOver(context: MirrorContext, options: CutoverOptions, s
     }
     if (cutover.hasAlteredConfigs) await steps.repairFence(new Cutover(context, current))
     // This succeeds only if the other command has done this command's work.
-    const finished = current.filter(each => each.state === steps.finalState)
+    const finished = current.filter(each => each.state === steps.finalState && !each.sourceLostAtMs)
     if (finished.length < cutover.topics.length) throw takenOver()
     return result
   }

@@ -7,6 +7,7 @@ import { followLeaderEpochs } from '../leader-epochs.ts'
 import { syncTopics } from '../plan/prepare.ts'
 import { checkReadiness } from '../plan/readiness.ts'
 import { namesOf, rejectIfAny, rejectIfBlocked } from '../rejection.ts'
+import { deleteStaleOffsets } from '../standby/group-sync.ts'
 import { awaitMirrors, describeMirrors } from '../target-state.ts'
 import { commitPromotion } from './commit-promotion.ts'
 import { requireSameLogs } from './comparison.ts'
@@ -29,7 +30,7 @@ import {
   lifting,
   requestChanges,
 } from './fence.ts'
-import { copyGroupOffsets, findStaleOffsets } from './group-offsets.ts'
+import { copyGroupOffsets } from './group-offsets.ts'
 import { endsByTopic } from './later-writes.ts'
 import { cutOver, type Procedure } from './procedure.ts'
 import { ProducerWatch } from './producer-watch.ts'
@@ -84,7 +85,9 @@ function* findUnready({ topics }: Cutover) {
 }
 
 const isWritableOnSource = ({ state, step }: CutoverTopic): boolean =>
-  state === 'mirroring' ? step !== 'promoting' : state === 'returned' || step === 'replaying'
+  state === 'mirroring'
+    ? step !== 'promoting' && step !== 'failing-over'
+    : state === 'returned' || step === 'replaying'
 
 const promotion: Procedure = {
   from: 'source',
@@ -102,8 +105,7 @@ const promotion: Procedure = {
     await producers.requireIdle()
     return producers
   },
-  async blockWrites(cutover, { bounds, groups }, options, producers) {
-    rejectIfAny(await findStaleOffsets(cutover, groups))
+  async blockWrites(cutover, { bounds }, options, producers) {
     for (const warning of await followLeaderEpochs(cutover.context, namesOf(cutover.topics)))
       cutover.warn(warning)
     await catchUp(cutover, bounds, { pads: false })
@@ -113,6 +115,7 @@ const promotion: Procedure = {
     await catchUp(cutover, bounds, { pads: true })
     await requireSameLogs(cutover, bounds)
     await reportMissed(cutover.context, [...bounds.values()])
+    await deleteStaleOffsets(cutover, groups, bounds)
     await copyGroupOffsets(cutover, 'target', { groups, bounds })
     cutover.progress('Copying schemas')
     await options.schemas?.copy()

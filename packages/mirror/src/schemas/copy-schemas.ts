@@ -19,6 +19,7 @@ export async function copySchemas(copy: SchemaCopy): Promise<SchemaPlan> {
   for (let attempt = 1; ; attempt++) {
     const plan = await planSchemas(copy)
     rejectIfBlocked(plan.issues)
+    await copy.beforeWrites?.()
     try {
       await applyPlan(copy, plan)
       return plan

@@ -9,7 +9,7 @@ import {
 } from '@trimaran/metadata/migration/plan-issues'
 import type { ExportedVersion, RegistryClient } from '@trimaran/registry/rest-client'
 import { listNames, Rejection } from '../rejection.ts'
-import type { SchemaCheck } from '../schemas.ts'
+import type { SchemaCheck, SchemaHooks } from '../schemas.ts'
 import {
   forEachSubject,
   type Inventory,
@@ -18,12 +18,11 @@ import {
   versionName,
 } from './inventory.ts'
 
-export interface SchemaCopy {
+export interface SchemaCopy extends SchemaHooks {
   readonly from: RegistryClient
   readonly to: RegistryClient
   /** Only adds missing versions. `mirror back` must not delete or reconfigure anything. */
   readonly isAddOnly?: boolean
-  readonly onProgress: (message: string) => void
 }
 
 export interface SchemaPlan extends SchemaCheck {

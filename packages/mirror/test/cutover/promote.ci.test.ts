@@ -153,9 +153,9 @@ test('a cancellation stops a running promotion, whose offsets do not revive a gr
   await expect(promote(cancelled, options)).rejects.toThrow('has taken over')
   expect([await state(), await source.overrides()]).toEqual(['mirroring', {}])
   await deleteGroup(source.client, name)
-  await expect(promote(context, options)).rejects.toThrow('that the source lacks')
-  await deleteGroup(target.client, name)
+  expect(await target.committed()).toEqual([1, -1, 'at 1'])
   await promote(context, options)
+  expect(await target.committed()).toEqual([-1, -1, ''])
 })
 
 test.for([

@@ -15,6 +15,10 @@ export const commitMirrorOffsets = api({
         topicId: uuid,
         /** The revision of the mirror state when the caller read these offsets. */
         revision: int32,
+        /**
+         * If every offset in the request is -1, they are deleted instead. A share group then loses
+         * the offsets of the whole topic.
+         */
         partitions: array(struct({ partition: int32, offset: int64, metadata: string })),
       }),
     ),

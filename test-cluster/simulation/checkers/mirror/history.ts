@@ -15,6 +15,7 @@ export interface Write {
   readonly transaction: Transaction | undefined
   /** Known once the write is acknowledged, or has been read from the side that received it. */
   offset?: Offset
+  acknowledgedAtMs?: number
 }
 
 /** What a read_committed consumer gets from one partition. */
@@ -49,6 +50,14 @@ export class PartitionHistory {
 
   add(write: Write): void {
     this.#writes.set(format(write.content), write)
+  }
+
+  /** The end of the writes that the source had acknowledged before this time. */
+  acknowledgedEnd(beforeMs: number): Offset {
+    let end = 0
+    for (const { side, offset = -1, acknowledgedAtMs = Infinity } of this.#writes.values())
+      if (side === 'source' && acknowledgedAtMs < beforeMs) end = Math.max(end, offset + 1)
+    return end
   }
 
   /** Checks X1, and learns the outcome of the side's own unacknowledged writes. */

@@ -1,6 +1,6 @@
 import { violated } from '../violation.ts'
 
-export type CommandName = 'plan' | 'run' | 'status' | 'promote' | 'back'
+export type CommandName = 'plan' | 'run' | 'status' | 'promote' | 'failover' | 'back'
 
 const reads =
   /^(ApiVersions|Metadata|Fetch|FindCoordinator|OffsetFetch|OffsetForLeaderEpoch)$|^List|Describe/
@@ -10,6 +10,7 @@ const allowedWrites: Readonly<Record<CommandName, readonly string[]>> = {
   run: [],
   status: [],
   promote: ['IncrementalAlterConfigs'],
+  failover: [],
   back: ['IncrementalAlterConfigs', 'InitProducerId', 'Produce', 'OffsetCommit'],
 }
 

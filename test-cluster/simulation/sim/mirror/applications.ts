@@ -5,7 +5,7 @@ import { violated } from '../../checkers/violation.ts'
 import type { MirrorCluster } from './cluster.ts'
 import { groups, type Migration, settleMs, topics } from './migration.ts'
 
-interface Producer {
+export interface Producer {
   readonly transactionalId: string | null
   readonly producerId: number
   readonly producerEpoch: number
@@ -98,9 +98,15 @@ export class Applications {
     if (result?.errorCode !== errorCodes.NONE) return false
     env.note(`${this.#side}: acknowledged ${name}@${result.baseOffset}+${writes.length}`)
     const readOnlyStates = this.#side === 'source' ? ['promoted'] : ['mirroring', 'returned']
-    if (readOnlyStates.includes(stateBefore) && target.stateOf(topic) === stateBefore)
+    const isUnfenced = this.#side === 'source' && this.#migration.isFailingOver
+    if (
+      !isUnfenced &&
+      readOnlyStates.includes(stateBefore) &&
+      target.stateOf(topic) === stateBefore
+    )
       violated('X3', `the ${this.#side} accepts ${name}@${result.baseOffset} while ${stateBefore}`)
-    for (const [at, write] of writes.entries()) write.offset = result.baseOffset + at
+    for (const [at, write] of writes.entries())
+      Object.assign(write, { offset: result.baseOffset + at, acknowledgedAtMs: Date.now() })
     env.count(`${this.#side}Records`, writes.length)
     return true
   }
@@ -134,7 +140,7 @@ export class Applications {
   }
 
   /** Returns true if a commit was acknowledged. Some transactions are left to time out. */
-  async transact(): Promise<boolean> {
+  async transact(beforeEnd?: (producer: Producer) => Promise<boolean>): Promise<boolean> {
     const { env, random } = this.#migration
     const transactionalId = `writer ${env.nextId()}`
     const nodeId = await this.#cluster.coordinator('transaction', transactionalId)
@@ -148,6 +154,7 @@ export class Applications {
       )
       await this.#migration.pause(0, 60)
     }
+    if (isIntact && beforeEnd !== undefined) isIntact = await beforeEnd(producer)
     if (random.chance(1, 15)) return false
     const committed = isIntact && random.chance(2, 3)
     if (committed) producer.transaction.outcome = 'unknown'

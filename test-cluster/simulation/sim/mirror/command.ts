@@ -5,6 +5,7 @@ import type { MirrorContext } from '@trimaran/mirror/context'
 import { apiByKey, codecsOf, decodeRequestHeader, Reader } from '@trimaran/protocol'
 import type { Side } from '../../checkers/mirror/history.ts'
 import { checkSourceRequest, type CommandName } from '../../checkers/mirror/source-requests.ts'
+import { violated } from '../../checkers/violation.ts'
 import { SimClock } from '../ports.ts'
 import { fieldsText } from '../trace.ts'
 import { Owner } from '../world.ts'
@@ -18,6 +19,12 @@ export type Exit<T = unknown> =
 
 const requestFaults = ['loseRequest', 'loseResponse', 'delayRequest', 'delayResponse'] as const
 const expectedErrors = [CliError, ConnectionError, RetriableError]
+
+const absentSource = (): ClusterClient =>
+  new ClusterClient({
+    bootstrapServers: 'source:9092',
+    dial: () => violated('X5', 'a promotion with --source-lost contacts the source'),
+  })
 
 /** A process that runs one mirror command with real clients. */
 export class Command<T = unknown> {
@@ -68,11 +75,15 @@ export class Command<T = unknown> {
     this.#note('starts')
     try {
       const value = await work({
-        source: await this.#connect(source),
+        source: this.name === 'failover' ? absentSource() : await this.#connect(source),
         target: await this.#connect(target),
         clock: new SimClock(env.runner.world, this.#owner),
         signal,
-        onEvent: ({ kind, message }) => this.#note(`${kind}: ${message}`),
+        onEvent: ({ kind, message }) => {
+          this.#note(`${kind}: ${message}`)
+          // The standby reports its bugs instead of throwing them.
+          if (message.includes('Internal error')) env.runner.fail(new Error(message))
+        },
       })
       this.#end({ kind: 'succeeded', value })
     } catch (error) {

@@ -21,7 +21,7 @@ import {
 } from './operator.ts'
 
 /** Kills or pauses the command at a request, which is then lost, or applied at once or late. */
-function interrupt(
+export function interrupt(
   migration: Migration,
   command: Command,
   how: 'kill' | 'pause',
@@ -42,7 +42,7 @@ function interrupt(
 }
 
 /** Prefers writes, because the reads between two of them all leave the same state. */
-const atRandom =
+export const atRandom =
   ({ random }: Migration) =>
   (apiName: string): boolean =>
     random.chance(1, isRead(apiName) ? 150 : apiName === 'AppendAt' ? 30 : 7)

@@ -33,6 +33,8 @@ export class Migration {
   requestFaultOneIn = 0
   /** The index of the broker that commands contact first. It is random by default. */
   bootstrapIndex: number | undefined
+  /** A promotion without the source cannot fence it. */
+  isFailingOver = false
   /** The only partitions that the mirror may stop. */
   readonly broken = new Set<string>()
   /** The source's leader epochs when the first promotion began, by partition. */

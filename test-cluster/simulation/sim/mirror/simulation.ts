@@ -1,4 +1,4 @@
-/** Runs the mirror's library between two simulated clusters, and checks X1 to X8. */
+/** Runs the mirror's library between two simulated clusters, and checks X1 to X10. */
 import { must } from '@trimaran/common'
 import { LivenessError } from '../failure.ts'
 import { ScenarioEnvironment } from '../scenarios/environment.ts'
@@ -23,6 +23,11 @@ import {
   promoteWithoutFence,
   writeDuringBack,
 } from './cutover-scenarios.ts'
+import {
+  failOverFromLiveSource,
+  loseSource,
+  loseSourceDuringPromotion,
+} from './failover-scenarios.ts'
 import { Migration } from './migration.ts'
 import { installVirtualTimers } from './virtual-timers.ts'
 
@@ -44,6 +49,9 @@ export const scenarios = [
   promoteWithNodeDown,
   promoteWithoutFence,
   purgeSource,
+  loseSource,
+  loseSourceDuringPromotion,
+  failOverFromLiveSource,
 ]
 
 const needsThreeNodes = new Set([

@@ -103,4 +103,21 @@ export const mirrorMutations = {
     'a suspended back rewinds a group after another has finished',
     mirror('cutover/back')('locked.length === 0 || breakLock', 'true'),
   ),
+  failoverKeepsSourceOffsets: inMirror(
+    'after a failover, a group stays beyond the copied records',
+    mirror('standby/offset-changes')('Math.min(each.offset, end)', 'each.offset'),
+    mirror('standby/offset-changes')(
+      'logStartOffset), logEndOffset)',
+      'logStartOffset), Infinity)',
+    ),
+  ),
+  failoverHidesLag: inMirror(
+    'a failover reports the copied offset as the end of the source',
+    mirror('standby/observer')('position.source.end', 'position.offset'),
+  ),
+  failoverIgnoresDivergence: inMirror(
+    'a source that returns with other records at the same offsets looks intact',
+    mirror('standby/divergence')('Buffer.compare(original!, copied!) !== 0', 'false'),
+    mirror('standby/divergence')('copy.done || copy.value.offset > record.offset', 'copy.done'),
+  ),
 } as const satisfies Record<string, Mutation>

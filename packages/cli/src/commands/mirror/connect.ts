@@ -22,7 +22,8 @@ import {
 import { printNotice, printWarning } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { commandLineProperties } from '../../program/command-line-properties.ts'
-import type { MirrorCommandOptions, SourceOptions } from '../../program/mirror-options.ts'
+import type { SourceOptions } from '../../program/mirror-options.ts'
+import type { ClientCommandOptions } from '../../program/options.ts'
 import { ProgressLine } from '../progress-line.ts'
 import { runTokenCommand } from './token-command.ts'
 
@@ -31,9 +32,9 @@ const clientId = 'trimaran-mirror'
 const sourceQueryTimeoutMs = 10_000
 
 /** A properties file that is a pipe can be read only once. */
-const propertiesByOptions = new WeakMap<SourceOptions, ClientProperties>()
+const propertiesByOptions = new WeakMap<Partial<SourceOptions>, ClientProperties>()
 
-export function sourceProperties(options: SourceOptions): ClientProperties {
+export function sourceProperties(options: Partial<SourceOptions>): ClientProperties {
   const { sourceConfig: commandConfig } = options
   if (commandConfig === undefined) return new Map()
   const properties = propertiesByOptions.get(options) ?? commandLineProperties({ commandConfig })
@@ -123,30 +124,55 @@ async function requireOneCluster(source: ClusterClient, bootstrapServers: string
     )
 }
 
+function requireSource<O extends Partial<SourceOptions>>(
+  options: O,
+): asserts options is O & SourceOptions {
+  if (options.source === undefined)
+    throw new UsageError("Specify the source's bootstrap servers with --source.")
+}
+
+/** The source of a command that must not contact it. */
+class AbsentSource extends ClusterClient {
+  override anyBroker(): never {
+    throw new Error('a command that works without the source has tried to contact it')
+  }
+}
+
 /** Prints the events of `work`. SIGINT and SIGTERM abort the context's signal. */
-export const withMirror = <T>(
-  options: MirrorCommandOptions,
+async function withContext<T>(
+  options: ClientCommandOptions,
+  source: ClusterClient,
   work: (context: MirrorContext) => Promise<T>,
-): Promise<T> =>
-  withSource(options, async source => {
-    const { bootstrapServer: bootstrapServers, security } = options
-    const target = new ClusterClient({ bootstrapServers, clientId, security })
-    const controller = new AbortController()
-    const { signal } = controller
-    const line = new ProgressLine()
-    const onEvent = ({ kind, message }: MirrorEvent): void => {
-      if (kind === 'progress') return line.update(printable(message))
-      line.clear()
-      if (kind === 'warning') printWarning(printable(message))
-      else printNotice(printable(message))
-    }
-    try {
-      const result = work({ source, target, clock: systemClock, signal, onEvent })
-      if ((await stopSignal().race(result)) === 'stopped')
-        controller.abort(new CliError('Interrupted. Run the command again to continue.'))
-      return await result
-    } finally {
-      line.clear()
-      await target.close()
-    }
-  })
+): Promise<T> {
+  const { bootstrapServer: bootstrapServers, security } = options
+  const target = new ClusterClient({ bootstrapServers, clientId, security })
+  const controller = new AbortController()
+  const { signal } = controller
+  const line = new ProgressLine()
+  const onEvent = ({ kind, message }: MirrorEvent): void => {
+    if (kind === 'progress') return line.update(printable(message))
+    line.clear()
+    if (kind === 'warning') printWarning(printable(message))
+    else printNotice(printable(message))
+  }
+  try {
+    const result = work({ source, target, clock: systemClock, signal, onEvent })
+    if ((await stopSignal().race(result)) === 'stopped')
+      controller.abort(new CliError('Interrupted. Run the command again to continue.'))
+    return await result
+  } finally {
+    line.clear()
+    await target.close()
+  }
+}
+
+/** With `skipsSource`, it ignores the source's options, and `work` must not use that client. */
+export async function withMirror<T>(
+  options: Partial<SourceOptions> & ClientCommandOptions,
+  work: (context: MirrorContext) => Promise<T>,
+  { skipsSource = false } = {},
+): Promise<T> {
+  if (skipsSource) return withContext(options, new AbsentSource({ bootstrapServers: '' }), work)
+  requireSource(options)
+  return withSource(options, source => withContext(options, source, work))
+}

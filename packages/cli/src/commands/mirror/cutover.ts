@@ -1,6 +1,6 @@
 /** The terminal's side of `mirror promote`, `back`, `finish` and `recover`. */
 import { ClusterClient, withClient } from '@trimaran/client'
-import { formatCount } from '@trimaran/common/tool'
+import { formatCount, UsageError } from '@trimaran/common/tool'
 import type { MirrorContext } from '@trimaran/mirror/context'
 import { back, cancelBack } from '@trimaran/mirror/cutover/back'
 import { withHeartbeats } from '@trimaran/mirror/cutover/heartbeat'
@@ -12,12 +12,13 @@ import {
 } from '@trimaran/mirror/cutover/recover'
 import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice } from '@trimaran/terminal/output'
-import type { MirrorCommandOptions, SchemaOptions } from '../../program/mirror-options.ts'
+import type { OptionalSourceOptions, SchemaOptions } from '../../program/mirror-options.ts'
 import type { ClientCommandOptions } from '../../program/options.ts'
 import { withMirror } from './connect.ts'
+import { promoteWithoutSource } from './failover.ts'
 import { connectSchemas } from './registries.ts'
 
-interface Options extends MirrorCommandOptions, SchemaOptions {
+interface Options extends OptionalSourceOptions, SchemaOptions {
   readonly topic: readonly string[]
   readonly yes?: boolean
   readonly cancel?: boolean
@@ -55,12 +56,18 @@ function printCancelled(options: Options, cancelled: readonly string[], isBack: 
 const heartbeatClient = ({ bootstrapServer, security }: ClientCommandOptions): ClusterClient =>
   new ClusterClient({ bootstrapServers: bootstrapServer, clientId: 'trimaran-mirror', security })
 
+const withCutover = <T>(
+  options: Options,
+  skipsSource: boolean,
+  work: (context: MirrorContext) => Promise<T>,
+): Promise<T> =>
+  withMirror(options, base => withHeartbeats(base, heartbeatClient(options), work), { skipsSource })
+
 async function moveTopics(options: Options, { isBack }: { isBack: boolean }): Promise<void> {
   const [move, cancel] = isBack ? [back, cancelBack] : [promote, cancelPromotion]
-  const result = await withMirror(options, base =>
-    withHeartbeats(base, heartbeatClient(options), async context =>
-      (options.cancel ? cancel : move)(context, await libraryOptions(options, context, isBack)),
-    ),
+  const skipsSource = options.cancel === true && options.sourceFenced === true
+  const result = await withCutover(options, skipsSource, async context =>
+    (options.cancel ? cancel : move)(context, await libraryOptions(options, context, isBack)),
   )
   if (Array.isArray(result)) return printCancelled(options, result, isBack)
   if (options.json === true) return printJson(result)
@@ -70,8 +77,22 @@ async function moveTopics(options: Options, { isBack }: { isBack: boolean }): Pr
   )
 }
 
-export const promoteTopics = (options: Omit<Options, 'breakLock'>) =>
-  moveTopics(options, { isBack: false })
+type PromoteOptions = Omit<Options, 'breakLock'> & {
+  readonly sourceLost?: boolean
+  readonly allowStopped?: boolean
+}
+
+export async function promoteTopics(options: PromoteOptions): Promise<void> {
+  if (!options.sourceLost && options.source === undefined && !options.cancel)
+    throw new UsageError(
+      "Specify the source's bootstrap servers with --source. If that cluster is lost, pass --source-lost instead.",
+    )
+  if (!options.sourceLost) return moveTopics(options, { isBack: false })
+  if (options.cancel) return moveTopics({ ...options, sourceFenced: true }, { isBack: false })
+  const print = await withCutover(options, true, context => promoteWithoutSource(options, context))
+  print()
+}
+
 export const returnTopics = (options: Omit<Options, 'allowRunningProducers' | 'quietPeriod'>) =>
   moveTopics(options, { isBack: true })
 
@@ -87,7 +108,7 @@ export async function finishTopics(options: ClientCommandOptions & Pick<Options,
   printLine(`Finished the migration of ${formatCount(topics.length, 'topic')}.`)
 }
 
-type RecoverOptions = MirrorCommandOptions & Pick<Options, 'topic' | 'sourceFenced'>
+type RecoverOptions = OptionalSourceOptions & Pick<Options, 'topic' | 'sourceFenced'>
 
 const afterRecovery: Record<ConfirmedState, string> = {
   mirroring: 'Restart trimaran mirror run.',
@@ -99,8 +120,10 @@ const afterRecovery: Record<ConfirmedState, string> = {
 export async function recoverTopics(options: RecoverOptions & { readonly state: ConfirmedState }) {
   const { state } = options
   const sourceFenced = options.sourceFenced && state === 'promoted'
-  const topics = await withMirror(options, context =>
-    recoverMirrors(context, { topics: options.topic, sourceFenced, state }),
+  const topics = await withMirror(
+    options,
+    context => recoverMirrors(context, { topics: options.topic, sourceFenced, state }),
+    { skipsSource: sourceFenced === true },
   )
   if (options.json === true) return printJson({ topics, state })
   printLine(`Confirmed ${formatCount(topics.length, 'topic')} as ${state}. ${afterRecovery[state]}`)

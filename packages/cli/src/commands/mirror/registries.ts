@@ -44,7 +44,7 @@ function connect(side: 'source' | 'target', urls: readonly string[], security: S
 
 /** On the way back, the copy only adds missing versions to the source's registry. */
 export async function connectSchemas(
-  options: SourceOptions & SchemaOptions,
+  options: Partial<SourceOptions> & SchemaOptions,
   context: MirrorContext,
   { isBack = false } = {},
 ): Promise<SchemaAccess['schemas']> {
@@ -81,7 +81,7 @@ export async function connectSchemas(
   }
   return {
     check: () => planSchemas(copy).catch(throwAsCliError),
-    copy: () => copySchemas(copy).catch(throwAsCliError),
+    copy: hooks => copySchemas({ ...copy, ...hooks }).catch(throwAsCliError),
   }
 }
 

@@ -11,6 +11,7 @@ import { connectSchemas } from './registries.ts'
 interface Options extends PlanCommandOptions {
   readonly throttle?: number
   readonly untilCaughtUp?: boolean
+  readonly followNewTopics?: boolean
   readonly acceptGap: readonly string[]
 }
 

@@ -1,0 +1,148 @@
+import { deleteRecordsBefore } from '@trimaran/admin/records'
+import { createPartitions } from '@trimaran/admin/topics'
+import { observationGroupId } from '@trimaran/metadata/mirror-observation'
+import { command } from '@trimaran/test-support/cli/in-process-cli'
+import { begin } from '@trimaran/test-support/testkit/transactions'
+import { expect, test } from 'vitest'
+import { readCheckpoints, writeCheckpoints } from '../../src/copy/checkpoints.ts'
+import { readRoutes } from '../../src/copy/routes.ts'
+import { back } from '../../src/cutover/back.ts'
+import { withDetails } from '../../src/cutover/details.ts'
+import { promote } from '../../src/cutover/promote.ts'
+import { runMirror } from '../../src/run.ts'
+import { compareReturnedSource } from '../../src/standby/divergence.ts'
+import { failOver } from '../../src/standby/failover.ts'
+import { observeSource } from '../../src/standby/observer.ts'
+import { commitMirrorOffsets, describeMirrors } from '../../src/target-state.ts'
+import { crash, mirrorFactory } from '../cutover/clusters.ts'
+
+const create = await mirrorFactory()
+
+async function mirrored() {
+  const mirror = await create()
+  const { name, context, options, target } = mirror
+  const states = async () => (await describeMirrors(context.target, [name])).map(withDetails)
+  const routes = async () => readRoutes(context, await states())
+  return {
+    ...mirror,
+    routes,
+    catchUp: () => runMirror(context, { topics: [name], untilCaughtUp: true }),
+    observe: async () =>
+      observeSource(context, await states(), { stops: new Map(), schemasAtMs: null }),
+    lose: (more = {}, own = context) => failOver({ ...own, source: null }, { ...options, ...more }),
+    divergence: async () => (await compareReturnedSource(context, await routes()))[0].divergence,
+    async store(groupId, offset) {
+      const partitions = [{ partition: 0, offset, metadata: '' }]
+      await commitMirrorOffsets(target.client, groupId, [{ ...(await states())[0], partitions }])
+    },
+    cli: line => command(`mirror ${line} -t ${name} -b ${target.cluster.bootstrapServers}`),
+  }
+}
+
+test('it reports the lag, clamps the group, detects the other records, and cannot go back', async () => {
+  const { name, source, target, context, options, ...mirror } = await mirrored()
+  await (await begin(source.client, name, name)).commit()
+  await mirror.catchUp()
+  for (const value of ['lost', 'lost too']) await source.produce(value)
+  await source.commit(5)
+  await mirror.observe()
+  const { groups, partitions } = await mirror.lose()
+  expect(groups).toEqual([name])
+  expect(partitions).toMatchObject([{ copiedOffset: 3, sourceEndOffset: 5, lag: 2 }])
+  expect(await target.committed()).toEqual([2, -1, 'at 5'])
+  for (const value of ['new', 'new too']) await target.produce(value)
+  expect(await target.read()).toEqual(['0:first', `1:${name}`, '3:new', '4:new too'])
+  expect(await mirror.divergence()).toMatchObject({ kind: 'uncopied', offset: 3 })
+  expect((await mirror.lose()).partitions).toEqual(partitions)
+  await expect(back(context, options)).rejects.toThrow('cannot be reversed')
+})
+
+test('a source that returns has diverged only once it has another committed record', async () => {
+  const { name, source, target, lose, divergence } = await mirrored()
+  await lose()
+  await target.produce('new')
+  await (await begin(source.client, name, name)).abort()
+  expect(await divergence()).toBeNull()
+  await source.produce('stray')
+  expect(await divergence()).toMatchObject({ kind: 'uncopied', offset: 3 })
+  await source.cluster.deleteTopic(name)
+  await source.cluster.createTopic({ name, partitions: 1 })
+  await expect.poll(divergence).toMatchObject({ kind: 'recreated' })
+})
+
+test('a source that returns without records that were read has diverged', async () => {
+  const { target, routes, lose, divergence } = await mirrored()
+  const [route] = await routes()
+  const [{ version, ...checkpoint }] = await readCheckpoints(target.client, [route])
+  const ahead = { ...checkpoint, version: version + 1, readEndOffset: 9 }
+  await writeCheckpoints(target.client, [{ route, checkpoint: ahead }])
+  await lose()
+  expect(await divergence()).toMatchObject({ kind: 'truncated', offset: 9 })
+})
+
+test('it clamps offsets outside the log, and fills in the other partitions of a topic', async () => {
+  const { name, source, catchUp, store, lose } = await mirrored()
+  await createPartitions(source.client, [{ name, count: 2, assignments: null }])
+  await source.produce('second')
+  await deleteRecordsBefore(source.client, name, new Map([[0, 1]]))
+  await catchUp()
+  await Promise.all([store(`${name} ahead`, 7), store(`${name} behind`, 0)])
+  const { clampedOffsets } = await lose()
+  expect(clampedOffsets.map(each => [each.partition, each.previousOffset, each.offset])).toEqual([
+    [0, 7, 2],
+    [1, null, 0],
+    [0, 0, 1],
+    [1, null, 0],
+  ])
+})
+
+test('it takes over from a planned promotion, and resumes after crashes', async () => {
+  const { source, target, options, before, state, store, name, lose } = await mirrored()
+  await source.commit(1)
+  const interfere = async () => {
+    await store(name, 9)
+    for (const step of ['Fencing the copiers', 'Clamping', 'Promoting'])
+      await expect(lose({}, before(step, crash))).rejects.toThrow('crashed')
+    expect(await state()).toBe('mirroring')
+    await lose()
+  }
+  await expect(promote(before('Copying group', interfere), options)).rejects.toThrow('taken over')
+  expect([await state(), await target.committed()]).toEqual(['promoted', [1, -1, '']])
+  expect(await source.overrides()).toHaveProperty(['max.message.bytes'], '78')
+})
+
+test('a stopped partition and a split group each need their own consent', async () => {
+  const [a, b] = [await mirrored(), await mirrored()]
+  await Promise.all([a.store(a.name, 0), b.store(a.name, 0)])
+  await a.source.cluster.deleteTopic(a.name)
+  const stops = new Map([[`${a.name}-0`, { kind: 'deleted' }]])
+  const mirrors = await describeMirrors(a.target.client, [a.name])
+  await observeSource(a.context, mirrors, { stops, schemasAtMs: null })
+  await expect(a.lose()).rejects.toThrow(/stopped copying \(deleted\).*--allow-stopped/s)
+  await expect(a.lose({ allowStopped: true })).rejects.toThrow(`also reads ${b.name}`)
+  await a.lose({ allowStopped: true, allowSplitGroups: true })
+  expect([await a.state(), await b.state()]).toEqual(['promoted', 'mirroring'])
+})
+
+test('the command needs consent but no --source, and shows a missing figure as unknown', async () => {
+  const { name, store, state, cli } = await mirrored()
+  // Release 0.6.0 stored no observations.
+  await store(observationGroupId, -1)
+  expect(await cli('promote')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('--source-lost'),
+  })
+  const declined = await cli('promote --source-lost')
+  expect(declined).toMatchObject({ code: 1, stderr: expect.stringContaining('--yes') })
+  expect(declined.stdout).toMatch(new RegExp(`${name}-0 +1 +unknown +unknown +unknown`))
+  expect(declined.stdout).toContain('A transaction can be incomplete across partitions')
+  expect([await state(), (await cli('promote --cancel --source-fenced')).code]).toEqual([
+    'mirroring',
+    0,
+  ])
+  const { code, stdout } = await cli('promote --source-lost --yes --json')
+  expect([code, JSON.parse(stdout).partitions]).toMatchObject([0, [{ lag: null, lagAgeMs: null }]])
+  for (const line of ['back --cancel --source-fenced', 'recover --state promoted --source-fenced'])
+    expect(await cli(line), line).toMatchObject({ code: 0 })
+  expect(await cli('back')).toMatchObject({ code: 2, stderr: expect.stringContaining('--source') })
+})
