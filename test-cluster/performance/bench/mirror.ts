@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { latest } from '@trimaran/client'
+import { ClusterClient, latest } from '@trimaran/client'
 import { requestOffsets } from '@trimaran/client/list-offsets'
 import { must } from '@trimaran/common'
 import { kafkaVersion } from '../../../packages/kafka-scripts/src/server/jars.ts'
@@ -20,6 +20,7 @@ import {
 } from './client.ts'
 import { type Cluster, createLoadTopic, deleteLoadTopic, TrimaranCluster } from './cluster.ts'
 import { installKafka, KafkaCluster } from './kafka.ts'
+import { measureOffsetsAge } from './mirror-offsets.ts'
 import { UsageError } from './options.ts'
 import { cpuTimeMs, peakMegabytes, sum } from './processes.ts'
 import { ratioMax } from './ratios/table.ts'
@@ -148,6 +149,30 @@ async function measure(setup: Setup, topic: Topic, start: typeof startMirror): P
   return sample
 }
 
+/** Returns the samples for 500 and 5,000 groups. */
+async function measureStandby(setup: Setup, isSmoke: boolean) {
+  const topic = await writeTopic(setup, 4, 2)
+  const clientOf = ({ addresses }: Cluster) =>
+    new ClusterClient({ bootstrapServers: formatBootstrap(addresses) })
+  const [source, target] = [clientOf(setup.source), clientOf(setup.target)]
+  const copier = startMirror(setup, topic)
+  const copierPid = must(copier.child.pid, 'the process ID of the copier')
+  const standby = { source, target, topic: topic.name, partitionCount: topic.partitions, copierPid }
+  console.log('\n| groups | highest age of the offsets, s | CPU ms per pass |')
+  console.log('| ---: | ---: | ---: |')
+  const row = async (groupCount: number) => {
+    const sample = await measureOffsetsAge(standby, groupCount, isSmoke ? 1 : 10)
+    const { ageMaxSeconds, cpuMsPerPass } = sample
+    console.log(`| ${groupCount} | ${ageMaxSeconds.toFixed(1)} | ${cpuMsPerPass.toFixed(0)} |`)
+    return sample
+  }
+  try {
+    return [await row(isSmoke ? 5 : 500), await row(isSmoke ? 50 : 5000)] as const
+  } finally {
+    await Promise.all([copier.kill(), source.close(), target.close()])
+  }
+}
+
 async function compare(setup: Setup, isSmoke: boolean): Promise<boolean> {
   const [partitions, megabytes] = isSmoke ? [2, 2] : [100, 200]
   console.log('| copier | partitions | MB | total seconds | MB/s | CPU seconds | peak memory, MB |')
@@ -168,6 +193,7 @@ async function compare(setup: Setup, isSmoke: boolean): Promise<boolean> {
   const peer = await row(largeTopic, startMirrorMaker)
   await deleteLoadTopic(setup.source, largeTopic.name)
   const wide = await row(await writeTopic(setup, 10 * partitions, 10 * megabytes))
+  const [few, many] = await measureStandby(setup, isSmoke)
   const targets = [
     [
       'speed relative to MirrorMaker',
@@ -178,6 +204,8 @@ async function compare(setup: Setup, isSmoke: boolean): Promise<boolean> {
     ['memory relative to MirrorMaker', large.peakMegabytes / peer.peakMegabytes, 'most', 0.5],
     ['memory for 10 × the data', large.peakMegabytes / small.peakMegabytes, 'most', 1.25],
     ['time for 10 × the partitions and data', wide.seconds / small.seconds, 'most', ratioMax],
+    ['age of the offsets of 500 groups, s', few.ageMaxSeconds, 'most', 5],
+    ['CPU time for 10 × the groups', many.cpuMsPerPass / few.cpuMsPerPass, 'most', ratioMax],
   ] as const
   console.log()
   let areAllMet = true

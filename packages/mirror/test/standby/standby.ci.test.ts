@@ -4,6 +4,7 @@ import { KafkaConnection } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import { observationGroupId } from '@trimaran/metadata/mirror-observation'
 import { joinGroup } from '@trimaran/test-support/testkit/group-member'
+import { begin } from '@trimaran/test-support/testkit/transactions'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { withDetails } from '../../src/cutover/details.ts'
 import { promote } from '../../src/cutover/promote.ts'
@@ -16,6 +17,8 @@ import { crash, mirrorFactory } from '../cutover/clusters.ts'
 const create = await mirrorFactory()
 const eventually = { timeout: 20_000 }
 const facts = { stops: new Map(), schemasAtMs: null }
+
+const write = async ({ client }, topic) => (await begin(client, topic, topic)).commit()
 
 async function mirrored() {
   const mirror = await create()
@@ -125,10 +128,10 @@ test('run follows new topics and offsets, while a rejected topic and the schemas
   await expect.poll(async () => (await lastKnown()).schemasAtMs, eventually).not.toBeNull()
   const { schemasAtMs } = await lastKnown()
   await target.cluster.createTopic({ name: occupied, partitions: 1 })
-  await target.cluster.produce(occupied, { value: 'a' })
+  await write(target, occupied)
   for (const each of [added, occupied, `${name}.excluded`, 'unselected'])
     await source.cluster.createTopic({ name: each, partitions: 1 })
-  await source.cluster.produce(added, { value: 'b' })
+  await write(source, added)
   for (const pattern of [/new topics.*occupied.*had records/, /schemas.*registry is down/])
     await expect.poll(() => events.join('\n'), eventually).toMatch(pattern)
   await source.produce('second')
@@ -139,5 +142,5 @@ test('run follows new topics and offsets, while a rejected topic and the schemas
     describeMirrors(target.client, [added, occupied, `${name}.excluded`, 'unselected'])
   await expect
     .poll(async () => readLastKnown(target.client, await mirrors()), eventually)
-    .toMatchObject([{ topic: added, copiedOffset: 1 }])
+    .toMatchObject([{ topic: added, copiedOffset: 2 }])
 }, 60_000)
