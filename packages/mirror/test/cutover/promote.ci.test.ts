@@ -71,7 +71,8 @@ test.for([
     '--accept-gap',
     ({ name, source }) =>
       source
-        .produce('lost')
+        .commit(1)
+        .then(() => source.produce('lost'))
         .then(() => deleteRecordsBefore(source.client, name, new Map([[0, 2]]))),
   ],
   [
