@@ -143,6 +143,6 @@ test('the command needs consent but no --source, and shows a missing figure as u
   const { code, stdout } = await cli('promote --source-lost --yes --json')
   expect([code, JSON.parse(stdout).partitions]).toMatchObject([0, [{ lag: null, lagAgeMs: null }]])
   for (const line of ['back --cancel --source-fenced', 'recover --state promoted --source-fenced'])
-    expect(await cli(line), line).toMatchObject({ code: 0 })
+    expect([line, await cli(line)]).toMatchObject([line, { code: 0 }])
   expect(await cli('back')).toMatchObject({ code: 2, stderr: expect.stringContaining('--source') })
 })
