@@ -18,7 +18,7 @@ export interface Route extends AssignedPartition {
   readonly sourceLeaderId: number
   readonly sourceEpoch: number
   readonly targetLeaderId: number
-  /** The source's `delete.retention.ms`, or null if the topic's tombstones never expire. */
+  /** The source's `delete.retention.ms`, or null if the topic is not compacted. */
   readonly deleteRetentionMs: number | null
   /** Set if the source is not the one that was mirrored. A lagging broker can cause it briefly. */
   readonly stop: Stop | null
@@ -71,8 +71,7 @@ export async function readRoutes(
     const config = configs.get(topic)
     const [policy, retention] = keys.map(key => configValue(config?.configs ?? [], key))
     const retentionMs = Number(retention ?? defaultDeleteRetentionMs)
-    // Redpanda reports -1 if it keeps tombstones forever.
-    const deleteRetentionMs = policy?.includes('compact') && retentionMs >= 0 ? retentionMs : null
+    const deleteRetentionMs = policy?.includes('compact') ? retentionMs : null
     const stop = checkIdentity(mirror, sourceMetadata.clusterId, sourceTopics.get(topic))
     const topicProblem =
       responseProblem('source', sourceTopics.get(topic)) ??

@@ -52,7 +52,7 @@ describe('a deletion of uncopied records', { timeout: 60_000 }, () => {
   test('is skipped and reported by the promotion', async () => {
     const { context, messages, commit, expectSame } = await setUpGap()
     await commit('tally', 5)
-    await promote(context, { confirm: async () => true })
+    await promote(context, { confirm: async () => true, quietPeriodMs: 0 })
     await expectSame()
     expect(messages.join('\n')).toContain('t: skipped 2 offsets')
   })
@@ -185,5 +185,6 @@ test('tombstones never expire on a source that reports delete.retention.ms=-1', 
       if (config.name === 'delete.retention.ms') config.value = '-1'
     return response
   }
-  expect((await readRoutes(context, mirrors))[0].deleteRetentionMs).toBeNull()
+  const centuryMs = 100 * 365 * 86_400_000
+  expect((await readRoutes(context, mirrors))[0].deleteRetentionMs).toBeGreaterThan(centuryMs)
 }, 60_000)
