@@ -1,5 +1,5 @@
 import { temporaryDirectory } from '@trimaran/test-support/kafka-import/kafka-node'
-import { test } from 'vitest'
+import { expect, test } from 'vitest'
 import { buildPrograms } from '../../compatibility/compat/clients/toolchains.ts'
 import { startApacheCluster } from '../../support/apache-cluster.ts'
 import { hasApacheKafka } from '../../support/apache.ts'
@@ -23,7 +23,10 @@ test.runIf(hasApacheKafka && hasKcat)(
     const logDirectory = temporaryDirectory()
     const kafka = await startApacheCluster(1, [...settings, `log.dirs=${logDirectory}`])
     const origin = { ...kafka, stop: () => kafka.stop().then(() => logDirectory) }
-    await checkAllPaths(origin, [kafkaJsWriter, platformaticWriter, ...programs.map(programWriter)])
+    const writers = [kafkaJsWriter, platformaticWriter, ...programs.map(programWriter)]
+    expect(await checkAllPaths(origin, writers)).toMatchObject(
+      Object.fromEntries(programs.map(({ id }) => [`${id}-plain`, 60])),
+    )
   },
   1_500_000,
 )

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import * as kafka from '@trimaran/test-support/kafka-import/kafka-node'
-import { test } from 'vitest'
+import { expect, test } from 'vitest'
 import { hasKcat } from '../../support/kcat.ts'
 import { checkAllPaths, type Logs, startNode } from './paths.ts'
 import { kafkaJsWriter } from './writers.ts'
@@ -30,7 +30,12 @@ test.runIf(hasKcat)(
       await cluster.stop()
       return writeLogDirectory(logs)
     }
-    await checkAllPaths({ bootstrapServers: cluster.bootstrapServers, stop }, [kafkaJsWriter])
+    const origin = { bootstrapServers: cluster.bootstrapServers, stop }
+    expect(await checkAllPaths(origin, [kafkaJsWriter])).toEqual({
+      'kafkajs-plain': 24,
+      'kafkajs-idempotent': 24,
+      'kafkajs-transactional': 12,
+    })
   },
   120_000,
 )

@@ -118,13 +118,13 @@ async function produce(origin: Origin, writers: readonly Writer[], topics: strin
   return { logs, contents }
 }
 
-/** The source is not fenced, because the import would copy the fence. */
+/** The import would copy a fence, and the watch for running producers takes seconds. */
 async function mirror(source: Cluster) {
   const target = await startNode()
   const run = (...args: string[]) =>
     trimaran('mirror', ...args, '--source', source.bootstrapServers, '-b', target.bootstrapServers)
   await run('run', '--until-caught-up')
-  await run('promote', '--source-fenced', '--yes')
+  await run('promote', '--source-fenced', '--allow-running-producers', '--yes')
   return { bootstrapServers: target.bootstrapServers, run }
 }
 
@@ -136,7 +136,7 @@ async function replay(client: ClusterClient, name: string, log: readonly Batch[]
     const request = { transactionalId: null, acks: -1, timeoutMs: 30_000, topicData }
     const { responses } = await (await client.anyBroker()).requestUpTo(apis.produce, 9, request)
     const expected = { errorCode: errorCodes.NONE, baseOffset }
-    expect(responses[0].partitionResponses[0], name).toMatchObject(expected)
+    expect(responses[0].partitionResponses[0], `the replay to ${name}`).toMatchObject(expected)
   }
 }
 
@@ -192,7 +192,8 @@ async function checkTieringAndRestore(logDirectory: string, contents: Contents):
   await expectContents('restore', restored, contents)
 }
 
-export async function checkAllPaths(origin: Origin, writers: readonly Writer[]): Promise<void> {
+/** Returns the number of records that were compared, by topic. */
+export async function checkAllPaths(origin: Origin, writers: readonly Writer[]) {
   const topics = [...new Set(writers.flatMap(each => each.jobs.map(job => job.topic)))]
   // `back` rejects transactions, because it cannot replay their markers.
   const returnable = topics.filter(name => !name.endsWith('transactional'))
@@ -213,4 +214,5 @@ export async function checkAllPaths(origin: Origin, writers: readonly Writer[]):
   const logDirectory = await origin.stop(logs)
   await checkImportAndCompaction(logDirectory, contents)
   await checkTieringAndRestore(logDirectory, contents)
+  return Object.fromEntries(topics.map(name => [name, contents[name].length]))
 }

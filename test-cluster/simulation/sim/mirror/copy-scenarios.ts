@@ -232,7 +232,8 @@ export async function overtakeCopy(migration: Migration): Promise<void> {
   })
   // The groups reset their offsets, which is no consent to delete the records that they missed.
   await applications.moveGroups(name, await source.endOffset(name))
-  if (holdsLastCopy) await expectStop(migration, name, 'overtaken', () => Promise.resolve())
+  if (holdsLastCopy && (await catchUp(migration)).stopped.length === 0)
+    violated('X6', `the target deletes the last copy of ${name}@${copied - 1} without consent`)
   migration.broken.clear()
   const acceptedGaps = holdsLastCopy ? ['plain:0'] : []
   const run = startRun(migration, { untilCaughtUp: true, acceptedGaps })
