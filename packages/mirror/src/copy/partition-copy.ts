@@ -68,8 +68,12 @@ export class PartitionCopy {
   }
 
   /** The user's consent covers only a gap that existed when the command started. */
+  get hasConsent(): boolean {
+    return this.#acceptsGap && this.completedOffset < 0
+  }
+
   accepts(stop: Stop): boolean {
-    return this.#acceptsGap && isGap(stop) && this.completedOffset < 0
+    return this.hasConsent && isGap(stop)
   }
 
   /** Each command repeats a rejected append once, because one of the sides may be newer now. */

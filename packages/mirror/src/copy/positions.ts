@@ -56,21 +56,25 @@ function findStop(route: Route, position: Position, epochEnd: EpochEnd | undefin
   return stop?.offset === offset ? stop : null
 }
 
-/** Without a stop, the copy may skip any gap between `offset` and the source's log start. */
+/** Without a stop, the copy may skip a gap below the source's log start, if that was decided. */
 export type VerifiedPosition = Position & { readonly stop: Stop | null }
 
 type Result = VerifiedPosition | string
 
-const isUndecided = (result: Result): result is VerifiedPosition =>
-  typeof result !== 'string' && result.stop === null && hasGap(result)
-
 /** If the groups are unavailable, so are the partitions with a gap, but not the others. */
-async function decideGaps({ source }: MirrorContext, results: Result[]): Promise<Result[]> {
+async function decideGaps(
+  { source }: MirrorContext,
+  routes: readonly Route[],
+  results: Result[],
+  decidesGap: (route: Route) => boolean,
+): Promise<Result[]> {
+  const isUndecided = (each: Result, index: number): each is VerifiedPosition =>
+    typeof each !== 'string' && each.stop === null && hasGap(each) && decidesGap(routes[index]!)
   const undecided = results.filter(isUndecided)
   if (undecided.length === 0) return results
   const stops = await checkGaps(source, undecided).catch(failureMessage)
-  return results.map(each => {
-    if (!isUndecided(each)) return each
+  return results.map((each, index) => {
+    if (!isUndecided(each, index)) return each
     if (typeof stops === 'string') return stops
     return { ...each, stop: stops.get(toPartitionName(each.source)) ?? null }
   })
@@ -84,7 +88,7 @@ async function decideGaps({ source }: MirrorContext, results: Result[]): Promise
 export async function readPositions(
   context: MirrorContext,
   routes: readonly Route[],
-  { decidesGaps = true } = {},
+  { decidesGap = (_route: Route): boolean => true } = {},
 ): Promise<Result[]> {
   const { sourceLeaderId, targetLeaderId } = routes[0] as Route
   const checkpoints = await readCheckpoints(context.target, routes)
@@ -120,5 +124,5 @@ export async function readPositions(
     const position = { checkpoint, source, target, offset }
     return { ...position, stop: findStop(route, position, epochEnd) }
   })
-  return decidesGaps ? decideGaps(context, results) : results
+  return decideGaps(context, routes, results, decidesGap)
 }

@@ -31,8 +31,11 @@ export async function openSessions(
   copies: readonly PartitionCopy[],
 ): Promise<void> {
   const routes = copies.map(each => each.route)
+  // The groups cannot change the user's decision, and may be unavailable for good.
+  const consented = new Set(copies.filter(each => each.hasConsent).map(each => each.route))
   try {
-    const positions = await readPositions(context, routes)
+    const decidesGap = (route: Route): boolean => !consented.has(route)
+    const positions = await readPositions(context, routes, { decidesGap })
     const updates: { copy: PartitionCopy; route: Route; checkpoint: Checkpoint }[] = []
     const accepted = new Set<PartitionCopy>()
     for (const [index, copy] of copies.entries()) {
@@ -49,10 +52,10 @@ export async function openSessions(
       // A failover can still drop what is above the high watermark.
       if (target.highWatermark < target.logEndOffset)
         copy.fail('The target has not replicated the last append yet.')
-      else if (stop === null && hasGap(position))
+      else if (stop === null ? !hasGap(position) : copy.retries(stop)) copy.open(route, position)
+      else if (stop === null && decidesGap(route))
         updates.push({ copy, route, checkpoint: skipGap(position) })
-      else if (stop === null || copy.retries(stop)) copy.open(route, position)
-      else if (copy.accepts(stop)) {
+      else if (stop === null || copy.accepts(stop)) {
         accepted.add(copy)
         updates.push({ copy, route, checkpoint: acceptGap(position) })
       } else if (stop.message === copy.stop?.message) copy.halt(stop)

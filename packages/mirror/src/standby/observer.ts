@@ -22,7 +22,7 @@ async function readAvailable(context: MirrorContext, routes: readonly Route[]) {
   const positions = new Map<string, VerifiedPosition>()
   await Promise.all(
     Array.from(Map.groupBy(routable, leaderPair).values(), async group => {
-      const results = await readPositions(context, group, { decidesGaps: false }).catch(
+      const results = await readPositions(context, group, { decidesGap: () => false }).catch(
         failureMessage,
       )
       if (typeof results === 'string') return

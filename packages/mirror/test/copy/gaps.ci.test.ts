@@ -6,7 +6,9 @@ import { startCluster } from 'trimaran'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { emptyCheckpoint, readCheckpoints, writeCheckpoints } from '../../src/copy/checkpoints.ts'
 import { checkGaps } from '../../src/copy/gaps.ts'
+import { PartitionCopy } from '../../src/copy/partition-copy.ts'
 import { readRoutes } from '../../src/copy/routes.ts'
+import { openSessions } from '../../src/copy/stages.ts'
 import { promote } from '../../src/cutover/promote.ts'
 import { describeMirrors } from '../../src/target-state.ts'
 import { commitOffset, patiently, setUp, values } from './fixture.ts'
@@ -133,6 +135,20 @@ describe('a deletion of uncopied records', { timeout: 60_000 }, () => {
       return requestUpTo(api, version, body)
     }
     expect(await run()).toMatchObject(caughtUp(2))
+  })
+
+  test('can be accepted while a coordinator is unavailable', async () => {
+    const { from, context, messages } = await setUpGap()
+    const routes = await readRoutes(context, await describeMirrors(context.target))
+    from.failNext({ api: 'listGroups', error: 'COORDINATOR_LOAD_IN_PROGRESS', times: Infinity })
+    async function open(acceptsGap: boolean) {
+      const copy = new PartitionCopy(context.clock, routes[0], acceptsGap)
+      await openSessions(context, [copy])
+      return [copy.problem?.message, copy.missedOffsets]
+    }
+    expect(await open(false)).toEqual([expect.stringContaining('coordinator is unavailable'), 0])
+    expect(await open(true)).toEqual([undefined, 2])
+    expect(messages).toContain('Accepted the gap in t-0.')
   })
 
   test('stops if the user may not read every group', async () => {

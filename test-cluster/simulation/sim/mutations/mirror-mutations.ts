@@ -40,10 +40,7 @@ export const mirrorMutations = {
   ),
   mirrorAcceptsEveryGap: inMirror(
     'deleted records that a group needed are skipped without consent',
-    mirror('copy/partition-copy')(
-      'this.#acceptsGap && isGap(stop) && this.completedOffset < 0',
-      'isGap(stop)',
-    ),
+    mirror('copy/partition-copy')('this.#acceptsGap && this.completedOffset < 0', 'true'),
   ),
   mirrorStopsAtEveryGap: inMirror(
     'the deletion of consumed records stops the copy',
