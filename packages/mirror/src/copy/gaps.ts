@@ -7,9 +7,10 @@
 import { describeAllGroups } from '@trimaran/admin/group-snapshot'
 import { RequestRound } from '@trimaran/admin/request-round'
 import { hasAllCoordinators } from '@trimaran/admin/transactions'
-import { type ClusterClient, RetriableError } from '@trimaran/client'
+import { type ClusterClient, type Metadata, RetriableError } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { ClusterLogs, offsetsTopic } from '../cluster-logs.ts'
+import { isSameTopic } from '../plan/decision.ts'
 import { brokerTimeoutMs, fetchGroupOffsets, mayDescribeCluster } from '../requests.ts'
 import type { Position } from './positions.ts'
 import { type GroupPosition, type Stop, stopOf } from './stops.ts'
@@ -23,7 +24,7 @@ const needsGap = ({ checkpoint, source }: Position, groupOffset: number): boolea
 /** `isComplete` is false if the source user may not read the offsets of every group. */
 async function readGroups(source: ClusterClient) {
   const round = new RequestRound(source, brokerTimeoutMs)
-  const { groups, loading } = await describeAllGroups(round)
+  const { groups, loading, topics } = await describeAllGroups(round)
   // ListGroups silently omits the groups that have no coordinator.
   const isAvailable =
     hasAllCoordinators(await source.metadata([offsetsTopic])) &&
@@ -36,7 +37,23 @@ async function readGroups(source: ClusterClient) {
       true,
     )
   const isComplete = groups.every(each => !each.isDenied) && (await mayDescribeCluster(source))
-  return { groups, isComplete }
+  return { groups, topics, isComplete }
+}
+
+type Gap = Position & { readonly sourceTopicId: string }
+
+/**
+ * The groups' offsets cover only the partitions in this metadata. It is also newer than the log
+ * starts, which are read by topic name, and so may be those of a recreated topic.
+ */
+function requireSameTopics(topics: Metadata['topics'], gaps: readonly Gap[]): void {
+  const byName = new Map(topics.map(each => [each.name, each]))
+  for (const gap of gaps) {
+    const topic = byName.get(gap.source.topic)
+    if (topic && gap.source.partition < topic.partitions.length && isSameTopic(gap, topic)) continue
+    const message = `The source no longer lists ${toPartitionName(gap.source)} with its topic ID.`
+    throw new RetriableError(message, true)
+  }
 }
 
 type Groups = Awaited<ReturnType<typeof readGroups>>['groups']
@@ -89,10 +106,11 @@ function stopFor({ source, target, offset }: Position, group: GroupPosition | nu
  */
 export async function checkGaps(
   source: ClusterClient,
-  positions: readonly Position[],
+  positions: readonly Gap[],
 ): Promise<Map<string, Stop>> {
   const gaps = new Map(positions.map(each => [toPartitionName(each.source), each]))
-  const { groups, isComplete } = await readGroups(source)
+  const { groups, topics, isComplete } = await readGroups(source)
+  requireSameTopics(topics, positions)
   const behind = await findGroupsBehind(source, groups, gaps)
   const stops = new Map<string, Stop>()
   for (const [name, position] of gaps) {

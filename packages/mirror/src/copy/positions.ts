@@ -70,7 +70,9 @@ async function decideGaps(
 ): Promise<Result[]> {
   const isUndecided = (each: Result, index: number): each is VerifiedPosition =>
     typeof each !== 'string' && each.stop === null && hasGap(each) && decidesGap(routes[index]!)
-  const undecided = results.filter(isUndecided)
+  const undecided = results.flatMap((each, index) =>
+    isUndecided(each, index) ? { ...each, sourceTopicId: routes[index]!.mirror.sourceTopicId } : [],
+  )
   if (undecided.length === 0) return results
   const stops = await checkGaps(source, undecided).catch(failureMessage)
   return results.map((each, index) => {

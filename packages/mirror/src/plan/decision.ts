@@ -97,7 +97,7 @@ function collect(topics: readonly Candidate[], find: (topic: Candidate) => Itera
 
 /** A source without topic IDs gets them when it is upgraded. */
 export const isSameTopic = (
-  { sourceTopicId }: Mirror,
+  { sourceTopicId }: Pick<Mirror, 'sourceTopicId'>,
   source: { readonly topicId: string },
 ): boolean => sourceTopicId === zeroUuid || sourceTopicId === source.topicId
 

@@ -1,5 +1,6 @@
 import { deleteGroup } from '@trimaran/admin/groups'
 import { ClusterClient, clientSecurityOf } from '@trimaran/client'
+import { zeroUuid } from '@trimaran/common'
 import { parseProperties } from '@trimaran/security/properties-file'
 import { apis } from '@trimaran/protocol'
 import { startCluster } from 'trimaran'
@@ -151,6 +152,33 @@ describe('a deletion of uncopied records', { timeout: 60_000 }, () => {
     expect(messages).toContain('Accepted the gap in t-0.')
   })
 
+  test('is not assumed for a topic that was recreated since its route was read', async () => {
+    const { from, context, deleteBefore } = await setUpGap()
+    const [route] = await readRoutes(context, await describeMirrors(context.target))
+    const before = await readCheckpoints(context.target, [route])
+    const broker = await context.source.anyBroker()
+    await broker.requestUpTo(apis.deleteTopics, 5, { topicNames: ['t'], timeoutMs: 30_000 })
+    await from.createTopic({ name: 't', partitions: 2 })
+    await from.produce('t', ...values(6))
+    await deleteBefore(4)
+    const copy = new PartitionCopy(context.clock, route, false)
+    await openSessions(context, [copy])
+    expect(copy.problem?.message).toContain('no longer lists t-0')
+    expect(await readCheckpoints(context.target, [route])).toEqual(before)
+  })
+
+  test('is not skipped if a lagging broker hides the partition and its groups', async () => {
+    const { context, commit } = await setUpGap()
+    await commit('slow', 1)
+    const [route] = await readRoutes(context, await describeMirrors(context.target))
+    const metadata = context.source.metadata.bind(context.source)
+    context.source.metadata = names => metadata(names ?? [])
+    const copy = new PartitionCopy(context.clock, route, false)
+    await openSessions(context, [copy])
+    expect(copy.problem?.message).toContain('no longer lists t-0')
+    expect(copy.missedOffsets).toBe(0)
+  })
+
   test('stops if the user may not read every group', async () => {
     const topic = { allow: 'describe', topic: '*' }
     const users = {
@@ -176,6 +204,7 @@ describe('a deletion of uncopied records', { timeout: 60_000 }, () => {
       source: { topic: 't', partition: 0, start: 4 },
       target: { logStartOffset: 0, logEndOffset: 2 },
       offset: 2,
+      sourceTopicId: zeroUuid,
     }
     const check = async (user: string) =>
       (await checkGaps(await connect(user), [position])).get('t-0')
