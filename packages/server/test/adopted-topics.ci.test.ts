@@ -1,6 +1,6 @@
 import { consumerOffsetsTopic, shareGroupStateTopic } from '@trimaran/broker'
 import { Prng, randomUuid } from '@trimaran/common'
-import { configKey, emptyImage } from '@trimaran/metadata'
+import { configKey, emptyImage, mirrorProducerIdMin } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { withStoredPartitions } from '../src/recovery/recover-quorum.ts'
 
@@ -26,3 +26,16 @@ test.each([
     expect(Object.fromEntries(image.configs.get(configKey('topic', topicName)))).toEqual(settings)
   },
 )
+
+test.each([
+  ['without mirrors', 0],
+  ['that has had a mirror', mirrorProducerIdMin],
+])('a recovery from outdated metadata reuses no producer ID of a cluster %s', (_, firstId) => {
+  const allocatedMax = 1_800_000_000_000
+  const { nextProducerId } = withStoredPartitions(
+    { ...emptyImage, nextProducerId: firstId + 1000 },
+    { brokerId: 1, stored: [], internalCounts: new Map(), nextProducerId: allocatedMax },
+  )
+  expect(nextProducerId - firstId).toBeGreaterThanOrEqual(allocatedMax)
+  expect(nextProducerId - firstId).toBeLessThanOrEqual(allocatedMax + 1000)
+})

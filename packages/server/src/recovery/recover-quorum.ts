@@ -13,6 +13,7 @@ import {
   MetadataLoader,
   type MetadataRecord,
   mirroredEpochMax,
+  mirrorProducerIdMin,
   newTier,
   recoveryProducerIdMargin,
   withSchemaIdMargin,
@@ -77,7 +78,7 @@ export interface StoredPartitionOptions {
    * have no directory, and key hashing depends on it.
    */
   readonly internalCounts: ReadonlyMap<string, number>
-  /** No producer has used this ID or a higher one. */
+  /** No producer has used this ID or a higher one, if the cluster counts from 0. */
   readonly nextProducerId: number
 }
 
@@ -127,7 +128,9 @@ export function withStoredPartitions(image: Image, options: StoredPartitionOptio
       })
     }
   }
-  const nextProducerId = Math.max(image.nextProducerId, options.nextProducerId)
+  // Since its first mirror, a cluster counts from far above that bound.
+  const origin = image.nextProducerId >= mirrorProducerIdMin ? image.nextProducerId : 0
+  const nextProducerId = Math.max(image.nextProducerId, origin + options.nextProducerId)
   return { ...delta.apply(image.endOffset), nextProducerId }
 }
 
