@@ -18,6 +18,9 @@ export interface Mirror extends Omit<TopicMirror, 'sourceTopicId'> {
 /** Another command has changed a mirror state. Describe the mirrors again before continuing. */
 export class MirrorConflictError extends ClientError {}
 
+/** Only a group without members accepts the offsets of a mirror. */
+export class GroupNotEmptyError extends ClientError {}
+
 /** Repeats an attempt that reads the states itself, until no other command interferes. */
 export const retryConflicts = <T>(target: ClusterClient, attempt: () => Promise<T>): Promise<T> =>
   target.retry(() =>
@@ -216,7 +219,7 @@ export function commitMirrorOffsets(
     const request = { groupId, isShareGroup, topics }
     const response = await coordinator.request(privateApis.commitMirrorOffsets, request)
     if (response.errorCode === errorCodes.UNKNOWN_MEMBER_ID)
-      throw new ClientError(`Cannot ${action}: it has members there. Stop them first.`)
+      throw new GroupNotEmptyError(`Cannot ${action}: it has members there. Stop them first.`)
     throwOnError(response, action)
   })
 }

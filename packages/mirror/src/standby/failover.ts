@@ -8,7 +8,13 @@ import { type Cutover, selectMirrors, takenOver } from '../cutover/cutover.ts'
 import type { CutoverTopic } from '../cutover/details.ts'
 import { endsByTopic } from '../cutover/later-writes.ts'
 import { listNames, namesOf, rejectIfAny, Rejection } from '../rejection.ts'
-import { awaitMirrors, MirrorConflictError, requireConfirmed } from '../target-state.ts'
+import { byPartition } from '../requests.ts'
+import {
+  awaitMirrors,
+  GroupNotEmptyError,
+  MirrorConflictError,
+  requireConfirmed,
+} from '../target-state.ts'
 import { commitGroup, mirrorsByName } from './group-sync.ts'
 import { type LastKnown, readLastKnown } from './observations.ts'
 import { clampGroup, type ClampedOffset } from './offset-changes.ts'
@@ -130,6 +136,38 @@ async function padLogs({ target }: Cutover, known: readonly LastKnown[]): Promis
   })
 }
 
+/**
+ * Also commits the offsets that need no clamping. Their retention counts from their last commit,
+ * and a copier commits only changes, so those of an idle partition would soon expire.
+ */
+async function storeOffsets(
+  cutover: Cutover,
+  groups: readonly StoredGroup[],
+  commits: readonly StoredGroup[],
+): Promise<void> {
+  const mirrors = mirrorsByName(cutover.topics)
+  const changes = new Map(commits.map(each => [each.groupId, each.offsets]))
+  const occupied = await cutover.flatMap('Clamping group offsets', groups, async group => {
+    const clamped = changes.get(group.groupId) ?? []
+    // A share group's offsets do not expire.
+    const renewed = group.isShare ? [] : group.offsets.filter(each => mirrors.has(each.topic))
+    const offsets = [...byPartition([...renewed, ...clamped]).values()]
+    if (offsets.length === 0) return []
+    try {
+      await commitGroup(cutover.context.target, mirrors, { ...group, offsets })
+      return []
+    } catch (error) {
+      // Members keep the offsets of their topics from expiring.
+      if (error instanceof GroupNotEmptyError && clamped.length === 0) return [group.groupId]
+      throw error
+    }
+  })
+  if (occupied.length > 0)
+    cutover.warn(
+      `These groups already have members on the target, which keep their current positions: ${listNames(occupied)}.`,
+    )
+}
+
 async function takeOver(cutover: Cutover): Promise<Omit<Failover, 'topics'>> {
   const { target, clock } = cutover.context
   cutover.progress('Fencing the copiers')
@@ -139,11 +177,8 @@ async function takeOver(cutover: Cutover): Promise<Omit<Failover, 'topics'>> {
   await padLogs(cutover, await readLastKnown(target, cutover.topics))
   // A copier that still reaches the source can append more. The groups then read that too.
   const known = await readLastKnown(target, cutover.topics)
-  const { commits, report } = await planGroups(cutover, known)
-  const mirrors = mirrorsByName(cutover.topics)
-  await cutover.flatMap('Clamping group offsets', commits, each =>
-    commitGroup(target, mirrors, each),
-  )
+  const { groups, commits, report } = await planGroups(cutover, known)
+  await storeOffsets(cutover, groups, commits)
   cutover.progress('Promoting')
   const ends = endsByTopic(known.map(each => ({ ...each, end: each.logEndOffset })))
   const sourceLostAtMs = clock.wallMs()

@@ -2,6 +2,7 @@ import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { createPartitions } from '@trimaran/admin/topics'
 import { observationGroupId } from '@trimaran/metadata/mirror-observation'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
+import { joinGroup } from '@trimaran/test-support/testkit/group-member'
 import { begin } from '@trimaran/test-support/testkit/transactions'
 import { expect, test } from 'vitest'
 import { readCheckpoints, writeCheckpoints } from '../../src/copy/checkpoints.ts'
@@ -94,6 +95,25 @@ test('it clamps offsets outside the log, and fills in the other partitions of a 
     [0, 0, 1],
     [1, null, 0],
   ])
+})
+
+test('it restarts the retention of unchanged offsets, except in a group with members', async () => {
+  const { name, source, target, events, observe, store, lose } = await mirrored()
+  const busy = `${name} busy`
+  await source.commit(1)
+  await observe()
+  await store(busy, 1)
+  await joinGroup(target.cluster, busy, name)
+  const committedAtMs = () =>
+    Array.from(target.cluster.node(1).broker.groups.committed())
+      .find(each => each.groupId === name)
+      .offsets.get(name)
+      .get(0).commitTimestampMs
+  const copiedAtMs = committedAtMs()
+  expect(await lose()).toMatchObject({ groups: [name, busy], clampedOffsets: [] })
+  expect(committedAtMs()).toBeGreaterThan(copiedAtMs)
+  expect(await target.committed()).toEqual([1, -1, 'at 1'])
+  expect(events.join()).toContain(`keep their current positions: ${busy}.`)
 })
 
 test('it takes over from a planned promotion, and resumes after crashes', async () => {
