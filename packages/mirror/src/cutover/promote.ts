@@ -6,7 +6,7 @@ import { reportMissed } from '../copy/missed-offsets.ts'
 import { followLeaderEpochs } from '../leader-epochs.ts'
 import { syncTopics } from '../plan/prepare.ts'
 import { checkReadiness } from '../plan/readiness.ts'
-import { namesOf, rejectIfAny, rejectIfBlocked } from '../rejection.ts'
+import { listNames, namesOf, rejectIfAny, rejectIfBlocked } from '../rejection.ts'
 import { deleteStaleOffsets } from '../standby/group-sync.ts'
 import { awaitMirrors, describeMirrors } from '../target-state.ts'
 import { commitPromotion } from './commit-promotion.ts'
@@ -95,7 +95,14 @@ const promotion: Procedure = {
   states: ['preparing', 'mirroring', 'promoted'],
   finalState: 'promoted',
   arrivedStates: ['promoted'],
-  checkSelection: selected => rejectIfAny(findUnready(selected)),
+  checkSelection(selected) {
+    rejectIfAny(findUnready(selected))
+    const lost = namesOf(selected.topics.filter(each => each.sourceLostAtMs !== undefined))
+    if (lost.length > 0)
+      selected.warn(
+        `${listNames(lost)}: After a promotion with --source-lost, this command neither fences the source nor copies its remaining records, so both clusters may accept writes. Keep all applications away from the source. "trimaran mirror status" compares the clusters.`,
+      )
+  },
   async watchProducers(cutover, options) {
     const { context, topics } = cutover
     const producers = await ProducerWatch.start(cutover, options)

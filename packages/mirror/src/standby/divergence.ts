@@ -57,10 +57,13 @@ async function findUncopied(
   logs: Readonly<Record<'source' | 'target', ClusterLogs>>,
   source: LogBounds,
   from: number,
+  isOnTarget: boolean,
 ): Promise<number | null> {
   // Deleted offsets cannot be inspected, and may have held records.
   if (from < source.start) return from
   if (from >= source.stable) return null
+  if (!isOnTarget)
+    return (await logs.source.records(source, from, source.stable).next()).value?.offset ?? null
   const [target] = await logs.target.requestLeaders([source], requestBounds)
   const copies = logs.target.records(source, Math.max(from, target!.start), target!.stable)
   let copy = await copies.next()
@@ -113,7 +116,7 @@ export async function compareReturnedSource(
     const checkpoint = checkpoints[index]!
     if (source.end < end || isTruncated(checkpoint, source, epochEnd))
       return diverged(route, 'truncated', Math.max(end, checkpoint.readEndOffset ?? 0))
-    const offset = await findUncopied(logs, source, end)
+    const offset = await findUncopied(logs, source, end, route.partition < topic.partitionCount)
     return offset === null ? null : diverged(route, 'uncopied', offset)
   }
   const results: SourceComparison[] = []

@@ -7,6 +7,7 @@ import { commitPromotion } from '../cutover/commit-promotion.ts'
 import { type Cutover, selectMirrors, takenOver } from '../cutover/cutover.ts'
 import type { CutoverTopic } from '../cutover/details.ts'
 import { endsByTopic } from '../cutover/later-writes.ts'
+import { matchesAny } from '../plan/selection.ts'
 import { listNames, namesOf, rejectIfAny, Rejection } from '../rejection.ts'
 import { byPartition } from '../requests.ts'
 import {
@@ -107,6 +108,11 @@ async function requireConsent(
   const staying = new Set(namesOf(all.filter(each => each.state === 'mirroring')))
   for (const name of topics) staying.delete(name)
   if (!options.allowSplitGroups) rejectIfAny(findSplitGroups(groups, staying))
+  const withSchemas = new Set(namesOf(cutover.topics.filter(each => each.copiesSchemas)))
+  if (known.some(each => withSchemas.has(each.topic) && each.schemasAtMs === null))
+    cutover.warn(
+      'This migration includes schemas, but the time of their last copy is unknown, so any number of them may be missing.',
+    )
   const partitions = known.map(each => toLoss(each, clock.wallMs()))
   if (!(await options.confirm({ topics, partitions, ...report })))
     throw new Rejection('Nothing was changed. To consent without a prompt, add --yes.')
@@ -213,8 +219,9 @@ export async function failOver(
     'mirroring',
     'promoted',
   ])
-  // Without a selection, topics that a quorum recovery has marked would be left out silently.
-  if (!options.topics?.length) requireConfirmed(all)
+  // Topics that a quorum recovery has marked would otherwise be left out silently.
+  const patterns = options.topics?.length ? options.topics : ['*']
+  requireConfirmed(all.filter(each => matchesAny(patterns, each.name)))
   const topics = namesOf(selected.topics)
   const cutover = selected.filter(each => each.state !== 'promoted')
   if (cutover.topics.length === 0) {

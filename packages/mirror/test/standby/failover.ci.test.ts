@@ -1,20 +1,21 @@
 import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { createPartitions } from '@trimaran/admin/topics'
 import { observationGroupId } from '@trimaran/metadata/mirror-observation'
+import { errorCodes } from '@trimaran/protocol'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { joinGroup } from '@trimaran/test-support/testkit/group-member'
 import { begin } from '@trimaran/test-support/testkit/transactions'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { readCheckpoints, writeCheckpoints } from '../../src/copy/checkpoints.ts'
 import { readRoutes } from '../../src/copy/routes.ts'
 import { back } from '../../src/cutover/back.ts'
-import { withDetails } from '../../src/cutover/details.ts'
+import { withChange, withDetails } from '../../src/cutover/details.ts'
 import { promote } from '../../src/cutover/promote.ts'
 import { runMirror } from '../../src/run.ts'
 import { compareReturnedSource } from '../../src/standby/divergence.ts'
 import { failOver } from '../../src/standby/failover.ts'
 import { observeSource } from '../../src/standby/observer.ts'
-import { commitMirrorOffsets, describeMirrors } from '../../src/target-state.ts'
+import { alterMirrors, commitMirrorOffsets, describeMirrors } from '../../src/target-state.ts'
 import { crash, mirrorFactory } from '../cutover/clusters.ts'
 
 const create = await mirrorFactory()
@@ -69,6 +70,54 @@ test('a source that returns has diverged only once it has another committed reco
   await source.cluster.deleteTopic(name)
   await source.cluster.createTopic({ name, partitions: 1 })
   await expect.poll(divergence).toMatchObject({ kind: 'recreated' })
+})
+
+test('a record in a partition that only the returned source has is a divergence', async () => {
+  const { name, source, context, routes, lose } = await mirrored()
+  await lose()
+  await createPartitions(source.client, [{ name, count: 2, assignments: null }])
+  await expect.poll(() => source.produce('stray', { partition: 1 })).toBe(errorCodes.NONE)
+  expect(await compareReturnedSource(context, await routes())).toMatchObject([
+    { divergence: null },
+    { divergence: { kind: 'uncopied', offset: 0 } },
+  ])
+})
+
+test('a planned promotion after a failover warns that the source stays writable', async () => {
+  const { source, context, options, events, lose } = await mirrored()
+  await lose()
+  await promote(context, options)
+  expect(await source.overrides()).toEqual({})
+  expect(events.join()).toContain('both clusters may accept writes')
+})
+
+test('it warns before the consent if the age of the schemas is unknown', async () => {
+  const { name, context, events, lose } = await mirrored()
+  const decline = () => expect(lose({ confirm: async () => false })).rejects.toThrow('--yes')
+  await decline()
+  expect(events.join()).not.toContain('includes schemas')
+  const [mirror] = await describeMirrors(context.target, [name])
+  const [marked] = await alterMirrors(context.target, [withChange(mirror, { copiesSchemas: true })])
+  // The other tests share this source, and would need a registry.
+  onTestFinished(() => alterMirrors(context.target, [{ ...marked, details: mirror.details }]))
+  await decline()
+  expect(events.join()).toContain('includes schemas')
+})
+
+test('a prefix does not silently omit an unconfirmed topic', async () => {
+  const [a, b] = [await mirrored(), await mirrored()]
+  const { target } = a.context
+  const request = target.request.bind(target)
+  using _ = vi.spyOn(target, 'request').mockImplementation(async (api, ...rest) => {
+    const response = await request(api, ...rest)
+    if (api.name === 'DescribeMirrors')
+      for (const each of response.topics) if (each.name === b.name) each.state = 'unconfirmed'
+    return response
+  })
+  await expect(a.lose({ topics: ['topic*'], confirm: async () => false })).rejects.toThrow(
+    `${b.name}: A quorum recovery`,
+  )
+  expect(await a.lose()).toMatchObject({ topics: [a.name] })
 })
 
 test('a source that returns without records that were read has diverged', async () => {

@@ -63,7 +63,7 @@ function* describeRisks({ partitions, groups, clampedOffsets }: Failover) {
   }
   const schemasAgeMs = oldest(partitions.flatMap(each => each.schemasAgeMs ?? []))
   if (partitions.some(each => each.schemasAgeMs !== null))
-    yield `Schemas that were registered in the last ${formatAge(schemasAgeMs)} may be missing.`
+    yield `Schemas that were registered in the last ${formatAge(schemasAgeMs)} may be missing. Their IDs can be assigned to other schemas, so copied records that use them may be decoded incorrectly.`
   yield 'New records reuse the missing offsets, so check applications that store offsets elsewhere.'
   yield 'This command cannot fence the source. If it returns, keep all applications away from it. trimaran mirror back will not be possible.'
 }
