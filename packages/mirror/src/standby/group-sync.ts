@@ -123,7 +123,8 @@ export async function deleteStaleOffsets(
   const mirrors = mirrorsByName(cutover.topics)
   const originals = new Map(groups.map(each => [each.groupId, each]))
   const ends = new Map(Array.from(bounds, ([name, { end }]) => [name, end]))
-  const deletions = (await readTargetGroups(target))
+  // A promotion needs permissions only for the groups that it moves, and the source is fenced now.
+  const deletions = (await readTargetGroups(target, { skipsDenied: true }))
     .flatMap(copy => diffGroup(originals.get(copy.groupId) ?? { ...copy, offsets: [] }, copy, ends))
     .filter(({ offsets }) => offsets[0]!.offset < 0)
   await cutover.flatMap('Deleting stale offsets', deletions, each =>

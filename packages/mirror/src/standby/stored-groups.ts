@@ -90,8 +90,14 @@ async function readCoordinator(round: RequestRound, nodeId: number): Promise<Fet
   return fetched
 }
 
-/** Makes one attempt. An unavailable coordinator does not hide the groups of the others. */
-export async function listStoredGroups({ client, side }: Cluster): Promise<GroupListing> {
+/**
+ * Makes one attempt. An unavailable coordinator does not hide the groups of the others. With
+ * `skipsDenied`, a group that the user may not describe is no problem.
+ */
+export async function listStoredGroups(
+  { client, side }: Cluster,
+  { skipsDenied = false } = {},
+): Promise<GroupListing> {
   const metadata = await client.metadata([offsetsTopic])
   const round = new RequestRound(client, brokerTimeoutMs)
   const lists = await Promise.all(metadata.brokers.map(each => readCoordinator(round, each.nodeId)))
@@ -108,6 +114,7 @@ export async function listStoredGroups({ client, side }: Cluster): Promise<Group
     // A deposed coordinator still lists its groups, with stale offsets.
     const errorCode = groups.has(groupId) ? errorCodes.NOT_COORDINATOR : group.errorCode
     groups.set(groupId, errorCode === errorCodes.NONE ? group : null)
+    if (skipsDenied && errorCode === errorCodes.GROUP_AUTHORIZATION_FAILED) continue
     if (errorCode !== errorCodes.NONE) failed.push({ groupId, errorCode })
   }
   for (const [errorCode, affected] of Map.groupBy(failed, each => each.errorCode))
@@ -118,9 +125,12 @@ export async function listStoredGroups({ client, side }: Cluster): Promise<Group
 }
 
 /** Returns every group of the target, or fails. */
-export const readTargetGroups = (client: ClusterClient): Promise<StoredGroup[]> =>
+export const readTargetGroups = (
+  client: ClusterClient,
+  options: { readonly skipsDenied?: boolean } = {},
+): Promise<StoredGroup[]> =>
   client.retry(async () => {
-    const { groups, problems } = await listStoredGroups({ client, side: 'target' })
+    const { groups, problems } = await listStoredGroups({ client, side: 'target' }, options)
     if (problems.length > 0) throw new RetriableError(problems.join(' '), true)
     return [...groups.values()].filter(each => each !== null)
   })

@@ -3,6 +3,7 @@ import { alterShareOffsets, fetchShareOffsets } from '@trimaran/admin/share-offs
 import { KafkaConnection } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import { observationGroupId } from '@trimaran/metadata/mirror-observation'
+import { errorCodes } from '@trimaran/protocol'
 import { joinGroup } from '@trimaran/test-support/testkit/group-member'
 import { begin } from '@trimaran/test-support/testkit/transactions'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -112,6 +113,28 @@ test('a pass changes no offset once a promotion has begun, even if it began firs
     await expect(observeSource(context, stale, facts)).rejects.toThrow(MirrorConflictError)
     expect(await target.committed()).toEqual([1, -1, 'at 1'])
   }
+})
+
+test('a planned promotion deletes stale offsets, and needs no access to other groups', async () => {
+  const [own, other] = [await mirrored(), await mirrored()]
+  for (const { source, pass } of [own, other]) await source.commit(1).then(pass)
+  for (const { name, source } of [own, other]) await deleteGroup(source.client, name)
+  const { requestVersion } = KafkaConnection.prototype
+  let deniedCount = 0
+  using _ = vi
+    .spyOn(KafkaConnection.prototype, 'requestVersion')
+    .mockImplementation(async function (api, ...rest) {
+      const response = await requestVersion.call(this, api, ...rest)
+      const groups = api.name === 'OffsetFetch' ? response.groups : []
+      for (const each of groups.filter(({ groupId }) => groupId === other.name)) {
+        Object.assign(each, { errorCode: errorCodes.GROUP_AUTHORIZATION_FAILED, topics: [] })
+        deniedCount++
+      }
+      return response
+    })
+  await promote(own.context, own.options)
+  expect(deniedCount).toBeGreaterThan(0)
+  expect([await own.state(), (await own.target.committed())[0]]).toEqual(['promoted', -1])
 })
 
 test('run follows new topics and offsets, while a rejected topic and the schemas fail', async () => {
