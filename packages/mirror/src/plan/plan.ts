@@ -18,10 +18,14 @@ export interface MirrorPlan {
   readonly issues: readonly PlanIssue[]
 }
 
-/** Runs every check, and changes nothing. Throws if a problem prevents the remaining checks. */
+/**
+ * Runs the checks, and changes nothing. Throws if a problem prevents the remaining checks. Without
+ * `checksReadiness`, it omits those that concern only the promotion, which read all groups.
+ */
 export async function planMirror(
   context: MirrorContext,
   options: PlanOptions,
+  { checksReadiness = true } = {},
 ): Promise<MirrorPlan> {
   const { source, target } = context
   const { clusterId: sourceClusterId, topics: available } = await listTopics(source)
@@ -55,9 +59,10 @@ export async function planMirror(
   const decision = decidePlan(sourceFacts, targetFacts, options)
   const { topics: patterns, exclude } = options
   const decided = new Set(decision.issues.map(each => each.message))
-  const readiness = (await checkReadiness(context, { topics: names, patterns, exclude })).filter(
-    each => !decided.has(each.message),
-  )
+  const found = checksReadiness
+    ? await checkReadiness(context, { topics: names, patterns, exclude })
+    : []
+  const readiness = found.filter(each => !decided.has(each.message))
   context.signal.throwIfAborted()
   const schemas = await options.schemas?.check()
   issues.push(...decision.issues, ...readiness, ...(schemas?.issues ?? []))

@@ -8,7 +8,7 @@ import { listTopics } from '../requests.ts'
 import { recordSchemaCopy } from '../schemas.ts'
 import { describeMirrors } from '../target-state.ts'
 
-/** A plan reads all groups, and a rejection lasts until somebody acts. */
+/** A plan fetches from every partition, and a rejection lasts until somebody acts. */
 const rejectionRetryMs = 60_000
 
 export class NewTopics {
@@ -50,7 +50,7 @@ export class NewTopics {
     const { acceptUnverifiedSource, schemas } = this.#options
     try {
       const options = { topics: names, acceptUnverifiedSource, skipSchemas: true }
-      const plan = await planMirror(context, options)
+      const plan = await planMirror(context, options, { checksReadiness: false })
       context.signal.throwIfAborted()
       // The other issues would describe a migration of these topics alone.
       await prepareTarget(context, { ...plan, issues: plan.issues.filter(each => each.blocksCopy) })

@@ -10,6 +10,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { withDetails } from '../../src/cutover/details.ts'
 import { promote } from '../../src/cutover/promote.ts'
 import { runMirror } from '../../src/run.ts'
+import { NewTopics } from '../../src/standby/new-topics.ts'
 import { readLastKnown } from '../../src/standby/observations.ts'
 import { observeSource } from '../../src/standby/observer.ts'
 import { describeMirrors, MirrorConflictError } from '../../src/target-state.ts'
@@ -135,6 +136,19 @@ test('a planned promotion deletes stale offsets, and needs no access to other gr
   await promote(own.context, own.options)
   expect(deniedCount).toBeGreaterThan(0)
   expect([await own.state(), (await own.target.committed())[0]]).toEqual(['promoted', -1])
+})
+
+test('a new topic is started without the readiness check', async () => {
+  const { name, source, context, states } = await mirrored()
+  const [{ sourceClusterId }] = await states()
+  const topics = [name]
+  await source.cluster.createTopic({ name: `${name}.added`, partitions: 1 })
+  using spy = vi.spyOn(KafkaConnection.prototype, 'requestVersion')
+  await new NewTopics(context, { topics: [`${name}.*`] }).follow(sourceClusterId, topics)
+  expect(topics).toEqual([name, `${name}.added`])
+  const sent = spy.mock.calls.map(([api]) => api.name)
+  expect(sent).toContain('CreateTopics')
+  expect(sent.filter(each => ['ListGroups', 'ListTransactions'].includes(each))).toEqual([])
 })
 
 test('run follows new topics and offsets, while a rejected topic and the schemas fail', async () => {
