@@ -246,7 +246,8 @@ test('a read-only user copies schemas from a secured registry, and a cutover can
   })
   expect(await to.versions('orders-value')).toEqual([1, 2])
   expect(await mirror('admin', '-t orders --yes', 'back')).toMatchObject(rejection)
-  expect(await mirror('admin', '-t orders --yes --skip-schemas', 'back')).toMatchObject({ code: 0 })
+  const skipping = '-t orders --yes --skip-schemas --allow-running-producers'
+  expect(await mirror('admin', skipping, 'back')).toMatchObject({ code: 0 })
 })
 
 test('an old message format, an undrained share group and its configs are detected', async () => {

@@ -71,7 +71,7 @@ test('commands in the wrong order name the next step, and omit no topic silently
   await expectOutput('promote -y', 0, /already promoted/)
   await expectOutput('promote --cancel', 1, /is promoted.*mirror back/)
   await expectOutput(run, 1, /already promoted/)
-  await expectOutput('back -y', 0, /Returned 1 topic/)
+  await expectOutput('back -y --quiet-period 0', 0, /Returned 1 topic/)
   await expectOutput('promote', 1, /is returned.*delete it on the target/)
 
   await from.createTopic({ name: 'shop.b', partitions: 1 })

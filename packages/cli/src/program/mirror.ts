@@ -114,14 +114,24 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
       '--cancel': 'abandon an unfinished return: fence the source, and make the topics writable',
       '--source-fenced': 'with --cancel: do not contact the source, which is down or blocked',
       '--break-lock': 'confirm that no offset commit of an earlier command can reach the source',
+      '--allow-running-producers': 'go back even if the topics are still receiving records',
+      '--quiet-period <seconds>': wholeNumber(
+        'how long the topics must receive no records; 5 by default',
+        0,
+      ),
       ...optionalSourceOptions,
       ...schemaOptions,
     },
-    ignoredOptions: ({ cancel }) => ({
-      ...ignoredWhenCancelling(cancel),
-      sourceFenced: cancel !== true && 'without --cancel',
-      breakLock: cancel === true && 'with --cancel',
-    }),
+    ignoredOptions: ({ cancel, allowRunningProducers }) => {
+      const unused = cancel === true && 'with --cancel'
+      return {
+        ...ignoredWhenCancelling(cancel),
+        sourceFenced: cancel !== true && 'without --cancel',
+        breakLock: unused,
+        allowRunningProducers: unused,
+        quietPeriod: unused || (allowRunningProducers === true && 'with --allow-running-producers'),
+      }
+    },
     examples: ['trimaran mirror back --source old:9092 -b new:9092 --topic orders'],
     load: async () => (await import('../commands/mirror/cutover.ts')).returnTopics,
   }),

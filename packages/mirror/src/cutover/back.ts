@@ -42,7 +42,7 @@ const wayBack: Procedure = {
       breakLockAdvice,
     )
   },
-  async blockWrites(cutover, { bounds, groups }, options) {
+  async blockWrites(cutover, { bounds, groups }, options, producers) {
     await findTails(cutover, bounds)
     const names = namesOf(cutover.topics).join(', ')
     const changes = [`Lift the fence, and append the newer records to: ${names}.`]
@@ -55,6 +55,7 @@ const wayBack: Procedure = {
     if (options.schemas !== undefined) changes.push('Register the newer schemas.')
     await requireWriteAccess(cutover, groups)
     await requireConsent(options, changes)
+    await producers.awaitQuietPeriod()
     cutover.progress('Freezing the topics')
     await cutover.store(() => ({ state: 'frozen', offsetsLock: undefined }))
     await awaitMirrors(cutover.context.target, cutover.topics)

@@ -22,9 +22,9 @@ export interface CutoverOptions extends SchemaAccess {
   readonly confirm: (changes: readonly string[]) => Promise<boolean>
   /** Accepts groups that also have offsets for topics that stay on the other cluster. */
   readonly allowSplitGroups?: boolean | undefined
-  /** Fences the source even if producers are writing to it. */
+  /** Blocks writes even if producers are running. */
   readonly allowRunningProducers?: boolean | undefined
-  /** How long the source must have received no records before it is fenced. */
+  /** How long the topics must have received no records before writes are blocked. */
   readonly quietPeriodMs?: number | undefined
   /** How long to wait for the groups' members to leave. */
   readonly departureTimeoutMs?: number | undefined

@@ -7,7 +7,7 @@ import { requireSchemaAccess } from '../schemas.ts'
 import { requireConfirmed } from '../target-state.ts'
 import { Cutover, type CutoverOptions, selectMirrors, takenOver } from './cutover.ts'
 import type { Snapshot } from './group-offsets.ts'
-import type { ProducerWatch } from './producer-watch.ts'
+import { ProducerWatch } from './producer-watch.ts'
 import { awaitQuiescence, requireQuiescence, requireUnchanged } from './quiescence.ts'
 
 export interface Procedure {
@@ -19,14 +19,14 @@ export interface Procedure {
   /** The states in which a topic's applications already use the destination. */
   readonly arrivedStates: readonly MirrorState[]
   checkSelection?(selected: Cutover, options: CutoverOptions): Promise<void> | void
-  /** Runs before all other checks of the applications. */
-  watchProducers?(cutover: Cutover, options: CutoverOptions): Promise<ProducerWatch>
+  /** Runs before all other checks of the applications, and counts towards the quiet period. */
+  checkReadiness?(cutover: Cutover, options: CutoverOptions): Promise<void>
   /** Checks what it can, requests consent, and makes the cluster that is left reject writes. */
   blockWrites(
     cutover: Cutover,
     snapshot: Snapshot,
     options: CutoverOptions,
-    producers?: ProducerWatch,
+    producers: ProducerWatch,
   ): Promise<void>
   /** Copies records, group offsets and schemas. */
   transfer(cutover: Cutover, snapshot: Snapshot, options: CutoverOptions): Promise<void>
@@ -57,15 +57,18 @@ export async function cutOver(context: MirrorContext, options: CutoverOptions, s
   const direction = { from: cutover[steps.from], to: cutover[steps.to], mayLeave }
   try {
     // Most rejections occur in this first pass, while the source is untouched.
-    const producers = await steps.watchProducers?.(cutover, options)
+    const producers = await ProducerWatch.start(cutover, direction.from, options)
+    await steps.checkReadiness?.(cutover, options)
+    // A busy producer would make the later checks wait for replication until they time out.
+    await producers.requireIdle()
     const first = await awaitQuiescence(cutover, direction, {
       timeoutMs: options.departureTimeoutMs,
-      check: () => producers?.requireIdle(),
+      check: () => producers.requireIdle(),
     })
     rejectIfBlocked((await options.schemas?.check())?.issues ?? [], context)
     await steps.blockWrites(cutover, first, options, producers)
     const snapshot = await requireQuiescence(cutover, direction)
-    await producers?.warnAboutFenced(snapshot.bounds)
+    await producers.warnAboutFenced(snapshot.bounds)
     await steps.transfer(cutover, snapshot, options)
     await requireUnchanged(cutover, direction.from, snapshot)
     await steps.commit(cutover, snapshot)

@@ -1,9 +1,9 @@
 /**
- * Keeps a promotion from fencing a running producer, which would not retry its rejected records.
+ * Keeps a cutover from blocking a running producer, which would not retry its rejected records.
  * It compares end offsets, because timestamps and producer IDs are chosen by the producers.
  */
 import { sleepFor } from '@trimaran/common'
-import type { BoundsByName } from '../cluster-logs.ts'
+import type { BoundsByName, ClusterLogs } from '../cluster-logs.ts'
 import { rejectIfAny } from '../rejection.ts'
 import { byPartition, type LogBounds, requestBounds } from '../requests.ts'
 import type { Cutover, CutoverOptions } from './cutover.ts'
@@ -17,21 +17,29 @@ const defaultQuietPeriodMs = 5000
 const pollIntervalMs = 1000
 
 /** Unlike `bounds`, this does not wait for replication, which a busy producer never lets finish. */
-const readBounds = async ({ source }: Cutover): Promise<BoundsByName> =>
-  byPartition(await source.requestLeaders(await source.partitions(), requestBounds))
+const readBounds = async (logs: ClusterLogs): Promise<BoundsByName> =>
+  byPartition(await logs.requestLeaders(await logs.partitions(), requestBounds))
 
 export class ProducerWatch {
   readonly #cutover: Cutover
+  readonly #from: ClusterLogs
   readonly #options: CutoverOptions
   readonly #ends: ReadonlyMap<string, readonly number[]>
   readonly #startedMs: number
 
-  static async start(cutover: Cutover, options: CutoverOptions): Promise<ProducerWatch> {
-    return new ProducerWatch(cutover, options, await readBounds(cutover))
+  /** `from` is the cluster that the applications leave. */
+  static async start(cutover: Cutover, from: ClusterLogs, options: CutoverOptions) {
+    return new ProducerWatch(cutover, from, options, await readBounds(from))
   }
 
-  private constructor(cutover: Cutover, options: CutoverOptions, initial: BoundsByName) {
+  private constructor(
+    cutover: Cutover,
+    from: ClusterLogs,
+    options: CutoverOptions,
+    initial: BoundsByName,
+  ) {
     this.#cutover = cutover
+    this.#from = from
     this.#options = options
     this.#ends = endsByTopic(initial.values())
     this.#startedMs = cutover.context.clock.monotonicMs()
@@ -45,7 +53,7 @@ export class ProducerWatch {
     return this.#cutover.flatMap('Checking for producers', grown, async ([topic, partitions]) => {
       const details = { ends: this.#ends.get(topic) }
       for (const each of partitions) {
-        const found = await findLaterWrites(this.#cutover.source, details, each)
+        const found = await findLaterWrites(this.#from, details, each)
         // Offsets that were already deleted, as Kafka Streams does, may have held records.
         if (found.laterWrites > 0 || found.deletedOffsets) return [topic]
       }
@@ -56,17 +64,19 @@ export class ProducerWatch {
   /** @throws Rejection if a producer has written since the start */
   async requireIdle(): Promise<void> {
     if (this.#options.allowRunningProducers) return
-    const written = await this.#findWritten(await readBounds(this.#cutover))
-    const override = this.#options.sourceFenced
-      ? 'Block them, or omit --source-fenced.'
-      : 'To let the fence reject their records instead, add --allow-running-producers.'
+    const written = await this.#findWritten(await readBounds(this.#from))
+    const { side } = this.#from
+    const override =
+      side === 'source' && this.#options.sourceFenced
+        ? 'Block them, or omit --source-fenced.'
+        : `To let the ${side} reject their records instead, add --allow-running-producers.`
     rejectIfAny(
-      written.map(topic => `The topic "${topic}" is still receiving records on the source.`),
+      written.map(topic => `The topic "${topic}" is still receiving records on the ${side}.`),
       `Stop the producers, and run the command again. ${override}`,
     )
   }
 
-  /** Call it directly before the fence. It always ends with a check. */
+  /** Call it directly before writes are blocked. It always ends with a check. */
   async awaitQuietPeriod(): Promise<void> {
     const { allowRunningProducers, quietPeriodMs = defaultQuietPeriodMs } = this.#options
     if (allowRunningProducers) return
@@ -75,7 +85,8 @@ export class ProducerWatch {
     for (let isOver = false; !isOver;) {
       const waitMs = remainingMs()
       if (waitMs > 0) {
-        this.#cutover.progress(`Watching the source for producers: ${Math.ceil(waitMs / 1000)} s`)
+        const seconds = Math.ceil(waitMs / 1000)
+        this.#cutover.progress(`Watching the ${this.#from.side} for producers: ${seconds} s`)
         await sleepFor(clock, Math.min(waitMs, pollIntervalMs))
       }
       isOver = waitMs <= pollIntervalMs
@@ -83,12 +94,14 @@ export class ProducerWatch {
     }
   }
 
-  /** No later command can see the writes that the fence rejects, so this is the last evidence. */
+  /** No later command can see the writes that are rejected, so this is the last evidence. */
   async warnAboutFenced(bounds: BoundsByName): Promise<void> {
     const written = await this.#findWritten(bounds)
     if (written.length === 0) return
+    const { side } = this.#from
+    const [noun, other] = side === 'source' ? ['promotion', 'target'] : ['return', 'source']
     this.#cutover.warn(
-      `Producers wrote to ${written.join(', ')} during the promotion. Those records are copied, but the source rejects later ones, so move these producers to the target.`,
+      `Producers wrote to ${written.join(', ')} during the ${noun}. Those records are copied, but the ${side} rejects later ones, so move these producers to the ${other}.`,
     )
   }
 }

@@ -33,7 +33,7 @@ import {
 import { copyGroupOffsets } from './group-offsets.ts'
 import { endsByTopic } from './later-writes.ts'
 import { cutOver, type Procedure } from './procedure.ts'
-import { ProducerWatch } from './producer-watch.ts'
+import type { ProducerWatch } from './producer-watch.ts'
 
 async function catchUp(cutover: Cutover, bounds: BoundsByName, options: { pads: boolean }) {
   cutover.progress('Copying the remaining records')
@@ -45,7 +45,7 @@ async function catchUp(cutover: Cutover, bounds: BoundsByName, options: { pads: 
 async function fenceSource(
   cutover: Cutover,
   options: CutoverOptions,
-  producers?: ProducerWatch,
+  producers: ProducerWatch,
 ): Promise<void> {
   const current = await agreedConfigs(cutover.source)
   const problems: string[] = []
@@ -68,7 +68,7 @@ async function fenceSource(
     'Cannot fence the source. If you block its producers yourself, add --source-fenced.',
   )
   if (changes.size > 0) await requireConsent(options, [describeFencing(namesOf(planned))])
-  await producers?.awaitQuietPeriod()
+  await producers.awaitQuietPeriod()
   cutover.progress('Fencing the source')
   const undo = new Map(planned.map(({ name, fence }) => [name, fence]))
   const schemas = options.schemas && { copiesSchemas: true }
@@ -103,14 +103,9 @@ const promotion: Procedure = {
         `${listNames(lost)}: After a promotion with --source-lost, this command neither fences the source nor copies its remaining records, so both clusters may accept writes. Keep all applications away from the source. "trimaran mirror status" compares the clusters.`,
       )
   },
-  async watchProducers(cutover, options) {
-    const { context, topics } = cutover
-    const producers = await ProducerWatch.start(cutover, options)
+  async checkReadiness({ context, topics }, options) {
     const scope = { topics: namesOf(topics), patterns: options.topics, isPromoting: true }
     rejectIfBlocked(await checkReadiness(context, scope), context)
-    // A busy producer would make the later checks wait for replication until they time out.
-    await producers.requireIdle()
-    return producers
   },
   async blockWrites(cutover, { bounds }, options, producers) {
     for (const warning of await followLeaderEpochs(cutover.context, namesOf(cutover.topics)))

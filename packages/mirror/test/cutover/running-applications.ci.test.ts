@@ -30,7 +30,7 @@ async function withWaits({ name, context }, onPoll = () => {}, options = {}, cut
     return () => {}
   }
   const onEvent = event => {
-    isWaiting = /^(?:Watching the source|Waiting up to)/.test(event.message)
+    isWaiting = /^(?:Watching the|Waiting up to)/.test(event.message)
     context.onEvent(event)
   }
   const clock = { ...context.clock, monotonicMs, wakeAt }
@@ -91,7 +91,7 @@ test('a late transaction marker is no producer, but a new transaction is', async
   const { name, source, context } = await mirrored()
   const producer = await begin(source.client, name, name)
   const cutover = new Cutover(context, await describeMirrors(context.target, [name]))
-  const watch = await ProducerWatch.start(cutover, {})
+  const watch = await ProducerWatch.start(cutover, cutover.source, {})
   await producer.commit()
   await expect.poll(async () => (await cutover.source.bounds()).get(`${name}-0`).stable).toBe(3)
   await watch.requireIdle()
@@ -123,6 +123,23 @@ test('the command passes both options on', async () => {
   expect([overridden.code, await state()]).toEqual([0, 'promoted'])
 })
 
+test('back is rejected by a producer on the target, unless that is allowed', async () => {
+  const mirror = await mirrored()
+  const { source, target, state } = mirror
+  await promote(mirror.context, mirror.options)
+  const produce = poll => poll === 2 && target.produce('slow')
+  expect(await withWaits(mirror, produce, longPeriod, back)).toMatchObject({
+    error: expect.stringMatching(/still receiving records on the target.*--allow-running-prod/s),
+    polls: 2,
+  })
+  expect([await state(), await source.read()]).toEqual(['promoted', ['0:first']])
+  const confirm = () => target.produce('late').then(() => true)
+  const options = { confirm, allowRunningProducers: true }
+  expect(await withWaits(mirror, undefined, options, back)).toMatchObject({ error: null, polls: 0 })
+  expect(await source.read()).toEqual(['0:first', '1:slow', '2:late'])
+  expect(mirror.events.join()).toContain(`Producers wrote to ${mirror.name} during the return`)
+})
+
 async function join({ name }, { cluster }) {
   const member = await joinGroup(cluster, name, name)
   await member.commit(name, { 0: 0 })
@@ -148,7 +165,8 @@ test('back waits for the members on the target', async () => {
   const mirror = await mirrored()
   await promote(mirror.context, mirror.options)
   await join(mirror, mirror.target)
-  const result = await withWaits(mirror, () => expire(mirror, mirror.target), {}, back)
+  const leave = () => expire(mirror, mirror.target)
+  const result = await withWaits(mirror, leave, { quietPeriodMs: 0 }, back)
   expect([result.error, result.polls, await mirror.state()]).toEqual([null, 1, 'returned'])
 })
 

@@ -93,8 +93,7 @@ export async function promoteTopics(options: PromoteOptions): Promise<void> {
   print()
 }
 
-export const returnTopics = (options: Omit<Options, 'allowRunningProducers' | 'quietPeriod'>) =>
-  moveTopics(options, { isBack: true })
+export const returnTopics = (options: Options) => moveTopics(options, { isBack: true })
 
 export async function finishTopics(options: ClientCommandOptions & Pick<Options, 'topic' | 'yes'>) {
   const consents = async (effects: readonly string[]) => {
