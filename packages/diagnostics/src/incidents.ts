@@ -150,7 +150,8 @@ function buildIncident(
     const note = isOngoing ? undefined : restartNotes.get(step.event.id)
     steps.push({
       ...step,
-      detail: [step.detail ?? [], completionText(events) ?? [], note ?? []].flat().join(', ') || null,
+      detail:
+        [step.detail ?? [], completionText(events) ?? [], note ?? []].flat().join(', ') || null,
       omitted,
     })
     const rows = groupIntoRows(

@@ -14,7 +14,7 @@ test.for([
 ])('an error in $place is fatal even if the caller catches it', async ({ failingStep }) => {
   const clock = new SimClock()
   clock.stepsPerSlice = 1
-  const onComplete = vi.fn()
+  const onComplete = vi.fn<() => void>()
   const job = new ApplyJob(clock, onComplete)
   expect(() => {
     job.start(failingSteps(failingStep), [])

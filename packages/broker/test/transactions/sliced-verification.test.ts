@@ -52,7 +52,7 @@ test('the work per event loop iteration does not grow with the partitions', asyn
 test('a wide produce that fails with acks=0 closes only its connection', async () => {
   const { send, replica } = await newTopic()
   transactions.addPartitions = async ({ partitions }) => partitions.map(() => INVALID_TXN_STATE)
-  const onUnhandled = vi.fn()
+  const onUnhandled = vi.fn<() => void>()
   process.on('unhandledRejection', onUnhandled)
   onTestFinished(() => void process.off('unhandledRejection', onUnhandled))
   // Only reads of producer state take time, so the response fails before verification has ended.
