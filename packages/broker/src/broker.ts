@@ -131,6 +131,12 @@ export interface BrokerStatus {
   readonly replication: ReplicationStatus
 }
 
+/** The ports that request handlers use directly. */
+function handlerPorts(ports: BrokerOptions['ports']) {
+  const { hashing, threads, readEvents, checkStores, inspection, aclIndexer } = ports
+  return { hashing, threads, readEvents, checkStores, inspection, aclIndexer }
+}
+
 /**
  * The data plane of one node: serves clients and peers, applies metadata and maintains the broker's
  * registration. This class only wires the components together.
@@ -200,12 +206,7 @@ export class Broker implements MetadataPublisher {
     const services: BrokerServices = {
       ...shared,
       clusterId,
-      hashing: ports.hashing,
-      threads: ports.threads,
-      readEvents: ports.readEvents,
-      checkStores: ports.checkStores,
-      inspection: ports.inspection,
-      aclIndexer: ports.aclIndexer,
+      ...handlerPorts(ports),
       stalls: this.#stalls,
       cutoverHeartbeats: this.#cutoverHeartbeats,
       scrubber: this.scrubber,

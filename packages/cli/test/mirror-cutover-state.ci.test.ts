@@ -25,6 +25,10 @@ async function startMirror(name: string): Promise<void> {
   expect((await mirror(`run -t ${name} --until-caught-up`)).code).toBe(0)
 }
 
+async function promoteTopic(name: string): Promise<void> {
+  expect((await mirror(`promote -y -t ${name}`)).code).toBe(0)
+}
+
 /** Runs a cutover until it reports `step`, and returns a function that makes it fail there. */
 async function suspendAt(step: string, move, name: string) {
   const [reached, resumed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
@@ -57,7 +61,7 @@ test.each([
   async (noun, move, step, remedy) => {
     const name = `${noun}${remedy}`
     await startMirror(name)
-    if (move === back) expect((await mirror(`promote -y -t ${name}`)).code).toBe(0)
+    if (move === back) await promoteTopic(name)
     const interrupt = await suspendAt(step, move, name)
     const running = await command(`why ${name} -b ${bootstrapServers}`)
     expect(running.stdout.replaceAll('\n', ' ')).toContain(`${noun} in progress`)

@@ -113,7 +113,7 @@ export interface MirrorSnapshot {
   readonly cutover?: { readonly command: string; readonly isRunning: boolean } | null | undefined
 }
 
-/** A cutover is running if any broker receives its heartbeats, because one may just have started. */
+/** A cutover is running if any broker receives its heartbeats, as one may just have started. */
 export function mergeMirrorReports(
   newest: MirrorSnapshot,
   reports: readonly (MirrorSnapshot | null)[],
