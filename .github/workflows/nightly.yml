@@ -23,7 +23,7 @@ jobs:
           - chaos disks tiering bounds groups hostile
           - tiering-seeds
           - tier-recovery-seeds
-          - mirror-seeds mirror/interruptions
+          - mirror-seeds mirror/interruptions client-batches
           - disk-seeds registry-seeds registry
           - old-clients test-server apache-tools streams on-top migration import features/mirror
           - any-language test-command/backpressure oauth-tokens

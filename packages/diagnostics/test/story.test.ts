@@ -120,7 +120,7 @@ describe('the event history', () => {
       emit('m', time, 'isr.expanded', of('orders', partition), { added: [2] }, { cause: back.id }),
     )
     expect(buildIncidents([back, ...joined])[0].steps.slice(1)).toMatchObject([
-      { sentence: expect.stringContaining('in sync on 3 partitions'), detail },
+      { sentence: expect.stringMatching(/in sync on orders 0, 1,? and 2/), detail },
     ])
   })
 

@@ -1,6 +1,7 @@
 import { Prng, writeThrough } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
+import { LogContext } from '../src/directory/context.ts'
 import { parseInventory, toInventoryKey } from '../src/directory/inventory-file.ts'
 import { Inventory } from '../src/directory/inventory.ts'
 import { SimDisk } from '../src/testing/index.ts'
@@ -13,7 +14,8 @@ function largeInventory() {
   const disk = writeThrough(new SimDisk({ random: new Prng(1) }))
   disk.makeDirectory('data')
   let record
-  const context = { clock, disk, failed: null, schedule: (_, work) => (record = work) }
+  const context = new LogContext({ clock, disk, directory: 'data', logEvent() {} }, {})
+  context.schedule = (_, work) => (record = work)
   const inventory = new Inventory(context, path)
   const logs = Array.from({ length: 300 }, (_, partition) => ({
     topicId: 'id',
@@ -59,7 +61,7 @@ test('end offsets are recorded in slices, which undo neither a truncation nor a 
 test('a stopped directory records no further end offsets', async () => {
   const { clock, context, endOffsets, beginRecording } = largeInventory()
   beginRecording()
-  context.isStopped = true
+  context.stop()
   await clock.run(0)
   expect(endOffsets(0, 299)).toEqual([9, 5])
 })
