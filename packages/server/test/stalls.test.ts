@@ -76,6 +76,7 @@ test.each([
 
 test.each([
   ['garbageCollection', 38, { cpuMs: 6, cpuWaitMs: 13, gcMs: 17 }],
+  ['garbageCollection', 26, { cpuMs: 2, cpuWaitMs: 8, gcMs: 22 }],
   ['cpuStarvation', 57, { cpuMs: 16, cpuWaitMs: 20 }],
   ['job', 63, { cpuMs: 22, cpuWaitMs: 19, gcMs: 8 }],
   ['notRunning', 69, { cpuMs: 7, cpuWaitMs: 22 }],

@@ -204,8 +204,8 @@ function classify(stall: Omit<StallFacts, 'reason'>): StallFacts['reason'] {
   const wasRunning = cpuMs >= durationMs / (cpuMs >= stallMsMin ? 4 : 2)
   const waitMs = cpuWaitMs ?? 0
   // During a collection, the thread may sleep while it waits for the collector's other threads.
-  // With almost no CPU time, however, the process was suspended in the middle of one.
-  const collectionMs = cpuMs >= durationMs / 10 ? gcMs : 0
+  // If it was hardly ever runnable, however, the process was suspended in the middle of one.
+  const collectionMs = cpuMs + waitMs >= durationMs / 10 ? gcMs : 0
   if (!wasRunning && waitMs >= (durationMs - cpuMs) / 2) return 'cpuStarvation'
   if (collectionMs >= durationMs / 2) return 'garbageCollection'
   if (!wasRunning) {
