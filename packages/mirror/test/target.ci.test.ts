@@ -7,7 +7,7 @@ import { apis, encodeBatch, errorInfo, forEachBatch, privateApis } from '@trimar
 import { scratchDirectory } from '@trimaran/test-support/cli/fixtures'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { startCluster } from '@trimaran/testkit'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, onTestFinished, test } from 'vitest'
 import {
   alterMirrors,
   awaitMirrors,
@@ -55,6 +55,13 @@ async function change(mirror, state) {
   const changed = await alterMirrors(client, [{ ...mirror, state }])
   await awaitMirrors(client, changed)
   return changed[0]
+}
+
+/** Unfreezes the topic after the test, because `why` would report an interrupted return. */
+async function freeze(mirror) {
+  const frozen = await change(mirror, 'frozen')
+  onTestFinished(async () => void (await change(frozen, 'promoted')))
+  return frozen
 }
 
 async function append(mirror, expectedEndOffset, batches, fields = {}) {
@@ -250,7 +257,7 @@ test('open transactions end without a marker on a mirror, and with one on a froz
   expect(await open.produce(0)).toMatchObject({ error: 'NONE', baseOffset: 0 })
   const idempotent = { producerId: 777_777, producerEpoch: 0, baseSequence: 0 }
   await produce(topic, idempotent)
-  const frozen = await change(promoted, 'frozen')
+  const frozen = await freeze(promoted)
   expect(await produce(topic, idempotent)).toMatchObject({ error: 'NONE', baseOffset: 2 })
   expect((await produce(topic, { ...idempotent, baseSequence: 2 })).error).toBe('POLICY_VIOLATION')
   await open.commit()
@@ -283,7 +290,7 @@ test('a read-only topic rejects transactional offsets and share consumers', asyn
   }
   expect(await share(apis.shareFetch, 0)).not.toBe('POLICY_VIOLATION')
 
-  await change(topic, 'frozen')
+  await freeze(topic)
   expect(await share(apis.shareFetch, 1)).toBe('POLICY_VIOLATION')
   const accepted = { firstOffset: 0, lastOffset: 0, acknowledgeTypes: [1] }
   expect(await share(apis.shareAcknowledge, 2, [accepted])).toBe('POLICY_VIOLATION')
