@@ -2,5 +2,6 @@
 export { appendToMirrors, failedAppend } from './mirror/append-at.ts'
 export { describeCutover } from './mirror/cutovers.ts'
 export { syncOffsets } from './mirror/offset-sync.ts'
+export { rejectFalseDuplicate } from './mirror/shared-producer-ids.ts'
 export { findMirroredEpochEnd } from './mirror/source-epochs.ts'
 export { alterStates, describeStates } from './mirror/state-requests.ts'

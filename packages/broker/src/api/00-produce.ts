@@ -37,6 +37,7 @@ import type {
 } from '@trimaran/replication'
 import { checkTopicId, authorizeEach, resultOf, type Verdict } from '../access/rules.ts'
 import type { TopicMetrics } from '../metrics.ts'
+import { rejectFalseDuplicate } from '../mirror.lazy.ts'
 import { type BatchOutcome, checkProduce, type TopicCheck } from '../produce-checks.ts'
 import { ProduceJob } from '../produce-job.ts'
 import { LeaderHints, partitionOf } from '../topics.ts'
@@ -258,7 +259,7 @@ function appendBatch(
   { name, topicId, topic }: TopicCheck,
   { index, records }: TopicRequest['partitionData'][number],
   checked: BatchOutcome,
-  { header, replicas, earlyBatches }: HandlerContext,
+  { header, replicas, earlyBatches, image }: HandlerContext,
 ): CheckedPartition {
   const topicKey = header.apiVersion >= 13 ? topicId : name
   const sizeBytes = records?.length ?? 0
@@ -270,7 +271,8 @@ function appendBatch(
     const outcome = failed(index, checked.errorCode, checked.errorMessage, checked.recordErrors)
     return { topic, index, sizeBytes, recordCount: 0, outcome }
   }
-  const part = isLeader ? earlyBatches.enforceOrder(topicKey, checked, hosted) : checked
+  let part = isLeader ? earlyBatches.enforceOrder(topicKey, checked, hosted) : checked
+  if (isLeader && topic?.mirror) part = rejectFalseDuplicate(part, hosted, topic.mirror, image())
   replicas.produces.appendTo(open, part)
   const { recordCount } = checked.header
   return { topic, index, sizeBytes, recordCount, outcome: open.parts.length - 1 }

@@ -12,11 +12,16 @@ type Lookup = ReplicaManager['reads']['offsetForLeaderEpoch']
 /** The details of a topic grow with its partitions, so they are parsed once. */
 const parsedEpochs = new WeakMap<TopicMirror, unknown>()
 
-function lastEpochBeforePromotion(mirror: TopicMirror, partition: number): LeaderEpoch {
-  if (mirror.state === 'mirroring') return Infinity
+/** Null unless a promotion has stored them. */
+export function epochsAtPromotion(mirror: TopicMirror): readonly unknown[] | null {
   if (!parsedEpochs.has(mirror)) parsedEpochs.set(mirror, parseMirrorDetails(mirror).epochs)
   const epochs = parsedEpochs.get(mirror)
-  const epoch: unknown = Array.isArray(epochs) ? epochs[partition] : null
+  return Array.isArray(epochs) ? epochs : null
+}
+
+function lastEpochBeforePromotion(mirror: TopicMirror, partition: number): LeaderEpoch {
+  if (mirror.state === 'mirroring') return Infinity
+  const epoch = epochsAtPromotion(mirror)?.[partition]
   return Number.isInteger(epoch) ? (epoch as LeaderEpoch) : noEpoch
 }
 

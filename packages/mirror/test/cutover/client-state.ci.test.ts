@@ -2,7 +2,7 @@
 import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { KafkaConnection } from '@trimaran/client'
 import { newProducerId } from '@trimaran/client/producer-id'
-import { apis, errorCodes, privateApis } from '@trimaran/protocol'
+import { apis, encodeBatch, errorCodes, errorInfo, privateApis } from '@trimaran/protocol'
 import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { begin } from '@trimaran/test-support/testkit/transactions'
@@ -11,14 +11,24 @@ import { commitPromotion } from '../../src/cutover/commit-promotion.ts'
 import { selectMirrors } from '../../src/cutover/cutover.ts'
 import { promote } from '../../src/cutover/promote.ts'
 import { finishMirrors } from '../../src/cutover/recover.ts'
+import { checkResponse } from '../../src/requests.ts'
 import { runMirror } from '../../src/run.ts'
-import { awaitMirrors, describeMirrors } from '../../src/target-state.ts'
+import { alterMirrors, awaitMirrors, describeMirrors } from '../../src/target-state.ts'
 import { clock } from './clusters.ts'
 
 const [from, to] = await Promise.all([sharedCluster(2), sharedCluster(2)])
 const newId = ({ client }) => newProducerId(client, 'any').then(each => each.producerId)
 // The target's broker now has a block of the IDs that the source assigns too.
 const [firstSourceId, firstTargetId] = [await newId(from), await newId(to)]
+const earlyProducer = await to.client.retry(async () => {
+  const coordinator = await to.client.broker(
+    await to.client.findCoordinator('transaction', 'early'),
+  )
+  const request = { transactionalId: 'early', transactionTimeoutMs: 600_000 }
+  const response = await coordinator.request(apis.initProducerId, request)
+  checkResponse('InitProducerId', response)
+  return { producerId: response.producerId, producerEpoch: response.producerEpoch }
+})
 
 const epochOf = async ({ client }, name) => (await client.topic(name)).partitions[0].leaderEpoch
 
@@ -132,6 +142,50 @@ test("the target stops assigning the source's producer IDs when the mirror start
   expect(Math.max(firstSourceId, firstTargetId)).toBeLessThan(10_000)
   await mirrored('ids', 0)
   expect(await newId(to)).toBeGreaterThanOrEqual(2 ** 50)
+})
+
+/** Sends a producer's first batch to the target, and returns its offset or the error. */
+async function sendFirstBatch(name, producer, timestampMs, transactionalId = null) {
+  const records = encodeBatch({
+    producerEpoch: 0,
+    ...producer,
+    baseSequence: 0,
+    isTransactional: transactionalId !== null,
+    records: [{ key: null, value: Buffer.from('v'), headers: [], timestampMs }],
+  })
+  const leader = await to.client.broker(to.cluster.leaderOf(name, 0))
+  const topicData = [{ name, partitionData: [{ index: 0, records }] }]
+  const request = { transactionalId, acks: -1, timeoutMs: 30_000, topicData }
+  const { responses } = await leader.requestVersion(apis.produce, 12, request)
+  const [{ errorCode, baseOffset }] = responses[0].partitionResponses
+  return errorCode === errorCodes.NONE ? baseOffset : errorInfo(errorCode).name
+}
+
+test("a batch is not discarded as the retry of another cluster's producer", async () => {
+  const { context, options } = await mirrored('shared', 0)
+  await promote(context, options)
+  const nowMs = Date.now()
+  const send = (producerId, laterMs) => sendFirstBatch('shared', { producerId }, nowMs + laterMs)
+  const sendTwice = async producerId => [await send(producerId, 0), await send(producerId, 1)]
+  expect(await sendTwice(firstTargetId)).toEqual([3, 'POLICY_VIOLATION'])
+  expect(await send(firstTargetId, 0), 'a retry').toBe(3)
+  // kafkajs gives a retry new timestamps, which must work wherever the ID has only one owner.
+  expect(await sendTwice(await newId(to))).toEqual([4, 4])
+  const inTransaction = laterMs => sendFirstBatch('shared', earlyProducer, nowMs + laterMs, 'early')
+  expect(earlyProducer.producerId).toBeLessThan(10_000)
+  expect([await inTransaction(0), await inTransaction(1)]).toEqual([5, 5])
+  expect(await sendFirstBatch('shared', earlyProducer, nowMs + 1)).toBe('POLICY_VIOLATION')
+  await finishMirrors(to.client, options)
+  await awaitMirrors(to.client, await describeMirrors(to.client))
+  expect(await send(firstTargetId, 1)).toBe('POLICY_VIOLATION')
+})
+
+test('a topic that release 0.6.0 has promoted acknowledges every retry', async () => {
+  await mirrored('released', 0)
+  const [mirror] = await describeMirrors(to.client, ['released'])
+  await awaitMirrors(to.client, await alterMirrors(to.client, [{ ...mirror, state: 'promoted' }]))
+  const send = timestampMs => sendFirstBatch('released', { producerId: firstTargetId }, timestampMs)
+  expect([await send(Date.now() - 1), await send(Date.now())]).toEqual([3, 3])
 })
 
 async function endTransaction({ client }, transactionalId, producer, version) {
