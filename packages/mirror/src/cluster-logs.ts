@@ -37,7 +37,7 @@ const fetchLimits = { maxWaitMs: 2000, maxBytes: fetchBytesMax, partitionMaxByte
 
 export const offsetsTopic = '__consumer_offsets'
 
-const leadershipOf = ({ brokers, topics }: Metadata): string =>
+export const leadershipOf = ({ brokers, topics }: Metadata): string =>
   topics
     .flatMap(({ name, partitions }) =>
       partitions.map(each => `${name} ${each.partitionIndex} ${each.leaderId} ${each.leaderEpoch}`),
@@ -64,7 +64,7 @@ export class ClusterLogs {
    * A broker that is cut off from its cluster still acts as a leader and coordinator, with stale
    * offsets. The other brokers that it lists expose this.
    */
-  async #agreedMetadata(names: readonly string[]): Promise<Metadata> {
+  async agreedMetadata(names: readonly string[]): Promise<Metadata> {
     const { client } = this
     const metadata = await client.metadata(names)
     const responder = await client.anyBroker()
@@ -86,7 +86,7 @@ export class ClusterLogs {
   }
 
   async #findLeaders(): Promise<Map<string, Leader>> {
-    const { topics } = await this.#agreedMetadata([...this.topicIds.keys(), offsetsTopic])
+    const { topics } = await this.agreedMetadata([...this.topicIds.keys(), offsetsTopic])
     const leaders = topics.flatMap(({ name, topicId, errorCode, partitions }) => {
       const topic = name ?? ''
       if (topic === offsetsTopic) return []

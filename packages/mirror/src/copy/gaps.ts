@@ -9,7 +9,7 @@ import { RequestRound } from '@trimaran/admin/request-round'
 import { hasAllCoordinators } from '@trimaran/admin/transactions'
 import { type ClusterClient, type Metadata, RetriableError } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { ClusterLogs, offsetsTopic } from '../cluster-logs.ts'
+import { ClusterLogs, leadershipOf, offsetsTopic } from '../cluster-logs.ts'
 import { isSameTopic } from '../plan/decision.ts'
 import { brokerTimeoutMs, fetchGroupOffsets, mayDescribeCluster } from '../requests.ts'
 import type { Position } from './positions.ts'
@@ -23,11 +23,15 @@ const needsGap = ({ checkpoint, source }: Position, groupOffset: number): boolea
 
 /** `isComplete` is false if the source user may not read the offsets of every group. */
 async function readGroups(source: ClusterClient) {
+  // ListGroups silently omits the groups whose coordinator is missing or moving, and an isolated
+  // one has stale offsets. All brokers must therefore agree on the coordinators throughout.
+  const readCoordinators = () => new ClusterLogs(source, 'source', []).agreedMetadata([offsetsTopic])
+  const before = await readCoordinators()
   const round = new RequestRound(source, brokerTimeoutMs)
   const { groups, loading, topics } = await describeAllGroups(round)
-  // ListGroups silently omits the groups that have no coordinator.
   const isAvailable =
-    hasAllCoordinators(await source.metadata([offsetsTopic])) &&
+    hasAllCoordinators(before) &&
+    leadershipOf(before) === leadershipOf(await readCoordinators()) &&
     round.unresponsive.length + loading.length === 0 &&
     groups.every(each => each.partitions !== null || each.isDenied)
   if (!isAvailable)
@@ -72,8 +76,6 @@ async function findGroupsBehind(
       return needsGap(gap, offset) ? { groupId, offset, gap, isShare: type === 'share' } : []
     }),
   )
-  // This waits until all brokers agree on the coordinators. An isolated one has stale offsets.
-  if (candidates.length > 0) await new ClusterLogs(client, 'source', []).partitions()
   const behind = new Map<string, GroupPosition>()
   for (const candidate of candidates.toSorted((a, b) => a.offset - b.offset)) {
     const { groupId, gap } = candidate

@@ -1,10 +1,11 @@
 import { deleteGroup } from '@trimaran/admin/groups'
-import { ClusterClient, clientSecurityOf } from '@trimaran/client'
+import { ClusterClient, clientSecurityOf, KafkaConnection } from '@trimaran/client'
 import { zeroUuid } from '@trimaran/common'
 import { parseProperties } from '@trimaran/security/properties-file'
 import { apis } from '@trimaran/protocol'
 import { startCluster } from 'trimaran'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { offsetsTopic } from '../../src/cluster-logs.ts'
 import { emptyCheckpoint, readCheckpoints, writeCheckpoints } from '../../src/copy/checkpoints.ts'
 import { checkGaps } from '../../src/copy/gaps.ts'
 import { PartitionCopy } from '../../src/copy/partition-copy.ts'
@@ -177,6 +178,33 @@ describe('a deletion of uncopied records', { timeout: 60_000 }, () => {
     await openSessions(context, [copy])
     expect(copy.problem?.message).toContain('no longer lists t-0')
     expect(copy.missedOffsets).toBe(0)
+  })
+
+  test('is not skipped if an election hides a group from the listing', async () => {
+    const { context, commit } = await setUpGap()
+    await commit('slow', 1)
+    const [route] = await readRoutes(context, await describeMirrors(context.target))
+    // The first listing falls between the old coordinator's resignation and the new one's start.
+    let isElected = false
+    const { requestVersion } = KafkaConnection.prototype
+    const spy = vi.spyOn(KafkaConnection.prototype, 'requestVersion')
+    onTestFinished(() => spy.mockRestore())
+    spy.mockImplementation(async function (api, ...rest) {
+      const response = await requestVersion.call(this, api, ...rest)
+      if (api === apis.listGroups && !isElected) {
+        isElected = true
+        return { ...response, groups: [] }
+      }
+      for (const { name, partitions } of api === apis.metadata && isElected ? response.topics : [])
+        if (name === offsetsTopic) partitions[0].leaderEpoch++
+      return response
+    })
+    const copy = new PartitionCopy(context.clock, route, false)
+    await openSessions(context, [copy])
+    expect(copy.missedOffsets).toBe(0)
+    expect(copy.problem?.message).toContain('coordinator is unavailable')
+    await openSessions(context, [copy])
+    expect(copy.stop?.message).toContain('the group "slow"')
   })
 
   test('stops if the user may not read every group', async () => {
