@@ -13,6 +13,8 @@ const [from, to] = await Promise.all([sharedCluster(1), sharedCluster(3)])
 const { bootstrapServers } = to.cluster
 const nodes = [1, 2, 3].map(id => to.cluster.node(id))
 const eventually = { timeout: 10_000 }
+/** The wait for producers precedes the first change of state, so it has no effect on these tests. */
+const noWait = ['--quiet-period', '0']
 
 const mirror = (line: string) =>
   command(`mirror ${line} --source ${from.cluster.bootstrapServers} -b ${bootstrapServers}`)
@@ -26,7 +28,7 @@ async function startMirror(name: string): Promise<void> {
 }
 
 async function promoteTopic(name: string): Promise<void> {
-  expect((await mirror(`promote -y -t ${name}`)).code).toBe(0)
+  expect((await mirror(`promote -y -t ${name} ${noWait.join(' ')}`)).code).toBe(0)
 }
 
 /** Runs a cutover until it reports `step`, and returns a function that makes it fail there. */
@@ -42,7 +44,7 @@ async function suspendAt(step: string, move, name: string) {
   const { signal } = new AbortController()
   const context = { source, target: to.client, clock: systemClock, signal, onEvent }
   const result = withHeartbeats(context, new ClusterClient({ bootstrapServers }), each =>
-    move(each, { topics: [name], confirm: async () => true }),
+    move(each, { topics: [name], confirm: async () => true, quietPeriodMs: 0 }),
   )
   await Promise.race([reached.promise, result])
   return async () => {
@@ -77,7 +79,8 @@ test.each([
     expect((await to.cluster.explain()).health.sentence).toBe(sentence)
     const line = verdict.remedies[remedy].command.replace('SOURCE', from.cluster.bootstrapServers)
     expect(line).toContain(`--topic=${name}`)
-    expect(await command([...line.split(' ').slice(1), '--yes'])).toMatchObject({ code: 0 })
+    const options = line.includes('--cancel') ? ['--yes'] : ['--yes', ...noWait]
+    expect(await command([...line.split(' ').slice(1), ...options])).toMatchObject({ code: 0 })
     expect((await why()).verdict.conditions).toEqual([])
   },
   60_000,
@@ -94,6 +97,6 @@ test('the commands send heartbeats for as long as their cutover is unfinished', 
   }, 1)
   onTestFinished(() => clearInterval(timer))
   for (const verb of ['promote', 'back'])
-    expect((await mirror(`${verb} -y -t orders`)).code).toBe(0)
+    expect((await mirror(`${verb} -y -t orders ${noWait.join(' ')}`)).code).toBe(0)
   expect([...seen]).toEqual(['promote true', 'back true'])
 }, 60_000)
