@@ -1,5 +1,6 @@
 import { ClusterClient, clientSecurityOf } from '@trimaran/client'
 import { errorCodes, privateApis } from '@trimaran/protocol'
+import { testConsole } from '@trimaran/test-support/console/console-api'
 import { startCluster } from 'trimaran'
 import { expect, onTestFinished, test } from 'vitest'
 import { createSampler } from '../src/sampler.ts'
@@ -66,4 +67,32 @@ test('a mirror is shown as healthy and read-only, and changing it needs ALTER on
       mirror: { isReadOnly: true, text: 'read-only mirror of cluster old', cutover: null },
     },
   ])
+})
+
+test('an interrupted cutover is the verdict, and its topic is listed first', async () => {
+  await using cluster = await startCluster({ nodes: 1 })
+  for (const name of ['another', 'orders']) await cluster.createTopic({ name })
+  const { bootstrapServers } = cluster
+  const client = new ClusterClient({ bootstrapServers })
+  onTestFinished(() => client.close())
+  const { topicId } = await client.topic('orders')
+  const source = { sourceClusterId: 'old', sourceTopicId: topicId }
+  const changes = [
+    { state: 'preparing', details: '' },
+    { state: 'mirroring', details: '{"step":"promoting"}' },
+  ]
+  for (const [expectedRevision, change] of changes.entries()) {
+    const topics = [{ topicId, ...source, expectedRevision, ...change }]
+    await client.request(privateApis.alterMirrors, { validateOnly: false, topics })
+  }
+  await client.request(privateApis.describeMirrors, { topics: [] })
+
+  const { api } = await testConsole({ bootstrapServers })
+  const mirror = { isReadOnly: true, cutover: { isRunning: false, text: 'promotion interrupted' } }
+  const rows = [{ name: 'orders', mirror }, { name: 'another' }]
+  expect(await api.request('overview')).toMatchObject({
+    verdict: { rule: 'cutoverInterrupted', sentence: 'The promotion of orders was interrupted.' },
+    topics: { rows },
+  })
+  expect(await api.request('topics')).toMatchObject({ rows })
 })

@@ -14,8 +14,7 @@ import { buildNodeRows } from '../nodes/rows.ts'
 import { toHttpError } from '../http-error.ts'
 import { get, type RequestContext } from '../route.ts'
 import { loadAuthorizedView } from '../authorized-view.ts'
-import { topicRows, type TopicRow } from '../topics/rows.ts'
-import { healths } from '../topics/states.ts'
+import { byHealth, topicRows, type TopicRow } from '../topics/rows.ts'
 import { loadDiagnosis, omitSteps } from './why.ts'
 
 const overviewRowsMax = 5
@@ -37,7 +36,7 @@ async function catchExpectedError<T>(part: Promise<T>): Promise<T | { readonly f
 }
 
 const worstThenBusiest = (a: TopicRow, b: TopicRow): number =>
-  healths.indexOf(a.state.health) - healths.indexOf(b.state.health) ||
+  byHealth(a, b) ||
   (b.rates.records ?? 0) - (a.rates.records ?? 0)
 
 async function worstTopics(context: RequestContext) {

@@ -68,8 +68,16 @@ export const sparklinePointCount = 30
 export const byName = (a: { readonly name: string }, b: { readonly name: string }): number =>
   a.name < b.name ? -1 : Number(a.name > b.name)
 
+/** An interrupted cutover rejects writes, like a partition that is under its min ISR. */
+function rankOf({ state, mirror }: TopicRow): number {
+  const rank = healths.indexOf(state.health)
+  return mirror?.cutover?.isRunning === false ? Math.min(rank, healths.indexOf('refusing')) : rank
+}
+
+export const byHealth = (a: TopicRow, b: TopicRow): number => rankOf(a) - rankOf(b)
+
 export const worstFirst = (a: TopicRow, b: TopicRow): number =>
-  healths.indexOf(a.state.health) - healths.indexOf(b.state.health) ||
+  byHealth(a, b) ||
   Number(a.isInternal) - Number(b.isInternal) ||
   byName(a, b)
 

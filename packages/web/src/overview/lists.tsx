@@ -6,8 +6,9 @@ import type { VNode } from 'preact'
 import type { ResponseOf } from '../api.ts'
 import { formatSize, formatNumber, formatRate, formatCoarseDuration } from '../format.ts'
 import { timeLagText, lagText, LagStatusLabel, statusLabelOf } from '../groups/lag-status.tsx'
-import { Card, Empty, StatusIcon, Sparkline, StatusLabel, Table, UserText } from '../kit/index.ts'
+import { Card, Empty, StatusIcon, Sparkline, Table, UserText } from '../kit/index.ts'
 import { href } from '../location.ts'
+import { TopicState } from '../topics/topic-state.tsx'
 
 type Overview = ResponseOf<'overview'>
 
@@ -61,7 +62,7 @@ export function WorstTopics({ overview: { topics } }: { readonly overview: Overv
           { title: 'Name', cell: ({ name }) => <Name section="topics" name={name} /> },
           {
             title: 'State',
-            cell: ({ state }) => <StatusLabel tone={state.tone}>{state.text}</StatusLabel>,
+            cell: row => <TopicState topic={row} />,
           },
           {
             title: 'Last 15 min',

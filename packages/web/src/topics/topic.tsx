@@ -14,7 +14,6 @@ import {
   Loaded,
   Menu,
   DialogButton,
-  StatusLabel,
   Table,
   Tabs,
   Title,
@@ -22,6 +21,7 @@ import {
 } from '../kit/index.ts'
 import { href } from '../location.ts'
 import { AddPartitions, DeleteTopic } from './dialogs.tsx'
+import { toneOf, TopicState } from './topic-state.tsx'
 import { Charts, Meters } from './traffic.tsx'
 
 type TopicDetails = ResponseOf<'topic'>
@@ -178,7 +178,7 @@ function TopicActions({
 }
 
 function TopicSubtitle({ topic }: { readonly topic: TopicDetails }): VNode {
-  const { partitionCount, replicationFactor, minInSyncReplicas, sizeBytes, remoteBytes, state } =
+  const { partitionCount, replicationFactor, minInSyncReplicas, sizeBytes, remoteBytes } =
     topic
   const parts = [
     pluralize(partitionCount, 'partition'),
@@ -191,7 +191,7 @@ function TopicSubtitle({ topic }: { readonly topic: TopicDetails }): VNode {
   return (
     <span class="row">
       <span>{parts.filter(Boolean).join(' · ')}</span>
-      {state.tone !== 'good' && <StatusLabel tone={state.tone}>{state.text}</StatusLabel>}
+      {toneOf(topic) !== 'good' && <TopicState topic={topic} />}
     </span>
   )
 }

@@ -36,6 +36,7 @@ import {
 } from '../kit/index.ts'
 import { href, setQuery, useQuery } from '../location.ts'
 import { AddPartitions, CreateTopic } from './dialogs.tsx'
+import { TopicState } from './topic-state.tsx'
 
 const limit = 100
 type List = ResponseOf<'topics'>
@@ -60,13 +61,7 @@ const general: readonly Column<TopicRow>[] = [
   {
     title: 'State',
     sortKey: 'state',
-    cell: ({ state, mirror }) => (
-      <StatusLabel tone={mirror?.cutover?.isRunning === false ? 'bad' : state.tone}>
-        {mirror?.isReadOnly
-          ? `${state.text}, ${mirror.cutover?.text ?? 'read-only mirror'}`
-          : state.text}
-      </StatusLabel>
-    ),
+    cell: row => <TopicState topic={row} />,
   },
   numeric('Partitions', 'partitions', row => formatNumber(row.partitionCount)),
   numeric('Replicas', 'replicas', row => formatNumber(row.replicationFactor)),
