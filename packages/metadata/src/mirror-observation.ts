@@ -69,3 +69,7 @@ export const observedLag = ({
   sourceEndOffset === null || copiedOffset === null
     ? null
     : Math.max(0, sourceEndOffset - copiedOffset)
+
+/** Undefined if the time is unknown. The copier's clock may be ahead of the reader's. */
+export const observationAgeMs = (atMs: number | null, nowMs: number): number | undefined =>
+  atMs === null ? undefined : Math.max(0, nowMs - atMs)

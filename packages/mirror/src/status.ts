@@ -1,19 +1,20 @@
 /** `trimaran mirror status`. It changes nothing, and does not depend on a running copier. */
 import { RequestRound } from '@trimaran/admin/request-round'
 import { findBlockingTransactions } from '@trimaran/admin/transaction-snapshot'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { sleepFor } from '@trimaran/common'
-import { CliError } from '@trimaran/common/tool'
+import { planWarning } from '@trimaran/metadata/migration/plan-issues'
+import { observationAgeMs } from '@trimaran/metadata/mirror-observation'
 import { ClusterLogs } from './cluster-logs.ts'
 import type { MirrorContext } from './context.ts'
 import { readCheckpoints } from './copy/checkpoints.ts'
 import { readPositions } from './copy/positions.ts'
 import { estimateRemainingMs, isBlocked, lagOf } from './copy/progress.ts'
 import { leaderPair, readRoutes, type Route } from './copy/routes.ts'
-import type { Stop } from './copy/stops.ts'
-import { type CutoverDetails, withDetails } from './cutover/details.ts'
+import { withDetails } from './cutover/details.ts'
 import { findWrongFences } from './cutover/fence.ts'
 import { findLaterWrites } from './cutover/later-writes.ts'
-import { matchesAny, matchesTopic } from './plan/selection.ts'
+import { checkReadiness } from './plan/readiness.ts'
 import {
   brokerTimeoutMs,
   byPartition,
@@ -22,39 +23,14 @@ import {
   responseProblem,
   withLeader,
 } from './requests.ts'
-import { describeMirrors, type Mirror } from './target-state.ts'
+import { compareReturnedSource } from './standby/divergence.ts'
+import { readObservations } from './standby/observations.ts'
+import { partitionsOf } from './status/recorded.ts'
+import { findMirrors, type MirrorStatus, type PartitionStatus, type TopicStatus, toTopicStatus } from './status/report.ts'
+import type { Mirror } from './target-state.ts'
 
-/** A field is absent if it is unknown or not applicable. */
-interface PartitionStatus {
-  readonly copiedOffset?: number
-  /** The source's high watermark. */
-  readonly sourceEndOffset?: number
-  readonly lag?: number
-  /** The offsets that the source deleted before they were copied, and that the copy skipped. */
-  readonly missedOffsets?: number
-  readonly stop?: Stop | null
-  /** Why the partition could not be inspected, or how its fence contradicts its state. */
-  readonly problem?: string | null
-  /** The source's last stable offset, if the copy is waiting there for a transaction. */
-  readonly blockedOffset?: number | undefined
-  blockingTransaction?: string
-  /** The offsets that the source has gained since the promotion, if a producer wrote any. */
-  readonly laterWrites?: number
-  /** The gained offsets that could not be inspected, because the source has deleted them. */
-  readonly deletedOffsets?: number | null
-}
-
-export interface TopicStatus extends Pick<Mirror, 'name' | 'state'> {
-  readonly step: NonNullable<CutoverDetails['step']> | null
-  readonly partitions: readonly (PartitionStatus & { readonly partition: number })[]
-}
-
-interface MirrorStatus {
-  readonly topics: readonly TopicStatus[]
-  /** The sum of the known lags. */
-  readonly lag: number
-  readonly remainingMs: number | null
-}
+export { recordedStatus } from './status/recorded.ts'
+export type { MirrorStatus, TopicStatus }
 
 async function observeMirroring(context: MirrorContext, routes: readonly Route[]) {
   const positions = await readPositions(context, routes)
@@ -108,19 +84,26 @@ function statusFromRoute({ mirror, stop, problem, ...route }: Route): PartitionS
   return route.sourceLeaderId < 0 ? { problem } : null
 }
 
-async function takeSample(context: MirrorContext, topics: readonly string[]) {
-  const all = await describeMirrors(context.target)
-  const mirrors = all.filter(({ name }) => topics.length === 0 || matchesAny(topics, name))
-  const missing = topics.filter(pattern => !all.some(({ name }) => matchesTopic(pattern, name)))
-  if (missing.length > 0) throw new CliError(`The target has no mirror of ${missing.join(', ')}.`)
+type Observer = (context: MirrorContext, routes: readonly Route[]) => Promise<PartitionStatus[]>
+
+/** After a failover the source is not fenced, and was expected to be ahead of the target. */
+function observerOf(mirror: Mirror): Observer {
+  if (mirror.state === 'mirroring') return observeMirroring
+  return withDetails(mirror).sourceLostAtMs === undefined ? observePromoted : compareReturnedSource
+}
+
+async function takeSample(context: MirrorContext, patterns: readonly string[]) {
+  const mirrors = await findMirrors(context.target, patterns)
   const followed = mirrors.filter(({ state }) => state === 'mirroring' || state === 'promoted')
   const routes = await readRoutes(context, followed)
   const observations = new Map(routes.map(route => [route.name, statusFromRoute(route) ?? {}]))
   const available = routes.filter(route => statusFromRoute(route) === null)
-  const groups = Map.groupBy(available, route => `${route.mirror.state} ${leaderPair(route)}`)
+  const observers = new Map(followed.map(each => [each.name, observerOf(each)]))
+  const groups = [...Map.groupBy(available, route => observers.get(route.topic)!)].flatMap(
+    ([observe, own]) => Array.from(Map.groupBy(own, leaderPair).values(), group => ({ observe, group })),
+  )
   await Promise.all(
-    Array.from(groups.values(), async group => {
-      const observe = group[0]?.mirror.state === 'mirroring' ? observeMirroring : observePromoted
+    groups.map(async ({ observe, group }) => {
       const results = await observe(context, group).catch((error: unknown) =>
         group.map(() => ({ problem: failureMessage(error) })),
       )
@@ -133,7 +116,7 @@ async function takeSample(context: MirrorContext, topics: readonly string[]) {
     observations.set(name, { ...observations.get(name), problem: fences.get(topic)! })
   const statuses = [...observations.values()]
   const lag = statuses.reduce((sum, each) => sum + (each.lag ?? 0), 0)
-  const isHealthy = statuses.every(each => !each.stop && !each.problem)
+  const isHealthy = statuses.every(each => !each.stop && !each.problem && !each.divergence)
   return { mirrors, routes, observations, lag, isHealthy, atMs: context.clock.monotonicMs() }
 }
 
@@ -159,29 +142,52 @@ async function nameBlockers({ source }: MirrorContext, first: Sample, last: Samp
   }
 }
 
+/** The observations have a coordinator of their own, whose failure must not hide the lag. */
+async function readGroupOffsetsAges({ target, clock }: MirrorContext, { mirrors }: Sample) {
+  const partitions = mirrors.filter(each => each.state === 'mirroring').flatMap(partitionsOf)
+  const ages = new Map<string, number | undefined>()
+  const observations = await readObservations(target, partitions).catch(failureMessage)
+  if (typeof observations === 'string')
+    return { ages, issues: [planWarning(`Cannot read the age of the group offsets: ${observations}`)] }
+  const nowMs = clock.wallMs()
+  for (const [index, { groupOffsetsAtMs }] of observations.entries())
+    ages.set(toPartitionName(partitions[index]!), observationAgeMs(groupOffsetsAtMs, nowMs))
+  return { ages, issues: [] }
+}
+
+/** Findings about another cluster, or about a recreated topic, would be misleading. */
+const promotableTopics = ({ routes }: Sample): string[] => [
+  ...new Set(routes.flatMap(at => (at.mirror.state === 'mirroring' && !at.stop ? at.topic : []))),
+]
+
 /** A second sample gives the rate, and shows whether a failure or a transaction persists. */
 const sampleIntervalMs = 1000
 
 /** Describes the given topics, or all mirrors. */
 export async function mirrorStatus(
   context: MirrorContext,
-  topics: readonly string[] = [],
+  patterns: readonly string[] = [],
 ): Promise<MirrorStatus> {
-  const first = await takeSample(context, topics)
+  const first = await takeSample(context, patterns)
   const isSettled = first.lag === 0 && first.isHealthy
-  if (!isSettled) await sleepFor(context.clock, sampleIntervalMs)
-  const last = isSettled ? first : await takeSample(context, topics)
+  const [findings] = await Promise.all([
+    checkReadiness(context, { topics: promotableTopics(first), patterns }),
+    isSettled ? null : sleepFor(context.clock, sampleIntervalMs),
+  ])
+  const last = isSettled ? first : await takeSample(context, patterns)
   await nameBlockers(context, first, last)
+  const { ages, issues } = await readGroupOffsetsAges(context, last)
   const routes = Map.groupBy(last.routes, each => each.topic)
-  const statusOf = ({ name, partition }: Route) => ({ partition, ...last.observations.get(name) })
+  const statusOf = ({ name, partition }: Route) => ({
+    partition,
+    ...last.observations.get(name),
+    groupOffsetsAgeMs: ages.get(name),
+  })
   return {
-    topics: last.mirrors.map(withDetails).map(({ name, state, step = null }) => ({
-      name,
-      state,
-      step,
-      partitions: routes.get(name)?.map(statusOf) ?? [],
-    })),
+    isSourceChecked: true,
+    topics: last.mirrors.map(each => toTopicStatus(each, routes.get(each.name)?.map(statusOf) ?? [])),
     lag: last.lag,
     remainingMs: last.isHealthy ? estimateRemainingMs(first, last) : null,
+    issues: [...issues, ...findings],
   }
 }

@@ -66,6 +66,7 @@ test('after quorum recover, a lost promotion is restored and other mirrors conti
   for (const line of ['run --until-caught-up', 'status', 'promote --yes', 'promote --cancel'])
     await mirror(line, 'trimaran mirror recover --state')
   await mirror('status', 'copying, moved: A quorum recovery')
+  await mirror('status', 'moved: its last known state was mirroring')
   expect(recovery.stdout).toContain('trimaran mirror recover')
   expect((await run(target, 'produce moved', 'early')).stderr).toContain('trimaran mirror recover')
   await mirror('recover --state returned', 'copying, moved may never have been promoted')

@@ -63,9 +63,16 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
     load: async () => (await import('../commands/mirror/run.ts')).run,
   }),
   defineCommand('status', {
-    description: 'show the lag, stopped partitions, and writes to the source after the promotion',
-    options: { ...topicOption, ...mirrorOptions },
-    examples: ['trimaran mirror status --source old:9092 -b new:9092'],
+    description: 'show the lag and any problems; without --source, what the target has recorded',
+    options: { ...topicOption, ...optionalSourceOptions },
+    ignoredOptions: ({ source }) => {
+      const unused = source === undefined && 'without --source'
+      return { sourceConfig: unused, sourceTokenCommand: unused }
+    },
+    examples: [
+      'trimaran mirror status --source old:9092 -b new:9092',
+      'trimaran mirror status -b standby:9092',
+    ],
     load: async () => (await import('../commands/mirror/status.ts')).status,
   }),
   defineCommand('promote', {

@@ -10,7 +10,7 @@ import {
   parseBootstrap,
 } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
-import { CliError, UsageError } from '@trimaran/common/tool'
+import { CliError, type ExitCode, exitCodes, UsageError } from '@trimaran/common/tool'
 import type { MirrorContext, MirrorEvent } from '@trimaran/mirror/context'
 import { apis } from '@trimaran/protocol'
 import { systemClock } from '@trimaran/runtime/clock'
@@ -25,6 +25,7 @@ import { commandLineProperties } from '../../program/command-line-properties.ts'
 import type { SourceOptions } from '../../program/mirror-options.ts'
 import type { ClientCommandOptions } from '../../program/options.ts'
 import { ProgressLine } from '../progress-line.ts'
+import { awaitOutage } from './source-watch.ts'
 import { runTokenCommand } from './token-command.ts'
 
 const clientId = 'trimaran-mirror'
@@ -79,9 +80,27 @@ const connectionProblems = new Set([
   'authentication',
 ])
 
+/** The command cannot connect to the source. The target may still be available. */
+export class SourceError extends CliError {
+  constructor(reason: string, exitCode: ExitCode) {
+    super(`Cannot connect to the source. ${reason} Check --source and --source-config.`, exitCode)
+  }
+}
+
+/** Abandons `work` if the source stops responding. Closing the client then ends its requests. */
+async function untilOutage<T>(source: ClusterClient, servers: string, work: () => Promise<T>) {
+  const ended = new AbortController()
+  const addresses = parseBootstrap(servers)
+  const outage = awaitOutage(source, { addresses, timeoutMs: sourceQueryTimeoutMs, signal: ended.signal })
+  const failure = outage.then(reason => Promise.reject(new SourceError(reason, exitCodes.unreachable)))
+  return Promise.race([work(), failure]).finally(() => ended.abort())
+}
+
+/** Only a command that changes nothing may pass `failsFast`, because it abandons `work`. */
 export async function withSource<T>(
   options: SourceOptions,
   work: (source: ClusterClient) => Promise<T>,
+  { failsFast = false } = {},
 ): Promise<T> {
   const security = await loadSourceSecurity(options).catch((error: unknown) => {
     throw error instanceof ClientError ? new UsageError(`--source-config: ${error.message}`) : error
@@ -92,15 +111,15 @@ export async function withSource<T>(
     security,
     queryTimeoutMs: sourceQueryTimeoutMs,
   })
-  try {
+  const run = async (): Promise<T> => {
     await requireOneCluster(source, options.source)
-    return await work(source)
+    return work(source)
+  }
+  try {
+    return await (failsFast ? untilOutage(source, options.source, run) : run())
   } catch (error) {
     if (!(error instanceof ClientError && source.errors.has(error))) throw error
-    throw new CliError(
-      `Cannot connect to the source. ${error.message} Check --source and --source-config.`,
-      error.exitCode,
-    )
+    throw new SourceError(error.message, error.exitCode)
   } finally {
     await source.close()
   }
@@ -170,9 +189,9 @@ async function withContext<T>(
 export async function withMirror<T>(
   options: Partial<SourceOptions> & ClientCommandOptions,
   work: (context: MirrorContext) => Promise<T>,
-  { skipsSource = false } = {},
+  { skipsSource = false, failsFast = false } = {},
 ): Promise<T> {
   if (skipsSource) return withContext(options, new AbsentSource({ bootstrapServers: '' }), work)
   requireSource(options)
-  return withSource(options, source => withContext(options, source, work))
+  return withSource(options, source => withContext(options, source, work), { failsFast })
 }

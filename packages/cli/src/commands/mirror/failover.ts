@@ -16,10 +16,10 @@ interface Options extends Pick<FailoverOptions, 'allowSplitGroups' | 'allowStopp
   readonly json?: boolean
 }
 
-const formatAge = (ageMs: number | null): string =>
+export const formatAge = (ageMs: number | null): string =>
   ageMs === null ? 'unknown' : formatDuration(ageMs)
 
-const oldest = (ages: readonly (number | null)[]): number | null =>
+export const oldest = (ages: readonly (number | null)[]): number | null =>
   ages.reduce((a, b) => (a === null || b === null ? null : Math.max(a, b)), 0)
 
 function lossTable({ partitions }: Failover): string {

@@ -22,6 +22,9 @@ export type PlanCommandOptions = MirrorCommandOptions & SelectionOptions & Schem
 
 const colors = { error: red, warning: yellow, info: dim }
 
+export const printIssue = ({ level, message }: MirrorPlan['issues'][number]): void =>
+  printLine(`${colors[level](`${level}:`)} ${printable(message)}`)
+
 export async function plan(options: PlanCommandOptions): Promise<void> {
   const planned = await withMirror(options, async context => {
     const schemas = await connectSchemas(options, context)
@@ -39,8 +42,7 @@ export async function plan(options: PlanCommandOptions): Promise<void> {
   if (planned.topics.length > 0) printTopics(planned)
   printLine()
   printLine('ACLs and quotas are not copied. Review them with trimaran mirror export-access.\n')
-  for (const { level, message } of issues)
-    printLine(`${colors[level](`${level}:`)} ${printable(message)}`)
+  for (const issue of issues) printIssue(issue)
   printLine(
     errorCount > 0
       ? `The plan has ${formatCount(errorCount, 'error')}. Nothing was changed.`
