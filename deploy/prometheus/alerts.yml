@@ -135,6 +135,25 @@ groups:
           summary: A mirror's promotion or return was interrupted. Both clusters may reject writes.
           description: >-
             "trimaran why" names the topics, and the commands that continue or cancel it.
+      # One node reports these series. last_over_time bridges a move to another node, and min and
+      # max ignore a node that has not noticed the move. The ages grow if the copier is dead.
+      - alert: TrimaranMirrorLag
+        expr: >-
+          group by (job, namespace) (
+          min by (job, namespace, topic) (last_over_time(trimaran_mirror_lag_age_seconds[2m])) > 120
+          or min by (job, namespace, topic)
+          (last_over_time(trimaran_mirror_group_offsets_age_seconds[2m])) > 120
+          or max by (job, namespace, topic, partition)
+          (last_over_time(trimaran_mirror_source_end_offset[2m] offset 2m))
+          > max by (job, namespace, topic, partition)
+          (last_over_time(trimaran_mirror_copied_offset[2m])))
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A mirror is more than two minutes behind its source, or its copier is down.
+          description: >-
+            "trimaran mirror status" names the topics. Check that "trimaran mirror run" is running.
       - alert: TrimaranTransactionHanging
         expr: max by (job, namespace) (trimaran_health_condition{rule="hanging"}) == 1
         for: 5m

@@ -7,6 +7,7 @@ import { scrapeSampleNode } from './sample-node.ts'
 const regionPatterns = {
   health: /^trimaran_health_/,
   links: /^trimaran_network_link_/,
+  mirrors: /^trimaran_mirror_/,
   registry: /^trimaran_schemaregistry_/,
   tiering: /^trimaran_tier_|_brokertopicmetrics_remote/,
   process: /^(process|nodejs)_|idlepercent$|_internal_errors_|_eventloop_/,

@@ -5,13 +5,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type PrometheusFamily, readPrometheusText } from '@trimaran/common/testing/prometheus-text'
-import { apis, encodeBatch } from '@trimaran/protocol'
+import { apis, encodeBatch, privateApis } from '@trimaran/protocol'
 import { runNode } from '@trimaran/server/run-node'
 import { ClusterClient } from 'trimaran/client'
 
 type Scrape = Map<string, PrometheusFamily>
 
 const topic = 'orders'
+const mirroredTopic = 'mirrored'
 const timeoutMs = 60_000
 const quotaBytesPerSecond = 10_000
 
@@ -36,7 +37,7 @@ function startNode(): Promise<number> {
     'disk.reserve.bytes': '0',
     'offsets.topic.num.partitions': '1',
   }
-  const environment = { KAFKA_CREATE_TOPICS: `${topic}:1:1` }
+  const environment = { KAFKA_CREATE_TOPICS: `${topic}:1:1,${mirroredTopic}:1:1` }
   return new Promise((resolve, reject) => {
     runNode({
       configFile: null,
@@ -65,6 +66,7 @@ function workload(client: ClusterClient, topicId: string): Record<string, () => 
         topics: [{ name: topic, topicId, partitions }],
       })
     },
+    trimaran_mirror_lag_offsets: () => recordMirrorLag(client),
     kafka_network_requestmetrics_errors_total: () =>
       client.request(apis.heartbeat, { groupId: 'none', generationId: 1, memberId: 'none' }),
     kafka_server_request_request_time() {
@@ -93,6 +95,22 @@ function workload(client: ClusterClient, topicId: string): Record<string, () => 
     kafka_network_requestmetrics_throttletimems: () =>
       produce(client, topicId, 20 * quotaBytesPerSecond),
   }
+}
+
+/** Makes a topic a mirror, and stores an observation of its source as a copier would. */
+async function recordMirrorLag(client: ClusterClient): Promise<void> {
+  const { topicId } = await client.topic(mirroredTopic)
+  const mirror = { topicId, sourceClusterId: 'source', sourceTopicId: topicId, details: '' }
+  for (const [expectedRevision, state] of ['preparing', 'mirroring'].entries()) {
+    const topics = [{ ...mirror, expectedRevision, state }]
+    await client.request(privateApis.alterMirrors, { validateOnly: false, topics })
+  }
+  const metadata = JSON.stringify({ sourceEndOffset: 1, copiedOffset: 0 })
+  await client.request(privateApis.commitMirrorOffsets, {
+    groupId: '__trimaran_mirror_observations',
+    isShareGroup: false,
+    topics: [{ topicId, revision: 2, partitions: [{ partition: 0, offset: 0, metadata }] }],
+  })
 }
 
 function produce(client: ClusterClient, topicId: string, bytes: number): Promise<unknown> {

@@ -1,8 +1,10 @@
 import type { HostedPartition } from '@trimaran/replication'
 import type { WriteText } from '@trimaran/common/metrics'
-import type { TopicId, Steps } from '@trimaran/common'
+import { type TopicId, scanInSteps, type Steps } from '@trimaran/common'
+import { isMigrating, type TopicImage } from '@trimaran/metadata'
 import type { Broker } from './broker.ts'
 import { writeGroupMetrics } from './group-series.ts'
+import { writeMirrorMetrics } from './mirror.lazy.ts'
 import { writePartitionMetrics } from './partition-series.ts'
 import { writeQuotaMetrics } from './quotas/quota-series.ts'
 
@@ -35,11 +37,22 @@ function endOffsetReader({ image, replicas }: Broker) {
   }
 }
 
-/** Writes the Prometheus text of the per-partition, per-group and per-client quota metrics. */
-export function* writeItemMetrics(write: WriteText, broker: Broker): Steps {
+/** A node without mirrors does not load their code. */
+function* writeMirrors(write: WriteText, { image, groups }: Broker, nowMs: number): Steps {
+  const mirrors: TopicImage[] = []
+  yield* scanInSteps(image.topicsById.values(), each => isMigrating(each) && mirrors.push(each))
+  if (mirrors.length > 0) yield* writeMirrorMetrics(write, { image, groups }, mirrors, nowMs)
+}
+
+/**
+ * Writes the Prometheus text of the per-partition, per-group, per-mirror and per-client quota
+ * metrics. `nowMs` is the wall-clock time.
+ */
+export function* writeItemMetrics(write: WriteText, broker: Broker, nowMs: number): Steps {
   const { replicas } = broker
   yield* writePartitionMetrics(write, broker.partitions())
   yield* writeGroupMetrics(write, broker.groups.committed(), endOffsetReader(broker))
+  yield* writeMirrors(write, broker, nowMs)
   if (replicas.tiering) yield* replicas.tiering.reporter.writeMetrics(write)
   yield* writeQuotaMetrics(write, broker.quotas)
 }

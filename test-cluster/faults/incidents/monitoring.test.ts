@@ -3,6 +3,7 @@ import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { writeItemMetrics } from '@trimaran/broker'
 import { runToCompletion } from '@trimaran/common'
+import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { ruleNames } from '@trimaran/diagnostics/findings'
 import { healthEvents } from '@trimaran/server/health/health-events'
 import { healthMetrics } from '@trimaran/server/health/health-metrics'
@@ -15,14 +16,50 @@ vi.setConfig({ testTimeout: 60_000 })
 
 const read = (path: string) => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8')
 
-async function httpOf(cluster): Promise<string> {
-  const server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => cluster.node(1))
+async function httpOf(cluster, nodeId = 1): Promise<string> {
+  const server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => cluster.node(nodeId))
   onTestFinished(() => server.close())
   return `http://127.0.0.1:${server.port}`
 }
 
+const scrapeOf = async (cluster, nodeId = 1): Promise<string> =>
+  (await fetch(`${await httpOf(cluster, nodeId)}/metrics`)).text()
+
+/** Starts a cluster that has mirrored two records, and has no running copier. */
+async function startMirrorTarget(nodes: number) {
+  const [source, target] = await Promise.all([start({ nodes: 1 }), start({ nodes })])
+  const records = [{ value: 'a' }, { value: 'b' }]
+  await source.createTopic({ name: 'orders', partitions: 1, records })
+  const line = `mirror run --until-caught-up --source ${source.bootstrapServers}`
+  expect((await command(`${line} -b ${target.bootstrapServers}`)).code).toBe(0)
+  return target
+}
+
+test("one node exports a mirror's lag, which ages without a copier, until the promotion", async () => {
+  const target = await startMirrorTarget(3)
+  const valuesOf = async (name: string, nodeIds = [1, 2, 3]) => {
+    const scrapes = await Promise.all(nodeIds.map(id => scrapeOf(target, id)))
+    return scrapes.flatMap((each, index) => {
+      const samples = readPrometheusText(each).get(`trimaran_mirror_${name}`)?.samples ?? []
+      return samples.map(({ value }) => ({ nodeId: nodeIds[index], value }))
+    })
+  }
+  expect(await valuesOf('lag_offsets')).toMatchObject([{ value: 0 }])
+  expect(await valuesOf('copied_offset')).toMatchObject([{ value: 2 }])
+  const [first] = await valuesOf('lag_age_seconds')
+  await target.kill(first.nodeId)
+  const others = [1, 2, 3].filter(id => id !== first.nodeId)
+  await expect.poll(() => valuesOf('lag_age_seconds', others), { timeout: 20_000 }).toHaveLength(1)
+  const [second] = await valuesOf('lag_age_seconds', others)
+  expect(second.value).toBeGreaterThan(first.value)
+  expect(second.value).toBeLessThan(60)
+  const promoted = await command(`mirror promote --source-lost -y -b ${target.bootstrapServers}`)
+  expect(promoted.code).toBe(0)
+  expect(await valuesOf('lag_age_seconds', others)).toEqual([])
+})
+
 test('each rule has an alert, and each alert uses a series that a node exports', async () => {
-  const metrics = await (await fetch(`${await httpOf(await start({ nodes: 1 }))}/metrics`)).text()
+  const metrics = await scrapeOf(await startMirrorTarget(1))
   const series = metrics.match(/^\w\S+/gm)
   const known = new Set([...series, ...series.map(each => each.split('{')[0])])
   const expressions = read('deploy/prometheus/alerts.yml').match(/(?<=expr: ).*(\n {10}.*)*/g)

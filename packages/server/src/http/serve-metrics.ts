@@ -1,6 +1,7 @@
 import type { ServerResponse } from 'node:http'
 import { writeItemMetrics } from '@trimaran/broker'
 import { writeFamilies } from '@trimaran/common/metrics'
+import { systemClock } from '@trimaran/runtime/clock'
 import { healthMetrics } from '../health/health-metrics.ts'
 import { processMetricsText } from '../metrics.ts'
 import type { ClusterNode } from '../node.ts'
@@ -26,7 +27,7 @@ export const serveMetrics = (
     const { broker, controller } = node
     if (broker !== null) {
       yield* writeFamilies(write, broker.metrics.registry.families)
-      yield* writeItemMetrics(write, broker)
+      yield* writeItemMetrics(write, broker, systemClock.wallMs())
     }
     yield* writeFamilies(write, node.metrics.families)
     if (controller?.metrics.activeControllerCount === 1)

@@ -1,0 +1,57 @@
+# Run after changing the alert:
+# promtool test rules test-cluster/faults/incidents/mirror-alert-tests.yml
+rule_files: [../../../deploy/prometheus/alerts.yml]
+evaluation_interval: 1m
+tests:
+  - name: the copier dies after ten minutes, and the coordinator moves while it is down
+    input_series:
+      - series: trimaran_mirror_lag_age_seconds{job="a", topic="t", instance="1"}
+        values: 1x9 1+60x9 stale
+      - series: trimaran_mirror_lag_age_seconds{job="a", topic="t", instance="2"}
+        values: _x21 661+60x9
+    alert_rule_test:
+      - { eval_time: 16m, alertname: TrimaranMirrorLag, exp_alerts: [] }
+      - eval_time: 17m
+        alertname: TrimaranMirrorLag
+        exp_alerts: &firing
+          - exp_labels: { severity: warning, job: a }
+            exp_annotations:
+              summary: A mirror is more than two minutes behind its source, or its copier is down.
+              description: >-
+                "trimaran mirror status" names the topics. Check that "trimaran mirror run" is
+                running.
+      - { eval_time: 22m, alertname: TrimaranMirrorLag, exp_alerts: *firing }
+  - name: the group offsets were never copied
+    input_series:
+      - series: trimaran_mirror_group_offsets_age_seconds{job="a", topic="t"}
+        values: Inf Inf Inf Inf Inf Inf Inf
+    alert_rule_test:
+      - { eval_time: 6m, alertname: TrimaranMirrorLag, exp_alerts: *firing }
+  - name: one partition falls behind
+    input_series:
+      - series: trimaran_mirror_source_end_offset{job="a", topic="t", partition="0"}
+        values: 0+1000x20
+      - series: trimaran_mirror_copied_offset{job="a", topic="t", partition="0"}
+        values: 0+1000x20
+      - series: trimaran_mirror_source_end_offset{job="a", topic="t", partition="1"}
+        values: 0+2x20
+      - series: trimaran_mirror_copied_offset{job="a", topic="t", partition="1"}
+        values: 0+1x20
+    alert_rule_test:
+      - { eval_time: 10m, alertname: TrimaranMirrorLag, exp_alerts: *firing }
+  - name: a busy mirror, whose former coordinator still reports, is promoted after 15 minutes
+    input_series:
+      - series: trimaran_mirror_source_end_offset{job="a", topic="t", partition="0", instance="1"}
+        values: 90000+100000x14 stale
+      - series: trimaran_mirror_copied_offset{job="a", topic="t", partition="0", instance="1"}
+        values: 0+100000x14 stale
+      - series: trimaran_mirror_lag_age_seconds{job="a", topic="t", instance="1"}
+        values: 1x5 61 121 1x6 stale
+      - series: trimaran_mirror_copied_offset{job="a", topic="t", partition="0", instance="2"}
+        values: 0x14 stale
+      - series: trimaran_mirror_lag_age_seconds{job="a", topic="t", instance="2"}
+        values: 1+60x14 stale
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="TrimaranMirrorLag", alertstate="firing"}[30m])
+        eval_time: 30m
+        exp_samples: []
