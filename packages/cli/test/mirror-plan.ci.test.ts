@@ -10,7 +10,7 @@ import {
 } from '@trimaran/admin/configs'
 import { alterShareOffsets } from '@trimaran/admin/share-offsets'
 import { createPartitions } from '@trimaran/admin/topics'
-import { ClusterClient, clientSecurityOf } from '@trimaran/client'
+import { ClusterClient, clientSecurityOf, KafkaConnection } from '@trimaran/client'
 import { planMirror } from '@trimaran/mirror/plan/plan'
 import { prepareTarget, syncTopics } from '@trimaran/mirror/plan/prepare'
 import { httpTransport, RegistryClient } from '@trimaran/registry/rest-client'
@@ -256,13 +256,15 @@ test('an old message format, an undrained share group and its configs are detect
   await alterShareOffsets(source, 'workers', [{ topic: 'jobs', partition: 0, offset: 1 }])
   await alterConfigs(source, [groupResource('workers')], [['share.auto.offset.reset', 'earliest']])
   // Trimaran stores only format 2, so the version is changed in the response.
-  const leader = await source.broker(1)
-  const request = leader.requestUpTo.bind(leader)
-  using _ = vi.spyOn(leader, 'requestUpTo').mockImplementation(async (api, ...rest) => {
-    const response = await request(api, ...rest)
-    if (api.name === 'Fetch') response.responses[0].partitions[0].records[16] = 1
-    return response
-  })
+  const { requestUpTo } = KafkaConnection.prototype
+  using _ = vi
+    .spyOn(KafkaConnection.prototype, 'requestUpTo')
+    .mockImplementation(async function (api, ...rest) {
+      const response = await requestUpTo.call(this, api, ...rest)
+      const fetched = api.name === 'Fetch' ? response.responses[0] : undefined
+      if (fetched?.topic === 'jobs') fetched.partitions[0].records[16] = 1
+      return response
+    })
   const { issues } = await planMirror(context, { topics: ['jobs'], skipSchemas: true })
   expect(issues.map(each => each.message)).toEqual(
     ['not selected', 'message format 0 or 1', 'not drained', 'are not copied', 'Producers'].map(
