@@ -211,7 +211,16 @@ test('it names similar transactional IDs once, and a timeout that the target wou
     await TransactionalProducer.open(mirror.source.client, { transactionalId })
   const found = await check(mirror)
   expect(found).toContain('transactional IDs billing, sink-0-1 (and 2 similar).')
-  expect(found).not.toContain('transaction.max.timeout.ms')
-  imitate(mirror.target, { DescribeConfigs: replaceConfigs({ 'transaction.max.timeout.ms': '5' }) })
-  expect(await check(mirror)).toMatch(/billing, sink-1-1 cannot start .* is 5\. Raise it to \d+/)
+  expect(found).not.toMatch(/transaction.max.timeout.ms|savepoint/)
+  imitate(mirror.source, {
+    DescribeTransactions({ transactionStates }) {
+      for (const each of transactionStates)
+        if (each.transactionalId === 'sink-0-2') each.transactionTimeoutMs = 3_600_000
+        else if (each.transactionalId === 'billing')
+          each.errorCode = errorCodes.TRANSACTIONAL_ID_NOT_FOUND
+    },
+  })
+  const changed = await check(mirror)
+  expect(changed).toMatch(/of sink-0-2 cannot start .* is 900000\. Raise it to 3600000 /)
+  expect(changed).not.toContain('coordinator is unavailable')
 })

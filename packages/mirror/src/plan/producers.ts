@@ -75,6 +75,13 @@ const familyOf = ({ transactionalId }: ListedTransaction): string =>
 
 const idsPerRequest = 500
 
+/** Similar IDs can belong to different applications, but Flink alone can leave millions. */
+const samplesPerFamilyMax = 1000
+
+const sampleOf = (family: readonly ListedTransaction[]): ListedTransaction[] =>
+  family.filter((_, index) => index % Math.ceil(family.length / samplesPerFamilyMax) === 0)
+
+/** The timeout is 0 for an ID that has expired since it was listed. */
 async function readTimeouts(round: RequestRound, listed: readonly ListedTransaction[]) {
   const timeouts = new Map<string, number>()
   for (const [nodeId, own] of Map.groupBy(listed, each => each.coordinator))
@@ -86,6 +93,8 @@ async function readTimeouts(round: RequestRound, listed: readonly ListedTransact
       for (const each of response?.transactionStates ?? [])
         if (each.errorCode === errorCodes.NONE)
           timeouts.set(each.transactionalId, each.transactionTimeoutMs)
+        else if (each.errorCode === errorCodes.TRANSACTIONAL_ID_NOT_FOUND)
+          timeouts.set(each.transactionalId, 0)
     }
   return timeouts
 }
@@ -127,13 +136,13 @@ export async function* checkTransactions(
   )
   if (names.length > 0)
     yield planWarning(
-      `The source has the transactional IDs ${listNames(names)}. Their transactions must end before the promotion. Stop a Flink job with a savepoint, after a checkpoint has followed its last record.`,
+      `The source has the transactional IDs ${listNames(names)}. Their transactions must end before the promotion. A topic that then receives transactions on the target cannot return with mirror back.`,
     )
   if (!(await mayDescribeAnyId(round)))
     yield planWarning(
       'Cannot list all transactional IDs, because the source hides those that the user may not describe. Grant it DESCRIBE on all transactional IDs.',
     )
-  const samples = families.map(each => each.at(-1)!)
+  const samples = families.flatMap(sampleOf)
   const timeouts = await readTimeouts(round, samples)
   if (!isComplete || timeouts.size < samples.length)
     yield planWarning('Cannot check all transactional IDs, because a coordinator is unavailable.')
@@ -143,6 +152,6 @@ export async function* checkTransactions(
   const neededMs = [...tooLong.values()].reduce((a, b) => Math.max(a, b), 0)
   if (tooLong.size > 0)
     yield planWarning(
-      `The producers of ${listNames([...tooLong.keys()])} cannot start on the target, whose ${timeoutKey} is ${timeoutMaxMs}. Raise it to ${neededMs} on every node, or lower their transaction.timeout.ms.`,
+      `The producers of ${listNames([...tooLong.keys()].toSorted())} cannot start on the target, whose ${timeoutKey} is ${timeoutMaxMs}. Raise it to ${neededMs} on every node, or lower their transaction.timeout.ms.`,
     )
 }
