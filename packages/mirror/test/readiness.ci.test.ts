@@ -152,13 +152,24 @@ test('a missing API or a failure is reported, and the other checks still run', a
 test('a new topic is reported as not being mirrored, but a finished one is not', async () => {
   const [finished, mirror] = [await mirrored(), await mirrored()]
   const { source, target, context } = mirror
-  await promote(context, { ...finished.options, sourceFenced: true })
+  await promote(context, finished.options)
   await finishMirrors(target.client, finished.options)
   for (const name of ['new', 'namesake', 'excluded']) await source.cluster.createTopic({ name })
   await target.cluster.createTopic({ name: 'namesake' })
-  expect(await check(mirror, { patterns: [], exclude: ['excluded'] })).toContain(
-    'stay on the source: namesake, new.',
-  )
+  const found = await check(mirror, { patterns: [], exclude: ['excluded'] })
+  expect(found).toContain('stay on the source: namesake, new.')
+  expect(found).not.toContain(finished.name)
+})
+
+test('a new topic is reported although the target has migrated an earlier one of its name', async () => {
+  const [{ name, source, target, context, options }, mirror] = [await mirrored(), await mirrored()]
+  await promote(context, options)
+  await source.cluster.deleteTopic(name)
+  await source.cluster.createTopic({ name })
+  const reported = new RegExp(`These topics are not being mirrored, .*: ${name}\\.`)
+  expect(await check(mirror, { patterns: [name] })).toMatch(reported)
+  await finishMirrors(target.client, options)
+  expect(await check(mirror, { patterns: [name] })).toMatch(reported)
 })
 
 test('a config that would block the promotion is an error', async () => {

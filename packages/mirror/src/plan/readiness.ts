@@ -15,8 +15,9 @@ import { findRejectedChanges } from '../cutover/fence.ts'
 import { describeByText, listNames } from '../rejection.ts'
 import { failureMessage, isDenied, listTopics } from '../requests.ts'
 import { describeMirrors, findDeleted, type Mirror } from '../target-state.ts'
+import { isSameTopic } from './decision.ts'
 import { checkGroups } from './groups.ts'
-import { readConfigs, translateConfigs } from './mirrored-configs.ts'
+import { isFenced, readConfigs, translateConfigs } from './mirrored-configs.ts'
 import { checkProducers, checkTransactions } from './producers.ts'
 import { selectTopics } from './selection.ts'
 
@@ -60,25 +61,33 @@ async function readScope(
 }
 
 /** A topic that was created or returned after the copy began is easy to overlook. */
-async function checkUnmirrored({ target }: MirrorContext, scope: ReadinessScope) {
+async function* checkUnmirrored({ source, target }: MirrorContext, scope: ReadinessScope) {
   const { available, selected, sourceClusterId, patterns = [], exclude } = scope
   const mirrors = new Map(scope.mirrors.map(each => [each.name, each]))
   const { names } = selectTopics([...available.values()], [], { topics: patterns, exclude })
   const others = names.filter(name => !selected.has(name))
   const stateless = others.filter(name => !mirrors.has(name))
-  // A stateless topic that `findDeleted` omits was a mirror once, so its migration is finished.
+  // A stateless topic that `findDeleted` omits was a mirror once.
   const absent = new Set(stateless.length === 0 ? [] : await findDeleted(target, stateless))
   const left = others.filter(name => {
     const mirror = mirrors.get(name)
     if (mirror === undefined) return absent.has(name)
-    return mirror.state === 'returned' || mirror.sourceClusterId !== sourceClusterId
+    if (mirror.state === 'returned' || mirror.sourceClusterId !== sourceClusterId) return true
+    return !isSameTopic(mirror, available.get(name)!)
   })
-  if (left.length === 0) return []
-  return [
-    planWarning(
+  if (left.length > 0)
+    yield planWarning(
       `These topics are not being mirrored, and stay on the source: ${listNames(left)}. To copy them, pass them to "trimaran mirror run" with --topic.`,
-    ),
-  ]
+    )
+  // The target does not report the source of a finished mirror, so only the fence identifies it.
+  const finished = stateless.filter(name => !absent.has(name))
+  const configs = await source.retry(() => readConfigs(source, finished))
+  const unfenced = finished.filter(name => !isFenced(configs.get(name) ?? []))
+  // It is no warning, because a promotion with --source-fenced leaves no fence either.
+  if (unfenced.length > 0)
+    yield planNote(
+      `These topics are not being mirrored, and have no fence on the source: ${listNames(unfenced)}. The target has finished mirrors with the same names. If those came from another cluster or an earlier topic, these stay on the source.`,
+    )
 }
 
 async function* checkTopics(context: MirrorContext, scope: ReadinessScope) {
