@@ -95,6 +95,14 @@ async function hasOldBroker(target: ClusterClient): Promise<boolean> {
 const oldNodeWarning =
   "The target has nodes of release 0.6.0. Upgrade them before the promotion. Otherwise, a consumer that stores its position with a leader epoch may repeat or skip records, the target may reuse the source's producer IDs, and Flink may fail to restore a savepoint."
 
+/** Changes nothing. Only a request shows the release of the controller. */
+export async function warnAboutOldNodes({ target, onEvent }: MirrorContext): Promise<void> {
+  const isCurrent =
+    (await requestLeaderEpochs(target, [])) !== null &&
+    !(await target.retry(() => hasOldBroker(target)))
+  if (!isCurrent) onEvent({ kind: 'warning', message: oldNodeWarning })
+}
+
 /**
  * Raises the epochs of the topics that are mirroring, so that little is left for their promotion.
  * Returns warnings about what a promotion could not keep valid.

@@ -7,6 +7,7 @@ import { commitPromotion } from '../cutover/commit-promotion.ts'
 import { type Cutover, selectMirrors, takenOver } from '../cutover/cutover.ts'
 import type { CutoverTopic } from '../cutover/details.ts'
 import { endsByTopic } from '../cutover/later-writes.ts'
+import { warnAboutOldNodes } from '../leader-epochs.ts'
 import { matchesAny } from '../plan/selection.ts'
 import { listNames, namesOf, rejectIfAny, Rejection } from '../rejection.ts'
 import { byPartition } from '../requests.ts'
@@ -113,6 +114,7 @@ async function requireConsent(
     cutover.warn(
       'This migration includes schemas, but the time of their last copy is unknown, so any number of them may be missing.',
     )
+  await warnAboutOldNodes(cutover.context)
   const partitions = known.map(each => toLoss(each, clock.wallMs()))
   if (!(await options.confirm({ topics, partitions, ...report })))
     throw new Rejection('Nothing was changed. To consent without a prompt, add --yes.')

@@ -1,5 +1,6 @@
 import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { createPartitions } from '@trimaran/admin/topics'
+import { KafkaConnection } from '@trimaran/client'
 import { observationGroupId } from '@trimaran/metadata/mirror-observation'
 import { errorCodes } from '@trimaran/protocol'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
@@ -102,6 +103,19 @@ test('it warns before the consent if the age of the schemas is unknown', async (
   onTestFinished(() => alterMirrors(context.target, [{ ...marked, details: mirror.details }]))
   await decline()
   expect(events.join()).toContain('includes schemas')
+})
+
+test('it warns before the consent about nodes of 0.6.0', async () => {
+  const { events, lose } = await mirrored()
+  const decline = () => expect(lose({ confirm: async () => false })).rejects.toThrow('--yes')
+  await decline()
+  expect(events.join()).not.toContain('0.6.0')
+  const { versionOf } = KafkaConnection.prototype
+  using _ = vi.spyOn(KafkaConnection.prototype, 'versionOf').mockImplementation(function (api) {
+    return api.name === 'AlterMirrors' ? 0 : versionOf.call(this, api)
+  })
+  await decline()
+  expect(events.join()).toContain('nodes of release 0.6.0')
 })
 
 test('a prefix does not silently omit an unconfirmed topic', async () => {
