@@ -21,8 +21,9 @@ export interface Divergence {
    * - `uncopied`: the source has records from `offset` on that the target lacks.
    * - `truncated`: the source has lost records below `offset` that the mirror had read.
    * - `recreated`: the source topic has another ID, so `offset` is 0.
+   * - `open-transaction`: the source's records from `offset` on cannot be read yet.
    */
-  readonly kind: 'uncopied' | 'truncated' | 'recreated'
+  readonly kind: 'uncopied' | 'truncated' | 'recreated' | 'open-transaction'
   readonly offset: number
   /** Names the partition, and says what to do. */
   readonly message: string
@@ -42,10 +43,17 @@ const causes = {
   recreated: () => 'the topic was deleted and created again on the source',
 }
 
-const diverged = ({ name }: Route, kind: Divergence['kind'], offset: number): Divergence => ({
+const diverged = ({ name }: Route, kind: keyof typeof causes, offset: number): Divergence => ({
   kind,
   offset,
   message: `${name} has diverged since its promotion with --source-lost: ${causes[kind](offset)}. The same offsets can hold other records on the source, so keep all applications away from it.`,
+})
+
+/** A crash leaves transactions open until their timeouts, and they hide the records after them. */
+const blocked = ({ name }: Route, offset: number): Divergence => ({
+  kind: 'open-transaction',
+  offset,
+  message: `${name} has an open transaction at offset ${offset} on the source, so its later records cannot be compared, and the target may lack them. Check again once that transaction has ended or timed out.`,
 })
 
 /**
@@ -117,7 +125,8 @@ export async function compareReturnedSource(
     if (source.end < end || isTruncated(checkpoint, source, epochEnd))
       return diverged(route, 'truncated', Math.max(end, checkpoint.readEndOffset ?? 0))
     const offset = await findUncopied(logs, source, end, route.partition < topic.partitionCount)
-    return offset === null ? null : diverged(route, 'uncopied', offset)
+    if (offset !== null) return diverged(route, 'uncopied', offset)
+    return source.stable < source.end ? blocked(route, source.stable) : null
   }
   const results: SourceComparison[] = []
   for (const [index, route] of routes.entries())

@@ -73,6 +73,16 @@ test('a source that returns has diverged only once it has another committed reco
   await expect.poll(divergence).toMatchObject({ kind: 'recreated' })
 })
 
+test('an open transaction on the returned source does not hide the records after it', async () => {
+  const { name, source, lose, divergence } = await mirrored()
+  const producer = await begin(source.client, name, name)
+  await source.produce('not copied')
+  await lose()
+  expect(await divergence()).toMatchObject({ kind: 'open-transaction', offset: 1 })
+  await producer.abort()
+  await expect.poll(divergence).toMatchObject({ kind: 'uncopied', offset: 2 })
+})
+
 test('a record in a partition that only the returned source has is a divergence', async () => {
   const { name, source, context, routes, lose } = await mirrored()
   await lose()
