@@ -77,7 +77,8 @@ export async function cutOver(context: MirrorContext, options: CutoverOptions, s
     const current = await cutover.findTakeover()
     if (current === null) {
       await steps.abandon?.(cutover)
-      if (cutover.topics.some(each => each.step !== undefined))
+      // An interrupted failover has not fenced the source.
+      if (cutover.topics.some(each => each.step !== undefined && each.step !== 'failing-over'))
         cutover.warn(
           `The cutover is unfinished, and the ${steps.from} still rejects writes. Run the command again to resume, or add --cancel to stay on the ${steps.from}.`,
         )

@@ -204,6 +204,14 @@ test('it takes over from a planned promotion, and resumes after crashes', async 
   expect(await source.overrides()).toHaveProperty(['max.message.bytes'], '78')
 })
 
+test('after an interrupted failover, a rejected promotion does not claim a fence', async () => {
+  const { context, options, events, before, lose } = await mirrored()
+  await expect(lose({}, before('Promoting', crash))).rejects.toThrow('crashed')
+  const declining = { ...options, confirm: async () => false }
+  await expect(promote(context, declining)).rejects.toThrow('was not changed')
+  expect(events.join()).not.toContain('still rejects writes')
+})
+
 test('a stopped partition and a split group each need their own consent', async () => {
   const [a, b] = [await mirrored(), await mirrored()]
   await Promise.all([a.store(a.name, 0), b.store(a.name, 0)])
