@@ -4,11 +4,12 @@ import { errorCodes } from '@trimaran/protocol'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { joinGroup } from '@trimaran/test-support/testkit/group-member'
 import { begin } from '@trimaran/test-support/testkit/transactions'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { back } from '../../src/cutover/back.ts'
 import { Cutover } from '../../src/cutover/cutover.ts'
 import { ProducerWatch } from '../../src/cutover/producer-watch.ts'
 import { promote } from '../../src/cutover/promote.ts'
+import { Rejection } from '../../src/rejection.ts'
 import { describeMirrors } from '../../src/target-state.ts'
 import { mirrorFactory } from './clusters.ts'
 
@@ -111,11 +112,16 @@ test('the override does not wait, copies the last records, and names their topic
 test('the command passes both options on', async () => {
   const { name, source, target, state } = await mirrored()
   const line = `mirror promote -y -t ${name} --source ${source.cluster.bootstrapServers} -b ${target.cluster.bootstrapServers}`
+  using wait = vi.spyOn(ProducerWatch.prototype, 'awaitQuietPeriod').mockRejectedValue(new Rejection(''))
+  using start = vi.spyOn(ProducerWatch, 'start')
+  await command(`${line} --quiet-period 30`)
+  expect(start.mock.lastCall[2]).toMatchObject({ quietPeriodMs: 30_000 })
+  wait.mockRestore()
   let isRunning = true
   const producing = (async () => {
     while (isRunning) await source.produce('busy')
   })()
-  const rejected = await command(`${line} --quiet-period 30`)
+  const rejected = await command(line)
   const overridden = await command(`${line} --allow-running-producers`)
   isRunning = false
   await producing
