@@ -67,8 +67,6 @@ export async function runMirror(context: MirrorContext, options: RunOptions): Pr
   await prepareTarget(context, plan)
   const topics = namesOf(plan.topics)
   if (schemas !== undefined) await recordSchemaCopy(context, plan.sourceClusterId)
-  const schemasAtMs = schemas === undefined ? null : context.clock.wallMs()
-  await schemas?.copy()
   const copier = new Copier(context, {
     topics,
     bytesPerSecond,
@@ -81,7 +79,7 @@ export async function runMirror(context: MirrorContext, options: RunOptions): Pr
   )
   let outcome: CopyResult['outcome'] | null
   try {
-    standby.start(schemasAtMs)
+    await standby.start()
     outcome = await copier.run(() => outcomeOf(copier, untilCaughtUp))
     if (outcome === 'caught-up' || outcome === 'stopped') await standby.finish()
   } finally {

@@ -12,17 +12,19 @@ export interface SchemaCheck {
   readonly issues: readonly PlanIssue[]
 }
 
-/** Either can end a pass by throwing. */
+/** Each can end a pass by throwing. */
 export interface SchemaHooks {
   readonly onProgress: (message: string) => void
-  /** Runs between the comparison of the registries and the first change. */
-  readonly beforeWrites?: () => Promise<void>
+  /** Precedes each change, with the subject if that change puts one in IMPORT mode. */
+  readonly beforeWrite?: (importedSubject?: string) => Promise<void>
+  /** Follows the changes, even failed ones, unless a subject is left in IMPORT mode. */
+  readonly afterWrites?: () => Promise<void>
 }
 
 export interface SchemaAccess {
   /** Copies in the direction of the command. `check` writes nothing. */
   readonly schemas?:
-    | { check(): Promise<SchemaCheck>; copy(hooks?: SchemaHooks): Promise<unknown> }
+    | { check(): Promise<SchemaCheck>; copy(hooks?: Partial<SchemaHooks>): Promise<unknown> }
     | undefined
   readonly skipSchemas?: boolean | undefined
 }

@@ -101,7 +101,6 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
         source: lost,
         sourceFenced: lost,
         sourceRegistry: unused,
-        registry: unused,
         allowStopped: sourceLost !== true && 'without --source-lost',
         allowRunningProducers: unused,
         quietPeriod: unused || (allowRunningProducers === true && 'with --allow-running-producers'),

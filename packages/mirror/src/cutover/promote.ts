@@ -8,6 +8,7 @@ import { syncTopics } from '../plan/prepare.ts'
 import { checkReadiness } from '../plan/readiness.ts'
 import { listNames, namesOf, rejectIfAny, rejectIfBlocked } from '../rejection.ts'
 import { deleteStaleOffsets } from '../standby/group-sync.ts'
+import { awaitSchemaLock, importModeWarning } from '../standby/schema-lock.ts'
 import { awaitMirrors, describeMirrors } from '../target-state.ts'
 import { commitPromotion } from './commit-promotion.ts'
 import { requireSameLogs } from './comparison.ts'
@@ -120,6 +121,8 @@ const promotion: Procedure = {
     await deleteStaleOffsets(cutover, groups, bounds)
     await copyGroupOffsets(cutover, 'target', { groups, bounds })
     cutover.progress('Copying schemas')
+    const isInterrupted = (await awaitSchemaLock(cutover)) !== null
+    if (isInterrupted && options.schemas === undefined) cutover.warn(importModeWarning)
     await options.schemas?.copy()
     if (options.sourceFenced) return
     const unfenced = await findUnapplied(cutover.source, fencing(cutover.topics))

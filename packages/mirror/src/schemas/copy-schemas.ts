@@ -3,8 +3,9 @@
  * registry. The mode itself then marks unfinished work, so any later pass can restore it. On
  * the way back, the source's owner may have set the mode, so a pass ends only what it began.
  */
+import type { RegistryClient } from '@trimaran/registry/rest-client'
 import { rejectIfBlocked } from '../rejection.ts'
-import { nullIfDeleted, registryErrorCode } from './inventory.ts'
+import { forEachSubject, nullIfDeleted, registryErrorCode } from './inventory.ts'
 import { inImportMode, planSchemas, type SchemaCopy, type SchemaPlan } from './schema-plan.ts'
 
 /** A concurrent pass has ended IMPORT mode, or has not yet deleted a referring version. */
@@ -19,7 +20,6 @@ export async function copySchemas(copy: SchemaCopy): Promise<SchemaPlan> {
   for (let attempt = 1; ; attempt++) {
     const plan = await planSchemas(copy)
     rejectIfBlocked(plan.issues)
-    await copy.beforeWrites?.()
     try {
       await applyPlan(copy, plan)
       return plan
@@ -30,35 +30,66 @@ export async function copySchemas(copy: SchemaCopy): Promise<SchemaPlan> {
   }
 }
 
-async function applyPlan(
-  { to, isAddOnly, onProgress }: SchemaCopy,
-  plan: SchemaPlan,
+async function applyPlan(copy: SchemaCopy, plan: SchemaPlan): Promise<void> {
+  const { to, isAddOnly, beforeWrite, afterWrites } = copy
+  const importing = new Set(isAddOnly === true ? [] : inImportMode(plan.modes))
+  if (importing.size > 0) await beforeWrite?.()
+  try {
+    await importVersions(copy, plan, importing)
+    for (const { subject, version } of plan.softDeletes) {
+      await beforeWrite?.()
+      await to.delete(subject, { version }).catch(nullIfDeleted)
+    }
+    for (const [subject, config] of plan.configs) {
+      // An update is merged with the stored settings, so it cannot remove one.
+      const current = await to.config(subject)
+      await beforeWrite?.()
+      if (Object.keys(current ?? {}).some(key => !(key in config)))
+        await to.deleteSetting('compatibility', subject)
+      if (Object.keys(config).length > 0) await to.setConfig(subject, config)
+    }
+  } finally {
+    if (importing.size === 0) await afterWrites?.()
+  }
+}
+
+/** `importing` has the subjects whose IMPORT mode this pass has yet to end. */
+async function importVersions(
+  { to, onProgress, beforeWrite }: SchemaCopy,
+  { imports, modes }: SchemaPlan,
+  importing: Set<string>,
 ): Promise<void> {
-  const { imports, softDeletes, configs, modes } = plan
-  const importing = new Set(isAddOnly === true ? [] : inImportMode(modes))
   try {
     for (const [index, version] of imports.entries()) {
+      const { subject } = version
       onProgress(`Copied ${index} of ${imports.length} schema versions.`)
-      if (!importing.has(version.subject) && modes.get(version.subject) !== 'IMPORT') {
-        importing.add(version.subject)
+      if (!importing.has(subject) && modes.get(subject) !== 'IMPORT') {
+        await beforeWrite?.(subject)
+        importing.add(subject)
         // Without `force`, Confluent's registry permanently deletes soft-deleted versions.
-        await to.setSetting('mode', version.subject, 'IMPORT', { force: true })
+        await to.setSetting('mode', subject, 'IMPORT', { force: true })
       }
+      await beforeWrite?.()
       await to.importVersion(version)
     }
   } finally {
-    for (const subject of importing)
+    for (const subject of importing) {
       await (modes.get(subject) === 'READWRITE'
         ? to.setSetting('mode', subject, 'READWRITE', { force: false })
         : to.deleteSetting('mode', subject))
+      importing.delete(subject)
+    }
   }
-  for (const { subject, version } of softDeletes)
-    await to.delete(subject, { version }).catch(nullIfDeleted)
-  for (const [subject, config] of configs) {
-    // An update is merged with the stored settings, so it cannot remove one.
-    const current = await to.config(subject)
-    if (Object.keys(current ?? {}).some(key => !(key in config)))
-      await to.deleteSetting('compatibility', subject)
-    if (Object.keys(config).length > 0) await to.setConfig(subject, config)
-  }
+}
+
+/**
+ * Ends the IMPORT modes of an interrupted pass without its source. A registry does not list a
+ * subject before its first version, so the caller must name those in `unlisted`.
+ */
+export async function endImports(registry: RegistryClient, unlisted: readonly string[]) {
+  const subjects = new Set([...(await registry.subjects({ deleted: true })), ...unlisted])
+  await forEachSubject([...subjects], async subject => {
+    if ((await registry.setting('mode', subject)) === 'IMPORT')
+      await registry.deleteSetting('mode', subject)
+  })
 }

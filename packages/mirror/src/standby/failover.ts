@@ -20,6 +20,7 @@ import {
 import { commitGroup, mirrorsByName } from './group-sync.ts'
 import { type LastKnown, readLastKnown } from './observations.ts'
 import { clampGroup, type ClampedOffset } from './offset-changes.ts'
+import { awaitSchemaLock, findSchemaLock, importModeWarning } from './schema-lock.ts'
 import { readTargetGroups, type StoredGroup } from './stored-groups.ts'
 
 /** Null means unknown. Ages are measured at the promotion. */
@@ -49,6 +50,10 @@ export interface FailoverOptions {
   readonly allowSplitGroups?: boolean | undefined
   /** Accepts partitions whose copy had stopped before the source was lost. */
   readonly allowStopped?: boolean | undefined
+  /** It is used only if a schema copy is unfinished. `check` fails if it is unusable. */
+  readonly targetRegistry?:
+    | { check(): Promise<unknown>; endImports(unlisted: readonly string[]): Promise<void> }
+    | undefined
 }
 
 function toLoss(known: LastKnown, nowMs: number): PartitionLoss {
@@ -114,6 +119,7 @@ async function requireConsent(
     cutover.warn(
       'This migration includes schemas, but the time of their last copy is unknown, so any number of them may be missing.',
     )
+  if ((await findSchemaLock(cutover)) !== null) await options.targetRegistry?.check()
   await warnAboutOldNodes(cutover.context)
   const partitions = known.map(each => toLoss(each, clock.wallMs()))
   if (!(await options.confirm({ topics, partitions, ...report })))
@@ -176,12 +182,24 @@ async function storeOffsets(
     )
 }
 
-async function takeOver(cutover: Cutover): Promise<Omit<Failover, 'topics'>> {
+async function endSchemaCopy(cutover: Cutover, { targetRegistry }: FailoverOptions): Promise<void> {
+  const subjects = await awaitSchemaLock(cutover)
+  if (subjects === null) return
+  if (targetRegistry === undefined) return cutover.warn(importModeWarning)
+  cutover.progress('Ending the IMPORT modes of an interrupted schema copy')
+  await targetRegistry.endImports(subjects)
+}
+
+async function takeOver(
+  cutover: Cutover,
+  options: FailoverOptions,
+): Promise<Omit<Failover, 'topics'>> {
   const { target, clock } = cutover.context
   cutover.progress('Fencing the copiers')
   // The new revision rejects the offsets that a copier or another promotion still sends.
   await cutover.store(() => ({ state: 'mirroring', step: 'failing-over' }))
   await awaitMirrors(target, cutover.topics)
+  await endSchemaCopy(cutover, options)
   await padLogs(cutover, await readLastKnown(target, cutover.topics))
   // A copier that still reaches the source can append more. The groups then read that too.
   const known = await readLastKnown(target, cutover.topics)
@@ -231,7 +249,7 @@ export async function failOver(
     return { topics, ...(await describePromoted(selected)) }
   }
   await requireConsent(cutover, all, options)
-  const result = await takeOver(cutover).catch((error: unknown) => {
+  const result = await takeOver(cutover, options).catch((error: unknown) => {
     if (error instanceof MirrorConflictError) throw takenOver()
     if (cutover.topics.some(each => each.step !== undefined))
       cutover.warn('The promotion is unfinished. Run the command again to resume it.')

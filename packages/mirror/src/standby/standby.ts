@@ -8,9 +8,11 @@ import type { StoppedPartition } from '../copy/stops.ts'
 import { type CutoverTopic, withDetails } from '../cutover/details.ts'
 import type { PlanOptions } from '../plan/plan.ts'
 import { failureMessage } from '../requests.ts'
+import type { SchemaHooks } from '../schemas.ts'
 import { describeMirrors, MirrorConflictError } from '../target-state.ts'
 import { NewTopics } from './new-topics.ts'
 import { observeSource } from './observer.ts'
+import { lockingHooks } from './schema-lock.ts'
 
 export interface StandbyOptions extends PlanOptions {
   /** Also mirrors the topics that match `topics` later, or all topics if there are no patterns. */
@@ -48,6 +50,10 @@ function describeFailure(error: unknown): string {
   }
 }
 
+/** False during a promotion, and after the last one. */
+const isUndisturbed = (mirroring: readonly CutoverTopic[]): boolean =>
+  mirroring.length > 0 && mirroring.every(each => each.step === undefined)
+
 export class Standby {
   readonly #context: MirrorContext
   readonly #options: StandbyOptions
@@ -72,22 +78,26 @@ export class Standby {
     this.#copy = copy
   }
 
-  /** `schemasAtMs` is the start of the schema copy that the caller has just completed, if any. */
-  start(schemasAtMs: number | null): void {
-    this.#schemasAtMs = schemasAtMs
+  /** Completes one schema pass first, whose failure it throws. */
+  async start(): Promise<void> {
+    const { schemas } = this.#options
+    if (schemas !== undefined) await this.#copySchemas({})
     const add = (job: Omit<Job, 'warnings'>, firstDelayMs = 0): void => {
       this.#jobs.push({ ...job, warnings: new Set() })
       this.#loops.push(this.#repeat(this.#jobs.at(-1)!, firstDelayMs))
     }
     // A schema pass reads both registries completely, and managed ones limit the request rate.
     const slow = { intervalMs: 5000, pauseFactor: 4 }
-    if (this.#options.schemas !== undefined)
-      add({ action: 'copy the schemas', ...slow, pass: () => this.#copySchemas() }, slow.intervalMs)
+    if (schemas !== undefined) {
+      const onProgress = () => this.#context.signal.throwIfAborted()
+      const pass = () => this.#copySchemas({ onProgress })
+      add({ action: 'copy the schemas', ...slow, pass }, slow.intervalMs)
+    }
     if (this.#options.followNewTopics === true) {
       const newTopics = new NewTopics(this.#context, this.#options)
       const { sourceClusterId, topics } = this.#copy
       const pass = async () =>
-        (await this.#isUndisturbed()) ? newTopics.follow(sourceClusterId, topics) : []
+        isUndisturbed(await this.#mirroring()) ? newTopics.follow(sourceClusterId, topics) : []
       add({ action: 'mirror new topics', ...slow, pass })
     }
     // The offsets are as old as one interval and one pass, which must stay below five seconds.
@@ -166,33 +176,32 @@ export class Standby {
     return mirrors.filter(each => each.state === 'mirroring').map(withDetails)
   }
 
-  /** False during a promotion, and after the last one. */
-  async #isUndisturbed(): Promise<boolean> {
-    const mirrors = await this.#mirroring()
-    return mirrors.length > 0 && mirrors.every(each => each.step === undefined)
-  }
-
   async #observe(): Promise<readonly string[]> {
     const mirrors = await this.#mirroring()
     const stops = new Map(this.#copy.stopped().map(each => [toPartitionName(each), each]))
     return observeSource(this.#context, mirrors, { stops, schemasAtMs: this.#schemasAtMs })
   }
 
-  async #copySchemas(): Promise<readonly string[]> {
-    const { clock, signal } = this.#context
-    if (!(await this.#isUndisturbed())) return []
-    const startedAtMs = clock.wallMs()
+  async #copySchemas(hooks: Partial<SchemaHooks>): Promise<readonly string[]> {
+    const mirrors = await this.#mirroring()
+    if (!isUndisturbed(mirrors)) return []
+    const startedAtMs = this.#context.clock.wallMs()
+    const { beforeWrite, afterWrites } = await lockingHooks(this.#context, mirrors)
     const copying: Promise<unknown> = this.#options.schemas!.copy({
-      onProgress: () => signal.throwIfAborted(),
-      // Registries have no fencing, and reading them can take minutes.
-      beforeWrites: async () => {
-        if (!(await this.#isUndisturbed())) throw new MirrorConflictError('A promotion has begun.')
-        signal.throwIfAborted()
+      ...hooks,
+      afterWrites,
+      beforeWrite: subject => {
         this.#schemaWrites = copying
+        return beforeWrite(subject)
       },
     })
-    await copying
-    this.#schemasAtMs = startedAtMs
+    try {
+      await copying
+      this.#schemasAtMs = startedAtMs
+    } catch (error) {
+      // A promotion has begun, and copies the remaining schemas if it can.
+      if (!(error instanceof MirrorConflictError)) throw error
+    }
     return []
   }
 }

@@ -8,8 +8,10 @@ import { listNames } from '@trimaran/mirror/rejection'
 import { type Failover, failOver, type FailoverOptions } from '@trimaran/mirror/standby/failover'
 import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice, table } from '@trimaran/terminal/output'
+import type { SchemaOptions } from '../../program/mirror-options.ts'
+import { lazyTargetRegistry } from './registries.ts'
 
-interface Options extends Pick<FailoverOptions, 'allowSplitGroups' | 'allowStopped'> {
+interface Options extends SchemaOptions, Pick<FailoverOptions, 'allowSplitGroups' | 'allowStopped'> {
   readonly topic: readonly string[]
   readonly bootstrapServer: string
   readonly yes?: boolean
@@ -74,6 +76,7 @@ export async function promoteWithoutSource(options: Options, context: MirrorCont
   const result = await failOver(context, {
     ...options,
     topics: options.topic,
+    targetRegistry: lazyTargetRegistry(options),
     async confirm(failover) {
       // The question is on stderr too, and stdout may be reserved for JSON.
       const print = options.json === true ? printNotice : printLine

@@ -3,8 +3,9 @@ import { sleepFor } from '@trimaran/common'
 import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
 import type { MirrorContext } from '@trimaran/mirror/context'
 import type { SchemaAccess } from '@trimaran/mirror/schemas'
-import { copySchemas } from '@trimaran/mirror/schemas/copy-schemas'
+import { copySchemas, endImports } from '@trimaran/mirror/schemas/copy-schemas'
 import { planSchemas, type SchemaCopy } from '@trimaran/mirror/schemas/schema-plan'
+import type { FailoverOptions } from '@trimaran/mirror/standby/failover'
 import { httpTransport, RegistryClient, RegistryClientError } from '@trimaran/registry/rest-client'
 import { systemClock } from '@trimaran/runtime/clock'
 import type { SchemaOptions, SourceOptions } from '../../program/mirror-options.ts'
@@ -85,8 +86,36 @@ export async function connectSchemas(
   }
 }
 
+/** Connects on first use, because most failovers need no registry. */
+export function lazyTargetRegistry(options: SchemaOptions): FailoverOptions['targetRegistry'] {
+  if (options.skipSchemas === true) return undefined
+  const open = async (): Promise<RegistryClient> => {
+    const target = await selectRegistry(options.registry, () => {
+      throw new UsageError(
+        "A schema copy is unfinished, and may have left subjects in IMPORT mode, in which they reject new schemas. Specify the target's schema registry with --registry, or pass --skip-schemas.",
+      )
+    })
+    return connect('target', target.urls, await registrySecurity(target))
+  }
+  let opening: Promise<RegistryClient> | undefined
+  const use = <T>(work: (registry: RegistryClient) => Promise<T>): Promise<T> =>
+    (opening ??= open()).then(work).catch((error: unknown) => {
+      if (!(error instanceof RegistryClientError)) throw error
+      throw new CliError(
+        `Cannot end the IMPORT modes of an unfinished schema copy: ${error.message}. Check --registry, or pass --skip-schemas.`,
+        exitCodeOf(error),
+      )
+    })
+  return {
+    check: () => use(registry => registry.subjects()),
+    endImports: unlisted => use(registry => endImports(registry, unlisted)),
+  }
+}
+
+const exitCodeOf = ({ failure }: RegistryClientError) =>
+  failure === 'unreachable' ? exitCodes.unreachable : exitCodes.failed
+
 function throwAsCliError(error: unknown): never {
   if (!(error instanceof RegistryClientError)) throw error
-  const exitCode = error.failure === 'unreachable' ? exitCodes.unreachable : exitCodes.failed
-  throw new CliError(`Cannot copy the schemas: ${error.message}.`, exitCode)
+  throw new CliError(`Cannot copy the schemas: ${error.message}.`, exitCodeOf(error))
 }
