@@ -59,9 +59,22 @@ async function requireAllMirrors({ target }: MirrorContext, { mirrors }: Copier,
     throw new CliError(`Deleted on the target: ${missing.join(', ')}. Copy again with --topic.`)
 }
 
+/** A running copier only reports a new topic that is rejected, so one must not prevent a restart. */
+async function planRun(context: MirrorContext, options: RunOptions): Promise<MirrorPlan> {
+  const plan = await planMirror(context, options)
+  const blocking = plan.issues.filter(each => each.blocksCopy)
+  const resumed = namesOf(plan.topics.filter(each => each.action === 'resume'))
+  if (!options.followNewTopics || blocking.length === 0 || resumed.length === 0) return plan
+  const reduced = await planMirror(context, { ...options, topics: resumed })
+  if (!reduced.issues.some(each => each.blocksCopy))
+    for (const { message } of blocking) context.onEvent({ kind: 'warning', message })
+  return reduced
+}
+
 export async function runMirror(context: MirrorContext, options: RunOptions): Promise<CopyResult> {
   const { bytesPerSecond, untilCaughtUp = false, schemas } = options
-  const plan = await planMirror(context, options)
+  const followNewTopics = options.followNewTopics && !untilCaughtUp
+  const plan = await planRun(context, { ...options, followNewTopics })
   const gaps = new Set(options.acceptedGaps)
   if (!plan.issues.some(each => each.blocksCopy)) requireKnownPartitions(plan, gaps)
   await prepareTarget(context, plan)
@@ -74,7 +87,7 @@ export async function runMirror(context: MirrorContext, options: RunOptions): Pr
   })
   const standby = new Standby(
     context,
-    { ...options, followNewTopics: options.followNewTopics && !untilCaughtUp },
+    { ...options, followNewTopics },
     { sourceClusterId: plan.sourceClusterId, topics, stopped: () => copier.stopped },
   )
   let outcome: CopyResult['outcome'] | null

@@ -151,6 +151,19 @@ test('a new topic is started without the readiness check', async () => {
   expect(sent.filter(each => ['ListGroups', 'ListTransactions'].includes(each))).toEqual([])
 })
 
+test('a rejected new topic does not keep a standby from restarting', async () => {
+  const { name, source, target, context, events, start } = await mirrored()
+  const occupied = `${name}.occupied`
+  for (const { cluster } of [source, target]) await cluster.createTopic({ name: occupied })
+  await write(target, occupied)
+  await source.produce('second')
+  const topics = [name, `${name}.*`]
+  await expect(runMirror(context, { topics })).rejects.toThrow('had records')
+  start({ topics, followNewTopics: true })
+  await expect.poll(() => target.read(), eventually).toEqual(['0:first', '1:second'])
+  expect(events.join('\n')).toMatch(/occupied.*had records/)
+})
+
 test('run follows new topics and offsets, while a rejected topic and the schemas fail', async () => {
   const { name, source, target, events, start, lastKnown } = await mirrored()
   const [added, occupied] = [`${name}.added`, `${name}.occupied`]
