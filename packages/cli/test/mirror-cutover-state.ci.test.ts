@@ -13,7 +13,7 @@ const [from, to] = await Promise.all([sharedCluster(1), sharedCluster(3)])
 const { bootstrapServers } = to.cluster
 const nodes = [1, 2, 3].map(id => to.cluster.node(id))
 const eventually = { timeout: 10_000 }
-/** The wait for producers precedes the first change of state, so it has no effect on these tests. */
+/** The wait for producers precedes the first change of state, so these tests can skip it. */
 const noWait = ['--quiet-period', '0']
 
 const mirror = (line: string) =>

@@ -257,14 +257,15 @@ test('an old message format, an undrained share group and its configs are detect
   await alterConfigs(source, [groupResource('workers')], [['share.auto.offset.reset', 'earliest']])
   // Trimaran stores only format 2, so the version is changed in the response.
   const { requestUpTo } = KafkaConnection.prototype
-  using _ = vi
-    .spyOn(KafkaConnection.prototype, 'requestUpTo')
-    .mockImplementation(async function (api, ...rest) {
-      const response = await requestUpTo.call(this, api, ...rest)
-      const fetched = api.name === 'Fetch' ? response.responses[0] : undefined
-      if (fetched?.topic === 'jobs') fetched.partitions[0].records[16] = 1
-      return response
-    })
+  using _ = vi.spyOn(KafkaConnection.prototype, 'requestUpTo').mockImplementation(async function (
+    api,
+    ...rest
+  ) {
+    const response = await requestUpTo.call(this, api, ...rest)
+    const fetched = api.name === 'Fetch' ? response.responses[0] : undefined
+    if (fetched?.topic === 'jobs') fetched.partitions[0].records[16] = 1
+    return response
+  })
   const { issues } = await planMirror(context, { topics: ['jobs'], skipSchemas: true })
   expect(issues.map(each => each.message)).toEqual(
     ['not selected', 'message format 0 or 1', 'not drained', 'are not copied', 'Producers'].map(

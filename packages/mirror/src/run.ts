@@ -59,7 +59,7 @@ async function requireAllMirrors({ target }: MirrorContext, { mirrors }: Copier,
     throw new CliError(`Deleted on the target: ${missing.join(', ')}. Copy again with --topic.`)
 }
 
-/** A running copier only reports a new topic that is rejected, so one must not prevent a restart. */
+/** A running copier only reports a rejected new topic, so one must not prevent a restart. */
 async function planRun(context: MirrorContext, options: RunOptions): Promise<MirrorPlan> {
   const plan = await planMirror(context, options)
   const blocking = plan.issues.filter(each => each.blocksCopy)

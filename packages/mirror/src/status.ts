@@ -26,7 +26,13 @@ import {
 import { compareReturnedSource } from './standby/divergence.ts'
 import { readObservations } from './standby/observations.ts'
 import { partitionsOf } from './status/recorded.ts'
-import { findMirrors, type MirrorStatus, type PartitionStatus, type TopicStatus, toTopicStatus } from './status/report.ts'
+import {
+  findMirrors,
+  type MirrorStatus,
+  type PartitionStatus,
+  type TopicStatus,
+  toTopicStatus,
+} from './status/report.ts'
 import type { Mirror } from './target-state.ts'
 
 export { recordedStatus } from './status/recorded.ts'
@@ -100,7 +106,8 @@ async function takeSample(context: MirrorContext, patterns: readonly string[]) {
   const available = routes.filter(route => statusFromRoute(route) === null)
   const observers = new Map(followed.map(each => [each.name, observerOf(each)]))
   const groups = [...Map.groupBy(available, route => observers.get(route.topic)!)].flatMap(
-    ([observe, own]) => Array.from(Map.groupBy(own, leaderPair).values(), group => ({ observe, group })),
+    ([observe, own]) =>
+      Array.from(Map.groupBy(own, leaderPair).values(), group => ({ observe, group })),
   )
   await Promise.all(
     groups.map(async ({ observe, group }) => {
@@ -148,7 +155,10 @@ async function readGroupOffsetsAges({ target, clock }: MirrorContext, { mirrors 
   const ages = new Map<string, number | undefined>()
   const observations = await readObservations(target, partitions).catch(failureMessage)
   if (typeof observations === 'string')
-    return { ages, issues: [planWarning(`Cannot read the age of the group offsets: ${observations}`)] }
+    return {
+      ages,
+      issues: [planWarning(`Cannot read the age of the group offsets: ${observations}`)],
+    }
   const nowMs = clock.wallMs()
   for (const [index, { groupOffsetsAtMs }] of observations.entries())
     ages.set(toPartitionName(partitions[index]!), observationAgeMs(groupOffsetsAtMs, nowMs))
@@ -185,7 +195,9 @@ export async function mirrorStatus(
   })
   return {
     isSourceChecked: true,
-    topics: last.mirrors.map(each => toTopicStatus(each, routes.get(each.name)?.map(statusOf) ?? [])),
+    topics: last.mirrors.map(each =>
+      toTopicStatus(each, routes.get(each.name)?.map(statusOf) ?? []),
+    ),
     lag: last.lag,
     remainingMs: last.isHealthy ? estimateRemainingMs(first, last) : null,
     issues: [...issues, ...findings],

@@ -36,8 +36,7 @@ async function catchExpectedError<T>(part: Promise<T>): Promise<T | { readonly f
 }
 
 const worstThenBusiest = (a: TopicRow, b: TopicRow): number =>
-  byHealth(a, b) ||
-  (b.rates.records ?? 0) - (a.rates.records ?? 0)
+  byHealth(a, b) || (b.rates.records ?? 0) - (a.rates.records ?? 0)
 
 async function worstTopics(context: RequestContext) {
   // Internal topics are shown only while they have a problem that affects clients.

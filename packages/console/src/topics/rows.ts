@@ -77,9 +77,7 @@ function rankOf({ state, mirror }: TopicRow): number {
 export const byHealth = (a: TopicRow, b: TopicRow): number => rankOf(a) - rankOf(b)
 
 export const worstFirst = (a: TopicRow, b: TopicRow): number =>
-  byHealth(a, b) ||
-  Number(a.isInternal) - Number(b.isInternal) ||
-  byName(a, b)
+  byHealth(a, b) || Number(a.isInternal) - Number(b.isInternal) || byName(a, b)
 
 /** Returns the topics that the user is authorized to describe, least healthy first. */
 export async function topicRows(context: RequestContext): Promise<TopicRow[]> {

@@ -25,7 +25,8 @@ const needsGap = ({ checkpoint, source }: Position, groupOffset: number): boolea
 async function readGroups(source: ClusterClient) {
   // ListGroups silently omits the groups whose coordinator is missing or moving, and an isolated
   // one has stale offsets. All brokers must therefore agree on the coordinators throughout.
-  const readCoordinators = () => new ClusterLogs(source, 'source', []).agreedMetadata([offsetsTopic])
+  const readCoordinators = () =>
+    new ClusterLogs(source, 'source', []).agreedMetadata([offsetsTopic])
   const before = await readCoordinators()
   const round = new RequestRound(source, brokerTimeoutMs)
   const { groups, loading, topics } = await describeAllGroups(round)

@@ -50,8 +50,9 @@ const release = (target: ClusterClient, topics: readonly string[]): Promise<void
 
 /**
  * Returns the hooks of one pass, which also takes over the locks of interrupted ones. `mirrors` are
- * the copier's topics, without a `step`. One lock suffices: until its topic is promoted, the source's
- * registry is the one in use. `beforeWrite` throws MirrorConflictError once that promotion begins.
+ * the copier's topics, without a `step`. One lock suffices: until its topic is promoted, the
+ * source's registry is the one in use. `beforeWrite` throws MirrorConflictError once that promotion
+ * begins.
  */
 export async function lockingHooks(
   { target, signal }: MirrorContext,

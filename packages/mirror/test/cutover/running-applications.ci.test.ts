@@ -112,7 +112,9 @@ test('the override does not wait, copies the last records, and names their topic
 test('the command passes both options on', async () => {
   const { name, source, target, state } = await mirrored()
   const line = `mirror promote -y -t ${name} --source ${source.cluster.bootstrapServers} -b ${target.cluster.bootstrapServers}`
-  using wait = vi.spyOn(ProducerWatch.prototype, 'awaitQuietPeriod').mockRejectedValue(new Rejection(''))
+  using wait = vi
+    .spyOn(ProducerWatch.prototype, 'awaitQuietPeriod')
+    .mockRejectedValue(new Rejection(''))
   using start = vi.spyOn(ProducerWatch, 'start')
   await command(`${line} --quiet-period 30`)
   expect(start.mock.lastCall[2]).toMatchObject({ quietPeriodMs: 30_000 })

@@ -178,8 +178,7 @@ function TopicActions({
 }
 
 function TopicSubtitle({ topic }: { readonly topic: TopicDetails }): VNode {
-  const { partitionCount, replicationFactor, minInSyncReplicas, sizeBytes, remoteBytes } =
-    topic
+  const { partitionCount, replicationFactor, minInSyncReplicas, sizeBytes, remoteBytes } = topic
   const parts = [
     pluralize(partitionCount, 'partition'),
     pluralize(replicationFactor, 'replica'),

@@ -91,8 +91,14 @@ export class SourceError extends CliError {
 async function untilOutage<T>(source: ClusterClient, servers: string, work: () => Promise<T>) {
   const ended = new AbortController()
   const addresses = parseBootstrap(servers)
-  const outage = awaitOutage(source, { addresses, timeoutMs: sourceQueryTimeoutMs, signal: ended.signal })
-  const failure = outage.then(reason => Promise.reject(new SourceError(reason, exitCodes.unreachable)))
+  const outage = awaitOutage(source, {
+    addresses,
+    timeoutMs: sourceQueryTimeoutMs,
+    signal: ended.signal,
+  })
+  const failure = outage.then(reason =>
+    Promise.reject(new SourceError(reason, exitCodes.unreachable)),
+  )
   return Promise.race([work(), failure]).finally(() => ended.abort())
 }
 

@@ -11,7 +11,8 @@ import { printJson, printLine, printNotice, table } from '@trimaran/terminal/out
 import type { SchemaOptions } from '../../program/mirror-options.ts'
 import { lazyTargetRegistry } from './registries.ts'
 
-interface Options extends SchemaOptions, Pick<FailoverOptions, 'allowSplitGroups' | 'allowStopped'> {
+interface Options
+  extends SchemaOptions, Pick<FailoverOptions, 'allowSplitGroups' | 'allowStopped'> {
   readonly topic: readonly string[]
   readonly bootstrapServer: string
   readonly yes?: boolean

@@ -3,7 +3,12 @@ import { exitCodes, formatCount, formatNumber } from '@trimaran/common/tool'
 import { describeMissed } from '@trimaran/mirror/copy/missed-offsets'
 import { formatLag } from '@trimaran/mirror/copy/progress'
 import { listNames, namesOf } from '@trimaran/mirror/rejection'
-import { type MirrorStatus, mirrorStatus, recordedStatus, type TopicStatus } from '@trimaran/mirror/status'
+import {
+  type MirrorStatus,
+  mirrorStatus,
+  recordedStatus,
+  type TopicStatus,
+} from '@trimaran/mirror/status'
 import { findUnconfirmed } from '@trimaran/mirror/target-state'
 import { printJson, printLine, red, table } from '@trimaran/terminal/output'
 import type { OptionalSourceOptions } from '../../program/mirror-options.ts'
