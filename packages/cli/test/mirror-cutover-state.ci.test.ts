@@ -23,7 +23,8 @@ const alertingNodes = () =>
   nodes.filter(node => runToCompletion(healthMetrics(node)).includes('"cutoverInterrupted"} 1'))
 
 async function startMirror(name: string): Promise<void> {
-  await from.cluster.createTopic({ name, partitions: 1, records: [{ value: 'a' }] })
+  await from.cluster.createTopic({ name, partitions: 1 })
+  await command(`produce ${name} -b ${from.cluster.bootstrapServers}`, 'a\n')
   expect((await mirror(`run -t ${name} --until-caught-up`)).code).toBe(0)
 }
 

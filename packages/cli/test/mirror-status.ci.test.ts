@@ -15,9 +15,15 @@ vi.setConfig({ testTimeout: 30_000 })
 const [from, to] = await Promise.all([sharedCluster(1), sharedCluster(1)])
 const source = `--source ${from.cluster.bootstrapServers}`
 
+async function produce({ cluster }, topic: string, value: string) {
+  const line = `produce ${topic} --partition 0 -b ${cluster.bootstrapServers}`
+  expect((await command(line, `${value}\n`)).code).toBe(0)
+}
+
 /** Mirrors a topic with one record in the first of its two partitions. */
 async function mirrored(name: string, target = to) {
-  await from.cluster.createTopic({ name, partitions: 2, records: [{ value: 'a', partition: 0 }] })
+  await from.cluster.createTopic({ name, partitions: 2 })
+  await produce(from, name, 'a')
   const mirror = (line: string) =>
     command(`mirror ${line} -t ${name}* -b ${target.cluster.bootstrapServers}`)
   expect((await mirror(`run --until-caught-up ${source}`)).code).toBe(0)
@@ -120,10 +126,10 @@ test("it reports the plan's findings, which do not affect the exit code", async 
 test('after a failover, it detects a source that has returned with other records', async () => {
   const { mirror, json } = await mirrored('lost')
   expect((await mirror('promote --source-lost --yes')).code).toBe(0)
-  await to.cluster.produce('lost', { value: 'new', partition: 0 })
+  await produce(to, 'lost', 'new')
   expect((await mirror('status')).stdout).toContain('lost: promoted with --source-lost')
   expect((await mirror(`status ${source}`)).code).toBe(0)
-  await from.cluster.produce('lost', { value: 'other', partition: 0 })
+  await produce(from, 'lost', 'other')
   expect(await mirror(`status ${source}`)).toMatchObject({
     code: 1,
     stdout: expect.stringMatching(/error: lost-0 has diverged.*from offset 1 on/),

@@ -28,8 +28,8 @@ const scrapeOf = async (cluster, nodeId = 1): Promise<string> =>
 /** Starts a cluster that has mirrored two records, and has no running copier. */
 async function startMirrorTarget(nodes: number) {
   const [source, target] = await Promise.all([start({ nodes: 1 }), start({ nodes })])
-  const records = [{ value: 'a' }, { value: 'b' }]
-  await source.createTopic({ name: 'orders', partitions: 1, records })
+  await source.createTopic({ name: 'orders', partitions: 1 })
+  await command(`produce orders -b ${source.bootstrapServers}`, 'a\nb\n')
   const line = `mirror run --until-caught-up --source ${source.bootstrapServers}`
   expect((await command(`${line} -b ${target.bootstrapServers}`)).code).toBe(0)
   return target

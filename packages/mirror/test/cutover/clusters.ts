@@ -114,7 +114,7 @@ export async function mirrorFactory() {
     }
     await from.cluster.createTopic({ name, partitions: 1, configs })
     await source.produce('first')
-    await runMirror(context, { topics: [name], untilCaughtUp: true })
+    await runMirror(context, { topics: [name], untilCaughtUp: true, skipSchemas: true })
     return {
       name,
       source,
