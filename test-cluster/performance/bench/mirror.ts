@@ -1,4 +1,4 @@
-/** Copies the same topics from Apache Kafka with `trimaran mirror run` and with MirrorMaker 2. */
+/** Compares `trimaran mirror run` with MirrorMaker 2 and a release, with Kafka as the source. */
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -9,7 +9,14 @@ import { kafkaVersion } from '../../../packages/kafka-scripts/src/server/jars.ts
 import { writeProperties } from '../../faults/differential/cluster.ts'
 import { fetchJars } from '../../support/apache-programs.ts'
 import { cliMain, Running, runOk } from '../../support/run.ts'
-import { buildPackage, cacheDirectory, root } from './builds.ts'
+import {
+  buildPackage,
+  buildRelease,
+  cacheDirectory,
+  findRelease,
+  type Release,
+  root,
+} from './builds.ts'
 import {
   describeTopic,
   formatBootstrap,
@@ -19,6 +26,7 @@ import {
   withConnection,
 } from './client.ts'
 import { type Cluster, createLoadTopic, deleteLoadTopic, TrimaranCluster } from './cluster.ts'
+import { medianOf } from './figures.ts'
 import { installKafka, KafkaCluster } from './kafka.ts'
 import { measureOffsetsAge } from './mirror-offsets.ts'
 import { UsageError } from './options.ts'
@@ -29,6 +37,8 @@ const sourcePort = 23_492
 const targetPort = 23_592
 const recordBytes = 1000
 const recordsPerBatch = 100
+const releasePort = 23_692
+const releaseRounds = 5
 const copyTimeoutMs = 240_000
 
 interface Setup {
@@ -53,6 +63,8 @@ interface Sample {
   readonly cpuSeconds: number
   readonly peakMegabytes: number
 }
+
+type Target = readonly [title: string, value: number, bound: 'least' | 'most', limit: number]
 
 const recordCountOf = ({ megabytes }: Topic): number => (megabytes * 1e6) / recordBytes
 
@@ -173,7 +185,25 @@ async function measureStandby(setup: Setup, isSmoke: boolean) {
   }
 }
 
-async function compare(setup: Setup, isSmoke: boolean): Promise<boolean> {
+/** Each build copies with its own command to its own node. */
+async function compareWithRelease(setup: Setup, release: Setup, topic: Topic): Promise<Target[]> {
+  // The other node is already warm.
+  await measure(release, topic, startMirror)
+  const ours: Sample[] = []
+  const released: Sample[] = []
+  for (let round = 0; round < releaseRounds; round++) {
+    ours.push(await measure(setup, topic, startMirror))
+    released.push(await measure(release, topic, startMirror))
+  }
+  const ratioOf = (figure: keyof Sample) =>
+    medianOf(ours.map(each => each[figure])) / medianOf(released.map(each => each[figure]))
+  return [
+    ['speed relative to the release', ratioOf('megabytesPerSecond'), 'least', 0.9],
+    ['memory relative to the release', ratioOf('peakMegabytes'), 'most', 1.1],
+  ]
+}
+
+async function compare(setup: Setup, release: Setup | null, isSmoke: boolean): Promise<boolean> {
   const [partitions, megabytes] = isSmoke ? [2, 2] : [100, 200]
   console.log('| copier | partitions | MB | total seconds | MB/s | CPU seconds | peak memory, MB |')
   console.log('| --- | ---: | ---: | ---: | ---: | ---: | ---: |')
@@ -191,10 +221,11 @@ async function compare(setup: Setup, isSmoke: boolean): Promise<boolean> {
   const largeTopic = await writeTopic(setup, partitions, 10 * megabytes)
   const large = await row(largeTopic)
   const peer = await row(largeTopic, startMirrorMaker)
+  const releaseTargets = release ? await compareWithRelease(setup, release, largeTopic) : []
   await deleteLoadTopic(setup.source, largeTopic.name)
   const wide = await row(await writeTopic(setup, 10 * partitions, 10 * megabytes))
   const [few, many] = await measureStandby(setup, isSmoke)
-  const targets = [
+  const targets: Target[] = [
     [
       'speed relative to MirrorMaker',
       large.megabytesPerSecond / peer.megabytesPerSecond,
@@ -206,7 +237,8 @@ async function compare(setup: Setup, isSmoke: boolean): Promise<boolean> {
     ['time for 10 × the partitions and data', wide.seconds / small.seconds, 'most', ratioMax],
     ['age of the offsets of 500 groups, s', few.ageMaxSeconds, 'most', 5],
     ['CPU time for 10 × the groups', many.cpuMsPerPass / few.cpuMsPerPass, 'most', ratioMax],
-  ] as const
+    ...releaseTargets,
+  ]
   console.log()
   let areAllMet = true
   for (const [title, ratio, bound, limit] of targets) {
@@ -217,10 +249,18 @@ async function compare(setup: Setup, isSmoke: boolean): Promise<boolean> {
   return areAllMet
 }
 
+function parseOptions(args: readonly string[]): { isSmoke: boolean; release: Release | null } {
+  const [flag, name = '', ...rest] = args.filter(each => each !== '--mirror' && each !== '--smoke')
+  if (flag !== undefined && (flag !== '--release' || rest.length > 0))
+    throw new UsageError('--mirror can be combined only with --smoke and --release COMMIT.')
+  const release = flag === undefined ? null : findRelease(name)
+  if (flag !== undefined && release === null)
+    throw new UsageError(`--release "${name}" is neither a commit nor a checkout.`)
+  return { isSmoke: args.includes('--smoke'), release }
+}
+
 export async function runMirrorBenchmark(args: readonly string[]): Promise<number> {
-  if (args.some(each => each !== '--mirror' && each !== '--smoke'))
-    throw new UsageError('--mirror can be combined only with --smoke.')
-  const isSmoke = args.includes('--smoke')
+  const { isSmoke, release } = parseOptions(args)
   const main = isSmoke ? cliMain : join(await buildPackage(root), 'bin/trimaran')
   const parent = mkdtempSync(join(tmpdir(), 'trimaran-bench-mirror-'))
   const scripts = join(cacheDirectory, `mirror-maker-${kafkaVersion}`)
@@ -241,8 +281,16 @@ export async function runMirrorBenchmark(args: readonly string[]): Promise<numbe
     })
     const target = new TrimaranCluster({ nodes: 1, port: targetPort, parent, main })
     clusters.push(source, target)
+    const setup = { source, target, main, scripts, parent }
+    let releaseSetup: Setup | null = null
+    if (release !== null) {
+      const main = join(await buildRelease(release), 'bin/trimaran')
+      const target = new TrimaranCluster({ nodes: 1, port: releasePort, parent, main })
+      clusters.push(target)
+      releaseSetup = { ...setup, target, main }
+    }
     await Promise.all(clusters.map(each => each.launch()))
-    const areAllMet = await compare({ source, target, main, scripts, parent }, isSmoke)
+    const areAllMet = await compare(setup, releaseSetup, isSmoke)
     return areAllMet || isSmoke ? 0 : 1
   } finally {
     await Promise.all(clusters.map(each => each.stop()))

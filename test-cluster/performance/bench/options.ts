@@ -30,7 +30,8 @@ export const usage = `Builds the package and benchmarks it over the Kafka protoc
   --readme             Run with --kafka, and then publish.
   --disks              Run the benchmark of multiple log directories instead.
   --hung-follower      Measure acks=1 latency while a follower's disk hangs instead.
-  --mirror             Compare trimaran mirror with MirrorMaker 2 instead. Accepts --smoke.
+  --mirror             Compare trimaran mirror with MirrorMaker 2 instead. Accepts --smoke and
+                       --release.
   --registry           Run the benchmark of the schema registry instead.
   --scrub              Run the benchmark of the scrubber and trimaran verify instead.
   --network            Run the benchmark of slow and faulty links instead; see --network --help.
