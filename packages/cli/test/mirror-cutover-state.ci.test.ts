@@ -24,7 +24,7 @@ const alertingNodes = () =>
 
 async function startMirror(name: string): Promise<void> {
   await from.cluster.createTopic({ name, partitions: 1 })
-  await command(`produce ${name} -b ${from.cluster.bootstrapServers}`, 'a\n')
+  expect((await command(`produce ${name} -b ${from.cluster.bootstrapServers}`, 'a\n')).code).toBe(0)
   expect((await mirror(`run -t ${name} --until-caught-up`)).code).toBe(0)
 }
 
