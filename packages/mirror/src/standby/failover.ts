@@ -20,7 +20,12 @@ import {
 import { commitGroup, mirrorsByName } from './group-sync.ts'
 import { type LastKnown, readLastKnown } from './observations.ts'
 import { clampGroup, type ClampedOffset } from './offset-changes.ts'
-import { awaitSchemaLock, findSchemaLock, importModeWarning } from './schema-lock.ts'
+import {
+  awaitSchemaLock,
+  findSchemaLock,
+  importModeWarning,
+  releaseSchemaLocks,
+} from './schema-lock.ts'
 import { readTargetGroups, type StoredGroup } from './stored-groups.ts'
 
 /** Null means unknown. Ages are measured at the promotion. */
@@ -188,6 +193,7 @@ async function endSchemaCopy(cutover: Cutover, { targetRegistry }: FailoverOptio
   if (targetRegistry === undefined) return cutover.warn(importModeWarning)
   cutover.progress('Ending the IMPORT modes of an interrupted schema copy')
   await targetRegistry.endImports(subjects)
+  await releaseSchemaLocks(cutover)
 }
 
 async function takeOver(

@@ -26,11 +26,16 @@ const [locked, released] = [0, -1]
 /** Exceeds the timeout of a registry request, which may be in flight. */
 const lockTimeoutMs = 30_000
 const pollIntervalMs = 250
+/** Checking all topics before every write would cost topics × schemas. */
+const fullCheckIntervalMs = 1000
 
 /** `subject` was the last to be put in IMPORT mode, or is empty. */
-async function readLocks(client: ClusterClient, topics: readonly string[]) {
+async function readLocks(client: ClusterClient) {
   const offsets = await fetchGroupOffsets({ client, side: 'target' }, lockGroupId, null)
-  const names = new Set(topics)
+  if (offsets.length === 0) return []
+  const owners = await describeMirrors(client, [...new Set(offsets.map(each => each.topic))])
+  // A promoted topic's lock cannot be released.
+  const names = new Set(namesOf(owners.filter(each => each.state === 'mirroring')))
   return offsets.flatMap(({ topic, metadata }) =>
     names.has(topic) ? { topic, subject: metadata } : [],
   )
@@ -48,19 +53,26 @@ const release = (target: ClusterClient, topics: readonly string[]): Promise<void
       if (mirror.state === 'mirroring') await store(target, mirror, released)
   })
 
+async function requireUnchanged(target: ClusterClient, mirrors: readonly Mirror[]): Promise<void> {
+  const current = await describeMirrors(target, namesOf(mirrors))
+  const revisions = new Map(current.map(each => [each.topicId, each.revision]))
+  if (mirrors.some(each => revisions.get(each.topicId) !== each.revision))
+    throw new MirrorConflictError('A promotion has begun.')
+}
+
 /**
  * Returns the hooks of one pass, which also takes over the locks of interrupted ones. `mirrors` are
- * the copier's topics, without a `step`. One lock suffices: until its topic is promoted, the
- * source's registry is the one in use. `beforeWrite` throws MirrorConflictError once that promotion
- * begins.
+ * the copier's topics, without a `step`. One lock suffices, because a promotion waits for the locks
+ * of all topics. `beforeWrite` throws MirrorConflictError once any of `mirrors` is being promoted.
  */
 export async function lockingHooks(
-  { target, signal }: MirrorContext,
+  { target, signal, clock }: MirrorContext,
   mirrors: readonly Mirror[],
 ): Promise<Required<Omit<SchemaHooks, 'onProgress'>>> {
   const mirror = mirrors[0]!
-  const inherited = await readLocks(target, namesOf(mirrors))
-  const held = new Set(inherited.map(each => each.topic))
+  const locks = new Set((await readLocks(target)).map(each => each.topic))
+  const held = new Set(namesOf(mirrors).filter(name => locks.has(name)))
+  let fullCheckDueAtMs = -Infinity
   return {
     async beforeWrite(importedSubject) {
       signal.throwIfAborted()
@@ -68,21 +80,23 @@ export async function lockingHooks(
         held.add(mirror.name)
         await store(target, mirror, locked, importedSubject)
       }
-      const [current] = await describeMirrors(target, [mirror.name])
-      if (current?.topicId !== mirror.topicId || current.revision !== mirror.revision)
-        throw new MirrorConflictError('A promotion has begun.')
+      const nowMs = clock.monotonicMs()
+      if (nowMs < fullCheckDueAtMs) return requireUnchanged(target, [mirror])
+      await requireUnchanged(target, mirrors)
+      fullCheckDueAtMs = nowMs + fullCheckIntervalMs
     },
     async afterWrites() {
       if (held.size > 0) await release(target, [...held])
       held.clear()
+      fullCheckDueAtMs = -Infinity
     },
   }
 }
 
-/** Returns the subjects that the locks name, or null if the topics have no lock. */
+/** Returns the subjects that the locks name, or null if there is no lock. */
 export async function findSchemaLock({ context, topics }: Cutover): Promise<string[] | null> {
   if (!topics.some(each => each.copiesSchemas)) return null
-  const locks = await readLocks(context.target, namesOf(topics))
+  const locks = await readLocks(context.target)
   return locks.length === 0 ? null : locks.flatMap(each => each.subject || [])
 }
 
@@ -97,6 +111,12 @@ export async function awaitSchemaLock(cutover: Cutover): Promise<string[] | null
     cutover.progress(`Waiting up to ${Math.ceil(remainingMs / 1000)} s for a schema copy to end`)
     await sleepFor(clock, pollIntervalMs)
   }
+}
+
+/** Call it after ending an interrupted pass's IMPORT modes, so that no later promotion waits. */
+export async function releaseSchemaLocks({ context: { target } }: Cutover): Promise<void> {
+  const topics = (await readLocks(target)).map(each => each.topic)
+  if (topics.length > 0) await release(target, topics)
 }
 
 export const importModeWarning =

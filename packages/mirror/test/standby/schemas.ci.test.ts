@@ -1,4 +1,5 @@
 /** The schema copy of `run` beside a promotion. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { RegistryClient } from '@trimaran/registry/rest-client'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 import { closedPort } from '@trimaran/test-support/cli/fixtures'
@@ -13,8 +14,11 @@ import { crash, mirrorFactory } from '../cutover/clusters.ts'
 const create = await mirrorFactory()
 const subjects = ['a', 'b', 'c']
 
-/** The source's registry has one version in each subject, and the target's is empty. */
-async function mirrored() {
+/**
+ * The source's registry has one version in each subject, and the target's is empty. The copier also
+ * mirrors `otherTopics`.
+ */
+async function mirrored(otherTopics = []) {
   const mirror = await create()
   const { name, context, options } = mirror
   const registries = [memoryRegistry(), memoryRegistry()]
@@ -46,7 +50,11 @@ async function mirrored() {
     return { ...context, clock: { ...clock, monotonicMs, wakeAt }, onEvent }
   }
   const run = onWrite =>
-    runMirror(context, { topics: [name], untilCaughtUp: true, schemas: schemasWith(onWrite) })
+    runMirror(context, {
+      topics: [...otherTopics, name],
+      untilCaughtUp: true,
+      schemas: schemasWith(onWrite),
+    })
   return {
     ...mirror,
     to,
@@ -63,6 +71,14 @@ async function mirrored() {
 }
 
 const timeOut = () => 30_000
+
+/** A pass locks the topic whose name sorts first. */
+async function mirroredPair() {
+  const other = (await create()).name
+  const mirror = await mirrored([other])
+  const [locked, unlocked] = [other, mirror.name].toSorted()
+  return { mirror, locked: { topics: [locked] }, unlocked: { topics: [unlocked] } }
+}
 
 test.for(['failOver', 'promote'])('%s waits for a copy, which then writes no more', async kind => {
   const mirror = await mirrored()
@@ -97,6 +113,29 @@ test.for(['failOver', 'promote'])('without the registry, %s warns about them', a
   await mirror.kill(2)
   await mirror[kind](timeOut, { schemas: undefined, skipSchemas: true, targetRegistry: undefined })
   expect(mirror.events.join()).toContain('Set their mode to READWRITE')
+})
+
+test('a failover of some topics ends the IMPORT modes of a copy that locked another', async () => {
+  const { mirror, locked, unlocked } = await mirroredPair()
+  await mirror.kill(4)
+  await mirror.failOver(timeOut, unlocked)
+  expect(await mirror.modes()).toEqual([null, null, null])
+  await mirror.failOver(() => expect.unreachable('The lock was not released.'), locked)
+})
+
+test('a failover of some topics stops a copy that locked another, and waits for it', async () => {
+  const { mirror, unlocked } = await mirroredPair()
+  const { writes, run, modes } = mirror
+  const resumed = Promise.withResolvers()
+  const running = run(count => (count === 2 ? resumed.promise : undefined))
+  await expect.poll(() => writes.length, { timeout: 10_000 }).toBe(2)
+  // A pass checks the topics without its lock only once per second.
+  await sleep(1100)
+  await mirror.failOver(() => (resumed.resolve(), 0), unlocked)
+  const atPromotion = { modes: await modes(), subjects: await mirror.to.subjects() }
+  resumed.resolve()
+  await running
+  expect(atPromotion).toEqual({ modes: [null, null, null], subjects: ['a'] })
 })
 
 test('a run that starts during a promotion writes no schemas', async () => {
