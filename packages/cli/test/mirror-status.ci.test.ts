@@ -140,6 +140,23 @@ test('after a failover, it detects a source that has returned with other records
   ])
 })
 
+test('after a failover, it names the topics that were never copied', async () => {
+  const { mirror, json } = await mirrored('partial')
+  await from.cluster.createTopic({ name: 'partial-new', partitions: 1 })
+  await produce(from, 'partial-new', 'a')
+  expect((await mirror('promote --source-lost --yes')).code).toBe(0)
+  expect(await mirror(`status ${source}`)).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(/error: .*never copied.*partial-new/),
+  })
+  // An application can create the topic on the standby, which does not restore its records.
+  await to.cluster.createTopic({ name: 'partial-new', partitions: 1 })
+  await produce(to, 'partial-new', 'b')
+  expect(await json(`status ${source}`)).toMatchObject({ code: 1, uncopiedTopics: ['partial-new'] })
+  const { stderr } = await mirror('promote --source-lost --cancel')
+  expect(stderr).toContain('promoted with --source-lost, which cannot be undone')
+})
+
 test('it names an unfinished command and the lock of back', async () => {
   const { mirror, change } = await mirrored('moving')
   await change({ details: '{"step":"failing-over"}' })

@@ -14,7 +14,7 @@ import { leaderPair, readRoutes, type Route } from './copy/routes.ts'
 import { withDetails } from './cutover/details.ts'
 import { findWrongFences } from './cutover/fence.ts'
 import { findLaterWrites } from './cutover/later-writes.ts'
-import { checkReadiness } from './plan/readiness.ts'
+import { checkReadiness, findUnmirrored } from './plan/readiness.ts'
 import {
   brokerTimeoutMs,
   byPartition,
@@ -187,6 +187,7 @@ export async function mirrorStatus(
   const last = isSettled ? first : await takeSample(context, patterns)
   await nameBlockers(context, first, last)
   const { ages, issues } = await readGroupOffsetsAges(context, last)
+  const hasFailedOver = last.mirrors.some(each => withDetails(each).sourceLostAtMs !== undefined)
   const routes = Map.groupBy(last.routes, each => each.topic)
   const statusOf = ({ name, partition }: Route) => ({
     partition,
@@ -201,5 +202,6 @@ export async function mirrorStatus(
     lag: last.lag,
     remainingMs: last.isHealthy ? estimateRemainingMs(first, last) : null,
     issues: [...issues, ...findings],
+    uncopiedTopics: hasFailedOver ? await findUnmirrored(context, patterns) : undefined,
   }
 }

@@ -57,7 +57,11 @@ export function matchMirrors(
   const reasons = patterns.flatMap(pattern => {
     if (selected.some(({ name }) => matchesTopic(pattern, name))) return []
     const found = all.find(({ name }) => matchesTopic(pattern, name))
+    if (found?.state === 'promoted' && found.sourceLostAtMs !== undefined)
+      return `The topic "${found.name}" was promoted with --source-lost, which cannot be undone. To fail back, mirror it in the other direction.`
     if (found) return `The topic "${found.name}" is ${found.state}. ${nextSteps[found.state]}`
+    if (topics.length === 0)
+      return 'There is no mirror, or all mirrors are finished. Check the cluster addresses. "trimaran mirror run" starts a copy.'
     return `"${pattern}" matches no mirror. Check --topic and the cluster addresses. "trimaran mirror run" starts a copy.`
   })
   // That one source is fenced or retired says nothing about another.

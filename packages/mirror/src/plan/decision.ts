@@ -50,7 +50,7 @@ function* findErrors(candidate: Candidate, options: PlanOptions): Generator<stri
   if (isSourceFenced && target.partitionCount > 0)
     return yield 'The topic exists on the target and is fenced on the source, so its migration appears to be finished. Exclude it with --exclude.'
   if (target.hasRecords && isNew)
-    yield "A topic that has had records on the target cannot take the source's offsets. Exclude it, or delete it on the target."
+    yield "A topic that has had records on the target cannot take the source's offsets. The target may hold their only copy, as it does after a failover. Exclude the topic, or delete it on the target if you do not need them."
   if (target.partitionCount > source.partitionCount && isNew)
     yield 'The topic has more partitions on the target, so keys would move to other partitions. Delete it on the target.'
   if (!isNew && !isCopying(mirror))

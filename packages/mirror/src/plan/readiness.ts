@@ -60,8 +60,8 @@ async function readScope(
   }
 }
 
-/** A topic that was created or returned after the copy began is easy to overlook. */
-async function* checkUnmirrored({ source, target }: MirrorContext, scope: ReadinessScope) {
+/** Returns the unselected topics that have no mirror, and those whose mirror is finished. */
+async function divideUnselected({ target }: MirrorContext, scope: ReadinessScope) {
   const { available, selected, sourceClusterId, patterns = [], exclude } = scope
   const mirrors = new Map(scope.mirrors.map(each => [each.name, each]))
   const { names } = selectTopics([...available.values()], [], { topics: patterns, exclude })
@@ -75,12 +75,23 @@ async function* checkUnmirrored({ source, target }: MirrorContext, scope: Readin
     if (mirror.state === 'returned' || mirror.sourceClusterId !== sourceClusterId) return true
     return !isSameTopic(mirror, available.get(name)!)
   })
+  return { left, finished: stateless.filter(name => !absent.has(name)) }
+}
+
+/** Returns the source's topics that match the patterns, and have no mirror. */
+export async function findUnmirrored(context: MirrorContext, patterns: readonly string[]) {
+  return (await divideUnselected(context, await readScope(context, { topics: [], patterns }))).left
+}
+
+/** A topic that was created or returned after the copy began is easy to overlook. */
+async function* checkUnmirrored(context: MirrorContext, scope: ReadinessScope) {
+  const { source } = context
+  const { left, finished } = await divideUnselected(context, scope)
   if (left.length > 0)
     yield planWarning(
       `These topics are not being mirrored, and stay on the source: ${listNames(left)}. To copy them, pass them to "trimaran mirror run" with --topic.`,
     )
   // The target does not report the source of a finished mirror, so only the fence identifies it.
-  const finished = stateless.filter(name => !absent.has(name))
   const configs = await source.retry(() => readConfigs(source, finished))
   const unfenced = finished.filter(name => !isFenced(configs.get(name) ?? []))
   // It is no warning, because a promotion with --source-fenced leaves no fence either.

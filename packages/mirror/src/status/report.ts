@@ -54,6 +54,8 @@ export interface MirrorStatus {
   readonly remainingMs?: number | null
   /** The findings of the readiness check. */
   readonly issues?: readonly PlanIssue[]
+  /** Only after a promotion with `--source-lost`: the source's topics that have no mirror. */
+  readonly uncopiedTopics?: readonly string[] | undefined
 }
 
 /** Returns the mirrors that match the patterns, or all if there are none. */

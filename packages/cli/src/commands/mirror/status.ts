@@ -63,9 +63,13 @@ function findErrors({ name, partitions }: TopicStatus): string[] {
   return errors
 }
 
-const errorsOf = ({ topics }: MirrorStatus): string[] => [
+const describeUncopied = (names: readonly string[]): string =>
+  `These topics of the source were never copied: ${listNames(names)}. Copy the records that you need before you erase the source, or select the other topics with --topic.`
+
+const errorsOf = ({ topics, uncopiedTopics = [] }: MirrorStatus): string[] => [
   ...findUnconfirmed(topics),
   ...topics.flatMap(findErrors),
+  ...(uncopiedTopics.length > 0 ? [describeUncopied(uncopiedTopics)] : []),
 ]
 
 /** Returns nothing unless a topic is being copied. */
@@ -84,7 +88,8 @@ function* describeRecorded({ topics }: MirrorStatus) {
 }
 
 function describeLag({ topics, remainingMs = null }: MirrorStatus, lag: number): string {
-  const hint = ' It did not decrease in the last second. Check that trimaran mirror run is running.'
+  const hint =
+    ' It did not decrease in the last second. If it keeps growing, check that trimaran mirror run is running.'
   const partitions = topics.flatMap(each => each.partitions)
   const hasBacklog = partitions.some(each => each.lag && each.blockedOffset === undefined)
   return formatLag(lag, remainingMs) + (hasBacklog && remainingMs === null ? hint : '')
