@@ -87,6 +87,7 @@ test('an append at any step wakes a fetch that has found too few records', async
       () => fetch({ minBytes: batchBytes + 1 }),
       () => void append(0),
     )
+    expect(value, 'the fetch still waits').toBeDefined()
     expect(sizesOf(value)).toEqual([batchBytes, batchBytes, 0])
   })
 })
