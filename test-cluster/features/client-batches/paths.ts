@@ -70,6 +70,7 @@ async function fetchLog(client: ClusterClient, topic: string): Promise<Batch[]> 
   const limits = { maxWaitMs: 0, minBytes: 0, maxBytes: 1e6 }
   const request = { ...limits, isolationLevel: 0, topics: [{ topic, partitions }] }
   const { responses } = await (await client.anyBroker()).requestUpTo(apis.fetch, 12, request)
+  expect(responses[0].partitions[0].errorCode, topic).toBe(0)
   const bytes = Buffer.from(responses[0].partitions[0].records)
   const batches: Batch[] = []
   forEachBatch(bytes, (header, at) => {
@@ -101,6 +102,11 @@ function expectJobs(topic: string, jobs: Job[], log: readonly Batch[], lines: st
 }
 
 async function produce(origin: Origin, writers: readonly Writer[], topics: string[]) {
+  // Kafka creates the logs after it has responded, and sarama retries for only 300 ms.
+  await withCluster(origin, async client => {
+    for (const name of topics)
+      await expect.poll(() => fetchLog(client, name), eventually).toEqual([])
+  })
   await Promise.all(writers.map(each => each.write(origin.bootstrapServers)))
   const logs = await withCluster(origin, async client => {
     const fetchAll = async () =>

@@ -94,7 +94,12 @@ func withSarama(servers []string, s settings) (sender, error) {
 				Headers: []sarama.RecordHeader{{Key: []byte("codec"), Value: []byte(s.codec)}},
 			}
 		}
-		if err := producer.SendMessages(messages); err != nil || s.mode != "transactional" {
+		err := producer.SendMessages(messages)
+		// The message of the whole list has only its length.
+		if failures, isList := err.(sarama.ProducerErrors); isList {
+			return failures[0]
+		}
+		if err != nil || s.mode != "transactional" {
 			return err
 		}
 		if isCommit {
