@@ -221,9 +221,39 @@ test('a corrupt folder without stray.json or a topic id restores intact batches,
   )
   expect(await contentOf('rotten')).toBe('b=2 d=4')
   expect(existsSync(join(folder, 'stray.json')), 'it is marked as restored').toBe(false)
+  const withDeleted = await restore(folder, '--with-deleted', '--dry-run')
+  expect(withDeleted.stdout).toContain('1 record could not be compared')
   await restore(folder, '--to', 'salvage')
   expect(await contentOf('salvage')).toBe('a=1 b=2 d=4')
 })
+
+test.each([
+  ['tail', 1, 0],
+  ['tail', 2, 1],
+  ['cut', 2, 1],
+])(
+  'a %s at offset 1 with the log start at %i has %i records that cannot be compared',
+  async (reason, offset, uncompared) => {
+    // The producer has resent b=2 and c=3, but only a log start of 1 leaves both readable.
+    const topic = `purged-${reason}-${offset}`
+    const name = await topicWith(topic, 'a=1 b=2 c=3')
+    await client.request(apis.deleteRecords, {
+      topics: [{ name: topic, partitions: [{ partitionIndex: 0, offset }] }],
+      timeoutMs: 5000,
+    })
+    const data = dataDirectory()
+    quarantine(data, name, [batch('b=2 c=3')], { reason, firstOffset: 1 })
+    const json = await restore(data, '--all', '--dry-run', '--json')
+    expect(JSON.parse(json.stdout)).toMatchObject([{ lacking: uncompared, uncompared }])
+    const warning = /1 record could not be compared[^]*may create duplicates/
+    for (const flags of [['--dry-run'], []]) {
+      const { code, stdout } = await restore(data, '--all', ...flags)
+      expect([code, warning.test(stdout)]).toEqual([0, uncompared > 0])
+    }
+    // The quarantined record may be the last copy, so it is restored.
+    expect(await contentOf(topic)).toBe(uncompared > 0 ? 'c=3 b=2' : 'b=2 c=3')
+  },
+)
 
 test('records that retention would delete again keep their folder', async () => {
   const name = await topicWith('short', 'a=1', { 'retention.ms': '1' })
@@ -274,6 +304,7 @@ test.each([false, true])(
         retainedSinceMs: 0,
         withOpenTransactions: false,
         deletedBelow: () => 0,
+        uncomparableBelow: () => 0,
         async *readPartition() {
           yield texts.slice(0, 150).map(recordOf)
         },

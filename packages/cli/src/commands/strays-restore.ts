@@ -31,7 +31,7 @@ import {
 } from '../strays/plan.ts'
 import { resolveClientSecurity } from '../find-cluster.ts'
 import type { PropertyOptions } from '../program/command-line-properties.ts'
-import { planJson, planLines } from '../strays/plan-text.ts'
+import { confirmationText, planJson, planLines } from '../strays/plan-text.ts'
 import { skippedTailsWarning, skippedUnverifiedWarning } from '../strays/skipped-tails.ts'
 import { fetchTargetTopic, TargetReader } from '../strays/target-topic.ts'
 import { TargetWriter } from '../strays/target-writer.ts'
@@ -94,8 +94,7 @@ export async function restore(
       if (options.json === true) printJson(plans.map(planJson))
       else for (const line of planLines(plans)) printLine(line)
       if (options.dryRun === true) return
-      const question = `This writes ${formatCount(totalCounts(plans).missing, 'record')}.`
-      if (options.yes !== true && !(await confirm(question)))
+      if (options.yes !== true && !(await confirm(confirmationText(plans))))
         throw new CliError('Nothing was restored.')
       const restoredCount = await executePlans(client, plans, options, done)
       print(`Restored ${formatCount(restoredCount, 'record')}.`)

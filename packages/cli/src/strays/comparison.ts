@@ -17,6 +17,11 @@ export interface ComparisonOptions {
   readonly withOpenTransactions: boolean
   /** Returns the offset below which a log's records were deleted on purpose. */
   readonly deletedBelow: (log: QuarantinedLog) => number
+  /**
+   * Returns the offset below which a log's records may have had a copy in the deleted part of the
+   * partition.
+   */
+  readonly uncomparableBelow: (log: QuarantinedLog) => number
   /** Reads the range of the partition that could contain the quarantined records. */
   readonly readPartition: () => AsyncIterable<readonly DecodedRecord[]>
   readonly onRecord: () => void
@@ -29,6 +34,7 @@ export interface ComparisonOptions {
  * aborted, open or deleted.
  */
 export interface RecordCounts {
+  /** Records to restore, because they were not found in the partition. */
   missing: number
   present: number
   aborted: number
@@ -40,6 +46,8 @@ export interface RecordCounts {
   superseded: number
   /** How many of the missing records retention will delete again. */
   pastRetention: number
+  /** How many of the missing records may have been in the partition, below its log start offset. */
+  uncompared: number
 }
 
 export const emptyCounts = (): RecordCounts => ({
@@ -50,6 +58,7 @@ export const emptyCounts = (): RecordCounts => ({
   deleted: 0,
   superseded: 0,
   pastRetention: 0,
+  uncompared: 0,
 })
 
 /**
@@ -109,6 +118,7 @@ interface Candidate extends RecordDigests {
   readonly index: number
   readonly timestampMs: number
   readonly status: TransactionOutcome | 'deleted'
+  readonly isComparable: boolean
 }
 
 /**
@@ -182,14 +192,16 @@ class ComparisonPass {
       if (this.#options.isCompacted ? newest.take(candidate) : !isPresent) {
         comparison.markMissing(candidate.index)
         if (candidate.timestampMs < this.#options.retainedSinceMs) comparison.counts.pastRetention++
+        if (!isPresent && !candidate.isComparable) comparison.counts.uncompared++
       } else comparison.counts[isPresent ? 'present' : 'superseded']++
     }
   }
 
   *#candidates(): Generator<Candidate> {
-    const { withOpenTransactions, deletedBelow } = this.#options
+    const { withOpenTransactions, deletedBelow, uncomparableBelow } = this.#options
     for (const comparison of this.#comparisons) {
       const startOffset = deletedBelow(comparison.log)
+      const firstComparableOffset = uncomparableBelow(comparison.log)
       let index = -1
       for (const [record, outcome] of comparison.log.records()) {
         index++
@@ -203,6 +215,7 @@ class ComparisonPass {
           index,
           timestampMs: record.timestampMs,
           status,
+          isComparable: record.offset >= firstComparableOffset,
         }
       }
     }

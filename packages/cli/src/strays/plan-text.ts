@@ -31,7 +31,8 @@ export function planLines(plans: readonly RestorePlan[]): string[] {
     const { missing, present } = totalCounts([plan])
     return [plan.target.name, plan.partition, listStrayPaths(plan).length, missing, present]
   })
-  const { missing, aborted, open, deleted, superseded, pastRetention } = totalCounts(plans)
+  const { missing, aborted, open, deleted, superseded, pastRetention, uncompared } =
+    totalCounts(plans)
   const corruptRanges = plans.reduce((sum, plan) => sum + countCorruptRanges(plan), 0)
   const records = (amount: number): string => formatCount(amount, 'record')
   const notes: readonly (readonly [amount: number, text: string])[] = [
@@ -40,6 +41,7 @@ export function planLines(plans: readonly RestorePlan[]): string[] {
       'The records are appended with their original keys, headers and timestamps, but get new offsets:\n' +
         'consumers see them after newer records, and receive duplicates if they read them before.',
     ],
+    [uncompared, uncomparedWarning(plans)],
     [aborted, `Skipped: ${records(aborted)} of aborted transactions.`],
     [
       open,
@@ -68,6 +70,27 @@ export function planLines(plans: readonly RestorePlan[]): string[] {
     ...notes.filter(([amount]) => amount > 0).map(([, text]) => text),
     ...[...Map.groupBy(plans, ({ target }) => target).values()].flatMap(topicLines),
   ]
+}
+
+export function confirmationText(plans: readonly RestorePlan[]): string {
+  const { missing, uncompared } = totalCounts(plans)
+  const duplicates =
+    uncompared > 0 ? `, and may create ${formatCount(uncompared, 'duplicate')}` : ''
+  return `This writes ${formatCount(missing, 'record')}${duplicates}.`
+}
+
+function uncomparedWarning(plans: readonly RestorePlan[]): string {
+  return [
+    `Of the records to restore, ${formatCount(totalCounts(plans).uncompared, 'record')} could not be compared, because the log start offset has passed the`,
+    'offsets where the partition may have had them. Restoring them may create duplicates, for example of',
+    'records that a producer resent and a consumer has processed. To inspect them first, use --topic and --to.',
+    ...plans.flatMap(plan => {
+      const { uncompared } = totalCounts([plan])
+      return uncompared === 0
+        ? []
+        : [`  ${plan.target.name}-${plan.partition}: ${formatCount(uncompared, 'record')}`]
+    }),
+  ].join('\n')
 }
 
 function topicLines(plans: readonly RestorePlan[]): string[] {

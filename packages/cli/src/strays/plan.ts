@@ -58,6 +58,12 @@ export async function planPartitionRestore(
       (a.metadata.firstOffset ?? 0) - (b.metadata.firstOffset ?? 0) ||
       (a.metadata.endOffset ?? 0) - (b.metadata.endOffset ?? 0),
   )
+  const uncomparableBelow = (log: QuarantinedLog): number => {
+    if (!isFromTarget(log)) return 0
+    if (!log.isTruncated) return range.startOffset
+    // A producer may have resent a truncated record to any offset from the truncation point on.
+    return range.startOffset > (log.metadata.cutToOffset ?? 0) ? Infinity : 0
+  }
   const comparisons = await compareWithPartition(inOrder, {
     isCompacted: target.isCompacted,
     keepsTimestamps: target.keepsTimestamps,
@@ -68,6 +74,7 @@ export async function planPartitionRestore(
     withOpenTransactions: options.withOpenTransactions === true,
     deletedBelow: log =>
       isFromTarget(log) && !log.isTruncated && options.withDeleted !== true ? range.startOffset : 0,
+    uncomparableBelow,
     readPartition: () => reader.read(partition, { ...range, startOffset }),
     onRecord,
   })
