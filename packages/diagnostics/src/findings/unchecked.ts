@@ -10,6 +10,7 @@ import { mergeEvents } from '../incidents.ts'
 import type { EventHistory, HistoryEvent } from '../event-history.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { formatNodeList, formatPartitions } from '../format.ts'
+import { isHandoverEvidence, keptRecordsSinceHandover } from './clean-handover.ts'
 import { isAboutDeletedTopics, isLossEvent } from './data-loss.ts'
 
 const uncheckedReason = ({ isResponsive, hasController, unchecked }: NodeSnapshot) =>
@@ -93,6 +94,7 @@ export const dataLossEventFilter = (nowMs: number) => ({
     event.kind === 'topic.deleted' ||
     isRecoveryElection(event) ||
     isTruncationEvidence(event) ||
+    isHandoverEvidence(event) ||
     isShutdownEvidence(event),
 })
 
@@ -205,6 +207,7 @@ function unverifiedTruncations(cluster: ClusterState): string[] {
   const outages = history.events.filter(each => each.kind === 'partition.offline')
   const failovers = history.events.filter(isFailover)
   const elections = history.events.filter(each => each.kind === 'partition.leader')
+  const handoverEvidence = history.events.filter(isHandoverEvidence)
   const truncations = history.events.filter(each => {
     if (each.kind !== 'log.truncated' || nowMs - each.time >= dataLossReportWindowMs) return false
     const { leader, records } = each.facts
@@ -213,6 +216,7 @@ function unverifiedTruncations(cluster: ClusterState): string[] {
     if (isAboutDeletedTopics(each, cluster)) return false
     const election = history.find(each.cause) ?? nearestElection(elections, each, leader)
     if (election?.kind !== 'partition.leader' || election.facts.from.length > 0) return false
+    if (keptRecordsSinceHandover(leader, each, election, handoverEvidence)) return false
     return outages.some(
       outage =>
         sharesPartition(outage.about, each.about) &&
