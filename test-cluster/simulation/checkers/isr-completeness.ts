@@ -49,6 +49,9 @@ function checkPartition({
         'P3',
         `node ${id} is in the ${role} of ${log.name}, but its log starts at ${mirror.start}`,
       )
+    // A crash can undo a sole replica's skip of lost offsets, which hold no committed record. It
+    // skips them again when it is elected, and P7 fails if it reuses them instead.
+    if (known.replicas.length === 1 && log.skipped.get(log.end) === mirror.end) continue
     if (mirror.end < log.end) {
       violated(
         'P3',
