@@ -70,7 +70,7 @@ async function fetchLog(client: ClusterClient, topic: string): Promise<Batch[]> 
   const limits = { maxWaitMs: 0, minBytes: 0, maxBytes: 1e6 }
   const request = { ...limits, isolationLevel: 0, topics: [{ topic, partitions }] }
   const { responses } = await (await client.anyBroker()).requestUpTo(apis.fetch, 12, request)
-  expect(responses[0].partitions[0].errorCode, topic).toBe(0)
+  expect(responses[0].partitions[0].errorCode).toBe(0)
   const bytes = Buffer.from(responses[0].partitions[0].records)
   const batches: Batch[] = []
   forEachBatch(bytes, (header, at) => {
