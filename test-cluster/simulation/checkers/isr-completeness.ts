@@ -51,7 +51,11 @@ function checkPartition({
       )
     // A crash can undo a sole replica's skip of lost offsets, which hold no committed record. It
     // skips them again when it is elected, and P7 fails if it reuses them instead.
-    if (known.replicas.length === 1 && log.skipped.get(log.end) === mirror.end) continue
+    const lacksOnlySkip =
+      log.skipped.get(log.end) === mirror.end &&
+      log.batches.at(-1)?.baseOffset === mirror.end &&
+      !log.batches.at(-1)?.values?.length
+    if (lacksOnlySkip && known.replicas.length === 1 && replica.leading === null) continue
     if (mirror.end < log.end) {
       violated(
         'P3',
