@@ -55,7 +55,7 @@ export function keptRecordsSinceHandover(
       includesAllPartitions(each.about, truncation.about),
   )
   if (handover === undefined) return false
-  const untilMs = Math.max(election.time, truncation.time)
+  const untilMs = Math.max(election.time, truncation.lastTime ?? truncation.time)
   const since = evidence.filter(({ time }) => time >= handover.time && time <= untilMs)
   return (
     !since.some(isUncleanRestart) &&
