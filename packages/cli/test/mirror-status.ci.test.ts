@@ -147,7 +147,7 @@ test('after a failover, it names the topics that were never copied', async () =>
   expect((await mirror('promote --source-lost --yes')).code).toBe(0)
   expect(await mirror(`status ${source}`)).toMatchObject({
     code: 1,
-    stdout: expect.stringMatching(/error: .*never copied.*partial-new/),
+    stdout: expect.stringMatching(/error: .*not mirrored.*partial-new/),
   })
   // An application can create the topic on the standby, which does not restore its records.
   await to.cluster.createTopic({ name: 'partial-new', partitions: 1 })

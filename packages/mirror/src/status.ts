@@ -170,6 +170,13 @@ const promotableTopics = ({ routes }: Sample): string[] => [
   ...new Set(routes.flatMap(at => (at.mirror.state === 'mirroring' && !at.stop ? at.topic : []))),
 ]
 
+/** A failure must not hide the comparison of the mirrored topics. */
+const findUncopiedTopics = (context: MirrorContext, patterns: readonly string[]) =>
+  findUnmirrored(context, patterns).then(
+    uncopiedTopics => ({ uncopiedTopics }),
+    (error: unknown) => ({ problem: `Cannot check for uncopied topics: ${failureMessage(error)}` }),
+  )
+
 /** A second sample gives the rate, and shows whether a failure or a transaction persists. */
 const sampleIntervalMs = 1000
 
@@ -202,6 +209,6 @@ export async function mirrorStatus(
     lag: last.lag,
     remainingMs: last.isHealthy ? estimateRemainingMs(first, last) : null,
     issues: [...issues, ...findings],
-    uncopiedTopics: hasFailedOver ? await findUnmirrored(context, patterns) : undefined,
+    ...(hasFailedOver && (await findUncopiedTopics(context, patterns))),
   }
 }

@@ -8,7 +8,7 @@ import { syncTopics } from '../plan/prepare.ts'
 import { checkReadiness } from '../plan/readiness.ts'
 import { listNames, namesOf, rejectIfAny, rejectIfBlocked } from '../rejection.ts'
 import { deleteStaleOffsets } from '../standby/group-sync.ts'
-import { awaitSchemaLock, importModeWarning } from '../standby/schema-lock.ts'
+import { awaitSchemaLock, importModeWarning, releaseSchemaLocks } from '../standby/schema-lock.ts'
 import { awaitMirrors, describeMirrors } from '../target-state.ts'
 import { commitPromotion } from './commit-promotion.ts'
 import { requireSameLogs } from './comparison.ts'
@@ -124,6 +124,7 @@ const promotion: Procedure = {
     const isInterrupted = (await awaitSchemaLock(cutover)) !== null
     if (isInterrupted && options.schemas === undefined) cutover.warn(importModeWarning)
     await options.schemas?.copy()
+    if (isInterrupted && options.schemas !== undefined) await releaseSchemaLocks(cutover)
     if (options.sourceFenced) return
     const unfenced = await findUnapplied(cutover.source, fencing(cutover.topics))
     const reasons = unfenced.map(name => `The fence on "${name}" was removed.`)

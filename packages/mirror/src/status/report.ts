@@ -54,8 +54,10 @@ export interface MirrorStatus {
   readonly remainingMs?: number | null
   /** The findings of the readiness check. */
   readonly issues?: readonly PlanIssue[]
-  /** Only after a promotion with `--source-lost`: the source's topics that have no mirror. */
-  readonly uncopiedTopics?: readonly string[] | undefined
+  /** Only after a promotion with `--source-lost`: the source's topics that are not mirrored. */
+  readonly uncopiedTopics?: readonly string[]
+  /** Why `uncopiedTopics` is unknown. */
+  readonly problem?: string
 }
 
 /** Returns the mirrors that match the patterns, or all if there are none. */

@@ -115,12 +115,12 @@ test.for(['failOver', 'promote'])('without the registry, %s warns about them', a
   expect(mirror.events.join()).toContain('Set their mode to READWRITE')
 })
 
-test('a failover of some topics ends the IMPORT modes of a copy that locked another', async () => {
+test.for(['failOver', 'promote'])('%s ends a killed copy that locked another topic', async kind => {
   const { mirror, locked, unlocked } = await mirroredPair()
   await mirror.kill(4)
-  await mirror.failOver(timeOut, unlocked)
+  await mirror[kind](timeOut, unlocked)
   expect(await mirror.modes()).toEqual([null, null, null])
-  await mirror.failOver(() => expect.unreachable('The lock was not released.'), locked)
+  await mirror[kind](() => expect.unreachable('The lock was not released.'), locked)
 })
 
 test('a failover of some topics stops a copy that locked another, and waits for it', async () => {

@@ -64,12 +64,13 @@ function findErrors({ name, partitions }: TopicStatus): string[] {
 }
 
 const describeUncopied = (names: readonly string[]): string =>
-  `These topics of the source were never copied: ${listNames(names)}. Copy the records that you need before you erase the source, or select the other topics with --topic.`
+  `These topics of the source are not mirrored: ${listNames(names)}. Copy the records that you need before you erase the source.`
 
-const errorsOf = ({ topics, uncopiedTopics = [] }: MirrorStatus): string[] => [
+const errorsOf = ({ topics, uncopiedTopics = [], problem }: MirrorStatus): string[] => [
   ...findUnconfirmed(topics),
   ...topics.flatMap(findErrors),
   ...(uncopiedTopics.length > 0 ? [describeUncopied(uncopiedTopics)] : []),
+  ...(problem === undefined ? [] : [problem]),
 ]
 
 /** Returns nothing unless a topic is being copied. */
