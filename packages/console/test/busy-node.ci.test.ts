@@ -97,7 +97,8 @@ test('a node that is paused or killed is reported while the others are busy', as
   const controller = cluster.node(1).raft.status.leaderId
   const victim = [1, 2, 3].find(id => id !== controller)
   const silent = async () => (await api.request('topic?topic=orders')).silent
-  expect(await states()).toEqual(['Up', 'Up', 'Up'])
+  // An in-process cluster has started once its brokers are unfenced, which precedes readiness.
+  await expect.poll(states, waitOptions).toEqual(['Up', 'Up', 'Up'])
   const { ports } = hold(privateApis.describeNode)
   await expect.poll(() => ports, waitOptions).toHaveLength(3)
   await cluster.pause(victim)
