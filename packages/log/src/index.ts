@@ -1,4 +1,4 @@
-export type { BrokerLogs, HighWatermarkEntry } from './broker-logs.ts'
+export type { BrokerLogs } from './broker-logs.ts'
 export type { LogDirectoryOptions } from './directory/context.ts'
 export type { LogDirs } from './jbod/log-dirs.ts'
 export type { LogConfig } from './config.ts'

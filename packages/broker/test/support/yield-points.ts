@@ -1,7 +1,7 @@
 import { flushMicrotasks, type TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
 /** Runs one event loop iteration. Returns false if nothing was due. */
-export async function iterate({ clock }: TestCluster): Promise<boolean> {
+async function iterate({ clock }: TestCluster): Promise<boolean> {
   const hasRun = clock.runIteration()
   await flushMicrotasks()
   return hasRun
