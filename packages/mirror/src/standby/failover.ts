@@ -1,6 +1,6 @@
 /** `trimaran mirror promote --source-lost`: makes mirrors writable, and uses only the target. */
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { observedLag } from '@trimaran/metadata/mirror-observation'
+import { observationAgeMs, observedLag } from '@trimaran/metadata/mirror-observation'
 import { errorCodes, privateApis } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
 import { commitPromotion } from '../cutover/commit-promotion.ts'
@@ -63,8 +63,7 @@ export interface FailoverOptions {
 
 function toLoss(known: LastKnown, nowMs: number): PartitionLoss {
   const { topic, partition, copiedOffset, sourceEndOffset, stop } = known
-  // The copier's clock may be ahead of this one.
-  const ageOf = (atMs: number | null) => (atMs === null ? null : Math.max(0, nowMs - atMs))
+  const ageOf = (atMs: number | null) => observationAgeMs(atMs, nowMs) ?? null
   return {
     topic,
     partition,
