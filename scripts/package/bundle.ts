@@ -90,7 +90,7 @@ const awsSdkAsEsm: Plugin = {
  * a package's index load just the modules that it names. The bundler analyzes libraries itself.
  */
 const moduleSideEffects = (id: string): boolean | undefined =>
-  libraryOf(id) !== null || /testkit[\\/]src[\\/](vitest|node-test)\.ts$/.test(id)
+  libraryOf(id) !== null || /testkit[\\/]src[\\/]runners[\\/](vitest|node-test)\.ts$/.test(id)
     ? undefined
     : false
 

@@ -33,7 +33,7 @@ function findProcesses(): ReadonlyMap<string, string> {
   const found = new Map([
     ['main', join(root, 'packages/cli/src/main.ts')],
     // static/jest.cjs loads this one.
-    ['jest-tests', join(root, 'packages/testkit/src/jest-tests.ts')],
+    ['jest-tests', join(root, 'packages/testkit/src/runners/jest-tests.ts')],
   ])
   // The root stays out of the pattern, because its path may contain brackets or braces.
   for (const path of globSync('packages/*/src/**/*.ts', { cwd: root })) {

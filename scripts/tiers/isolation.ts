@@ -20,7 +20,7 @@ const changesProcess = [
   // leftovers.ts removes its listener after each file.
   /\bprocess\.(on|once|emit|chdir|umask|sete?[ug]id)\((?!'exit', stopLeftovers)|\bonce\(process,/,
   // This module registers hooks and a fixture for the whole worker.
-  /['/](trimaran|testkit|src)\/vitest(\.ts)?'/,
+  /['/](trimaran|testkit|src|runners)\/vitest(\.ts)?'/,
 ]
 
 /** Earlier files would distort these measurements. */

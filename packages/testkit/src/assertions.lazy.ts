@@ -1,3 +1,3 @@
 /** The test side of fault injection, which needs no broker code. It loads on first use. */
-export { createAssertions } from './faults/assertions.ts'
-export { faultTests } from './faults/under-faults.ts'
+export { createAssertions } from './checker/assertions/assertions.ts'
+export { faultTests } from './checker/sweep/under-faults.ts'

@@ -1,3 +1,3 @@
 /** Diagnostic text. The built package loads this on first use. */
-export { explain } from './in-process/explain.ts'
+export { explain } from './cluster/explain.ts'
 export { isEmittedKind } from '@trimaran/diagnostics/describe-event'

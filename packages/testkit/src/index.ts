@@ -1,13 +1,13 @@
 /** An in-process cluster of real nodes, with fault injection for tests. */
-export { Cluster } from './in-process/cluster.ts'
-export { startCluster } from './in-process/start-cluster.ts'
+export { Cluster } from './cluster/cluster.ts'
+export { startCluster } from './cluster/start-cluster.ts'
 export type {
   ClusterReport,
   FailingReport,
   NodeReport,
   PartitionReport,
-} from './in-process/explain.ts'
-export type { FailNextOptions } from './requests/fail-next-rule.ts'
+} from './cluster/explain.ts'
+export type { FailNextOptions } from './cluster/requests/fail-next-rule.ts'
 export type {
   ConfigValues,
   LogDirControls,
@@ -15,10 +15,10 @@ export type {
   OneWayCut,
   SecurityOptions,
   StartClusterOptions,
-} from './in-process/options.ts'
-export type { Failure } from './in-process/request-faults.ts'
-export type { OpenTransactionReport, TransactionReport } from './in-process/transactions.ts'
-export type { Refusal, SecurityFailure } from './in-process/security-failures.ts'
+} from './cluster/options.ts'
+export type { Failure } from './cluster/request-faults.ts'
+export type { OpenTransactionReport, TransactionReport } from './cluster/transactions.ts'
+export type { Refusal, SecurityFailure } from './cluster/security-failures.ts'
 export type { Credentials } from '@trimaran/local-cluster/secure/credentials'
 export type {
   AclOperation,

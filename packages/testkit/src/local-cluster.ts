@@ -9,15 +9,21 @@ import {
   isObject,
   optional,
   warnOnlyIf,
-} from './in-process/arguments.ts'
-import { parseEventFilter } from './in-process/event-log.ts'
-import { warnAboutExtraArguments } from './warnings.ts'
-import { Clients, type Connect } from './clients.ts'
-import type { ConsumerErrors } from './consumer-errors.ts'
-import { encodeRecord, type Seed, type StoredRecord, toStored } from './record.ts'
-import type { Events, RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
-import { TopicClient } from './topic-client.ts'
-import { checkIsOptionsObject, ClusterWaits } from './until.ts'
+} from './support/arguments.ts'
+import { parseEventFilter } from './cluster/event-log.ts'
+import { warnAboutExtraArguments } from './support/warnings.ts'
+import { Clients, type Connect } from './cluster/clients/clients.ts'
+import type { ConsumerErrors } from './cluster/clients/consumer-errors.ts'
+import { encodeRecord, type Seed, type StoredRecord, toStored } from './cluster/records/record.ts'
+import type {
+  Events,
+  RecordsOptions,
+  TestCluster,
+  TopicOptions,
+  Until,
+} from './cluster/test-cluster.ts'
+import { TopicClient } from './cluster/clients/topic-client.ts'
+import { checkIsOptionsObject, ClusterWaits } from './cluster/clients/until.ts'
 import { createAssertions } from './assertions.lazy.ts'
 import { evict, moveLeader, NamedFaults } from './faults.lazy.ts'
 import type {
@@ -28,9 +34,9 @@ import type {
   Hold,
   HoldOptions,
   Requests,
-} from './faults/types.ts'
-import { instanceBrokers } from './instance-context.ts'
-import { internals } from './in-process/internals.ts'
+} from './cluster/fault-api.ts'
+import { instanceBrokers } from './cluster/clients/instance-context.ts'
+import { internals } from './cluster/internals.ts'
 
 /**
  * Shorter than the usual five-second test timeout, so that a wait fails first, with diagnostics.

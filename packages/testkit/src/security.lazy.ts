@@ -1,2 +1,2 @@
 /** Secured test clusters. The built package loads this on first use. */
-export { ClusterSecurity } from './in-process/security.ts'
+export { ClusterSecurity } from './cluster/security.ts'

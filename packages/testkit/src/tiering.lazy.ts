@@ -1,2 +1,2 @@
 /** Tiered storage. The built package loads this on first use. */
-export { createBucket, tieredStorageSettings } from './in-process/tiered-storage.ts'
+export { createBucket, tieredStorageSettings } from './cluster/tiered-storage.ts'

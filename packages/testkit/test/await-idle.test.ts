@@ -1,9 +1,9 @@
 import { schedulerOf } from '@trimaran/common'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { awaitIdle } from '../src/in-process/await-idle.ts'
-import { ClusterClock } from '../src/in-process/cluster-clock.ts'
-import { PauseGate } from '../src/in-process/pause-gate.ts'
-import { realClock } from '../src/in-process/real-clock.ts'
+import { awaitIdle } from '../src/cluster/await-idle.ts'
+import { ClusterClock } from '../src/cluster/cluster-clock.ts'
+import { PauseGate } from '../src/cluster/pause-gate.ts'
+import { realClock } from '../src/support/real-clock.ts'
 
 /** A timer that expires during `advance` starts a job of 50 slices. */
 function startNode(onStep = (_gate, _steps) => {}) {

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { crashInBurst } from '../src/faults/burst-scripts.ts'
+import { crashInBurst } from '../src/checker/faults/burst-scripts.ts'
 
 const sleep = (ms: number) => new Promise(resolve => void setTimeout(resolve, ms))
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import type { NodeId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import { Waits } from '../src/in-process/waits.ts'
+import { Waits } from '../src/cluster/waits.ts'
 import {
   clientOf,
   leaderClient,

@@ -1,10 +1,10 @@
 import { parseWmiRows } from '@trimaran/runtime/platform/process-list'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { checkCommandApplication } from '../src/process/command-rules.ts'
-import { buildInvocation, inheritedEnvironment } from '../src/process/invocation.ts'
-import { RecentOutput } from '../src/process/recent-output.ts'
-import { trackWindowsTree } from '../src/process/windows-members.ts'
+import { checkCommandApplication } from '../src/checker/process/command-rules.ts'
+import { buildInvocation, inheritedEnvironment } from '../src/checker/process/invocation.ts'
+import { RecentOutput } from '../src/checker/process/recent-output.ts'
+import { trackWindowsTree } from '../src/checker/process/windows-members.ts'
 
 test.for([
   [{ command: [] }, 'command must be'],

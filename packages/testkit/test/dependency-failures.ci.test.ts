@@ -3,10 +3,10 @@ import { createServer } from 'node:http'
 import { connect } from 'node:net'
 import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
-import { httpMethodOf } from '../src/dependencies/http-errors.ts'
-import { TcpProxy } from '../src/dependencies/tcp-proxy.ts'
-import { findWorkers } from '../src/dependencies/workers.ts'
-import { dependencyOutages } from '../src/faults/dependency-plan.ts'
+import { httpMethodOf } from '../src/checker/dependencies/http-errors.ts'
+import { TcpProxy } from '../src/checker/dependencies/tcp-proxy.ts'
+import { findWorkers } from '../src/checker/dependencies/workers.ts'
+import { dependencyOutages } from '../src/checker/faults/dependency-plan.ts'
 
 async function startProxy() {
   const executed: number[] = []

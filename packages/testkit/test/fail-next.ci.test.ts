@@ -16,7 +16,7 @@ import {
 } from '@trimaran/protocol'
 import type { Field, Struct } from '@trimaran/protocol'
 import { emptyImage } from '@trimaran/metadata'
-import { failNextApiOf } from '../src/requests/fail-next-apis.ts'
+import { failNextApiOf } from '../src/cluster/requests/fail-next-apis.ts'
 import { clientOf, leaderClient, start, within } from '@trimaran/test-support/testkit/clusters'
 
 const { NOT_LEADER_OR_FOLLOWER, REQUEST_TIMED_OUT, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes

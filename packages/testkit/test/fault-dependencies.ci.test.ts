@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, describe, expect, test } from 'vitest'
-import { parseTarget } from '../src/dependencies/tcp-proxy.ts'
+import { parseTarget } from '../src/checker/dependencies/tcp-proxy.ts'
 import { invoicing, keys, orders, relaying, startService, stop, sweep } from './support/sweeps.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'trimaran-dependencies-'))

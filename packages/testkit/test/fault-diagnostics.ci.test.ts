@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Kafka } from 'kafkajs'
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest'
-import { faultTests } from '../src/faults/under-faults.ts'
+import { faultTests } from '../src/checker/sweep/under-faults.ts'
 import { type LocalCluster, startCluster } from '../src/local-cluster.ts'
 
 let cluster: LocalCluster

@@ -1,6 +1,6 @@
 /** A warning or a skip must not hide a bug. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { faultTests } from '../src/faults/under-faults.ts'
+import { faultTests } from '../src/checker/sweep/under-faults.ts'
 import { type LocalCluster, startCluster } from '../src/local-cluster.ts'
 import { invoicing, relaying, startService, sweep } from './support/sweeps.ts'
 

@@ -1,7 +1,12 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { ClusterClient } from '@trimaran/client'
-import { ClusterPool } from '../src/pool.ts'
-import { addPartitions, advanceLogStart, rewindGroup, withClient } from '../src/spec/input-admin.ts'
+import { ClusterPool } from '../src/runners/pool.ts'
+import {
+  addPartitions,
+  advanceLogStart,
+  rewindGroup,
+  withClient,
+} from '../src/checker/input/input-admin.ts'
 
 test('changes to an input topic are retried after stale metadata', async () => {
   onTestFinished(() => void vi.restoreAllMocks())

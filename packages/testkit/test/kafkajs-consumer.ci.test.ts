@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { createClosableConsumer } from '../src/kafkajs-consumer.ts'
+import { createClosableConsumer } from '../src/cluster/clients/kafkajs-consumer.ts'
 
 const retryOf = (options, clientRetry) =>
   createClosableConsumer(passed => passed, options, clientRetry).client.retry

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { NodeId } from '@trimaran/common'
-import { LinkFaults } from '../src/in-process/link-faults.ts'
-import { PauseGate } from '../src/in-process/pause-gate.ts'
+import { LinkFaults } from '../src/cluster/link-faults.ts'
+import { PauseGate } from '../src/cluster/pause-gate.ts'
 import type { PeerLinks, PeerReceiver } from '@trimaran/transport/rpc/peer-links'
 
 /** Links two nodes with synchronous frame delivery. The test supplies the connection events. */

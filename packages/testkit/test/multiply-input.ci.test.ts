@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { multiplyInput } from '../src/spec/multiply-input.ts'
-import { readSpec } from '../src/spec/read-spec.ts'
+import { multiplyInput } from '../src/checker/input/multiply-input.ts'
+import { readSpec } from '../src/checker/spec/read-spec.ts'
 
 const multiply = (records: string, more = 'match: value.id') =>
   multiplyInput(

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { encodeRecord, toStored } from '../src/record.ts'
-import { checkJavaPartitioning } from '../src/spec/output-partitions.ts'
+import { encodeRecord, toStored } from '../src/cluster/records/record.ts'
+import { checkJavaPartitioning } from '../src/checker/spec/output-partitions.ts'
 
 const check = (key: string | null, partition: number) => () => {
   const record = toStored({ partition, offset: 0, timestamp: 0, bytes: encodeRecord({ key }) })

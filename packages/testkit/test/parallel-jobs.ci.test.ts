@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { runInParallel } from '../src/spec/parallel-jobs.ts'
+import { runInParallel } from '../src/runners/command/parallel-jobs.ts'
 
 test.for([
   [false, 3],

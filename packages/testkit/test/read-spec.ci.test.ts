@@ -1,11 +1,11 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { UsageError } from '@trimaran/common/tool'
-import { encodeRecord } from '../src/record.ts'
-import { stringifyExactJson } from '../src/records/exact-json.ts'
-import { parseEffects } from '../src/spec/effects.ts'
-import { readSpec } from '../src/spec/read-spec.ts'
-import { addressVariables, withEnv } from '../src/spec/variables.ts'
+import { encodeRecord } from '../src/cluster/records/record.ts'
+import { stringifyExactJson } from '../src/cluster/records/exact-json.ts'
+import { parseEffects } from '../src/checker/spec/effects.ts'
+import { readSpec } from '../src/checker/spec/read-spec.ts'
+import { addressVariables, withEnv } from '../src/checker/spec/variables.ts'
 
 const read = (text: string) => readSpec('billing.yaml', text)
 const input = 'input: { topic: orders, count: 2 }\n'

@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { Guarantee } from '../src/faults/guarantees.ts'
-import { encodeRecord, toStored } from '../src/record.ts'
-import { parseExactJson } from '../src/records/exact-json.ts'
-import { recordFromJson, recordToJson } from '../src/records/json-record.ts'
+import { Guarantee } from '../src/checker/assertions/guarantees.ts'
+import { encodeRecord, toStored } from '../src/cluster/records/record.ts'
+import { parseExactJson } from '../src/cluster/records/exact-json.ts'
+import { recordFromJson, recordToJson } from '../src/cluster/records/json-record.ts'
 import { recordPair } from './support/record-arbitraries.ts'
 
 function store(seed) {

@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from 'vitest'
 import { startCluster } from '../src/local-cluster.ts'
-import { ClusterPool } from '../src/pool.ts'
+import { ClusterPool } from '../src/runners/pool.ts'
 
 const options = { registry: true, config: { 'schema.registry.topic': 'schemas' } }
 const pool = new ClusterPool(1)

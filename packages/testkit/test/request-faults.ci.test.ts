@@ -1,9 +1,9 @@
 import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
 import { Kafka } from 'kafkajs'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { HostProvider, type Lease, openProvider } from '../src/cluster-provider.ts'
+import { HostProvider, type Lease, openProvider } from '../src/runners/cluster-provider.ts'
 import { startCluster } from '../src/local-cluster.ts'
-import type { TestCluster } from '../src/test-cluster.ts'
+import type { TestCluster } from '../src/cluster/test-cluster.ts'
 import { clientOf, start, within } from '@trimaran/test-support/testkit/clusters'
 import { watchWarnings } from './support/warnings.ts'
 
@@ -13,7 +13,7 @@ const records = encodeBatch({
   records: [{ key: null, value: Buffer.from('x'), headers: [], timestampMs: 1 }],
 })
 const providers = {
-  'this process': openProvider(() => import('../src/pool.ts')),
+  'this process': openProvider(() => import('../src/runners/pool.ts')),
   'the host process': new HostProvider(),
 }
 const eventually = { timeout: 15_000 }

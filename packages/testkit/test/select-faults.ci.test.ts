@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { allFaults } from '../src/faults/catalog.ts'
-import { faultTests } from '../src/faults/under-faults.ts'
-import { furtherFaults, selectFaults } from '../src/spec/select-faults.ts'
+import { allFaults } from '../src/checker/faults/catalog.ts'
+import { faultTests } from '../src/checker/sweep/under-faults.ts'
+import { furtherFaults, selectFaults } from '../src/runners/command/select-faults.ts'
 
 const all = { only: [], runsAll: true }
 const faultsOf = options => faultTests(['a', options, () => {}], {}, String).map(each => each.fault)

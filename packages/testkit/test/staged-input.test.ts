@@ -2,7 +2,7 @@ import { decodeFetchedRecords } from '@trimaran/client/fetched-records'
 import { encodeBatch } from '@trimaran/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { truncateBatches } from '../src/faults/staged-input.ts'
+import { truncateBatches } from '../src/checker/injection/staged-input.ts'
 
 const decode = bytes => decodeFetchedRecords(bytes, 0, null, 'orders-0')
 

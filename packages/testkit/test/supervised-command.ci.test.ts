@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { inspectProcessSync } from '@trimaran/runtime/platform/process-info'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { runCommand } from '../src/process/run-command.ts'
-import { SupervisedCommand } from '../src/process/supervised-command.ts'
+import { runCommand } from '../src/checker/process/run-command.ts'
+import { SupervisedCommand } from '../src/checker/process/supervised-command.ts'
 
 const brokers = ['127.0.0.1:1', '127.0.0.1:2']
 const service = [process.execPath, join(import.meta.dirname, 'support/signal-service.mjs')]
@@ -95,7 +95,7 @@ describe('descendants', options, () => {
   })
 
   test.for(['SIGINT', 'SIGKILL'])("they end after %s to the test's process group", async signal => {
-    const source = new URL('../src/process/supervised-command.ts', import.meta.url)
+    const source = new URL('../src/checker/process/supervised-command.ts', import.meta.url)
     const script = `
       const { SupervisedCommand } = await import(${JSON.stringify(source)})
       const command = new SupervisedCommand({ command: ${JSON.stringify(withHelpers)}, ready: { output: 'pids' } })

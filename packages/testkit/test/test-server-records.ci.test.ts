@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { startTestServer, type TestServer } from '../src/test-server/test-server.ts'
+import { startTestServer, type TestServer } from '../src/runners/test-server/test-server.ts'
 import { recordPair } from './support/record-arbitraries.ts'
 
 let server: TestServer

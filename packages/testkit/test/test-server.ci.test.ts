@@ -2,9 +2,9 @@ import { connect } from 'node:net'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { GroupMember, withClient } from '@trimaran/client'
 import { apis } from '@trimaran/protocol'
-import { passThroughMethods } from '../src/remote-methods.ts'
-import { findViolation } from '../src/test-server/json-schema.ts'
-import { startTestServer, type TestServer } from '../src/test-server/test-server.ts'
+import { passThroughMethods } from '../src/runners/host/remote-methods.ts'
+import { findViolation } from '../src/runners/test-server/json-schema.ts'
+import { startTestServer, type TestServer } from '../src/runners/test-server/test-server.ts'
 
 let server: TestServer
 let document

@@ -2,7 +2,7 @@ import { Admin, Consumer, Producer, stringSerializers } from '@platformatic/kafk
 import { Kafka } from 'kafkajs'
 import { type LocalCluster, startCluster } from 'trimaran'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { silentLogCreator } from '../src/kafkajs-log.ts'
+import { silentLogCreator } from '../src/cluster/clients/kafkajs-log.ts'
 
 let cluster: LocalCluster
 beforeAll(async () => {

@@ -6,8 +6,8 @@ import { createInterface } from 'node:readline'
 import { Kafka } from 'kafkajs'
 import { ClusterError } from 'trimaran'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { hostAddressVariable, startHost } from '../src/host-process.ts'
-import { HostProvider } from '../src/cluster-provider.ts'
+import { hostAddressVariable, startHost } from '../src/runners/host/host-process.ts'
+import { HostProvider } from '../src/runners/cluster-provider.ts'
 import { startFailingConsumer } from './support/failing-consumer.ts'
 
 let endHost: () => Promise<void>

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Kafka } from 'kafkajs'
 import { afterEach, expect, onTestFinished, test } from 'vitest'
-import { ClusterPool } from '../src/pool.ts'
+import { ClusterPool } from '../src/runners/pool.ts'
 import { startFailingConsumer } from './support/failing-consumer.ts'
 
 let pool = new ClusterPool()

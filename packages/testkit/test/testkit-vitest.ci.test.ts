@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { testWith } from 'trimaran/vitest'
 import { describe, expect, vi } from 'vitest'
-import { ClusterPool } from '../src/pool.ts'
+import { ClusterPool } from '../src/runners/pool.ts'
 
 const test = testWith({ nodes: 1 })
 

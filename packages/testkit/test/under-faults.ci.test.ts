@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { Kafka } from 'kafkajs'
 import { expect, test } from 'vitest'
-import { Guarantee } from '../src/faults/guarantees.ts'
-import { faultTests } from '../src/faults/under-faults.ts'
+import { Guarantee } from '../src/checker/assertions/guarantees.ts'
+import { faultTests } from '../src/checker/sweep/under-faults.ts'
 import { startCluster } from '../src/local-cluster.ts'
 
 const items = (text: string) => text.split(' ').map(([key, id]) => ({ key, value: { id } }))

@@ -25,8 +25,8 @@ export type {
   TransactionReport,
   UserOptions,
 } from '@trimaran/testkit'
-export type { Connect } from '@trimaran/testkit/clients'
-export type { Application } from '@trimaran/testkit/faults/application'
+export type { Connect } from '@trimaran/testkit/cluster/clients/clients'
+export type { Application } from '@trimaran/testkit/checker/sweep/application'
 export type {
   ApplicationFaults,
   AssertOptions,
@@ -46,18 +46,28 @@ export type {
   Output,
   RequestSelector,
   Requests,
-} from '@trimaran/testkit/faults/types'
+} from '@trimaran/testkit/cluster/fault-api'
 export type {
   FaultFixtures,
   ScenarioFixtures,
   UnderFaults,
   UnderFaultsOptions,
   WithFaults,
-} from '@trimaran/testkit/faults/under-faults'
-export type { Command, CommandApplication, Readiness } from '@trimaran/testkit/process/types'
+} from '@trimaran/testkit/checker/sweep/under-faults'
+export type {
+  Command,
+  CommandApplication,
+  Readiness,
+} from '@trimaran/testkit/checker/process/types'
 export { LocalCluster, startCluster } from '@trimaran/testkit/local-cluster'
-export type { Content, NewRecord, RecordBytes, Seed, StoredRecord } from '@trimaran/testkit/record'
-export type { EventFilter } from '@trimaran/testkit/in-process/event-log'
+export type {
+  Content,
+  NewRecord,
+  RecordBytes,
+  Seed,
+  StoredRecord,
+} from '@trimaran/testkit/cluster/records/record'
+export type { EventFilter } from '@trimaran/testkit/cluster/event-log'
 export type {
   Events,
   RecordsOptions,
@@ -65,7 +75,7 @@ export type {
   TopicOptions,
   Until,
   WaitOptions,
-} from '@trimaran/testkit/test-cluster'
+} from '@trimaran/testkit/cluster/test-cluster'
 export { ClusterError } from '@trimaran/common'
 export type { ClusterErrorCode, ClusterEvent, NodeId } from '@trimaran/common'
 export { ClusterNode } from '@trimaran/server'

@@ -1,2 +1,2 @@
-export * from '@trimaran/testkit/jest-setup'
-export { default } from '@trimaran/testkit/jest-setup'
+export * from '@trimaran/testkit/runners/jest-setup'
+export { default } from '@trimaran/testkit/runners/jest-setup'

@@ -1,1 +1,1 @@
-export * from '@trimaran/testkit/jest'
+export * from '@trimaran/testkit/runners/jest'

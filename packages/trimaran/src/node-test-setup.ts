@@ -1,1 +1,1 @@
-export * from '@trimaran/testkit/node-test-setup'
+export * from '@trimaran/testkit/runners/node-test-setup'

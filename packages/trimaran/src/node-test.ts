@@ -1,1 +1,1 @@
-export * from '@trimaran/testkit/node-test'
+export * from '@trimaran/testkit/runners/node-test'

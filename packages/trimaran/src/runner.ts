@@ -1,1 +1,1 @@
-export * from '@trimaran/testkit/runner'
+export * from '@trimaran/testkit/runners/runner'

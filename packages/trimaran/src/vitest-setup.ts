@@ -1,2 +1,2 @@
-export * from '@trimaran/testkit/vitest-setup'
-export { default } from '@trimaran/testkit/vitest-setup'
+export * from '@trimaran/testkit/runners/vitest-setup'
+export { default } from '@trimaran/testkit/runners/vitest-setup'

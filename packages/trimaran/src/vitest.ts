@@ -1,1 +1,1 @@
-export * from '@trimaran/testkit/vitest'
+export * from '@trimaran/testkit/runners/vitest'

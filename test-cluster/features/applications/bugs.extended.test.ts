@@ -5,7 +5,7 @@ import { startCluster } from 'trimaran'
 import { afterAll, describe, test } from 'vitest'
 import { batchOutlastsSession, startPayments } from '../../../examples/bugs/payments.ts'
 import { buggy, fixed } from '../../../examples/bugs/versions.ts'
-import { ClusterPool } from '../../../packages/testkit/src/pool.ts'
+import { ClusterPool } from '../../../packages/testkit/src/runners/pool.ts'
 import { exposedBy, runFaults } from './run-faults.ts'
 
 const repetitions = Number(process.env['TRIMARAN_REPETITIONS'] ?? 3)

@@ -1,6 +1,6 @@
 import { afterAll, test } from 'vitest'
 import { buggy } from '../../../examples/bugs/versions.ts'
-import { ClusterPool } from '../../../packages/testkit/src/pool.ts'
+import { ClusterPool } from '../../../packages/testkit/src/runners/pool.ts'
 import { exposedBy, runFaults } from './run-faults.ts'
 
 const pool = new ClusterPool(3)

@@ -2,8 +2,8 @@
  * Runs the tests of `test.underFaults` without a runner, so that their failures can be expected.
  */
 import type { FaultFixtures, FaultName, UnderFaultsOptions } from 'trimaran'
-import { faultTests } from '../../../packages/testkit/src/faults/under-faults.ts'
-import type { ClusterPool } from '../../../packages/testkit/src/pool.ts'
+import { faultTests } from '../../../packages/testkit/src/checker/sweep/under-faults.ts'
+import type { ClusterPool } from '../../../packages/testkit/src/runners/pool.ts'
 
 /** The fault that the guide gives for each bug, and the message that it must cause. */
 export const exposedBy: Record<string, readonly [FaultName, RegExp]> = {

@@ -1,6 +1,6 @@
 import type { NodeId } from '@trimaran/common'
 import { expect, test } from 'vitest'
-import type { Cluster } from '../../../packages/testkit/src/in-process/cluster.ts'
+import type { Cluster } from '../../../packages/testkit/src/cluster/cluster.ts'
 import { leaderClient, produceSomewhere, start } from '@trimaran/test-support/testkit/clusters'
 
 const voterIds = (cluster: Cluster, nodeId: NodeId): readonly NodeId[] =>

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { readSpec, SpecSweep } from '@trimaran/testkit/spec'
+import { readSpec, SpecSweep } from '@trimaran/testkit/runners/command/spec-sweep'
 
 const program = join(import.meta.dirname, 'rebalancing-sink.ts')
 

@@ -1,4 +1,4 @@
-import { faultTests } from '@trimaran/testkit/faults/under-faults'
+import { faultTests } from '@trimaran/testkit/checker/sweep/under-faults'
 import { startCluster } from '@trimaran/testkit/local-cluster'
 
 export const keys = ['o1', 'o2', 'o3']

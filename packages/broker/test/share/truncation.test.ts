@@ -6,7 +6,7 @@ import {
   shareUpdateRecord,
 } from '@trimaran/protocol'
 import { describe, expect, test, vi } from 'vitest'
-import { shareGroupLag } from '../../../testkit/src/in-process/lag.ts'
+import { shareGroupLag } from '../../../testkit/src/cluster/lag.ts'
 import { acknowledgeTypes } from '../../src/share/acknowledgements.ts'
 import { groupId, shareCluster } from '../support/share-cluster.ts'
 

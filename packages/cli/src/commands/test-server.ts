@@ -2,7 +2,7 @@ import { Socket } from 'node:net'
 import { parseOverrides, UsageError } from '@trimaran/common/tool'
 import { isContainerService, writeHealthAddress } from '@trimaran/container/image/health'
 import { printWarning } from '@trimaran/terminal/output'
-import { startTestServer } from '@trimaran/testkit/test-server'
+import { startTestServer } from '@trimaran/testkit/runners/test-server/test-server'
 
 interface Options {
   readonly nodes: number

@@ -1,6 +1,6 @@
 /** Writes one test case for each fault, so that the names are the same in every run. */
 import { printableLines } from '@trimaran/common/printable'
-import type { TestReport } from '@trimaran/testkit/spec'
+import type { TestReport } from '@trimaran/testkit/runners/command/spec-sweep'
 import { isSetupFailure, testName } from './sweep-verdict.ts'
 
 const elements = {

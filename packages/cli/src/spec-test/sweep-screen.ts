@@ -2,7 +2,7 @@
 import { printable } from '@trimaran/common/printable'
 import { formatCount } from '@trimaran/common/tool'
 import { bold, dim, green, red, sanitize, yellow } from '@trimaran/terminal/output'
-import type { TestReport } from '@trimaran/testkit/spec'
+import type { TestReport } from '@trimaran/testkit/runners/command/spec-sweep'
 import { type Output, StatusLine } from '../status-line.ts'
 import { testName } from './sweep-verdict.ts'
 

@@ -1,5 +1,5 @@
 import { exitCodes } from '@trimaran/common/tool'
-import type { TestReport } from '@trimaran/testkit/spec'
+import type { TestReport } from '@trimaran/testkit/runners/command/spec-sweep'
 
 interface Verdict {
   readonly exitCode: number

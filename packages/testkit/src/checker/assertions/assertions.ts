@@ -1,0 +1,151 @@
+/** Implements `cluster.assert`. It runs in the test's process, where the effects are. */
+import { ClusterError, sleepFor } from '@trimaran/common'
+import type { ConsumerErrors } from '../../cluster/clients/consumer-errors.ts'
+import {
+  checkOptionsStrictly,
+  durationRule,
+  mustBe,
+  nonEmptyString,
+  optional,
+  reportProblems,
+} from '../../support/arguments.ts'
+import { realClock } from '../../support/real-clock.ts'
+import type { TestCluster } from '../../cluster/test-cluster.ts'
+import { assertionError, formatFault } from '../fault-report.ts'
+import { Guarantee } from './guarantees.ts'
+import { explainMissingOutput } from './missing-output.ts'
+import { currentWatch } from './output-watch.ts'
+import type { Assertions, AssertOptions, OrderOptions, Output } from '../../cluster/fault-api.ts'
+
+const titles = {
+  atLeastOnce: 'At-least-once delivery',
+  exactlyOnce: 'Exactly-once delivery',
+  orderedByKey: 'Per-key order',
+}
+/** Each poll reads the whole output, so the interval grows. */
+const pollIntervalMs = { first: 10, max: 250 }
+/** The last read starts at the deadline, and must still complete. */
+const readMsMin = 1000
+
+function checkArguments(
+  kind: keyof Assertions,
+  output: Output,
+  expected: unknown,
+  options: OrderOptions,
+): void {
+  const isOutput =
+    typeof output === 'string' || typeof output === 'function' || Array.isArray(output)
+  reportProblems(`assert.${kind}`, [
+    ...mustBe('a topic name, an array or a function', () => isOutput)(output, 'output'),
+    ...mustBe('a non-empty array', value => Array.isArray(value) && value.length > 0)(
+      expected,
+      'expected',
+    ),
+  ])
+  const rules = {
+    timeoutMs: optional(durationRule),
+    allowOthers: optional(mustBe('true or false', value => typeof value === 'boolean')),
+    uncertain: optional(mustBe('an array', Array.isArray)),
+    ...(kind === 'orderedByKey' && { key: optional(nonEmptyString('a path such as value.id')) }),
+  }
+  checkOptionsStrictly<AssertOptions>(`assert.${kind}`, rules, options, { timeout: 'timeoutMs' })
+}
+
+async function read(cluster: TestCluster, output: Output): Promise<readonly unknown[]> {
+  if (typeof output === 'string') {
+    // The application may not have created the topic yet.
+    if (!cluster.topicNames().includes(output)) return []
+    return cluster.records(output, { timeoutMs: Math.max(cluster.waitMs, readMsMin) })
+  }
+  const effects = typeof output === 'function' ? await output() : output
+  reportProblems('assert', mustBe('an array', Array.isArray)(effects, "the function's result"))
+  return effects
+}
+
+function describeOutput(cluster: TestCluster, output: Output): string {
+  if (typeof output !== 'string') return 'the effects'
+  return `topic ${output}${cluster.topicNames().includes(output) ? '' : ', which does not exist'}`
+}
+
+function rejectIfFaultFired({ faults }: TestCluster, timeoutMs: number): void {
+  const status = faults.status()
+  if (status?.state !== 'fired') return
+  throw new ClusterError(
+    'RPC_TIMEOUT',
+    `assert.exactlyOnce: after ${Math.round(timeoutMs)} ms the application is still producing or has uncommitted input, so duplicates may follow. Raise timeoutMs, or limit the fault to the relevant topics.\n\n${formatFault(status)}`,
+  )
+}
+
+export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): Assertions {
+  const assertion =
+    (kind: keyof Assertions) =>
+    async (
+      output: Output,
+      expected: readonly unknown[],
+      options: OrderOptions = {},
+    ): Promise<void> => {
+      checkArguments(kind, output, expected, options)
+      const watch = currentWatch(cluster)
+      const checks = watch?.allowsOthers ? { allowOthers: true, ...options } : options
+      const guarantee = new Guarantee(kind, [...expected], checks, typeof output === 'string')
+      const { timeoutMs = cluster.waitMs } = options
+      const nowMs = (): number => watch?.nowMs() ?? realClock.monotonicMs()
+      const deadlineMs = nowMs() + timeoutMs
+      const leftMs = (): number => Math.max(0, deadlineMs - nowMs())
+      const readAll = (): Promise<readonly unknown[]> => read(cluster, output)
+      const readOutput = watch?.track(output, readAll) ?? readAll
+      let result = guarantee.compare(await readOutput())
+      await watch?.onFirstRead(output, result.problems.length === 0)
+      const idleTimer = watch?.startIdleTimer()
+      let intervalMs = pollIntervalMs.first
+      let isLost = false
+      let isIdle = false
+      while (result.problems.length > 0 && !result.isFinal && !isLost && leftMs() > 0) {
+        isIdle = idleTimer?.hasExpired() === true
+        // An explicit timeout states how late the output may be.
+        isLost = isIdle && options.timeoutMs === undefined
+        await sleepFor(realClock, Math.min(intervalMs, leftMs()))
+        intervalMs = Math.min(intervalMs * 1.2, pollIntervalMs.max)
+        try {
+          result = guarantee.compare(await readOutput())
+        } catch (error) {
+          // On a busy machine the last read can time out, but the previous one shows the problem.
+          if (leftMs() > 0 || (error as Partial<ClusterError>).code !== 'RPC_TIMEOUT') throw error
+        }
+      }
+      if (result.problems.length === 0) {
+        // Duplicates come after the complete output, and so may the fault itself.
+        const isSettled = await cluster.faults.settle({ timeoutMs: leftMs() })
+        // A timeout of 0 asks for a check of the current output only.
+        const hasTimedOut = !isSettled && timeoutMs > 0 && leftMs() === 0
+        result = guarantee.compare(await readOutput())
+        if (kind === 'exactlyOnce' && hasTimedOut && result.problems.length === 0)
+          rejectIfFaultFired(cluster, timeoutMs)
+      }
+      if (result.problems.length === 0) return
+      const waited = result.isFinal ? '' : `, after waiting ${Math.round(timeoutMs - leftMs())} ms`
+      const status = cluster.faults.status()
+      const paragraphs = [
+        [
+          `${titles[kind]} is violated in ${describeOutput(cluster, output)}${waited}.`,
+          ...result.problems,
+        ].join('\n'),
+        ...(result.isFinal ? [] : explainMissingOutput(cluster, result.isEmpty)),
+        ...(watch?.explain(isLost) ?? []),
+        ...errors.report(),
+        ...(status === null ? [] : [formatFault(status)]),
+      ]
+      if (watch !== undefined) {
+        watch.violation = result.isFinal ? 'other' : 'loss'
+        watch.isProven = result.isFinal || isIdle
+        watch.missingCount = result.missingCount
+        watch.expectedCount = expected.length
+      }
+      throw assertionError(paragraphs.join('\n\n'))
+    }
+  return {
+    atLeastOnce: assertion('atLeastOnce'),
+    exactlyOnce: assertion('exactlyOnce'),
+    orderedByKey: assertion('orderedByKey'),
+  }
+}

@@ -1,0 +1,31 @@
+/** Explains why output is missing: lost records, a stopped consumer, or a mistake in the setup. */
+import { formatCount } from '@trimaran/common/tool'
+import type { TestCluster } from '../../cluster/test-cluster.ts'
+
+const setupAdvice =
+  "There is no output at all. Check that the application connects to the test cluster's " +
+  'addresses, that it uses the same topic names, and that its consumers start at the earliest ' +
+  'offset (fromBeginning or auto.offset.reset). By default, most skip the input that was written ' +
+  'before they started.'
+
+function describeGroup(cluster: TestCluster, id: string): string {
+  const lag = cluster.lagOf(id)
+  const members = cluster.membersOf(id)
+  if (lag === 0) return `Group ${id} has committed all its input, and will not receive it again.`
+  const input = Number.isFinite(lag) ? ` and ${formatCount(lag, 'uncommitted record')}` : ''
+  const state = `Group ${id} has ${formatCount(members, 'member')}${input}.`
+  return members > 0
+    ? state
+    : `${state} If its consumer has stopped and production would restart it, do so in the test too.`
+}
+
+/** Returns the paragraphs for a failure message. */
+export function explainMissingOutput(cluster: TestCluster, isEmpty: boolean): string[] {
+  const hasFired = (cluster.faults.status()?.state ?? 'armed') !== 'armed'
+  const lines = cluster
+    .groupIds()
+    .filter(id => cluster.coordinatorOf(id) !== null)
+    .map(id => describeGroup(cluster, id))
+  if (isEmpty && !hasFired) lines.push(setupAdvice)
+  return lines.length === 0 ? [] : [lines.join('\n')]
+}

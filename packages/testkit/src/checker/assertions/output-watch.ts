@@ -1,0 +1,136 @@
+/** Connects the assertions of a test body to the run that it belongs to. */
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { inspect } from 'node:util'
+import { realClock } from '../../support/real-clock.ts'
+import type { TestCluster } from '../../cluster/test-cluster.ts'
+import { isUnusualInput } from '../faults/catalog.ts'
+import { lossTimeoutMs } from '../faults/plan.ts'
+import { type Baseline, channelOf, type ScenarioChannel, type Setup } from '../scenario.ts'
+import type { Output } from '../../cluster/fault-api.ts'
+
+type Read = () => Promise<readonly unknown[]>
+
+const context = new AsyncLocalStorage<OutputWatch>()
+
+export function currentWatch({ clusterId }: TestCluster): OutputWatch | undefined {
+  const watch = context.getStore()
+  return watch?.clusterId === clusterId ? watch : undefined
+}
+
+const fingerprint = (item: unknown): string =>
+  inspect(item, { depth: null, sorted: true, maxArrayLength: null, maxStringLength: null })
+
+/** Removes one item for each of the fingerprints. */
+function subtract(items: readonly unknown[], fingerprints: readonly string[]): unknown[] {
+  const left = Map.groupBy(fingerprints, each => each)
+  return items.filter(item => left.get(fingerprint(item))?.pop() === undefined)
+}
+
+export class OutputWatch {
+  readonly clusterId: string
+  asserts: Baseline['asserts'] = null
+  outputDelayMs = 0
+  hasEnded = false
+  #hasSeenMissingEffects = false
+  /** Why an assertion failed. */
+  violation: 'loss' | 'other' | null = null
+  /** True if more time could not have satisfied the failed assertion. */
+  isProven = false
+  missingCount = 0
+  expectedCount = 0
+  /** The calls that a scenario adds to those of the run without faults. */
+  addedCallCount = 0
+  readonly #channel: ScenarioChannel
+  readonly #setup: Setup
+  readonly #effects = new Map<Output, { readonly read: Read; discounted: readonly string[] }>()
+  #redeliveryCountAtCrash = 0
+
+  constructor(cluster: TestCluster, setup: Setup) {
+    this.clusterId = cluster.clusterId
+    this.#channel = channelOf(cluster)
+    this.#setup = setup
+  }
+
+  /** The application may pass an unusual record on, such as to a dead-letter topic. */
+  get allowsOthers(): boolean {
+    return isUnusualInput(this.#setup.fault)
+  }
+
+  /** True if the effects were complete whenever an assertion began, so they may predate the run. */
+  get mayBeStale(): boolean {
+    return this.asserts === 'effects' && !this.#hasSeenMissingEffects
+  }
+
+  nowMs(): number {
+    return realClock.monotonicMs()
+  }
+
+  run<Result>(body: () => Result): Result {
+    return context.run(this, body)
+  }
+
+  /** Returns a function that reads the output, without the effects of a crashed instance. */
+  track(output: Output, read: Read): Read {
+    this.asserts = typeof output === 'string' ? (this.asserts ?? 'topics') : 'effects'
+    if (typeof output === 'string') return read
+    const effects = this.#effects.get(output) ?? { read, discounted: [] }
+    this.#effects.set(output, effects)
+    return async () => (this.isDiscounting ? subtract(await read(), effects.discounted) : read())
+  }
+
+  async onFirstRead(output: Output, isComplete: boolean): Promise<void> {
+    const { awaitsAssertion, fault } = this.#setup
+    this.#hasSeenMissingEffects ||= !isComplete && typeof output !== 'string'
+    const isSuspect = awaitsAssertion && fault === null && isComplete && typeof output !== 'string'
+    if (isSuspect && !this.#channel.progress().hasDelivered)
+      throw new Error('The effects of the previous run were still there.')
+    await this.#channel.call('onInputAccepted')
+  }
+
+  /** Discounts the effects that appear until `stop` resolves, which a real crash would prevent. */
+  async discountDuring(stop: () => Promise<void>): Promise<void> {
+    const all = [...this.#effects.values()]
+    this.#redeliveryCountAtCrash = this.#channel.progress().redeliveryCount
+    const before = await Promise.all(all.map(async ({ read }) => (await read()).map(fingerprint)))
+    await stop()
+    for (const [at, effects] of all.entries())
+      effects.discounted = subtract(await effects.read(), before[at] ?? []).map(fingerprint)
+  }
+
+  /** Call `hasExpired` after each read that lacks output. */
+  startIdleTimer(): { hasExpired(): boolean } {
+    let since: { readonly activity: number; readonly atMs: number } | null = null
+    const hasExpired = (): boolean => {
+      if (this.hasEnded) throw new Error('assert: the test has ended')
+      const { isIdle, hasFired, writeCount, commitCount } = this.#channel.progress()
+      const now = { activity: writeCount + commitCount, atMs: realClock.monotonicMs() }
+      if (!isIdle || since?.activity !== now.activity) since = isIdle ? now : null
+      const idleMs = now.atMs - (since ?? now).atMs
+      this.outputDelayMs = Math.max(this.outputDelayMs, idleMs)
+      return hasFired && idleMs >= lossTimeoutMs(this.#setup.baseline)
+    }
+    return { hasExpired }
+  }
+
+  /** Returns the paragraphs for a failure message. */
+  explain(isLost: boolean): string[] {
+    const paragraphs: string[] = []
+    if (isLost)
+      paragraphs.push(
+        `For ${Math.round(lossTimeoutMs(this.#setup.baseline))} ms, the application had no uncommitted input and no pending write. If its output can come later than that, set timeoutMs for this check.`,
+      )
+    if (this.isDiscounting)
+      paragraphs.push(
+        'Effects that appeared after the crash, such as from a flush in stop, do not count: their input was already committed. If the application keeps unfinished work in durable storage, test it with run({ command }).',
+      )
+    return paragraphs
+  }
+
+  /** An idempotent sink skips a redelivered record whose effect exists, so that effect counts. */
+  get isDiscounting(): boolean {
+    return (
+      [...this.#effects.values()].some(({ discounted }) => discounted.length > 0) &&
+      this.#channel.progress().redeliveryCount === this.#redeliveryCountAtCrash
+    )
+  }
+}

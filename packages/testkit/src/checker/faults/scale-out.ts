@@ -1,0 +1,197 @@
+/** Adds members that take partitions from the application, and neither consume nor commit. */
+import { must } from '@trimaran/common'
+import type { GroupCoordinator } from '@trimaran/coordinator'
+import { errorCodes, errorInfo } from '@trimaran/protocol'
+import { realClock } from '../../support/real-clock.ts'
+import { evictWhere } from '../../cluster/actions.ts'
+import type { InjectedFault } from '../injection/injected-fault.ts'
+import { awaitHeartbeat, deliverStage, fetchMs, rejoinMsMax } from './rounds.ts'
+import type { Script } from './scripts.ts'
+import type { JoinRequest } from '../injection/traffic.ts'
+
+/** Assignors sort by member ID, so this member also gets a topic's only partition. */
+const clientId = '!trimaran-scale-out'
+const heartbeatIntervalMs = 50
+/** Outlasts a default commit timer, and the wait for a cooperative assignor's second rebalance. */
+const stayMs = 6000
+const stepMs = 1000
+/** Ends the fault in a group that never becomes stable. */
+const rebalancesMax = 20
+
+class IdleMember {
+  /** Infinity during a rebalance. */
+  stableSinceMs = Infinity
+  readonly #coordinator: GroupCoordinator
+  readonly #request: JoinRequest
+  #id: { groupId: string; memberId: string; groupInstanceId: null; generationId: number }
+
+  constructor(coordinator: GroupCoordinator, request: JoinRequest) {
+    this.#coordinator = coordinator
+    this.#request = request
+    this.#id = { groupId: request.groupId, memberId: '', groupInstanceId: null, generationId: -1 }
+  }
+
+  get memberId(): string {
+    return this.#id.memberId
+  }
+
+  get partitions(): string[] {
+    return this.#coordinator
+      .assignmentsOf(this.#id.groupId)
+      .filter(({ memberId }) => memberId === this.#id.memberId)
+      .flatMap(({ assigned }) => assigned)
+      .flatMap(({ topicName, partitions }) => partitions.map(index => `${topicName}-${index}`))
+  }
+
+  /** Resolves with an error code, or with null if the application no longer leads the group. */
+  async join(): Promise<number | null> {
+    const { errorCode, memberId, generationId, leader } = await this.#coordinator.joinGroup({
+      ...this.#request,
+      ...this.#id,
+      clientId,
+      clientHost: '',
+      reason: 'scale-out',
+      requireKnownMemberId: false,
+      supportsSkippingAssignment: false,
+    })
+    if (errorCode !== errorCodes.NONE) return errorCode
+    if (leader === memberId) return null
+    this.#id = { ...this.#id, memberId, generationId }
+    const request = { ...this.#id, protocolType: null, protocolName: null, assignments: [] }
+    return (await this.#coordinator.syncGroup(request)).errorCode
+  }
+
+  async heartbeat(): Promise<number> {
+    return (await this.#coordinator.heartbeat(this.#id)).errorCode
+  }
+}
+
+class IdleMembers {
+  readonly #fault: InjectedFault
+  readonly #group: string
+  readonly #members: IdleMember[] = []
+  #hasEnded = false
+  #failure: { readonly error: unknown } | null = null
+
+  constructor(fault: InjectedFault) {
+    this.#fault = fault
+    this.#group = must(fault.placement.groups[0], 'a group triggered the fault')
+    fault.missReason = 'the application assigned no partition to the new member'
+  }
+
+  /** With this many members, a range or round-robin assignor leaves the application nothing. */
+  get partitionCount(): number {
+    const { traffic, parts } = this.#fault.host
+    return [...(traffic.groups.get(this.#group)?.topics ?? [])]
+      .map(topic => parts.admin.nodes.image?.topicsByName.get(topic)?.partitions.length ?? 0)
+      .reduce((sum, count) => sum + count, 0)
+  }
+
+  growTo(count: number): void {
+    const { parts, traffic } = this.#fault.host
+    const group = this.#group
+    while (this.#members.length < count && !this.#hasEnded && !this.#fault.isDisarmed) {
+      const member = new IdleMember(
+        must(parts.groups.coordinator(group), `group ${group} has no coordinator`),
+        must(traffic.groups.get(group)?.firstJoin, `no member has joined group ${group}`),
+      )
+      this.#members.push(member)
+      // A join waits for the application, which may be gone when the run ends.
+      void this.#stayInGroup(member)
+        .catch((error: unknown) => (this.#failure = { error }))
+        .then(() => (this.#hasEnded ||= this.#members.includes(member)))
+    }
+  }
+
+  async shrinkTo(count: number): Promise<void> {
+    const ids = this.#members.splice(count).map(({ memberId }) => memberId)
+    if (ids.length === 0 || this.#fault.isCancelled) return
+    for (const member of this.#members) member.stableSinceMs = Infinity
+    await evictWhere(this.#fault.host.parts, this.#group, each => ids.includes(each.memberId))
+  }
+
+  async leave(): Promise<void> {
+    const [fault, group] = [this.#fault, this.#group]
+    this.#members.length = 0
+    if (fault.isCancelled) return
+    fault.expect([{ api: 'syncGroup', group }], rejoinMsMax)
+    await evictWhere(fault.host.parts, group, each => each.clientId === clientId)
+    fault.note('the new members left')
+    if (this.#failure !== null) throw this.#failure.error
+  }
+
+  untilStableFor(durationMs: number): Promise<void> {
+    const isStable = ({ stableSinceMs }: IdleMember): boolean =>
+      realClock.monotonicMs() >= stableSinceMs + durationMs
+    return this.#fault.until(() => this.#hasEnded || this.#members.every(isStable))
+  }
+
+  async #stayInGroup(member: IdleMember): Promise<void> {
+    const fault = this.#fault
+    const isOver = (): boolean => fault.isDisarmed || !this.#members.includes(member)
+    for (let round = 0; round < rebalancesMax; round++) {
+      member.stableSinceMs = Infinity
+      let code = await member.join()
+      if (isOver()) return
+      if (code === null) return fault.note('the application left the group')
+      if (code === errorCodes.NONE && member.partitions.length > 0) {
+        fault.missReason = null
+        fault.note(`the new member owns ${member.partitions.join(', ')}`)
+      }
+      member.stableSinceMs = realClock.monotonicMs()
+      while (code === errorCodes.NONE) {
+        await fault.sleep(heartbeatIntervalMs)
+        if (!isOver()) code = await member.heartbeat()
+        if (isOver()) return
+      }
+      if (code !== errorCodes.REBALANCE_IN_PROGRESS)
+        return fault.note(`the new member got ${errorInfo(code).name}`)
+    }
+  }
+}
+
+/** Records arrive just before the heartbeat's response, and are in progress at the revocation. */
+export const atHeartbeat = (
+  run: (members: IdleMembers, fault: InjectedFault) => Promise<void>,
+): Script => ({
+  triggers: ['heartbeat'],
+  prepare: awaitHeartbeat,
+  start: async fault => {
+    fault.host.input.advance()
+    const members = new IdleMembers(fault)
+    await run(members, fault).finally(() => members.leave())
+  },
+  holdMs: fetchMs,
+  causesRejoin: true,
+})
+
+export async function scaleOut(members: IdleMembers): Promise<void> {
+  members.growTo(1)
+  await members.untilStableFor(stayMs)
+}
+
+/** The partitions leave and return in two steps each, so a cooperative callback gets only some. */
+export async function scaleOutInSteps(members: IdleMembers, fault: InjectedFault): Promise<void> {
+  members.growTo(1)
+  await members.untilStableFor(stepMs)
+  await deliverStage(fault)
+  members.growTo(members.partitionCount)
+  await members.untilStableFor(2 * stepMs)
+  await members.shrinkTo(1)
+  await members.untilStableFor(stepMs)
+  await deliverStage(fault)
+}
+
+/** Work that the revocation commits too early would still complete, if the process lived on. */
+export async function crashAfterRevocation(
+  members: IdleMembers,
+  fault: InjectedFault,
+): Promise<void> {
+  members.growTo(members.partitionCount)
+  // A correct application delays the rebalance while its writes are pending.
+  const crashing = fault.until(() => fault.missReason === null, stayMs).then(() => fault.crash())
+  fault.onProduce = ({ exchange, execute }) => exchange.hold(crashing, execute)
+  await crashing
+  fault.onProduce = null
+  fault.missReason = null
+}

@@ -1,0 +1,82 @@
+/** The faults that change a spec's input, which the cluster cannot do without the spec. */
+import type { Scenario } from '../scenario.ts'
+import { encodeRecord, type Seed } from '../../cluster/records/record.ts'
+import type { TestCluster } from '../../cluster/test-cluster.ts'
+import type { CallRun } from './call-run.ts'
+import type { InputRun } from './input-run.ts'
+import type { PlacedRecord } from '../spec/partitioning.ts'
+import type { Input, Spec } from '../spec/spec-types.ts'
+
+/** `produce` takes records as arguments, whose number the stack limits. */
+const recordsPerCall = 10_000
+/** The lowest default limit of the common producers, that of librdkafka and sarama. */
+const messageBytesMax = 1_000_000
+
+export interface InputScenario {
+  /** With the trigger `accepted`, the fault fires when the topic input has been written. */
+  readonly scenario: Scenario
+  /** Replaces `writeRecords` for each topic input. */
+  readonly write?: (cluster: TestCluster, topic: string, records: PlacedRecord[]) => Promise<void>
+  /** The records whose output may appear once more. */
+  readonly copied?: readonly Seed[]
+  /** The records whose output may be missing. */
+  readonly optional?: readonly Seed[]
+  /** Replaces the topics, the input records and the expected output. */
+  readonly spec?: Spec
+  /** Writes one topic's input and starts the application, after the other topics are written. */
+  readonly steps?: { readonly topic: string; readonly run: (run: InputRun) => Promise<void> }
+  /** Runs after each record of an HTTP or command input, before the next is sent. */
+  readonly afterCall?: (run: CallRun, record: Seed) => Promise<void>
+}
+
+/** The scenarios of a fault, or the reason why it does not apply. */
+export type InputPlan = readonly InputScenario[] | string
+
+export async function writeRecords(
+  cluster: TestCluster,
+  topic: string,
+  records: readonly Seed[],
+): Promise<void> {
+  for (let at = 0; at < records.length; at += recordsPerCall)
+    await cluster.produce(topic, ...records.slice(at, at + recordsPerCall))
+}
+
+export const edited = (
+  label: string,
+  edit: (records: PlacedRecord[]) => readonly Seed[],
+): InputScenario => ({
+  scenario: { label, trigger: 'accepted' },
+  write: (cluster, topic, records) => writeRecords(cluster, topic, edit(records)),
+})
+
+export const middleOf = (items: readonly unknown[]): number => Math.floor((items.length - 1) / 2)
+
+export const middleRecord = ({ records }: Input): Seed | undefined => records[middleOf(records)]
+
+export const recordBytesMax = ({ topics }: Spec): number =>
+  Math.min(
+    messageBytesMax,
+    ...topics.map(({ configs }) => Number(configs?.['max.message.bytes'] ?? Infinity)),
+  )
+
+/** The bytes of a record's key, value and headers. */
+export function sizeOf(record: Seed): number {
+  const { key, value, headers = [] } = encodeRecord(record)
+  const parts = [key, value, ...headers.flatMap(header => [header.key, header.value])]
+  return parts.reduce((sum, part) => sum + (part?.length ?? 0), 0)
+}
+
+/** Output that the spec lists may depend on every record. */
+export const isDerived = ({ expectations }: Spec): boolean =>
+  expectations.every(({ items }) => items.every(({ source }) => source !== null))
+
+/** A join depends on the partitioning of its topics, and an explicit partition has a meaning. */
+export const canRepartition = ({ inputs }: Spec): boolean =>
+  inputs.length === 1 &&
+  inputs.every(({ records }) => records.every(({ partition }) => partition === undefined))
+
+export const inFirstPartition = (records: readonly Seed[]): PlacedRecord[] =>
+  records.map(record => ({ ...record, partition: 0 }))
+
+export const isCompacted = ({ topics }: Spec, topic: string): boolean =>
+  String(topics.find(({ name }) => name === topic)?.configs?.['cleanup.policy']).includes('compact')

@@ -1,0 +1,83 @@
+/** Extends a spec's input with further records that are as valid as its own. */
+import { must } from '@trimaran/common'
+import { UsageError } from '@trimaran/common/tool'
+import type { Seed } from '../../cluster/records/record.ts'
+import { fingerprint, isStruct } from '../../cluster/records/fingerprint.ts'
+import { isDerived, sizeOf } from './input-scenario.ts'
+import type { Spec, Template } from '../spec/spec-types.ts'
+
+const addedRecordsMax = 5000
+/** Keeps effects that contain their records well below the limit of a command's output. */
+const addedBytesMax = 2_000_000
+/** Consecutive copies of a record make a repeated key adjacent. */
+const runLength = 4
+/** Matches 7 and order-1-7, but not a date or a UUID. */
+const numberedId = /^(|[a-z]+(?:[-_][a-z]+)*(?:[-_]\d{1,3})*[-_]?)([1-9]\d{0,8})$/i
+/** Other numbers, such as a month, may have a limited range. */
+const idField = /(?:^|[-_])(?:id|Id|ID)$|[a-z]I[dD]$/
+
+/** Records that differ only in a numbered ID show that it may take further numbers. */
+function templatesByField(records: readonly Seed[], name: string): Map<Seed, Template> {
+  const numbered = records.flatMap(record => {
+    if (!isStruct(record.value)) return []
+    const { value } = record
+    const id = value[name]
+    if (typeof id !== 'string' && typeof id !== 'number') return []
+    const [, prefix, digits] = numberedId.exec(String(id)) ?? []
+    const withId = (to: unknown): Seed => ({ ...record, value: { ...value, [name]: to } })
+    const renumber: Template = n => withId(typeof id === 'number' ? n : `${prefix}${n}`)
+    return digits === undefined ? [] : [{ record, n: Number(digits), renumber, rest: withId(null) }]
+  })
+  const highest = numbered.reduce((most, { n }) => Math.max(most, n), 0)
+  return new Map(
+    [...Map.groupBy(numbered, ({ rest }) => fingerprint(rest)).values()]
+      .filter(({ length }) => length > 1)
+      .flat()
+      .map(({ record, renumber }) => [record, n => renumber(highest + n - records.length)]),
+  )
+}
+
+function extend(spec: Spec, templates: ReadonlyMap<Seed, Template>): Spec | string {
+  const input = must(spec.inputs[0], 'the spec has no input')
+  const entries = [...templates]
+  const originals = new Map<Seed, Seed>()
+  for (let at = 0, bytes = 0; at < addedRecordsMax && bytes < addedBytesMax; at++) {
+    const [original, template] = must(
+      entries[Math.floor(at / runLength) % entries.length],
+      'no template',
+    )
+    const record = template(input.records.length + at + 1)
+    originals.set(record, original)
+    bytes += sizeOf(record)
+  }
+  const inputs = [{ ...input, records: [...input.records, ...originals.keys()] }]
+  const expectations = spec.expectationsFor(inputs)
+  const isRoutedAlike = expectations.every(({ items }) => {
+    const selected = new Set(items.map(({ source }) => source))
+    return [...originals].every(([copy, original]) => selected.has(copy) === selected.has(original))
+  })
+  return isRoutedAlike ? { ...spec, inputs, expectations } : 'where selects by a numbered field'
+}
+
+/** Returns the extended spec, or the reason why there is none. */
+export function multiplyInput(spec: Spec): Spec | string {
+  const [input, other] = spec.inputs
+  // Further records could refer to records that another input lacks.
+  if (input === undefined || other !== undefined) return 'it needs exactly one input'
+  if (!isDerived(spec)) return 'the spec lists its output instead of using match'
+  const { value } = input.records[0] ?? {}
+  const templates =
+    input.templates.size > 0
+      ? input.templates
+      : Object.keys(isStruct(value) ? value : {})
+          .filter(name => idField.test(name))
+          .map(name => templatesByField(input.records, name))
+          .find(({ size }) => size > 0)
+  if (templates === undefined) return 'no input record has a count'
+  try {
+    return extend(spec, templates)
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error
+    return `further records would be invalid (${error.message})`
+  }
+}

@@ -1,0 +1,65 @@
+/** Selects the input topic that a scenario writes in steps, while the application runs. */
+import { isWindows } from '@trimaran/runtime/platform/system'
+import type { Usage } from '../scenario.ts'
+import type { Seed } from '../../cluster/records/record.ts'
+import type { InputRun } from './input-run.ts'
+import type { InputScenario } from './input-scenario.ts'
+import { type PlacedRecord, placeRecords } from '../spec/partitioning.ts'
+import type { Spec } from '../spec/spec-types.ts'
+
+export interface Entry {
+  readonly record: PlacedRecord
+  /** The spec's record, which identifies the expected output. Null for an added record. */
+  readonly source: Seed | null
+}
+
+export interface Stream {
+  readonly topic: string
+  readonly entries: readonly Entry[]
+}
+
+/** Returns the reason if there is none. A lookup table must be complete at startup. */
+export function findStream(spec: Spec, usage: Usage): Stream | string {
+  const sources = new Set(spec.expectations.flatMap(({ items }) => items.map(each => each.source)))
+  const inputs = spec.inputs.filter(each => 'topic' in each)
+  const { topic } =
+    inputs.find(({ records }) => records.some(each => sources.has(each))) ??
+    // Without derived output, nothing shows which of several inputs is the stream.
+    inputs.find(
+      each =>
+        spec.inputs.every(other => 'topic' in other && other.topic === each.topic) &&
+        usage.inputs.some(used => used.name === each.topic && used.isStream),
+    ) ??
+    {}
+  if (topic === undefined) return 'no input topic is known to be consumed as a stream'
+  const entries = inputs
+    .filter(each => each.topic === topic)
+    .flatMap(input =>
+      placeRecords(spec, input).map((record, at) => ({
+        record,
+        source: input.records[at] ?? null,
+      })),
+    )
+  return entries.length > 1 ? { topic, entries } : `topic ${topic} has only one input record`
+}
+
+export function findRestartableStream(spec: Spec, usage: Usage): Stream | string {
+  if (isWindows()) return 'Windows has no SIGTERM'
+  const excluded = spec.options.except?.find(name => name === 'graceful-restart')
+  return excluded ? `the spec excludes ${excluded}` : findStream(spec, usage)
+}
+
+/** Splits near the middle. The first part has an odd size, so it rarely fills a batch. */
+export function split({ entries }: Stream): [first: Entry[], rest: Entry[]] {
+  const count = 2 * Math.floor(entries.length / 4) + 1
+  return [entries.slice(0, count), entries.slice(count)]
+}
+
+export const stepped = (
+  label: string,
+  { topic }: Stream,
+  run: (run: InputRun) => Promise<void>,
+): InputScenario => ({
+  scenario: { label, trigger: 'accepted' },
+  steps: { topic, run },
+})

@@ -1,0 +1,132 @@
+/** Sends input as a real caller would, and tracks which output the application then owes. */
+import { Buffer } from 'node:buffer'
+import type { ScenarioFixtures } from '../sweep/under-faults.ts'
+import { encodeRecord, type Seed } from '../../cluster/records/record.ts'
+import { callApplication } from './input-call.ts'
+import { backOff, HelperError, type ScenarioContext } from './scenario-context.ts'
+import type { CallInput, Expectation } from './spec-types.ts'
+
+interface Delivery {
+  readonly isAcknowledged: boolean
+  /** The copies that the output may have, in addition to an acknowledged one. */
+  readonly uncertainCopies: number
+}
+
+/** About four seconds of retries, if every call fails at once. */
+const attemptsMax = 10
+const produced: Delivery = { isAcknowledged: true, uncertainCopies: 0 }
+
+export class Caller {
+  readonly #context: ScenarioContext
+  readonly #mayGiveUp: boolean
+  readonly #deliveries = new Map<Seed, Delivery>()
+  /** Never giving up twice in a row exposes a service that does not recover. */
+  #hasJustGivenUp = false
+  #isPreviousAcknowledged = false
+
+  constructor(context: ScenarioContext, { mayGiveUp }: { readonly mayGiveUp: boolean }) {
+    this.#context = context
+    this.#mayGiveUp = mayGiveUp
+  }
+
+  /** `stage` decides when each record is sent. */
+  async send(
+    input: CallInput,
+    stage: ScenarioFixtures['send'],
+    afterCall?: (record: Seed) => Promise<void>,
+  ): Promise<void> {
+    const { records } = input
+    this.#isPreviousAcknowledged = false
+    const failures: unknown[] = []
+    await stage([...records.entries()], async ([at, record]) => {
+      if (failures.length > 0) return
+      const name = `record ${at + 1} of ${records.length}`
+      // One of the last two records must be acknowledged, to show that the service has recovered.
+      const mayGiveUp = this.#mayGiveUp && (this.#isPreviousAcknowledged || at < records.length - 1)
+      try {
+        const delivery = await this.#deliver(input, record, name, mayGiveUp)
+        this.#isPreviousAcknowledged = delivery.isAcknowledged
+        this.#deliveries.set(record, delivery)
+        await afterCall?.(record)
+      } catch (error) {
+        // This failure is final, but `stage` would retry it.
+        failures.push(error)
+      }
+    })
+    if (failures.length > 0) throw failures[0]
+  }
+
+  /** After a disruption, the previous acknowledgement no longer shows that the service works. */
+  requireRecovery(): void {
+    this.#isPreviousAcknowledged = false
+  }
+
+  isAcknowledged(record: Seed): boolean {
+    return this.#deliveries.get(record)?.isAcknowledged === true
+  }
+
+  /** Makes the output of a record that has been sent optional. */
+  allowLoss(record: Seed): void {
+    const { isAcknowledged, uncertainCopies } = this.#deliveries.get(record) ?? produced
+    this.#deliveries.set(record, {
+      isAcknowledged: false,
+      uncertainCopies: uncertainCopies + Number(isAcknowledged),
+    })
+  }
+
+  /** Permits one more copy of the output of a record that has been sent. */
+  allowCopy(record: Seed): void {
+    const { isAcknowledged, uncertainCopies } = this.#deliveries.get(record) ?? produced
+    this.#deliveries.set(record, { isAcknowledged, uncertainCopies: uncertainCopies + 1 })
+  }
+
+  /** Returns the arguments of an assertion. */
+  owed({ items }: Expectation): { expected: unknown[]; uncertain: unknown[] } {
+    // An item that the spec lists could come from any call.
+    const uncertainCopies = [...this.#deliveries.values()].reduce(
+      (most, each) => Math.max(most, each.uncertainCopies),
+      0,
+    )
+    const expected: unknown[] = []
+    const uncertain: unknown[] = []
+    for (const { item, source } of items) {
+      const delivery =
+        source === null
+          ? { ...produced, uncertainCopies }
+          : (this.#deliveries.get(source) ?? produced)
+      if (delivery.isAcknowledged) expected.push(item)
+      for (let copy = 0; copy < delivery.uncertainCopies; copy++) uncertain.push(item)
+    }
+    return { expected, uncertain }
+  }
+
+  async #deliver(
+    input: CallInput,
+    record: Seed,
+    name: string,
+    mayGiveUp: boolean,
+  ): Promise<Delivery> {
+    const context = this.#context
+    const body = encodeRecord(record).value ?? Buffer.alloc(0)
+    context.onStep(`sending ${name}`)
+    let delivered = 0
+    for (let retry = 0; ; retry++) {
+      const { result, description } = await callApplication(input.target, body, context)
+      context.signal.throwIfAborted()
+      if (result !== 'undelivered') delivered++
+      const isAcknowledged = result === 'acknowledged'
+      const isRejected = result === 'rejected'
+      const isExhausted = delivered >= attemptsMax && !this.#hasJustGivenUp
+      if (isAcknowledged || (mayGiveUp && (isRejected || isExhausted))) {
+        this.#hasJustGivenUp = !isAcknowledged
+        const copies = input.isIdempotent ? 1 : delivered
+        return { isAcknowledged, uncertainCopies: copies - Number(isAcknowledged) }
+      }
+      context.onStep(`retrying ${name}: ${description}`)
+      if ((isRejected && !this.#mayGiveUp) || !(await backOff(context, retry)))
+        throw new HelperError(
+          `The application did not acknowledge input ${name}. Attempt ${retry + 1}: ${description}`,
+        )
+    }
+  }
+}

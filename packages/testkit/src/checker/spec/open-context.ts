@@ -1,0 +1,67 @@
+/** Prepares the directory, the port and the variables of a scenario's commands. */
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { TestCluster } from '../../cluster/test-cluster.ts'
+import type { Dependencies } from '../dependencies/types.ts'
+import type { Readiness } from '../process/types.ts'
+import { reservePort } from './free-port.ts'
+import type { ScenarioContext } from './scenario-context.ts'
+import type { Spec } from './spec-types.ts'
+import { addressVariables, expandVariables, withEnv } from './variables.ts'
+
+export interface ContextOptions extends Pick<
+  ScenarioContext,
+  'signal' | 'onStep' | 'mayPollSlowly'
+> {
+  /** Registers work for when the application has stopped, which is after the body returns. */
+  readonly defer: (cleanUp: () => unknown) => void
+}
+
+interface OpenContext extends ScenarioContext {
+  readonly directory: string
+  readonly variablesFor: (addresses: Spec['dependencies']) => ScenarioContext['variables']
+}
+
+export function readinessOf(
+  { ready }: Spec,
+  { variables }: ScenarioContext,
+): Readiness | undefined {
+  if (ready === undefined) return undefined
+  const text = expandVariables(ready.text, variables)
+  return { output: { output: text }, port: { port: Number(text) }, url: { url: text } }[ready.kind]
+}
+
+export async function openContext(
+  spec: Spec,
+  cluster: TestCluster,
+  { signal, onStep, defer, mayPollSlowly = false }: ContextOptions,
+): Promise<OpenContext> {
+  const directory = await mkdtemp(join(tmpdir(), 'trimaran-test-'))
+  // Windows keeps the files of a killed process locked for a moment.
+  defer(() => rm(directory, { recursive: true, force: true, maxRetries: 5 }))
+  const reserved = await reservePort()
+  defer(() => reserved.release())
+  const own = {
+    PORT: String(reserved.port),
+    TEST_DIR: directory,
+    ...(spec.cluster.registry && { SCHEMA_REGISTRY_URL: cluster.registryUrl }),
+  }
+  const variablesFor: OpenContext['variablesFor'] = addresses =>
+    withEnv({ ...own, ...addressVariables(addresses) }, spec.env)
+  const variables = variablesFor(spec.dependencies)
+  return { cluster, signal, onStep, mayPollSlowly, directory, variables, variablesFor }
+}
+
+/** Only the application gets the proxies, so that the other commands work during an outage. */
+export async function applicationContext(
+  spec: Spec,
+  context: OpenContext,
+  dependencies: Dependencies,
+): Promise<ScenarioContext> {
+  await dependencies.directory(context.directory)
+  const proxies: Record<string, string> = {}
+  for (const [name, target] of Object.entries(spec.dependencies))
+    proxies[name] = (await dependencies.proxy(target, name)).address
+  return { ...context, variables: context.variablesFor(proxies) }
+}

@@ -1,0 +1,116 @@
+/** Reads an entry of a spec's `expect`. */
+import { Guarantee } from '../assertions/guarantees.ts'
+import { areDistinct, checkRecordPath, deriveItems, fieldAt } from './derive-items.ts'
+import { repeatsKey } from './partitioning.ts'
+import {
+  readCommand,
+  readContent,
+  readDuration,
+  readJson,
+  readMapping,
+  readRecord,
+  readRepeated,
+  readTopicName,
+  topicRecordFields,
+} from './read-values.ts'
+import type { SpecNode } from './spec-node.ts'
+import type { Expectation, Input } from './spec-types.ts'
+
+const kinds = {
+  'at-least-once': 'atLeastOnce',
+  'exactly-once': 'exactlyOnce',
+  'ordered-by-key': 'orderedByKey',
+} as const
+const guaranteeNames = Object.keys(kinds) as (keyof typeof kinds)[]
+const fieldNames = [
+  'topic',
+  'command',
+  'guarantee',
+  'match',
+  'where',
+  'records',
+  'items',
+  'key',
+  'partitioner',
+  'allowOthers',
+  'timeoutMs',
+] as const
+
+type Fields = Partial<Record<(typeof fieldNames)[number], SpecNode>>
+
+const isLine = (item: unknown): boolean => Object.keys(item as object).join() === 'line'
+
+/** Without `$n`, the `count` of an effect is a column like any other. */
+const isNumbered = (entry: SpecNode): boolean =>
+  areDistinct([readJson(entry, 1), readJson(entry, 2)])
+
+function readEffect(entry: SpecNode, n: number | null): unknown {
+  if (entry.kind !== 'mapping') return { line: entry.text() }
+  const fields = entry.entries().filter(({ name }) => n === null || name !== 'count')
+  const item = readMapping(fields, field => readJson(field, n))
+  return isLine(item) ? readMapping(fields, field => readContent(field, n)) : item
+}
+
+function readItems(node: SpecNode, fields: Fields, inputs: readonly Input[]): Expectation['items'] {
+  const { topic, command, records, items, match, where } = fields
+  if (topic !== undefined) items?.fail('a topic has records instead of items.')
+  if (command !== undefined) records?.fail('a command has items instead of records.')
+  const list = records ?? items
+  if (list === undefined) return deriveItems(node, fields, inputs)
+  list.excludes(match, where)
+  const listed =
+    list === records
+      ? readRepeated(list, (entry, n) => readRecord(entry, n, topicRecordFields))
+      : readRepeated(list, readEffect, isNumbered)
+  return listed.map(item => ({ item, source: null }))
+}
+
+function readKeySource(
+  guarantee: SpecNode,
+  { key, topic }: Fields,
+  items: Expectation['items'],
+): 'input' | 'output' {
+  const keys = items.map(({ item }) => fieldAt(item, key?.text() ?? 'key'))
+  if (areDistinct(keys))
+    guarantee.fail('ordered-by-key would check no order, because no two records share a key.')
+  if (key !== undefined || !keys.includes(undefined)) return 'output'
+  if (repeatsKey(items.map(({ source }) => source))) return 'input'
+  if (topic !== undefined) return 'output'
+  return guarantee.fail(
+    'ordered-by-key needs a key for each effect. Name its field, as in key: account_id, or use match with input records that share keys.',
+  )
+}
+
+export function readExpectation(node: SpecNode, inputs: readonly Input[]): Expectation {
+  const fields = node.fields(fieldNames)
+  const { topic, command, guarantee, key, allowOthers, timeoutMs } = fields
+  const output = node.exactlyOne({ topic, command })
+  if (guarantee === undefined)
+    return node.fail(`expect needs a guarantee. Valid choices: ${guaranteeNames.join(', ')}.`)
+  const selected = guarantee.oneOrMore().map(each => kinds[each.choice(guaranteeNames)])
+  const items = readItems(node, fields, inputs)
+  const expected = items.map(({ item }) => item)
+  const origin = fields.match ?? fields.records ?? fields.items ?? node
+  origin.validate(() => new Guarantee('atLeastOnce', expected, {}, output === topic))
+  if (key !== undefined && output === topic) checkRecordPath(key, key.text())
+  const isOrdered = selected.includes('orderedByKey')
+  if (!isOrdered) key?.fail('key applies only to ordered-by-key.')
+  if (output !== topic) fields.partitioner?.fail('partitioner applies only to a topic.')
+  return {
+    partitioner: fields.partitioner?.choice(['java'] as const),
+    usesInputKey: isOrdered && readKeySource(guarantee, fields, items) === 'input',
+    output:
+      output === topic
+        ? readTopicName(output)
+        : { command: readCommand(output), format: expected.every(isLine) ? 'lines' : 'json' },
+    guarantees: selected.map(kind => ({
+      kind,
+      options: {
+        ...(allowOthers && { allowOthers: allowOthers.boolean() }),
+        ...(timeoutMs && { timeoutMs: readDuration(timeoutMs) }),
+        ...(kind === 'orderedByKey' && key !== undefined && { key: key.nonEmptyText() }),
+      },
+    })),
+    items,
+  }
+}

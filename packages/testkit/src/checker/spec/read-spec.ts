@@ -1,0 +1,133 @@
+/** Reads and validates the spec of `trimaran test`. The format is in test-spec.md. */
+import { parse } from 'node:path'
+import { parseTarget } from '../dependencies/tcp-proxy.ts'
+import { checkNewTopic } from '../../cluster/option-rules.ts'
+import type { NewTopicOptions } from '../../cluster/options.ts'
+import { partitionsByDefault } from './partitioning.ts'
+import { readExpectation } from './read-expectation.ts'
+import { readInput } from './read-input.ts'
+import { optionNames, readOptions } from './read-options.ts'
+import { readCommand, readDuration, readMapping, readTopicName, readUrl } from './read-values.ts'
+import { SpecNode } from './spec-node.ts'
+import type { Spec } from './spec-types.ts'
+import { addressVariables, expandVariables, withEnv } from './variables.ts'
+
+const nodeCount = 3
+/** Every scenario creates the partitions again, with all their replicas in one process. */
+const partitionsMax = 1000
+const fieldNames = [
+  'name',
+  'input',
+  'expect',
+  'topics',
+  'env',
+  'dependencies',
+  'reset',
+  'ready',
+  'registry',
+  ...optionNames,
+  'idleMs',
+  'startTimeoutMs',
+  'stopTimeoutMs',
+  'discoveryTimeoutMs',
+] as const
+
+function readTopic(node: SpecNode): NewTopicOptions {
+  const name = readTopicName(node, node.name)
+  if (node.kind === 'null') return { name }
+  const { partitions, replicationFactor, configs } = node.fields([
+    'partitions',
+    'replicationFactor',
+    'configs',
+  ])
+  return {
+    name,
+    ...(partitions && { partitions: partitions.integer(1, partitionsMax) }),
+    replicationFactor: replicationFactor?.integer(1, nodeCount) ?? nodeCount,
+    configs: readMapping(configs?.entries() ?? [], config => {
+      config.validate(() => checkNewTopic({ name, configs: { [config.name]: config.text() } }))
+      return config.text()
+    }),
+  }
+}
+
+function readTopics(node: SpecNode): NewTopicOptions[] {
+  if (node.kind === 'mapping') return node.entries().map(readTopic)
+  return node
+    .oneOrMore()
+    .map(each =>
+      each.kind === 'mapping'
+        ? each.fail(
+            'topics must be a list of names, or a mapping such as orders: { partitions: 3 }.',
+          )
+        : { name: readTopicName(each) },
+    )
+}
+
+function readReadiness(node: SpecNode, variables: Record<string, string>): Spec['ready'] {
+  if (node.kind !== 'mapping') return { kind: 'output', text: node.nonEmptyText() }
+  const { output, port, url } = node.fields(['output', 'port', 'url'])
+  const condition = node.exactlyOne({ output, port, url })
+  if (condition === url) return { kind: 'url', text: readUrl(condition, variables) }
+  const text = condition.nonEmptyText()
+  if (condition === output) return { kind: 'output', text }
+  const number = Number(expandVariables(text, variables))
+  if (Number.isInteger(number) && number > 0 && number < 65_536) return { kind: 'port', text }
+  return condition.fail('port must be $PORT, or a number from 1 to 65535.')
+}
+
+function readVariable(node: SpecNode): string {
+  if (!/^[^=\0]+$/.test(node.name)) node.fail(`"${node.name}" is not a valid variable name.`)
+  return node.text()
+}
+
+function readDependency(node: SpecNode): string {
+  if (!/^[A-Za-z_]\w*$/.test(node.name) || /^(PORT|TEST_DIR)$/.test(node.name))
+    node.fail(`"${node.name}" cannot name a dependency. Use a new variable name, such as DB.`)
+  if (parseTarget(node.text()) === null)
+    node.fail(`${node.name} must be host:port, such as localhost:5432. Build a URL from it in env.`)
+  return node.text()
+}
+
+/** Throws a `UsageError` with the position of the first mistake. */
+export function readSpec(file: string, text: string): Spec {
+  const root = SpecNode.parse(file, text)
+  const fields = root.fields(fieldNames)
+  const { expect, reset, ready, startTimeoutMs, stopTimeoutMs } = fields
+  const env = readMapping(fields.env?.entries() ?? [], readVariable)
+  const dependencies = readMapping(fields.dependencies?.entries() ?? [], readDependency)
+  const variables = withEnv({ PORT: '1', ...addressVariables(dependencies) }, env)
+  const declared = fields.topics ? readTopics(fields.topics) : []
+  const inputs = fields.input?.oneOrMore().map(each => readInput(each, declared, variables)) ?? []
+  const expectationsFor: Spec['expectationsFor'] = given =>
+    expect?.oneOrMore().map(each => readExpectation(each, given)) ??
+    root.fail('the spec needs expect, such as { topic: invoices, guarantee: at-least-once }.')
+  const expectations = expectationsFor(inputs)
+  const topics: NewTopicOptions[] = [
+    ...inputs.flatMap(input => ('topic' in input ? { name: input.topic } : [])),
+    ...expectations.flatMap(({ output }) => (typeof output === 'string' ? { name: output } : [])),
+    ...declared,
+  ]
+  return {
+    name: fields.name?.nonEmptyText() ?? parse(file).name,
+    cluster: { nodes: nodeCount, registry: fields.registry?.boolean() ?? false },
+    options: readOptions(root, fields),
+    topics: [...new Map(topics.map(topic => [topic.name, topic])).values()].map(topic => ({
+      partitions: partitionsByDefault(topic.name, inputs, expectations),
+      ...topic,
+    })),
+    inputs,
+    expectations,
+    expectationsFor,
+    env,
+    dependencies,
+    reset: reset && readCommand(reset),
+    ready: ready && readReadiness(ready, variables),
+    discoveryTimeoutMs: fields.discoveryTimeoutMs && readDuration(fields.discoveryTimeoutMs),
+    idleMs: fields.idleMs && readDuration(fields.idleMs),
+    timeouts: {
+      startTimeoutMs: startTimeoutMs && readDuration(startTimeoutMs),
+      stopTimeoutMs: stopTimeoutMs && readDuration(stopTimeoutMs),
+    },
+  }
+}

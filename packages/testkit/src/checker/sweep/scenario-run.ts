@@ -1,0 +1,280 @@
+/** Calls a test body once, under one scenario or without faults. */
+import { types } from 'node:util'
+import { ClusterError, sleepFor, waitAtMost } from '@trimaran/common'
+import { DeclaredDependencies } from '../dependencies/declared-dependencies.ts'
+import { reportProblems } from '../../support/arguments.ts'
+import { realClock } from '../../support/real-clock.ts'
+import type { TestCluster } from '../../cluster/test-cluster.ts'
+import {
+  assertionError,
+  faultHeading,
+  firedLateMessage,
+  formatFault,
+  neverFiredMessage,
+} from '../fault-report.ts'
+import { OutputWatch } from '../assertions/output-watch.ts'
+import {
+  type Baseline,
+  channelOf,
+  isNewResource,
+  type Observation,
+  type Setup,
+} from '../scenario.ts'
+import { unmatchedScope } from './scope.ts'
+import { sendInput } from './send-input.ts'
+import { Supervisor } from './supervisor.ts'
+import type { ScenarioFixtures } from './under-faults.ts'
+
+/** Waits time out this much earlier than the test, because their errors say more. */
+const reportMs = 2000
+/** Timeouts are rounded, so a wait can end slightly before the test's deadline. */
+const roundingMs = 10
+const unwindMs = 1000
+
+export interface RunOptions {
+  readonly body: (fixtures: ScenarioFixtures) => unknown
+  readonly timeoutMs: number
+  readonly rerunCommand: string
+  readonly signal: AbortSignal | undefined
+}
+
+export interface RunFailure {
+  readonly outcome: 'failed'
+  readonly error: Error
+  readonly violation: OutputWatch['violation']
+  /** True if the assertions ignored effects that appeared after a crash. */
+  readonly hasDiscounted: boolean
+  readonly hasFired: boolean
+  /** True if a cluster operation failed before the application was started. */
+  readonly isSetupFailure: boolean
+  readonly isProven: boolean
+  readonly hasTimedOut: boolean
+  /** True if the fault was active, or the application was restarting. */
+  readonly wasDisrupted: boolean
+  /** True if an outage made the application store at least as many records as are missing. */
+  readonly mayBeDeadLetters: boolean
+  readonly problem: string | null
+  readonly observed: Observation
+}
+
+export type RunResult =
+  | { readonly outcome: 'passed'; readonly facts: Baseline; readonly mayBeStale: boolean }
+  | { readonly outcome: 'never-fired' | 'inapplicable'; readonly message: string }
+  | RunFailure
+
+export const toError = (thrown: unknown): Error =>
+  types.isNativeError(thrown) || thrown instanceof Error ? thrown : new Error(String(thrown))
+
+/** Changes the original error, so that the runner still shows its diff and location. */
+function replaceMessage(error: Error, value: string): Error {
+  const { message, stack } = error
+  // Some errors, such as a DOMException, have no setter for their message.
+  Reflect.defineProperty(error, 'message', { value, writable: true, configurable: true })
+  Reflect.set(
+    error,
+    'stack',
+    stack?.replace(message, () => value),
+  )
+  return error
+}
+
+export class ScenarioRun {
+  readonly #cluster: TestCluster
+  readonly #setup: Setup
+  readonly #options: RunOptions
+  readonly #aborted = Promise.withResolvers<never>()
+  readonly #supervisor: Supervisor
+  readonly #watch: OutputWatch
+  readonly #dependencies: DeclaredDependencies
+  #callCount = 0
+  readonly #startMs = realClock.monotonicMs()
+
+  constructor(cluster: TestCluster, setup: Setup, options: RunOptions) {
+    this.#cluster = cluster
+    this.#setup = setup
+    this.#options = options
+    this.#supervisor = new Supervisor(cluster, setup, this.#aborted.reject)
+    this.#dependencies = new DeclaredDependencies(setup, this.#supervisor)
+    this.#watch = new OutputWatch(cluster, setup)
+  }
+
+  async execute(): Promise<RunResult> {
+    const { timeoutMs, signal } = this.#options
+    const { promise: aborted, reject } = this.#aborted
+    signal?.throwIfAborted()
+    const onAbort = (): void => reject(signal?.reason)
+    signal?.addEventListener('abort', onAbort)
+    const cancelTimer = realClock.wakeAt(this.#startMs + timeoutMs + reportMs, () =>
+      reject(new ClusterError('RPC_TIMEOUT', `The test did not end within ${timeoutMs} ms.`)),
+    )
+    const running = this.#runBody()
+    try {
+      const result = await Promise.race([running, aborted])
+      await this.#supervisor.close()
+      return result
+    } catch (thrown) {
+      signal?.throwIfAborted()
+      return await this.#describeFailure(toError(thrown))
+    } finally {
+      this.#watch.hasEnded = true
+      cancelTimer()
+      signal?.removeEventListener('abort', onAbort)
+      // The test's own error matters more than one from the shutdown that follows it.
+      await Promise.allSettled([this.#supervisor.close()])
+      await this.#dependencies.close()
+      // A runner would report an assertion that is still polling as a second error.
+      await waitAtMost(realClock, unwindMs, Promise.allSettled([running]))
+    }
+  }
+
+  get #hasTimedOut(): boolean {
+    return realClock.monotonicMs() >= this.#startMs + this.#options.timeoutMs - roundingMs
+  }
+
+  async #runBody(): Promise<RunResult> {
+    const [cluster, setup, supervisor] = [this.#cluster, this.#setup, this.#supervisor]
+    const { fault, scope } = setup
+    const channel = channelOf(cluster)
+    cluster.endWaitsIn(this.#options.timeoutMs)
+    await channel.call('begin', setup)
+    if (scope.clientId !== undefined) cluster.requests.record()
+    supervisor.restartOnRequest(stop => this.#stopInstances(stop)).catch(this.#aborted.reject)
+    this.#dependencies.failOnRequest(channel).catch(this.#aborted.reject)
+    const isOver = (): boolean => this.#watch.hasEnded || this.#hasTimedOut
+    const fixtures: ScenarioFixtures = {
+      cluster,
+      fault,
+      run: supervisor.createFixture() as ScenarioFixtures['run'],
+      send: async (items, deliver) => {
+        await sendInput({ channel, supervisor, setup, isOver }, items, deliver)
+        this.#callCount = Math.max(this.#callCount, items.length)
+      },
+      dependencies: this.#dependencies,
+    }
+    await this.#watch.run(() => this.#options.body(fixtures))
+    if (this.#watch.hasEnded) throw new Error('the run has ended')
+    if (fault === null) reportProblems('test.underFaults', unmatchedScope(cluster, scope))
+    else {
+      // A fault that fires from here on was not covered by the assertions.
+      const { state = 'armed', needsRestart = false } = cluster.faults.status() ?? {}
+      if (state === 'armed')
+        return { outcome: 'never-fired', message: neverFiredMessage({ name: fault }) }
+      const isDown = needsRestart && state !== 'fired'
+      const { phase, target } = setup.scenario ?? {}
+      // The test's checks need not cover every later request that the plan aims at.
+      const isLater = phase === 'mid-stream' || (target?.index ?? 0) > 0
+      if (isLater && (isDown || channel.progress().wasArmedWhenSettled))
+        return { outcome: 'never-fired', message: firedLateMessage(fault) }
+      if (isDown)
+        throw assertionError(
+          'The test ended before the application restarted. End it with cluster.assert, or await cluster.faults.settle() before your own checks.',
+        )
+      await supervisor.restarting
+      // Without `run`, the body stops its own consumers.
+      await cluster.faults.verify({ allowStopped: supervisor.supervision === null })
+      const missReason =
+        channel.progress().missReason ?? (await this.#dependencies.findMissReason())
+      if (missReason !== null)
+        return {
+          outcome: 'inapplicable',
+          message: `The fault ${fault} affected nothing, because ${missReason}.`,
+        }
+    }
+    const facts = {
+      ...(await channel.call('observe')),
+      supervision: supervisor.supervision,
+      canStopGracefully: supervisor.services.every(each => each.canStopGracefully),
+      dependencies: fault === null ? await this.#dependencies.listUsed() : [],
+      callCount: this.#callCount,
+      asserts: this.#watch.asserts,
+      outputDelayMs: this.#watch.outputDelayMs,
+      durationMs: realClock.monotonicMs() - this.#startMs,
+    }
+    return { outcome: 'passed', facts, mayBeStale: this.#watch.mayBeStale }
+  }
+
+  async #stopInstances(stop: () => Promise<void>): Promise<void> {
+    const { fault, baseline, suspendsOnCrash } = this.#setup
+    // The effects of a downstream consumer are not those of the crashed instance.
+    const isDiscounted = baseline?.supervision === 'in-process' && !baseline.isOutputConsumed
+    if (fault !== 'crash-in-flight' || !isDiscounted || suspendsOnCrash) return stop()
+    // Effects from before the crash may still be in a pipe or socket.
+    await sleepFor(realClock, 1)
+    return this.#watch.discountDuring(stop)
+  }
+
+  async #mayBeDeadLetters({ inputs, outputs }: Observation): Promise<boolean> {
+    const { fault, scenario, baseline } = this.#setup
+    const { violation, missingCount, expectedCount } = this.#watch
+    const isOutage =
+      scenario?.dependency !== undefined ||
+      fault === 'produce-outage' ||
+      scenario?.variant === 'produce errors'
+    if (!isOutage || baseline === undefined || violation !== 'loss' || this.#hasTimedOut)
+      return false
+    // An application that reads a topic itself, such as a retry topic, still owes its records.
+    const added = outputs.filter(
+      ({ name, isConsumed }) =>
+        !isConsumed &&
+        isNewResource(
+          name,
+          baseline.outputs,
+          outputs.map(each => each.name),
+        ),
+    )
+    // A topic that cannot be read excuses nothing, and its error must not replace the violation.
+    const reads = await Promise.allSettled(added.map(({ name }) => this.#cluster.records(name)))
+    const { length } = reads.flatMap(each => (each.status === 'fulfilled' ? each.value : []))
+    const streams = inputs.filter(({ isStream }) => isStream || inputs.length === 1)
+    const callCount = baseline.callCount + this.#watch.addedCallCount
+    const inputCount = streams.reduce((sum, { records }) => sum + records, callCount)
+    const itemsPerRecord = Math.max(1, expectedCount / (inputCount || expectedCount))
+    return length > 0 && Math.round(length * itemsPerRecord) >= missingCount
+  }
+
+  async #describeFailure(thrown: Error): Promise<RunFailure> {
+    const { services } = this.#supervisor
+    const { fault, scenario } = this.#setup
+    const { violation } = this.#watch
+    const channel = channelOf(this.#cluster)
+    const { hasFired, isFaultActive, isRestarting } = channel.progress()
+    const status = this.#cluster.faults.status()
+    // A command that has just started is not to blame for a mistake in the test.
+    const hasWaited = this.#hasTimedOut || violation === 'loss'
+    const diagnoses = hasWaited && !hasFired ? services.flatMap(each => each.diagnose() ?? []) : []
+    const error = diagnoses[0] ?? thrown
+    const { message, name } = error
+    const isRaw = hasFired && !['AssertionError', 'ClusterError', 'CommandError'].includes(name)
+    const paragraphs = [
+      isRaw ? `Under ${fault}, an error reached the test: ${message}` : message,
+      ...(isRaw && fault === 'slow-failover'
+        ? [
+            'A failover on Kafka takes 9 s or more. Retry for at least 20 s, in the application or in its caller.',
+          ]
+        : []),
+      ...(status === null || message.includes(faultHeading(status)) ? [] : [formatFault(status)]),
+      ...(this.#hasTimedOut && !hasFired
+        ? ['If the application or the machine is only slow, raise timeoutMs.']
+        : []),
+      ...(scenario === undefined ? [] : [`Scenario: ${scenario.label}`]),
+      ...(name === 'CommandError' && !hasFired ? [] : services.flatMap(each => each.describe())),
+      ...this.#dependencies.describe(),
+      `Rerun this test: ${this.#options.rerunCommand}`,
+    ]
+    const observed = await channel.call('observe')
+    return {
+      outcome: 'failed',
+      error: replaceMessage(error, paragraphs.join('\n\n')),
+      violation,
+      hasDiscounted: this.#watch.isDiscounting,
+      hasFired,
+      isProven: this.#watch.isProven,
+      isSetupFailure: name === 'ClusterError' && services.length === 0,
+      hasTimedOut: this.#hasTimedOut,
+      wasDisrupted: (isFaultActive || isRestarting) && !this.#supervisor.hasRestartFailed,
+      mayBeDeadLetters: await this.#mayBeDeadLetters(observed),
+      problem: status?.problem ?? null,
+      observed,
+    }
+  }
+}

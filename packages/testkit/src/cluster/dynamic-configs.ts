@@ -1,0 +1,147 @@
+import {
+  configKey,
+  parseConfigResource,
+  deadLetterFormatVersion,
+  deadLetterShareVersion,
+  featureLevelOf,
+  type Image,
+  toggleableFeatures,
+} from '@trimaran/metadata'
+import { type Admin, requireSuccess } from './admin.ts'
+import { checkGroupSettings } from './option-rules.ts'
+import { stringifyConfigs, type ConfigValues } from './options.ts'
+import { SerialQueue } from '../support/serial-queue.ts'
+
+/** A group has about a dozen configs, and one request can write at most 10,000 metadata records. */
+const resourcesPerRequest = 500
+
+/**
+ * Sets group configs, and reverts runtime changes to broker configs, group configs and feature
+ * levels.
+ */
+export class DynamicConfigs {
+  readonly #admin: Admin
+  #initialImage: Image | undefined
+  readonly #updates = new SerialQueue()
+
+  constructor(admin: Admin) {
+    this.#admin = admin
+  }
+
+  saveInitialState(): void {
+    this.#initialImage = this.#admin.nodes.image ?? undefined
+  }
+
+  keepAcrossResets(key: ReturnType<typeof configKey>, name: string, value: string): void {
+    const initial = this.#initialImage
+    const values = new Map(initial?.configs.get(key)).set(name, value)
+    this.#initialImage = initial && {
+      ...initial,
+      configs: new Map(initial.configs).set(key, values),
+    }
+  }
+
+  async configureGroup(groupId: string, settings: ConfigValues): Promise<void> {
+    checkGroupSettings(groupId, settings)
+    const desired = new Map(Object.entries(stringifyConfigs(settings)))
+    // Each update waits to see its own values, which a concurrent one could overwrite first.
+    await this.#updates.run(() => this.#updateGroup(groupId, desired))
+  }
+
+  async #updateGroup(groupId: string, desired: ReadonlyMap<string, string>): Promise<void> {
+    const resource = { resourceType: 'group', resourceName: groupId } as const
+    const { resources } = await this.#admin.request('alterConfigs', {
+      validateOnly: false,
+      resources: [{ ...resource, changes: diffConfigs(undefined, desired) }],
+    })
+    requireSuccess(`group ${groupId}`, resources[0])
+    const key = configKey('group', groupId)
+    await this.#admin.awaitPropagation(
+      ({ configs }) => [...desired].every(([name, value]) => configs.get(key)?.get(name) === value),
+      `the configs of group ${groupId} did not propagate to all nodes`,
+    )
+  }
+
+  async restore(): Promise<void> {
+    const current = this.#admin.nodes.image ?? undefined
+    const initial = this.#initialImage
+    if (current === undefined || initial === undefined) return
+    await this.#restoreFeatures(current, initial)
+    if (current.configs === initial.configs) return
+    const resources = [...new Set([...current.configs.keys(), ...initial.configs.keys()])]
+      .map(key => ({
+        ...parseConfigResource(key),
+        changes: diffConfigs(current.configs.get(key), initial.configs.get(key)),
+      }))
+      .filter(resource => resource.resourceType !== 'topic' && resource.changes.length > 0)
+    for (let start = 0; start < resources.length; start += resourcesPerRequest) {
+      const part = resources.slice(start, start + resourcesPerRequest)
+      const response = await this.#admin.request('alterConfigs', {
+        validateOnly: false,
+        resources: part,
+      })
+      for (const outcome of response.resources)
+        requireSuccess(`settings of ${outcome.resourceType}s`, outcome)
+    }
+    await this.#admin.awaitPropagation(
+      ({ configs }) =>
+        resources.every(({ resourceType, resourceName }) => {
+          const key = configKey(resourceType, resourceName)
+          return diffConfigs(configs.get(key), initial.configs.get(key)).length === 0
+        }),
+      'the restored configs did not propagate to all nodes',
+    )
+  }
+
+  async #restoreFeatures(current: Image, initial: Image): Promise<void> {
+    // Level 1 would count as a downgrade, and deny the next test its dead-letter queue.
+    const defaultLevel = (name: string): number =>
+      name === 'share.version' && current.formatVersion >= deadLetterFormatVersion
+        ? deadLetterShareVersion
+        : 1
+    // These are the features that can be enabled and disabled at run time.
+    const updates = toggleableFeatures
+      // The startup image may have been captured just before the features were enabled.
+      .map(name => ({
+        name,
+        level: initial.featureLevels.get(name) ?? defaultLevel(name),
+        allowsDowngrade: true,
+      }))
+      .filter(
+        ({ name, level }) =>
+          current.featureLevels.has(name) && featureLevelOf(current, name) !== level,
+      )
+    if (updates.length === 0) return
+    requireSuccess(
+      'features',
+      await this.#admin.request('updateFeatures', {
+        validateOnly: false,
+        updates,
+        schemaIds: null,
+      }),
+    )
+    await this.#admin.awaitPropagation(
+      image => updates.every(({ name, level }) => featureLevelOf(image, name) === level),
+      'the feature levels did not propagate to all nodes',
+    )
+  }
+}
+
+type Values = ReadonlyMap<string, string> | undefined
+
+function diffConfigs(
+  current: Values,
+  desired: Values,
+): {
+  readonly name: string
+  readonly operation: 'set' | 'delete'
+  readonly value: string | null
+}[] {
+  const names = new Set([...(current?.keys() ?? []), ...(desired?.keys() ?? [])])
+  return [...names]
+    .filter(name => current?.get(name) !== desired?.get(name))
+    .map(name => {
+      const value = desired?.get(name) ?? null
+      return { name, operation: value === null ? 'delete' : 'set', value }
+    })
+}

@@ -1,0 +1,129 @@
+import type { StartClusterOptions } from '../index.ts'
+import { warn } from '../support/warnings.ts'
+import { type ClusterProvider, type Lease, waitTimeoutFor } from './cluster-provider.ts'
+import type { TestCluster } from '../cluster/test-cluster.ts'
+import type { UnderFaults, WithFaults } from '../checker/sweep/under-faults.ts'
+import { faultTests } from '../assertions.lazy.ts'
+
+/** Captured at load time, because tests may install a fake clock. */
+const { performance } = globalThis
+
+/** The fixtures passed to a test function. */
+export interface Fixtures {
+  /** A clean cluster, used by this test only. */
+  readonly cluster: TestCluster
+}
+
+type Run = (name: string, body: () => Promise<void>, timeoutMs?: number) => unknown
+type Hook = (hook: () => Promise<void>, timeoutMs?: number) => unknown
+
+/** The functions that a test runner must provide. */
+export interface Runner {
+  readonly test: Run & { readonly only: Run; readonly skip: Run }
+  readonly beforeAll: Hook
+  readonly afterAll: Hook
+}
+
+type RunWithCluster = (
+  name: string,
+  body: (fixtures: Fixtures) => unknown,
+  timeoutMs?: number,
+) => void
+
+/** A `test` function with a cluster fixture: `test('…', async ({ cluster }) => …)`. */
+export interface ClusterTest extends RunWithCluster {
+  readonly only: RunWithCluster
+  readonly skip: RunWithCluster
+}
+
+/** A runner's test functions, with a cluster fixture. */
+export interface ClusterTests {
+  readonly test: WithFaults<ClusterTest>
+  /** Returns a `test` function whose clusters use the given options: `testWith({ nodes: 5 })`. */
+  readonly testWith: (options: StartClusterOptions) => WithFaults<ClusterTest>
+}
+
+/** The test timeout to assume if the test sets none and the runner's default is unknown. */
+const defaultTestMs = 5000
+
+/** Allows for loading the broker modules on a busy machine. */
+export const loadTimeoutMs = 60_000
+
+/** Wraps a runner's functions so that each test acquires a cluster from the provider. */
+export function clusterTests(
+  { test, beforeAll, afterAll }: Runner,
+  provider: ClusterProvider,
+): ClusterTests {
+  beforeAll(() => provider.load(), loadTimeoutMs)
+  afterAll(() => provider.close())
+  const testWith = (options: StartClusterOptions): WithFaults<ClusterTest> => {
+    provider.setUpcomingOptions(options)
+    const withCluster =
+      (run: Run): RunWithCluster =>
+      (name, body, timeoutMs) => {
+        run(
+          name,
+          () => runWith({ provider, options, testTimeoutMs: timeoutMs ?? defaultTestMs }, body),
+          timeoutMs,
+        )
+      }
+    return Object.assign(withCluster(test), {
+      only: withCluster(test.only),
+      skip: withCluster(test.skip),
+      underFaults: underFaultsFor(withCluster(test), options, pattern => `filter by ${pattern}`),
+    })
+  }
+  return { test: testWith({}), testWith }
+}
+
+/** Implements `test.underFaults` for a runner that cannot skip a test once it has started. */
+export const underFaultsFor =
+  (
+    test: RunWithCluster,
+    options: StartClusterOptions,
+    rerun: (pattern: string) => string,
+  ): UnderFaults =>
+  (...args) => {
+    for (const { name, run, timeoutMs } of faultTests(args, options, rerun))
+      test(name, ({ cluster }) => run(cluster), timeoutMs)
+  }
+
+interface LeaseRequest {
+  readonly provider: ClusterProvider
+  readonly options: StartClusterOptions
+  /** The test's timeout. */
+  readonly testTimeoutMs: number
+}
+
+/** Runs a test function with a cluster, and releases the cluster whether or not the test passes. */
+async function runWith(
+  { provider, options, testTimeoutMs }: LeaseRequest,
+  body: (fixtures: Fixtures) => unknown,
+): Promise<void> {
+  const requestedMs = performance.now()
+  const lease = await provider.acquire(options)
+  let hasFailed = true
+  try {
+    await body({
+      cluster: lease.begin(
+        Math.max(0, waitTimeoutFor(testTimeoutMs) - Math.round(performance.now() - requestedMs)),
+      ),
+    })
+    hasFailed = false
+  } finally {
+    for (const text of await lease.end(hasFailed)) warn(text)
+  }
+}
+
+/**
+ * Ends the lease, and throws any unreported diagnostics so that the runner shows them with the
+ * test's own error.
+ */
+export async function endLease(lease: Lease, hasFailed: boolean): Promise<void> {
+  const unreported = await lease.end(hasFailed)
+  if (unreported.length === 0) return
+  const error = new Error(unreported.join('\n\n'))
+  // Omit the stack frames, which point into this package.
+  error.stack = `Error: ${error.message}`
+  throw error
+}
