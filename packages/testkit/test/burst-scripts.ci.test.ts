@@ -14,6 +14,7 @@ function startScript() {
       for (let ms = 0; ms < timeoutMs && !condition(); ms += 100) await sleep(100)
     },
     restart: vi.fn<() => Promise<void>>(async () => void (instance.isFenced = true)),
+    confirm: () => {},
     allowBackoff: vi.fn<() => void>(),
   }
   void crashInBurst(fault)

@@ -6,7 +6,6 @@ import { expect, onTestFinished, test } from 'vitest'
 import { httpMethodOf } from '../src/checker/dependencies/http-errors.ts'
 import { TcpProxy } from '../src/checker/dependencies/tcp-proxy.ts'
 import { findWorkers } from '../src/checker/dependencies/workers.ts'
-import { dependencyOutages } from '../src/checker/faults/dependency-plan.ts'
 
 async function startProxy() {
   const executed: number[] = []
@@ -93,21 +92,4 @@ test.for([
     .split(' ')
     .map((name, at) => ({ pid: at + 1, parentPid: at, readProgram: () => name }))
   expect(findWorkers(processes)).toEqual(workers)
-})
-
-test.for([
-  ['delivery', {}, ['graceful', 'crash', 'rebalance']],
-  ['delivery', { except: ['crash-in-flight', 'eviction'] }, ['graceful']],
-  ['call', {}, []],
-  ['call', { namesCrashInFlight: true }, ['graceful', 'crash']],
-])('an outage at a %s with %j overlaps %j', ([trigger, options, overlaps]) => {
-  const baseline = {
-    supervision: 'command',
-    canStopGracefully: true,
-    groups: [{ protocol: 'classic' }],
-    dependencies: [{ kind: 'disk' }],
-  }
-  const points = { all: [], first: [], last: [{ trigger }] }
-  const scenarios = dependencyOutages({ baseline, ...options }, points, ['disk'])
-  expect(scenarios.map(({ overlap }) => overlap)).toEqual(overlaps)
 })

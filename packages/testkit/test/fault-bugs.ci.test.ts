@@ -158,7 +158,7 @@ describe.concurrent('underFaults', { timeout: 120_000 }, () => {
       'a lost dead letter',
       'fatal-produce-error',
       deadLetters,
-      /For 4000 ms.*Scenario: topic dead/s,
+      /For 4000 ms.*Scenario: \S+topic dead/s,
     ],
     ['a skipped batch', 'graceful-restart', skippedBatch, /Missing \(1\).*o2/s],
     ['a missing flush', 'graceful-restart', unflushedProducer, /Missing \(3\)/],

@@ -159,7 +159,7 @@ describe.concurrent('a fault', { timeout: 120_000 }, () => {
   test('does not pass if it affected nothing', async ({ expect }) => {
     expect(await sweep('dependency-outage', idleDependency(true), { outageMs: 100 })).toMatchObject(
       {
-        outcome: 'inapplicable',
+        outcome: 'untested',
         message: expect.stringContaining('affected nothing'),
       },
     )
@@ -171,7 +171,7 @@ describe.concurrent('a fault', { timeout: 120_000 }, () => {
   test('does not pass if a database is written only at startup', async ({ expect }) => {
     const body = localSink('app.db', false, { SCHEMA_ONLY: true })
     expect(await sweep('dependency-outage', body, { outageMs: 100, except })).toMatchObject({
-      outcome: 'inapplicable',
+      outcome: 'untested',
       message: expect.stringContaining('did not write app.db'),
     })
   })

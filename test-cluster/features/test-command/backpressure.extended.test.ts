@@ -27,8 +27,8 @@ function copierSpec(directory: string, reset: string): string {
 describe.concurrent('trimaran test', { timeout: 300_000 }, () => {
   test.for([
     ['none', 0, /passed +backlog \(4 scenarios/],
-    ['drops-when-full', 4, /Missing.*Scenario: stalled output/s],
-    ['skips-on-rebalance', 4, /Missing.*Scenario: a rebalance/s],
+    ['drops-when-full', 4, /Missing.*Scenario: [\w-]+\/stalled output/s],
+    ['skips-on-rebalance', 4, /Missing.*Scenario: [\w-]+\/a rebalance/s],
   ] as const)('backlog with the bug %s exits with %i', async ([bug, code, text]) => {
     const result = await run('queueing-relay.yaml', '--fault', 'backlog', ...relay(bug))
     expect(result.stdout).toMatch(text)
@@ -37,9 +37,9 @@ describe.concurrent('trimaran test', { timeout: 300_000 }, () => {
 
   test.for([
     ['none', 0, /passed +backlog \(4 scenarios/],
-    ['retries-last', 4, /Scenario: produce errors/],
-    ['dead-letters-one-of-three', 4, /Missing \(3\).*Scenario: produce errors/s],
-    ['checkpoints-whole-page', 4, /Missing.*Scenario: repeated crashes/s],
+    ['retries-last', 4, /Scenario: [\w-]+\/produce errors/],
+    ['dead-letters-one-of-three', 4, /Missing \(3\).*Scenario: [\w-]+\/produce errors/s],
+    ['checkpoints-whole-page', 4, /Missing.*Scenario: [\w-]+\/repeated crashes/s],
   ] as const)('a source with the bug %s exits with %i', async ([bug, code, text]) => {
     const args = ['--all-faults', '--fault', 'backlog', '--', 'node', 'file-source.ts', bug]
     const result = await run('file-source.yaml', ...args)

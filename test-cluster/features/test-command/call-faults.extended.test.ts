@@ -3,8 +3,12 @@ import { startTrimaran } from '@trimaran/test-support/cli/local-cli'
 
 const options = { timeout: 600_000 }
 const bugs = [
-  ['malformed-input', 'retries-SyntaxError', /Missing \(3\).*Scenario: calls with empty/s],
-  ['malformed-input', 'retries-RangeError', /Missing \(3\).*Scenario: calls with a missing/s],
+  ['malformed-input', 'retries-SyntaxError', /Missing \(3\).*Scenario: [\w-]+\/calls with empty/s],
+  [
+    'malformed-input',
+    'retries-RangeError',
+    /Missing \(3\).*Scenario: [\w-]+\/calls with a missing/s,
+  ],
   ['oversized-record', 'retries-KafkaJSProtocolError', /Missing \(4\)/],
   ['sparse-input', 'needs-full-batch', /acknowledged calls is incomplete/],
 ] as const

@@ -2,11 +2,11 @@ import { expect, test } from 'vitest'
 import { startTrimaran } from '@trimaran/test-support/cli/local-cli'
 
 const violations = {
-  'offset-gaps': /Missing.*Scenario: gaps/s,
-  backlog: /Missing.*Scenario: growing bursts/s,
+  'offset-gaps': /Missing.*Scenario: [\w-]+\/gaps/s,
+  backlog: /Missing.*Scenario: [\w-]+\/growing bursts/s,
   'duplicate-input': /Repeated \(\d\)/,
   'large-record': /Missing \(5\):\s+\{ line: '4' \}/,
-  'malformed-input': /Missing.*Scenario: empty/s,
+  'malformed-input': /Missing.*Scenario: [\w-]+\/empty/s,
 }
 const options = { timeout: 240_000 }
 
@@ -34,5 +34,5 @@ test.concurrent.for(Object.entries(violations))(
 
 test.concurrent('malformed-input includes valid JSON with an invalid field', options, async () => {
   const { stdout } = await run(['malformed-input'], 'negative')
-  expect(stdout).toMatch(/Missing.*Scenario: copies with a missing field/s)
+  expect(stdout).toMatch(/Missing.*Scenario: [\w-]+\/copies with a missing field/s)
 })

@@ -11,14 +11,18 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
 const bugs = [
   ['offset-out-of-range', 'resets-to-end', /Missing \(5\)/],
-  ['added-partitions', 'resets-to-end', /Missing.*Scenario: while the application is stopped/s],
+  [
+    'added-partitions',
+    'resets-to-end',
+    /Missing.*Scenario: [\w-]+\/while the application is stopped/s,
+  ],
   ['idle-input', 'stops-when-idle', /Missing/],
   ['sparse-input', 'needs-full-batch', /Flush a partial batch/],
   ['sparse-input', 'exits-when-idle', /exited after orders became idle/],
   ['unusual-records', 'resumes-by-time', /Missing \(5\)/],
   ['unusual-records', 'needs-header-values', /Missing \(12\)/],
   ['duplicate-input', 'forgets-ids', /Repeated.*reset to the earliest/s],
-  ['offset-gaps', 'seeks-to-watermark', /Missing.*Scenario: an upstream transaction/s],
+  ['offset-gaps', 'seeks-to-watermark', /Missing.*Scenario: [\w-]+\/an upstream transaction/s],
   ['tombstone', 'never-completes-skipped', /The commits stalled/],
   ['malformed-input', 'never-completes-skipped', /The commits stalled/],
 ] as const

@@ -30,6 +30,7 @@ test.for([
     const reports = await new SpecSweep(readSpec('spec.json', JSON.stringify(spec)), {
       command: [process.execPath, program],
       only: ['aborted-input', 'unreplicated-write'],
+      scenarios: [],
       jobs: 2,
       signal: new AbortController().signal,
       rerun: String,

@@ -36,7 +36,7 @@ const unusedFeatures = {
   'multiple log directories':
     /log\/src\/jbod\/(?!placement-file|checked-json)|secondary-(disk|storage)/,
   'object stores': /packages\/object-store\/|object-store-config\.ts|@aws-sdk|@smithy/,
-  'request faults': /testkit\/src\/(requests|faults)\//,
+  'request faults': /testkit\/src\/(cluster\/requests|checker)\//,
   mirrors: /packages\/mirror\/|src\/mirror(\/|-states)/,
   'compaction and scrubbing': /log\/src\/(compaction\/compaction\.ts|scrub\/)/,
   Jolokia: /http\/jolokia\//,

@@ -1,17 +1,19 @@
 import { mkdirSync, statSync, writeFileSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { basename, dirname } from 'node:path'
 import { exitCodes, UsageError } from '@trimaran/common/tool'
 import { onInterrupt } from '@trimaran/runtime/platform/interrupts'
 import { writeStdout } from '@trimaran/terminal/output'
 import { readText } from '@trimaran/terminal/read-text'
 import { readSpec, SpecSweep } from '@trimaran/testkit/runners/command/spec-sweep'
-import { formatJunit } from '../spec-test/junit.ts'
+import { formatJunit, formatJunitError } from '../spec-test/junit.ts'
 import { rerunCommand } from '../spec-test/rerun-command.ts'
 import { SweepScreen } from '../spec-test/sweep-screen.ts'
 import { interruptedVerdict, verdictOf } from '../spec-test/sweep-verdict.ts'
 
 interface Options {
   readonly fault: readonly string[]
+  readonly scenario: readonly string[]
+  readonly strict?: boolean
   readonly allFaults?: boolean
   readonly bail?: boolean
   readonly junit?: string
@@ -34,30 +36,54 @@ function clearReport(file: string): void {
 export async function runTest(
   file: string,
   command: readonly string[],
-  { fault: only, allFaults: runsAll = false, bail = false, junit, jobs }: Options,
+  options: Options,
+): Promise<void> {
+  const { junit } = options
+  if (junit !== undefined) clearReport(junit)
+  try {
+    await runSweep(file, command, options)
+  } catch (error) {
+    if (junit !== undefined) writeFileSync(junit, formatJunitError(basename(file), error as Error))
+    throw error
+  }
+}
+
+async function runSweep(
+  file: string,
+  command: readonly string[],
+  {
+    fault: only,
+    scenario: scenarios,
+    allFaults: runsAll = false,
+    bail = false,
+    strict,
+    junit,
+    jobs,
+  }: Options,
 ): Promise<void> {
   const spec = readSpec(file, readText(file))
+  const isStrict = strict ?? spec.options.strict ?? false
   const interrupt = new AbortController()
   const screen = new SweepScreen(process.stdout)
   const sweep = new SpecSweep(spec, {
     command,
     only,
+    scenarios,
     runsAll,
     bail,
     jobs,
     signal: interrupt.signal,
-    rerun: fault => rerunCommand([file, ...(runsAll ? ['--all-faults'] : [])], fault, command),
+    rerun: args => rerunCommand([file, ...(runsAll ? ['--all-faults'] : []), ...args], command),
     onStatus: (fault, status) => screen.setStatus(fault, status),
     onReport: report => screen.printReport(report),
   })
-  if (junit !== undefined) clearReport(junit)
   onInterrupt(() => interrupt.abort())
   screen.start(spec.name, sweep.testCount)
   const reports = await sweep.run().finally(() => screen.stop())
-  const verdict = interrupt.signal.aborted ? interruptedVerdict : verdictOf(reports)
+  const verdict = interrupt.signal.aborted ? interruptedVerdict : verdictOf(reports, isStrict)
   screen.printSummary(reports, verdict.text)
   if (verdict.exitCode === exitCodes.done) screen.printSuggestion(sweep.suggestedFaults)
-  if (junit !== undefined) writeFileSync(junit, formatJunit(spec.name, reports))
+  if (junit !== undefined) writeFileSync(junit, formatJunit(spec.name, reports, isStrict))
   // An abandoned scenario may still be waiting for its timeout.
   await writeStdout('')
   process.exit(verdict.exitCode)

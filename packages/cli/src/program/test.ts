@@ -9,6 +9,8 @@ export const test = defineCommand('test', {
   ],
   options: {
     '--fault <name>': repeatable('run only this fault, after the run without faults'),
+    '--scenario <name>': repeatable('run only this scenario, by the name that its failure prints'),
+    '--strict': 'fail if a default fault is not tested completely',
     '--all-faults': 'add the opt-in faults, except those that the spec must include',
     '--bail': 'stop at the first failure',
     '--junit <file>': 'write a JUnit XML report',
@@ -23,6 +25,6 @@ export const test = defineCommand('test', {
   expect: { topic: invoices, guarantee: at-least-once }
 
 Exit codes: 0 passed, 1 failed without faults or inconclusive, 2 invalid spec,
-3 a command does not work, 4 failed under a fault.`,
+3 a command does not work, 4 failed under a fault, 5 untested faults with --strict.`,
   load: async () => (await import('../commands/test.ts')).runTest,
 })

@@ -11,13 +11,6 @@ function launcher(): string[] {
   return isInstalledHere && isUnderNpm ? ['npx', 'trimaran'] : ['node', script]
 }
 
-export function rerunCommand(
-  args: readonly string[],
-  fault: string | null,
-  command: readonly string[],
-): string {
-  const selection = fault === null ? [] : ['--fault', fault]
-  return [...launcher(), 'test', ...args, ...selection, '--', ...command]
-    .map(quoteArgument)
-    .join(' ')
+export function rerunCommand(args: readonly string[], command: readonly string[]): string {
+  return [...launcher(), 'test', ...args, '--', ...command].map(quoteArgument).join(' ')
 }

@@ -9,6 +9,8 @@ import { testName } from './sweep-verdict.ts'
 const colours = {
   passed: green,
   warned: yellow,
+  incomplete: yellow,
+  untested: yellow,
   inapplicable: dim,
   'not-run': dim,
   'never-fired': yellow,
@@ -58,7 +60,8 @@ export class SweepScreen {
     if (outcome === 'inapplicable')
       return this.#print(`${heading} ${dim(`(${message.replace(/^.*?, because |\.$/g, '')})`)}`)
     const count = fault === null ? '' : `${formatCount(scenarios.length, 'scenario')}, `
-    this.#print(`${heading} ${dim(`(${count}${formatSeconds(durationMs)})`)}`)
+    const hasRun = fault === null || scenarios.length > 0
+    this.#print(hasRun ? `${heading} ${dim(`(${count}${formatSeconds(durationMs)})`)}` : heading)
     // Wrapping would break the rerun command.
     if (message !== '') this.#print(`\n${message.replaceAll(/^(?=.)/gm, '    ')}\n`)
   }

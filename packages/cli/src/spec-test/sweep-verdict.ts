@@ -6,6 +6,8 @@ interface Verdict {
   readonly text: string
 }
 
+const untestedExitCode = 5
+
 export const interruptedVerdict: Verdict = { exitCode: 130, text: 'Interrupted.' }
 
 export const testName = (fault: string | null): string => fault ?? 'without faults'
@@ -15,7 +17,10 @@ export const isSetupFailure = ({ fault, error }: TestReport): boolean =>
   error?.name === 'StaleEffectsError' ||
   (fault === null && (error?.name === 'CommandError' || error?.name === 'HelperError'))
 
-export function verdictOf(reports: readonly TestReport[]): Verdict {
+export const isUntested = ({ outcome }: TestReport): boolean =>
+  outcome === 'untested' || outcome === 'incomplete'
+
+export function verdictOf(reports: readonly TestReport[], isStrict: boolean): Verdict {
   const faultsWith = (...outcomes: readonly TestReport['outcome'][]): string =>
     reports
       .flatMap(({ fault, outcome }) => (outcomes.includes(outcome) ? (fault ?? []) : []))
@@ -40,7 +45,21 @@ export function verdictOf(reports: readonly TestReport[]): Verdict {
       exitCode: exitCodes.failed,
       text: `Inconclusive: ${neverFired} never fired. To accept that, use except in the spec.`,
     }
-  if (faultsWith('passed', 'warned') === '')
-    return { exitCode: exitCodes.failed, text: 'Inconclusive: no selected fault applies.' }
+  const gaps = [
+    ['Untested', faultsWith('untested')],
+    ['Incomplete', faultsWith('incomplete')],
+  ]
+    .flatMap(([label, names]) => (names === '' ? [] : `${label}: ${names}.`))
+    .join(' ')
+  const advice = `${gaps} Each result above names the setting to change.`
+  if (isStrict && gaps !== '')
+    return { exitCode: untestedExitCode, text: `Not fully tested. ${advice}` }
+  if (faultsWith('passed', 'warned', 'incomplete') === '')
+    return {
+      exitCode: exitCodes.failed,
+      text: gaps === '' ? 'Inconclusive: no selected fault applies.' : `Inconclusive. ${advice}`,
+    }
+  if (gaps !== '')
+    return { exitCode: exitCodes.done, text: `Passed, but not fully tested. ${advice}` }
   return { exitCode: exitCodes.done, text: 'Passed.' }
 }

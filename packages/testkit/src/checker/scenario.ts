@@ -32,6 +32,11 @@ export interface Usage {
   readonly generationCount: number
   readonly hasConnected: boolean
   readonly usesTransactions: boolean
+  readonly usesShareGroups: boolean
+  /** True if it has received records, and has joined a group or read committed offsets. */
+  readonly mayCommit: boolean
+  /** The time from the first request to the first commit, or 0. */
+  readonly firstCommitMs: number
   /** True if all fetches use read_committed. */
   readonly readsCommitted: boolean
   readonly commitsAllInput: boolean
@@ -41,11 +46,7 @@ export interface Usage {
   readonly writeDelayMs: number
 }
 
-/** The scenarios that the test body carries out itself, or why a fault has none. */
-export type OfferedScenarios = Partial<Record<FaultName, Scenario[] | string>>
-
 export interface Observation extends Usage {
-  readonly offered?: OfferedScenarios
   /** False if the application has clients that `run` did not start, so that all clients count. */
   readonly isIdentified: boolean
   readonly runningGroupCount: number
@@ -63,8 +64,18 @@ export interface Baseline extends Observation {
   readonly callCount: number
   /** What the test passes to `cluster.assert`: only topics, also effects, or nothing. */
   readonly asserts: 'topics' | 'effects' | null
+  /** True if an assertion fails for output that is repeated or replaced later. */
+  readonly countsOutput: boolean
   /** The longest time for which output was missing although all input was committed. */
   readonly outputDelayMs: number
+  /** The time for which the assertions waited for missing output. */
+  readonly outputWaitMs: number
+  /** True if `cluster.connect` has replaced the retry settings of the application's clients. */
+  readonly hasShortRetries: boolean
+  /** True if the first commit came only after the body had ended. */
+  readonly commitsLate: boolean
+  /** True if it has no group, or committed nothing although the run waited for that. */
+  readonly commitsNothing: boolean
   readonly durationMs: number
 }
 
@@ -92,20 +103,6 @@ export type Trigger =
   | 'accepted'
   | 'call'
 
-export type Variant =
-  | 'lowest partition'
-  | 'highest partition'
-  | 'final flush'
-  | 'application restart'
-  | 'repeated restarts'
-  | 'repeated evictions'
-  | 'all partitions move'
-  | 'after a revocation'
-  | 'after a write'
-  | 'output topics'
-  | 'produce errors'
-  | 'repeated crashes'
-
 /** One placement of a fault. */
 export interface Scenario {
   readonly label: string
@@ -115,20 +112,17 @@ export interface Scenario {
   readonly failure?: PartialFailure
   /** The dependency's responses that precede a `stalled response`. */
   readonly skip?: number
-  /** What else happens while the dependency fails. */
-  readonly overlap?: 'crash' | 'graceful' | 'rebalance'
-  /** Replaces the fault's usual triggers. */
+  /** Replaces the triggers of `faults.inject`. */
   readonly trigger?: Trigger
-  /** Replaces the fault's usual script. */
-  readonly variant?: Variant
+  /** An index into the fault's variants. The default is the first. */
+  readonly variant?: number
   /** Selects how the input is staged. Without it, all input is available at once. */
   readonly phase?: 'early' | 'mid-stream' | 'commit timer' | 'rounds' | 'restarts'
-  /** For `commit timer`: how long before the commit each of the last three stages arrives. */
-  readonly leadsMs?: readonly number[]
-  /** Extends the timeout, for a long script or a body that detects a stall itself. */
+  /** Extends the timeout, for a long script. */
   readonly extraMs?: number
-  /** Stalls the output. A dependency is blocked for `dependencyMs`, or spared if that is 0. */
-  readonly stall?: { readonly dependencyMs: number }
+  readonly outageMs?: number
+  /** Until then, the outage continues while the application has not reacted to it. */
+  readonly outageMsMax?: number
 }
 
 export interface Setup {
@@ -137,12 +131,23 @@ export interface Setup {
   /** Absent with `faults.inject`, and in a run without faults. */
   readonly scenario?: Scenario
   readonly baseline?: Baseline | undefined
-  readonly outageMs?: number
+  /** The scenario's timeout, without the time for an outage to await a reaction. */
+  readonly timeoutMs?: number
+  /** If true, only committed input counts as lost before the timeout. */
+  readonly awaitsTimeout?: boolean
+  /** The time for which the run without faults waits for commits after its body. */
+  readonly commitWaitMs?: number
   /** Withholds the input until an assertion has read the initial effects. */
   readonly awaitsAssertion?: boolean
   /** A crash suspends the timers of an in-process instance, and `stop` follows the test. */
   readonly suspendsOnCrash?: boolean
 }
+
+/**
+ * Why an application whose fault is over, and which has no write pending, may have finished: all its
+ * input is `committed`, it `never commits`, or a consumer has `stopped`.
+ */
+export type Idleness = 'committed' | 'never commits' | 'stopped' | 'unknown'
 
 export interface Progress {
   readonly hasFired: boolean
@@ -150,10 +155,17 @@ export interface Progress {
   readonly isFaultActive: boolean
   /** Why the fault affected nothing although it fired, or null. */
   readonly missReason: string | null
+  /** The time by which an outage has outlasted its usual duration, awaiting a reaction. */
+  readonly prolongedMs: number
+  /** The duration of an outage to which the application never reacted, or null. */
+  readonly gapMs: number | null
+  readonly remark: string | null
+  /** True if the fault's problem is a setting of the application. */
+  readonly isMisconfigured: boolean
   /** True from a restart until the new instance has sent a request. */
   readonly isRestarting: boolean
-  /** True if the fault is over, all input is committed, and no write or transaction is pending. */
-  readonly isIdle: boolean
+  /** Null while the application has a reason to be late. */
+  readonly idleness: Idleness | null
   readonly hasDelivered: boolean
   /** The instances that have sent a request. 0 stands for all other clients. */
   readonly connectedIds: readonly number[]
@@ -178,12 +190,14 @@ export interface ScenarioCalls {
   completeRestart(): Promise<void>
   onInputAccepted(): void
   beforeCall(): Promise<void>
+  onCallFailed(): void
+  /** Waits for the commits of a consumer that may have a slow timer. True if the first came. */
+  awaitCommits(timeoutMs: number): Promise<boolean>
   /** Resolves when a dependency must fail, or with false if the run ends first. */
   awaitOutage(): Promise<boolean>
   /** Reports that the outage is in effect, and returns false when it must end. */
   continueOutage(wasHit: boolean | null): boolean
   endOutage(missReason: string | null): void
-  offer(scenarios: OfferedScenarios): void
   /** Adds a step of the test body to the timeline. */
   note(text: string): void
   /** Reports why a fault that the test body carries out affected nothing. */

@@ -7,9 +7,9 @@ import type { ApiName } from '@trimaran/protocol'
 import type { Failure } from './request-faults.ts'
 import type { Seed, StoredRecord } from './records/record.ts'
 import type { WaitOptions } from './test-cluster.ts'
-import type { FaultName, NamedFault } from '../checker/faults/catalog.ts'
+import type { FaultName, NamedFault } from './fault-names.ts'
 
-export type { FaultName, NamedFault } from '../checker/faults/catalog.ts'
+export type { FaultName, NamedFault } from './fault-names.ts'
 
 /** Selects client requests. A request must match every field that is set. */
 export interface RequestSelector {

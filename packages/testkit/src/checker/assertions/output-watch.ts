@@ -3,12 +3,24 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { inspect } from 'node:util'
 import { realClock } from '../../support/real-clock.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
-import { isUnusualInput } from '../faults/catalog.ts'
-import { lossTimeoutMs } from '../faults/plan.ts'
-import { type Baseline, channelOf, type ScenarioChannel, type Setup } from '../scenario.ts'
+import { idleTimeoutMs } from '../plan/timing.ts'
+import {
+  type Baseline,
+  channelOf,
+  type Idleness,
+  type ScenarioChannel,
+  type Setup,
+} from '../scenario.ts'
 import type { Output } from '../../cluster/fault-api.ts'
 
 type Read = () => Promise<readonly unknown[]>
+
+const idlenessTexts: Readonly<Record<Idleness, string>> = {
+  committed: 'had no uncommitted input',
+  'never commits': 'had no new output',
+  stopped: 'had a group without members',
+  unknown: 'had no new output, no commit',
+}
 
 const context = new AsyncLocalStorage<OutputWatch>()
 
@@ -29,7 +41,10 @@ function subtract(items: readonly unknown[], fingerprints: readonly string[]): u
 export class OutputWatch {
   readonly clusterId: string
   asserts: Baseline['asserts'] = null
+  readonly allowsOthers: boolean
+  countsOutput = true
   outputDelayMs = 0
+  outputWaitMs = 0
   hasEnded = false
   #hasSeenMissingEffects = false
   /** Why an assertion failed. */
@@ -44,16 +59,28 @@ export class OutputWatch {
   readonly #setup: Setup
   readonly #effects = new Map<Output, { readonly read: Read; discounted: readonly string[] }>()
   #redeliveryCountAtCrash = 0
+  readonly #deadlineMs: number
+  #prolongedMs = 0
+  /** Changes whenever a read of the effects has a new length. */
+  #effectsVersion = 0
+  /** The result of the latest check of an idle timer, if that had expired. */
+  #expired: Idleness | null = null
 
-  constructor(cluster: TestCluster, setup: Setup) {
+  constructor(
+    cluster: TestCluster,
+    setup: Setup,
+    run: { readonly allowsOthers: boolean; readonly deadlineMs: number },
+  ) {
     this.clusterId = cluster.clusterId
+    this.allowsOthers = run.allowsOthers
     this.#channel = channelOf(cluster)
     this.#setup = setup
+    this.#deadlineMs = run.deadlineMs
   }
 
-  /** The application may pass an unusual record on, such as to a dead-letter topic. */
-  get allowsOthers(): boolean {
-    return isUnusualInput(this.#setup.fault)
+  /** True if an assertion stopped waiting without proof that the application had finished. */
+  get hasStalled(): boolean {
+    return this.violation === 'loss' && this.#expired !== null && this.#expired !== 'committed'
   }
 
   /** True if the effects were complete whenever an assertion began, so they may predate the run. */
@@ -61,8 +88,10 @@ export class OutputWatch {
     return this.asserts === 'effects' && !this.#hasSeenMissingEffects
   }
 
+  /** The clock of assertions. Their timeouts exclude a prolonged outage, and the backoff after it. */
   nowMs(): number {
-    return realClock.monotonicMs()
+    const nowMs = realClock.monotonicMs()
+    return nowMs < this.#deadlineMs ? nowMs - 2 * this.#prolongedMs : nowMs
   }
 
   run<Result>(body: () => Result): Result {
@@ -75,7 +104,13 @@ export class OutputWatch {
     if (typeof output === 'string') return read
     const effects = this.#effects.get(output) ?? { read, discounted: [] }
     this.#effects.set(output, effects)
-    return async () => (this.isDiscounting ? subtract(await read(), effects.discounted) : read())
+    let length = 0
+    return async () => {
+      const items = await read()
+      if (items.length !== length) this.#effectsVersion++
+      length = items.length
+      return this.isDiscounting ? subtract(items, effects.discounted) : items
+    }
   }
 
   async onFirstRead(output: Output, isComplete: boolean): Promise<void> {
@@ -99,15 +134,27 @@ export class OutputWatch {
 
   /** Call `hasExpired` after each read that lacks output. */
   startIdleTimer(): { hasExpired(): boolean } {
-    let since: { readonly activity: number; readonly atMs: number } | null = null
+    let last = { activity: '', sinceMs: 0, atMs: realClock.monotonicMs() }
     const hasExpired = (): boolean => {
       if (this.hasEnded) throw new Error('assert: the test has ended')
-      const { isIdle, hasFired, writeCount, commitCount } = this.#channel.progress()
-      const now = { activity: writeCount + commitCount, atMs: realClock.monotonicMs() }
-      if (!isIdle || since?.activity !== now.activity) since = isIdle ? now : null
-      const idleMs = now.atMs - (since ?? now).atMs
-      this.outputDelayMs = Math.max(this.outputDelayMs, idleMs)
-      return hasFired && idleMs >= lossTimeoutMs(this.#setup.baseline)
+      const { idleness, hasFired, prolongedMs, ...counts } = this.#channel.progress()
+      const atMs = realClock.monotonicMs()
+      const activity = [idleness, counts.writeCount, counts.commitCount]
+        // Only committed input rules out further work, so otherwise any sign of it counts.
+        .concat(
+          idleness === 'committed'
+            ? []
+            : [counts.redeliveryCount, counts.generationCount, this.#effectsVersion],
+        )
+        .join()
+      this.outputWaitMs += atMs - last.atMs
+      this.#prolongedMs = prolongedMs
+      last = { activity, sinceMs: activity === last.activity ? last.sinceMs : atMs, atMs }
+      const idleMs = atMs - last.sinceMs
+      if (idleness === 'committed') this.outputDelayMs = Math.max(this.outputDelayMs, idleMs)
+      this.#expired =
+        hasFired && idleness && idleMs >= idleTimeoutMs(idleness, this.#setup) ? idleness : null
+      return this.#expired !== null
     }
     return { hasExpired }
   }
@@ -115,9 +162,9 @@ export class OutputWatch {
   /** Returns the paragraphs for a failure message. */
   explain(isLost: boolean): string[] {
     const paragraphs: string[] = []
-    if (isLost)
+    if (isLost && this.#expired !== null)
       paragraphs.push(
-        `For ${Math.round(lossTimeoutMs(this.#setup.baseline))} ms, the application had no uncommitted input and no pending write. If its output can come later than that, set timeoutMs for this check.`,
+        `For ${Math.round(idleTimeoutMs(this.#expired, this.#setup))} ms, the application ${idlenessTexts[this.#expired]} and no pending write. If its output can come later than that, set timeoutMs for this check.`,
       )
     if (this.isDiscounting)
       paragraphs.push(

@@ -1,11 +1,8 @@
 /** Failures during a burst of input, when the application has much work in flight. */
-import { realClock } from '../../support/real-clock.ts'
-import { firstWriteMsMax } from './backpressure.ts'
-import { producedBatches } from '../injection/batches.ts'
+import { isCommit, producedBatches } from '../../scripts.lazy.ts'
 import type { Call, InjectedFault } from '../injection/injected-fault.ts'
 import { failWrite } from './produce-outage.ts'
 import { baselineOf } from './rounds.ts'
-import { isCommit } from '../injection/traffic.ts'
 
 /** Lets input accumulate behind a write, within the request timeouts that applications set. */
 const fillMs = 2500
@@ -23,7 +20,8 @@ const nextWriteMsMax = 6000
 const killMsMax = 1000
 /** An active fault suspends the start timeout, which reports an instance that is never ready. */
 const readyMsMax = 30_000
-const noWrites = 'the application wrote too little during the burst'
+/** An application that has stopped writing must fail on its missing output. */
+export const firstWriteMsMax = 15_000
 
 /** Kafka accepts any sequence from an unknown producer, so it cannot keep this batch in order. */
 const startsSequence = ({ exchange }: Call): boolean =>
@@ -61,8 +59,6 @@ async function failNextWrite(
 }
 
 export async function failWritesInBurst(fault: InjectedFault): Promise<void> {
-  const startMs = realClock.monotonicMs()
-  fault.missReason = noWrites
   for (const [round, { delayMs, outageMs }] of errorRounds.entries()) {
     if (!(await failNextWrite(fault, delayMs, round === 0))) break
     if (outageMs === 0) continue
@@ -71,7 +67,7 @@ export async function failWritesInBurst(fault: InjectedFault): Promise<void> {
     await fault.sleep(outageMs)
   }
   fault.onProduce = null
-  fault.allowBackoff(startMs)
+  fault.allowBackoff()
 }
 
 /**
@@ -110,11 +106,9 @@ async function crashAfter(fault: InjectedFault, steps: number, delayMs: number):
 
 /** A source must resume in the middle of a unit of work, such as a file or a page of rows. */
 export async function crashInBurst(fault: InjectedFault): Promise<void> {
-  const startMs = realClock.monotonicMs()
-  fault.missReason = noWrites
   for (const [round, steps] of stepsBeforeCrashes.entries()) {
     if (!(await crashAfter(fault, steps, round === 0 ? fillMs : 0))) break
-    fault.missReason = null
+    fault.confirm()
   }
-  fault.allowBackoff(startMs)
+  fault.allowBackoff()
 }

@@ -1,11 +1,14 @@
 /** Produce errors that persist, while all other requests succeed. */
-import { must } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { realClock } from '../../support/real-clock.ts'
 import type { Response } from '../../cluster/requests/exchange.ts'
-import { injectedResponse } from '../../cluster/requests/injected-response.ts'
+import { injectedResponse } from '../../scripts.lazy.ts'
 import type { Selector } from '../../cluster/requests/selector.ts'
 import type { Call, InjectedFault } from '../injection/injected-fault.ts'
+import type { Fault, Variant } from '../plan/fault.ts'
+import { atStreamDeliveries, atWrites, forEach, inRounds, isEarly, latest } from '../plan/points.ts'
+import { writes } from '../plan/preconditions.ts'
+import { defaultRetriesMs, lasting } from '../plan/timing.ts'
 import { baselineOf, heartbeatMsMax, rebalanceAt } from './rounds.ts'
 import { isNewResource } from '../scenario.ts'
 
@@ -29,7 +32,7 @@ export async function failWrite(
   errorCode: number = errorCodes.UNKNOWN_SERVER_ERROR,
 ): Promise<Response> {
   exchange.entry.fault = fault.definition.name
-  fault.missReason = null
+  fault.confirm()
   const response = await injectedResponse(exchange, { selector, errorCode, executesRequest: false })
   await fault.sleep(errorDelayMs)
   return response
@@ -60,29 +63,27 @@ async function duringOutage(
   onProduce: (call: Call) => Promise<Response>,
   wait: () => Promise<void>,
 ): Promise<void> {
-  const startMs = realClock.monotonicMs()
-  fault.missReason = 'the application wrote nothing during the outage'
   fault.onProduce = onProduce
   await wait()
   fault.onProduce = null
-  fault.allowBackoff(startMs)
+  fault.allowBackoff()
   fault.note('writes succeed again')
 }
 
 /** The rebalance comes last, because it may reset the application's count of retries. */
-export const failTopic = (fault: InjectedFault): Promise<void> =>
+const failTopic = (fault: InjectedFault): Promise<void> =>
   duringOutage(
     fault,
     call => failTarget(fault, call),
     async () => {
-      await fault.sleep(must(fault.host.setup.outageMs, 'the outage has no duration'))
+      await fault.requireReaction()
       if (baselineOf(fault).groups.some(({ protocol }) => protocol === 'classic'))
         await rebalanceAt(fault, ['heartbeat'], heartbeatMsMax)
     },
   )
 
 /** `choose` selects among the partitions of the first flush, whose requests arrive in any order. */
-export function failPartition(
+function failPartition(
   fault: InjectedFault,
   choose: (...partitions: number[]) => number,
 ): Promise<void> {
@@ -102,7 +103,7 @@ export function failPartition(
 }
 
 /** The errors return once the application has recovered, which it may be able to do only once. */
-export async function failPartitionAndRecur(fault: InjectedFault): Promise<void> {
+async function failPartitionAndRecur(fault: InjectedFault): Promise<void> {
   await failPartition(fault, Math.max)
   let count = 0
   let endMs = 0
@@ -114,7 +115,7 @@ export async function failPartitionAndRecur(fault: InjectedFault): Promise<void>
 }
 
 /** The error is retriable at first, so the final flush times out if it can, and otherwise fails. */
-export function failFinalFlush(fault: InjectedFault): Promise<void> {
+function failFinalFlush(fault: InjectedFault): Promise<void> {
   const fatalFromMs = realClock.monotonicMs() + flushTimeoutMs
   const onProduce = (call: Call): Promise<Response> =>
     realClock.monotonicMs() < fatalFromMs
@@ -124,4 +125,52 @@ export function failFinalFlush(fault: InjectedFault): Promise<void> {
     await fault.sleep(bufferMs)
     await fault.restart('graceful')
   })
+}
+
+const outage = {
+  unconfirmed: 'the application wrote nothing during the outage',
+  failsHandler: true,
+}
+
+const ofPartition = (label: string, start: (fault: InjectedFault) => Promise<void>): Variant => ({
+  ...outage,
+  plan: facts =>
+    forEach('outputs', facts, 'produce', ({ records }) => records > 1)
+      .filter(isEarly)
+      .map(each => ({ ...each, label: `${each.label}, ${label}`, extraMs: 2 * defaultRetriesMs })),
+  start,
+})
+
+export const produceOutage: Fault = {
+  name: 'produce-outage',
+  description: 'Writes to a topic or partition keep failing, while other requests succeed.',
+  finds: 'A record is dropped after its retries',
+  kind: 'write error',
+  only: 'command',
+  seconds: 100,
+  requires: [writes],
+  variants: [
+    ofPartition('lowest partition', fault => failPartition(fault, Math.min)),
+    ofPartition('highest partition', failPartitionAndRecur),
+    {
+      ...outage,
+      plan: facts =>
+        latest(atWrites(facts)).map(each => ({
+          ...each,
+          ...lasting(facts, defaultRetriesMs, true),
+        })),
+      start: failTopic,
+    },
+    {
+      ...outage,
+      summary: 'The flush at shutdown fails',
+      adds: ['graceful restart', 'crash'],
+      // Only input from a topic can be read again after a failed flush.
+      plan: facts =>
+        facts.callCount === 0 && atWrites(facts).length > 0
+          ? inRounds('final flush', 'early', atStreamDeliveries(facts))
+          : [],
+      start: failFinalFlush,
+    },
+  ],
 }

@@ -2,8 +2,11 @@
 import { type ApiName, type apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import { realClock } from '../../support/real-clock.ts'
 import type { Response } from '../../cluster/requests/exchange.ts'
-import { errorResponse } from '../../cluster/requests/injected-response.ts'
+import { errorResponse } from '../../scripts.lazy.ts'
 import type { Call, InjectedFault } from '../injection/injected-fault.ts'
+import type { Fault } from '../plan/fault.ts'
+import { atStreamDeliveries, atWrites, firstOf, inRounds } from '../plan/points.ts'
+import { works } from '../plan/preconditions.ts'
 import { awaitCommit, deliverStage } from './rounds.ts'
 
 /** Leadership moves within milliseconds here, so few requests would get these errors by chance. */
@@ -70,9 +73,8 @@ function injectErrors(
   return () => hasResumed
 }
 
-export async function restartNodes(fault: InjectedFault): Promise<void> {
+async function restartNodes(fault: InjectedFault): Promise<void> {
   const { cluster } = fault.host
-  const startMs = realClock.monotonicMs()
   for (const nodeId of cluster.nodeIds) {
     if (fault.isDisarmed) break
     fault.note(`node ${nodeId} restarts`)
@@ -82,13 +84,40 @@ export async function restartNodes(fault: InjectedFault): Promise<void> {
     await deliverStage(fault)
   }
   fault.onRequest = null
-  fault.allowBackoff(startMs)
+  fault.allowBackoff()
 }
 
-export async function startDuringErrors(fault: InjectedFault): Promise<void> {
+async function startDuringErrors(fault: InjectedFault): Promise<void> {
   await awaitCommit(fault)
   await fault.restart('graceful')
   await fault.until(injectErrors(fault, startupErrorsMs), resumeMsMax.afterStartup)
   fault.onRequest = null
   fault.note('the leaders and coordinators are available again')
+}
+
+export const rollingRestart: Fault = {
+  name: 'rolling-restart',
+  description: 'The nodes restart in turn, and leaders and coordinators are unavailable.',
+  finds: 'A transient error resets the position',
+  kind: 'other',
+  only: 'command',
+  nodesMin: 3,
+  seconds: 60,
+  requires: [works],
+  variants: [
+    {
+      plan: facts =>
+        firstOf(
+          inRounds('each node in turn', 'rounds', atStreamDeliveries(facts)),
+          inRounds('each node in turn', 'early', atWrites(facts)),
+        ),
+      start: restartNodes,
+    },
+    {
+      summary: 'The application restarts during those errors',
+      adds: ['graceful restart', 'crash'],
+      plan: facts => inRounds('application restart', 'restarts', atStreamDeliveries(facts)),
+      start: startDuringErrors,
+    },
+  ],
 }

@@ -1,9 +1,9 @@
 /** The steps of scripts that alternate between input and disruptions. */
 import { must } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import { errorResponse } from '../../cluster/requests/injected-response.ts'
+import { errorResponse } from '../../scripts.lazy.ts'
 import type { InjectedFault } from '../injection/injected-fault.ts'
-import { commitTimeoutMs } from './plan.ts'
+import { commitTimeoutMs } from '../plan/timing.ts'
 import type { Baseline } from '../scenario.ts'
 
 /** The time for a consumer to fetch released records and start on them. */

@@ -3,10 +3,14 @@ import { must } from '@trimaran/common'
 import type { GroupCoordinator } from '@trimaran/coordinator'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import { realClock } from '../../support/real-clock.ts'
-import { evictWhere } from '../../cluster/actions.ts'
+import { evictWhere } from '../../scripts.lazy.ts'
 import type { InjectedFault } from '../injection/injected-fault.ts'
 import { awaitHeartbeat, deliverStage, fetchMs, rejoinMsMax } from './rounds.ts'
-import type { Script } from './scripts.ts'
+import type { Script } from '../injection/script.ts'
+import type { Facts, Fault, Variant } from '../plan/fault.ts'
+import { atHeartbeats, inRounds } from '../plan/points.ts'
+import { joinsClassicGroup } from '../plan/preconditions.ts'
+import type { Scenario } from '../scenario.ts'
 import type { JoinRequest } from '../injection/traffic.ts'
 
 /** Assignors sort by member ID, so this member also gets a topic's only partition. */
@@ -76,7 +80,6 @@ class IdleMembers {
   constructor(fault: InjectedFault) {
     this.#fault = fault
     this.#group = must(fault.placement.groups[0], 'a group triggered the fault')
-    fault.missReason = 'the application assigned no partition to the new member'
   }
 
   /** With this many members, a range or round-robin assignor leaves the application nothing. */
@@ -135,7 +138,7 @@ class IdleMembers {
       if (isOver()) return
       if (code === null) return fault.note('the application left the group')
       if (code === errorCodes.NONE && member.partitions.length > 0) {
-        fault.missReason = null
+        fault.confirm()
         fault.note(`the new member owns ${member.partitions.join(', ')}`)
       }
       member.stableSinceMs = realClock.monotonicMs()
@@ -151,10 +154,10 @@ class IdleMembers {
 }
 
 /** Records arrive just before the heartbeat's response, and are in progress at the revocation. */
-export const atHeartbeat = (
+const atHeartbeat = (
   run: (members: IdleMembers, fault: InjectedFault) => Promise<void>,
 ): Script => ({
-  triggers: ['heartbeat'],
+  unconfirmed: 'the application assigned no partition to the new member',
   prepare: awaitHeartbeat,
   start: async fault => {
     fault.host.input.advance()
@@ -165,13 +168,13 @@ export const atHeartbeat = (
   causesRejoin: true,
 })
 
-export async function scaleOut(members: IdleMembers): Promise<void> {
+async function addMember(members: IdleMembers): Promise<void> {
   members.growTo(1)
   await members.untilStableFor(stayMs)
 }
 
 /** The partitions leave and return in two steps each, so a cooperative callback gets only some. */
-export async function scaleOutInSteps(members: IdleMembers, fault: InjectedFault): Promise<void> {
+async function scaleOutInSteps(members: IdleMembers, fault: InjectedFault): Promise<void> {
   members.growTo(1)
   await members.untilStableFor(stepMs)
   await deliverStage(fault)
@@ -183,15 +186,56 @@ export async function scaleOutInSteps(members: IdleMembers, fault: InjectedFault
 }
 
 /** Work that the revocation commits too early would still complete, if the process lived on. */
-export async function crashAfterRevocation(
-  members: IdleMembers,
-  fault: InjectedFault,
-): Promise<void> {
+async function revokeAndCrash(members: IdleMembers, fault: InjectedFault): Promise<void> {
   members.growTo(members.partitionCount)
   // A correct application delays the rebalance while its writes are pending.
   const crashing = fault.until(() => fault.missReason === null, stayMs).then(() => fault.crash())
   fault.onProduce = ({ exchange, execute }) => exchange.hold(crashing, execute)
   await crashing
   fault.onProduce = null
-  fault.missReason = null
+  fault.confirm()
+}
+
+const atJoinableGroups = (facts: Facts): Scenario[] =>
+  atHeartbeats(facts).filter(
+    ({ target }) => target && facts.groups[target.index]?.hasStandardAssignor,
+  )
+
+export const crashAfterRevocation: Variant = {
+  summary: 'A crash just after a revocation',
+  only: 'command',
+  adds: ['scale-out'],
+  plan: facts => inRounds('after a revocation', 'mid-stream', atJoinableGroups(facts)),
+  ...atHeartbeat(revokeAndCrash),
+}
+
+export const scaleOut: Fault = {
+  name: 'scale-out',
+  description: 'Another member joins the group, takes partitions for a while, and leaves.',
+  finds: 'Revoked partitions are still committed, or never resumed',
+  kind: 'scale-out',
+  seconds: 45,
+  requires: [
+    facts =>
+      facts.supervision === 'command' || facts.isRequested('scale-out')
+        ? null
+        : { reason: 'it is opt-in unless the application is a command' },
+    joinsClassicGroup,
+    ({ groups }) =>
+      groups.some(each => each.hasStandardAssignor)
+        ? null
+        : {
+            reason: 'the group has a custom assignor, as in Kafka Streams',
+            fix: 'It needs a range, round-robin or sticky assignor',
+          },
+  ],
+  variants: [
+    { plan: atJoinableGroups, ...atHeartbeat(addMember) },
+    {
+      summary: 'All partitions leave and return in steps',
+      only: 'command',
+      plan: facts => inRounds('all partitions move', 'rounds', atJoinableGroups(facts)),
+      ...atHeartbeat(scaleOutInSteps),
+    },
+  ],
 }

@@ -1,8 +1,10 @@
 /** Hides topics from the application's metadata, as if they were created just after its start. */
 import { zeroUuid } from '@trimaran/common'
 import { type apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
-import { realClock } from '../../support/real-clock.ts'
 import type { InjectedFault } from '../injection/injected-fault.ts'
+import type { Fault } from '../plan/fault.ts'
+import { atDeliveries, atWrites } from '../plan/points.ts'
+import { works } from '../plan/preconditions.ts'
 import { baselineOf } from './rounds.ts'
 
 const hiddenMs = 5000
@@ -16,13 +18,12 @@ const unknown = {
   partitions: [],
 }
 
-export async function hideTopics(fault: InjectedFault, kind: 'inputs' | 'outputs'): Promise<void> {
+async function hideTopics(fault: InjectedFault, kind: 'inputs' | 'outputs'): Promise<void> {
   const baseline = baselineOf(fault)
   const names = baseline[kind]
     .map(({ name }) => name)
     .filter(name => fault.placement.hasTopic(name))
   let isCreated = false
-  fault.missReason = `the application requested no metadata for ${names.join(', ')}`
   fault.onRequest = async ({ exchange, execute }) => {
     const { api, version } = exchange.entry
     // An application that creates its topics can rely on them.
@@ -34,22 +35,21 @@ export async function hideTopics(fault: InjectedFault, kind: 'inputs' | 'outputs
     const body = exchange.decode(response) as ResponseOf<typeof apis.metadata>
     const topics = body.topics.flatMap(topic => {
       if (!names.includes(topic.name ?? '')) return [topic]
-      fault.missReason = null
+      fault.confirm()
       return listsAll ? [] : [{ ...topic, ...unknown }]
     })
     return exchange.encode({ ...body, topics })
   }
   await fault.until(() => isCreated || fault.missReason === null, lookupMsMax + baseline.durationMs)
-  const startMs = realClock.monotonicMs()
   await fault.until(() => isCreated, hiddenMs)
   if (isCreated) fault.missReason &&= 'the application creates its topics'
   fault.onRequest = null
-  fault.allowBackoff(startMs)
+  fault.allowBackoff()
   fault.note(`the metadata now includes ${names.join(', ')}`)
 }
 
 /** A correct consumer may refresh its metadata only every five minutes, unless it reconnects. */
-export async function hideInputs(fault: InjectedFault): Promise<void> {
+async function hideInputs(fault: InjectedFault): Promise<void> {
   const { host } = fault
   await hideTopics(fault, 'inputs')
   await fault.until(() => host.traffic.hasDelivered, discoveryMs)
@@ -58,4 +58,30 @@ export async function hideInputs(fault: InjectedFault): Promise<void> {
   host.setOutage(true)
   await fault.sleep(disconnectMs)
   host.setOutage(false)
+}
+
+/** The default `metadata.max.age.ms` bounds the time in which a client finds a new topic. */
+const startup = { trigger: 'request', extraMs: 300_000 } as const
+const unconfirmed = 'the application requested no metadata for the topics'
+
+export const unknownTopic: Fault = {
+  name: 'unknown-topic',
+  description: 'The topics are unknown for the first seconds after the application starts.',
+  finds: 'A missing topic is never looked up again',
+  kind: 'other',
+  optIn: '--all-faults',
+  only: 'command',
+  requires: [works],
+  variants: [
+    {
+      unconfirmed,
+      plan: facts => (atDeliveries(facts)[0] ? [{ ...startup, label: 'input topics' }] : []),
+      start: hideInputs,
+    },
+    {
+      unconfirmed,
+      plan: facts => (atWrites(facts)[0] ? [{ ...startup, label: 'output topics' }] : []),
+      start: fault => hideTopics(fault, 'outputs'),
+    },
+  ],
 }

@@ -1,4 +1,4 @@
-import { waitAtMost } from '@trimaran/common'
+import { must, waitAtMost } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { CloseConnection } from '@trimaran/protocol/connection'
 import { realClock } from '../../support/real-clock.ts'
@@ -11,9 +11,10 @@ import { discoveryApis, type Instance } from './instances.ts'
 import { Placement } from './placement.ts'
 import type { ScenarioHost } from './scenario-host.ts'
 import type { RestartKind } from '../scenario.ts'
-import { type Script, scriptOf } from '../faults/scripts.ts'
+import { type Fault, needsRestart } from '../plan/fault.ts'
+import type { Script } from './script.ts'
 import type { Step } from './timeline.ts'
-import type { FaultStatus, NamedFault } from '../../cluster/fault-api.ts'
+import type { FaultStatus } from '../../cluster/fault-api.ts'
 
 /** Longer than the first retry backoff of common producers, including a reconnect. */
 const retryMsMax = 2000
@@ -22,6 +23,7 @@ const restartMsMax = 15_000
 /** The time to kill a crashed application before it can see an error that is not retriable. */
 const killMsMax = 2000
 const pollIntervalMs = 5
+const reactionPollMs = 50
 const writeApis = new Set(['produce', 'offsetCommit'])
 
 /** A request of the application. */
@@ -35,7 +37,7 @@ export interface Call {
 
 /** Watches the application's requests for the trigger of a named fault, and runs its script. */
 export class InjectedFault {
-  readonly definition: NamedFault
+  readonly definition: Fault
   readonly host: ScenarioHost
   readonly placement: Placement
   readonly steps: Step[] = []
@@ -43,6 +45,14 @@ export class InjectedFault {
   problem: string | null = null
   /** Why the fault affected nothing although it fired. */
   missReason: string | null = null
+  isMisconfigured = false
+  remark: string | null = null
+  gapMs: number | null = null
+  prolongedMs = 0
+  /** Until then, an application with exponential backoff may still be waiting to retry. */
+  backoffEndMs = 0
+  /** Counts the exits of the application, and the calls to which it responded with an error. */
+  endCount = 0
   isCancelled = false
   /** True if the latest `settle`, which every assertion calls, ended before the fault fired. */
   wasArmedWhenSettled = false
@@ -57,6 +67,8 @@ export class InjectedFault {
   onRequest: ((call: Call) => Promise<Response>) | null = null
   readonly #script: Script
   #continuesAfterRestart = false
+  #firedMs = 0
+  #commitsWhenFired = 0
   #isDisarmed = false
   #isPreparing = false
   #killDeadlineMs = Infinity
@@ -67,13 +79,17 @@ export class InjectedFault {
   #expected: { readonly anyOf: readonly Selector[]; readonly deadlineMs: number } | null = null
   #acting: Promise<void> = Promise.resolve()
 
-  constructor(definition: NamedFault, host: ScenarioHost) {
+  constructor(definition: Fault, host: ScenarioHost) {
     this.definition = definition
     this.host = host
     const { scenario } = host.setup
-    this.#script = scriptOf(definition.name, scenario)
-    const triggers = scenario?.trigger === undefined ? this.#script.triggers : [scenario.trigger]
-    this.placement = new Placement(host, triggers)
+    this.#script = must(
+      definition.variants[scenario?.variant ?? 0],
+      'the fault has no such variant',
+    )
+    this.missReason = this.#script.unconfirmed ?? null
+    const triggers = scenario?.trigger === undefined ? definition.triggers : [scenario.trigger]
+    this.placement = new Placement(host, triggers ?? [])
     if (this.#script.prepare === undefined) return
     this.#isPreparing = true
     void this.#reportFailure(this.#script.prepare(this)).then(() => (this.#isPreparing = false))
@@ -81,6 +97,10 @@ export class InjectedFault {
 
   get isDisarmed(): boolean {
     return this.#isDisarmed
+  }
+
+  get elapsedMs(): number {
+    return Math.round(realClock.monotonicMs() - this.#firedMs)
   }
 
   get isInProgress(): boolean {
@@ -101,6 +121,11 @@ export class InjectedFault {
   /** True while a request that may cause duplicates is due: a retry, or a fetch after a restart. */
   get expectsRequest(): boolean {
     return this.expectsRestart || realClock.monotonicMs() < (this.#expected?.deadlineMs ?? 0)
+  }
+
+  /** Records that the fault has had an effect. */
+  confirm(): void {
+    this.missReason = null
   }
 
   /** Waits for the next trigger, because this one had no effect. */
@@ -134,6 +159,39 @@ export class InjectedFault {
       await this.sleep(pollIntervalMs)
   }
 
+  /**
+   * Waits for the usual duration of an outage, and then until the application has given up, exited
+   * or committed. Resolves with false if it has done none of that by the scenario's limit.
+   */
+  async awaitReaction(
+    durationMs: number = this.host.setup.scenario?.outageMs ?? 0,
+  ): Promise<boolean> {
+    const { traffic, setup, dependencyOutage } = this.host
+    const { outageMsMax, dependency } = setup.scenario ?? {}
+    const countEnds = (): number => this.endCount + traffic.membershipChangeCount
+    const ends = countEnds()
+    await this.sleep(durationMs)
+    if (outageMsMax === undefined || (dependency && dependencyOutage.wasHit === false)) return true
+    // An earlier, partial commit may cover only records that the outage did not affect.
+    const [{ commitCount }, usualMs] = [traffic, this.elapsedMs]
+    const hasReacted = (): boolean =>
+      countEnds() > ends ||
+      traffic.commitCount > commitCount ||
+      (commitCount > this.#commitsWhenFired && traffic.isCommitted())
+    if (!hasReacted())
+      this.note('the outage continues until the application gives up, exits or commits')
+    while (!hasReacted() && !this.#isDisarmed && this.elapsedMs < outageMsMax) {
+      await this.sleep(reactionPollMs)
+      this.prolongedMs = this.elapsedMs - usualMs
+    }
+    return hasReacted()
+  }
+
+  /** An application that only waits has not run its error handling, so that stays untested. */
+  async requireReaction(durationMs?: number): Promise<void> {
+    if (!(await this.awaitReaction(durationMs))) this.gapMs = this.elapsedMs
+  }
+
   /** From now on the application's requests fail, so that it cannot shut down gracefully. */
   crash(): void {
     if (this.#isDisarmed || this.state === 'crashed') return
@@ -158,8 +216,8 @@ export class InjectedFault {
   }
 
   /** With exponential backoff, the next retry may be as far away as the start of the errors. */
-  allowBackoff(startMs: number): void {
-    this.host.dependencyOutage.backoffEndMs = 2 * realClock.monotonicMs() - startMs
+  allowBackoff(durationMs: number = this.elapsedMs): void {
+    this.backoffEndMs = realClock.monotonicMs() + durationMs
   }
 
   async recover(): Promise<void> {
@@ -176,6 +234,7 @@ export class InjectedFault {
   }
 
   onInstanceEnded(): void {
+    this.endCount++
     if (this.state === 'fired') this.note('the application exited, and restarts')
     this.#expectRestart()
   }
@@ -251,7 +310,7 @@ export class InjectedFault {
   get #isArmed(): boolean {
     const { setup, instances } = this.host
     const lacksSupervisor =
-      this.definition.needsRestart && setup.scenario !== undefined && instances.all.length === 0
+      needsRestart(this.definition) && setup.scenario !== undefined && instances.all.length === 0
     return this.state === 'armed' && !this.#isDisarmed && !lacksSupervisor
   }
 
@@ -321,8 +380,10 @@ export class InjectedFault {
     )
     const added = inputs.filter(topic => !this.#triggerTopics.has(topic))
     if (added.length > 0 && !this.#isDisarmed) await this.#act(exchange, added)
-    for (const topic of inputs)
-      this.problem ??= this.#script.checkDelivery?.(exchange, topic) ?? null
+    const [problem] = inputs.flatMap(topic => this.#script.checkDelivery?.(exchange, topic) ?? [])
+    if (problem === undefined || this.problem !== null) return
+    this.problem = problem
+    this.isMisconfigured = true
   }
 
   #act(exchange: Exchange, topics: readonly string[]): Promise<void> {
@@ -334,6 +395,8 @@ export class InjectedFault {
   #fire(exchange: Exchange | null, act: () => Promise<void> | undefined): Promise<void> {
     const { name } = this.definition
     this.state = 'active'
+    this.#firedMs = realClock.monotonicMs()
+    this.#commitsWhenFired = this.host.traffic.commitCount
     this.groupsWhenFired = [...this.host.traffic.groups.keys()]
     if (exchange !== null) exchange.entry.fault = name
     this.note(`${name} fired`)
@@ -355,6 +418,7 @@ export class InjectedFault {
     } catch (error) {
       this.note(`${this.definition.name} could not be injected: ${String(error).split('\n')[0]}`)
       this.problem = `The fault could not be injected: ${String(error)}`
+      this.isMisconfigured = false
     }
   }
 }

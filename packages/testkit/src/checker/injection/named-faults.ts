@@ -10,12 +10,13 @@ import type { Internals } from '../../cluster/internals.ts'
 import { realClock } from '../../support/real-clock.ts'
 import type { EncodedRecord } from '../../cluster/records/record.ts'
 import type { TestCluster, WaitOptions } from '../../cluster/test-cluster.ts'
-import { listFaults, needsPlan, requireFault } from '../faults/catalog.ts'
+import { describeFault, listFaults, requireFault } from '../faults/catalog.ts'
 import { assertionError, firedLateMessage, neverFiredMessage } from '../fault-report.ts'
 import type { InjectedFault } from './injected-fault.ts'
 import { ScenarioHost } from './scenario-host.ts'
 import type { Progress, ScenarioCalls, Setup } from '../scenario.ts'
-import { stalledMs } from './stopped-groups.ts'
+import { commitTimeoutMs, defaultEvidenceTimeoutMs } from '../plan/timing.ts'
+import { isRebalancing, stalledMs } from './stopped-groups.ts'
 import { formatTimeline } from './timeline.ts'
 import type {
   FaultName,
@@ -46,7 +47,19 @@ export class NamedFaults implements Faults {
   }
 
   get needsKafkaTiming(): boolean {
-    return this.#fault?.definition.name === 'slow-failover'
+    return this.#fault?.definition.needsKafkaTiming === true
+  }
+
+  /** A slow commit may still trigger the fault, or follow a flush that contains duplicates. */
+  get #stallTimeoutMs(): number {
+    const [fault, baseline] = [this.#fault, this.#host?.setup.baseline]
+    if (fault === null) return stalledMs
+    const awaitsCommit = fault.state === 'armed' && fault.placement.awaitsCommit
+    if (baseline === undefined) return awaitsCommit ? defaultEvidenceTimeoutMs : stalledMs
+    return Math.max(
+      stalledMs,
+      awaitsCommit || baseline.countsOutput ? commitTimeoutMs(baseline) : 0,
+    )
   }
 
   list(): NamedFault[] {
@@ -55,12 +68,12 @@ export class NamedFaults implements Faults {
 
   inject(name: FaultName, scope: FaultScope = {}): void {
     const method = 'faults.inject'
-    const definition = requireFault(method, name)
+    const { triggers, nodesMin = 1 } = requireFault(method, name)
     checkOptionsStrictly<FaultScope>(method, scopeRules, scope, { groupId: 'group' })
-    if (needsPlan(name))
+    if (triggers === undefined)
       throw badConfig(method, [`${name} is available only in test.underFaults and trimaran test`])
-    if (this.#cluster.nodeIds.length < definition.nodesMin)
-      throw badConfig(method, [`${name} needs at least ${definition.nodesMin} nodes`])
+    if (this.#cluster.nodeIds.length < nodesMin)
+      throw badConfig(method, [`${name} needs at least ${nodesMin} nodes`])
     if (this.#fault !== null)
       throw badConfig(method, [
         `${this.#fault.definition.name} is already injected; call reset first`,
@@ -100,7 +113,7 @@ export class NamedFaults implements Faults {
     if (this.#fault === null) return null
     const { definition, state, problem, steps } = this.#fault
     const timeline = formatTimeline(steps, this.#parts.requestFaults.enable().log)
-    return { ...definition, state, problem, timeline }
+    return { ...describeFault(definition), state, problem, timeline }
   }
 
   async recover(): Promise<void> {
@@ -128,13 +141,10 @@ export class NamedFaults implements Faults {
       const lags = ids.map(id => groups.lagOf(id, undefined, requestFaults.abandonedCommits(id)))
       const progress = `${fault?.produceCount} ${lags.join()}`
       // A rebalance can wait for a whole session, and then deliver records again.
-      const isRebalancing = ids.some(
-        (id, at) =>
-          lags[at] !== 0 && groups.coordinator(id)?.summaryOf(id)?.state.includes('Rebalance'),
-      )
+      const mayRedeliver = ids.some((id, at) => lags[at] !== 0 && isRebalancing(this.#parts, id))
       if (
         progress !== last.progress ||
-        isRebalancing ||
+        mayRedeliver ||
         this.#host?.input.isWithholding ||
         fault?.isInProgress ||
         fault?.expectsRequest
@@ -142,7 +152,7 @@ export class NamedFaults implements Faults {
         last = { progress, atMs: nowMs }
       if (fault !== null) fault.wasArmedWhenSettled = fault.state === 'armed'
       const isConsumed = groups.areLoaded && lags.every(lag => lag === 0)
-      if (nowMs - last.atMs >= (isConsumed ? quietMs : stalledMs)) return isConsumed
+      if (nowMs - last.atMs >= (isConsumed ? quietMs : this.#stallTimeoutMs)) return isConsumed
       if (nowMs >= deadlineMs) break
       await sleepFor(realClock, pollIntervalMs)
     }

@@ -28,6 +28,10 @@ export class Placement {
       .filter(id => this.#isTargetGroup(id))
   }
 
+  get awaitsCommit(): boolean {
+    return this.#host.traffic.mayCommit && this.#triggers.some(each => /commit|offsets/.test(each))
+  }
+
   has(trigger: Trigger): boolean {
     return this.#triggers.includes(trigger)
   }

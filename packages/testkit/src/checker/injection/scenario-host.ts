@@ -1,4 +1,4 @@
-import { must } from '@trimaran/common'
+import { must, sleepFor } from '@trimaran/common'
 import { CloseConnection } from '@trimaran/protocol/connection'
 import type { Internals } from '../../cluster/internals.ts'
 import { realClock } from '../../support/real-clock.ts'
@@ -9,20 +9,21 @@ import type { TestCluster } from '../../cluster/test-cluster.ts'
 import { warn } from '../../support/warnings.ts'
 import { deliveriesIn } from './batches.ts'
 import { requireFault } from '../faults/catalog.ts'
-import { OutageHandshake } from '../faults/dependency-script.ts'
+import { OutageHandshake } from './outage-handshake.ts'
+import { needsRestart } from '../plan/fault.ts'
 import { InjectedFault } from './injected-fault.ts'
 import { type Instance, Instances } from './instances.ts'
-import { commitTimeoutMs, writeTimeoutMs } from '../faults/plan.ts'
+import { commitTimeoutMs, writeTimeoutMs } from '../plan/timing.ts'
 import type {
   Observation,
-  OfferedScenarios,
+  Idleness,
   Progress,
   RestartKind,
   ScenarioCalls,
   Setup,
 } from '../scenario.ts'
 import { type Stage, StagedInput } from './staged-input.ts'
-import { findStoppedGroups, stalledMs } from './stopped-groups.ts'
+import { findStoppedGroups, isRebalancing, stalledMs } from './stopped-groups.ts'
 import { memberApis, type ObservedGroup, Traffic } from './traffic.ts'
 
 const tickMs = 10
@@ -71,7 +72,7 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
   #hasOtherClients = false
   /** An instance that takes much longer to start than the whole baseline took is stuck. */
   #startDeadlineMs = 0
-  #offered: OfferedScenarios = {}
+  #hasEnded = false
   #isOutage = false
   #activity = { state: '', atMs: 0 }
   #cancelTick = (): void => {}
@@ -224,6 +225,28 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
     await this.fault?.beforeCall()
   }
 
+  onCallFailed(): void {
+    if (this.fault !== null) this.fault.endCount++
+  }
+
+  async awaitCommits(timeoutMs: number): Promise<boolean> {
+    const { traffic } = this
+    const { commitCount, lastDeliveryMs } = traffic
+    // Two commits show the interval, even if the application leaves some records uncommitted.
+    const isPending = (): boolean =>
+      traffic.mayCommit && traffic.commitCount < 2 && !traffic.isCommitted()
+    const isConsuming = (): boolean =>
+      this.#runningGroupCount > 0 || realClock.monotonicMs() < traffic.lastFetchMs + stalledMs
+    while (
+      !this.#hasEnded &&
+      isPending() &&
+      isConsuming() &&
+      realClock.monotonicMs() < lastDeliveryMs + timeoutMs
+    )
+      await sleepFor(realClock, idleTickMs)
+    return commitCount === 0 && traffic.commitCount > 0
+  }
+
   awaitOutage(): Promise<boolean> {
     return this.dependencyOutage.requested.promise
   }
@@ -238,10 +261,6 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
   endOutage(missReason: string | null): void {
     this.dependencyOutage.state = 'ended'
     if (this.fault !== null) this.fault.missReason ??= missReason
-  }
-
-  offer(scenarios: OfferedScenarios): void {
-    this.#offered = scenarios
   }
 
   note(text: string): void {
@@ -267,10 +286,8 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
   observe(): Observation {
     return {
       ...this.traffic.summarize(),
-      offered: this.#offered,
       isIdentified: this.isIdentified,
-      runningGroupCount: this.#checkedGroups().filter(({ id }) => this.cluster.membersOf(id) > 0)
-        .length,
+      runningGroupCount: this.#runningGroupCount,
       isOutputConsumed: [...this.traffic.outputs.keys()].some(topic =>
         this.#allTraffic.fetched.has(topic),
       ),
@@ -289,7 +306,11 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
         realClock.monotonicMs() < this.#startDeadlineMs &&
         instances.all.some(each => each.isFenced) &&
         !instances.all.some(each => !each.isFenced && (each.hasConnected || !this.isIdentified)),
-      isIdle: this.#isIdle(),
+      prolongedMs: fault?.prolongedMs ?? 0,
+      gapMs: fault?.gapMs ?? null,
+      remark: fault?.remark ?? null,
+      isMisconfigured: fault?.isMisconfigured ?? false,
+      idleness: this.#idleness(),
       hasDelivered: traffic.hasDelivered,
       connectedIds: this.#hasOtherClients ? [0, ...connected] : connected,
       writeCount: this.#allTraffic.writeCount,
@@ -306,7 +327,8 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
         fault?.groupsWhenFired.includes(id) && [...topics].some(topic => traffic.isInput(topic)),
     )
     // Without identification, a later group may be the test's, unless a restart explains it.
-    const hasLaterGroups = isIdentified || initial.length === 0 || fault?.definition.needsRestart
+    const hasLaterGroups =
+      isIdentified || initial.length === 0 || (fault && needsRestart(fault.definition))
     const groups = (): ObservedGroup[] => (hasLaterGroups ? this.#checkedGroups() : initial)
     const baseline = isIdentified ? this.setup.baseline : undefined
     return findStoppedGroups(this.cluster, this.parts, {
@@ -318,6 +340,7 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
 
   /** Lets the application shut down undisturbed. */
   end(): void {
+    this.#hasEnded = true
     this.restart.resolve(null)
     this.dependencyOutage.requested.resolve(false)
     this.input.releaseAll()
@@ -344,17 +367,28 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
     return named.length > 0 ? named : all
   }
 
-  #isIdle(): boolean {
+  get #runningGroupCount(): number {
+    return this.#checkedGroups().filter(({ id }) => this.cluster.membersOf(id) > 0).length
+  }
+
+  #idleness(): Idleness | null {
     const { fault, traffic, parts } = this
-    if (fault?.isInProgress || fault?.expectsRestart || this.input.isWithholding) return false
-    if (this.#allTraffic.pendingWrites > 0) return false
-    if (realClock.monotonicMs() < this.dependencyOutage.backoffEndMs) return false
-    if (collectTransactions(parts.admin.nodes).length > 0) return false
+    const { baseline } = this.setup
+    if (fault?.isInProgress || fault?.expectsRestart || this.input.isWithholding) return null
+    if (this.#allTraffic.pendingWrites > 0) return null
+    if (realClock.monotonicMs() < (fault?.backoffEndMs ?? 0)) return null
+    if (collectTransactions(parts.admin.nodes).length > 0) return 'unknown'
     // Without commits, only a producer that has seen no error is known to have finished.
     const hasFinished = traffic.hasDelivered
       ? traffic.commitCount > 0
       : traffic.writeCount > 0 && (fault?.isUnnoticed ?? true)
-    return hasFinished && this.liveGroupIds.every(id => parts.groups.lagOf(id) === 0)
+    if (hasFinished && this.liveGroupIds.every(id => parts.groups.lagOf(id) === 0))
+      return 'committed'
+    if (baseline === undefined || this.liveGroupIds.some(id => isRebalancing(parts, id)))
+      return 'unknown'
+    if (this.#runningGroupCount < baseline.runningGroupCount) return 'stopped'
+    // A share consumer gets an unacknowledged record again when its lock expires.
+    return baseline.commitsNothing && !baseline.usesShareGroups ? 'never commits' : 'unknown'
   }
 
   #tick(): void {

@@ -9,6 +9,9 @@ import type { ObservedGroup } from './traffic.ts'
 export const stalledMs = 10_000
 const pollIntervalMs = 10
 
+export const isRebalancing = ({ groups }: Internals, id: string): boolean =>
+  groups.coordinator(id)?.summaryOf(id)?.state.includes('Rebalance') === true
+
 interface Expectation {
   readonly groups: () => readonly ObservedGroup[]
   /** Groups are counted instead of named, because a restart may replace a random group ID. */
@@ -30,7 +33,7 @@ export async function findStoppedGroups(
   const isUnresponsive = (group: ObservedGroup, sinceMs: number): boolean =>
     group.responseCount === counts.get(group) &&
     group.lastResponseMs <= sinceMs &&
-    !parts.groups.coordinator(group.id)?.summaryOf(group.id)?.state.includes('Rebalance')
+    !isRebalancing(parts, group.id)
   const stoppedSince = (sinceMs: number): string[] => {
     const stopped = groups().filter(
       group =>

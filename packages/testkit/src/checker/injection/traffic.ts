@@ -44,7 +44,6 @@ export class Traffic {
   readonly outputs = new Map<string, { records: number; awaitsReplication: boolean }>()
   /** The number of distinct delivered records, for each topic. */
   readonly fetched = new Map<string, number>()
-  hasConnected = false
   usesTransactions = false
   /** Increases when a produce request starts or completes. */
   writeCount = 0
@@ -53,19 +52,39 @@ export class Traffic {
   /** Counts the commits that change an offset. */
   commitCount = 0
   lastCommitMs = 0
+  lastFetchMs = 0
+  lastDeliveryMs = 0
+  /** Counts the requests that join or leave a group. */
+  membershipChangeCount = 0
   readonly #parts: Internals
   readonly #latestDeliveries = new Map<string, Delivery>()
   /** The topics whose first use was a write that followed the delivery of some input. */
   readonly #derivedTopics = new Set<string>()
   readonly #offsetsByTransaction = new Map<unknown, CommittedOffset[]>()
-  readonly #delays = { commitDelayMs: 0, writeDelayMs: 0, writesAfterCommit: false }
+  readonly #delays = {
+    firstCommitMs: 0,
+    commitDelayMs: 0,
+    writeDelayMs: 0,
+    writesAfterCommit: false,
+  }
   #hasCommittedAll = false
   #readsCommitted = true
+  #readsOffsets = false
+  #usesShareGroups = false
+  #firstRequestMs: number | null = null
   #uncommittedSinceMs: number | null = null
   #unwrittenSinceMs: number | null = null
 
   constructor(parts: Internals) {
     this.#parts = parts
+  }
+
+  get hasConnected(): boolean {
+    return this.#firstRequestMs !== null
+  }
+
+  get mayCommit(): boolean {
+    return this.hasDelivered && (this.groups.size > 0 || this.#readsOffsets)
   }
 
   get hasDelivered(): boolean {
@@ -122,11 +141,17 @@ export class Traffic {
 
   onRequest(exchange: Exchange): void {
     const { api, groups, topics, transactionalIds, atMs } = exchange.entry
-    this.hasConnected = true
+    const nowMs = realClock.monotonicMs()
+    this.#firstRequestMs ??= nowMs
+    this.#readsOffsets ||= api === 'offsetFetch'
+    this.#usesShareGroups ||= api === 'shareFetch'
+    if (api === 'fetch') this.lastFetchMs = nowMs
+    const isNewEpoch = api === 'consumerGroupHeartbeat' && Number(exchange.body['memberEpoch']) <= 0
+    if (api === 'joinGroup' || api === 'leaveGroup' || isNewEpoch) this.membershipChangeCount++
     this.usesTransactions ||= transactionalIds.length > 0
     if (api === 'fetch') this.#readsCommitted &&= exchange.body['isolationLevel'] === 1
     if (api === 'produce') this.#onWrite(exchange)
-    if (isCommit(exchange) && this.advances(exchange)) this.lastCommitMs = realClock.monotonicMs()
+    if (isCommit(exchange) && this.advances(exchange)) this.lastCommitMs = nowMs
     if (!memberApis.has(api) && !offsetApis.has(api)) return
     for (const id of groups) {
       // A consumer that a reset has closed may still retry its last heartbeat.
@@ -180,8 +205,9 @@ export class Traffic {
     if (end <= previousEnd) return
     this.#latestDeliveries.set(partitionKey(delivery), delivery)
     this.fetched.set(topic, (this.fetched.get(topic) ?? 0) + end - Math.max(start, previousEnd))
-    this.#uncommittedSinceMs ??= realClock.monotonicMs()
-    this.#unwrittenSinceMs ??= realClock.monotonicMs()
+    this.lastDeliveryMs = realClock.monotonicMs()
+    this.#uncommittedSinceMs ??= this.lastDeliveryMs
+    this.#unwrittenSinceMs ??= this.lastDeliveryMs
   }
 
   onCompleted({ entry: { api } }: Exchange): void {
@@ -221,6 +247,8 @@ export class Traffic {
       generationCount: this.generationCount,
       hasConnected: this.hasConnected,
       usesTransactions: this.usesTransactions,
+      usesShareGroups: this.#usesShareGroups,
+      mayCommit: this.mayCommit,
       readsCommitted: this.#readsCommitted,
       commitsAllInput: this.#hasCommittedAll,
     }
@@ -255,6 +283,7 @@ export class Traffic {
     for (const { group, key, offset } of this.offsetsIn(exchange))
       this.groups.get(group)?.offsets.set(key, offset)
     this.commitCount++
+    this.#delays.firstCommitMs ||= nowMs - (this.#firstRequestMs ?? nowMs)
     const delayMs = nowMs - (this.#uncommittedSinceMs ?? nowMs)
     this.#delays.commitDelayMs = Math.max(this.#delays.commitDelayMs, delayMs)
     this.#uncommittedSinceMs = this.isCommitted() ? null : nowMs

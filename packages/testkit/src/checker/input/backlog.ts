@@ -1,20 +1,16 @@
 /** Gives the application as many records at once as it can process in about half a minute. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { must } from '@trimaran/common'
-import { isWindows } from '@trimaran/runtime/platform/system'
-import type { FaultName } from '../faults/catalog.ts'
 import { Guarantee } from '../assertions/guarantees.ts'
 import { currentWatch } from '../assertions/output-watch.ts'
-import { channelOf, type Scenario, type Usage, type Variant } from '../scenario.ts'
+import type { Facts } from '../plan/fault.ts'
+import { channelOf } from '../scenario.ts'
+import type { ChangedInput } from '../spec/spec-scenario.ts'
+import { multiplyInput } from './multiply-input.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
 import type { Caller } from '../spec/caller.ts'
 import { checkEffects, rejectStaleEffects } from '../spec/effects.ts'
-import {
-  canRepartition,
-  inFirstPartition,
-  type InputScenario,
-  writeRecords,
-} from './input-scenario.ts'
+import { canRepartition, inFirstPartition, writeRecords } from './input-scenario.ts'
 import { isOrdered, type PlacedRecord, placeRecords } from '../spec/partitioning.ts'
 import { rejectRedeliveryLoop } from './rebalance-loops.ts'
 import type { ScenarioContext } from '../spec/scenario-context.ts'
@@ -22,9 +18,6 @@ import type { Expectation, Input, Spec } from '../spec/spec-types.ts'
 
 /** A burst of records outlasts the 30 s session of kafkajs and kafka-go. */
 const targetMs = { records: 35_000, calls: 10_000, disrupted: 8000 }
-/** Within the busy timeout of 5 s that many SQLite drivers have, so that a write only blocks. */
-const blockedDependencyMs = 4000
-const slowDependencyMs = 8000
 const firstBurst = 30
 /** During a stall, records arrive in many fetches, because a queue may count those. */
 const stallWrites = { count: 20, intervalMs: 100 }
@@ -32,18 +25,13 @@ const stallWrites = { count: 20, intervalMs: 100 }
 const growthMax = 40
 const concurrentCalls = 8
 const pollIntervalMs = 200
-/** The scenario's usual timeout applies to a stall, and this limit to steady progress. */
-const extraMs = 3_600_000
+/** Replaces the measurement if the scenario with growing bursts is excluded. */
+const unmeasuredCount = 500
 /** The time for an assertion to report output that is known to be missing. */
 const reportMs = 2000
-const restartFaults: readonly FaultName[] = [
-  'graceful-restart',
-  'crash-before-commit',
-  'crash-after-commit',
-  'crash-in-flight',
-]
-const rebalanceFaults: readonly FaultName[] = ['rebalance', 'eviction', 'redelivery']
-const produceFaults: readonly FaultName[] = ['fatal-produce-error', 'produce-outage']
+
+/** `growing` bursts measure the application's rate, by which the other scenarios size theirs. */
+export type BurstTiming = 'growing' | 'at startup' | 'during a stall' | 'during failures'
 
 export interface BacklogRun {
   readonly cluster: TestCluster
@@ -55,12 +43,6 @@ export interface BacklogRun {
 }
 
 const inputOf = ({ inputs }: Spec): Input => must(inputs[0], 'the spec has no input')
-
-const duringBurst = (variant: Variant): Scenario => ({
-  label: variant,
-  variant,
-  stall: { dependencyMs: 0 },
-})
 
 /** Resolves with false if the output stops growing before it is complete. */
 async function awaitOutput(expectation: Expectation, run: BacklogRun): Promise<boolean> {
@@ -114,59 +96,39 @@ async function awaitFaultEnd({ cluster, context, onProgress }: BacklogRun): Prom
   onProgress()
 }
 
-export class Backlog {
+class Backlog {
   readonly #extended: Spec
   readonly #ownCount: number
   /** Measured by the first scenario, for those that follow. */
   #recordsPerMs = 0
-  #commitsAllInput = false
+  readonly #commitsAllInput: boolean
 
-  constructor(spec: Spec, extended: Spec) {
+  constructor(spec: Spec, extended: Spec, commitsAllInput: boolean) {
     this.#extended = extended
     this.#ownCount = inputOf(spec).records.length
-  }
-
-  plan({ groups, inputs, commitsAllInput }: Usage): InputScenario[] {
     this.#commitsAllInput = commitsAllInput
-    const { except = [], outageMs = Infinity } = this.#extended.options
-    const allows = (faults: readonly FaultName[]): boolean =>
-      !faults.some(name => except.includes(name))
-    const dependencyMs = allows(['dependency-outage']) ? Math.min(outageMs, blockedDependencyMs) : 0
-    const disruptions: Scenario[] = [{ label: 'stalled output', stall: { dependencyMs } }]
-    if (dependencyMs > 0) {
-      const stall = { dependencyMs: Math.min(outageMs, slowDependencyMs) }
-      disruptions.push({ label: 'slow requests', failure: 'slow requests', stall })
-    }
-    if (allows(produceFaults)) disruptions.push(duringBurst('produce errors'))
-    if (allows(restartFaults) && 'target' in inputOf(this.#extended))
-      disruptions.push(duringBurst('repeated crashes'))
-    const consumes = inputs.length > 0 && 'topic' in inputOf(this.#extended)
-    if (consumes && allows(rebalanceFaults) && groups.some(each => each.protocol === 'classic'))
-      disruptions.push({ label: 'a rebalance', trigger: 'heartbeat', phase: 'early' })
-    if (consumes && allows(restartFaults)) {
-      if (groups.some(({ commits }) => commits))
-        disruptions.push({ label: 'a crash after the first commit', trigger: 'commit' })
-      if (!isWindows()) disruptions.push({ label: 'a graceful restart', trigger: 'delivery' })
-    }
-    const write: InputScenario['write'] = (cluster, topic, records) =>
-      writeRecords(cluster, topic, this.#skew(records))
-    return [
-      { scenario: { label: 'growing bursts', trigger: 'accepted', extraMs }, write },
-      ...disruptions.map(scenario => ({
-        scenario: { ...scenario, extraMs },
-        // A key must stay in the partition that the burst uses.
-        ...(scenario.stall && { write }),
-      })),
-    ]
   }
 
-  /** Returns the spec whose input is written before the application starts. */
-  initialSpec({ trigger, stall }: Scenario): Spec {
-    return trigger === 'accepted' || stall ? this.#upTo(this.#ownCount) : this.#disruptedSpec()
+  input(timing: BurstTiming): ChangedInput {
+    return {
+      prepare: async context => {
+        await this.#rejectStaleEffects(context)
+        return this.#initialSpec(timing)
+      },
+      // A key must stay in the partition that the burst uses.
+      ...(timing !== 'at startup' && {
+        write: (cluster, topic, records) => writeRecords(cluster, topic, this.#skew(records)),
+      }),
+      finish: run => this.#run(timing, run),
+    }
+  }
+
+  #initialSpec(timing: BurstTiming): Spec {
+    return timing === 'at startup' ? this.#disruptedSpec() : this.#upTo(this.#ownCount)
   }
 
   /** A `reset` may remove only the effects of the records that the spec lists. */
-  async rejectStaleEffects(context: ScenarioContext): Promise<void> {
+  async #rejectStaleEffects(context: ScenarioContext): Promise<void> {
     const added = new Set<unknown>(inputOf(this.#extended).records.slice(this.#ownCount))
     for (const expectation of this.#extended.expectations) {
       const items = expectation.items.filter(({ source }) => added.has(source))
@@ -175,16 +137,16 @@ export class Backlog {
   }
 
   /** Resolves with the spec of all input that was sent, once the output is complete or stalls. */
-  async run(scenario: Scenario, run: BacklogRun): Promise<Spec> {
+  async #run(timing: BurstTiming, run: BacklogRun): Promise<Spec> {
     const input = inputOf(this.#extended)
     const burstMs = 'topic' in input ? targetMs.records : targetMs.calls
-    let spec = this.initialSpec(scenario)
+    let spec = this.#initialSpec(timing)
     let startMs = performance.now()
     let isDrained = await drain(spec, run)
-    if (isDrained && scenario.stall) return this.#sendDuringStall(scenario, run)
+    if (isDrained && timing.startsWith('during')) return this.#sendDuringStall(timing, run)
     let sent = this.#ownCount
     let size = Math.min(firstBurst, Math.ceil((sent * burstMs) / (performance.now() - startMs)))
-    const lastStartMs = scenario.trigger === 'accepted' ? performance.now() + burstMs / 2 : 0
+    const lastStartMs = timing === 'growing' ? performance.now() + burstMs / 2 : 0
     while (isDrained && sent < input.records.length && performance.now() < lastStartMs) {
       const end = Math.min(sent + size, input.records.length)
       spec = this.#upTo(end)
@@ -199,19 +161,19 @@ export class Backlog {
       size = Math.min(size * growthMax, Math.ceil(this.#recordsPerMs * burstMs))
       sent = end
     }
-    if (isDrained && scenario.trigger === 'accepted' && this.#commitsAllInput && 'topic' in input)
+    if (isDrained && timing === 'growing' && this.#commitsAllInput && 'topic' in input)
       await rejectRedeliveryLoop(run, input.topic, performance.now() - startMs)
     return spec
   }
 
   #disruptedSpec(): Spec {
-    const count = Math.ceil(this.#recordsPerMs * targetMs.disrupted)
+    const count = Math.ceil(this.#recordsPerMs * targetMs.disrupted) || unmeasuredCount
     // Calls are concurrent, so even a slow service needs enough of them to overlap.
     const countMin = 'topic' in inputOf(this.#extended) ? 0 : firstBurst
     return this.#upTo(this.#ownCount + Math.max(count, countMin))
   }
 
-  async #sendDuringStall({ variant }: Scenario, run: BacklogRun): Promise<Spec> {
+  async #sendDuringStall(timing: BurstTiming, run: BacklogRun): Promise<Spec> {
     const spec = this.#disruptedSpec()
     const input = inputOf(spec)
     await channelOf(run.cluster).call('beforeCall')
@@ -221,7 +183,7 @@ export class Backlog {
       await this.#send({ ...input, records: records.slice(at, at + size) }, run)
       await sleep(stallWrites.intervalMs, null, { signal: run.context.signal })
     }
-    if ((await drain(spec, run)) && variant !== undefined) await awaitFaultEnd(run)
+    if ((await drain(spec, run)) && timing === 'during failures') await awaitFaultEnd(run)
     return spec
   }
 
@@ -263,4 +225,19 @@ export class Backlog {
       })),
     }
   }
+}
+
+const backlogs = new WeakMap<Spec, Backlog | string>()
+
+/** Returns the backlog that all scenarios of a spec share, or why there is none. */
+export function backlogOf(facts: Facts): Pick<Backlog, 'input'> | string {
+  const spec = must(facts.spec, 'there is no spec')
+  if (!backlogs.has(spec)) {
+    const extended = multiplyInput(spec)
+    backlogs.set(
+      spec,
+      typeof extended === 'string' ? extended : new Backlog(spec, extended, facts.commitsAllInput),
+    )
+  }
+  return must(backlogs.get(spec), 'the backlog was just stored')
 }

@@ -1,5 +1,5 @@
 /** Selects the input topic that a scenario writes in steps, while the application runs. */
-import { isWindows } from '@trimaran/runtime/platform/system'
+import type { Facts } from '../plan/fault.ts'
 import type { Usage } from '../scenario.ts'
 import type { Seed } from '../../cluster/records/record.ts'
 import type { InputRun } from './input-run.ts'
@@ -43,11 +43,8 @@ export function findStream(spec: Spec, usage: Usage): Stream | string {
   return entries.length > 1 ? { topic, entries } : `topic ${topic} has only one input record`
 }
 
-export function findRestartableStream(spec: Spec, usage: Usage): Stream | string {
-  if (isWindows()) return 'Windows has no SIGTERM'
-  const excluded = spec.options.except?.find(name => name === 'graceful-restart')
-  return excluded ? `the spec excludes ${excluded}` : findStream(spec, usage)
-}
+export const findRestartableStream = (spec: Spec, usage: Usage): Stream | string =>
+  (usage as Facts).forbids('graceful restart') ?? findStream(spec, usage)
 
 /** Splits near the middle. The first part has an odd size, so it rarely fills a batch. */
 export function split({ entries }: Stream): [first: Entry[], rest: Entry[]] {

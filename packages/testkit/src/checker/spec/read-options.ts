@@ -1,6 +1,7 @@
 /** Reads the keys of a spec that are options of `test.underFaults`. */
-import { allFaults, type FaultName } from '../faults/catalog.ts'
-import { faultTests } from '../sweep/under-faults.ts'
+import type { FaultName } from '../../cluster/fault-api.ts'
+import { faults as allFaults } from '../faults/catalog.ts'
+import { checkOptions } from '../sweep/options.ts'
 import { readDuration } from './read-values.ts'
 import type { SpecNode } from './spec-node.ts'
 import type { Spec } from './spec-types.ts'
@@ -9,9 +10,12 @@ export const optionNames = [
   'faults',
   'except',
   'include',
+  'exceptScenarios',
+  'strict',
   'group',
   'clientId',
   'timeoutMs',
+  'evidenceTimeoutMs',
   'outageMs',
 ] as const
 
@@ -19,12 +23,24 @@ type Fields = Partial<Record<(typeof optionNames)[number], SpecNode>>
 
 const readFaults = (node: SpecNode): FaultName[] =>
   (node.kind === 'list' ? node.items() : [node]).map(each =>
-    each.choice(allFaults().map(({ name }) => name)),
+    each.choice(allFaults.map(({ name }) => name)),
   )
+
+function readScenarioName(node: SpecNode): string {
+  const name = node.nonEmptyText()
+  if (allFaults.some(fault => name.startsWith(`${fault.name}/`))) return name
+  return node.fail(
+    `"${name}" is not the name of a scenario. Copy it from the failure, in quotes: "redelivery/group billing, early".`,
+  )
+}
 
 export function readOptions(root: SpecNode, fields: Fields): Spec['options'] {
   const { faults, except, include, group, clientId, timeoutMs, outageMs } = fields
+  const { exceptScenarios, strict, evidenceTimeoutMs } = fields
   const options = {
+    ...(exceptScenarios && { exceptScenarios: exceptScenarios.oneOrMore().map(readScenarioName) }),
+    ...(strict && { strict: strict.boolean() }),
+    ...(evidenceTimeoutMs && { evidenceTimeoutMs: readDuration(evidenceTimeoutMs) }),
     ...(faults && { faults: readFaults(faults) }),
     ...(except && { except: readFaults(except) }),
     ...(include && { include: readFaults(include) }),
@@ -34,6 +50,6 @@ export function readOptions(root: SpecNode, fields: Fields): Spec['options'] {
     ...(outageMs && { outageMs: readDuration(outageMs) }),
   }
   const selection = except ?? faults ?? root
-  selection.validate(() => faultTests(['', options, () => {}], {}, String))
+  selection.validate(() => checkOptions(options))
   return options
 }

@@ -1,12 +1,12 @@
 /** The test body that a spec describes. */
 import type { TestCluster } from '../../cluster/test-cluster.ts'
 import { StaleEffectsError } from '../fault-report.ts'
+import type { BacklogRun } from '../input/backlog.ts'
+import type { RunControls } from '../sweep/scenario-run.ts'
 import { CallRun } from '../input/call-run.ts'
-import type { InputFaults } from '../input/input-faults.ts'
 import { InputRun } from '../input/input-run.ts'
-import { isDerived, writeRecords } from '../input/input-scenario.ts'
+import { type InputScenario, isDerived, writeRecords } from '../input/input-scenario.ts'
 import { channelOf } from '../scenario.ts'
-import { supervisorOf } from '../sweep/supervisor.ts'
 import type { ScenarioFixtures } from '../sweep/under-faults.ts'
 import { Caller } from './caller.ts'
 import { checkOutputs } from './check-outputs.ts'
@@ -18,7 +18,7 @@ import {
   readinessOf,
 } from './open-context.ts'
 import { placeRecords } from './partitioning.ts'
-import { runHelper, toCommand } from './scenario-context.ts'
+import { runHelper, type ScenarioContext, toCommand } from './scenario-context.ts'
 import type { Spec } from './spec-types.ts'
 
 /** On a busy machine, writing transactions or large records must not use the application's time. */
@@ -26,9 +26,13 @@ const inputWriteMs = 300_000
 
 export interface ScenarioOptions extends ContextOptions {
   readonly command: readonly string[]
-  readonly inputFaults: InputFaults
-  /** The scenario's label. */
-  readonly scenario: string
+}
+
+export interface ChangedInput extends Omit<InputScenario, 'scenario'> {
+  /** Resolves with the spec whose input is written before the application starts. */
+  readonly prepare?: (context: ScenarioContext) => Promise<Spec>
+  /** Sends further input, and resolves with the spec of all input. */
+  readonly finish?: (run: BacklogRun) => Promise<Spec>
 }
 
 /**
@@ -54,20 +58,18 @@ export async function sharesEffects(
 export async function runScenario(
   spec: Spec,
   { cluster, fault, run, send, dependencies }: ScenarioFixtures,
+  { supervisor, setup, input: change }: RunControls,
   options: ScenarioOptions,
 ): Promise<void> {
-  const { inputFaults } = options
   const {
-    scenario,
     write = writeRecords,
     copied = [],
     optional = [],
     spec: changed = spec,
     steps,
     afterCall,
-  } = inputFaults.find(fault, options.scenario) ?? {}
-  const backlog = fault === 'backlog' ? inputFaults.backlog : null
-  const timeoutMs = cluster.waitMs - (scenario?.extraMs ?? 0)
+  } = change ?? {}
+  const timeoutMs = (change && setup.timeoutMs) ?? cluster.waitMs
   const onProgress = (): void => cluster.endWaitsIn(timeoutMs)
   onProgress()
   const channel = channelOf(cluster)
@@ -79,25 +81,23 @@ export async function runScenario(
     await runHelper(spec.reset, context)
   }
   for (const expectation of spec.expectations) await rejectStaleEffects(expectation, context)
-  await backlog?.rejectStaleEffects(context)
-  const { inputs } = (scenario && backlog?.initialSpec(scenario)) ?? changed
+  const { inputs } = (await change?.prepare?.(context)) ?? changed
   context.onStep('writing the input')
-  if (scenario !== undefined) cluster.endWaitsIn(timeoutMs + inputWriteMs)
+  if (change !== undefined) cluster.endWaitsIn(timeoutMs + inputWriteMs)
   for (const input of inputs)
     if ('topic' in input && input.topic !== steps?.topic)
       await write(cluster, input.topic, placeRecords(spec, input))
-  if (scenario?.trigger === 'accepted') await channel.call('onInputAccepted')
+  if (change && setup.scenario?.trigger === 'accepted') await channel.call('onInputAccepted')
   context.signal.throwIfAborted()
   const start = async (): Promise<void> => {
     context.onStep('starting the application')
-    if (scenario !== undefined) onProgress()
+    if (change !== undefined) onProgress()
     await run({
       ...toCommand(options.command, await applicationContext(spec, context, dependencies)),
       ...spec.timeouts,
       ready: readinessOf(spec, context),
     })
   }
-  const supervisor = supervisorOf(run)
   await (steps?.run(
     new InputRun(steps.topic, { spec, cluster, context, supervisor, timeoutMs, start }),
   ) ?? start())
@@ -109,8 +109,7 @@ export async function runScenario(
   for (const record of copied) caller.allowCopy(record)
   for (const record of optional) caller.allowLoss(record)
   const parts = { cluster, context, caller, onProgress, untilReady: () => supervisor.untilReady() }
-  const sent = scenario && (await backlog?.run(scenario, parts))
+  const sent = await change?.finish?.(parts)
   context.onStep('checking the output')
   await checkOutputs(sent ?? changed, cluster, caller, context)
-  if (fault === null) await channel.call('offer', inputFaults.plan(await channel.call('observe')))
 }

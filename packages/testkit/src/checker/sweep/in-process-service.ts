@@ -24,6 +24,7 @@ interface Started {
 export class InProcessService implements Service {
   readonly supervision = 'in-process'
   readonly canStopGracefully = true
+  hasShortRetries = false
   readonly #application: Application<unknown>
   readonly #clusterId: string
   readonly #channel: ScenarioChannel
@@ -121,8 +122,11 @@ export class InProcessService implements Service {
       return [...brokers]
     }
     const start = async (): Promise<unknown> => this.#application.start()
-    const starting = instanceContext.run({ clusterId: this.#clusterId, takeBrokers }, () =>
-      this.#timers !== null && this.#suspended === null ? this.#timers.track(start) : start(),
+    const onShortRetries = (): void => void (this.hasShortRetries = true)
+    const starting = instanceContext.run(
+      { clusterId: this.#clusterId, takeBrokers, onShortRetries },
+      () =>
+        this.#timers !== null && this.#suspended === null ? this.#timers.track(start) : start(),
     )
     this.#current = { id, starting }
     // Until `start` reads its addresses, it may be reusing the previous instance's client.

@@ -18,11 +18,15 @@ import {
   channelOf,
   isNewResource,
   type Observation,
+  type Progress,
   type Setup,
 } from '../scenario.ts'
 import { unmatchedScope } from './scope.ts'
 import { sendInput } from './send-input.ts'
 import { Supervisor } from './supervisor.ts'
+import type { ChangedInput } from '../spec/spec-scenario.ts'
+import type { Fault } from '../plan/fault.ts'
+import { scenarioName } from '../plan/planner.ts'
 import type { ScenarioFixtures } from './under-faults.ts'
 
 /** Waits time out this much earlier than the test, because their errors say more. */
@@ -31,11 +35,20 @@ const reportMs = 2000
 const roundingMs = 10
 const unwindMs = 1000
 
-export interface RunOptions {
-  readonly body: (fixtures: ScenarioFixtures) => unknown
+/** What the body of a spec needs besides the public fixtures. */
+export interface RunControls {
+  readonly supervisor: Supervisor
+  readonly setup: Setup
+  readonly input: ChangedInput | undefined
+}
+
+export interface RunOptions extends Pick<RunControls, 'input'> {
+  readonly body: (fixtures: ScenarioFixtures, controls: RunControls) => unknown
+  readonly fault: Fault | null
   readonly timeoutMs: number
-  readonly rerunCommand: string
-  readonly signal: AbortSignal | undefined
+  readonly rerunAdvice: string
+  readonly signal?: AbortSignal
+  readonly onStep?: (step: string) => void
 }
 
 export interface RunFailure {
@@ -53,13 +66,24 @@ export interface RunFailure {
   readonly wasDisrupted: boolean
   /** True if an outage made the application store at least as many records as are missing. */
   readonly mayBeDeadLetters: boolean
+  /** True if the body threw, and not because `cluster.assert` found a violation. */
+  readonly isOwnCheck: boolean
+  /** True if an outage was outlasting its usual duration. */
+  readonly isProlonged: boolean
+  readonly isMisconfigured: boolean
   readonly problem: string | null
   readonly observed: Observation
 }
 
+interface RunSuccess extends Pick<Progress, 'missReason' | 'gapMs' | 'remark'> {
+  readonly outcome: 'passed'
+  readonly facts: Baseline
+  readonly mayBeStale: boolean
+}
+
 export type RunResult =
-  | { readonly outcome: 'passed'; readonly facts: Baseline; readonly mayBeStale: boolean }
-  | { readonly outcome: 'never-fired' | 'inapplicable'; readonly message: string }
+  | RunSuccess
+  | { readonly outcome: 'never-fired'; readonly message: string }
   | RunFailure
 
 export const toError = (thrown: unknown): Error =>
@@ -87,6 +111,8 @@ export class ScenarioRun {
   readonly #watch: OutputWatch
   readonly #dependencies: DeclaredDependencies
   #callCount = 0
+  #bodyError: unknown
+  #cancelTimer = (): void => {}
   readonly #startMs = realClock.monotonicMs()
 
   constructor(cluster: TestCluster, setup: Setup, options: RunOptions) {
@@ -95,7 +121,10 @@ export class ScenarioRun {
     this.#options = options
     this.#supervisor = new Supervisor(cluster, setup, this.#aborted.reject)
     this.#dependencies = new DeclaredDependencies(setup, this.#supervisor)
-    this.#watch = new OutputWatch(cluster, setup)
+    this.#watch = new OutputWatch(cluster, setup, {
+      allowsOthers: options.fault?.addsRecords === true,
+      deadlineMs: this.#startMs + options.timeoutMs,
+    })
   }
 
   async execute(): Promise<RunResult> {
@@ -104,7 +133,7 @@ export class ScenarioRun {
     signal?.throwIfAborted()
     const onAbort = (): void => reject(signal?.reason)
     signal?.addEventListener('abort', onAbort)
-    const cancelTimer = realClock.wakeAt(this.#startMs + timeoutMs + reportMs, () =>
+    this.#cancelTimer = realClock.wakeAt(this.#startMs + timeoutMs + reportMs, () =>
       reject(new ClusterError('RPC_TIMEOUT', `The test did not end within ${timeoutMs} ms.`)),
     )
     const running = this.#runBody()
@@ -117,7 +146,7 @@ export class ScenarioRun {
       return await this.#describeFailure(toError(thrown))
     } finally {
       this.#watch.hasEnded = true
-      cancelTimer()
+      this.#cancelTimer()
       signal?.removeEventListener('abort', onAbort)
       // The test's own error matters more than one from the shutdown that follows it.
       await Promise.allSettled([this.#supervisor.close()])
@@ -128,7 +157,8 @@ export class ScenarioRun {
   }
 
   get #hasTimedOut(): boolean {
-    return realClock.monotonicMs() >= this.#startMs + this.#options.timeoutMs - roundingMs
+    const endMs = this.#startMs + this.#options.timeoutMs - roundingMs
+    return this.#watch.hasStalled || realClock.monotonicMs() >= endMs
   }
 
   async #runBody(): Promise<RunResult> {
@@ -144,14 +174,20 @@ export class ScenarioRun {
     const fixtures: ScenarioFixtures = {
       cluster,
       fault,
-      run: supervisor.createFixture() as ScenarioFixtures['run'],
+      run: supervisor.run.bind(supervisor) as ScenarioFixtures['run'],
       send: async (items, deliver) => {
         await sendInput({ channel, supervisor, setup, isOver }, items, deliver)
         this.#callCount = Math.max(this.#callCount, items.length)
       },
       dependencies: this.#dependencies,
     }
-    await this.#watch.run(() => this.#options.body(fixtures))
+    try {
+      await this.#watch.run(() =>
+        this.#options.body(fixtures, { supervisor, setup, input: this.#options.input }),
+      )
+    } catch (error) {
+      throw (this.#bodyError = toError(error))
+    }
     if (this.#watch.hasEnded) throw new Error('the run has ended')
     if (fault === null) reportProblems('test.underFaults', unmatchedScope(cluster, scope))
     else {
@@ -172,25 +208,47 @@ export class ScenarioRun {
       await supervisor.restarting
       // Without `run`, the body stops its own consumers.
       await cluster.faults.verify({ allowStopped: supervisor.supervision === null })
-      const missReason =
-        channel.progress().missReason ?? (await this.#dependencies.findMissReason())
-      if (missReason !== null)
-        return {
-          outcome: 'inapplicable',
-          message: `The fault ${fault} affected nothing, because ${missReason}.`,
-        }
     }
-    const facts = {
-      ...(await channel.call('observe')),
-      supervision: supervisor.supervision,
-      canStopGracefully: supervisor.services.every(each => each.canStopGracefully),
-      dependencies: fault === null ? await this.#dependencies.listUsed() : [],
+    const facts = await this.#observe(realClock.monotonicMs() - this.#startMs)
+    const { gapMs, remark, missReason } = channel.progress()
+    return {
+      outcome: 'passed',
+      facts,
+      mayBeStale: this.#watch.mayBeStale,
+      missReason: missReason ?? (await this.#dependencies.findMissReason()),
+      gapMs,
+      remark,
+    }
+  }
+
+  async #observe(durationMs: number): Promise<Baseline> {
+    const { asserts, countsOutput, outputDelayMs, outputWaitMs } = this.#watch
+    const { supervision, services } = this.#supervisor
+    const channel = channelOf(this.#cluster)
+    // A body without assertions would also end before the commit under a fault.
+    const waitMs = asserts === null ? undefined : this.#setup.commitWaitMs
+    if (waitMs !== undefined) {
+      this.#cancelTimer()
+      this.#options.onStep?.(`waiting up to ${Math.round(waitMs / 1000)} s for a commit`)
+    }
+    const commitsLate = waitMs !== undefined && (await channel.call('awaitCommits', waitMs))
+    if (waitMs !== undefined) this.#cluster.endWaitsIn(this.#options.timeoutMs)
+    const observed = await channel.call('observe')
+    return {
+      ...observed,
+      supervision,
+      canStopGracefully: services.every(each => each.canStopGracefully),
+      hasShortRetries: services.some(each => each.hasShortRetries),
+      dependencies: this.#setup.fault === null ? await this.#dependencies.listUsed() : [],
       callCount: this.#callCount,
-      asserts: this.#watch.asserts,
-      outputDelayMs: this.#watch.outputDelayMs,
-      durationMs: realClock.monotonicMs() - this.#startMs,
+      asserts,
+      countsOutput,
+      outputDelayMs,
+      outputWaitMs,
+      commitsLate,
+      commitsNothing: observed.firstCommitMs === 0 && (!observed.mayCommit || waitMs !== undefined),
+      durationMs,
     }
-    return { outcome: 'passed', facts, mayBeStale: this.#watch.mayBeStale }
   }
 
   async #stopInstances(stop: () => Promise<void>): Promise<void> {
@@ -204,12 +262,10 @@ export class ScenarioRun {
   }
 
   async #mayBeDeadLetters({ inputs, outputs }: Observation): Promise<boolean> {
-    const { fault, scenario, baseline } = this.#setup
+    const { scenario, baseline } = this.#setup
     const { violation, missingCount, expectedCount } = this.#watch
     const isOutage =
-      scenario?.dependency !== undefined ||
-      fault === 'produce-outage' ||
-      scenario?.variant === 'produce errors'
+      scenario?.dependency ?? this.#options.fault?.variants[scenario?.variant ?? 0]?.failsHandler
     if (!isOutage || baseline === undefined || violation !== 'loss' || this.#hasTimedOut)
       return false
     // An application that reads a topic itself, such as a retry topic, still owes its records.
@@ -237,7 +293,8 @@ export class ScenarioRun {
     const { fault, scenario } = this.#setup
     const { violation } = this.#watch
     const channel = channelOf(this.#cluster)
-    const { hasFired, isFaultActive, isRestarting } = channel.progress()
+    const { hasFired, isFaultActive, isRestarting, prolongedMs, isMisconfigured } =
+      channel.progress()
     const status = this.#cluster.faults.status()
     // A command that has just started is not to blame for a mistake in the test.
     const hasWaited = this.#hasTimedOut || violation === 'loss'
@@ -247,7 +304,7 @@ export class ScenarioRun {
     const isRaw = hasFired && !['AssertionError', 'ClusterError', 'CommandError'].includes(name)
     const paragraphs = [
       isRaw ? `Under ${fault}, an error reached the test: ${message}` : message,
-      ...(isRaw && fault === 'slow-failover'
+      ...(isRaw && this.#options.fault?.needsKafkaTiming
         ? [
             'A failover on Kafka takes 9 s or more. Retry for at least 20 s, in the application or in its caller.',
           ]
@@ -256,10 +313,10 @@ export class ScenarioRun {
       ...(this.#hasTimedOut && !hasFired
         ? ['If the application or the machine is only slow, raise timeoutMs.']
         : []),
-      ...(scenario === undefined ? [] : [`Scenario: ${scenario.label}`]),
+      ...(fault && scenario ? [`Scenario: ${scenarioName(fault, scenario)}`] : []),
       ...(name === 'CommandError' && !hasFired ? [] : services.flatMap(each => each.describe())),
       ...this.#dependencies.describe(),
-      `Rerun this test: ${this.#options.rerunCommand}`,
+      this.#options.rerunAdvice,
     ]
     const observed = await channel.call('observe')
     return {
@@ -268,7 +325,10 @@ export class ScenarioRun {
       violation,
       hasDiscounted: this.#watch.isDiscounting,
       hasFired,
-      isProven: this.#watch.isProven,
+      isProven: this.#watch.isProven && !this.#watch.hasStalled,
+      isOwnCheck: thrown === this.#bodyError && violation === null,
+      isProlonged: isFaultActive && prolongedMs > 0,
+      isMisconfigured,
       isSetupFailure: name === 'ClusterError' && services.length === 0,
       hasTimedOut: this.#hasTimedOut,
       wasDisrupted: (isFaultActive || isRestarting) && !this.#supervisor.hasRestartFailed,

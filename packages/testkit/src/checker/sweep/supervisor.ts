@@ -1,4 +1,3 @@
-import { must } from '@trimaran/common'
 import type { CommandApplication } from '../process/types.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
 import type { Application } from './application.ts'
@@ -9,6 +8,7 @@ import { type Baseline, channelOf, type RestartKind, type Setup } from '../scena
 export interface Service {
   readonly supervision: NonNullable<Baseline['supervision']>
   readonly canStopGracefully: boolean
+  readonly hasShortRetries?: boolean
   start(): Promise<unknown>
   untilReady(): Promise<unknown>
   /** Ends the current instance, and fences it. */
@@ -20,12 +20,6 @@ export interface Service {
   /** Returns the paragraphs for a failure message. */
   describe(): string[]
 }
-
-const supervisors = new WeakMap<object, Supervisor>()
-
-/** Gives the body of a spec the control that the public fixture `run` does not offer. */
-export const supervisorOf = (run: object): Supervisor =>
-  must(supervisors.get(run), 'the fixture has no supervisor')
 
 /** Runs the applications of one test, and restarts them when the fault requires it. */
 export class Supervisor {
@@ -77,13 +71,6 @@ export class Supervisor {
       })
     await this.restarting
     if (!this.#isClosed) await this.restartOnRequest(around)
-  }
-
-  /** Returns the fixture `run`. */
-  createFixture(): Supervisor['run'] {
-    const run = this.run.bind(this)
-    supervisors.set(run, this)
-    return run
   }
 
   async restartAround(whileStopped: () => Promise<void>): Promise<void> {

@@ -1,13 +1,18 @@
 /** Runs a test body without faults, and then under the scenarios that are planned from that run. */
 import { sleepFor } from '@trimaran/common'
+import type { FaultScope } from '../../cluster/fault-api.ts'
 import type { StartClusterOptions } from '../../cluster/options.ts'
-import { realClock } from '../../support/real-clock.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
+import { realClock } from '../../support/real-clock.ts'
 import { warn } from '../../support/warnings.ts'
-import { type FaultName, isOptIn, type NamedFault, needsPlan } from '../faults/catalog.ts'
 import { assertionError, StaleEffectsError } from '../fault-report.ts'
-import { inconclusiveReason, unconfirmedLossMessage } from '../faults/inconclusive.ts'
-import { dependencyOutageMs, lossTimeoutMs, planScenarios } from '../faults/plan.ts'
+import type { Facts, Fault, PlannedScenario } from '../plan/fault.ts'
+import { findScenarios, forbiddenBy, planScenarios, scenarioName } from '../plan/planner.ts'
+import { commits } from '../plan/preconditions.ts'
+import { defaultEvidenceTimeoutMs, lossTimeoutMs } from '../plan/timing.ts'
+import type { Baseline, Setup } from '../scenario.ts'
+import type { Spec } from '../spec/spec-types.ts'
+import type { UnderFaultsOptions } from './options.ts'
 import {
   type RunFailure,
   type RunOptions,
@@ -15,45 +20,39 @@ import {
   ScenarioRun,
   toError,
 } from './scenario-run.ts'
-import type { Baseline, Scenario, Setup } from '../scenario.ts'
-import type { FaultScope } from '../../cluster/fault-api.ts'
-import type { UnderFaultsOptions } from './under-faults.ts'
-
-interface Verdict {
-  readonly outcome: 'passed' | 'warned' | 'inapplicable' | 'never-fired' | 'failed'
-  /** Empty if the outcome is `passed`. */
-  readonly message: string
-  readonly error?: Error
-  /** True for duplicates, reordering and a loss of committed input, but not for a timeout. */
-  readonly isProven?: boolean
-}
+import { faultOfScenario, type Selection } from './selection.ts'
+import {
+  combine,
+  failed,
+  isStrict,
+  judge,
+  passed,
+  skipped,
+  type Trial,
+  unconfirmedLoss,
+  type Verdict,
+} from './verdict.ts'
 
 interface ScenarioResult extends Verdict {
   readonly scenario: string
-  readonly durationMs: number
 }
 
 export interface FaultResult extends Verdict {
   readonly scenarios: readonly ScenarioResult[]
 }
 
-export interface ScenarioEvent {
-  readonly scenario: string
-  readonly index: number
-  readonly count: number
-  /** Null when the scenario starts. */
-  readonly result: ScenarioResult | null
+export interface SweepSetup extends Pick<StartClusterOptions, 'timing'>, Pick<RunOptions, 'body'> {
+  readonly title: string
+  readonly options: UnderFaultsOptions
+  readonly selection: Selection
+  readonly spec?: Spec
 }
 
-export interface SweepTiming extends Pick<StartClusterOptions, 'timing'> {
-  /** The default timeout of the run without faults. */
-  readonly baselineTimeoutMs?: number
-}
-
-interface TestRun extends Pick<RunOptions, 'signal'> {
-  readonly rerunCommand: (needsBaseline: boolean) => string
+export interface TestRun extends Pick<RunOptions, 'signal' | 'onStep'> {
+  /** Returns the end of a failure message. `scenario` is null if the run had no plan. */
+  readonly describeRerun: (scenario: string | null, needsBaseline: boolean) => string
   readonly cluster: TestCluster
-  readonly onProgress: ((event: ScenarioEvent) => void) | undefined
+  readonly onScenario?: (position: string) => void
 }
 
 /** One registered test, during which the runner's hooks do not run again. */
@@ -62,6 +61,13 @@ interface ActiveTest extends TestRun {
   /** Why the body can be called only once in this test, as far as that is known beforehand. */
   readonly singleRunReason: string | null
   isClusterUsed: boolean
+}
+
+interface RunSetup extends Pick<
+  Setup,
+  'baseline' | 'awaitsAssertion' | 'suspendsOnCrash' | 'commitWaitMs'
+> {
+  readonly scenario?: PlannedScenario
 }
 
 interface Plan {
@@ -75,18 +81,11 @@ const defaultTimeoutMs = 30_000
 const defaultTimersMs = 60_000
 /** Staged input and a restart repeat the baseline's delays up to this often. */
 const baselineRepeatsMax = 4
-/** Outlasts the default retries of kafkajs, sarama and kafka-go. */
-const longOutageMs = 15_000
-/** Outlasts the retries of a consumer from `cluster.connect`, but not those of a producer. */
-const shortOutageMs = 1000
+/** Later timeouts scale with the first run, but nothing shows yet how slowly a spec's command starts. */
+const specBaselineMs = 60_000
+/** The body of a spec restarts the usual timeout after it has written the input, and at each step. */
+const inputStepsMs = 3_600_000
 const disconnectTimeoutMs = 500
-
-const passed: Verdict = { outcome: 'passed', message: '' }
-const failed = (error: Error): Verdict => ({ outcome: 'failed', message: error.message, error })
-const inapplicable = ({ name }: NamedFault, reason: string): Verdict => ({
-  outcome: 'inapplicable',
-  message: `The fault ${name} does not apply and never fired, because ${reason}.`,
-})
 
 const isLoss = (result: RunResult): result is RunFailure & { readonly violation: 'loss' } =>
   result.outcome === 'failed' && result.violation === 'loss'
@@ -100,65 +99,36 @@ const countsAssertions = (): boolean =>
     return typeof state?.expectedAssertionsNumber === 'number'
   })
 
-function combine(results: readonly ScenarioResult[]): Verdict {
-  const others = results.filter(({ outcome }) => outcome !== 'passed')
-  const last = others.at(-1)
-  if (last === undefined) return passed
-  if (last.error !== undefined) return { ...failed(last.error), isProven: last.isProven ?? false }
-  if (results.every(({ outcome }) => outcome === 'inapplicable' || outcome === 'never-fired')) {
-    const { outcome, message } = results.findLast(each => each.outcome === 'never-fired') ?? last
-    return { outcome, message }
-  }
-  if (results.length === 1) return { outcome: 'warned', message: last.message }
-  const message = others.map(each => `${each.scenario}: ${each.message}`).join('\n')
-  return { outcome: 'warned', message }
-}
-
 export class Sweep {
-  readonly #title: string
-  readonly #body: RunOptions['body']
+  readonly #setup: SweepSetup
   readonly #options: UnderFaultsOptions
   readonly #scope: FaultScope
-  readonly #hasKafkaTiming: boolean
-  readonly #baselineTimeoutMs: number
+  readonly #evidenceTimeoutMs: number
   #plan: Plan | null = null
   #planning: Promise<unknown> = Promise.resolve()
   /** How the run without faults failed, if every fault would be blamed for the same failure. */
   #blocker: string | null = null
 
-  constructor(
-    title: string,
-    options: UnderFaultsOptions,
-    body: RunOptions['body'],
-    { timing, baselineTimeoutMs = defaultTimeoutMs }: SweepTiming,
-  ) {
-    const { topics, group, clientId } = options
-    this.#title = title
-    this.#body = body
-    this.#options = options
+  constructor(setup: SweepSetup) {
+    const { topics, group, clientId, evidenceTimeoutMs = defaultEvidenceTimeoutMs } = setup.options
+    this.#setup = setup
+    this.#options = setup.options
     this.#scope = {
       ...(topics && { topics }),
       ...(group && { group }),
       ...(clientId && { clientId }),
     }
-    this.#hasKafkaTiming = timing === 'kafka'
-    this.#baselineTimeoutMs = baselineTimeoutMs
+    this.#evidenceTimeoutMs = evidenceTimeoutMs
   }
 
-  #isNamed(fault: FaultName): boolean {
-    return [...(this.#options.faults ?? []), ...(this.#options.include ?? [])].includes(fault)
-  }
-
-  async execute(fault: NamedFault | null, run: TestRun): Promise<FaultResult> {
+  async execute(fault: Fault | null, run: TestRun): Promise<FaultResult> {
     const results: ScenarioResult[] = []
     try {
       const singleRunReason = this.#singleRunReason(run.cluster)
       const test = { ...run, results, singleRunReason, isClusterUsed: false }
       const running =
         fault === null
-          ? this.#report(test, { scenario: 'without faults', index: 0, count: 1 }, () =>
-              this.#makePlan(test),
-            )
+          ? this.#record(test, 'without faults', () => this.#makePlan(test))
           : this.#runFault(test, fault)
       if (fault === null) this.#planning = Promise.allSettled([running])
       return { ...(await running), scenarios: results }
@@ -175,7 +145,12 @@ export class Sweep {
 
   async #makePlan(test: ActiveTest): Promise<Verdict> {
     const isRepetition = test.isClusterUsed
-    const result = await this.#run(test, { fault: null, scope: this.#scope })
+    const awaitsCommits = this.#setup.selection.complete.some(
+      ({ requires, prefers }) => prefers !== undefined || requires?.includes(commits),
+    )
+    const result = await this.#run(test, {
+      ...(awaitsCommits && { commitWaitMs: this.#evidenceTimeoutMs }),
+    })
     this.#blocker = null
     if ('message' in result) return result
     if (result.outcome === 'failed') {
@@ -205,11 +180,11 @@ export class Sweep {
       await sleepFor(realClock, 5)
     }
     const awaitsAssertion = baseline.asserts === 'effects' && baseline.inputs.length > 0
-    const setup = { fault: null, scope: this.#scope, baseline, awaitsAssertion }
+    const setup = { baseline, awaitsAssertion }
     const result = await this.#run(test, setup)
     if (result.outcome === 'passed' && result.mayBeStale)
       warn(
-        `${this.#title}: the effects were complete before the assertion began, so they may be left from the previous run and hide a loss. Reset them inside the test function, and confirm that with repeat: true.`,
+        `${this.#setup.title}: the effects were complete before the assertion began, so they may be left from the previous run and hide a loss. Reset them inside the test function, and confirm that with repeat: true.`,
       )
     if (result.outcome !== 'failed') return null
     // Leftover state fails every repetition. A violation that comes and goes is a bug.
@@ -218,52 +193,82 @@ export class Sweep {
     return `its second run failed with "${result.error.message.split('\n')[0]}"`
   }
 
-  async #runFault(test: ActiveTest, fault: NamedFault): Promise<Verdict> {
+  async #runFault(test: ActiveTest, fault: Fault): Promise<Verdict> {
     await this.#planning
     if (this.#blocker !== null)
       throw assertionError(
-        `Not run, because "${this.#title} without faults" ${this.#blocker}. Fix that first.`,
+        `Not run, because "${this.#setup.title} without faults" ${this.#blocker}. Fix that first.`,
       )
-    if (test.cluster.nodeIds.length < fault.nodesMin)
-      return inapplicable(fault, `it needs ${fault.nodesMin} nodes`)
+    const { nodesMin = 1 } = fault
+    if (test.cluster.nodeIds.length < nodesMin)
+      return skipped(fault, { reason: `it needs ${nodesMin} nodes`, fix: 'Raise the option nodes' })
     const plan = this.#plan ?? (await this.#planAlone(test, fault))
     if ('outcome' in plan) return plan
-    const { baseline, singleRunReason } = plan
-    const planned = planScenarios(fault, {
-      baseline,
-      scope: this.#scope,
-      isNamed: this.#isNamed(fault.name),
-      namesCrashInFlight: this.#isNamed('crash-in-flight'),
-      except: this.#options.except,
-    })
-    if (typeof planned === 'string') return inapplicable(fault, planned)
-    const scenarios = singleRunReason === null ? planned : planned.slice(0, 1)
+    const facts = this.#factsOf(plan.baseline)
+    const planned = planScenarios(fault, facts)
+    if ('reason' in planned) return skipped(fault, planned)
+    const chosen = this.#choose(fault, planned)
+    if ('outcome' in chosen) return chosen
+    const scenarios = plan.singleRunReason === null ? chosen : chosen.slice(0, 1)
     for (const [index, scenario] of scenarios.entries()) {
-      const position = { scenario: scenario.label, index, count: scenarios.length }
-      const { outcome } = await this.#report(test, position, () =>
-        this.#checkScenario(test, fault, scenario, plan),
-      )
-      if (outcome === 'failed') break
+      test.onScenario?.(`${index + 1}/${scenarios.length} ${scenario.label}`)
+      const check = (): Promise<Verdict> => this.#checkScenario(test, fault, scenario, plan)
+      if ((await this.#record(test, scenario.label, check)).outcome === 'failed') break
     }
-    return combine(test.results)
+    return combine(test.results, fault.prefers?.(facts) ?? null)
+  }
+
+  #factsOf(baseline: Baseline): Facts {
+    const { spec, selection, timing } = this.#setup
+    return {
+      ...baseline,
+      spec,
+      scope: this.#scope,
+      hasKafkaTiming: timing === 'kafka',
+      outageMs: this.#options.outageMs,
+      evidenceTimeoutMs: this.#evidenceTimeoutMs,
+      isRequested: name => selection.requested.includes(name),
+      forbids: kind => forbiddenBy(kind, selection.excluded, baseline),
+    }
+  }
+
+  #namesIn(option: 'scenarios' | 'exceptScenarios', { name }: Fault): string[] {
+    return this.#options[option]?.filter(each => faultOfScenario(each) === name) ?? []
+  }
+
+  #choose(fault: Fault, planned: readonly PlannedScenario[]): PlannedScenario[] | Verdict {
+    const isRerun = this.#namesIn('scenarios', fault).length > 0
+    const names = this.#namesIn(isRerun ? 'scenarios' : 'exceptScenarios', fault)
+    const unknown = names.find(name => findScenarios(name, fault.name, planned).length === 0)
+    const listing = planned.map(each => `\n  ${scenarioName(fault.name, each)}`).join('')
+    const message = `There is no scenario "${unknown}". The scenarios of this fault are:${listing}`
+    if (unknown !== undefined && isRerun) return { outcome: 'never-fired', message }
+    if (unknown !== undefined) warn(`exceptScenarios: ${message}`)
+    const listed = names.flatMap(name => findScenarios(name, fault.name, planned))
+    const chosen = planned.filter(each =>
+      isRerun ? listed.includes(each) || each.isCalibration : !listed.includes(each),
+    )
+    return chosen.length > 0 ? chosen : skipped(fault, { reason: 'all its scenarios are excluded' })
   }
 
   /**
    * Plans in a test that a filter has selected without its baseline. The body may work only once,
    * so a fault that needs no plan gets that run.
    */
-  async #planAlone(test: ActiveTest, fault: NamedFault): Promise<Plan | Verdict> {
+  async #planAlone(test: ActiveTest, fault: Fault): Promise<Plan | Verdict> {
+    const hasNames =
+      this.#namesIn('scenarios', fault)[0] ?? this.#namesIn('exceptScenarios', fault)[0]
     const first =
-      needsPlan(fault.name) || this.#options.repeat
+      fault.triggers === undefined || this.#options.repeat || hasNames
         ? null
-        : await this.#run(test, this.#setupOf(fault, { label: 'first opportunity' }, undefined))
+        : await this.#run(test, { scenario: { label: 'first opportunity' } }, fault)
     const verdict: Verdict =
       first === null
         ? {
             outcome: 'never-fired',
-            message: `The fault ${fault.name} never fired, because the test function cannot be repeated. Select "${this.#title} without faults" too.`,
+            message: `The fault ${fault.name} never fired, because the test function cannot be repeated. Select "${this.#setup.title} without faults" too.`,
           }
-        : this.#judge(fault, first)
+        : judge(first, this.#trialOf(test, fault))
     const hasFailed = first?.outcome === 'failed'
     // Only the baseline shows whether the application is merely slow.
     const mayBeSlow = hasFailed && first.violation === 'loss' && !first.hasTimedOut
@@ -278,93 +283,96 @@ export class Sweep {
 
   async #checkScenario(
     test: ActiveTest,
-    fault: NamedFault,
-    scenario: Scenario,
+    fault: Fault,
+    scenario: PlannedScenario,
     { baseline, singleRunReason }: Plan,
   ): Promise<Verdict> {
-    const setup = this.#setupOf(fault, scenario, baseline)
-    let result = await this.#run(test, setup)
+    // The effects can be read at the crash only if an assertion has named them.
+    const awaitsAssertion = scenario.trigger === 'full commit' && baseline.asserts === 'effects'
+    const setup = { scenario, baseline, awaitsAssertion }
+    let result = await this.#run(test, setup, fault)
     // An overloaded machine can cause a controller failover, for which the command is not to blame.
     const mayRetry = baseline.supervision === 'command' && singleRunReason === null
     if (mayRetry && result.outcome === 'failed' && result.isSetupFailure) {
       warn(`${fault.name}: retrying the setup after "${result.error.message.split('\n')[0]}"`)
-      result = await this.#run(test, setup)
+      result = await this.#run(test, setup, fault)
     }
     // With `repeat: true`, no second run has shown that the body can be repeated.
     if (this.#options.repeat && isLoss(result) && !result.hasFired)
       await this.#rejectStaleState(test)
-    const verdict = this.#judge(fault, result)
+    const trial = this.#trialOf(test, fault)
+    const verdict = judge(result, trial)
     const isInferred = isLoss(result) && result.hasDiscounted
-    if (verdict.outcome !== 'failed' || !isInferred || this.#isNamed(fault.name)) return verdict
-    // The crashed instance may have drained a durable queue, which it must leave to its successor.
-    if (singleRunReason !== null) return { outcome: 'warned', message: unconfirmedLossMessage }
-    const second = await this.#run(test, { ...setup, suspendsOnCrash: true })
-    if (isLoss(second)) return verdict
-    const detail =
-      second.outcome === 'failed'
-        ? ` A second run, which restarts the application without calling stop, failed with "${second.error.message.split('\n')[0]}".`
-        : ''
-    return { outcome: 'warned', message: unconfirmedLossMessage + detail }
+    if (verdict.outcome !== 'failed' || !isInferred || isStrict(trial)) return verdict
+    if (singleRunReason !== null) return unconfirmedLoss()
+    const second = await this.#run(test, { ...setup, suspendsOnCrash: true }, fault)
+    return isLoss(second) ? verdict : unconfirmedLoss(second)
   }
 
   async #rejectStaleState(test: ActiveTest): Promise<void> {
-    const control = await this.#run(test, { fault: null, scope: this.#scope })
+    const control = await this.#run(test, {})
     if (!isLoss(control)) return
     throw new StaleEffectsError(
       `The first run without faults passed, but a second one fails, so the fault is not the cause. If the application keeps state between scenarios, such as a table of processed IDs, remove it with a reset command in the spec, or in the test function.\n\n${control.error.message.split('\n\n')[0]}`,
     )
   }
 
-  #judge({ name }: NamedFault, result: RunResult): Verdict {
-    if (result.outcome !== 'failed') return result.outcome === 'passed' ? passed : result
-    // An opt-in fault runs only if it is named, so its name does not request a stricter check.
-    const reason =
-      this.#isNamed(name) && !isOptIn(name)
-        ? null
-        : inconclusiveReason(name, result, this.#plan?.baseline, this.#options.except ?? [])
-    return reason === null
-      ? { ...failed(result.error), isProven: result.isProven }
-      : { outcome: 'warned', message: reason }
-  }
-
-  #setupOf({ name }: NamedFault, scenario: Scenario, baseline: Baseline | undefined): Setup {
-    const hasDefaultTimers = this.#hasKafkaTiming || baseline?.supervision === 'command'
-    const { outageMs = hasDefaultTimers ? longOutageMs : shortOutageMs } = this.#options
+  #trialOf({ results: [first] }: ActiveTest, fault: Fault): Trial {
+    const { selection, spec } = this.#setup
     return {
-      fault: name,
-      scope: this.#scope,
-      scenario,
-      baseline,
-      ...((name === 'cluster-outage' || name === 'produce-outage') && { outageMs }),
-      ...(scenario.dependency &&
-        baseline && { outageMs: this.#options.outageMs ?? dependencyOutageMs(baseline) }),
-      ...(scenario.stall && { outageMs: scenario.stall.dependencyMs }),
-      // The effects can be read at the crash only if an assertion has named them.
-      awaitsAssertion: scenario.trigger === 'full commit' && baseline?.asserts === 'effects',
+      fault,
+      isRequested: selection.requested.includes(fault.name),
+      excluded: selection.excluded,
+      baseline: this.#plan?.baseline,
+      followsFirstRequest: spec === undefined && first?.outcome === 'passed',
     }
   }
 
-  async #run(test: ActiveTest, setup: Setup): Promise<RunResult> {
-    const { fault, baseline, outageMs = 0 } = setup
+  /** The timeout without the time for an outage to await a reaction, or for a spec's steps. */
+  #timeoutMs(fault: Fault | null, { baseline, scenario }: RunSetup): number {
     const { timeoutMs: givenMs } = this.#options
+    const { spec, timing } = this.#setup
+    const { extraMs = 0, outageMs = 0, variant = 0 } = scenario ?? {}
     const mayAwaitSession =
       baseline?.supervision === 'command' && baseline.groups.length > 0 && givenMs === undefined
-    const isSlow = this.#hasKafkaTiming || fault === 'slow-failover' || mayAwaitSession
-    const timeoutMs =
-      (givenMs ?? (fault === null ? this.#baselineTimeoutMs : defaultTimeoutMs)) +
-      (isSlow ? defaultTimersMs : 0) +
-      (setup.scenario?.extraMs ?? 0) +
-      // A client's backoff grows with the outage.
-      (setup.scenario?.overlap ? 4 : 2) * outageMs +
-      Math.round(baselineRepeatsMax * (baseline?.durationMs ?? 0))
+    const isSlow = timing === 'kafka' || fault?.needsKafkaTiming || mayAwaitSession
+    return Math.round(
+      (givenMs ?? (fault === null && spec ? specBaselineMs : defaultTimeoutMs)) +
+        (isSlow ? defaultTimersMs : 0) +
+        extraMs +
+        // A client's backoff grows with the outage.
+        (fault?.variants[variant]?.adds ? 4 : 2) * outageMs +
+        baselineRepeatsMax * Math.max(baseline?.durationMs ?? 0, baseline?.commitDelayMs ?? 0),
+    )
+  }
+
+  async #run(test: ActiveTest, given: RunSetup, fault: Fault | null = null): Promise<RunResult> {
+    const { body, spec, timing } = this.#setup
+    const { input, ...scenario } = given.scenario ?? { label: '' }
+    const timeoutMs = this.#timeoutMs(fault, given)
+    // Each input has at most one idle period.
+    const stepsMs = input && spec ? inputStepsMs + (spec.idleMs ?? 0) * spec.inputs.length : 0
+    const setup: Setup = {
+      ...given,
+      ...(fault && { scenario }),
+      fault: fault?.name ?? null,
+      scope: this.#scope,
+      timeoutMs,
+      awaitsTimeout:
+        this.#options.timeoutMs !== undefined ||
+        timing === 'kafka' ||
+        fault?.needsKafkaTiming === true,
+    }
     await this.#reset(test)
     test.isClusterUsed = true
-    const rerunCommand = test.rerunCommand(Boolean(this.#plan?.singleRunReason))
+    const name = fault && given.baseline ? scenarioName(fault.name, scenario) : null
     return new ScenarioRun(test.cluster, setup, {
       ...test,
-      rerunCommand,
-      body: this.#body,
-      timeoutMs,
+      body,
+      fault,
+      input,
+      rerunAdvice: test.describeRerun(name, Boolean(this.#plan?.singleRunReason)),
+      timeoutMs: timeoutMs + stepsMs + 2 * (scenario.outageMsMax ?? 0),
     }).execute()
   }
 
@@ -373,18 +381,13 @@ export class Sweep {
     test.isClusterUsed = false
   }
 
-  async #report(
-    { onProgress, results }: ActiveTest,
-    position: Omit<ScenarioEvent, 'result'>,
+  async #record(
+    { results }: ActiveTest,
+    scenario: string,
     run: () => Promise<Verdict>,
   ): Promise<Verdict> {
-    onProgress?.({ ...position, result: null })
-    const startMs = realClock.monotonicMs()
     const verdict = await run()
-    const durationMs = Math.round(realClock.monotonicMs() - startMs)
-    const result = { ...verdict, scenario: position.scenario, durationMs }
-    results.push(result)
-    onProgress?.({ ...position, result })
+    results.push({ ...verdict, scenario })
     return verdict
   }
 }

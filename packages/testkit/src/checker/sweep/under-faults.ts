@@ -1,29 +1,17 @@
 /** Implements `test.underFaults` for all test runners. */
-import type { Dependencies } from '../dependencies/types.ts'
-import {
-  checkOptionsStrictly,
-  integer,
-  mustBe,
-  optional,
-  reportProblems,
-} from '../../support/arguments.ts'
-import type { CommandApplication } from '../process/types.ts'
+import type { FaultName } from '../../cluster/fault-api.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
+import { reportProblems } from '../../support/arguments.ts'
 import { warn } from '../../support/warnings.ts'
-import type { Application } from './application.ts'
-import {
-  allFaults,
-  type FaultName,
-  isOptIn,
-  type NamedFault,
-  requireFault,
-} from '../faults/catalog.ts'
+import type { Dependencies } from '../dependencies/types.ts'
 import { assertionError } from '../fault-report.ts'
-import { scopeRules } from './scope.ts'
-import { type FaultResult, type ScenarioEvent, Sweep, type SweepTiming } from './sweep.ts'
-import type { FaultScope } from '../../cluster/fault-api.ts'
+import type { CommandApplication } from '../process/types.ts'
+import type { Application } from './application.ts'
+import { checkOptions, method, type UnderFaultsOptions } from './options.ts'
+import { selectFaults } from './selection.ts'
+import { type FaultResult, Sweep, type SweepSetup } from './sweep.ts'
 
-export type { FaultResult } from './sweep.ts'
+export type { UnderFaultsOptions } from './options.ts'
 
 /** The fixtures passed to the function of `test.underFaults`. */
 export interface FaultFixtures {
@@ -49,25 +37,6 @@ export interface ScenarioFixtures extends FaultFixtures {
   readonly dependencies: Dependencies
 }
 
-/** The options of `test.underFaults`. */
-export interface UnderFaultsOptions extends FaultScope {
-  /** Runs only these faults, and fails if one never fires. */
-  readonly faults?: readonly FaultName[]
-  /** The faults to leave out. */
-  readonly except?: readonly FaultName[]
-  /** Adds opt-in faults, and turns the warnings of the listed faults into failures. */
-  readonly include?: readonly FaultName[]
-  /** The time for each scenario, 30 s by default. The delays that a fault causes are added. */
-  readonly timeoutMs?: number
-  /** The duration of `cluster-outage`, `dependency-outage` and `disk-full`. */
-  readonly outageMs?: number
-  /**
-   * Whether one test may call the function several times, once for each scenario. By default, a
-   * second run without faults decides.
-   */
-  readonly repeat?: boolean
-}
-
 type Body = (fixtures: ScenarioFixtures) => unknown
 
 /** Registers one test without faults, and one test for each named fault. */
@@ -84,81 +53,63 @@ export interface FaultTest {
   /** Without `skip`, a fault that applies and never fires fails the test. */
   readonly run: (cluster: TestCluster, skip?: (reason: string) => void) => Promise<void>
   /** Like `run`, but resolves with any outcome. */
-  readonly execute: (
-    cluster: TestCluster,
-    onProgress?: (event: ScenarioEvent) => void,
-    signal?: AbortSignal,
-  ) => Promise<FaultResult>
+  readonly execute: (cluster: TestCluster) => Promise<FaultResult>
 }
 
-const method = 'test.underFaults'
 /** Each scenario has its own timeout, and their number is unknown when a test is registered. */
-const runnerTimeoutMs = 24 * 3_600_000
+export const runnerTimeoutMs = 24 * 3_600_000
 
 /** A dot matches any character, and needs no escaping in any shell. */
 const toPattern = (text: string): string => text.replaceAll(/[^\w ,:'-]/g, '.')
 
-function selectFaults(options: UnderFaultsOptions): NamedFault[] {
-  const names = optional(mustBe('an array of fault names', Array.isArray))
-  const rules = {
-    faults: names,
-    except: names,
-    timeoutMs: optional(integer('a positive integer', 1)),
-    include: names,
-    outageMs: optional(integer('a positive integer', 1)),
-    repeat: optional(mustBe('true or false', value => typeof value === 'boolean')),
-    ...scopeRules,
-  }
-  checkOptionsStrictly<UnderFaultsOptions>(method, rules, options, {
-    only: 'faults',
-    skip: 'except',
-    timeout: 'timeoutMs',
-    groupId: 'group',
-  })
-  const { faults, except = [], include = [] } = options
-  for (const name of [...(faults ?? []), ...except, ...include]) requireFault(method, name)
-  const selected = allFaults().filter(
-    ({ name }) =>
-      (include.includes(name) || (faults?.includes(name) ?? !isOptIn(name))) &&
-      !except.includes(name),
-  )
-  if (selected.length === 0) reportProblems(method, ['no fault is selected'])
-  return selected
-}
-
 /** `rerun` formats the runner's command for a quoted test name pattern. */
 export function faultTests(
   [title, ...rest]: Parameters<UnderFaults>,
-  timing: SweepTiming,
-  rerun: (pattern: string, fault: FaultName | null) => string,
+  { timing }: Pick<SweepSetup, 'timing'>,
+  rerun: (pattern: string) => string,
 ): FaultTest[] {
   const [options, body] = rest.length === 1 ? [{}, rest[0]] : rest
   if (typeof body !== 'function')
     reportProblems(method, ['expected (name, body) or (name, options, body)'])
-  const selected = selectFaults(options)
-  const sweep = new Sweep(title, options, body, timing)
-  return [null, ...selected].map(definition => {
+  checkOptions(options)
+  const selection = selectFaults(options)
+  const sweep = new Sweep({
+    title,
+    options,
+    selection,
+    body: each => body(each),
+    ...(timing && { timing }),
+  })
+  return [null, ...selection.running].map(definition => {
     const fault = definition?.name ?? null
     const name = `${title} ${fault === null ? 'without faults' : `under ${fault}`}`
-    const rerunCommand = (needsBaseline: boolean): string =>
-      rerun(
+    const describeRerun = (scenario: string | null, needsBaseline: boolean): string => {
+      const pattern =
         needsBaseline && fault !== null
-          ? `"${toPattern(title)} (without faults|under ${fault})"`
-          : `"${toPattern(name)}"`,
-        fault,
-      )
-    const execute: FaultTest['execute'] = (cluster, onProgress, signal) =>
-      sweep.execute(definition, { cluster, rerunCommand, onProgress, signal })
+          ? `${toPattern(title)} (without faults|under ${fault})`
+          : toPattern(name)
+      const advice =
+        scenario === null
+          ? ''
+          : "List the scenario's name in the option scenarios to run only it, or in exceptScenarios to exclude it.\n\n"
+      return `${advice}Rerun this test: ${rerun(`"${pattern}"`)}`
+    }
+    const execute: FaultTest['execute'] = cluster =>
+      sweep.execute(definition, { cluster, describeRerun })
     const run: FaultTest['run'] = async (cluster, skip) => {
       const { outcome, message, error } = await execute(cluster)
       if (error !== undefined) throw error
       if (outcome === 'passed') return
-      if (outcome === 'warned' || fault === null) return warn(`${name}: ${message}`)
+      if (options.strict && outcome !== 'warned' && outcome !== 'inapplicable')
+        throw Object.assign(new Error(message), { name: 'UntestedFaultError' })
+      if (outcome === 'warned' || outcome === 'incomplete' || fault === null)
+        return warn(`${name}: ${message}`)
       const option = (['faults', 'include'] as const).find(key => options[key]?.includes(fault))
       if (option !== undefined)
         throw assertionError(`${message} If that is expected, remove it from the option ${option}.`)
+      if (options.scenarios?.length) throw assertionError(message)
       if (skip !== undefined) return skip(message)
-      if (outcome === 'inapplicable') return warn(`${name}: ${message}`)
+      if (outcome !== 'never-fired') return warn(`${name}: ${message}`)
       throw assertionError(
         `${message} If that is expected, add it to the option except: ['${fault}'].`,
       )

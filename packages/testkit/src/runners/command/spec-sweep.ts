@@ -1,21 +1,9 @@
 /** Runs a spec without faults and then under each fault, as `test.underFaults` does. */
 import { must } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
-import type { Lease } from '../cluster-provider.ts'
-import { allFaults, type FaultName } from '../../checker/faults/catalog.ts'
 import { StaleEffectsError } from '../../checker/fault-report.ts'
-import {
-  type ScenarioFixtures,
-  type FaultResult,
-  type FaultTest,
-  faultTests,
-} from '../../checker/sweep/under-faults.ts'
-import { realClock } from '../../support/real-clock.ts'
-import { ClusterPool } from '../pool.ts'
-import { warn } from '../../support/warnings.ts'
-import { InputFaults } from '../../checker/input/input-faults.ts'
-import { LoadMonitor, runInParallel } from './parallel-jobs.ts'
-import { furtherFaults, selectFaults } from './select-faults.ts'
+import { faults } from '../../checker/faults/catalog.ts'
+import type { Fault } from '../../checker/plan/fault.ts'
 import { describeChoices } from '../../checker/spec/spec-node.ts'
 import {
   runScenario,
@@ -23,6 +11,17 @@ import {
   sharesEffects,
 } from '../../checker/spec/spec-scenario.ts'
 import type { Spec } from '../../checker/spec/spec-types.ts'
+import type { RunControls } from '../../checker/sweep/scenario-run.ts'
+import { faultOfScenario, type Selection, selectFaults } from '../../checker/sweep/selection.ts'
+import { type FaultResult, Sweep } from '../../checker/sweep/sweep.ts'
+import { runnerTimeoutMs, type ScenarioFixtures } from '../../checker/sweep/under-faults.ts'
+import { afterOverload, hasNotRun } from '../../checker/sweep/verdict.ts'
+import type { FaultName } from '../../cluster/fault-api.ts'
+import { realClock } from '../../support/real-clock.ts'
+import { warn } from '../../support/warnings.ts'
+import type { Lease } from '../cluster-provider.ts'
+import { ClusterPool } from '../pool.ts'
+import { LoadMonitor, runInParallel } from './parallel-jobs.ts'
 
 export { readSpec } from '../../checker/spec/read-spec.ts'
 
@@ -37,45 +36,39 @@ export interface SweepOptions {
   readonly command: readonly string[]
   /** If not empty, only these faults run. */
   readonly only: readonly string[]
+  /** If not empty, only these scenarios run. */
+  readonly scenarios: readonly string[]
   /** Adds the opt-in faults. */
   readonly runsAll: boolean
   readonly bail: boolean
   readonly jobs: number
   readonly signal: AbortSignal
-  readonly rerun: (fault: FaultName | null) => string
+  readonly rerun: (args: readonly string[]) => string
   readonly onStatus: (fault: FaultName | null, status: string) => void
   readonly onReport: (report: TestReport) => void
 }
 
-/** Later timeouts scale with this run, but nothing shows yet how slowly the command starts. */
-const baselineTimeoutMs = 60_000
-const leaseAttemptsMax = 5
-/** By increasing duration. They start first, or they would run alone at the end. */
-const longFaults: readonly (FaultName | null)[] = [
-  'idle-input',
-  'malformed-input',
-  'graceful-restart',
-  'disk-full',
-  'crash-in-flight',
-  'scale-out',
-  'cluster-outage',
-  'added-partitions',
-  'rolling-restart',
-  'produce-outage',
-  'backlog',
-  'dependency-outage',
-]
+type Executed = TestReport & FaultResult
 
-function requireFaultName(name: string): FaultName {
-  const names = allFaults().map(fault => fault.name)
+const leaseAttemptsMax = 5
+
+function requireFaultName(flag: string, name: string): FaultName {
+  const names = faults.map(fault => fault.name)
   const found = names.find(each => each === name)
   if (found !== undefined) return found
-  throw new UsageError(`--fault: unknown fault "${name}". ${describeChoices(name, names)}`)
+  throw new UsageError(`${flag}: unknown fault "${name}". ${describeChoices(name, names)}`)
+}
+
+function checkScenarioName(name: string): void {
+  if (!name.includes('/'))
+    throw new UsageError(
+      `--scenario: expected the name that a failure prints, such as "redelivery/group billing, early", got "${name}".`,
+    )
+  requireFaultName('--scenario', faultOfScenario(name))
 }
 
 /** The state of a fault's current scenario. */
 interface Running {
-  scenario: string
   label: string
   readonly cleanUps: (() => unknown)[]
 }
@@ -86,19 +79,11 @@ async function cleanUp({ cleanUps }: Running): Promise<void> {
     if (result.status === 'rejected') warn(`cannot clean up after a scenario: ${result.reason}`)
 }
 
-/** The first failure may also have been a rare bug, so it stays visible. */
-function afterRerun(report: TestReport, first: TestReport | undefined): TestReport {
-  if (first === undefined || report.outcome === 'failed') return report
-  const message = `It did not fail alone, but did while the test cluster was overloaded. Use fewer --jobs. The failure was: ${first.message.split('\n\n')[0]}`
-  const outcome = report.outcome === 'never-fired' ? report.outcome : 'warned'
-  return { ...report, outcome, message: `${report.message}\n${message}`.trim() }
-}
-
 export class SpecSweep {
   readonly #spec: Spec
   readonly #options: SweepOptions
-  readonly #tests: readonly FaultTest[]
-  readonly #inputFaults: InputFaults
+  readonly #selection: Selection
+  readonly #sweep: Sweep
   readonly #pool = new ClusterPool()
   readonly #running = new Map<FaultName | null, Running>()
   #sharesEffects: boolean | null = false
@@ -107,65 +92,74 @@ export class SpecSweep {
   constructor(spec: Spec, options: SweepOptions) {
     this.#spec = spec
     this.#options = options
-    const only = options.only.map(requireFaultName)
-    const selection = selectFaults(spec.options, { only, runsAll: options.runsAll })
-    this.#tests = faultTests(
-      [spec.name, { ...selection, repeat: true }, each => this.#runBody(each)],
-      { ...spec.cluster, baselineTimeoutMs },
-      (_, fault) => options.rerun(fault),
-    ).filter(({ fault }) => fault === null || only.length === 0 || only.includes(fault))
-    this.#inputFaults = new InputFaults(
+    const { scenarios, runsAll } = options
+    const only = options.only.map(name => requireFaultName('--fault', name))
+    for (const name of scenarios) checkScenarioName(name)
+    const given = { ...spec.options, scenarios, repeat: true }
+    this.#selection = selectFaults(given, { only, runsAll })
+    this.#sweep = new Sweep({
+      title: spec.name,
       spec,
-      this.#tests.flatMap(({ fault }) => fault ?? []),
-    )
+      options: given,
+      selection: this.#selection,
+      body: (fixtures, controls) => this.#runBody(fixtures, controls),
+    })
   }
 
   get testCount(): number {
-    return this.#tests.length
+    return this.#selection.running.length + 1
   }
 
   /** The opt-in faults to suggest, if the command line has not selected any faults. */
   get suggestedFaults(): FaultName[] {
-    const { only, runsAll } = this.#options
-    return runsAll || only.length > 0 ? [] : furtherFaults(this.#spec.options)
+    const { only, scenarios, runsAll } = this.#options
+    return runsAll || only.length + scenarios.length > 0
+      ? []
+      : this.#selection.further.map(({ name }) => name)
   }
 
   /** Resolves with a report for every test, including those that did not run. */
   async run(): Promise<TestReport[]> {
     const { bail, signal, onReport } = this.#options
-    const reports = new Map<FaultTest, TestReport>()
+    const { running } = this.#selection
+    const reports = new Map<Fault | null, TestReport>()
     let stopReason: string | null = null
     const load = new LoadMonitor()
-    const suspects = new Map<FaultTest, TestReport>()
-    const runTest = async (test: FaultTest, isParallel = false): Promise<void> => {
+    const suspects = new Map<Fault | null, Executed>()
+    const runTest = async (fault: Fault | null, isParallel = false): Promise<void> => {
       const { overloadCount } = load
-      const result = stopReason === null && !signal.aborted ? await this.#execute(test) : null
+      const result = stopReason === null && !signal.aborted ? await this.#execute(fault) : null
       if (result === null || signal.aborted) return
       const mayBeOverload = load.overloadCount > overloadCount && !result.isProven
       if (isParallel && result.outcome === 'failed' && mayBeOverload) {
         warn(
-          `${test.fault} failed while the test cluster was overloaded, and will run again alone.`,
+          `${result.fault} failed while the test cluster was overloaded, and will run again alone.`,
         )
-        return void suspects.set(test, result)
+        return void suspects.set(fault, result)
       }
-      const report = afterRerun(result, suspects.get(test))
-      reports.set(test, report)
+      const first = suspects.get(fault)
+      const report = first === undefined ? result : afterOverload(result, first)
+      reports.set(fault, report)
       onReport(report)
       if (report.outcome !== 'failed') return
-      if (test.fault === null) stopReason = 'The run without faults failed.'
+      if (fault === null) stopReason = 'The run without faults failed.'
       else if (report.error instanceof StaleEffectsError) stopReason = 'The effects are not reset.'
-      else if (bail) stopReason = `--bail stopped the run after ${test.fault}.`
+      else if (bail) stopReason = `--bail stopped the run after ${fault.name}.`
     }
     try {
-      await runTest(must(this.#tests[0], 'the run without faults comes first'))
+      await runTest(null)
       const jobs = this.#jobCount()
-      const priority = ({ fault }: FaultTest): number => (jobs > 1 ? longFaults.indexOf(fault) : 0)
-      const queue = this.#tests.slice(1).sort((a, b) => priority(b) - priority(a))
-      await runInParallel(queue, jobs, load, test => runTest(test, jobs > 1 && queue.length > 1))
-      for (const test of suspects.keys()) await runTest(test)
-      for (const [test, report] of suspects) {
-        if (reports.has(test)) continue
-        reports.set(test, report)
+      // The longest faults would otherwise run alone at the end.
+      const queue = running.toSorted((a, b) => (jobs > 1 ? (b.seconds ?? 0) - (a.seconds ?? 0) : 0))
+      await runInParallel(queue, jobs, load, fault => runTest(fault, jobs > 1 && queue.length > 1))
+      for (const fault of suspects.keys()) await runTest(fault)
+      for (const [fault, first] of suspects) {
+        if (reports.has(fault)) continue
+        const report = {
+          ...first,
+          message: `The test cluster was overloaded, and no rerun has confirmed this failure.\n\n${first.message}`,
+        }
+        reports.set(fault, report)
         onReport(report)
       }
     } finally {
@@ -174,7 +168,9 @@ export class SpecSweep {
     }
     const message = stopReason ?? 'The run was interrupted.'
     const notRun = { outcome: 'not-run', message, scenarios: [], durationMs: 0 } as const
-    return this.#tests.map(test => reports.get(test) ?? { ...notRun, fault: test.fault })
+    return [null, ...running].map(
+      fault => reports.get(fault) ?? { ...notRun, fault: fault?.name ?? null },
+    )
   }
 
   #jobCount(): number {
@@ -211,31 +207,33 @@ export class SpecSweep {
     }
   }
 
-  async #execute(test: FaultTest): Promise<TestReport> {
-    const { signal, onStatus } = this.#options
-    const { fault } = test
+  async #execute(definition: Fault | null): Promise<Executed> {
+    const { signal, onStatus, rerun } = this.#options
+    const fault = definition?.name ?? null
     const startMs = realClock.monotonicMs()
-    const running: Running = { scenario: '', label: '', cleanUps: [] }
+    const running: Running = { label: '', cleanUps: [] }
     this.#running.set(fault, running)
     onStatus(fault, 'starting the cluster')
     const lease = await this.#lease()
-    const result = await test.execute(
-      lease.begin(test.timeoutMs),
-      ({ scenario, index, count }) => {
-        running.scenario = scenario
-        running.label = fault === null ? '' : `${index + 1}/${count} ${scenario}: `
-      },
+    const result = await this.#sweep.execute(definition, {
+      cluster: lease.begin(runnerTimeoutMs),
       signal,
-    )
+      onScenario: position => (running.label = `${position}: `),
+      onStep: step => onStatus(fault, step),
+      describeRerun: scenario =>
+        scenario === null
+          ? `Rerun this test: ${rerun([])}`
+          : `To exclude it, add to the spec: exceptScenarios: [${JSON.stringify(scenario)}]\n\nRerun this test: ${rerun(['--scenario', scenario])}`,
+    })
     await cleanUp(running)
     await lease.end(result.outcome === 'failed')
     // As in `test.underFaults`, a fault that the option `faults` lists must fire.
     const isRequired = fault !== null && this.#spec.options.faults?.includes(fault) === true
-    const outcome = isRequired && result.outcome === 'inapplicable' ? 'never-fired' : result.outcome
+    const outcome = isRequired && hasNotRun(result) ? 'never-fired' : result.outcome
     return { ...result, outcome, fault, durationMs: realClock.monotonicMs() - startMs }
   }
 
-  async #runBody(fixtures: ScenarioFixtures): Promise<void> {
+  async #runBody(fixtures: ScenarioFixtures, controls: RunControls): Promise<void> {
     const { command, jobs, onStatus } = this.#options
     const running = must(this.#running.get(fixtures.fault), 'the test is not running')
     await cleanUp(running)
@@ -246,15 +244,13 @@ export class SpecSweep {
     const options: ScenarioOptions = {
       mayPollSlowly: fixtures.fault !== null,
       command,
-      inputFaults: this.#inputFaults,
-      scenario: running.scenario,
       signal,
       onStep: step => {
         if (!signal.aborted) onStatus(fixtures.fault, running.label + step)
       },
       defer: step => running.cleanUps.push(step),
     }
-    await runScenario(this.#spec, fixtures, options)
+    await runScenario(this.#spec, fixtures, controls, options)
     if (fixtures.fault === null && jobs > 1 && this.#spec.reset !== undefined)
       this.#sharesEffects = await sharesEffects(this.#spec, fixtures.cluster, options)
   }

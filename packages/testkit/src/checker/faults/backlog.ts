@@ -1,0 +1,196 @@
+/** Disturbs an application in a backlog, when its queues and buffers are full. */
+import { errorCodes } from '@trimaran/protocol'
+import type { Response } from '../../cluster/requests/exchange.ts'
+import { backlogOf } from '../../input.lazy.ts'
+import { errorResponse } from '../../scripts.lazy.ts'
+import type { Call, InjectedFault } from '../injection/injected-fault.ts'
+import type { BurstTiming } from '../input/backlog.ts'
+import type { Facts, Fault, Variant } from '../plan/fault.ts'
+import { hasInput } from '../plan/preconditions.ts'
+import type { Scenario } from '../scenario.ts'
+import { crashInBurst, failWritesInBurst, firstWriteMsMax } from './burst-scripts.ts'
+import { failDependency } from './dependencies.ts'
+import { crashAfterCommit, restartGracefully } from './restarts.ts'
+import { awaitHeartbeat } from './rounds.ts'
+
+/** Exceeds a commit timer, but not the 10 s after which kafka-go repeats a write. */
+const stallMs = 6000
+/** The time for a member to rejoin and receive records, if it does not wait for its writes. */
+const rejoinMs = 3000
+const deliveryMsMax = 1000
+const handoverMs = 100
+/** Within the busy timeout of 5 s that many SQLite drivers have, so that a write only blocks. */
+const blockedDependencyMs = 4000
+const slowDependencyMs = 8000
+
+function holdWrites(fault: InjectedFault, until: () => Promise<void>): void {
+  fault.onProduce = ({ exchange, execute }) => exchange.hold(until(), execute)
+}
+
+async function releaseWritesAfter(fault: InjectedFault, durationMs: number): Promise<void> {
+  await fault.sleep(durationMs)
+  fault.onProduce = null
+}
+
+/** The time counts from the first write, which a flush timer or a blocked dependency delays. */
+async function stallWrites(fault: InjectedFault): Promise<void> {
+  let stalling: Promise<void> | undefined
+  holdWrites(fault, () => {
+    if (stalling === undefined) fault.note(`produce requests are delayed for ${stallMs} ms`)
+    return (stalling ??= releaseWritesAfter(fault, stallMs))
+  })
+  await fault.until(() => stalling !== undefined, firstWriteMsMax)
+  await stalling
+}
+
+async function stallOutput(fault: InjectedFault): Promise<void> {
+  const { setup, traffic } = fault.host
+  await Promise.all([
+    setup.scenario?.dependency && failDependency.start(fault),
+    traffic.outputs.size > 0 && stallWrites(fault),
+  ])
+}
+
+/** Even a fast consumer is in its backlog, and one that pauses its partitions has paused them. */
+async function rebalanceInBacklog(fault: InjectedFault, call: Call): Promise<Response> {
+  const { input } = fault.host
+  const stalling = releaseWritesAfter(fault, rejoinMs)
+  holdWrites(fault, () => stalling)
+  input.releaseAll()
+  await fault.until(() => input.deliveredStage === input.stage, deliveryMsMax)
+  await fault.sleep(handoverMs)
+  // As on Kafka, every heartbeat fails until the member rejoins. A handler may send its own.
+  fault.onRequest = async ({ exchange, execute }) => {
+    if (exchange.body['memberId'] !== call.exchange.body['memberId']) return execute()
+    if (exchange.entry.api === 'joinGroup') fault.onRequest = null
+    return exchange.entry.api === 'heartbeat'
+      ? errorResponse(exchange, errorCodes.REBALANCE_IN_PROGRESS)
+      : execute()
+  }
+  return errorResponse(call.exchange, errorCodes.REBALANCE_IN_PROGRESS)
+}
+
+/** `place` returns false if the application gives the scenario nothing to disturb. */
+const withBurst =
+  (
+    timing: BurstTiming,
+    label: string,
+    place: (facts: Facts) => Omit<Scenario, 'label'> | false,
+  ): Variant['plan'] =>
+  facts => {
+    const backlog = backlogOf(facts)
+    if (typeof backlog === 'string')
+      return { reason: backlog, fix: 'It needs a single input with a count, and derived output' }
+    const placed = place(facts)
+    return placed
+      ? [{ ...placed, label, input: backlog.input(timing), isCalibration: timing === 'growing' }]
+      : []
+  }
+
+const hasCalls = ({ spec }: Facts): boolean => spec?.inputs.some(each => 'target' in each) === true
+const consumes = (facts: Facts): boolean => facts.inputs.length > 0 && !hasCalls(facts)
+const unconfirmed = 'the application wrote too little during the burst'
+
+function placeStall(facts: Facts): Omit<Scenario, 'label'> | false {
+  const dependency = facts.dependencies.find(({ kind }) => kind === 'tcp' || kind === 'sqlite')
+  if (dependency === undefined || facts.forbids('dependency outage'))
+    return facts.outputs.length > 0 && {}
+  const outageMs = Math.min(facts.outageMs ?? Infinity, blockedDependencyMs)
+  return { dependency, outageMs, ...(dependency.kind === 'tcp' && { failure: 'stalled request' }) }
+}
+
+function placeSlowRequests({
+  dependencies,
+  outageMs = Infinity,
+}: Facts): Omit<Scenario, 'label'> | false {
+  const dependency = dependencies.find(({ kind }) => kind === 'tcp')
+  return (
+    dependency !== undefined && {
+      dependency,
+      failure: 'slow requests',
+      outageMs: Math.min(outageMs, slowDependencyMs),
+    }
+  )
+}
+
+export const backlog: Fault = {
+  name: 'backlog',
+  description: 'Up to thousands of records arrive at once.',
+  finds: 'A batch outlasts the session, or a full queue drops records',
+  kind: 'other',
+  only: 'spec',
+  seconds: 150,
+  requires: [hasInput],
+  variants: [
+    { plan: withBurst('growing', 'growing bursts', () => ({ trigger: 'accepted' })) },
+    {
+      summary: 'Writes stall meanwhile',
+      plan: withBurst('during a stall', 'stalled output', placeStall),
+      holdInput: fault => fault.host.setup.scenario?.dependency && failDependency.holdInput(fault),
+      start: stallOutput,
+    },
+    {
+      summary: 'Some requests to a dependency are slow',
+      adds: ['dependency outage'],
+      plan: withBurst('during a stall', 'slow requests', placeSlowRequests),
+      ...failDependency,
+    },
+    {
+      summary: 'Delayed writes fail',
+      adds: ['write error'],
+      plan: withBurst('during failures', 'produce errors', facts => facts.outputs.length > 0 && {}),
+      unconfirmed,
+      failsHandler: true,
+      start: failWritesInBurst,
+    },
+    {
+      summary: 'Repeated crashes during calls, if `crash-in-flight` is requested',
+      adds: ['crash'],
+      plan: withBurst(
+        'during failures',
+        'repeated crashes',
+        facts =>
+          hasCalls(facts) && facts.isRequested('crash-in-flight') && facts.outputs.length > 0 && {},
+      ),
+      unconfirmed,
+      start: crashInBurst,
+    },
+    {
+      summary: 'A rebalance',
+      adds: ['rebalance'],
+      plan: withBurst(
+        'at startup',
+        'a rebalance',
+        facts =>
+          consumes(facts) &&
+          facts.groups.some(each => each.protocol === 'classic') && {
+            trigger: 'heartbeat',
+            phase: 'early',
+          },
+      ),
+      prepare: awaitHeartbeat,
+      respond: rebalanceInBacklog,
+    },
+    {
+      summary: 'A crash',
+      adds: ['crash'],
+      plan: withBurst(
+        'at startup',
+        'a crash after the first commit',
+        facts =>
+          consumes(facts) && facts.groups.some(each => each.commits) && { trigger: 'commit' },
+      ),
+      respond: crashAfterCommit,
+    },
+    {
+      summary: 'A graceful restart',
+      adds: ['graceful restart', 'crash'],
+      plan: withBurst(
+        'at startup',
+        'a graceful restart',
+        facts => consumes(facts) && { trigger: 'delivery' },
+      ),
+      start: restartGracefully,
+    },
+  ],
+}

@@ -1,0 +1,221 @@
+/** The faults that change the application's input. */
+import { must } from '@trimaran/common'
+import type { Exchange } from '../../cluster/requests/exchange.ts'
+import {
+  planAddedPartitions,
+  planCompressedInput,
+  planDuplicateInput,
+  planIdleInput,
+  planLargeRecord,
+  planMalformedInput,
+  planOffsetGaps,
+  planOffsetOutOfRange,
+  planOversizedRecord,
+  planSparseInput,
+  planTombstones,
+  planUnusualRecords,
+} from '../../input.lazy.ts'
+import type { InjectedFault } from '../injection/injected-fault.ts'
+import type { InputPlan } from '../input/input-scenario.ts'
+import type { Facts, Fault, Precondition, Variant } from '../plan/fault.ts'
+import { atDeliveries, forEach, isEarly } from '../plan/points.ts'
+import { hasInput, reads } from '../plan/preconditions.ts'
+import type { Spec } from '../spec/spec-types.ts'
+import { hideMarkers } from './marker-gaps.ts'
+
+/** Invalid as UTF-8, JSON, Protobuf and the schema registry's wire format. */
+const malformedValue = Uint8Array.of(0xff, 0xfe, 0x7b, 0xff)
+
+async function abortCopy(fault: InjectedFault, topic: string): Promise<void> {
+  const { cluster } = fault.host
+  // A copy is valid input, whatever format the application expects.
+  const original = (await cluster.records(topic, { isolation: 'read_uncommitted' })).at(-1)
+  const { bytes, partition } = must(original, `topic ${topic} has no record to copy`)
+  const { headers: headerList, ...content } = bytes
+  const [copy] = await cluster.produceAborted(topic, { ...content, headerList, partition })
+  fault.note(`a record was aborted at offset ${copy?.offset} of ${topic}-${partition}`)
+}
+
+async function abortedInput(
+  fault: InjectedFault,
+  _exchange: Exchange,
+  topics: readonly string[],
+): Promise<void> {
+  for (const topic of topics) await abortCopy(fault, topic)
+}
+
+/** In the output, the copy looks like a permitted duplicate, so the assertions cannot detect it. */
+function checkIsolation({ entry, body }: Exchange, topic: string): string | null {
+  if (body['isolationLevel'] === 1) return null
+  return `Client ${entry.clientId} fetches with read_uncommitted, so it receives the aborted records of topic ${topic}. Set isolation.level=read_committed, or list aborted-input in the option except if no producer uses transactions.`
+}
+
+const firstRecord = (value: Uint8Array | null): Variant => ({
+  plan: facts =>
+    reads(facts) ??
+    forEach('inputs', facts, 'input')
+      .filter(isEarly)
+      .map(({ phase: _, ...scenario }) => scenario),
+  // The key and headers of a real record are valid, and put it ahead of that record.
+  precede: async (fault, topic, { key, partition, headers = [] }) => {
+    const [stored] = await fault.host.cluster.produce(topic, {
+      key,
+      value,
+      headerList: headers,
+      ...(typeof partition === 'number' && { partition }),
+    })
+    fault.note(`the record is at offset ${stored?.offset} of ${topic}-${stored?.partition}`)
+  },
+})
+
+/** The body of the spec changes the input, so the cluster has nothing to do. */
+const ofSpec = (plan: (spec: Spec, facts: Facts) => InputPlan): Variant => ({
+  only: 'spec',
+  plan: facts => {
+    const planned = plan(must(facts.spec, 'there is no spec'), facts)
+    return typeof planned === 'string'
+      ? { reason: planned, fix: 'Change the input in the spec' }
+      : planned.map(input => ({ ...input.scenario, input }))
+  },
+})
+
+const hasTopicInput: Precondition = ({ spec }) =>
+  spec?.inputs.some(each => 'topic' in each) === false ? { reason: 'no input is a topic' } : null
+
+/** Whether such input can occur depends on the topic's contract, so most of these are opt-in. */
+const optional = { kind: 'other', optIn: '--all-faults', only: 'spec' } as const
+const invalid = { kind: 'other', optIn: '--all-faults', addsRecords: true } as const
+
+export const inputFaults: readonly Fault[] = [
+  {
+    name: 'aborted-input',
+    description: 'Each input topic receives a copy of a record in an aborted transaction.',
+    finds: 'A consumer uses `read_uncommitted`',
+    kind: 'other',
+    isOriginal: true,
+    isStricterIfRequested: true,
+    triggers: ['delivery'],
+    requires: [reads],
+    variants: [
+      {
+        plan: facts =>
+          facts.scope.topics || atDeliveries(facts)[0] ? [{ label: 'all input topics' }] : [],
+        act: abortedInput,
+        checkDelivery: checkIsolation,
+      },
+    ],
+  },
+  {
+    ...invalid,
+    name: 'tombstone',
+    description: 'A record with a null value precedes the input.',
+    finds: 'A null value crashes the consumer',
+    requires: [hasTopicInput],
+    variants: [
+      firstRecord(null),
+      {
+        summary: 'One is mid-batch, and one last',
+        ...ofSpec((spec, facts) => planTombstones(spec, facts)),
+      },
+    ],
+  },
+  {
+    ...invalid,
+    name: 'malformed-input',
+    description: 'A record whose value is valid in no common format precedes the input.',
+    finds: 'An invalid record blocks its partition or its commits',
+    seconds: 20,
+    variants: [
+      firstRecord(malformedValue),
+      {
+        summary: 'Truncated values, and copies with an invalid field or key, also in calls',
+        ...ofSpec((spec, facts) => planMalformedInput(spec, facts)),
+      },
+    ],
+  },
+  {
+    name: 'offset-gaps',
+    description: 'The input has offset gaps, as after retention, compaction and transactions.',
+    finds: 'Offsets are assumed to be consecutive',
+    kind: 'other',
+    only: 'spec',
+    requires: [hasTopicInput],
+    variants: [
+      { ...ofSpec((spec, facts) => planOffsetGaps(spec, facts)), rewriteDelivery: hideMarkers },
+    ],
+  },
+  {
+    name: 'idle-input',
+    description: 'The input starts late and pauses, and idle connections are closed.',
+    finds: 'An empty poll or a closed connection ends the consumer',
+    kind: 'other',
+    only: 'spec',
+    seconds: 20,
+    requires: [hasInput],
+    variants: [ofSpec((spec, facts) => planIdleInput(spec, facts))],
+  },
+  {
+    ...optional,
+    name: 'sparse-input',
+    description: 'Input pauses until the output of the earlier records is complete.',
+    finds: 'A partial batch is never flushed',
+    variants: [ofSpec((spec, facts) => planSparseInput(spec, facts))],
+  },
+  {
+    ...optional,
+    name: 'large-record',
+    description: 'Some input records are valid, but close to the size limit.',
+    finds: 'An output batch exceeds the size limit',
+    variants: [ofSpec(spec => planLargeRecord(spec))],
+  },
+  {
+    ...optional,
+    name: 'offset-out-of-range',
+    description: "Retention overtakes the stopped application's position.",
+    finds: 'The consumer resumes at the latest offset',
+    variants: [ofSpec((spec, facts) => planOffsetOutOfRange(spec, facts))],
+  },
+  {
+    ...optional,
+    name: 'added-partitions',
+    description: 'An input topic gets more partitions, which receive records.',
+    finds: 'New partitions are skipped',
+    seconds: 50,
+    variants: [ofSpec((spec, facts) => planAddedPartitions(spec, facts))],
+  },
+  {
+    ...optional,
+    name: 'unusual-records',
+    description: 'Valid records have unusual timestamps, headers and fields.',
+    finds: 'Timestamps are assumed to increase',
+    variants: [ofSpec((spec, facts) => planUnusualRecords(spec, facts))],
+  },
+  // Correct applications commonly fail the rest: kafkajs, for example, includes only gzip, and many
+  // applications halt rather than drop a valid record.
+  {
+    ...optional,
+    optIn: 'include',
+    name: 'duplicate-input',
+    description: 'Each input record is repeated, as by an upstream retry.',
+    finds: 'Exactly-once output relies on offsets alone',
+    requires: [hasTopicInput],
+    variants: [ofSpec((spec, facts) => planDuplicateInput(spec, facts))],
+  },
+  {
+    ...optional,
+    optIn: 'include',
+    name: 'oversized-record',
+    description: 'A valid input record exceeds the size limit of the output topics.',
+    finds: 'One rejected record drops or blocks others',
+    variants: [ofSpec(spec => planOversizedRecord(spec))],
+  },
+  {
+    ...optional,
+    optIn: 'include',
+    name: 'compressed-input',
+    description: 'The input is compressed with gzip, snappy, lz4 and zstd.',
+    finds: 'A codec is missing',
+    requires: [hasTopicInput],
+    variants: [ofSpec(() => planCompressedInput())],
+  },
+]

@@ -1,0 +1,62 @@
+/**
+ * What faults require of an application. One that has done all its work without some kind of
+ * request does not need that fault. If the request may only have been missed, it is untested.
+ */
+import type { Facts, Precondition } from './fault.ts'
+
+const needs =
+  (holds: (facts: Facts) => boolean, lack: string, fix?: string): Precondition =>
+  facts =>
+    holds(facts) ? null : { reason: `the application ${lack}`, ...(fix && { fix }) }
+
+const fetches = ({ inputs }: Facts): boolean => inputs.length > 0
+const hasCommitted = (facts: Facts): boolean =>
+  facts.groups.some(({ commits }) => commits) || (facts.usesTransactions && fetches(facts))
+
+export const connects: Precondition = needs(facts => facts.hasConnected, 'sends no requests')
+export const transacts: Precondition = needs(
+  facts => facts.usesTransactions,
+  'uses no transactions',
+)
+export const writes: Precondition = needs(facts => facts.outputs.length > 0, 'writes no records')
+
+export const reads: Precondition = facts =>
+  facts.usesShareGroups
+    ? needs(fetches, 'consumes through a share group', 'Only other consumers trigger it')(facts)
+    : needs(fetches, 'fetches no input records')(facts)
+
+export const hasInput: Precondition = ({ spec }) =>
+  spec?.inputs.length === 0 ? { reason: 'the spec has no input' } : null
+
+export const works: Precondition = facts => writes(facts) && reads(facts)
+
+export const joins: Precondition = facts =>
+  reads(facts) ??
+  needs(({ groups }) => groups.some(({ protocol }) => protocol !== null), 'joins no group')(facts)
+
+export const joinsClassicGroup: Precondition = facts =>
+  joins(facts) ??
+  needs(
+    ({ groups }) => groups.some(({ protocol }) => protocol === 'classic'),
+    'is not in a classic group',
+    'Run it with group.protocol=classic',
+  )(facts)
+
+/** Holds unless the application may commit later than the run without faults has waited. */
+export const commitIsKnown: Precondition = facts => {
+  if (hasCommitted(facts) || !facts.mayCommit) return null
+  return facts.asserts === null
+    ? {
+        reason: 'the test ended before the application committed',
+        fix: 'End it with cluster.assert',
+      }
+    : {
+        reason: `the application committed no offsets in ${facts.evidenceTimeoutMs} ms`,
+        fix: 'If it commits later than that, raise evidenceTimeoutMs',
+      }
+}
+
+export const commits: Precondition = facts =>
+  reads(facts) ??
+  commitIsKnown(facts) ??
+  needs(hasCommitted, 'neither joins a group nor reads committed offsets')(facts)

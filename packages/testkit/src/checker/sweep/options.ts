@@ -1,0 +1,76 @@
+import type { FaultName, FaultScope } from '../../cluster/fault-api.ts'
+import {
+  checkOptionsStrictly,
+  integer,
+  mustBe,
+  optional,
+  reportProblems,
+} from '../../support/arguments.ts'
+import { requireFault } from '../faults/catalog.ts'
+import { scopeRules } from './scope.ts'
+import { faultOfScenario, selectFaults } from './selection.ts'
+
+/** The options of `test.underFaults`. */
+export interface UnderFaultsOptions extends FaultScope {
+  /** Runs only these faults, and fails if one never fires. */
+  readonly faults?: readonly FaultName[]
+  /** The faults to leave out. */
+  readonly except?: readonly FaultName[]
+  /** Adds opt-in faults, and turns the warnings of the listed faults into failures. */
+  readonly include?: readonly FaultName[]
+  /** Runs only these scenarios. A failure prints the name of its scenario. */
+  readonly scenarios?: readonly string[]
+  /** The scenarios to leave out. */
+  readonly exceptScenarios?: readonly string[]
+  /** Fails if a default fault that applies is not tested completely. */
+  readonly strict?: boolean
+  /** The time for each scenario, 30 s by default. The delays that a fault causes are added. */
+  readonly timeoutMs?: number
+  /** The longest wait for a commit, or for a reaction to an outage. The default is 70 s. */
+  readonly evidenceTimeoutMs?: number
+  /** A fixed duration for outages, which then do not wait for the application's reaction. */
+  readonly outageMs?: number
+  /**
+   * Whether one test may call the function several times, once for each scenario. By default, a
+   * second run without faults decides.
+   */
+  readonly repeat?: boolean
+}
+
+export const method = 'test.underFaults'
+
+export function checkOptions(options: UnderFaultsOptions): void {
+  const names = optional(mustBe('an array of fault names', Array.isArray))
+  const scenarioNames = optional(
+    mustBe(
+      "an array of names such as 'redelivery/group billing, early'",
+      value => Array.isArray(value) && value.every(each => /^[^/]+\/./.test(String(each))),
+    ),
+  )
+  const duration = optional(integer('a positive integer', 1))
+  const flag = optional(mustBe('true or false', value => typeof value === 'boolean'))
+  const rules = {
+    faults: names,
+    except: names,
+    include: names,
+    scenarios: scenarioNames,
+    exceptScenarios: scenarioNames,
+    strict: flag,
+    timeoutMs: duration,
+    evidenceTimeoutMs: duration,
+    outageMs: duration,
+    repeat: flag,
+    ...scopeRules,
+  }
+  const hints = { only: 'faults', skip: 'except', timeout: 'timeoutMs', groupId: 'group' } as const
+  checkOptionsStrictly<UnderFaultsOptions>(method, rules, options, hints)
+  const { faults = [], except = [], include = [], scenarios = [], exceptScenarios = [] } = options
+  for (const name of [
+    ...faults,
+    ...except,
+    ...include,
+    ...[...scenarios, ...exceptScenarios].map(faultOfScenario),
+  ])
+    requireFault(method, name)
+  if (selectFaults(options).running.length === 0) reportProblems(method, ['no fault is selected'])
+}
