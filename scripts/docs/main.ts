@@ -10,6 +10,7 @@ import { commandRegions } from './commands.ts'
 import { configRegions } from './configs.ts'
 import { errorRegions } from './errors.ts'
 import { eventRegions } from './events.ts'
+import { faultRegions } from './faults.ts'
 import { helmRegions } from './helm-values.ts'
 import { httpRegions } from './http-api.ts'
 import { fillRegions, readSource, root } from './markdown.ts'
@@ -21,6 +22,7 @@ const generators = {
   configs: configRegions,
   errors: errorRegions,
   events: eventRegions,
+  faults: faultRegions,
   'helm-values': helmRegions,
   'http-api': httpRegions,
   metrics: metricRegions,

@@ -131,6 +131,44 @@ describe.concurrent('trimaran test', { timeout: 180_000 }, () => {
     expect(code).toBe(1)
   })
 
+  test('an untested fault is named, and fails with --strict', async () => {
+    const spec = variant('api', text =>
+      text.replace(/count: \d+/, 'records: [{ value: { id: 1 } }]'),
+    )
+    const junit = join(scratch, 'strict.xml')
+    const args = [
+      '--fault',
+      'backlog',
+      '--fault',
+      'retriable-produce-error',
+      ...service('api', 'correct'),
+    ]
+    const lenient = await run(spec, ...args)
+    expect(lenient.stdout).toMatch(
+      /with a count.*Passed, but not fully tested. Untested: backlog\./s,
+    )
+    expect(lenient.code).toBe(0)
+    expect((await run(spec, '--strict', '--junit', junit, ...args)).code).toBe(5)
+    expect(readFileSync(junit, 'utf8')).toContain('failures="0" errors="1"')
+  })
+
+  test("a failure's advice excludes only its scenario", async () => {
+    const args = ['--fault', 'redelivery', ...service('sink', 'buggy')]
+    const [line] = /exceptScenarios: .*early.*/.exec((await run('sink.yaml', ...args)).stdout)
+    const { stdout } = await run(
+      variant('sink', text => text + line),
+      ...args,
+    )
+    expect(stdout).toMatch(/redelivery \(1 scenario.*Scenario: redelivery.*mid-stream/s)
+  })
+
+  test('--junit reports an invalid spec', async () => {
+    const junit = join(scratch, 'invalid.xml')
+    const spec = variant('api', text => `${text}exceptScenarios: [redelivery]`)
+    expect((await run(spec, '--junit', junit, '--', 'node')).code).toBe(2)
+    expect(readFileSync(junit, 'utf8')).toMatch(/<error message=.*not the name of a scenario/)
+  })
+
   test('--junit does not overwrite a spec', async () => {
     const spec = variant('api', text => text)
     expect((await run('api.yaml', '--junit', spec, '--', 'node')).code).toBe(2)
