@@ -15,6 +15,7 @@ export const privateApis = [
   'v8-flags',
   'stdio-blocking',
   'jest-state',
+  'kafkajs-runner',
 ] as const
 export type PrivateApi = (typeof privateApis)[number]
 
@@ -47,8 +48,9 @@ export function canUsePrivateApi(api: PrivateApi, runtime: Runtime = process): b
   // Bun and Deno report a Node version too, but their internals differ.
   const { node = '', bun, deno } = runtime.versions
   if (bun !== undefined || deno !== undefined) return false
-  // `jest-state` depends on the version of Jest instead of Node. Its caller checks that version.
-  return api === 'jest-state' || testedNodeMajors.includes(Number.parseInt(node, 10))
+  // These depend on the version of a library instead of Node. Their callers check its layout.
+  if (api === 'jest-state' || api === 'kafkajs-runner') return true
+  return testedNodeMajors.includes(Number.parseInt(node, 10))
 }
 
 function isDisabled(api: PrivateApi, runtime: Runtime): boolean {

@@ -12,7 +12,7 @@ test.for(['22.15.0', '24.1.0', '26.0.0'])('private APIs are enabled on Node %s',
 })
 
 test.for(['23.11.0', '25.0.0', '27.0.0'])('the internals of Node %s are not used', node => {
-  expect(enabledApis({ node })).toEqual(['jest-state'])
+  expect(enabledApis({ node })).toEqual(['jest-state', 'kafkajs-runner'])
 })
 
 test.for(['bun', 'deno'])('no private API is used on %s, which reports a Node version', name => {

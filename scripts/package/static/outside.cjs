@@ -15,6 +15,10 @@ if (OuterError !== Error && !Object.hasOwn(Error, Symbol.hasInstance)) {
   })
 }
 
+// The test kit patches kafkajs, which Jest does not load into Node's own module cache.
+if (OuterError !== Error)
+  runInThisContext('globalThis')[Symbol.for('trimaran.sandboxModules')] = require.cache
+
 /**
  * Loads a module with Node's native `require`. The one in Jest's sandbox cannot load ES modules,
  * and would reload the broker for every test file.
