@@ -1,8 +1,10 @@
+import { execFile } from 'node:child_process'
+import { promisify } from 'node:util'
 import { Admin, Consumer, Producer, stringSerializers } from '@platformatic/kafka'
 import { Kafka } from 'kafkajs'
 import { type LocalCluster, startCluster } from 'trimaran'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { silentLogCreator } from '../src/cluster/clients/kafkajs-log.ts'
+import { silentLogCreator } from '../src/cluster/clients/kafkajs-fetch-loop.ts'
 
 let cluster: LocalCluster
 beforeAll(async () => {
@@ -95,6 +97,19 @@ test('connect rejects an unknown client class, and lists the supported ones', ()
   const instance = new Kafka({ brokers: [] }) as unknown as typeof Kafka
   expect(() => cluster.connect(instance)).toThrow('is not a class; pass Kafka from kafkajs')
 })
+
+test("an application's own kafkajs consumer stops and leaves its group after losing a node", async () => {
+  const { stdout } = await promisify(execFile)(
+    process.execPath,
+    ['support/stopping-consumer-process.ts'],
+    {
+      cwd: import.meta.dirname,
+      timeout: 25_000,
+      killSignal: 'SIGKILL',
+    },
+  )
+  expect(stdout).toBe('members: 0\n')
+}, 30_000)
 
 test('the logger breaks the infinite fetch loop of a stopped kafkajs consumer', async () => {
   const log = silentLogCreator()

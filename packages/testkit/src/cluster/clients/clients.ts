@@ -10,7 +10,7 @@ import { confluentConsumerDefaults } from './confluent.ts'
 import { ConsumerErrors } from './consumer-errors.ts'
 import { instanceContext } from './instance-context.ts'
 import { createClosableConsumer } from './kafkajs-consumer.ts'
-import { silentLogCreator } from './kafkajs-log.ts'
+import { preventKafkajsFetchLoop, silentLogCreator } from './kafkajs-fetch-loop.ts'
 
 /** Captured at load time, because tests may install fake timers. */
 const { setTimeout, clearTimeout } = globalThis
@@ -124,6 +124,7 @@ export class Clients {
 
   constructor(cluster: ClusterEndpoint) {
     this.#cluster = cluster
+    preventKafkajsFetchLoop()
     warnAboutExtraArguments<Clients>(this, { connect: 2 })
   }
 
