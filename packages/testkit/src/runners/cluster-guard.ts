@@ -1,6 +1,7 @@
 import { types } from 'node:util'
 import type { LocalCluster } from '../local-cluster.ts'
 import { testEndedError } from './host/host-protocol.ts'
+import { UnawaitedAssertions } from './unawaited-assertions.ts'
 
 /** The synchronous cluster methods. After the test has ended, they throw instead of rejecting. */
 const syncMethods: ReadonlySet<string> = new Set([
@@ -43,6 +44,7 @@ const syncMethods: ReadonlySet<string> = new Set([
  */
 export class ClusterGuard {
   readonly cluster: LocalCluster
+  readonly unawaited = new UnawaitedAssertions()
   /** The pending calls, with their method names. */
   readonly #calls = new Map<Promise<unknown>, string>()
   readonly #target: LocalCluster
@@ -77,9 +79,9 @@ export class ClusterGuard {
         const method = `${prefix}${String(key)}`
         if (typeof member === 'function')
           return (...args: unknown[]) => this.#call(method, () => member.apply(owner, args))
-        if (
-          ['assert', 'clock', 'events', 'faults', 'logDirs', 'requests', 'until'].includes(method)
-        )
+        if (method === 'assert')
+          return this.unawaited.watch(this.#createProxy(this.#target.assert, 'assert.'))
+        if (['clock', 'events', 'faults', 'logDirs', 'requests', 'until'].includes(method))
           return this.#createProxy(member as object, `${method}.`)
         if (this.#isRevoked && method !== 'clusterId') throw testEndedError(method)
         return member

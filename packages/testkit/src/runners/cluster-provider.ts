@@ -3,10 +3,12 @@ import { HostConnection } from './host/host-connection.ts'
 import { hostAddressVariable, startHost } from './host/host-process.ts'
 import type { ClusterPool } from './pool.ts'
 import { RemoteCluster } from './host/remote-cluster.ts'
+import type { UnawaitedAssertions } from './unawaited-assertions.ts'
 import type { TestCluster } from '../cluster/test-cluster.ts'
 
 /** A clean cluster, reserved for one test. */
 export interface Lease {
+  readonly assertions: UnawaitedAssertions
   /** Returns the cluster for the test to use. The test's waits time out after `waitMs`. */
   begin(waitMs: number): TestCluster
   /**
@@ -96,6 +98,7 @@ export class HostProvider implements ClusterProvider {
   async acquire(options: StartClusterOptions): Promise<Lease> {
     const cluster = await RemoteCluster.acquire(await this.#open(), options)
     return {
+      assertions: cluster.unawaited,
       begin: waitMs => {
         cluster.endWaitsIn(waitMs)
         return cluster

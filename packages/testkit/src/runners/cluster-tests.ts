@@ -102,27 +102,29 @@ async function runWith(
 ): Promise<void> {
   const requestedMs = performance.now()
   const lease = await provider.acquire(options)
-  let hasFailed = true
   try {
-    await body({
-      cluster: lease.begin(
-        Math.max(0, waitTimeoutFor(testTimeoutMs) - Math.round(performance.now() - requestedMs)),
-      ),
-    })
-    hasFailed = false
-  } finally {
-    for (const text of await lease.end(hasFailed)) warn(text)
+    const waitMs = waitTimeoutFor(testTimeoutMs) - Math.round(performance.now() - requestedMs)
+    await body({ cluster: lease.begin(Math.max(0, waitMs)) })
+  } catch (error) {
+    for (const text of await releaseLease(lease, true)) warn(text)
+    throw error
   }
+  await endLease(lease, false)
 }
 
-/**
- * Ends the lease, and throws any unreported diagnostics so that the runner shows them with the
- * test's own error.
- */
-export async function endLease(lease: Lease, hasFailed: boolean): Promise<void> {
-  const unreported = await lease.end(hasFailed)
-  if (unreported.length === 0) return
-  const error = new Error(unreported.join('\n\n'))
+/** Ends the lease, and resolves with the problems that the runner has not reported. */
+export const releaseLease = async (lease: Lease, hasFailed: boolean): Promise<string[]> => [
+  ...(await lease.assertions.end(hasFailed)),
+  ...(await lease.end(hasFailed)),
+]
+
+/** Ends the lease. The runner shows an error from here along with the test's own, if any. */
+export const endLease = async (lease: Lease, hasFailed: boolean): Promise<void> =>
+  throwReports(await releaseLease(lease, hasFailed))
+
+export function throwReports(reports: readonly string[]): void {
+  if (reports.length === 0) return
+  const error = new Error(reports.join('\n\n'))
   // Omit the stack frames, which point into this package.
   error.stack = `Error: ${error.message}`
   throw error

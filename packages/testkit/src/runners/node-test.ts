@@ -11,10 +11,12 @@ import {
   type TestContext,
   type TestOptions,
 } from 'node:test'
+import util from 'node:util'
+import { runInThisContext } from 'node:vm'
 import type { StartClusterOptions } from '../index.ts'
 import { warn } from '../support/warnings.ts'
 import { type Lease, openProvider, waitTimeoutFor } from './cluster-provider.ts'
-import type { Fixtures } from './cluster-tests.ts'
+import { type Fixtures, releaseLease, throwReports } from './cluster-tests.ts'
 import type { UnderFaults, WithFaults } from '../checker/sweep/under-faults.ts'
 import { faultTests } from '../assertions.lazy.ts'
 
@@ -58,7 +60,7 @@ function acquireLease(
 ): AcquiredLease {
   const acquired = { options, lease: provider.acquire(options), hasFailed: false }
   const end = async (): Promise<void> => {
-    const unreported = await (await acquired.lease).end(acquired.hasFailed)
+    const unreported = await releaseLease(await acquired.lease, acquired.hasFailed)
     if (unreported.length > 0) warn(`${context.name}: ${unreported.join('\n\n')}`)
   }
   const onEnd = (): void => {
@@ -104,31 +106,55 @@ async function leaseFor(
 }
 
 /**
+ * Returns Node's `test` as if it were called where the test file has called this module. Node takes
+ * the location of a test from the stack frame of its direct caller, and has no option for it.
+ */
+function testAtCallSite(): typeof node {
+  // Bun and Deno may lack this function. Node applies source maps to the location itself.
+  const [, , site] = util.getCallSites?.(3, { sourceMap: false }) ?? []
+  if (site === undefined) return node
+  const source = `test => (...args) =>\n${' '.repeat(site.columnNumber - 1)}test(...args)`
+  const forward = runInThisContext(source, {
+    filename: site.scriptName,
+    lineOffset: site.lineNumber - 2,
+  }) as (test: typeof node) => typeof node
+  return forward(node)
+}
+
+/**
  * Returns a `test` function whose clusters use the given options:
  * `const test = testWith({ nodes: 5 })`.
  */
 export const testWith = (options: StartClusterOptions): WithFaults<NodeTest> => {
   provider.setUpcomingOptions(options)
-  const define: NodeTest = (name, ...rest) => {
+  const define = (
+    register: typeof node,
+    ...[name, ...rest]: Parameters<NodeTest>
+  ): Promise<void> => {
     const [testOptions, body] = rest.length === 1 ? [{}, rest[0]] : rest
     const testMs = Math.min(testOptions.timeout ?? Number(flagMs ?? Infinity), defaultTestMs)
     optionsByName.set(name, options)
-    return node(name, testOptions, async context => {
+    return register(name, testOptions, async context => {
       const acquired = await leaseFor(context, options)
-      const cluster = (await acquired.lease).begin(waitTimeoutFor(testMs))
+      const lease = await acquired.lease
+      const cluster = lease.begin(waitTimeoutFor(testMs))
       acquired.hasFailed = true
       await body({ cluster, context })
       acquired.hasFailed = context.signal.aborted
+      // The lease ends too late to fail the test.
+      if (!acquired.hasFailed)
+        context.after(async () => throwReports(await lease.assertions.end(false)))
     })
   }
   const underFaults: UnderFaults = (...args) => {
     const tests = faultTests(args, options, pattern => `node --test --test-name-pattern=${pattern}`)
     for (const { name, run, timeoutMs: timeout } of tests)
-      void define(name, { timeout }, ({ cluster, context }) =>
+      void define(testAtCallSite(), name, { timeout }, ({ cluster, context }) =>
         run(cluster, reason => context.skip(reason)),
       )
   }
-  return Object.assign(define, { underFaults })
+  const test: NodeTest = (...args) => define(testAtCallSite(), ...args)
+  return Object.assign(test, { underFaults })
 }
 
 /** `test` from `node:test` with a cluster fixture: `test('…', async ({ cluster }) => …)`. */

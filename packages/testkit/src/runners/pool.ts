@@ -69,6 +69,7 @@ export class ClusterPool {
     let isUnused = true
     let hasEnded = false
     return {
+      assertions: guard.unawaited,
       begin: waitMs => {
         if (hasEnded) return guard.cluster
         isUnused = false

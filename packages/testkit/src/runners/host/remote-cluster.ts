@@ -26,6 +26,7 @@ import { createAssertions } from '../../assertions.lazy.ts'
 import type { Assertions, CutOffOptions, Hold, HoldOptions } from '../../cluster/fault-api.ts'
 import type { Progress, ScenarioChannel } from '../../checker/scenario.ts'
 import { instanceBrokers } from '../../cluster/clients/instance-context.ts'
+import { UnawaitedAssertions } from '../unawaited-assertions.ts'
 
 type PlainMethod = (typeof passThroughMethods)[number]
 /** The type of a member of a cluster by its path, such as `clock.advance`. */
@@ -47,6 +48,7 @@ interface LeaseInfo {
  */
 export class RemoteCluster implements TestCluster {
   readonly clusterId: string
+  readonly unawaited = new UnawaitedAssertions()
   readonly #connection: HostConnection
   readonly #id: number
   readonly #clients: Clients = new Clients(this)
@@ -230,7 +232,7 @@ export class RemoteCluster implements TestCluster {
   }
 
   get assert(): Assertions {
-    return createAssertions(this, this.#clients.errors)
+    return this.unawaited.watch(createAssertions(this, this.#clients.errors))
   }
 
   readonly logDirs: TestCluster['logDirs'] = {
