@@ -1,4 +1,5 @@
 import fc from 'fast-check'
+import { Kafka } from 'kafkajs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { startTestServer, type TestServer } from '../src/runners/test-server/test-server.ts'
 import { recordPair } from './support/record-arbitraries.ts'
@@ -59,4 +60,73 @@ test('uncertain records have the same encoding', async () => {
 
 test('an expected item that no record can match is invalid input', async () => {
   expect(await assertOutput('"any"', '[{"id":1}]', 400)).toContain('expected[0]: unknown record')
+})
+
+const int64Max = '9223372036854775807'
+/** The smallest integer that a double rounds. */
+const unsafe = '9007199254740993'
+
+test('64-bit numbers in keys, values and headers are stored, returned and matched exactly', async () => {
+  const recordWith = (key: string, value: string, header: string): string =>
+    `[{"key":{"id":${key}},"value":[${value}],"headerList":[{"key":"h","value":{"id":${header}}}]}]`
+  const records = recordWith(int64Max, `-${unsafe}`, unsafe)
+  await post('createTopic', '{"name":"ids"}')
+  for (const response of [
+    await post('produce', `{"topic":"ids","records":${records}}`),
+    await post('until.stored', '{"topic":"ids","count":1}'),
+  ]) {
+    expect(response).toContain(`"value":[-${unsafe}]`)
+    expect(JSON.parse(response).result).toMatchObject([
+      { key: `{"id":${int64Max}}`, headers: { h: `{"id":${unsafe}}` } },
+    ])
+  }
+  await assertOutput('"ids"', records)
+  await assertOutput('"ids"', recordWith('9223372036854775806', `-${unsafe}`, unsafe), 409)
+  await assertOutput('"ids"', recordWith(int64Max, '-9007199254740992', unsafe), 409)
+  await assertOutput('"ids"', recordWith(int64Max, `-${unsafe}`, '9007199254740992'), 409)
+})
+
+const kafka = () => new Kafka({ brokers: [...server.addresses.brokers], logLevel: 0 })
+
+test('64-bit config values are stored exactly, or rejected with their digits', async () => {
+  const configs = `{"retention.ms":${int64Max},"retention.bytes":${unsafe},"segment.ms":1e6}`
+  await post('createTopic', `{"name":"forever","configs":${configs}}`)
+  const admin = kafka().admin()
+  const { resources } = await admin
+    .describeConfigs({ resources: [{ type: 2, name: 'forever' }], includeSynonyms: false })
+    .finally(() => admin.disconnect())
+  expect(
+    Object.fromEntries(resources[0].configEntries.map(each => [each.configName, each.configValue])),
+  ).toMatchObject({ 'retention.ms': int64Max, 'retention.bytes': unsafe, 'segment.ms': '1000000' })
+  const tooLarge = '{"name":"other","configs":{"retention.ms":9223372036854775808}}'
+  expect(await post('createTopic', tooLarge, 400)).toContain('9223372036854775808')
+  const group = `{"group":"g","configs":{"consumer.session.timeout.ms":${unsafe}}}`
+  expect(await post('configureGroup', group, 400)).toContain(unsafe)
+})
+
+const expecting = (field: string): string => `{"output":"ids","expected":[{"${field}":N}]}`
+
+test.each([
+  ['produce', '{"topic":"ids","records":[{"timestamp":N}]}'],
+  ['produce', '{"topic":"ids","records":[{"partition":N}]}'],
+  ['produce', '{"topic":"ids","records":[{"key":N}]}'],
+  ['assert.atLeastOnce', expecting('timestamp')],
+  ['assert.atLeastOnce', expecting('offset')],
+  ['assert.atLeastOnce', '{"output":"ids","expected":[{}],"uncertain":[{"offset":N}]}'],
+  ['clock.advance', '{"byMs":N}'],
+  ['until.stored', '{"topic":"ids","count":N}'],
+])('%s rejects a number that it would round: %s', async (method, body) => {
+  for (const numeral of [unsafe, '1.00000000000000000001'])
+    expect(await post(method, body.replace('N', numeral), 400)).toContain(`got ${numeral}`)
+})
+
+test('a stored timestamp that would be rounded is an error', async () => {
+  const configs = `{"message.timestamp.after.max.ms":${int64Max}}`
+  await post('createTopic', `{"name":"nanoseconds","configs":${configs}}`)
+  const producer = kafka().producer()
+  await producer.connect()
+  await producer
+    .send({ topic: 'nanoseconds', messages: [{ value: 'a', timestamp: 2 ** 60 }] })
+    .finally(() => producer.disconnect())
+  expect(await post('records', '{"topic":"nanoseconds"}', 500)).toMatch(/offset 0.*timestamp/)
 })

@@ -9,9 +9,6 @@ import { parseFailNextRule } from '../../faults.lazy.ts'
 export const passThroughMethods = [
   'addNode',
   'addVoter',
-  'assert.atLeastOnce',
-  'assert.exactlyOnce',
-  'assert.orderedByKey',
   'brokers',
   'clock.advance',
   'clock.jump',
@@ -95,7 +92,8 @@ export class RemoteMethods {
   }
 
   async execute(method: string, args: readonly unknown[]): Promise<unknown> {
-    if (isOneOf(passThroughMethods, method)) return this.#call(method, args)
+    if (isOneOf(passThroughMethods, method) || method.startsWith('assert.'))
+      return this.#call(method, args)
     if (isOneOf(recordMethods, method))
       return ((await this.#call(method, args)) as StoredRecord[]).map(toRaw) satisfies RawRecord[]
     switch (method) {

@@ -3,6 +3,7 @@ import { hash, timingSafeEqual } from 'node:crypto'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { finished } from 'node:stream'
 import { AssertionError, ClusterError } from '@trimaran/common'
+import { parseWithoutRounding } from '../../cluster/records/exact-json.ts'
 import type { CallMethod, RequestBody } from './json-methods.ts'
 import { errorStatuses, methodPrefix, openApiDocument } from './openapi.ts'
 import { routes } from './routes.ts'
@@ -102,7 +103,7 @@ const readBody = (request: IncomingMessage): Promise<Buffer> =>
 function parseBody(bytes: Buffer): RequestBody {
   try {
     const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes) || '{}'
-    return { text, json: JSON.parse(text) }
+    return { text, json: parseWithoutRounding(text) }
   } catch (error) {
     throw new RequestError('BAD_REQUEST', `the body is not valid JSON: ${(error as Error).message}`)
   }

@@ -1,18 +1,19 @@
 /** Converts between JSON bodies and the arguments and results of the test kit's methods. */
-import { badConfig } from '../../support/arguments.ts'
+import { badConfig, isObject } from '../../support/arguments.ts'
 import type { LocalCluster } from '../../local-cluster.ts'
 import type { RawRecord } from '../../cluster/records/record.ts'
-import { parseExactJson } from '../../cluster/records/exact-json.ts'
+import { ExactNumber, parseExactJson } from '../../cluster/records/exact-json.ts'
 import { recordFromJson, recordToJson } from '../../cluster/records/json-record.ts'
 import { RemoteMethods } from '../host/remote-methods.ts'
 import type { AdvertisedAddresses } from './advertised-addresses.ts'
-import { findViolation } from './json-schema.ts'
+import { findViolation, isNumber, type Schema } from './json-schema.ts'
 import { requestSchema, type Route, storedRecords } from './routes.ts'
 
 type Body = Readonly<Record<string, unknown>>
 
 export interface RequestBody {
   readonly text: string
+  /** A number that a double would round is an `ExactNumber`. */
   readonly json: unknown
 }
 
@@ -25,9 +26,8 @@ const invalidRecordPattern =
 export function jsonMethods(cluster: LocalCluster, addresses: AdvertisedAddresses): CallMethod {
   const methods = new RemoteMethods(cluster, { isStrict: true })
   return async (method, route, { text, json }) => {
-    const violation = findViolation(requestSchema(route), json, 'body')
-    if (violation !== null) throw badConfig(method, [violation])
-    const body = withExactData(method, json as Body, text)
+    validate(method, requestSchema(route), json, 'body')
+    const body = withExactConfigs(withExactData(method, json as Body, text))
     const args = toArguments(route, body)
     if (method === 'addresses') return addresses.describe()
     if (method === 'advertise') return addresses.advertise(args[0] as string[])
@@ -37,9 +37,40 @@ export function jsonMethods(cluster: LocalCluster, addresses: AdvertisedAddresse
       const isInvalid = method.startsWith('produce') && invalidRecordPattern.test(error.message)
       throw isInvalid ? badConfig(method, [error.message]) : error
     })
-    if (route.result === storedRecords) return (result as RawRecord[]).map(recordToJson)
+    if (route.result === storedRecords) return (result as RawRecord[]).map(exactRecordToJson)
     return route.result === undefined ? null : result
   }
+}
+
+function validate(method: string, schema: Schema, value: unknown, path: string): void {
+  const violation = findViolation(schema, value, path)
+  if (violation !== null) throw badConfig(method, [violation])
+}
+
+/** Kafka's configs are strings, so a number can be passed on with all its digits. */
+function withExactConfigs(body: Body): Body {
+  if (!isObject(body['configs'])) return body
+  const entries = Object.entries(body['configs']).map(([key, value]) => [
+    key,
+    value instanceof ExactNumber ? value.text : value,
+  ])
+  return { ...body, configs: Object.fromEntries(entries) }
+}
+
+/** The broker decodes a timestamp as a double, so the digits of a larger one are lost. */
+function exactRecordToJson(record: RawRecord): unknown {
+  if (Number.isSafeInteger(record.timestamp)) return recordToJson(record)
+  throw new RangeError(
+    `the record at offset ${record.offset} of partition ${record.partition} has a timestamp beyond ±${Number.MAX_SAFE_INTEGER}, which cannot be returned exactly; produce timestamps in milliseconds`,
+  )
+}
+
+/** The schema cannot check expected records, because effects may have fields of the same names. */
+function checkPositions(method: string, records: readonly unknown[], path: string): void {
+  for (const [at, record] of records.entries())
+    for (const field of ['partition', 'offset', 'timestamp'])
+      if (isObject(record) && isNumber(record[field]))
+        validate(method, { type: 'integer' }, record[field], `${path}.${at}.${field}`)
 }
 
 /**
@@ -53,6 +84,8 @@ function withExactData(method: string, body: Body, text: string): Body {
   if (names.length === 0) return body
   const exact = parseExactJson(text) as Body
   const hasEffects = names.includes('output')
+  if (!hasEffects)
+    for (const name of names) checkPositions(method, body[name] as unknown[], `body.${name}`)
   const itemsOf = (name: string): unknown[] =>
     (exact[name] as unknown[]).map((item, at) =>
       hasEffects ? item : recordFromJson(item, `${method}: ${name}[${at}]`),

@@ -1,4 +1,5 @@
 /** The subset of JSON Schema that both validates control requests and documents them. */
+import { ExactNumber } from '../../cluster/records/exact-json.ts'
 import { isObject } from '../../support/arguments.ts'
 
 type JsonType = 'string' | 'integer' | 'boolean' | 'array' | 'object' | 'null'
@@ -32,10 +33,14 @@ export const objectOf = (required: Fields, optional: Fields = {}): Schema => ({
   additionalProperties: false,
 })
 
+export const isNumber = (value: unknown): boolean =>
+  typeof value === 'number' || value instanceof ExactNumber
+
 function typeOf(value: unknown): string {
   if (value === null) return 'null'
   if (Array.isArray(value)) return 'array'
-  return Number.isSafeInteger(value) ? 'integer' : typeof value
+  if (Number.isSafeInteger(value)) return 'integer'
+  return isNumber(value) ? 'number' : typeof value
 }
 
 /** Returns the first violation of the schema, or null. */
@@ -48,7 +53,7 @@ export function findViolation(
   if (depth > depthMax) return `the body is nested more than ${depthMax} levels deep`
   const problem = checkValue(schema, value)
   if (problem !== null) return `${path} ${problem}`
-  if (typeof value !== 'object' || value === null) return null
+  if (typeof value !== 'object' || value === null || isNumber(value)) return null
   const { properties = {}, items, additionalProperties = items ?? {} } = schema
   for (const [name, member] of Object.entries(value)) {
     const field = Object.hasOwn(properties, name) ? properties[name] : additionalProperties
@@ -66,8 +71,12 @@ function checkValue(schema: Schema, value: unknown): string | null {
   const types: readonly string[] = [type].flat()
   if (schema.enum?.includes(value as string) === false)
     return `must be one of ${schema.enum.join(', ')}`
-  if (types.length > 0 && !types.includes(typeOf(value)))
-    return `must be of type ${types.join(' or ')}, got ${typeOf(value)}`
+  if (types.length > 0 && !types.includes(typeOf(value))) {
+    const expected = `must be of type ${types.join(' or ')}`
+    if (typeOf(value) !== 'number') return `${expected}, got ${typeOf(value)}`
+    const range = types.includes('integer') ? ` (up to ±${Number.MAX_SAFE_INTEGER})` : ''
+    return `${expected}${range}, got ${String(value)}`
+  }
   if (typeof value === 'string' && pattern !== undefined && !new RegExp(pattern).test(value))
     return `must be ${schema.description}`
   if (typeof value === 'number' && value < minimum) return `must be at least ${minimum}`

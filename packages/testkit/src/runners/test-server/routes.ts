@@ -104,11 +104,16 @@ const expected: Schema = {
   minItems: 1,
   description: 'effects, or for a topic, records with any of the fields that `records` returns',
 }
-const assertion: FieldsOf<AssertOptions> = {
+const assertOptions: FieldsOf<AssertOptions> = {
   timeoutMs,
   allowOthers: boolean,
   uncertain: arrayOf({}),
 }
+const assertion = (summary: string, extraOptions: Fields = {}): Route => ({
+  summary,
+  args: { output, expected },
+  options: { ...assertOptions, ...extraOptions },
+})
 
 const content: Schema = { type: ['string', 'object', 'array', 'null'] }
 const record = {
@@ -159,21 +164,11 @@ export const routes: Readonly<Record<string, Route>> = {
     summary: 'Fails if the named fault has not fired, found a problem or stopped the consumers.',
     options: { allowStopped: boolean },
   },
-  'assert.atLeastOnce': {
-    summary: 'Fails if an expected item is missing.',
-    args: { output, expected },
-    options: assertion,
-  },
-  'assert.exactlyOnce': {
-    summary: 'Fails if an expected item is missing or repeated.',
-    args: { output, expected },
-    options: assertion,
-  },
-  'assert.orderedByKey': {
-    summary: 'Fails if the items of a key are missing or out of order.',
-    args: { output, expected },
-    options: { ...assertion, key: name },
-  },
+  'assert.atLeastOnce': assertion('Fails if an expected item is missing.'),
+  'assert.exactlyOnce': assertion('Fails if an expected item is missing or repeated.'),
+  'assert.orderedByKey': assertion('Fails if the items of a key are missing or out of order.', {
+    key: name,
+  }),
   failNext: {
     summary: 'Fails matching requests. Returns the ID of the failure.',
     requiredOptions: { api },
@@ -247,10 +242,10 @@ export const routes: Readonly<Record<string, Route>> = {
   deleteGroup: { summary: 'Deletes a group.', args: { group } },
   membersOf: { summary: 'Counts the members of a group.', args: { group }, result: integer },
   lagOf: {
-    summary: 'Returns the lag of a group.',
+    summary: 'Returns the lag of a group, or null if it is unknown.',
     args: { group },
     optionalArgs: { topic },
-    result: integer,
+    result: integerOrNull,
   },
   evict: {
     summary: 'Removes members from a group, and returns their IDs.',
