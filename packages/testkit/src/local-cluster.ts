@@ -3,15 +3,16 @@ import { ClusterError, must, type NodeId } from '@trimaran/common'
 import { formatCount } from '@trimaran/common/tool'
 import { Cluster, type Failure, type StartClusterOptions } from './index.ts'
 import {
+  checkIsOptionsObject,
   checkOptions,
   durationRule,
-  mustBe,
+  oneOf,
   isObject,
   optional,
-  warnOnlyIf,
+  warnOnly,
 } from './support/arguments.ts'
 import { parseEventFilter } from './cluster/event-log.ts'
-import { warnAboutExtraArguments } from './support/warnings.ts'
+import { listNames, warnAboutExtraArguments } from './support/warnings.ts'
 import { Clients, type Connect } from './cluster/clients/clients.ts'
 import type { ConsumerErrors } from './cluster/clients/consumer-errors.ts'
 import { encodeRecord, type Seed, type StoredRecord, toStored } from './cluster/records/record.ts'
@@ -23,7 +24,7 @@ import type {
   Until,
 } from './cluster/test-cluster.ts'
 import { TopicClient } from './cluster/clients/topic-client.ts'
-import { checkIsOptionsObject, ClusterWaits } from './cluster/clients/until.ts'
+import { ClusterWaits } from './cluster/clients/until.ts'
 import { createAssertions } from './assertions.lazy.ts'
 import { evict, moveLeader, NamedFaults } from './faults.lazy.ts'
 import type {
@@ -36,6 +37,7 @@ import type {
   Requests,
 } from './cluster/fault-api.ts'
 import { instanceBrokers } from './cluster/clients/instance-context.ts'
+import { startOrStop } from './cluster/start-cluster.ts'
 import { internals } from './cluster/internals.ts'
 
 /**
@@ -66,15 +68,12 @@ function withTestConfig(options: StartClusterOptions): StartClusterOptions {
   return { ...options, config: { ...testConfig, ...config } }
 }
 
-const isolations: readonly unknown[] = ['read_committed', 'read_uncommitted']
-
 /** Earlier releases ignored the options of `records`, so invalid ones only cause a warning. */
 function recordsOptions(options: RecordsOptions): RecordsOptions {
-  if (!checkIsOptionsObject('records', options)) return {}
-  const isolation = mustBe(`one of ${isolations.join(', ')}`, value => isolations.includes(value))
+  if (!checkIsOptionsObject('records', 'timeoutMs', options)) return {}
   const rules = {
-    isolation: optional(warnOnlyIf(() => true, isolation)),
-    timeoutMs: optional(warnOnlyIf(() => true, durationRule)),
+    isolation: optional(warnOnly(oneOf(['read_committed', 'read_uncommitted']))),
+    timeoutMs: optional(warnOnly(durationRule)),
   }
   checkOptions('records', rules, options, { isolationLevel: 'isolation', timeout: 'timeoutMs' })
   const { timeoutMs, ...rest } = options
@@ -91,14 +90,7 @@ export const consumerErrors = new WeakMap<LocalCluster, ConsumerErrors>()
  * sockets, quorum state and logs. Resolves when the cluster accepts writes.
  */
 export async function startCluster(options: StartClusterOptions = {}): Promise<LocalCluster> {
-  const cluster = new LocalCluster(options)
-  try {
-    await cluster.start()
-    return cluster
-  } catch (error) {
-    await cluster.stop()
-    throw error
-  }
+  return startOrStop(new LocalCluster(options))
 }
 
 /**
@@ -340,8 +332,6 @@ export class LocalCluster extends Cluster implements TestCluster {
     // Internal topics are not listed, but can be read.
     if (names.includes(topic) || String(topic).startsWith('__') || topic === this.schemasTopic)
       return
-    const existingTopics =
-      names.length === 0 ? 'there are none' : `the topics are ${names.join(', ')}`
-    throw new ClusterError('BAD_CONFIG', `there is no topic ${topic}; ${existingTopics}`)
+    throw new ClusterError('BAD_CONFIG', `there is no topic ${topic}; ${listNames('topic', names)}`)
   }
 }

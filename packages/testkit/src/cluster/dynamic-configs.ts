@@ -1,5 +1,6 @@
 import {
   configKey,
+  type ControllerRequests,
   parseConfigResource,
   deadLetterFormatVersion,
   deadLetterShareVersion,
@@ -11,6 +12,8 @@ import { type Admin, requireSuccess } from './admin.ts'
 import { checkGroupSettings } from './option-rules.ts'
 import { stringifyConfigs, type ConfigValues } from './options.ts'
 import { SerialQueue } from '../support/serial-queue.ts'
+
+type ResourceChanges = ControllerRequests['alterConfigs']['request']['resources'][number]
 
 /** A group has about a dozen configs, and one request can write at most 10,000 metadata records. */
 const resourcesPerRequest = 500
@@ -43,22 +46,28 @@ export class DynamicConfigs {
 
   async configureGroup(groupId: string, settings: ConfigValues): Promise<void> {
     checkGroupSettings(groupId, settings)
-    const desired = new Map(Object.entries(stringifyConfigs(settings)))
+    const changes = diffConfigs(undefined, new Map(Object.entries(stringifyConfigs(settings))))
+    const resource = { resourceType: 'group', resourceName: groupId, changes } as const
     // Each update waits to see its own values, which a concurrent one could overwrite first.
-    await this.#updates.run(() => this.#updateGroup(groupId, desired))
+    await this.#updates.run(() => this.alter(`group ${groupId}`, [resource]))
   }
 
-  async #updateGroup(groupId: string, desired: ReadonlyMap<string, string>): Promise<void> {
-    const resource = { resourceType: 'group', resourceName: groupId } as const
-    const { resources } = await this.#admin.request('alterConfigs', {
-      validateOnly: false,
-      resources: [{ ...resource, changes: diffConfigs(undefined, desired) }],
-    })
-    requireSuccess(`group ${groupId}`, resources[0])
-    const key = configKey('group', groupId)
+  /** Resolves when the changes have propagated. Errors begin with `subject`. */
+  async alter(subject: string, resources: readonly ResourceChanges[]): Promise<void> {
+    for (let start = 0; start < resources.length; start += resourcesPerRequest) {
+      const response = await this.#admin.request('alterConfigs', {
+        validateOnly: false,
+        resources: resources.slice(start, start + resourcesPerRequest),
+      })
+      for (const outcome of response.resources) requireSuccess(subject, outcome)
+    }
     await this.#admin.awaitPropagation(
-      ({ configs }) => [...desired].every(([name, value]) => configs.get(key)?.get(name) === value),
-      `the configs of group ${groupId} did not propagate to all nodes`,
+      ({ configs }) =>
+        resources.every(({ resourceType, resourceName, changes }) => {
+          const values = configs.get(configKey(resourceType, resourceName))
+          return changes.every(({ name, value }) => (values?.get(name) ?? null) === value)
+        }),
+      `${subject}: the configs did not propagate to all nodes`,
     )
   }
 
@@ -74,23 +83,7 @@ export class DynamicConfigs {
         changes: diffConfigs(current.configs.get(key), initial.configs.get(key)),
       }))
       .filter(resource => resource.resourceType !== 'topic' && resource.changes.length > 0)
-    for (let start = 0; start < resources.length; start += resourcesPerRequest) {
-      const part = resources.slice(start, start + resourcesPerRequest)
-      const response = await this.#admin.request('alterConfigs', {
-        validateOnly: false,
-        resources: part,
-      })
-      for (const outcome of response.resources)
-        requireSuccess(`settings of ${outcome.resourceType}s`, outcome)
-    }
-    await this.#admin.awaitPropagation(
-      ({ configs }) =>
-        resources.every(({ resourceType, resourceName }) => {
-          const key = configKey(resourceType, resourceName)
-          return diffConfigs(configs.get(key), initial.configs.get(key)).length === 0
-        }),
-      'the restored configs did not propagate to all nodes',
-    )
+    await this.alter('reset', resources)
   }
 
   async #restoreFeatures(current: Image, initial: Image): Promise<void> {
@@ -129,14 +122,7 @@ export class DynamicConfigs {
 
 type Values = ReadonlyMap<string, string> | undefined
 
-function diffConfigs(
-  current: Values,
-  desired: Values,
-): {
-  readonly name: string
-  readonly operation: 'set' | 'delete'
-  readonly value: string | null
-}[] {
+function diffConfigs(current: Values, desired: Values): ResourceChanges['changes'] {
   const names = new Set([...(current?.keys() ?? []), ...(desired?.keys() ?? [])])
   return [...names]
     .filter(name => current?.get(name) !== desired?.get(name))

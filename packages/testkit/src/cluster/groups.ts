@@ -1,8 +1,9 @@
 import { consumerOffsetsTopic, internalTopics } from '@trimaran/broker'
 import type { NodeId } from '@trimaran/common'
-import { type GroupCoordinator, partitionFor } from '@trimaran/coordinator'
+import type { GroupCoordinator } from '@trimaran/coordinator'
 import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
+import { listNames } from '../support/warnings.ts'
 import { requireSuccess } from './admin.ts'
 import { committedLag, mayHaveConsumed, shareGroupLag } from './lag.ts'
 import type { NodeHandles } from './node-handles.ts'
@@ -32,10 +33,7 @@ export class Groups {
   }
 
   coordinatorOf(groupId: string): NodeId | null {
-    const partitions = this.#offsetsTopic?.partitions ?? []
-    if (partitions.length === 0) return null
-    const leader = partitions[partitionFor(groupId, partitions.length)]?.leader ?? -1
-    return this.#nodes.liveNode(leader) === null ? null : leader
+    return this.#nodes.coordinatorOf(consumerOffsetsTopic, groupId)
   }
 
   /** Returns false if the group exists or its coordinator is unavailable. */
@@ -64,10 +62,10 @@ export class Groups {
   async delete(groupId: string): Promise<void> {
     checkName('deleteGroup', 'group', groupId)
     const errorCode = await this.#forceDelete(groupId)
-    const existingGroups =
-      this.ids.length === 0 ? 'there are none' : `the groups are ${this.ids.join(', ')}`
     const isMissing = errorCode === errorCodes.GROUP_ID_NOT_FOUND
-    const errorMessage = isMissing ? `there is no such group; ${existingGroups}` : null
+    const errorMessage = isMissing
+      ? `there is no such group; ${listNames('group', this.ids)}`
+      : null
     requireSuccess(`group ${groupId}`, { errorCode, errorMessage })
   }
 

@@ -1,8 +1,7 @@
 import type { NodeId } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
-import { checkOptions, isObject, mustBe, optional } from '../support/arguments.ts'
+import { checkIsOptionsObject, checkOptions, mustBe, optional } from '../support/arguments.ts'
 import type { NodeHandles } from './node-handles.ts'
-import { formatValue, warn } from '../support/warnings.ts'
 import type { KillOptions } from './fault-api.ts'
 
 /** Validates the options of `kill`. Earlier releases ignored a second argument. */
@@ -11,12 +10,7 @@ export function parseDetectionDelay(
   nodeId: NodeId,
   options: KillOptions,
 ): number | undefined {
-  if (!isObject(options as unknown)) {
-    warn(
-      `kill: expected an options object such as { detectAfterMs: … }, got ${formatValue(options)}`,
-    )
-    return undefined
-  }
+  if (!checkIsOptionsObject('kill', 'detectAfterMs', options)) return undefined
   const sessionMs = new Settings(nodes.get(nodeId).properties).number('broker.session.timeout.ms')
   const rule = mustBe(
     `from 0 to broker.session.timeout.ms (${sessionMs})`,

@@ -1,6 +1,7 @@
 import { types } from 'node:util'
 import { ClusterError, must, type NodeId } from '@trimaran/common'
 import type { VoterAddress } from '@trimaran/config/listeners'
+import { partitionFor } from '@trimaran/coordinator'
 import { type Image, Settings } from '@trimaran/metadata'
 import type { ClusterNode } from '@trimaran/server/node'
 import { formatValue } from '../support/warnings.ts'
@@ -98,6 +99,21 @@ export class NodeHandles {
    */
   liveNode(nodeId: NodeId): ClusterNode | null {
     return this.#byId.get(nodeId)?.node ?? null
+  }
+
+  /** Returns null if the partition does not exist, has no leader, or its leader is down. */
+  leaderOf(topic: string, partition: number): NodeId | null {
+    const leader = this.image?.topicsByName.get(topic)?.partitions[partition]?.leader ?? -1
+    return this.liveNode(leader) === null ? null : leader
+  }
+
+  /**
+   * Returns the coordinator of a group or transactional ID, given the internal topic that stores
+   * it. Returns null while that node is down, and before the topic exists.
+   */
+  coordinatorOf(topic: string, id: string): NodeId | null {
+    const count = this.image?.topicsByName.get(topic)?.partitions.length ?? 0
+    return count === 0 ? null : this.leaderOf(topic, partitionFor(id, count))
   }
 
   /** Runs `work` on each node, and stops waiting for a node that goes down. */

@@ -6,6 +6,9 @@ import { kindOfKey, nearestKey } from '@trimaran/config/known-keys'
 import { formatValue, warn } from '../support/warnings.ts'
 import {
   badConfig,
+  booleanRule,
+  checkIsOptionsObject,
+  warnOnly,
   checkOptions,
   eachEntry,
   mustBe,
@@ -18,7 +21,6 @@ import {
   unknownOptionMessage,
   integer,
 } from '../support/arguments.ts'
-import type { Rule } from '../support/arguments.ts'
 import type { NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
 import { securityRule } from './security-rules.ts'
 
@@ -34,12 +36,14 @@ const logLevels: Readonly<Record<LogLevel | 'silent', true>> = {
 
 const isLogLevel = (value: unknown): boolean => Object.hasOwn(logLevels, String(value))
 
-const isConfigValue = (value: unknown): boolean =>
-  typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)
+function configValueProblem(key: string, value: unknown): string | null {
+  const isValid = typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)
+  return isValid ? null : `${key} must be a string, number or boolean, got ${formatValue(value)}`
+}
 
 const brokerConfig = eachEntry((key, value) => {
-  if (!isConfigValue(value))
-    return { warning: `${key} must be a string, number or boolean, got ${formatValue(value)}` }
+  const warning = configValueProblem(key, value)
+  if (warning !== null) return { warning }
   if (kindOfKey(key) !== 'unknown') return null
   const nearest = nearestKey(key)
   return {
@@ -50,27 +54,38 @@ const brokerConfig = eachEntry((key, value) => {
 const topicConfig = eachEntry((key, value) => {
   const def = topicConfigs.get(key)
   if (def === undefined) return unknownOptionMessage(key, topicConfigs.keys())
-  if (!isConfigValue(value))
-    return `${key} must be a string, number or boolean, got ${formatValue(value)}`
+  const problem = configValueProblem(key, value)
+  if (problem !== null) return problem
   const parsed = parseConfigValue(def, String(value))
   if (parsed.ok) return null
   return def.validText === '' ? parsed.error : `${parsed.error} (valid: ${def.validText})`
 })
 
-const anyValue = (): boolean => true
+const groupConfig = eachEntry((key, value) =>
+  groupConfigs.has(key)
+    ? configValueProblem(key, value)
+    : unknownOptionMessage(key, groupConfigs.keys()),
+)
+
 const isDigits = (value: unknown): boolean => typeof value === 'string' && /^[1-9]\d*$/.test(value)
 
 /** As in Kafka, −1 selects the default. */
-const countOrDefault = (kind: string): Rule =>
-  warnOnlyIf(
-    value => value === null || isDigits(value),
-    mustBe(kind, value => Number.isInteger(value) && (value === -1 || Number(value) > 0)),
-  )
+const countOrDefault = warnOnlyIf(
+  value => value === null || isDigits(value),
+  mustBe(
+    'a positive integer',
+    value => Number.isInteger(value) && (value === -1 || Number(value) > 0),
+  ),
+)
 
 const nodeIds = mustBe(
   'an array of node IDs',
   value => Array.isArray(value) && value.every(id => Number.isInteger(id)),
 )
+
+const isPort = (value: number): boolean => Number.isInteger(value) && value >= 0 && value < 65_536
+const portList = mustBe('an array of ports', value => Array.isArray(value) && value.every(isPort))
+const host = mustBe('127.0.0.1 or 0.0.0.0', value => value === '127.0.0.1' || value === '0.0.0.0')
 
 function isTieredStorage(value: unknown): boolean {
   if (!isObject(value)) return typeof value === 'boolean'
@@ -79,47 +94,21 @@ function isTieredStorage(value: unknown): boolean {
 }
 
 export function checkStartOptions(options: StartClusterOptions): void {
-  const given: unknown = options
-  if (given !== null && !isObject(given)) {
-    warn(
-      `startCluster: expected an options object such as { nodes: … }, got ${formatValue(options)}`,
-    )
-    return
-  }
+  if (options !== null && !checkIsOptionsObject('startCluster', 'nodes', options)) return
   checkOptions<StartClusterOptions>(
     'startCluster',
     {
       nodes: optional(integer('a positive integer', 1)),
-      inMemory: optional(
-        warnOnlyIf(
-          anyValue,
-          mustBe('true or false', value => typeof value === 'boolean'),
-        ),
-      ),
+      inMemory: optional(warnOnly(booleanRule)),
       directory: optional(warnOnlyIf(value => value === '', nonEmptyString('a directory path'))),
       logDirs: optional(integer('an integer from 1 to 32', 1, 32)),
-      host: optional(
-        warnOnlyIf(
-          anyValue,
-          mustBe('127.0.0.1 or 0.0.0.0', value => value === '127.0.0.1' || value === '0.0.0.0'),
-        ),
-      ),
-      ports: optional(
-        warnOnlyIf(
-          anyValue,
-          mustBe(
-            'an array of ports',
-            value =>
-              Array.isArray(value) &&
-              value.every(port => Number.isInteger(port) && port >= 0 && port < 65_536),
-          ),
-        ),
-      ),
+      host: optional(warnOnly(host)),
+      ports: optional(warnOnly(portList)),
       config: optional(brokerConfig),
       timing: optional(mustBe("'fast' or 'kafka'", value => value === 'fast' || value === 'kafka')),
       security: optional(securityRule),
-      console: optional(mustBe('true or false', value => typeof value === 'boolean')),
-      registry: optional(mustBe('true or false', value => typeof value === 'boolean')),
+      console: optional(booleanRule),
+      registry: optional(booleanRule),
       tieredStorage: optional(mustBe('true, false or { directory: PATH }', isTieredStorage)),
       logLevel: optional(
         warnOnlyIf(
@@ -165,8 +154,8 @@ export function checkNewTopic(options: NewTopicOptions): void {
     'createTopic',
     {
       name: required(nonEmptyString('a topic name')),
-      partitions: optional(countOrDefault('a positive integer')),
-      replicationFactor: optional(countOrDefault('a positive integer')),
+      partitions: optional(countOrDefault),
+      replicationFactor: optional(countOrDefault),
       configs: optional(topicConfig),
     },
     options,
@@ -210,13 +199,7 @@ export function checkName(
 /** The controller validates the values, because their bounds depend on the cluster's config. */
 export function checkGroupSettings(group: string, settings: unknown): void {
   checkName('configureGroup', 'group', group)
-  const groupConfigRule = eachEntry((key, value) => {
-    if (!groupConfigs.has(key)) return unknownOptionMessage(key, groupConfigs.keys())
-    return isConfigValue(value)
-      ? null
-      : `${key} must be a string, number or boolean, got ${formatValue(value)}`
-  })
-  reportProblems('configureGroup', required(groupConfigRule)(settings, 'settings'))
+  reportProblems('configureGroup', required(groupConfig)(settings, 'settings'))
 }
 
 export function checkAdvance(byMs: number): void {
@@ -255,7 +238,7 @@ export function checkPartition(method: string, topic: string, partition: number)
 /** Only warns, because `leaderOf` returns null for anything that is not a partition. */
 export function checkLeaderOf(topic: string, partition: number): void {
   reportProblems('leaderOf', [
-    ...warnOnlyIf(anyValue, partitionRules.topic)(topic, 'topic'),
-    ...warnOnlyIf(anyValue, partitionRules.partition)(partition, 'partition'),
+    ...warnOnly(partitionRules.topic)(topic, 'topic'),
+    ...warnOnly(partitionRules.partition)(partition, 'partition'),
   ])
 }

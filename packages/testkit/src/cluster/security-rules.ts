@@ -9,7 +9,10 @@ import {
 } from '@trimaran/local-cluster/secure/users'
 import { formatValue } from '../support/warnings.ts'
 import {
+  booleanRule,
   mustBe,
+  nonEmptyString,
+  oneOf,
   isObject,
   optional,
   type Rule,
@@ -39,13 +42,6 @@ const fields =
     ]
   }
 
-const oneOf =
-  (choices: readonly string[]): Rule =>
-  (value, name) =>
-    choices.includes(value as string)
-      ? []
-      : [`${name} must be one of ${choices.join(', ')}, got ${formatValue(value)}`]
-
 const oneOrMore =
   (rule: Rule): Rule =>
   (value, name) =>
@@ -55,9 +51,7 @@ const unsupportedOperations = ['any', 'createTokens', 'describeTokens', 'twoPhas
 const operations = oneOrMore(
   oneOf(Object.keys(aclOperations).filter(name => !unsupportedOperations.includes(name))),
 )
-const names = oneOrMore(
-  mustBe('a non-empty string', value => typeof value === 'string' && value !== ''),
-)
+const names = oneOrMore(nonEmptyString('a non-empty string'))
 
 const aclFields = fields<AclOptions>(
   {
@@ -66,7 +60,7 @@ const aclFields = fields<AclOptions>(
     topic: names,
     group: names,
     transactionalId: names,
-    cluster: mustBe('true or false', value => typeof value === 'boolean'),
+    cluster: booleanRule,
   },
   { operation: 'allow', operations: 'allow' },
 )

@@ -6,7 +6,11 @@ import type { StartClusterOptions } from './options.ts'
  * Resolves when the cluster accepts writes.
  */
 export async function startCluster(options: StartClusterOptions = {}): Promise<Cluster> {
-  const cluster = new Cluster(options)
+  return startOrStop(new Cluster(options))
+}
+
+/** Stops the cluster if it fails to start, because its open ports would keep the process alive. */
+export async function startOrStop<Started extends Cluster>(cluster: Started): Promise<Started> {
   try {
     await cluster.start()
     return cluster

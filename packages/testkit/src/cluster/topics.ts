@@ -2,6 +2,7 @@ import { internalTopics } from '@trimaran/broker'
 import { ClusterError, type NodeId } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
+import { listNames } from '../support/warnings.ts'
 import { type Admin, requireSuccess } from './admin.ts'
 import { stringifyConfigs, type NewTopicOptions } from './options.ts'
 import { checkLeaderOf, checkName, checkNewTopic } from './option-rules.ts'
@@ -25,8 +26,7 @@ export class Topics {
   requireTopic(method: string, name: string): TopicImage {
     const topic = this.#admin.nodes.image?.topicsByName.get(name)
     if (topic !== undefined) return topic
-    const names =
-      this.names.length === 0 ? 'there are none' : `the topics are ${this.names.join(', ')}`
+    const names = listNames('topic', this.names)
     const kafkaError = 'UNKNOWN_TOPIC_OR_PARTITION'
     throw new ClusterError('BAD_CONFIG', `${method}: there is no topic ${name}; ${names}`, {
       kafkaError,
@@ -35,9 +35,7 @@ export class Topics {
 
   leaderOf(topic: string, partition: number): NodeId | null {
     checkLeaderOf(topic, partition)
-    const { nodes } = this.#admin
-    const leader = nodes.image?.topicsByName.get(topic)?.partitions[partition]?.leader ?? -1
-    return nodes.liveNode(leader) === null ? null : leader
+    return this.#admin.nodes.leaderOf(topic, partition)
   }
 
   async create(options: NewTopicOptions): Promise<void> {
@@ -69,32 +67,25 @@ export class Topics {
   async delete(name: string): Promise<void> {
     checkName('deleteTopic', 'topic', name)
     this.requireTopic('deleteTopic', name)
-    const { topics } = await this.#admin.request('deleteTopics', {
-      topics: [{ name, topicId: null }],
-      client: null,
-    })
-    requireSuccess(`topic ${name}`, topics[0])
-    await this.#awaitDeletion(topics.map(({ topicId }) => topicId))
+    await this.#delete([name], false)
   }
 
   /** Ignores topics that are deleted concurrently. */
   async deleteAll(): Promise<void> {
-    const names = this.names
-    if (names.length === 0) return
+    if (this.names.length > 0) await this.#delete(this.names, true)
+  }
+
+  async #delete(names: readonly string[], ignoresMissing: boolean): Promise<void> {
     const { topics } = await this.#admin.request('deleteTopics', {
       topics: names.map(name => ({ name, topicId: null })),
       client: null,
     })
     for (const topic of topics) {
-      if (topic.errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+      if (!ignoresMissing || topic.errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
         requireSuccess(`topic ${topic.name}`, topic)
     }
-    await this.#awaitDeletion(topics.map(({ topicId }) => topicId))
-  }
-
-  #awaitDeletion(topicIds: readonly string[]): Promise<void> {
-    return this.#admin.awaitPropagation(
-      image => topicIds.every(id => !image.topicsById.has(id)),
+    await this.#admin.awaitPropagation(
+      image => topics.every(({ topicId }) => !image.topicsById.has(topicId)),
       'the topic deletion did not propagate to all nodes',
     )
   }

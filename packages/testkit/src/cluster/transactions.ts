@@ -1,7 +1,6 @@
 /** Inspects and ends the open transactions of an in-process test cluster. */
 import { transactionStateTopic } from '@trimaran/broker'
 import type { NodeId, Offset } from '@trimaran/common'
-import { partitionFor } from '@trimaran/coordinator'
 import { errorCodes } from '@trimaran/protocol'
 import type { PartitionStatus } from '@trimaran/server/node/node-status'
 import type { NodeHandles } from './node-handles.ts'
@@ -63,15 +62,8 @@ export function collectTransactions({ all, image }: NodeHandles): TransactionRep
 }
 
 /** Returns null while the coordinator is down, and before the first transactional producer. */
-export function transactionCoordinatorOf(
-  nodes: NodeHandles,
-  transactionalId: string,
-): NodeId | null {
-  const partitions = nodes.image?.topicsByName.get(transactionStateTopic)?.partitions ?? []
-  if (partitions.length === 0) return null
-  const leader = partitions[partitionFor(transactionalId, partitions.length)]?.leader ?? -1
-  return nodes.liveNode(leader) === null ? null : leader
-}
+export const transactionCoordinatorOf = (nodes: NodeHandles, id: string): NodeId | null =>
+  nodes.coordinatorOf(transactionStateTopic, id)
 
 export function isTransactionalId(nodes: NodeHandles, name: string): boolean {
   const node = nodes.liveNode(transactionCoordinatorOf(nodes, name) ?? -1)

@@ -38,6 +38,13 @@ export const warnOnlyIf =
       wasAccepted(value) ? { warning: problemText(problem) } : problem,
     )
 
+export const warnOnly = (rule: Rule): Rule => warnOnlyIf(() => true, rule)
+
+export const booleanRule = mustBe('true or false', value => typeof value === 'boolean')
+
+export const oneOf = (choices: readonly unknown[]): Rule =>
+  mustBe(`one of ${choices.join(', ')}`, value => choices.includes(value))
+
 export const integer = (expected: string, min = 0, max = Infinity): Rule =>
   mustBe(expected, value => Number.isInteger(value) && Number(value) >= min && Number(value) <= max)
 
@@ -77,11 +84,7 @@ export function checkOptions<T extends object>(
   aliases: Readonly<Record<string, keyof T & string>> = {},
 ): void {
   const names = Object.keys(rules)
-  if (!isObject(given)) {
-    throw badConfig(method, [
-      `expected an options object such as { ${names[0]}: … }, got ${formatValue(given)}`,
-    ])
-  }
+  if (!isObject(given)) throw badConfig(method, [notOptionsMessage(names[0], given)])
   const values: Readonly<Record<string, unknown>> = given
   const unknown = Object.keys(values).filter(key => !names.includes(key))
   const findProblems = (name: string, rule: Rule): readonly Problem[] => {
@@ -96,6 +99,15 @@ export function checkOptions<T extends object>(
     ...unknown.map(key => ({ warning: unknownOptionMessage(key, names, aliases[key]) })),
     ...Object.entries<Rule>(rules).flatMap(([name, rule]) => findProblems(name, rule)),
   ])
+}
+
+const notOptionsMessage = (example: string | undefined, given: unknown): string =>
+  `expected an options object such as { ${example}: … }, got ${formatValue(given)}`
+
+/** For a method whose earlier releases ignored other values. Warns if it returns false. */
+export function checkIsOptionsObject(method: string, example: string, given: unknown): boolean {
+  if (!isObject(given)) warn(`${method}: ${notOptionsMessage(example, given)}`)
+  return isObject(given)
 }
 
 /** Like `checkOptions`, but rejects unknown options. */

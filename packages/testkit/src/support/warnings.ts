@@ -18,6 +18,10 @@ export function warn(text: string): void {
 export const formatValue = (value: unknown): string =>
   typeof value === 'number' ? String(value) : inspect(value, { depth: 1, breakLength: Infinity })
 
+/** Lists the existing names, for a message about one that does not exist. */
+export const listNames = (noun: string, names: readonly string[]): string =>
+  names.length === 0 ? 'there are none' : `the ${noun}s are ${names.join(', ')}`
+
 type Method = (this: unknown, ...args: unknown[]) => unknown
 
 /** Wraps methods to warn about extra arguments, which JavaScript would silently ignore. */

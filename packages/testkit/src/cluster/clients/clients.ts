@@ -1,19 +1,17 @@
-import { ClusterError } from '@trimaran/common'
+import { ClusterError, waitAtMost } from '@trimaran/common'
 import {
   type Credentials,
   forConfluent,
   forTrimaranClient,
   forPlatformatic,
 } from '@trimaran/local-cluster/secure/credentials'
+import { realClock } from '../../support/real-clock.ts'
 import { warnAboutExtraArguments } from '../../support/warnings.ts'
 import { confluentConsumerDefaults } from './confluent.ts'
 import { ConsumerErrors } from './consumer-errors.ts'
 import { instanceContext } from './instance-context.ts'
 import { createClosableConsumer } from './kafkajs-consumer.ts'
 import { preventKafkajsFetchLoop, silentLogCreator } from './kafkajs-fetch-loop.ts'
-
-/** Captured at load time, because tests may install fake timers. */
-const { setTimeout, clearTimeout } = globalThis
 
 /** The options that `connect` supplies to every client, under the names that its library uses. */
 interface CommonOptions {
@@ -204,10 +202,7 @@ export class Clients {
     const closers = this.#closers
     this.#closers = []
     if (closers.length === 0) return
-    const { promise: timeout, resolve } = Promise.withResolvers<void>()
-    const timer = setTimeout(resolve, closeTimeoutMs)
-    await Promise.race([Promise.allSettled(closers.map(close => close())), timeout])
-    clearTimeout(timer)
+    await waitAtMost(realClock, closeTimeoutMs, Promise.allSettled(closers.map(close => close())))
     this.errors.clear()
   }
 

@@ -94,10 +94,7 @@ export class TopicClient {
   }
 
   async #write(topic: string, records: readonly EncodedRecord[], options: ProduceOptions) {
-    const positionsByRecord = new Map<
-      unknown,
-      { readonly partition: number; readonly offset: number }
-    >()
+    const positionsByRecord = new Map<unknown, Pick<RawRecord, 'partition' | 'offset'>>()
     const failures: string[] = []
     const producer = new Producer(this.#client, {
       topic,

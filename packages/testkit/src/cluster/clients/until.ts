@@ -1,19 +1,24 @@
 import { performance } from 'node:perf_hooks'
 import { ClusterError, type ClusterEvent, type EventKind, type NodeId } from '@trimaran/common'
+import { realTimers } from '@trimaran/runtime/real-timers'
 import type { Cluster, TransactionReport } from '../../index.ts'
-import { checkOptions, durationRule, isObject, optional } from '../../support/arguments.ts'
+import {
+  checkIsOptionsObject,
+  checkOptions,
+  durationRule,
+  integer,
+  optional,
+  reportProblems,
+} from '../../support/arguments.ts'
 import { type EventFilter, parseEventFilter } from '../event-log.ts'
 import { checkPartition } from '../option-rules.ts'
 import { stoppedError } from '../waits.ts'
-import { formatValue, warn, warnAboutExtraArguments } from '../../support/warnings.ts'
+import { formatValue, listNames, warnAboutExtraArguments } from '../../support/warnings.ts'
 import { addErrorParagraph } from '../../support/error-paragraph.ts'
 import type { ConsumerErrors } from './consumer-errors.ts'
 import { type StoredRecord, toStored } from '../records/record.ts'
 import type { Until, WaitOptions } from '../test-cluster.ts'
 import type { TopicClient } from './topic-client.ts'
-
-/** Captured at load time, because tests may install fake timers. */
-const { setTimeout, clearTimeout } = globalThis
 
 const pollIntervalMs = 5
 
@@ -186,10 +191,13 @@ export class ClusterWaits implements Until {
     const poll = (): void => {
       if (progress?.() === lastProgress)
         reject(this.#error(timeoutMs, expected, 'the request did not complete'))
-      else timer = setTimeout(poll, Math.max(timeoutMs + graceMs, requestMsMin))
+      else timer = realTimers.setTimeout(poll, Math.max(timeoutMs + graceMs, requestMsMin))
       lastProgress = progress?.()
     }
-    let timer = setTimeout(poll, Math.max(deadlineMs + graceMs - performance.now(), requestMsMin))
+    let timer = realTimers.setTimeout(
+      poll,
+      Math.max(deadlineMs + graceMs - performance.now(), requestMsMin),
+    )
     const explained = request.catch((error: unknown) => {
       const isUsageError = error instanceof ClusterError && error.code === 'BAD_CONFIG'
       if (isUsageError || !(error instanceof Error)) throw error
@@ -198,7 +206,7 @@ export class ClusterWaits implements Until {
     try {
       return await Promise.race([explained, timeout])
     } finally {
-      clearTimeout(timer)
+      realTimers.clearTimeout(timer)
     }
   }
 
@@ -215,12 +223,12 @@ export class ClusterWaits implements Until {
       if (found !== null) return found
       this.#sources.throwIfStopped()
       if (performance.now() >= deadlineMs) throw this.#error(timeoutMs, expected, actual())
-      await new Promise(resolve => setTimeout(resolve, pollIntervalMs))
+      await new Promise(resolve => realTimers.setTimeout(resolve, pollIntervalMs))
     }
   }
 
   #resolveTimeoutMs(name: string, options: WaitOptions = {}): number {
-    if (!checkIsOptionsObject(name, options)) return this.#sources.waitMs()
+    if (!checkIsOptionsObject(name, 'timeoutMs', options)) return this.#sources.waitMs()
     checkOptions(name, { timeoutMs: optional(durationRule) }, options, { timeout: 'timeoutMs' })
     return options.timeoutMs ?? this.#sources.waitMs()
   }
@@ -232,25 +240,8 @@ export class ClusterWaits implements Until {
   }
 }
 
-/** Warns and returns false if `options` is not an object. */
-export function checkIsOptionsObject(method: string, options: unknown): boolean {
-  if (isObject(options)) return true
-  warn(
-    `${method}: expected an options object such as { timeoutMs: … }, got ${formatValue(options)}`,
-  )
-  return false
-}
-
-function checkCount(method: keyof Until, count: number): void {
-  if (Number.isInteger(count) && count >= 0) return
-  throw new ClusterError(
-    'BAD_CONFIG',
-    `until.${method}: count must be a non-negative integer, got ${formatValue(count)}`,
-  )
-}
+const checkCount = (method: keyof Until, count: number): void =>
+  reportProblems(`until.${method}`, integer('a non-negative integer')(count, 'count'))
 
 const pluralize = (count: number, noun: string): string =>
   `${count === 0 ? 'no' : count} ${noun}${count === 1 ? '' : 's'}`
-
-const listNames = (noun: string, names: readonly string[]): string =>
-  names.length === 0 ? 'there are none' : `the ${noun}s are ${names.join(', ')}`

@@ -27,7 +27,6 @@ interface TopicLists {
 
 /** An API that `failNext` can fail, and how to build its error response. */
 export interface FailNextApi {
-  readonly api: Api
   readonly errorResponse: (request: never, errorCode: number, image: Image) => unknown
   /** Null if errors apply to the whole request. */
   readonly topics: TopicLists | null
@@ -70,5 +69,5 @@ const topicListsByKey = new Map<number, TopicLists>([
 /** Returns undefined for an API that brokers do not serve. */
 export function failNextApiOf(api: Api): FailNextApi | undefined {
   const errorResponse = errorResponses.get(api.key)
-  return errorResponse && { api, errorResponse, topics: topicListsByKey.get(api.key) ?? null }
+  return errorResponse && { errorResponse, topics: topicListsByKey.get(api.key) ?? null }
 }

@@ -8,7 +8,6 @@ import {
   checkAdvertised,
   configKey,
 } from '@trimaran/metadata'
-import { requireSuccess } from '../../cluster/admin.ts'
 import { badConfig, reportProblems } from '../../support/arguments.ts'
 import type { Internals } from '../../cluster/internals.ts'
 import { loopbackHost } from '../../cluster/node-config.ts'
@@ -70,21 +69,16 @@ export class AdvertisedAddresses {
       'advertise',
       updates.flatMap(({ nodeId, value }) => checkAdvertised(value, registered?.get(nodeId)) ?? []),
     )
-    const { resources } = await admin.request('alterConfigs', {
-      validateOnly: false,
-      resources: updates.map(({ nodeId, value }) => ({
+    await dynamicConfigs.alter(
+      'advertise',
+      updates.map(({ nodeId, value }) => ({
         resourceType: 'broker',
         resourceName: String(nodeId),
         changes: [{ name, operation: 'set', value }],
       })),
-    })
-    for (const outcome of resources) requireSuccess('advertise', outcome)
+    )
     this.#advertised = brokers
     for (const { key, value } of updates) dynamicConfigs.keepAcrossResets(key, name, value)
-    await admin.awaitPropagation(
-      ({ configs }) => updates.every(({ key, value }) => configs.get(key)?.get(name) === value),
-      'the advertised addresses did not propagate to all nodes',
-    )
     // The test kit's client has cached the previous addresses.
     await this.#cluster.disconnect()
   }
