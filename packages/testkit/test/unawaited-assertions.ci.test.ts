@@ -12,7 +12,7 @@ const options = { nodes: 1 }
 // vitest and Jest report the error of `endLease` as the test's failure. The rows use different
 // assertions, because each warning is emitted only once.
 describe.each([
-  ['this process', openProvider(() => import('../src/runners/pool.ts')), 'atLeastOnce'],
+  ['this process', openProvider(), 'atLeastOnce'],
   ['the host process', new HostProvider(), 'exactlyOnce'],
 ])('with a cluster in %s', (_, provider, kind) => {
   afterAll(() => provider.close())

@@ -1,41 +1,22 @@
 import { types } from 'node:util'
 import type { LocalCluster } from '../local-cluster.ts'
+import { syncMethods } from './cluster-methods.ts'
 import { testEndedError } from './host/host-protocol.ts'
 import { UnawaitedAssertions } from './unawaited-assertions.ts'
 
 /** The synchronous cluster methods. After the test has ended, they throw instead of rejecting. */
-const syncMethods: ReadonlySet<string> = new Set([
-  'clock.nowMs',
+const throwingMethods: ReadonlySet<string> = new Set([
+  ...syncMethods,
   'connect',
   'consoleLink',
-  'controller',
-  'coordinatorOf',
   'credentials',
   'cutOff',
   'endWaitsIn',
-  'events.all',
   'explain',
   'failNext',
-  'faults.inject',
-  'faults.list',
   'faults.progress',
-  'faults.status',
-  'groupIds',
-  'heal',
   'holdNext',
-  'lagOf',
-  'leaderOf',
-  'logDirs.paths',
-  'membersOf',
   'node',
-  'partition',
-  'partitionOneWay',
-  'pause',
-  'requests.all',
-  'requests.record',
-  'resume',
-  'topicNames',
-  'transactionCoordinatorOf',
 ])
 
 /**
@@ -95,7 +76,7 @@ export class ClusterGuard {
 
   #call(method: string, call: () => unknown): unknown {
     if (this.#isRevoked) {
-      if (syncMethods.has(method)) throw testEndedError(method)
+      if (throwingMethods.has(method)) throw testEndedError(method)
       return Promise.reject(testEndedError(method))
     }
     const result = call()

@@ -41,19 +41,12 @@ export interface ClusterProvider {
 }
 
 /** Uses the test run's shared host process if there is one, and otherwise an in-process pool. */
-export const openProvider = (
-  loadPool: () => Promise<typeof import('./pool.ts')>,
-): ClusterProvider =>
-  process.env[hostAddressVariable] === undefined ? new PoolProvider(loadPool) : new HostProvider()
+export const openProvider = (): ClusterProvider =>
+  process.env[hostAddressVariable] === undefined ? new PoolProvider() : new HostProvider()
 
 class PoolProvider implements ClusterProvider {
-  readonly #loadPool: () => Promise<typeof import('./pool.ts')>
   #pool: ClusterPool | null = null
   #upcomingOptions: StartClusterOptions = {}
-
-  constructor(loadPool: () => Promise<typeof import('./pool.ts')>) {
-    this.#loadPool = loadPool
-  }
 
   setUpcomingOptions(options: StartClusterOptions): void {
     this.#upcomingOptions = options
@@ -75,7 +68,7 @@ class PoolProvider implements ClusterProvider {
   }
 
   async #open(): Promise<ClusterPool> {
-    const { ClusterPool } = await this.#loadPool()
+    const { ClusterPool } = await import('./pool.ts')
     this.#pool ??= new ClusterPool()
     return this.#pool
   }

@@ -214,7 +214,7 @@ function plainTests(jest: JestGlobals, provider: ClusterProvider): JestTests {
 export function jestTests(
   jest: JestGlobals,
   global: object,
-  provider: ClusterProvider = openProvider(() => import('./pool.ts')),
+  provider: ClusterProvider = openProvider(),
 ): JestTests {
   if ('process' in global) testEnvironment.process = global.process as NodeJS.Process
   const state = circusState(global)

@@ -44,7 +44,7 @@ interface AcquiredLease {
   hasFailed: boolean
 }
 
-const provider = openProvider(() => import('./pool.ts'))
+const provider = openProvider()
 /** A hook can identify the next test only by its name. */
 const optionsByName = new Map<string, StartClusterOptions>()
 const leaseByContext = new WeakMap<object, AcquiredLease>()

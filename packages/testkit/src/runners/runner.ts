@@ -11,8 +11,4 @@ export type { TestCluster } from '../cluster/test-cluster.ts'
 /**
  * Wraps a runner's functions to provide a cluster fixture: `test('…', async ({ cluster }) => …)`.
  */
-export const testsFor = (runner: Runner): ClusterTests =>
-  clusterTests(
-    runner,
-    openProvider(() => import('./pool.ts')),
-  )
+export const testsFor = (runner: Runner): ClusterTests => clusterTests(runner, openProvider())

@@ -20,7 +20,7 @@ export { expect }
 export type { Fixtures } from './cluster-tests.ts'
 export type { TestCluster } from '../cluster/test-cluster.ts'
 
-const provider = openProvider(() => import('./pool.ts'))
+const provider = openProvider()
 // Loading the broker and starting a cluster would exceed the first test's timeout.
 beforeAll(() => provider.load(), loadTimeoutMs)
 // Automatic fixtures are set up in the first hook, so waiting for the cluster does not count

@@ -1,13 +1,17 @@
 import { Buffer } from 'node:buffer'
+import type { Socket } from 'node:net'
 
 const headerBytes = 4
 const messageBytesMax = 1024 * 1024 * 1024
 
-/** Returns a frame: a four-byte length prefix and the message. */
-export function encodeFrame(message: Uint8Array): readonly [head: Buffer, message: Uint8Array] {
+/** Writes a frame: a four-byte length prefix and the message. */
+export function writeFrame(socket: Socket, message: Uint8Array): void {
   const head = Buffer.alloc(headerBytes)
   head.writeUInt32BE(message.length)
-  return [head, message]
+  socket.cork()
+  socket.write(head)
+  socket.write(message)
+  socket.uncork()
 }
 
 /**

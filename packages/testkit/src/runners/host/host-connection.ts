@@ -1,6 +1,7 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads'
 import { ClusterError, siblingModuleUrl, transferList } from '@trimaran/common'
 import {
+  type HostRequest,
   type HostResponse,
   serializeMessage,
   deserializeMessage,
@@ -105,14 +106,7 @@ export class HostConnection {
     if (this.#isOpen) this.#port.postMessage(null)
   }
 
-  #send(
-    call: {
-      readonly cluster: number
-      readonly method: string
-      readonly args: readonly unknown[]
-    },
-    pending: PendingRequest,
-  ): void {
+  #send(call: Omit<HostRequest, 'id'>, pending: PendingRequest): void {
     if (!this.#isOpen) throw hostExited()
     this.#lastId++
     const message = serializeMessage({ id: this.#lastId, ...call })

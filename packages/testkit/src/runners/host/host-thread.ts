@@ -4,7 +4,7 @@
  */
 import { createConnection } from 'node:net'
 import { type MessagePort, workerData } from 'node:worker_threads'
-import { encodeFrame, FrameReader } from './frames.ts'
+import { FrameReader, writeFrame } from './frames.ts'
 
 export interface ThreadData {
   readonly path: string
@@ -24,12 +24,7 @@ const forward = (message: Uint8Array | null): void => {
 
 const reader = new FrameReader()
 const socket = createConnection(path)
-const write = (message: Uint8Array): void => {
-  socket.cork()
-  for (const part of encodeFrame(message)) socket.write(part)
-  socket.uncork()
-}
-write(Buffer.from(secret))
+writeFrame(socket, Buffer.from(secret))
 socket.on('data', chunk => {
   reader.push(chunk as Buffer)
   for (let message = reader.next(); message !== null; message = reader.next()) forward(message)
@@ -40,7 +35,7 @@ socket.on('error', () => {
 socket.on('close', () => forward(null))
 port.on('message', (message: Uint8Array | null) => {
   if (message === null) socket.end()
-  else write(message)
+  else writeFrame(socket, message)
 })
 // Only the connection keeps this thread alive.
 port.unref()

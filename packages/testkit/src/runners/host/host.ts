@@ -4,13 +4,14 @@
  */
 import { Buffer } from 'node:buffer'
 import { randomBytes, timingSafeEqual } from 'node:crypto'
+import { once } from 'node:events'
 import { mkdtempSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { removePathSync } from '@trimaran/runtime/platform/busy-files'
 import type { StartClusterOptions } from '../../index.ts'
-import { encodeFrame, FrameReader } from './frames.ts'
+import { FrameReader, writeFrame } from './frames.ts'
 import { ClusterGuard } from '../cluster-guard.ts'
 import type { LocalCluster } from '../../local-cluster.ts'
 import {
@@ -42,10 +43,7 @@ export async function openHost(pool: ClusterPool): Promise<ClusterHostServer> {
   const isWindows = process.platform === 'win32'
   const path = isWindows ? `\\\\.\\pipe\\${secret.slice(0, 16)}` : join(directory, 'host')
   const server = createServer(socket => new WorkerConnection(socket, secret, pool))
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject)
-    server.listen(path, resolve)
-  })
+  await once(server.listen(path), 'listening')
   return {
     address: `${secret}@${path}`,
     close: () => {
@@ -121,10 +119,7 @@ class WorkerConnection {
     } catch (error) {
       response = serializeMessage({ id, error: serializeError(error) } satisfies HostResponse)
     }
-    if (this.#isClosed) return
-    this.#socket.cork()
-    for (const part of encodeFrame(response)) this.#socket.write(part)
-    this.#socket.uncork()
+    if (!this.#isClosed) writeFrame(this.#socket, response)
   }
 
   async #execute(id: number, method: string, args: readonly unknown[]): Promise<unknown> {

@@ -21,21 +21,25 @@ import type {
   TopicOptions,
   Until,
 } from '../../cluster/test-cluster.ts'
-import type { passThroughMethods } from './remote-methods.ts'
+import { asyncMethods, syncMethods } from '../cluster-methods.ts'
 import { createAssertions } from '../../assertions.lazy.ts'
 import type { Assertions, CutOffOptions, Hold, HoldOptions } from '../../cluster/fault-api.ts'
 import type { Progress, ScenarioChannel } from '../../checker/scenario.ts'
 import { instanceBrokers } from '../../cluster/clients/instance-context.ts'
 import { UnawaitedAssertions } from '../unawaited-assertions.ts'
 
-type PlainMethod = (typeof passThroughMethods)[number]
-/** The type of a member of a cluster by its path, such as `clock.advance`. */
-type TypeOf<
-  Method extends string,
-  Owner = TestCluster,
-> = Method extends `${infer Name}.${infer Rest}`
-  ? TypeOf<Rest, Owner[Name & keyof Owner]>
-  : Owner[Method & keyof Owner]
+type PlainMethod = (typeof syncMethods | typeof asyncMethods)[number]
+type NameAfter<Prefix extends string, Method> = Method extends `${Prefix}${infer Name}`
+  ? Name
+  : never
+/** The plain methods of a member such as `clock`. */
+type MethodsOf<Owner extends keyof TestCluster & string> = Pick<
+  TestCluster[Owner],
+  NameAfter<`${Owner}.`, PlainMethod> & keyof TestCluster[Owner]
+>
+
+// oxlint-disable-next-line typescript/no-unsafe-declaration-merging -- the constructor adds them
+export interface RemoteCluster extends Pick<TestCluster, PlainMethod & keyof TestCluster> {}
 
 interface LeaseInfo {
   readonly id: number
@@ -58,6 +62,7 @@ export class RemoteCluster implements TestCluster {
     this.#connection = connection
     this.#id = id
     this.clusterId = clusterId
+    Object.assign(this, this.#plainMethods(''))
   }
 
   static {
@@ -132,20 +137,6 @@ export class RemoteCluster implements TestCluster {
     return this.#requestSync('timing') as TestCluster['timing']
   }
 
-  readonly pause = this.#syncMethod('pause')
-  readonly resume = this.#syncMethod('resume')
-  readonly partition = this.#syncMethod('partition')
-  readonly partitionOneWay = this.#syncMethod('partitionOneWay')
-  readonly heal = this.#syncMethod('heal')
-  readonly leaderOf = this.#syncMethod('leaderOf')
-  readonly controller = this.#syncMethod('controller')
-  readonly coordinatorOf = this.#syncMethod('coordinatorOf')
-  readonly transactionCoordinatorOf = this.#syncMethod('transactionCoordinatorOf')
-  readonly topicNames = this.#syncMethod('topicNames')
-  readonly groupIds = this.#syncMethod('groupIds')
-  readonly membersOf = this.#syncMethod('membersOf')
-  readonly lagOf = this.#syncMethod('lagOf')
-
   credentials(user?: Parameters<TestCluster['credentials']>[0]): Credentials {
     return buildCredentials(this.#requestSync('credentials', user) as Login)
   }
@@ -195,62 +186,22 @@ export class RemoteCluster implements TestCluster {
     }
   }
 
-  // Asynchronous members
+  // Groups of methods
 
-  readonly kill = this.#asyncMethod('kill')
-  readonly restart = this.#asyncMethod('restart')
-  readonly stop = this.#asyncMethod('stop')
-  readonly addNode = this.#asyncMethod('addNode')
-  readonly addVoter = this.#asyncMethod('addVoter')
-  readonly removeVoter = this.#asyncMethod('removeVoter')
-  readonly deleteTopic = this.#asyncMethod('deleteTopic')
-  readonly compact = this.#asyncMethod('compact')
-  readonly expire = this.#asyncMethod('expire')
-  readonly configureGroup = this.#asyncMethod('configureGroup')
-  readonly deleteGroup = this.#asyncMethod('deleteGroup')
-  readonly evict = this.#asyncMethod('evict')
-  readonly moveLeader = this.#asyncMethod('moveLeader')
-
-  readonly requests: TestCluster['requests'] = {
-    record: this.#syncMethod('requests.record'),
-    all: this.#syncMethod('requests.all'),
-  }
+  readonly requests = this.#methodsOf('requests')
+  readonly logDirs = this.#methodsOf('logDirs')
+  readonly clock = this.#methodsOf('clock')
+  readonly events = this.#methodsOf('events')
 
   readonly #channel: ScenarioChannel = {
     call: (...args) => this.#request(this.#channel.call, 'faults.call', ...args) as Promise<never>,
     progress: () => this.#requestSync('faults.progress') as Progress,
   }
 
-  readonly faults: TestCluster['faults'] = {
-    ...this.#channel,
-    list: this.#syncMethod('faults.list'),
-    inject: this.#syncMethod('faults.inject'),
-    status: this.#syncMethod('faults.status'),
-    recover: this.#asyncMethod('faults.recover'),
-    settle: this.#asyncMethod('faults.settle'),
-    verify: this.#asyncMethod('faults.verify'),
-  }
+  readonly faults: TestCluster['faults'] = { ...this.#channel, ...this.#methodsOf('faults') }
 
   get assert(): Assertions {
     return this.unawaited.watch(createAssertions(this, this.#clients.errors))
-  }
-
-  readonly logDirs: TestCluster['logDirs'] = {
-    paths: this.#syncMethod('logDirs.paths'),
-    fail: this.#asyncMethod('logDirs.fail'),
-    repair: this.#asyncMethod('logDirs.repair'),
-    replace: this.#asyncMethod('logDirs.replace'),
-  }
-
-  readonly clock: TestCluster['clock'] = {
-    advance: this.#asyncMethod('clock.advance'),
-    jump: this.#asyncMethod('clock.jump'),
-    nowMs: this.#syncMethod('clock.nowMs'),
-  }
-
-  readonly events: TestCluster['events'] = {
-    all: this.#syncMethod('events.all'),
-    until: this.#asyncMethod('events.until'),
   }
 
   // Records are encoded and decoded in this process.
@@ -297,9 +248,7 @@ export class RemoteCluster implements TestCluster {
   readonly until: Until = {
     stored: async <Value = unknown>(...args: Parameters<Until['stored']>) =>
       toStoredRecords<Value>(await this.#request(this.until.stored, 'until.stored', ...args)),
-    consumed: this.#asyncMethod('until.consumed'),
-    members: this.#asyncMethod('until.members'),
-    leader: this.#asyncMethod('until.leader'),
+    ...this.#methodsOf('until'),
   }
 
   #request(caller: Caller, method: string, ...args: readonly unknown[]): Promise<unknown> {
@@ -314,17 +263,24 @@ export class RemoteCluster implements TestCluster {
     return this.#connection.requestSync(this.#id, method, args)
   }
 
-  #asyncMethod<Method extends PlainMethod>(method: Method): TypeOf<Method> {
-    const call = (...args: readonly unknown[]): unknown => this.#request(call, method, ...args)
-    return call as TypeOf<Method>
+  #methodsOf<Owner extends keyof TestCluster & string>(owner: Owner): MethodsOf<Owner> {
+    return this.#plainMethods(`${owner}.`) as MethodsOf<Owner>
   }
 
-  #syncMethod<Method extends PlainMethod>(method: Method): TypeOf<Method> {
-    const call = (...args: readonly unknown[]): unknown => {
-      if (this.#isReleased) throw testEndedError(method)
-      return this.#connection.requestSync(this.#id, method, args, call)
+  #plainMethods(prefix: string): object {
+    const methods: Record<string, Caller> = {}
+    for (const method of [...syncMethods, ...asyncMethods]) {
+      const name = method.slice(prefix.length)
+      if (!method.startsWith(prefix) || name.includes('.')) continue
+      const isSync = (syncMethods as readonly string[]).includes(method)
+      const call = (...args: readonly unknown[]): unknown => {
+        if (!isSync) return this.#request(call, method, ...args)
+        if (this.#isReleased) throw testEndedError(method)
+        return this.#connection.requestSync(this.#id, method, args, call)
+      }
+      methods[name] = call
     }
-    return call as TypeOf<Method>
+    return methods
   }
 }
 

@@ -4,73 +4,24 @@ import { type RawRecord, type StoredRecord, toRaw } from '../../cluster/records/
 import type { Hold } from '../../cluster/fault-api.ts'
 import { badConfig } from '../../support/arguments.ts'
 import { parseFailNextRule } from '../../faults.lazy.ts'
+import { asyncMethods, syncMethods } from '../cluster-methods.ts'
 
-/** Cluster members whose arguments and results cross the process boundary unchanged. */
+/** The members that need no conversion in this process. */
 export const passThroughMethods = [
-  'addNode',
-  'addVoter',
+  ...syncMethods,
+  ...asyncMethods,
   'brokers',
-  'clock.advance',
-  'clock.jump',
-  'clock.nowMs',
-  'compact',
-  'configureGroup',
-  'controller',
-  'coordinatorOf',
   'createTopic',
-  'deleteGroup',
-  'deleteTopic',
-  'events.all',
-  'events.until',
-  'evict',
-  'expire',
-  'faults.inject',
-  'faults.list',
-  'faults.recover',
-  'faults.settle',
-  'faults.status',
-  'faults.verify',
-  'groupIds',
-  'heal',
-  'kill',
-  'lagOf',
-  'leaderOf',
-  'logDirs.fail',
-  'logDirs.paths',
-  'logDirs.repair',
-  'logDirs.replace',
-  'membersOf',
-  'moveLeader',
   'nodeIds',
-  'partition',
-  'partitionOneWay',
-  'pause',
   'registryUrl',
   'registryUrls',
-  'removeVoter',
-  'requests.all',
-  'requests.record',
   'reset',
-  'restart',
-  'resume',
-  'stop',
   'timing',
-  'topicNames',
-  'transactionCoordinatorOf',
-  'until.consumed',
-  'until.leader',
-  'until.members',
   'waitMs',
-] as const
+]
 
 /** Methods whose records are transferred as raw bytes. */
-const recordMethods = [
-  'produce',
-  'produceAborted',
-  'produceTwice',
-  'records',
-  'until.stored',
-] as const
+const recordMethods = ['produce', 'produceAborted', 'produceTwice', 'records', 'until.stored']
 
 type Method = (...args: readonly unknown[]) => unknown
 
@@ -92,9 +43,9 @@ export class RemoteMethods {
   }
 
   async execute(method: string, args: readonly unknown[]): Promise<unknown> {
-    if (isOneOf(passThroughMethods, method) || method.startsWith('assert.'))
+    if (passThroughMethods.includes(method) || method.startsWith('assert.'))
       return this.#call(method, args)
-    if (isOneOf(recordMethods, method))
+    if (recordMethods.includes(method))
       return ((await this.#call(method, args)) as StoredRecord[]).map(toRaw) satisfies RawRecord[]
     switch (method) {
       case 'faults.call':
@@ -154,5 +105,3 @@ function callHandle(handles: readonly object[], method: string, id: unknown): un
   const member = (handle as Members)[name]
   return typeof member === 'function' ? (member as Method)() : member
 }
-
-const isOneOf = (methods: readonly string[], method: string): boolean => methods.includes(method)
