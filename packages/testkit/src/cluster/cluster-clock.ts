@@ -1,5 +1,4 @@
-import type { Clock } from '@trimaran/common'
-import { SerialQueue } from '../support/serial-queue.ts'
+import { type Clock, Semaphore } from '@trimaran/common'
 import { realClock } from '../support/real-clock.ts'
 
 /**
@@ -24,7 +23,7 @@ export class ClusterClock implements Clock {
   readonly #timers = new Set<ScheduledTimer>()
   /** The timers that were due when they were set. A scheduler requests its next slice that way. */
   readonly #immediates = new Set<ScheduledTimer>()
-  readonly #advances = new SerialQueue()
+  readonly #advances = new Semaphore(1)
 
   /** How far the wall clock is ahead of system time. */
   get aheadMs(): number {

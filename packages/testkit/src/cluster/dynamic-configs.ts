@@ -1,3 +1,4 @@
+import { Semaphore } from '@trimaran/common'
 import {
   configKey,
   type ControllerRequests,
@@ -11,7 +12,6 @@ import {
 import { type Admin, requireSuccess } from './admin.ts'
 import { checkGroupSettings } from './option-rules.ts'
 import { stringifyConfigs, type ConfigValues } from './options.ts'
-import { SerialQueue } from '../support/serial-queue.ts'
 
 type ResourceChanges = ControllerRequests['alterConfigs']['request']['resources'][number]
 
@@ -25,7 +25,7 @@ const resourcesPerRequest = 500
 export class DynamicConfigs {
   readonly #admin: Admin
   #initialImage: Image | undefined
-  readonly #updates = new SerialQueue()
+  readonly #updates = new Semaphore(1)
 
   constructor(admin: Admin) {
     this.#admin = admin

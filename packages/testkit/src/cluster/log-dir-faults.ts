@@ -2,7 +2,7 @@
  * Injects log directory failures into the nodes of a test cluster. It is imported only if the nodes
  * have several log directories.
  */
-import { must, type NodeId, type Random, randomUuid, type Uuid } from '@trimaran/common'
+import { must, type NodeId, type Random, randomUuid, type Uuid, Semaphore } from '@trimaran/common'
 import { injectedIoError, withIoErrors } from '@trimaran/server/failing-disk'
 import type { NodeStorage } from '@trimaran/server/node-host'
 import type { MemoryStorage } from '@trimaran/server/node-storage'
@@ -11,7 +11,6 @@ import { formatValue } from '../support/warnings.ts'
 import type { Admin } from './admin.ts'
 import { badConfig } from '../support/arguments.ts'
 import type { NodeHandle } from './node-handle.ts'
-import { SerialQueue } from '../support/serial-queue.ts'
 
 export type LogDirAction = 'fail' | 'repair' | 'replace'
 
@@ -30,7 +29,7 @@ export class LogDirFaults {
    * Serializes changes. Each waits until the metadata shows its effect, which a concurrent change
    * could undo first.
    */
-  readonly #changes = new SerialQueue()
+  readonly #changes = new Semaphore(1)
   /** Directories to replace with empty ones at the next `open`, when no node uses the files. */
   readonly #pathsToReplace = new Set<string>()
   readonly #memory: MemoryStorage | null

@@ -1,8 +1,7 @@
-import { ClusterError } from '@trimaran/common'
+import { ClusterError, Semaphore } from '@trimaran/common'
 import { effectiveTopicConfig, emptyImage, type TopicImage } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { Admin } from './admin.ts'
-import { SerialQueue } from '../support/serial-queue.ts'
 import type { Topics } from './topics.ts'
 import { checkName } from './option-rules.ts'
 
@@ -13,7 +12,7 @@ const requestTimeoutMs = 10_000
 export class LogMaintenance {
   readonly #admin: Admin
   readonly #topics: Topics
-  readonly #compactions = new SerialQueue()
+  readonly #compactions = new Semaphore(1)
 
   constructor(admin: Admin, topics: Topics) {
     this.#admin = admin

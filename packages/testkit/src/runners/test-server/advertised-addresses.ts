@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { ConnectionError } from '@trimaran/client'
-import type { HostPort } from '@trimaran/common'
+import { type HostPort, Semaphore } from '@trimaran/common'
 import {
   advertisedAddress,
   advertisedListenersKey,
@@ -11,7 +11,6 @@ import {
 import { badConfig, reportProblems } from '../../support/arguments.ts'
 import type { Internals } from '../../cluster/internals.ts'
 import { loopbackHost } from '../../cluster/node-config.ts'
-import { SerialQueue } from '../../support/serial-queue.ts'
 import type { LocalCluster } from '../../local-cluster.ts'
 
 const listenerName = 'PLAINTEXT'
@@ -28,7 +27,7 @@ export class AdvertisedAddresses {
   readonly #cluster: LocalCluster
   readonly #parts: Internals
   readonly #hasRegistry: boolean
-  readonly #updates = new SerialQueue()
+  readonly #updates = new Semaphore(1)
   #advertised: readonly string[] = []
 
   constructor(cluster: LocalCluster, parts: Internals, hasRegistry: boolean) {
