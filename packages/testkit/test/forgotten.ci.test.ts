@@ -21,7 +21,7 @@ function saidBy(script: string, enough: string): Promise<string> {
 test('a script that forgets to stop its cluster gets a warning that explains how to stop it', async () => {
   const script = `
     const { startCluster } = await import(${source('index.ts')})
-    const { warnIfNotStopped } = await import(${source('in-process/unstopped-warning.ts')})
+    const { warnIfNotStopped } = await import(${source('cluster/unstopped-warning.ts')})
     const cluster = await startCluster({ nodes: 1 })
     warnIfNotStopped(cluster.brokers, 20)`
   const said = await saidBy(script, 'await using')
@@ -41,7 +41,7 @@ test('a script that stops its cluster exits without output', async () => {
 
 test("a fixture's cluster causes no warning while its test waits", async () => {
   const script = `
-    const { ClusterPool } = await import(${source('pool.ts')})
+    const { ClusterPool } = await import(${source('runners/pool.ts')})
     const { setInterval } = globalThis
     globalThis.setInterval = (run, ms) => setInterval(run, Math.min(ms, 20))
     const pool = new ClusterPool()

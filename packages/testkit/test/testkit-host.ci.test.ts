@@ -148,7 +148,7 @@ test('the host rejects a connection without the secret', async () => {
 
 /** A test runner that starts a host with one cluster and then waits. */
 const runner = `
-  import { hostAddressVariable, startHost } from '${import.meta.dirname}/../src/host-process.ts'
+  import { hostAddressVariable, startHost } from '${import.meta.dirname}/../src/runners/host/host-process.ts'
   await startHost({ nodes: 1, clusters: 1 })
   console.log(process.env[hostAddressVariable])
   setInterval(() => {}, 1000)`
