@@ -1,47 +1,45 @@
-import { once } from 'node:events'
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import type { LogEvent } from '@trimaran/common'
+import { TcpForwarder } from '../support/tcp-forwarder.ts'
 import { loopbackHost } from './node-config.ts'
 import type { NodeHandles } from './node-handles.ts'
 
-/** Half-open sockets let each side finish sending after the other one has ended. */
-const socketOptions = { noDelay: true, allowHalfOpen: true }
 /** Some clients do not watch their idle connections, and never close their side. */
 const drainTimeoutMs = 200
 
-/**
- * A load balancer for the nodes' schema registries, because many serializers accept only one URL.
- * It forwards TCP, so that TLS and client certificates reach the node unchanged.
- */
+/** A load balancer for the nodes' schema registries, as many serializers accept only one URL. */
 export class RegistryProxy {
-  /** Stays the same when the cluster is stopped and started again. */
-  port = 0
   readonly #nodes: NodeHandles
   readonly #logEvent: LogEvent
-  readonly #server = createServer(socketOptions, client => void this.#forward(client))
+  readonly #forwarder = new TcpForwarder({ allowHalfOpen: true })
   readonly #draining = new Set<Promise<void>>()
   #listening: Promise<unknown> | null = null
 
   constructor(nodes: NodeHandles, logEvent: LogEvent) {
     this.#nodes = nodes
     this.#logEvent = logEvent
-    this.#server
-      .on('listening', () => (this.port = (this.#server.address() as AddressInfo).port))
+    const { server } = this.#forwarder
+    server
+      .on('connection', client => void this.#forward(client))
       .on('error', err => {
-        if (!this.#server.listening) this.#listening = null
+        if (!server.listening) this.#listening = null
         logEvent('warn', 'schema registry proxy failed', { err })
       })
   }
 
+  get port(): number {
+    return this.#forwarder.port
+  }
+
   async open(): Promise<void> {
-    await (this.#listening ??= once(this.#server.listen(this.port, loopbackHost), 'listening'))
+    await (this.#listening ??= this.#forwarder.listen())
   }
 
   /** Open connections end when their nodes stop. */
   async close(): Promise<void> {
     await Promise.allSettled([this.#listening])
     this.#listening = null
-    this.#server.close()
+    this.#forwarder.server.close()
   }
 
   /**
@@ -59,17 +57,22 @@ export class RegistryProxy {
       .filter(({ state }) => state === 'running')
       .toSorted((a, b) => peerCount(b.nodeId) - peerCount(a.nodeId))
     if (handle === undefined) return void client.destroy()
-    const upstream = connect({ ...socketOptions, host: loopbackHost, port: handle.ports.registry })
+    const target = { host: loopbackHost, port: handle.ports.registry }
     const closed = new Promise<void>(resolve => client.once('close', () => resolve()))
+    const isServing = (): boolean => !this.#draining.has(closed)
+    const upstream = this.#forwarder.forward(
+      client,
+      target,
+      { forwardsData: isServing },
+      { forwardsClose: isServing },
+    )
     for (const socket of [client, upstream])
-      socket.on('error', err => {
-        this.#logEvent('debug', 'schema registry proxy connection failed', { err })
-        client.destroy()
-      })
-    client.pipe(upstream).pipe(client)
+      socket.on('error', err =>
+        this.#logEvent('debug', 'schema registry proxy connection failed', { err }),
+      )
     await handle.abortOnStop(closed, () => {
       this.#draining.add(closed)
-      client.unpipe().resume().end()
+      client.resume().end()
       client.setTimeout(drainTimeoutMs, () => client.destroy())
     })
     upstream.destroy()

@@ -1,10 +1,9 @@
-import { once } from 'node:events'
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import type { HostPort } from '@trimaran/common'
+import { TcpForwarder } from '../../support/tcp-forwarder.ts'
 import { httpErrorResponse, httpMethodOf } from './http-errors.ts'
 import type { Outage, PartialFailure, ProxyAddress } from './types.ts'
 
-const host = '127.0.0.1'
 /** A prime, so that each of a record's requests has its turn. */
 const slowRequestPeriod = 5
 /** Exceeds a polling interval of a second or two, but few request timeouts. */
@@ -28,8 +27,7 @@ export class TcpProxy {
   requestCount = 0
   /** The latest failure to accept a connection or to reach the dependency. */
   error: Error | null = null
-  readonly #server = createServer({ noDelay: true, allowHalfOpen: true })
-  readonly #sockets = new Set<Socket>()
+  readonly #forwarder = new TcpForwarder({ allowHalfOpen: true })
   /** The clients whose data is discarded in both directions. */
   readonly #detached = new WeakSet<Socket>()
   /** The data of each client's delayed request. */
@@ -42,13 +40,12 @@ export class TcpProxy {
 
   constructor(name: string, target: HostPort) {
     this.name = name
-    this.#server.on('connection', client => this.#accept(client, target))
-    this.#server.on('error', error => (this.error = error))
+    this.#forwarder.server.on('connection', client => this.#accept(client, target))
+    this.#forwarder.server.on('error', error => (this.error = error))
   }
 
   async start(): Promise<ProxyAddress> {
-    await once(this.#server.listen(0, host), 'listening')
-    const { port } = this.#server.address() as AddressInfo
+    const { host, port } = await this.#forwarder.listen()
     return { host, port, address: `${host}:${port}` }
   }
 
@@ -66,27 +63,38 @@ export class TcpProxy {
   }
 
   close(): void {
-    this.#server.close()
-    for (const socket of this.#sockets) socket.destroy()
+    this.#forwarder.close()
   }
 
   #accept(client: Socket, target: HostPort): void {
     this.isUsed = true
     client.on('error', () => client.destroy())
     if (this.#failing === 'reset') return this.#reset(client)
-    const upstream = connect({ ...target, noDelay: true, allowHalfOpen: true })
-    upstream.on('error', error => (this.error = error))
     let hasRequest = false
-    this.#relay(client, upstream, client, chunk => {
+    const onClientData = (chunk: Buffer): boolean => {
+      if (this.#detached.has(client)) return false
       // An idle connection stays open until it is used, so that a reset proves a failed request.
       if (this.#failing === 'reset') this.#reset(client)
       else if (!hasRequest) this.#onRequest(client, upstream, httpMethodOf(chunk))
       hasRequest = true
-    })
-    this.#relay(upstream, client, client, () => {
-      if (hasRequest) this.#onResponse(client)
+      this.#delayed.get(client)?.push(chunk)
+      return !this.#detached.has(client) && !this.#delayed.has(client)
+    }
+    const onUpstreamData = (): boolean => {
+      if (hasRequest && !this.#detached.has(client)) this.#onResponse(client)
       hasRequest = false
-    })
+      return !this.#detached.has(client)
+    }
+    // Registered first, so that a delayed request is sent before the end of the stream.
+    client.on('end', () => this.#flush(client, upstream))
+    const upstream: Socket = this.#forwarder.forward(
+      client,
+      target,
+      { forwardsData: onClientData },
+      // The server's idle timeout or `Connection: close` must not end a stall.
+      { forwardsData: onUpstreamData, forwardsClose: () => client !== this.#stalled },
+    )
+    upstream.on('error', error => (this.error = error))
   }
 
   #onRequest(client: Socket, upstream: Socket, httpMethod: string | null): void {
@@ -110,28 +118,6 @@ export class TcpProxy {
     if (this.#failing !== 'lost response') return
     this.#failing = null
     this.#reset(client)
-  }
-
-  #relay(from: Socket, to: Socket, client: Socket, beforeData: (chunk: Buffer) => void): void {
-    // The server's idle timeout or `Connection: close` must not end a stall.
-    const forwardsClose = (): boolean => to !== this.#stalled
-    this.#sockets.add(from)
-    from.on('data', (chunk: Buffer) => {
-      if (!this.#detached.has(client)) beforeData(chunk)
-      if (this.#detached.has(client)) return
-      const delayed = this.#delayed.get(from)
-      if (delayed !== undefined) return void delayed.push(chunk)
-      if (!from.destroyed && to.writable && !to.write(chunk)) from.pause()
-    })
-    to.on('drain', () => from.resume())
-    from.on('end', () => {
-      this.#flush(from, to)
-      if (forwardsClose()) to.end()
-    })
-    from.on('close', () => {
-      this.#sockets.delete(from)
-      if (forwardsClose()) to.destroySoon()
-    })
   }
 
   #delay(client: Socket, upstream: Socket): void {

@@ -1,17 +1,13 @@
 import { once } from 'node:events'
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import { connect, type Socket } from 'node:net'
 import { loopbackHost } from '../../cluster/node-config.ts'
+import { TcpForwarder } from '../../support/tcp-forwarder.ts'
 
-/**
- * One application instance's address for one node. It forwards TCP, so that TLS and SASL reach the
- * node unchanged, and it refuses connections as a stopped node does.
- */
+/** An application instance's address for one node. It refuses connections like a stopped node. */
 export class Gateway {
-  port = 0
   readonly nodePort: number
   readonly #onConnected: (sourcePort: number) => void
-  readonly #server = createServer({ noDelay: true })
-  readonly #sockets = new Set<Socket>()
+  readonly #forwarder = new TcpForwarder({ allowHalfOpen: false })
   /** A connection keeps the system from reassigning the port while the server does not listen. */
   readonly #reservation: Socket[] = []
   #isOpen = true
@@ -22,28 +18,31 @@ export class Gateway {
     this.#onConnected = onConnected
   }
 
+  get port(): number {
+    return this.#forwarder.port
+  }
+
   async start(onError: (error: Error) => void): Promise<void> {
-    await once(this.#server.listen(0, loopbackHost), 'listening')
-    this.port = (this.#server.address() as AddressInfo).port
+    const { server } = this.#forwarder
+    await this.#forwarder.listen()
     const own = connect(this.port, loopbackHost)
-    const [[accepted]] = await Promise.all([once(this.#server, 'connection'), once(own, 'connect')])
+    const [[accepted]] = await Promise.all([once(server, 'connection'), once(own, 'connect')])
     this.#reservation.push(own, accepted as Socket)
     for (const socket of this.#reservation) socket.on('error', () => socket.destroy())
-    this.#server.on('connection', client => this.#forward(client)).on('error', onError)
+    server.on('connection', client => this.#forward(client)).on('error', onError)
   }
 
   setOpen(isOpen: boolean): void {
     if (isOpen === this.#isOpen) return
     this.#isOpen = isOpen
-    if (isOpen) return void this.#server.listen(this.port, loopbackHost)
-    this.#server.close()
-    for (const socket of this.#sockets) socket.destroy()
+    if (isOpen) this.#forwarder.server.listen(this.port, loopbackHost)
+    else this.#forwarder.close()
   }
 
   /** Returns a function that closes the connections which have had no traffic since this call. */
   watchIdle(): () => void {
     const trafficOf = (socket: Socket): number => socket.bytesRead + socket.bytesWritten
-    const before = [...this.#sockets].map(socket => [socket, trafficOf(socket)] as const)
+    const before = [...this.#forwarder.sockets].map(socket => [socket, trafficOf(socket)] as const)
     return () => {
       for (const [socket, bytes] of before) if (trafficOf(socket) === bytes) socket.destroy()
     }
@@ -55,21 +54,7 @@ export class Gateway {
   }
 
   #forward(client: Socket): void {
-    const upstream = connect({ host: loopbackHost, port: this.nodePort, noDelay: true }, () => {
-      this.#onConnected(upstream.localPort ?? 0)
-      client.pipe(upstream).pipe(client)
-    })
-    for (const [socket, peer] of [
-      [client, upstream],
-      [upstream, client],
-    ] as const) {
-      this.#sockets.add(socket)
-      // The peer sees the error as a closed connection.
-      socket.on('error', () => socket.destroy())
-      socket.on('close', () => {
-        this.#sockets.delete(socket)
-        peer.destroySoon()
-      })
-    }
+    const upstream = this.#forwarder.forward(client, { host: loopbackHost, port: this.nodePort })
+    upstream.on('connect', () => this.#onConnected(upstream.localPort ?? 0))
   }
 }
