@@ -83,6 +83,11 @@ export class OutputWatch {
     return this.violation === 'loss' && this.#expired !== null && this.#expired !== 'committed'
   }
 
+  /** Undefined in the run without faults. */
+  get commitsAllInput(): boolean | undefined {
+    return this.#setup.baseline?.commitsAllInput
+  }
+
   /** True if the effects were complete whenever an assertion began, so they may predate the run. */
   get mayBeStale(): boolean {
     return this.asserts === 'effects' && !this.#hasSeenMissingEffects
