@@ -28,7 +28,7 @@ import { ClusterWaits } from './cluster/clients/until.ts'
 import { createAssertions } from './assertions.lazy.ts'
 import { evict, moveLeader, NamedFaults } from './faults.lazy.ts'
 import type {
-  Assertions,
+  ClusterAssertions,
   CutOffOptions,
   EvictOptions,
   Faults,
@@ -169,7 +169,7 @@ export class LocalCluster extends Cluster implements TestCluster {
     return (this.#namedFaults ??= new NamedFaults(this, this.#parts))
   }
 
-  get assert(): Assertions {
+  get assert(): ClusterAssertions {
     return createAssertions(this, this.#clients.errors)
   }
 

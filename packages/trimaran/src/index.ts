@@ -31,6 +31,7 @@ export type {
   ApplicationFaults,
   AssertOptions,
   Assertions,
+  ClusterAssertions,
   CutOffOptions,
   EvictOptions,
   FaultName,

@@ -150,7 +150,7 @@ export interface AssertOptions extends WaitOptions {
   readonly uncertain?: readonly unknown[]
 }
 
-/** The options of `assert.orderedByKey`. */
+/** The options of `assert.orderedByKey` and `assert.finalValues`. */
 export interface OrderOptions extends AssertOptions {
   /** The path of the key in an output item, such as `value.account`. Defaults to `key`. */
   readonly key?: string
@@ -165,6 +165,12 @@ export interface Assertions {
   exactlyOnce(output: Output, expected: readonly unknown[], options?: AssertOptions): Promise<void>
   /** Like `atLeastOnce`, and the items of each key must first appear in the expected order. */
   orderedByKey(output: Output, expected: readonly unknown[], options?: OrderOptions): Promise<void>
+}
+
+/** All methods of `cluster.assert`. `Assertions` stays smaller, as tests may implement it. */
+export interface ClusterAssertions extends Assertions {
+  /** The last item of each key must match the expected one. Earlier items are ignored. */
+  finalValues(output: Output, expected: readonly unknown[], options?: OrderOptions): Promise<void>
 }
 
 /** The members of a test cluster that inject faults into an application and check its output. */

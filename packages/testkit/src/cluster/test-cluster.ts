@@ -3,7 +3,7 @@ import type { Cluster, NewTopicOptions } from '../index.ts'
 import type { EventFilter } from './event-log.ts'
 import type { Connect } from './clients/clients.ts'
 import type { Seed, StoredRecord } from './records/record.ts'
-import type { ApplicationFaults } from './fault-api.ts'
+import type { ApplicationFaults, ClusterAssertions } from './fault-api.ts'
 
 /** The members that in-process and remote clusters have in common. */
 type Shared = Pick<
@@ -73,6 +73,7 @@ export interface TestCluster extends Shared, ApplicationFaults, AsyncDisposable 
    * `connect(Kafka, { as: 'alice' })` authenticates as that user.
    */
   readonly connect: Connect
+  readonly assert: ClusterAssertions
   /** Waits for cluster conditions. On timeout, the error describes the actual state. */
   readonly until: Until
   /** The events that the nodes have journaled since the start or the last `reset`. */

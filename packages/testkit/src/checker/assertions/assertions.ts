@@ -10,25 +10,34 @@ import {
   reportProblems,
 } from '../../support/arguments.ts'
 import { realClock } from '../../support/real-clock.ts'
+import { warn } from '../../support/warnings.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
 import { assertionError, formatFault } from '../fault-report.ts'
 import { Guarantee } from './guarantees.ts'
 import { explainMissingOutput } from './missing-output.ts'
 import { currentWatch } from './output-watch.ts'
-import type { Assertions, AssertOptions, OrderOptions, Output } from '../../cluster/fault-api.ts'
+import type {
+  AssertOptions,
+  ClusterAssertions,
+  OrderOptions,
+  Output,
+} from '../../cluster/fault-api.ts'
 
 const titles = {
   atLeastOnce: 'At-least-once delivery',
   exactlyOnce: 'Exactly-once delivery',
   orderedByKey: 'Per-key order',
+  finalValues: 'The guarantee of final values',
 }
 /** Each poll reads the whole output, so the interval grows. */
 const pollIntervalMs = { first: 10, max: 250 }
 /** The last read starts at the deadline, and must still complete. */
 const readMsMin = 1000
+/** Exceeds the default commit intervals of Kafka Streams (30 s) and Kafka Connect (60 s). */
+const commitWaitMsMax = 65_000
 
 function checkArguments(
-  kind: keyof Assertions,
+  kind: keyof ClusterAssertions,
   output: Output,
   expected: unknown,
   options: OrderOptions,
@@ -42,11 +51,12 @@ function checkArguments(
       'expected',
     ),
   ])
+  const hasKey = kind === 'orderedByKey' || kind === 'finalValues'
   const rules = {
     timeoutMs: optional(durationRule),
     allowOthers: optional(mustBe('true or false', value => typeof value === 'boolean')),
     uncertain: optional(mustBe('an array', Array.isArray)),
-    ...(kind === 'orderedByKey' && { key: optional(nonEmptyString('a path such as value.id')) }),
+    ...(hasKey && { key: optional(nonEmptyString('a path such as value.id')) }),
   }
   checkOptionsStrictly<AssertOptions>(`assert.${kind}`, rules, options, { timeout: 'timeoutMs' })
 }
@@ -67,18 +77,26 @@ function describeOutput(cluster: TestCluster, output: Output): string {
   return `topic ${output}${cluster.topicNames().includes(output) ? '' : ', which does not exist'}`
 }
 
-function rejectIfFaultFired({ faults }: TestCluster, timeoutMs: number): void {
+function rejectIfFaultFired({ faults }: TestCluster, kind: string, timeoutMs: number): void {
   const status = faults.status()
   if (status?.state !== 'fired') return
   throw new ClusterError(
     'RPC_TIMEOUT',
-    `assert.exactlyOnce: after ${Math.round(timeoutMs)} ms the application is still producing or has uncommitted input, so duplicates may follow. Raise timeoutMs, or limit the fault to the relevant topics.\n\n${formatFault(status)}`,
+    `assert.${kind}: after ${Math.round(timeoutMs)} ms the application is still producing or has uncommitted input, so duplicates may follow. Raise timeoutMs, or limit the fault to the relevant topics.\n\n${formatFault(status)}`,
   )
 }
 
-export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): Assertions {
+/** `settle` gives up on a slow commit, but a cache may write its values only at that commit. */
+async function awaitCommits({ faults }: TestCluster, leftMs: number): Promise<void> {
+  // The checks that follow need some of the time.
+  const deadlineMs = realClock.monotonicMs() + Math.min(0.9 * leftMs, commitWaitMsMax)
+  for (let timeoutMs; (timeoutMs = deadlineMs - realClock.monotonicMs()) > 0;)
+    if (await faults.settle({ timeoutMs })) return
+}
+
+export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): ClusterAssertions {
   const assertion =
-    (kind: keyof Assertions) =>
+    (kind: keyof ClusterAssertions) =>
     async (
       output: Output,
       expected: readonly unknown[],
@@ -86,7 +104,10 @@ export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): 
     ): Promise<void> => {
       checkArguments(kind, output, expected, options)
       const watch = currentWatch(cluster)
-      const checks = watch?.allowsOthers ? { allowOthers: true, ...options } : options
+      const isFinalValues = kind === 'finalValues'
+      // An application may include an added record in a total.
+      const added = isFinalValues && { uncertain: [...expected, ...(options.uncertain ?? [])] }
+      const checks = watch?.allowsOthers ? { allowOthers: true, ...options, ...added } : options
       const guarantee = new Guarantee(kind, [...expected], checks, typeof output === 'string')
       const { timeoutMs = cluster.waitMs } = options
       const nowMs = (): number => watch?.nowMs() ?? realClock.monotonicMs()
@@ -100,28 +121,40 @@ export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): 
       let intervalMs = pollIntervalMs.first
       let isLost = false
       let isIdle = false
-      while (result.problems.length > 0 && !result.isFinal && !isLost && leftMs() > 0) {
-        isIdle = idleTimer?.hasExpired() === true
-        // An explicit timeout states how late the output may be.
-        isLost = isIdle && options.timeoutMs === undefined
-        await sleepFor(realClock, Math.min(intervalMs, leftMs()))
-        intervalMs = Math.min(intervalMs * 1.2, pollIntervalMs.max)
-        try {
-          result = guarantee.compare(await readOutput())
-        } catch (error) {
-          // On a busy machine the last read can time out, but the previous one shows the problem.
-          if (leftMs() > 0 || (error as Partial<ClusterError>).code !== 'RPC_TIMEOUT') throw error
+      const mayImprove = (): boolean =>
+        result.problems.length > 0 && !result.isFinal && !isLost && leftMs() > 0
+      do {
+        while (mayImprove()) {
+          isIdle = idleTimer?.hasExpired() === true
+          // An explicit timeout states how late the output may be.
+          isLost = isIdle && options.timeoutMs === undefined
+          await sleepFor(realClock, Math.min(intervalMs, leftMs()))
+          intervalMs = Math.min(intervalMs * 1.2, pollIntervalMs.max)
+          try {
+            result = guarantee.compare(await readOutput())
+          } catch (error) {
+            // On a busy machine the last read can time out, but the previous one shows the problem.
+            if (leftMs() > 0 || (error as Partial<ClusterError>).code !== 'RPC_TIMEOUT') throw error
+          }
         }
-      }
-      if (result.problems.length === 0) {
+        if (result.problems.length > 0) break
         // Duplicates come after the complete output, and so may the fault itself.
         const isSettled = await cluster.faults.settle({ timeoutMs: leftMs() })
         // A timeout of 0 asks for a check of the current output only.
         const hasTimedOut = !isSettled && timeoutMs > 0 && leftMs() === 0
+        const commits = watch ? watch.commitsAllInput && !watch.allowsOthers : true
+        if (isFinalValues && !isSettled && commits) await awaitCommits(cluster, leftMs())
         result = guarantee.compare(await readOutput())
-        if (kind === 'exactlyOnce' && hasTimedOut && result.problems.length === 0)
-          rejectIfFaultFired(cluster, timeoutMs)
-      }
+        if (
+          (kind === 'exactlyOnce' || isFinalValues) &&
+          hasTimedOut &&
+          result.problems.length === 0
+        )
+          rejectIfFaultFired(cluster, kind, timeoutMs)
+        // A replay may pass through earlier values again.
+      } while (isFinalValues && mayImprove())
+      for (const warning of result.warnings ?? [])
+        warn(`assert.${kind}: an added or retried input may explain this. ${warning}`)
       if (result.problems.length === 0) return
       const waited = result.isFinal ? '' : `, after waiting ${Math.round(timeoutMs - leftMs())} ms`
       const status = cluster.faults.status()
@@ -136,7 +169,9 @@ export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): 
         ...(status === null ? [] : [formatFault(status)]),
       ]
       if (watch !== undefined) {
-        watch.violation = result.isFinal ? 'other' : 'loss'
+        // A total may include an aborted record, which is not a loss.
+        const hasCopy = status?.name === 'aborted-input' && result.missingCount === 0
+        watch.violation = result.isFinal || hasCopy ? 'other' : 'loss'
         watch.isProven = result.isFinal || isIdle
         watch.missingCount = result.missingCount
         watch.expectedCount = expected.length
@@ -147,5 +182,6 @@ export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): 
     atLeastOnce: assertion('atLeastOnce'),
     exactlyOnce: assertion('exactlyOnce'),
     orderedByKey: assertion('orderedByKey'),
+    finalValues: assertion('finalValues'),
   }
 }

@@ -7,9 +7,15 @@ import {
   withExactFields,
 } from '../../cluster/records/expected-records.ts'
 import { fingerprint } from '../../cluster/records/fingerprint.ts'
-import { type OnAmbiguous, PatternIndex, valueAt } from '../../cluster/records/pattern-index.ts'
+import {
+  type OnAmbiguous,
+  PatternIndex,
+  splitPath,
+  valueAt,
+  withField,
+} from '../../cluster/records/pattern-index.ts'
 import { warn } from '../../support/warnings.ts'
-import type { Assertions, OrderOptions } from '../../cluster/fault-api.ts'
+import type { ClusterAssertions, OrderOptions } from '../../cluster/fault-api.ts'
 
 export interface Comparison {
   /** One line for each kind of violation. Empty if the guarantee holds. */
@@ -18,6 +24,8 @@ export interface Comparison {
   readonly isFinal: boolean
   readonly isEmpty: boolean
   readonly missingCount: number
+  /** Differences that an uncertain input may explain. */
+  readonly warnings?: readonly string[]
 }
 
 /** The input record of an expected item. */
@@ -31,7 +39,11 @@ export interface Origin {
 /** An internal option of `orderedByKey`, which also requires one output partition for each key. */
 export const itemOrigins: unique symbol = Symbol('itemOrigins')
 
-interface GuaranteeOptions extends OrderOptions {
+/** An internal option of `finalValues`, which rejects consecutive copies of a final value. */
+export const forbidsRepeats: unique symbol = Symbol('forbidsRepeats')
+
+export interface GuaranteeOptions extends OrderOptions {
+  readonly [forbidsRepeats]?: boolean
   readonly [itemOrigins]?: ReadonlyMap<unknown, Origin>
 }
 
@@ -63,9 +75,18 @@ function listProblem<T>(
   ]
 }
 
+const listSplitKeys = (partitionsByKey: Iterable<readonly [string, Set<number>]>): string[] =>
+  listProblem(
+    'Keys in several partitions, between which Kafka preserves no order',
+    [...partitionsByKey].filter(([, { size }]) => size > 1),
+    ([key, partitions]) => `${key.slice(0, 100)} is in partitions ${[...partitions].join(', ')}`,
+  )
+
+const isTombstone = (item: unknown): boolean => valueAt(item, ['value']) === null
+
 /** A delivery guarantee for a list of expected items. */
 export class Guarantee {
-  readonly #kind: keyof Assertions
+  readonly #kind: keyof ClusterAssertions
   readonly #expected: readonly unknown[]
   readonly #options: GuaranteeOptions
   /** The expected items, followed by the uncertain ones. */
@@ -76,9 +97,11 @@ export class Guarantee {
   readonly #effects: PatternIndex | null
   /** Null if the expected effects do not describe records, and undefined until that is known. */
   #records: ExpectedRecords | null | undefined
+  /** For final values, it matches the output by the keys of the items alone. */
+  readonly #keys: Guarantee | undefined
 
   constructor(
-    kind: keyof Assertions,
+    kind: keyof ClusterAssertions,
     expected: readonly unknown[],
     options: GuaranteeOptions,
     isTopic = false,
@@ -86,21 +109,22 @@ export class Guarantee {
     this.#kind = kind
     this.#expected = expected
     this.#options = options
-    this.#items = [...expected, ...(options.uncertain ?? [])]
+    this.#keys = kind === 'finalValues' ? this.#indexKeys(isTopic) : undefined
+    this.#items = [...expected, ...(this.#keys ? [] : (options.uncertain ?? []))]
     this.#effects = isTopic ? null : new PatternIndex(this.#items, this.#onAmbiguous)
     if (isTopic) this.#records = this.#indexRecords()
   }
 
   compare(output: readonly unknown[]): Comparison {
+    if (this.#keys !== undefined) return this.#compareFinalValues(output, this.#keys)
     // A Map keeps the order of first appearance.
     const found = Map.groupBy(output, item => this.#positionOf(item))
     const others = this.#options.allowOthers ? [] : (found.get(-1) ?? [])
     found.delete(-1)
     const missing = this.#expected.filter((_, at) => !found.has(at))
-    const copiesMax = (at: number): number => 1 + (this.#repeats.get(at)?.size ?? 0)
     const repeated =
       this.#kind === 'exactlyOnce'
-        ? [...found].filter(([at, all]) => all.length > copiesMax(at))
+        ? [...found].filter(([at, all]) => all.length > this.#copiesMax(at))
         : []
     const name = (at: number): string => format(this.#items[at])
     const final = [
@@ -115,6 +139,74 @@ export class Guarantee {
       isEmpty: output.length === 0,
       missingCount: missing.length,
     }
+  }
+
+  /** Later output can correct a wrong value or delete an unexpected key, so neither is final. */
+  #compareFinalValues(output: readonly unknown[], keys: Guarantee): Comparison {
+    const found = Map.groupBy(output, item => keys.#positionOf(item))
+    const histories = this.#expected.map((item, at) => {
+      const all = found.get(at) ?? []
+      const copies = all.length - 1 - all.findLastIndex(each => this.#positionOf(each) !== at)
+      return { item, all, copies, copiesMax: keys.#copiesMax(at) }
+    })
+    // A cache or compaction may remove all records of a deleted key.
+    const missing = histories.filter(
+      ({ item, all }) => all.length === 0 && !(isTombstone(item) && output.some(isStoredRecord)),
+    )
+    const listWrong = (isUncertain: boolean): string[] =>
+      listProblem(
+        'Wrong final value',
+        histories.filter(
+          ({ all, copies, copiesMax }) =>
+            all.length > 0 && copies === 0 && copiesMax > 1 === isUncertain,
+        ),
+        ({ item, all }) => `expected ${format(item)}, but got ${format(all.at(-1))}`,
+      )
+    const others = this.#options.allowOthers ? [] : (found.get(-1) ?? [])
+    const lastOthers = new Map(others.map(item => [fingerprint(this.#keyOf(item)), item]))
+    const final = [
+      ...listSplitKeys(
+        histories.map(({ item, all }) => [
+          format(this.#keyOf(item)),
+          new Set(all.filter(isStoredRecord).map(({ partition }) => partition)),
+        ]),
+      ),
+      ...listProblem(
+        'Repeated',
+        histories.filter(each => this.#options[forbidsRepeats] && each.copies > each.copiesMax),
+        ({ item, copies }) => `${format(item)}, ${copies} times`,
+      ),
+    ]
+    const unexpected = [...lastOthers.values()].filter(item => !isTombstone(item))
+    return {
+      problems: [
+        ...final,
+        ...listWrong(false),
+        ...listProblem('Unexpected', unexpected, format),
+        ...listProblem('Missing', missing, ({ item }) => format(item)),
+      ],
+      isFinal: final.length > 0,
+      isEmpty: output.length === 0,
+      missingCount: missing.length,
+      warnings: listWrong(true),
+    }
+  }
+
+  #indexKeys(isTopic: boolean): Guarantee {
+    const { key: path = 'key', uncertain = [] } = this.#options
+    const toPattern = (item: unknown): unknown => {
+      const key =
+        this.#keyOf(item) ?? this.#reject(`${format(item)} has no key; set key to its path`)
+      return withField({}, splitPath(path), key)
+    }
+    const keys = this.#expected.map(toPattern)
+    for (const [first, second] of Map.groupBy(keys, fingerprint).values())
+      if (second) this.#reject(`${path} ${format(this.#keyOf(first))} has several final values`)
+    return new Guarantee('atLeastOnce', keys, { uncertain: uncertain.map(toPattern) }, isTopic)
+  }
+
+  #copiesMax(at: number): number {
+    return 1 + (this.#repeats.get(at)?.size ?? 0)
   }
 
   #positionOf(item: unknown): number {
@@ -162,18 +254,13 @@ export class Guarantee {
       ...listProblem('Out of order', inversions, pair =>
         pair.map(at => format(this.#items[at])).join(' came after '),
       ),
-      ...listProblem(
-        'Keys in several partitions, between which Kafka preserves no order',
-        [...partitionsByKey].filter(([, { size }]) => size > 1),
-        ([key, partitions]) =>
-          `${key.slice(0, 100)} is in partitions ${[...partitions].join(', ')}`,
-      ),
+      ...listSplitKeys(partitionsByKey),
     ]
   }
 
   #keyOf(item: unknown): unknown {
     const { key: path } = this.#options
-    const names = (path ?? 'key').split('.')
+    const names = splitPath(path ?? 'key')
     const value = valueAt(revealed(item), names) ?? valueAt(item, names)
     if (value === undefined && path !== undefined) this.#reject(`${format(item)} has no ${path}`)
     return value

@@ -78,5 +78,5 @@ export const canRepartition = ({ inputs }: Spec): boolean =>
 export const inFirstPartition = (records: readonly Seed[]): PlacedRecord[] =>
   records.map(record => ({ ...record, partition: 0 }))
 
-export const isCompacted = ({ topics }: Spec, topic: string): boolean =>
+export const isCompacted = ({ topics }: Pick<Spec, 'topics'>, topic: string): boolean =>
   String(topics.find(({ name }) => name === topic)?.configs?.['cleanup.policy']).includes('compact')

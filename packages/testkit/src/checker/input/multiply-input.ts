@@ -64,7 +64,7 @@ export function multiplyInput(spec: Spec): Spec | string {
   const [input, other] = spec.inputs
   // Further records could refer to records that another input lacks.
   if (input === undefined || other !== undefined) return 'it needs exactly one input'
-  if (!isDerived(spec)) return 'the spec lists its output instead of using match'
+  if (!isDerived(spec)) return 'the spec lists its output or checks final values'
   const { value } = input.records[0] ?? {}
   const templates =
     input.templates.size > 0

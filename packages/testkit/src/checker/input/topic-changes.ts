@@ -117,12 +117,9 @@ export function planAddedPartitions(spec: Spec, usage: Usage): InputPlan {
 }
 
 export function planDuplicateInput(spec: Spec, usage: Usage): InputPlan {
-  if (
-    !spec.expectations.some(({ guarantees }) =>
-      guarantees.some(each => each.kind === 'exactlyOnce'),
-    )
-  )
-    return 'no output is exactly-once'
+  const kinds = spec.expectations.flatMap(({ guarantees }) => guarantees.map(each => each.kind))
+  if (!kinds.includes('exactlyOnce') && !kinds.includes('finalValues'))
+    return 'no output is exactly-once or has final values'
   const adjacent = edited('each record twice, then all again', all => [
     ...all.flatMap(each => [each, each]),
     ...all,

@@ -7,6 +7,7 @@ import {
   stringifyExactJson,
 } from '../../cluster/records/exact-json.ts'
 import { fingerprint, isStruct, type Struct } from '../../cluster/records/fingerprint.ts'
+import { splitPath, withField } from '../../cluster/records/pattern-index.ts'
 import { readContent, readJson } from './read-values.ts'
 import { describeChoices, type SpecNode } from './spec-node.ts'
 import type { Expectation, Input } from './spec-types.ts'
@@ -22,10 +23,6 @@ interface Mapping {
   readonly outputPath: string
   readonly inputPath: string
 }
-
-/** Header names often contain dots. */
-const splitPath = (path: string): string[] =>
-  path.startsWith('headers.') ? ['headers', path.slice('headers.'.length)] : path.split('.')
 
 const isContentPath = (path: string): boolean => /^(key|value|topic|headers\..+)$/.test(path)
 
@@ -45,12 +42,6 @@ function pathsOf(value: unknown): string[] {
     name,
     ...pathsOf(field).map(path => `${name}.${path}`),
   ])
-}
-
-function withField(item: unknown, [name, ...rest]: readonly string[], value: unknown): unknown {
-  if (name === undefined) return value
-  const parent = isStruct(item) ? item : {}
-  return { ...parent, [name]: withField(parent[name], rest, value) }
 }
 
 export const areDistinct = (values: readonly unknown[]): boolean =>

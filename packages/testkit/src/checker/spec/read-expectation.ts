@@ -1,5 +1,7 @@
 /** Reads an entry of a spec's `expect`. */
-import { Guarantee } from '../assertions/guarantees.ts'
+import { fingerprint } from '../../cluster/records/fingerprint.ts'
+import { forbidsRepeats, Guarantee } from '../assertions/guarantees.ts'
+import { isCompacted } from '../input/input-scenario.ts'
 import { areDistinct, checkRecordPath, deriveItems, fieldAt } from './derive-items.ts'
 import { repeatsKey } from './partitioning.ts'
 import {
@@ -14,12 +16,13 @@ import {
   topicRecordFields,
 } from './read-values.ts'
 import type { SpecNode } from './spec-node.ts'
-import type { Expectation, Input } from './spec-types.ts'
+import type { Expectation, Input, Spec } from './spec-types.ts'
 
 const kinds = {
   'at-least-once': 'atLeastOnce',
   'exactly-once': 'exactlyOnce',
   'ordered-by-key': 'orderedByKey',
+  'final-values': 'finalValues',
 } as const
 const guaranteeNames = Object.keys(kinds) as (keyof typeof kinds)[]
 const fieldNames = [
@@ -81,20 +84,68 @@ function readKeySource(
   )
 }
 
-export function readExpectation(node: SpecNode, inputs: readonly Input[]): Expectation {
+/** The item of a key's last input record. It has no source, because faults must not skip any. */
+function lastOfEachKey(
+  match: SpecNode,
+  path: string,
+  items: Expectation['items'],
+  inputs: readonly Input[],
+): Expectation['items'] {
+  const byKey = Map.groupBy(items, ({ item }) => fingerprint(fieldAt(item, path)))
+  return [...byKey].map(([key, all]) => {
+    const inputKeys = new Set(all.map(({ source }, at) => fingerprint(source?.key ?? at)))
+    if (inputKeys.size > 1 && inputs.some(each => 'topic' in each))
+      match.fail(`the input records for ${path} ${key} have no order, as they share no key.`)
+    return { item: all.at(-1)?.item, source: null }
+  })
+}
+
+/**
+ * The records of a compacted topic are the latest ones of their keys. With `allowOthers`, they may
+ * instead be a selection from its history.
+ */
+const listsTable = (fields: Fields, expected: unknown[], topics: Spec['topics']): boolean =>
+  fields.records !== undefined &&
+  fields.allowOthers?.boolean() !== true &&
+  isCompacted({ topics }, fields.topic?.text() ?? '') &&
+  areDistinct(expected.map(item => fieldAt(item, 'key'))) &&
+  expected.every(item => fieldAt(item, 'value') !== undefined)
+
+export function readExpectation(
+  node: SpecNode,
+  inputs: readonly Input[],
+  topics: Spec['topics'],
+): Expectation {
   const fields = node.fields(fieldNames)
   const { topic, command, guarantee, key, allowOthers, timeoutMs } = fields
   const output = node.exactlyOne({ topic, command })
   if (guarantee === undefined)
     return node.fail(`expect needs a guarantee. Valid choices: ${guaranteeNames.join(', ')}.`)
   const selected = guarantee.oneOrMore().map(each => kinds[each.choice(guaranteeNames)])
-  const items = readItems(node, fields, inputs)
+  const isFinal = selected.includes('finalValues')
+  if (isFinal && selected.length > 1)
+    guarantee.fail('final-values cannot be combined. Put the other guarantees in another entry.')
+  if (isFinal && !(fields.match ?? fields.records ?? fields.items))
+    guarantee.fail('final-values needs records, items, or a match such as [key, value].')
+  const all = readItems(node, fields, inputs)
+  const keyOption = key && { key: key.nonEmptyText() }
+  const items =
+    isFinal && fields.match ? lastOfEachKey(fields.match, key?.text() ?? 'key', all, inputs) : all
   const expected = items.map(({ item }) => item)
   const origin = fields.match ?? fields.records ?? fields.items ?? node
-  origin.validate(() => new Guarantee('atLeastOnce', expected, {}, output === topic))
   if (key !== undefined && output === topic) checkRecordPath(key, key.text())
+  origin.validate(
+    () =>
+      new Guarantee(
+        isFinal ? 'finalValues' : 'atLeastOnce',
+        expected,
+        { ...keyOption },
+        output === topic,
+      ),
+  )
+  const isTable = selected.join() === 'exactlyOnce' && listsTable(fields, expected, topics)
   const isOrdered = selected.includes('orderedByKey')
-  if (!isOrdered) key?.fail('key applies only to ordered-by-key.')
+  if (!isOrdered && !isFinal) key?.fail('key applies only to ordered-by-key and final-values.')
   if (output !== topic) fields.partitioner?.fail('partitioner applies only to a topic.')
   return {
     partitioner: fields.partitioner?.choice(['java'] as const),
@@ -104,11 +155,12 @@ export function readExpectation(node: SpecNode, inputs: readonly Input[]): Expec
         ? readTopicName(output)
         : { command: readCommand(output), format: expected.every(isLine) ? 'lines' : 'json' },
     guarantees: selected.map(kind => ({
-      kind,
+      kind: isTable ? 'finalValues' : kind,
       options: {
         ...(allowOthers && { allowOthers: allowOthers.boolean() }),
         ...(timeoutMs && { timeoutMs: readDuration(timeoutMs) }),
-        ...(kind === 'orderedByKey' && key !== undefined && { key: key.nonEmptyText() }),
+        ...((kind === 'orderedByKey' || isFinal) && keyOption),
+        ...(isTable && { [forbidsRepeats]: true }),
       },
     })),
     items,

@@ -100,7 +100,7 @@ export function readSpec(file: string, text: string): Spec {
   const declared = fields.topics ? readTopics(fields.topics) : []
   const inputs = fields.input?.oneOrMore().map(each => readInput(each, declared, variables)) ?? []
   const expectationsFor: Spec['expectationsFor'] = given =>
-    expect?.oneOrMore().map(each => readExpectation(each, given)) ??
+    expect?.oneOrMore().map(each => readExpectation(each, given, declared)) ??
     root.fail('the spec needs expect, such as { topic: invoices, guarantee: at-least-once }.')
   const expectations = expectationsFor(inputs)
   const topics: NewTopicOptions[] = [

@@ -1,5 +1,6 @@
 /** A validated spec of `trimaran test`. */
-import type { Assertions, OrderOptions } from '../../cluster/fault-api.ts'
+import type { ClusterAssertions } from '../../cluster/fault-api.ts'
+import type { GuaranteeOptions } from '../assertions/guarantees.ts'
 import type { UnderFaultsOptions } from '../sweep/under-faults.ts'
 import type { NewTopicOptions, StartClusterOptions } from '../../cluster/options.ts'
 import type { Command, CommandApplication } from '../process/types.ts'
@@ -42,13 +43,13 @@ export interface EffectsCommand {
 export interface Expectation {
   readonly output: string | EffectsCommand
   readonly guarantees: readonly {
-    readonly kind: keyof Assertions
-    readonly options: OrderOptions
+    readonly kind: keyof ClusterAssertions
+    readonly options: GuaranteeOptions
   }[]
   /** True if `ordered-by-key` groups the items by the keys of their input records. */
   readonly usesInputKey: boolean
   readonly partitioner: 'java' | undefined
-  /** `source` is the input record that causes the item, or null if the spec lists the item. */
+  /** `source` is the input record that causes the item, or null for a listed or final item. */
   readonly items: readonly { readonly item: unknown; readonly source: Seed | null }[]
 }
 

@@ -41,6 +41,16 @@ function leavesOf(value: unknown, path: Path = [], leaves: Leaf[] = []): Leaf[] 
 export const valueAt = (item: unknown, path: Path): unknown =>
   path.reduce((value, name) => (value as Struct | null | undefined)?.[name], item)
 
+/** Header names often contain dots. */
+export const splitPath = (path: string): string[] =>
+  path.startsWith('headers.') ? ['headers', path.slice('headers.'.length)] : path.split('.')
+
+export function withField(item: unknown, [name, ...rest]: Path, value: unknown): unknown {
+  if (name === undefined) return value
+  const parent = isStruct(item) ? item : {}
+  return { ...parent, [name]: withField(parent[name], rest, value) }
+}
+
 const fingerprintAt = (item: unknown, leaves: readonly Leaf[]): string =>
   fingerprint(
     leaves.map(({ path, requires }) =>

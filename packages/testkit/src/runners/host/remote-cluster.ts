@@ -23,7 +23,12 @@ import type {
 } from '../../cluster/test-cluster.ts'
 import { asyncMethods, syncMethods } from '../cluster-methods.ts'
 import { createAssertions } from '../../assertions.lazy.ts'
-import type { Assertions, CutOffOptions, Hold, HoldOptions } from '../../cluster/fault-api.ts'
+import type {
+  ClusterAssertions,
+  CutOffOptions,
+  Hold,
+  HoldOptions,
+} from '../../cluster/fault-api.ts'
 import type { Progress, ScenarioChannel } from '../../checker/scenario.ts'
 import { instanceBrokers } from '../../cluster/clients/instance-context.ts'
 import { UnawaitedAssertions } from '../unawaited-assertions.ts'
@@ -200,7 +205,7 @@ export class RemoteCluster implements TestCluster {
 
   readonly faults: TestCluster['faults'] = { ...this.#channel, ...this.#methodsOf('faults') }
 
-  get assert(): Assertions {
+  get assert(): ClusterAssertions {
     return this.unawaited.watch(createAssertions(this, this.#clients.errors))
   }
 
