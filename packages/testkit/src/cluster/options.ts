@@ -6,7 +6,7 @@ import type { UserOptions } from '@trimaran/local-cluster/secure/users'
 export type ConfigValues = Readonly<Record<string, string | number | boolean>>
 
 /** Converts the values to strings, omitting null and undefined ones. */
-export const stringifyConfigs = (configs?: ConfigValues): Record<string, string> =>
+export const stringifyConfigs = (configs?: Partial<ConfigValues>): Record<string, string> =>
   Object.fromEntries(
     Object.entries(configs ?? {})
       .filter(([, value]) => value !== undefined && value !== null)

@@ -1,5 +1,6 @@
 /** What operators and upstream producers do to an input topic, beyond the test cluster's API. */
 import { byLeader, ClusterClient, RetriableError } from '@trimaran/client'
+import { forTrimaranClient } from '@trimaran/local-cluster/secure/credentials'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { testkitClientId } from '../../cluster/client-id.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
@@ -20,6 +21,7 @@ export async function withClient(
   const client = new ClusterClient({
     bootstrapServers: cluster.brokers.join(),
     clientId: testkitClientId,
+    security: forTrimaranClient(cluster.credentials()),
     retryTimeoutMs: cluster.waitMs,
   })
   await use(client).finally(() => client.close())

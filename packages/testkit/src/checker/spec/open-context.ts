@@ -1,7 +1,9 @@
 /** Prepares the directory, the port and the variables of a scenario's commands. */
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { defaultUsers } from '@trimaran/local-cluster/secure/users'
+import { stringifyConfigs } from '../../cluster/options.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
 import type { Dependencies } from '../dependencies/types.ts'
 import type { Readiness } from '../process/types.ts'
@@ -32,20 +34,52 @@ export function readinessOf(
   return { output: { output: text }, port: { port: Number(text) }, url: { url: text } }[ready.kind]
 }
 
+async function makeDirectory(defer: ContextOptions['defer']): Promise<string> {
+  const directory = await mkdtemp(join(tmpdir(), 'trimaran-test-'))
+  // Windows keeps the files of a killed process locked for a moment.
+  defer(() => rm(directory, { recursive: true, force: true, maxRetries: 5 }))
+  return directory
+}
+
+/** Describes the first user. The files are not in `TEST_DIR`, which a fault may make unusable. */
+async function securityVariables(
+  { cluster: { security } }: Spec,
+  cluster: TestCluster,
+  defer: ContextOptions['defer'],
+): Promise<Record<string, string>> {
+  if (!security) return {}
+  const [user] = Object.keys((security !== true && security.users) || defaultUsers)
+  const login = cluster.credentials(user)
+  const directory = await makeDirectory(defer)
+  const save = async (name: string, text: string | undefined): Promise<string | undefined> => {
+    if (text !== undefined) await writeFile(join(directory, name), text)
+    return text && join(directory, name)
+  }
+  return stringifyConfigs({
+    KAFKA_SECURITY_PROTOCOL: login.protocol,
+    KAFKA_SASL_MECHANISM: login.mechanism,
+    KAFKA_SASL_USERNAME: login.mechanism && login.username,
+    KAFKA_SASL_PASSWORD: login.password,
+    KAFKA_SSL_CA_FILE: await save('ca.pem', login.ca),
+    KAFKA_SSL_CERT_FILE: await save('certificate.pem', login.certificate),
+    KAFKA_SSL_KEY_FILE: await save('key.pem', login.key),
+    KAFKA_CLIENT_PROPERTIES_FILE: await save('client.properties', login.properties),
+  })
+}
+
 export async function openContext(
   spec: Spec,
   cluster: TestCluster,
   { signal, onStep, defer, mayPollSlowly = false }: ContextOptions,
 ): Promise<OpenContext> {
-  const directory = await mkdtemp(join(tmpdir(), 'trimaran-test-'))
-  // Windows keeps the files of a killed process locked for a moment.
-  defer(() => rm(directory, { recursive: true, force: true, maxRetries: 5 }))
+  const directory = await makeDirectory(defer)
   const reserved = await reservePort()
   defer(() => reserved.release())
   const own = {
     PORT: String(reserved.port),
     TEST_DIR: directory,
     ...(spec.cluster.registry && { SCHEMA_REGISTRY_URL: cluster.registryUrl }),
+    ...(await securityVariables(spec, cluster, defer)),
   }
   const variablesFor: OpenContext['variablesFor'] = addresses =>
     withEnv({ ...own, ...addressVariables(addresses) }, spec.env)

@@ -1,4 +1,5 @@
 /** Reads an entry of a spec's `expect`. */
+import type { NewTopicOptions } from '../../cluster/options.ts'
 import { fingerprint } from '../../cluster/records/fingerprint.ts'
 import { forbidsRepeats, Guarantee } from '../assertions/guarantees.ts'
 import { isCompacted } from '../input/input-scenario.ts'
@@ -16,7 +17,7 @@ import {
   topicRecordFields,
 } from './read-values.ts'
 import type { SpecNode } from './spec-node.ts'
-import type { Expectation, Input, Spec } from './spec-types.ts'
+import type { Expectation, Input } from './spec-types.ts'
 
 const kinds = {
   'at-least-once': 'atLeastOnce',
@@ -104,17 +105,17 @@ function lastOfEachKey(
  * The records of a compacted topic are the latest ones of their keys. With `allowOthers`, they may
  * instead be a selection from its history.
  */
-const listsTable = (fields: Fields, expected: unknown[], topics: Spec['topics']): boolean =>
+const listsTable = (fields: Fields, expected: unknown[], topic: NewTopicOptions): boolean =>
   fields.records !== undefined &&
   fields.allowOthers?.boolean() !== true &&
-  isCompacted({ topics }, fields.topic?.text() ?? '') &&
+  isCompacted({ topics: [topic] }, topic.name) &&
   areDistinct(expected.map(item => fieldAt(item, 'key'))) &&
   expected.every(item => fieldAt(item, 'value') !== undefined)
 
 export function readExpectation(
   node: SpecNode,
   inputs: readonly Input[],
-  topics: Spec['topics'],
+  topicNamed: (name: string) => NewTopicOptions,
 ): Expectation {
   const fields = node.fields(fieldNames)
   const { topic, command, guarantee, key, allowOthers, timeoutMs } = fields
@@ -143,7 +144,10 @@ export function readExpectation(
         output === topic,
       ),
   )
-  const isTable = selected.join() === 'exactlyOnce' && listsTable(fields, expected, topics)
+  const isTable =
+    selected.join() === 'exactlyOnce' &&
+    output === topic &&
+    listsTable(fields, expected, topicNamed(output.nonEmptyText()))
   const isOrdered = selected.includes('orderedByKey')
   if (!isOrdered && !isFinal) key?.fail('key applies only to ordered-by-key and final-values.')
   if (output !== topic) fields.partitioner?.fail('partitioner applies only to a topic.')

@@ -1,9 +1,11 @@
 /** Reads and validates the spec of `trimaran test`. The format is in test-spec.md. */
 import { parse } from 'node:path'
+import { topicConfigs } from '@trimaran/metadata'
 import { parseTarget } from '../dependencies/tcp-proxy.ts'
 import { checkNewTopic } from '../../cluster/option-rules.ts'
 import type { NewTopicOptions } from '../../cluster/options.ts'
 import { partitionsByDefault } from './partitioning.ts'
+import { nodeCount, readBrokerConfigs, readSecurity } from './read-cluster.ts'
 import { readExpectation } from './read-expectation.ts'
 import { readInput } from './read-input.ts'
 import { optionNames, readOptions } from './read-options.ts'
@@ -12,7 +14,6 @@ import { SpecNode } from './spec-node.ts'
 import type { Spec } from './spec-types.ts'
 import { addressVariables, expandVariables, withEnv } from './variables.ts'
 
-const nodeCount = 3
 /** Every scenario creates the partitions again, with all their replicas in one process. */
 const partitionsMax = 1000
 const fieldNames = [
@@ -25,6 +26,8 @@ const fieldNames = [
   'reset',
   'ready',
   'registry',
+  'config',
+  'security',
   ...optionNames,
   'idleMs',
   'startTimeoutMs',
@@ -64,6 +67,23 @@ function readTopics(node: SpecNode): NewTopicOptions[] {
     )
 }
 
+/** Faults read a topic's limits and cleanup policy from its configs, which must show defaults too. */
+function withBrokerDefaults(
+  topic: NewTopicOptions,
+  config: Record<string, string>,
+): NewTopicOptions {
+  const defaults = [...topicConfigs].flatMap(
+    ([
+      key,
+      {
+        brokerSynonyms: [synonym = ''],
+      },
+    ]) => (config[synonym] === undefined ? [] : [[key, config[synonym]]]),
+  )
+  if (defaults.length === 0) return topic
+  return { ...topic, configs: { ...Object.fromEntries(defaults), ...topic.configs } }
+}
+
 function readReadiness(node: SpecNode, variables: Record<string, string>): Spec['ready'] {
   if (node.kind !== 'mapping') return { kind: 'output', text: node.nonEmptyText() }
   const { output, port, url } = node.fields(['output', 'port', 'url'])
@@ -98,23 +118,31 @@ export function readSpec(file: string, text: string): Spec {
   const dependencies = readMapping(fields.dependencies?.entries() ?? [], readDependency)
   const variables = withEnv({ PORT: '1', ...addressVariables(dependencies) }, env)
   const declared = fields.topics ? readTopics(fields.topics) : []
+  const config = fields.config ? readBrokerConfigs(fields.config) : {}
   const inputs = fields.input?.oneOrMore().map(each => readInput(each, declared, variables)) ?? []
+  const topicNamed = (name: string): NewTopicOptions =>
+    withBrokerDefaults(declared.find(each => each.name === name) ?? { name }, config)
   const expectationsFor: Spec['expectationsFor'] = given =>
-    expect?.oneOrMore().map(each => readExpectation(each, given, declared)) ??
+    expect?.oneOrMore().map(each => readExpectation(each, given, topicNamed)) ??
     root.fail('the spec needs expect, such as { topic: invoices, guarantee: at-least-once }.')
   const expectations = expectationsFor(inputs)
-  const topics: NewTopicOptions[] = [
-    ...inputs.flatMap(input => ('topic' in input ? { name: input.topic } : [])),
-    ...expectations.flatMap(({ output }) => (typeof output === 'string' ? { name: output } : [])),
-    ...declared,
-  ]
+  const topicNames = new Set([
+    ...inputs.flatMap(input => ('topic' in input ? input.topic : [])),
+    ...expectations.flatMap(({ output }) => (typeof output === 'string' ? output : [])),
+    ...declared.map(({ name }) => name),
+  ])
   return {
     name: fields.name?.nonEmptyText() ?? parse(file).name,
-    cluster: { nodes: nodeCount, registry: fields.registry?.boolean() ?? false },
+    cluster: {
+      nodes: nodeCount,
+      registry: fields.registry?.boolean() ?? false,
+      config,
+      security: fields.security ? readSecurity(fields.security) : false,
+    },
     options: readOptions(root, fields),
-    topics: [...new Map(topics.map(topic => [topic.name, topic])).values()].map(topic => ({
-      partitions: partitionsByDefault(topic.name, inputs, expectations),
-      ...topic,
+    topics: [...topicNames].map(name => ({
+      partitions: partitionsByDefault(name, inputs, expectations),
+      ...topicNamed(name),
     })),
     inputs,
     expectations,

@@ -3,6 +3,7 @@ import * as yaml from 'yaml'
 import { ClusterError } from '@trimaran/common'
 import { formatNumber, UsageError } from '@trimaran/common/tool'
 import { findClosestMatch } from '@trimaran/config/known-keys'
+import { toDouble } from '../../cluster/records/exact-json.ts'
 
 interface Source {
   readonly file: string
@@ -130,7 +131,7 @@ export class SpecNode {
   }
 
   integer(min: number, max: number): number {
-    const value = this.kind === 'number' ? Number(this.text()) : Number.NaN
+    const value = (this.kind === 'number' ? toDouble(this.text()) : null) ?? Number.NaN
     if (Number.isInteger(value) && value >= min && value <= max) return value
     return this.#mustBe(`a whole number from ${min} to ${max}`)
   }

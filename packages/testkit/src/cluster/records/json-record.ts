@@ -10,7 +10,7 @@ import {
   encodeFields,
   headersAsText,
 } from './record.ts'
-import { ExactNumber, parseExactJson } from './exact-json.ts'
+import { ExactNumber, parseExactJson, toDouble } from './exact-json.ts'
 import { fingerprint, isStruct, type Struct } from './fingerprint.ts'
 
 const jsonFields = [...recordFields, 'offset', 'keyBase64', 'valueBase64']
@@ -65,7 +65,13 @@ export function recordFromJson(json: unknown, where: string): Seed {
   const withKey = decodeBase64Field(where, json as Struct, 'key')
   const record = { ...decodeBase64Field(where, withKey, 'value') }
   for (const name of ['partition', 'offset', 'timestamp'])
-    if (record[name] instanceof ExactNumber) record[name] = Number(record[name])
+    if (record[name] instanceof ExactNumber)
+      record[name] =
+        toDouble(record[name].text) ??
+        rejectRecord(
+          where,
+          `${name} ${record[name].text} would be rounded; use an integer of at most ${Number.MAX_SAFE_INTEGER}`,
+        )
   const { headers, headerList, ...rest } = record
   if (!Array.isArray(headerList)) return record
   const seed = {
