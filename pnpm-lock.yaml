@@ -1094,9 +1094,15 @@ importers:
       '@trimaran/raft':
         specifier: workspace:*
         version: link:../raft
+      '@trimaran/registry':
+        specifier: workspace:*
+        version: link:../registry
       '@trimaran/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@trimaran/schema':
+        specifier: workspace:*
+        version: link:../schema
       '@trimaran/security':
         specifier: workspace:*
         version: link:../security

@@ -50,6 +50,11 @@ export interface CompatibilityOptions {
   readonly isLenient?: boolean
 }
 
+export interface DecodeOptions {
+  /** Writes Protobuf's 64-bit integers as numbers, with all their digits, instead of strings. */
+  readonly unquotesLongs?: boolean
+}
+
 /** Every method throws only `SchemaError`, and takes bounded time and memory. */
 export interface ParsedSchema {
   readonly type: SchemaType
@@ -73,6 +78,8 @@ export interface ParsedSchema {
    * with the index of `messageName`, which defaults to the first message.
    */
   encode(json: string, messageName?: string): Uint8Array
+  /** Throws unless `encode` accepts this message name. Only Protobuf has messages. */
+  requireMessage?(name: string): void
   /** The inverse of `encode`. `warn` receives a clause if the record has another reading. */
-  decode(payload: Buffer, warn?: (problem: string) => void): string
+  decode(payload: Buffer, warn?: (problem: string) => void, options?: DecodeOptions): string
 }

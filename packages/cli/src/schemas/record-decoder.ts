@@ -3,10 +3,10 @@ import { partitionName, type ConsumedRecord } from '@trimaran/client'
 import type { EncodingOptions } from '@trimaran/client/encodings'
 import { printable } from '@trimaran/common/printable'
 import { CliError, formatCount, exitCodes, UsageError } from '@trimaran/common/tool'
-import type { RegistryClient, SchemaName } from '@trimaran/registry/rest-client'
-import { SchemaError, type ParsedSchema } from '@trimaran/schema/format'
-import { parseSchema } from '@trimaran/schema/parse'
-import { decoderInput, parseFrame, type RecordPart } from '@trimaran/schema/wire-format'
+import { FrameDecoder } from '@trimaran/registry/record-schemas'
+import type { RegistryClient } from '@trimaran/registry/rest-client'
+import { SchemaError } from '@trimaran/schema/format'
+import { parseFrame, type RecordPart } from '@trimaran/schema/wire-format'
 import { printWarning } from '@trimaran/terminal/output'
 import type { RegistryOptions } from '../program/options.ts'
 import { connectToRegistry, rethrowAsCliError } from './registry-connection.ts'
@@ -18,19 +18,15 @@ export interface DecoderOptions extends EncodingOptions, RegistryOptions {
   readonly skipUndecodable?: boolean
 }
 
-/** A topic has few schemas, and a typical parsed schema uses about 10 KB. */
-const cachedSchemasMax = 200
-
 export class RecordDecoder {
-  readonly #registry: RegistryClient
+  readonly #decoder: FrameDecoder
   readonly #parts: readonly RecordPart[]
   readonly #skipsUndecodable: boolean
-  readonly #schemas = new Map<string, ParsedSchema>()
   readonly #warnings = new Set<string>()
   #skipped = 0
 
   private constructor(registry: RegistryClient, parts: readonly RecordPart[], skips: boolean) {
-    this.#registry = registry
+    this.#decoder = new FrameDecoder(registry)
     this.#parts = parts
     this.#skipsUndecodable = skips
   }
@@ -80,25 +76,14 @@ export class RecordDecoder {
 
   async #toJson(record: ConsumedRecord, part: RecordPart): Promise<string> {
     const frame = parseFrame(record, part)
-    if (frame === null) throw new SchemaError('it has no schema ID prefix or header')
     try {
-      const schema = this.#schemas.get(frame.name.name) ?? (await this.#load(frame.name))
-      return schema.decode(decoderInput(frame, schema.type), problem => {
+      return await this.#decoder.toJson(frame, problem => {
         if (!this.#warnings.has(problem)) printWarning(`Records decoded as ${printable(problem)}.`)
         this.#warnings.add(problem)
       })
     } catch (error) {
-      if (!(error instanceof SchemaError)) throw error
+      if (frame === null || !(error instanceof SchemaError)) throw error
       throw new SchemaError(`${error.message} (${schemaNameText(frame.name)})`)
     }
-  }
-
-  async #load(name: SchemaName): Promise<ParsedSchema> {
-    const loaded = await this.#registry.load(name)
-    if (loaded === null) throw new SchemaError('its schema is not in the registry')
-    const schema = parseSchema(loaded.schemaType, loaded.source)
-    if (this.#schemas.size >= cachedSchemasMax) this.#schemas.clear()
-    this.#schemas.set(name.name, schema)
-    return schema
   }
 }

@@ -1,8 +1,7 @@
 /** Reads the schema that `schemas register` and `schemas check` send. */
 import { createReadStream } from 'node:fs'
-import { extname } from 'node:path'
-import { decodeTextFile } from '@trimaran/common/text-file'
 import { UsageError } from '@trimaran/common/tool'
+import { decodeSchemaFile, schemaTypeOfFile } from '@trimaran/registry/record-schemas'
 import type { RegistryClient, SchemaContent, SchemaReference } from '@trimaran/registry/rest-client'
 import { schemaTypes, type SchemaType } from '@trimaran/schema/format'
 import { latestVersion, parseVersion } from './schema-names.ts'
@@ -19,21 +18,13 @@ export interface SchemaFileOptions {
  */
 const fileBytesMax = 8_000_000
 
-const typesByExtension = new Map<string, SchemaType>([
-  ['.avsc', 'AVRO'],
-  ['.proto', 'PROTOBUF'],
-  ['.json', 'JSON'],
-])
-
 export async function readSchemaFile(
   registry: RegistryClient,
   file: string,
   options: SchemaFileOptions,
 ): Promise<SchemaContent> {
   const schemaType = schemaTypeOf(file, options.type)
-  // Normalize line endings. Some registries compare the text, so a checkout with CRLF would
-  // register a new version.
-  const schema = decodeTextFile(await readBytes(file)).replaceAll('\r\n', '\n')
+  const schema = decodeSchemaFile(await readBytes(file))
   if (schema.trim() === '') throw new UsageError(`${labelOf(file)} is empty.`)
   if (options.type === undefined && schemaType === 'JSON') requireJsonSchema(file, schema)
   const references: SchemaReference[] = []
@@ -68,7 +59,7 @@ function schemaTypeOf(file: string, option: string | undefined): SchemaType {
     if (type !== undefined) return type
     throw new UsageError(`--type must be avro, protobuf or json, not "${option}".`)
   }
-  const inferred = typesByExtension.get(extname(file).toLowerCase())
+  const inferred = schemaTypeOfFile(file)
   if (inferred !== undefined) return inferred
   throw new UsageError(
     `${labelOf(file)} is not an .avsc, .proto or .json file. Specify --type avro, protobuf or json.`,

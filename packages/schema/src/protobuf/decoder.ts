@@ -6,10 +6,12 @@ import { isUtf8 } from 'node:buffer'
 import { type DescMessage, fromBinary, toJson } from '@bufbuild/protobuf'
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
+import type { DecodeOptions } from '../format.ts'
 import { orSchemaError } from './errors.ts'
 import { countFields, recordLimits } from './field-count.ts'
 import { buildSchema, linkFiles, type ProtobufSchema } from './linker.ts'
 import { printOpaqueAny, withOpaqueAny, wrapUnknownAnys } from './opaque-any.ts'
+import { unquoteLongs } from './unquote-longs.ts'
 
 export { messageAt } from './message-indexes.ts'
 export type { ProtobufSchema }
@@ -44,6 +46,7 @@ export const protobufToJson = (
   { registry }: ProtobufSchema,
   type: DescMessage,
   bytes: Buffer,
+  { unquotesLongs = false }: DecodeOptions = {},
 ): string =>
   orSchemaError(() => {
     if (countFields(type, bytes, recordLimits, registry) > fieldsMax)
@@ -54,7 +57,7 @@ export const protobufToJson = (
       alwaysEmitImplicit: true,
     }
     const json = toJson(type, fromBinary(type, wrapUnknownAnys(type, bytes, registry)), options)
-    return JSON.stringify(json, (_, value: unknown) =>
+    return JSON.stringify(unquotesLongs ? unquoteLongs(type, json) : json, (_, value: unknown) =>
       Object.is(value, -0) ? negativeZero() : printOpaqueAny(value),
     )
   })

@@ -42,7 +42,7 @@ export function jsonToProtobuf(schema: ProtobufSchema, json: string, name?: stri
   return writer.raw(bytes).finish()
 }
 
-function findMessage(schema: ProtobufSchema, name: string | undefined): DescMessage {
+export function findMessage(schema: ProtobufSchema, name: string | undefined): DescMessage {
   const file = fileWithMessages(schema)
   const [first] = file.messages
   if (first === undefined) throw new SchemaError('the schema defines no message')

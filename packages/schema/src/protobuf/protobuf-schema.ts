@@ -3,7 +3,7 @@ import { type ParsedSchema, SchemaError, type SchemaSource } from '../format.ts'
 import { findIncompatibilities } from './compatibility.ts'
 import { compile } from './compiler.ts'
 import { messageAt, protobufToJson, readMessageIndexes } from './decoder.ts'
-import { jsonToProtobuf, labelIfAmbiguous } from './encoder.ts'
+import { findMessage, jsonToProtobuf, labelIfAmbiguous } from './encoder.ts'
 import type { ProtobufSchema } from './linker.ts'
 import { messageIndexKey } from './message-indexes.ts'
 import { serializeFile } from './serialized.ts'
@@ -31,10 +31,11 @@ export function parseProtobuf(source: SchemaSource): ParsedProtobuf {
       return findIncompatibilities(files.file, old.files.file, options)
     },
     encode: (json, messageName) => jsonToProtobuf(files, json, messageName),
-    decode(payload, warn) {
+    requireMessage: name => void findMessage(files, name),
+    decode(payload, warn, options) {
       const { indexes, rest } = readMessageIndexes(payload)
       const type = messageAt(files, indexes, warn)
-      return labelIfAmbiguous(files, type, protobufToJson(files, type, rest))
+      return labelIfAmbiguous(files, type, protobufToJson(files, type, rest, options))
     },
   }
 }

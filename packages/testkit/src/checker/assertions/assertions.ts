@@ -16,6 +16,7 @@ import { assertionError, formatFault } from '../fault-report.ts'
 import { Guarantee } from './guarantees.ts'
 import { explainMissingOutput } from './missing-output.ts'
 import { currentWatch } from './output-watch.ts'
+import { readTopic } from './read-topic.ts'
 import type {
   AssertOptions,
   ClusterAssertions,
@@ -65,7 +66,7 @@ async function read(cluster: TestCluster, output: Output): Promise<readonly unkn
   if (typeof output === 'string') {
     // The application may not have created the topic yet.
     if (!cluster.topicNames().includes(output)) return []
-    return cluster.records(output, { timeoutMs: Math.max(cluster.waitMs, readMsMin) })
+    return readTopic(cluster, output, { timeoutMs: Math.max(cluster.waitMs, readMsMin) })
   }
   const effects = typeof output === 'function' ? await output() : output
   reportProblems('assert', mustBe('an array', Array.isArray)(effects, "the function's result"))

@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer'
 import { assertionError } from '../fault-report.ts'
 import type { Usage } from '../scenario.ts'
-import type { Seed } from '../../cluster/records/record.ts'
+import { encodeRecord, matchesSchemas, type Seed } from '../../cluster/records/record.ts'
 import { ExactNumber } from '../../cluster/records/exact-json.ts'
 import { fingerprint, isStruct } from '../../cluster/records/fingerprint.ts'
 import { findCallStream } from './call-run.ts'
@@ -73,7 +73,8 @@ function withInvalidFields<Record extends Seed>(spec: Spec, record: Record): Rec
     return [others, ...invalidValuesFor(field, length).map(each => ({ ...value, [name]: each }))]
   })
   // The application may accept a copy as an update, so the original comes last.
-  return [...copies, value].map(each => ({ ...record, value: each }))
+  // No serializer writes a copy that violates the topic's schema.
+  return [...copies, value].map(each => ({ ...record, value: each })).filter(matchesSchemas)
 }
 
 function planCopies(
@@ -120,12 +121,19 @@ async function requireCommits(run: InputRun, spec: Spec, usage: Usage): Promise<
 function planWrongValues(spec: Spec, usage: Usage): InputScenario {
   const label = 'empty, truncated and unexpected values, mid-batch and last'
   // With the same key, a forwarded record would count as the output of the valid one.
+  const wrong = (
+    record: PlacedRecord,
+    name: number | string,
+    value: string | Buffer,
+  ): PlacedRecord =>
+    // Bytes are written without the topic's schemas.
+    ({ ...record, key: Buffer.from(`malformed-${name}`), value: Buffer.from(value) })
   const wrongLike = (record: PlacedRecord): PlacedRecord[] => [
-    ...wrongValues.map((value, at) => ({ ...record, key: `malformed-${at + 1}`, value })),
+    ...wrongValues.map((value, at) => wrong(record, at + 1, value)),
     { ...record, key: invalidUtf8, value: invalidUtf8 },
   ]
   const lastOf = (all: readonly PlacedRecord[]): PlacedRecord[] =>
-    all.slice(-1).map(record => ({ ...record, key: 'malformed-last', value: truncated }))
+    all.slice(-1).map(record => wrong(record, 'last', truncated))
   const edit = (all: readonly PlacedRecord[]): PlacedRecord[] => [
     ...replaceMidBatch(all, record => [...wrongLike(record), record]),
     ...lastOf(all),
@@ -194,7 +202,7 @@ export function planMalformedInput(spec: Spec, usage: Usage): InputPlan {
     !spec.expectations.some(isOrdered) &&
     !spec.inputs.some(each => 'topic' in each && isCompacted(spec, each.topic))
   const withOtherKeys = (record: PlacedRecord): PlacedRecord[] => [
-    { value: record.value ?? null, partition: record.partition },
+    { value: encodeRecord(record).value, partition: record.partition },
     { ...record, key: invalidUtf8 },
     record,
   ]

@@ -1,5 +1,5 @@
 /** Extends a spec's input with further records that are as valid as its own. */
-import { must } from '@trimaran/common'
+import { ClusterError, must } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
 import type { Seed } from '../../cluster/records/record.ts'
 import { fingerprint, isStruct } from '../../cluster/records/fingerprint.ts'
@@ -77,7 +77,7 @@ export function multiplyInput(spec: Spec): Spec | string {
   try {
     return extend(spec, templates)
   } catch (error) {
-    if (!(error instanceof UsageError)) throw error
+    if (!(error instanceof UsageError || error instanceof ClusterError)) throw error
     return `further records would be invalid (${error.message})`
   }
 }

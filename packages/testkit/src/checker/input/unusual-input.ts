@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { Producer } from '@trimaran/client'
 import type { Usage } from '../scenario.ts'
-import { encodeRecord, type Seed } from '../../cluster/records/record.ts'
+import { encodeRecord, matchesSchemas, type Seed } from '../../cluster/records/record.ts'
 import { isStruct, type Struct } from '../../cluster/records/fingerprint.ts'
 import { fieldAt } from '../spec/derive-items.ts'
 import { withClient } from './input-admin.ts'
@@ -50,8 +50,14 @@ const matchesJsonText = ({ expectations }: Spec): boolean =>
     }),
   )
 
-const withFields = <Record extends Seed>(record: Record, fields: Struct): Record =>
-  isStruct(record.value) ? { ...record, value: { ...record.value, ...fields } } : record
+/** Returns the record itself if its value or its schema allows no further fields. */
+function withFields<Record extends Seed>(record: Record, fields: Struct): Record {
+  if (!isStruct(record.value)) return record
+  const changed = { ...record, value: { ...record.value, ...fields } }
+  return matchesSchemas(changed) ? changed : record
+}
+
+const canPad = (record: Seed): boolean => withFields(record, { _padding: '' }) !== record
 
 const padded = (record: Seed, bytes: number): Seed =>
   withFields(record, { _padding: 'x'.repeat(Math.max(0, bytes - sizeOf(record))) })
@@ -85,8 +91,8 @@ export function planLargeRecord(spec: Spec): InputPlan {
         ? input.records.slice(from, from + largeCount)
         : middleCall(spec, input)
     })
-    .filter(({ value }) => isStruct(value))
-  if (records.length === 0) return 'no value in the middle of an input can be padded'
+    .filter(canPad)
+  if (records.length === 0) return 'no value in the middle of an input accepts a padding field'
   const bytes = Math.floor(largeShare * recordBytesMax(spec))
   return [
     {
@@ -119,6 +125,7 @@ export function planOversizedRecord(spec: Spec): InputPlan {
   const record = input?.records[input.records.length > 3 ? 1 : 0]
   if (input === undefined || record === undefined || !isStruct(record.value))
     return 'no partition or series of calls has several JSON objects that cause output'
+  if (!canPad(record)) return "the topic's schema accepts no padding field"
   const isInput = (name: string): boolean => 'topic' in input && input.topic === name
   const limits = spec.topics
     .filter(({ name }) => !isInput(name))

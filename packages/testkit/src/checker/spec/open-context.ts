@@ -5,6 +5,8 @@ import { join } from 'node:path'
 import { defaultUsers } from '@trimaran/local-cluster/secure/users'
 import { stringifyConfigs } from '../../cluster/options.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
+import { registerSchemas } from '../../schemas.lazy.ts'
+import { decodingReaders } from '../assertions/read-topic.ts'
 import type { Dependencies } from '../dependencies/types.ts'
 import type { Readiness } from '../process/types.ts'
 import { reservePort } from './free-port.ts'
@@ -84,7 +86,13 @@ export async function openContext(
   const variablesFor: OpenContext['variablesFor'] = addresses =>
     withEnv({ ...own, ...addressVariables(addresses) }, spec.env)
   const variables = variablesFor(spec.dependencies)
-  return { cluster, signal, onStep, mayPollSlowly, directory, variables, variablesFor }
+  const context = { cluster, signal, onStep, mayPollSlowly, directory, variables, variablesFor }
+  if (spec.schemas.size > 0) {
+    const { clusterId } = cluster
+    decodingReaders.set(clusterId, await registerSchemas(spec.schemas, cluster, context))
+    defer(() => decodingReaders.delete(clusterId))
+  }
+  return context
 }
 
 /** Only the application gets the proxies, so that the other commands work during an outage. */

@@ -12,9 +12,11 @@ import {
   readUrl,
   recordsMax,
   topicRecordFields,
+  withSerializer,
 } from './read-values.ts'
 import type { SpecNode } from './spec-node.ts'
-import type { Input, InputRecords, Template } from './spec-types.ts'
+import type { Input, InputRecords, Spec, Template } from './spec-types.ts'
+import type { TopicSchemas } from './topic-schemas.ts'
 
 function generate(count: SpecNode, template: Template): InputRecords {
   const records = Array.from({ length: count.integer(1, recordsMax) }, (_, at) => template(at + 1))
@@ -34,9 +36,17 @@ function readRecords(
   return { records, templates }
 }
 
-function readTopicRecords(list: SpecNode, topic: string, partitions: number): InputRecords {
-  return readRecords(list, (entry, n) => {
-    const record = readRecord(entry, n, topicRecordFields)
+function readTopicRecords(
+  data: SpecNode,
+  { name: topic, partitions = defaultPartitions }: NewTopicOptions,
+  serialize: TopicSchemas['serialize'] | undefined,
+): InputRecords {
+  if (data.name === 'count')
+    return generate(data, n =>
+      withSerializer(data, { key: `key-${n}`, value: { id: n } }, serialize),
+    )
+  return readRecords(data, (entry, n) => {
+    const record = readRecord(entry, n, topicRecordFields, serialize)
     if ((record.partition ?? 0) >= partitions)
       entry.fail(`${topic} has no partition ${record.partition}. Set its partitions under topics.`)
     return record
@@ -56,7 +66,8 @@ function readHttpHeader(header: SpecNode): string {
 
 export function readInput(
   node: SpecNode,
-  topics: readonly NewTopicOptions[],
+  topicNamed: (name: string) => NewTopicOptions,
+  schemas: Spec['schemas'],
   variables: Readonly<Record<string, string>>,
 ): Input {
   const { topic, url, command, count, records, method, headers, idempotent } = node.fields([
@@ -76,12 +87,9 @@ export function readInput(
   if (target === topic) {
     target.excludes(idempotent)
     const name = readTopicName(target)
-    const partitions = topics.find(each => each.name === name)?.partitions ?? defaultPartitions
     return {
       topic: name,
-      ...(data === count
-        ? generate(data, n => ({ key: `key-${n}`, value: { id: n } }))
-        : readTopicRecords(data, name, partitions)),
+      ...readTopicRecords(data, topicNamed(name), schemas.get(name)?.serialize),
     }
   }
   const fields = target === url ? ['value', 'valueBase64'] : ['value']

@@ -4,6 +4,7 @@ import { topicConfigs } from '@trimaran/metadata'
 import { parseTarget } from '../dependencies/tcp-proxy.ts'
 import { checkNewTopic } from '../../cluster/option-rules.ts'
 import type { NewTopicOptions } from '../../cluster/options.ts'
+import { readSchemas } from '../../schemas.lazy.ts'
 import { partitionsByDefault } from './partitioning.ts'
 import { nodeCount, readBrokerConfigs, readSecurity } from './read-cluster.ts'
 import { readExpectation } from './read-expectation.ts'
@@ -12,6 +13,7 @@ import { optionNames, readOptions } from './read-options.ts'
 import { readCommand, readDuration, readMapping, readTopicName, readUrl } from './read-values.ts'
 import { SpecNode } from './spec-node.ts'
 import type { Spec } from './spec-types.ts'
+import type { TopicSchemas } from './topic-schemas.ts'
 import { addressVariables, expandVariables, withEnv } from './variables.ts'
 
 /** Every scenario creates the partitions again, with all their replicas in one process. */
@@ -35,17 +37,22 @@ const fieldNames = [
   'discoveryTimeoutMs',
 ] as const
 
-function readTopic(node: SpecNode): NewTopicOptions {
+type DeclaredTopic = NewTopicOptions & { readonly schemas?: TopicSchemas }
+
+function readTopic(node: SpecNode, file: string): DeclaredTopic {
   const name = readTopicName(node, node.name)
   if (node.kind === 'null') return { name }
-  const { partitions, replicationFactor, configs } = node.fields([
+  const { partitions, replicationFactor, configs, schema, keySchema } = node.fields([
     'partitions',
     'replicationFactor',
     'configs',
+    'schema',
+    'keySchema',
   ])
   return {
     name,
     ...(partitions && { partitions: partitions.integer(1, partitionsMax) }),
+    ...((schema ?? keySchema) && { schemas: readSchemas({ key: keySchema, value: schema }, file) }),
     replicationFactor: replicationFactor?.integer(1, nodeCount) ?? nodeCount,
     configs: readMapping(configs?.entries() ?? [], config => {
       config.validate(() => checkNewTopic({ name, configs: { [config.name]: config.text() } }))
@@ -54,8 +61,8 @@ function readTopic(node: SpecNode): NewTopicOptions {
   }
 }
 
-function readTopics(node: SpecNode): NewTopicOptions[] {
-  if (node.kind === 'mapping') return node.entries().map(readTopic)
+function readTopics(node: SpecNode, file: string): DeclaredTopic[] {
+  if (node.kind === 'mapping') return node.entries().map(each => readTopic(each, file))
   return node
     .oneOrMore()
     .map(each =>
@@ -69,7 +76,7 @@ function readTopics(node: SpecNode): NewTopicOptions[] {
 
 /** Faults read a topic's limits and cleanup policy from its configs, which must show defaults too. */
 function withBrokerDefaults(
-  topic: NewTopicOptions,
+  { schemas: _, ...topic }: DeclaredTopic,
   config: Record<string, string>,
 ): NewTopicOptions {
   const defaults = [...topicConfigs].flatMap(
@@ -117,11 +124,20 @@ export function readSpec(file: string, text: string): Spec {
   const env = readMapping(fields.env?.entries() ?? [], readVariable)
   const dependencies = readMapping(fields.dependencies?.entries() ?? [], readDependency)
   const variables = withEnv({ PORT: '1', ...addressVariables(dependencies) }, env)
-  const declared = fields.topics ? readTopics(fields.topics) : []
+  const declared = fields.topics ? readTopics(fields.topics, file) : []
+  const schemas = new Map(
+    declared.flatMap(each => (each.schemas ? [[each.name, each.schemas]] : [])),
+  )
+  const security = fields.security ? readSecurity(fields.security) : false
+  if (schemas.size > 0 && fields.registry?.boolean() === false)
+    fields.registry.fail('the schemas of the topics need the registry. Remove this line.')
+  if (schemas.size > 0 && typeof security === 'object' && security.mechanism === 'OAUTHBEARER')
+    fields.security?.fail('schemas cannot be used with OAUTHBEARER. Use another mechanism.')
   const config = fields.config ? readBrokerConfigs(fields.config) : {}
-  const inputs = fields.input?.oneOrMore().map(each => readInput(each, declared, variables)) ?? []
   const topicNamed = (name: string): NewTopicOptions =>
     withBrokerDefaults(declared.find(each => each.name === name) ?? { name }, config)
+  const inputs =
+    fields.input?.oneOrMore().map(each => readInput(each, topicNamed, schemas, variables)) ?? []
   const expectationsFor: Spec['expectationsFor'] = given =>
     expect?.oneOrMore().map(each => readExpectation(each, given, topicNamed)) ??
     root.fail('the spec needs expect, such as { topic: invoices, guarantee: at-least-once }.')
@@ -135,15 +151,16 @@ export function readSpec(file: string, text: string): Spec {
     name: fields.name?.nonEmptyText() ?? parse(file).name,
     cluster: {
       nodes: nodeCount,
-      registry: fields.registry?.boolean() ?? false,
+      registry: fields.registry?.boolean() ?? schemas.size > 0,
       config,
-      security: fields.security ? readSecurity(fields.security) : false,
+      security,
     },
     options: readOptions(root, fields),
     topics: [...topicNames].map(name => ({
       partitions: partitionsByDefault(name, inputs, expectations),
       ...topicNamed(name),
     })),
+    schemas,
     inputs,
     expectations,
     expectationsFor,

@@ -1,7 +1,7 @@
 /** Reads the kinds of values that several parts of a spec share. */
 import { internalTopics, topicNameError } from '@trimaran/broker'
 import { formatNumber } from '@trimaran/common/tool'
-import { encodeRecord, recordFields, type Seed } from '../../cluster/records/record.ts'
+import { encodeRecord, recordFields, type Seed, serializer } from '../../cluster/records/record.ts'
 import { numberAsWritten } from '../../cluster/records/exact-json.ts'
 import { recordFromJson } from '../../cluster/records/json-record.ts'
 import type { SpecNode } from './spec-node.ts'
@@ -75,13 +75,28 @@ function readRecordField(field: SpecNode, n: Position): unknown {
     : readContent(field, n)
 }
 
-export function readRecord(entry: SpecNode, n: Position, names: readonly string[]): Seed {
+export function readRecord(
+  entry: SpecNode,
+  n: Position,
+  names: readonly string[],
+  serialize?: (record: Seed) => Seed,
+): Seed {
   const { count: _, ...given } = entry.fields([...names, 'count'])
   const fields = Object.values(given).filter(field => field !== undefined)
   if (fields.length === 0) entry.fail(`a record needs one of: ${names.join(', ')}.`)
   const json = readMapping(fields, field => readRecordField(field, n))
   const record = entry.validate(() => recordFromJson(json, 'record'))
-  entry.validate(() => encodeRecord(record))
+  return withSerializer(entry, record, serialize)
+}
+
+/** Fails at `node` if the record cannot be encoded. */
+export function withSerializer(
+  node: SpecNode,
+  given: Seed,
+  serialize?: (record: Seed) => Seed,
+): Seed {
+  const record = { ...given, ...(serialize && { [serializer]: serialize }) }
+  node.validate(() => encodeRecord(record))
   return record
 }
 

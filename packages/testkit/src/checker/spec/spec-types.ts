@@ -5,6 +5,7 @@ import type { UnderFaultsOptions } from '../sweep/under-faults.ts'
 import type { NewTopicOptions, StartClusterOptions } from '../../cluster/options.ts'
 import type { Command, CommandApplication } from '../process/types.ts'
 import type { Seed } from '../../cluster/records/record.ts'
+import type { TopicSchemas } from './topic-schemas.ts'
 
 export type CommandLine = Command['command']
 
@@ -58,6 +59,7 @@ export interface Spec {
   readonly cluster: StartClusterOptions
   readonly options: UnderFaultsOptions
   readonly topics: readonly NewTopicOptions[]
+  readonly schemas: ReadonlyMap<string, TopicSchemas>
   readonly inputs: readonly Input[]
   readonly expectations: readonly Expectation[]
   readonly expectationsFor: (inputs: readonly Input[]) => Expectation[]

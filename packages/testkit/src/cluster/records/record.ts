@@ -27,6 +27,13 @@ export interface Seed {
   readonly timestamp?: number | Date
 }
 
+/** A hidden field of a spec's record, which its copies inherit. It applies the topic's schemas. */
+export const serializer: unique symbol = Symbol('serializer')
+
+interface Serializable extends Seed {
+  readonly [serializer]?: (record: Seed) => Seed
+}
+
 /** An alias of `Seed`. */
 export type NewRecord = Seed
 
@@ -78,14 +85,25 @@ export function rejectRecord(where: string, problem: string): never {
 }
 
 /** Validates and encodes a record in the caller's process, so that errors point to the test. */
-export function encodeRecord(newRecord: Seed): EncodedRecord {
+export function encodeRecord(newRecord: Serializable): EncodedRecord {
   if (Array.isArray(newRecord))
     rejectRecord(
       'produce',
       'pass records as separate arguments, such as produce(topic, ...records)',
     )
   checkRecordFields('produce', newRecord, recordFields)
-  return encodeFields('produce', newRecord)
+  return encodeFields('produce', newRecord[serializer]?.(newRecord) ?? newRecord)
+}
+
+/** False if a changed record no longer matches its topic's schemas. */
+export function matchesSchemas(record: Serializable): boolean {
+  try {
+    record[serializer]?.(record)
+    return true
+  } catch (error) {
+    if (error instanceof ClusterError) return false
+    throw error
+  }
 }
 
 export function checkRecordFields(where: string, record: unknown, valid: readonly string[]): void {

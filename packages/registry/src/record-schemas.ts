@@ -1,0 +1,110 @@
+/** Converts the keys and values of records between JSON and the registry's wire format. */
+import { readFileSync } from 'node:fs'
+import { extname } from 'node:path'
+import { decodeTextFile } from '@trimaran/common/text-file'
+import {
+  type DecodeOptions,
+  type ParsedSchema,
+  SchemaError,
+  type SchemaType,
+} from '@trimaran/schema/format'
+import { parseSchema } from '@trimaran/schema/parse'
+import { decoderInput, type Frame, writeFrame } from '@trimaran/schema/wire-format'
+import type { RegistryClient, SchemaContent, SchemaName } from './rest-client.ts'
+
+/** A topic has few schemas, and a typical parsed schema uses about 10 KB. */
+const cachedSchemasMax = 200
+
+const typesByExtension = new Map<string, SchemaType>([
+  ['.avsc', 'AVRO'],
+  ['.proto', 'PROTOBUF'],
+  ['.json', 'JSON'],
+])
+
+export const schemaTypeOfFile = (file: string): SchemaType | undefined =>
+  typesByExtension.get(extname(file).toLowerCase())
+
+/** Some registries compare the text, so a checkout with CRLF would register a new version. */
+export const decodeSchemaFile = (bytes: Uint8Array): string =>
+  decodeTextFile(bytes).replaceAll('\r\n', '\n')
+
+/** Encodes JSON with the schema in a file, which has no references. */
+export class FileSchema {
+  readonly #content: SchemaContent
+  readonly #schema: ParsedSchema
+  readonly #messageName: string | undefined
+  /** Until the schema is registered, encoding only validates a value and shows its size. */
+  #id = 0
+
+  /** @throws SchemaError */
+  constructor(file: string, messageName?: string) {
+    const schemaType = schemaTypeOfFile(file)
+    if (schemaType === undefined) throw new SchemaError('it is not an .avsc, .proto or .json file')
+    let text: string
+    try {
+      text = decodeSchemaFile(readFileSync(file))
+    } catch (error) {
+      throw new SchemaError(`it cannot be read: ${(error as Error).message}`)
+    }
+    this.#content = { schemaType, schema: text, references: [] }
+    this.#schema = parseSchema(schemaType, { text, references: [] })
+    this.#messageName = messageName
+    if (messageName === undefined) return
+    if (this.#schema.requireMessage === undefined)
+      throw new SchemaError('a message name applies only to Protobuf schemas')
+    this.#schema.requireMessage(messageName)
+  }
+
+  /** Records that were encoded earlier must stay valid, so each registry must assign the same ID. */
+  async register(registry: RegistryClient, subject: string): Promise<void> {
+    const { id } = await registry.register(subject, this.#content)
+    if (this.#id !== 0 && id !== this.#id)
+      throw new SchemaError(`the schema of ${subject} had ID ${this.#id}, but now has ID ${id}`)
+    this.#id = id
+  }
+
+  /** @throws SchemaError */
+  encode(json: string): Buffer {
+    return writeFrame(this.#id, this.#schema.encode(json, this.#messageName))
+  }
+
+  /** Untyped text is a string if the schema accepts that, and otherwise JSON, such as a number. */
+  encodeText(text: string): Buffer {
+    try {
+      return this.encode(JSON.stringify(text))
+    } catch (error) {
+      if (!(error instanceof SchemaError) || !/^\s*([[{]|-?\d|true$|false$)/.test(text)) throw error
+      return this.encode(text)
+    }
+  }
+}
+
+/** Decodes each key or value with the schema that it identifies. */
+export class FrameDecoder {
+  readonly #registry: RegistryClient
+  readonly #schemas = new Map<string, ParsedSchema>()
+
+  constructor(registry: RegistryClient) {
+    this.#registry = registry
+  }
+
+  /** Rejects with `SchemaError` for invalid data, and with `RegistryClientError` for a request. */
+  async toJson(
+    frame: Frame | null,
+    warn?: (problem: string) => void,
+    options?: DecodeOptions,
+  ): Promise<string> {
+    if (frame === null) throw new SchemaError('it has no schema ID prefix or header')
+    const schema = this.#schemas.get(frame.name.name) ?? (await this.#load(frame.name))
+    return schema.decode(decoderInput(frame, schema.type), warn, options)
+  }
+
+  async #load(name: SchemaName): Promise<ParsedSchema> {
+    const loaded = await this.#registry.load(name)
+    if (loaded === null) throw new SchemaError('its schema is not in the registry')
+    const schema = parseSchema(loaded.schemaType, loaded.source)
+    if (this.#schemas.size >= cachedSchemasMax) this.#schemas.clear()
+    this.#schemas.set(name.name, schema)
+    return schema
+  }
+}

@@ -1,0 +1,2 @@
+/** The schemas of a spec's topics. The built package loads this on first use. */
+export { readSchemas, registerSchemas } from './checker/spec/topic-schemas.ts'
