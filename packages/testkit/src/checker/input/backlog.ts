@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { must } from '@trimaran/common'
 import { Guarantee } from '../assertions/guarantees.ts'
 import { currentWatch } from '../assertions/output-watch.ts'
+import { readTopic } from '../assertions/read-topic.ts'
 import type { Facts } from '../plan/fault.ts'
 import { channelOf } from '../scenario.ts'
 import type { ChangedInput } from '../spec/spec-scenario.ts'
@@ -79,7 +80,7 @@ async function awaitOutput(expectation: Expectation, run: BacklogRun): Promise<b
     }
   }
   await (typeof output === 'string'
-    ? poll(() => cluster.records(output))
+    ? poll(() => readTopic(cluster, output))
     : checkEffects(output, context, poll))
   return missing === 0
 }

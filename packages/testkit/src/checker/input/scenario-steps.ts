@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Guarantee } from '../assertions/guarantees.ts'
 import { currentWatch } from '../assertions/output-watch.ts'
+import { readTopic } from '../assertions/read-topic.ts'
 import { channelOf } from '../scenario.ts'
 import type { Seed } from '../../cluster/records/record.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
@@ -106,7 +107,7 @@ export class ScenarioSteps {
       }, timeoutMs)
     }
     await (isTopic
-      ? poll(() => this.cluster.records(output))
+      ? poll(() => readTopic(this.cluster, output))
       : checkEffects(output, this.#parts.context, poll))
     return isComplete
   }
