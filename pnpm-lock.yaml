@@ -1061,6 +1061,9 @@ importers:
 
   packages/testkit:
     dependencies:
+      '@trimaran/admin':
+        specifier: workspace:*
+        version: link:../admin
       '@trimaran/broker':
         specifier: workspace:*
         version: link:../broker

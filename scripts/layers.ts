@@ -126,6 +126,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'terminal',
   ],
   testkit: [
+    'admin',
     'broker',
     'client',
     'common',

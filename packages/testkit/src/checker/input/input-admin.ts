@@ -1,5 +1,7 @@
 /** What operators and upstream producers do to an input topic, beyond the test cluster's API. */
-import { byLeader, ClusterClient, RetriableError } from '@trimaran/client'
+import { deleteRecordsBefore } from '@trimaran/admin/records'
+import { createPartitions } from '@trimaran/admin/topics'
+import { ClusterClient, commitOffsets, RetriableError } from '@trimaran/client'
 import { forTrimaranClient } from '@trimaran/local-cluster/secure/credentials'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { testkitClientId } from '../../cluster/client-id.ts'
@@ -50,34 +52,16 @@ export async function advanceLogStart(
     Array.from({ length: 100 * (3 - (partition % 3)) }, () => ({ partition, value: '' })),
   )
   await writeRecords(cluster, topic, expired)
-  await withRetries(cluster, async client => {
-    const leaders = byLeader(await client.topic(topic), indexes)
-    if ([...leaders.values()].flat().length < new Set(indexes).size)
-      throw new RetriableError(`a partition of ${topic} has no leader`, true)
-    for (const [leaderId, led] of leaders) {
-      const partitions = led.map(partitionIndex => ({ partitionIndex, offset: endOffset }))
-      const leader = await client.broker(leaderId)
-      const request = { topics: [{ name: topic, partitions }], timeoutMs: cluster.waitMs }
-      const { topics } = await leader.request(apis.deleteRecords, request, cluster.waitMs)
-      rejectErrors(
-        `advance the log start offset of ${topic}`,
-        topics.flatMap(each => each.partitions),
-      )
-    }
+  await withClient(cluster, async client => {
+    const offsets = new Map(indexes.map(partition => [partition, endOffset]))
+    const results = await deleteRecordsBefore(client, topic, offsets)
+    rejectErrors(`advance the log start offset of ${topic}`, [...results.values()])
   })
 }
 
 export const addPartitions = ({ cluster, topic }: Target, count: number): Promise<void> =>
   withRetries(cluster, async client => {
-    const { results } = await client.administer(
-      apis.createPartitions,
-      {
-        topics: [{ name: topic, count, assignments: null }],
-        timeoutMs: cluster.waitMs,
-        validateOnly: false,
-      },
-      response => response.results.map(({ errorCode }) => errorCode),
-    )
+    const results = await createPartitions(client, [{ name: topic, count, assignments: null }])
     // An earlier attempt may have succeeded. The partition count is verified below.
     rejectErrors(
       `add partitions to ${topic}`,
@@ -97,21 +81,7 @@ export const addPartitions = ({ cluster, topic }: Target, count: number): Promis
 /** The group must have no members. */
 export const rewindGroup = ({ cluster, topic }: Target, groupId: string): Promise<void> =>
   withRetries(cluster, async client => {
-    const { topicId, partitions } = await client.topic(topic)
-    const coordinator = await client.coordinator(groupId)
-    const offsets = partitions.map(({ partitionIndex }) => ({
-      partitionIndex,
-      committedOffset: 0,
-      committedMetadata: '',
-    }))
-    const { topics } = await coordinator.request(apis.offsetCommit, {
-      groupId,
-      generationIdOrMemberEpoch: -1,
-      memberId: '',
-      topics: [{ name: topic, topicId, partitions: offsets }],
-    })
-    rejectErrors(
-      `rewind group ${groupId}`,
-      topics.flatMap(each => each.partitions),
-    )
+    const { partitions } = await client.topic(topic)
+    const offsets = partitions.map(each => ({ topic, partition: each.partitionIndex, offset: 0 }))
+    await commitOffsets(client, groupId, offsets, { memberId: '', generationId: -1 })
   })
