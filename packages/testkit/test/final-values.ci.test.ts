@@ -88,7 +88,7 @@ expect: { topic: ${topic}, guarantee: exactly-once, timeoutMs: 200, records: [${
   )
   const context = { cluster, variables: {}, signal: new AbortController().signal, onStep() {} }
   const checking = checkOutputs(spec, cluster, new Caller(context, { mayGiveUp: false }), context)
-  await (error ? expect(checking).rejects.toThrow(error) : expect(checking).resolves.toBeFalsy())
+  expect(await checking.then(() => 'passed', String)).toMatch(error ?? /^passed$/)
 })
 
 const updates = (keys: string[]): string => `input:

@@ -24,6 +24,12 @@ import type {
   Output,
 } from '../../cluster/fault-api.ts'
 
+interface Assertion {
+  readonly cluster: TestCluster
+  readonly errors: ConsumerErrors
+  readonly kind: keyof ClusterAssertions
+}
+
 const titles = {
   atLeastOnce: 'At-least-once delivery',
   exactlyOnce: 'Exactly-once delivery',
@@ -83,106 +89,115 @@ function rejectIfFaultFired({ faults }: TestCluster, kind: string, timeoutMs: nu
   if (status?.state !== 'fired') return
   throw new ClusterError(
     'RPC_TIMEOUT',
-    `assert.${kind}: after ${Math.round(timeoutMs)} ms the application is still producing or has uncommitted input, so duplicates may follow. Raise timeoutMs, or limit the fault to the relevant topics.\n\n${formatFault(status)}`,
+    `assert.${kind}: after ${Math.round(timeoutMs)} ms the application is still producing or has uncommitted input, so ${kind === 'finalValues' ? 'other values' : 'duplicates'} may follow. Raise timeoutMs, or limit the fault to the relevant topics.\n\n${formatFault(status)}`,
   )
 }
 
 /** `settle` gives up on a slow commit, but a cache may write its values only at that commit. */
-async function awaitCommits({ faults }: TestCluster, leftMs: number): Promise<void> {
+async function awaitCommits(cluster: TestCluster, leftMs: number): Promise<void> {
+  const watch = currentWatch(cluster)
+  // An application may skip an added record without a commit.
+  if (watch !== undefined && (!watch.commitsAllInput || watch.allowsOthers)) return
   // The checks that follow need some of the time.
   const deadlineMs = realClock.monotonicMs() + Math.min(0.9 * leftMs, commitWaitMsMax)
   for (let timeoutMs; (timeoutMs = deadlineMs - realClock.monotonicMs()) > 0;)
-    if (await faults.settle({ timeoutMs })) return
+    if (await cluster.faults.settle({ timeoutMs })) return
 }
 
-export function createAssertions(cluster: TestCluster, errors: ConsumerErrors): ClusterAssertions {
-  const assertion =
-    (kind: keyof ClusterAssertions) =>
-    async (
-      output: Output,
-      expected: readonly unknown[],
-      options: OrderOptions = {},
-    ): Promise<void> => {
-      checkArguments(kind, output, expected, options)
-      const watch = currentWatch(cluster)
-      const isFinalValues = kind === 'finalValues'
-      // An application may include an added record in a total.
-      const added = isFinalValues && { uncertain: [...expected, ...(options.uncertain ?? [])] }
-      const checks = watch?.allowsOthers ? { allowOthers: true, ...options, ...added } : options
-      const guarantee = new Guarantee(kind, [...expected], checks, typeof output === 'string')
-      const { timeoutMs = cluster.waitMs } = options
-      const nowMs = (): number => watch?.nowMs() ?? realClock.monotonicMs()
-      const deadlineMs = nowMs() + timeoutMs
-      const leftMs = (): number => Math.max(0, deadlineMs - nowMs())
-      const readAll = (): Promise<readonly unknown[]> => read(cluster, output)
-      const readOutput = watch?.track(output, readAll) ?? readAll
-      let result = guarantee.compare(await readOutput())
-      await watch?.onFirstRead(output, result.problems.length === 0)
-      const idleTimer = watch?.startIdleTimer()
-      let intervalMs = pollIntervalMs.first
-      let isLost = false
-      let isIdle = false
-      const mayImprove = (): boolean =>
-        result.problems.length > 0 && !result.isFinal && !isLost && leftMs() > 0
-      do {
-        while (mayImprove()) {
-          isIdle = idleTimer?.hasExpired() === true
-          // An explicit timeout states how late the output may be.
-          isLost = isIdle && options.timeoutMs === undefined
-          await sleepFor(realClock, Math.min(intervalMs, leftMs()))
-          intervalMs = Math.min(intervalMs * 1.2, pollIntervalMs.max)
-          try {
-            result = guarantee.compare(await readOutput())
-          } catch (error) {
-            // On a busy machine the last read can time out, but the previous one shows the problem.
-            if (leftMs() > 0 || (error as Partial<ClusterError>).code !== 'RPC_TIMEOUT') throw error
-          }
-        }
-        if (result.problems.length > 0) break
-        // Duplicates come after the complete output, and so may the fault itself.
-        const isSettled = await cluster.faults.settle({ timeoutMs: leftMs() })
-        // A timeout of 0 asks for a check of the current output only.
-        const hasTimedOut = !isSettled && timeoutMs > 0 && leftMs() === 0
-        const commits = watch ? watch.commitsAllInput && !watch.allowsOthers : true
-        if (isFinalValues && !isSettled && commits) await awaitCommits(cluster, leftMs())
+/** An application may pass an added record on, or include it in a total. */
+const forAddedInput = (
+  kind: Assertion['kind'],
+  expected: readonly unknown[],
+  options: OrderOptions,
+): OrderOptions => ({
+  allowOthers: true,
+  ...options,
+  ...(kind === 'finalValues' && { uncertain: [...expected, ...(options.uncertain ?? [])] }),
+})
+
+async function check(
+  { cluster, errors, kind }: Assertion,
+  output: Output,
+  expected: readonly unknown[],
+  options: OrderOptions = {},
+): Promise<void> {
+  checkArguments(kind, output, expected, options)
+  const watch = currentWatch(cluster)
+  const isFinalValues = kind === 'finalValues'
+  const checks = watch?.allowsOthers ? forAddedInput(kind, expected, options) : options
+  const guarantee = new Guarantee(kind, [...expected], checks, typeof output === 'string')
+  const { timeoutMs = cluster.waitMs } = options
+  const nowMs = (): number => watch?.nowMs() ?? realClock.monotonicMs()
+  const deadlineMs = nowMs() + timeoutMs
+  const leftMs = (): number => Math.max(0, deadlineMs - nowMs())
+  const readAll = (): Promise<readonly unknown[]> => read(cluster, output)
+  const readOutput = watch?.track(output, readAll) ?? readAll
+  let result = guarantee.compare(await readOutput())
+  await watch?.onFirstRead(output, result.problems.length === 0)
+  const idleTimer = watch?.startIdleTimer()
+  let intervalMs = pollIntervalMs.first
+  let isLost = false
+  let isIdle = false
+  const mayImprove = (): boolean =>
+    result.problems.length > 0 && !result.isFinal && !isLost && leftMs() > 0
+  do {
+    while (mayImprove()) {
+      isIdle = idleTimer?.hasExpired() === true
+      // An explicit timeout states how late the output may be.
+      isLost = isIdle && options.timeoutMs === undefined
+      await sleepFor(realClock, Math.min(intervalMs, leftMs()))
+      intervalMs = Math.min(intervalMs * 1.2, pollIntervalMs.max)
+      try {
         result = guarantee.compare(await readOutput())
-        if (
-          (kind === 'exactlyOnce' || isFinalValues) &&
-          hasTimedOut &&
-          result.problems.length === 0
-        )
-          rejectIfFaultFired(cluster, kind, timeoutMs)
-        // A replay may pass through earlier values again.
-      } while (isFinalValues && mayImprove())
-      for (const warning of result.warnings ?? [])
-        warn(`assert.${kind}: an added or retried input may explain this. ${warning}`)
-      if (result.problems.length === 0) return
-      const waited = result.isFinal ? '' : `, after waiting ${Math.round(timeoutMs - leftMs())} ms`
-      const status = cluster.faults.status()
-      const paragraphs = [
-        [
-          `${titles[kind]} is violated in ${describeOutput(cluster, output)}${waited}.`,
-          ...result.problems,
-        ].join('\n'),
-        ...(result.isFinal ? [] : explainMissingOutput(cluster, result.isEmpty)),
-        ...(watch?.explain(isLost) ?? []),
-        ...errors.report(),
-        ...(status === null ? [] : [formatFault(status)]),
-      ]
-      if (watch !== undefined) {
-        // A total may include an aborted record, which is not a loss.
-        const hasCopy = status?.name === 'aborted-input' && result.missingCount === 0
-        watch.violation = result.isFinal || hasCopy ? 'other' : 'loss'
-        watch.isProven = result.isFinal || isIdle
-        watch.missingCount = result.missingCount
-        watch.expectedCount = expected.length
+      } catch (error) {
+        // On a busy machine the last read can time out, but the previous one shows the problem.
+        if (leftMs() > 0 || (error as Partial<ClusterError>).code !== 'RPC_TIMEOUT') throw error
       }
-      throw assertionError(paragraphs.join('\n\n'))
     }
-  return {
-    atLeastOnce: assertion('atLeastOnce'),
-    exactlyOnce: assertion('exactlyOnce'),
-    orderedByKey: assertion('orderedByKey'),
-    finalValues: assertion('finalValues'),
+    if (result.problems.length > 0) break
+    // Duplicates come after the complete output, and so may the fault itself.
+    const isSettled = await cluster.faults.settle({ timeoutMs: leftMs() })
+    // A timeout of 0 asks for a check of the current output only.
+    const hasTimedOut = !isSettled && timeoutMs > 0 && leftMs() === 0
+    if (isFinalValues && !isSettled) await awaitCommits(cluster, leftMs())
+    result = guarantee.compare(await readOutput())
+    const mayChange = kind === 'exactlyOnce' || isFinalValues
+    if (mayChange && hasTimedOut && result.problems.length === 0)
+      rejectIfFaultFired(cluster, kind, timeoutMs)
+    // A replay may pass through earlier values again.
+  } while (isFinalValues && mayImprove())
+  for (const warning of result.warnings ?? [])
+    warn(`assert.${kind}: an added or retried input may explain this. ${warning}`)
+  if (result.problems.length === 0) return
+  const waited = result.isFinal ? '' : `, after waiting ${Math.round(timeoutMs - leftMs())} ms`
+  const status = cluster.faults.status()
+  const paragraphs = [
+    [
+      `${titles[kind]} is violated in ${describeOutput(cluster, output)}${waited}.`,
+      ...result.problems,
+    ].join('\n'),
+    ...(result.isFinal ? [] : explainMissingOutput(cluster, result.isEmpty)),
+    ...(watch?.explain(isLost) ?? []),
+    ...errors.report(),
+    ...(status === null ? [] : [formatFault(status)]),
+  ]
+  if (watch !== undefined) {
+    // A total may include an aborted record, which is not a loss.
+    const hasCopy = status?.name === 'aborted-input' && result.missingCount === 0
+    watch.violation = result.isFinal || hasCopy ? 'other' : 'loss'
+    watch.isProven = result.isFinal || isIdle
+    watch.missingCount = result.missingCount
+    watch.expectedCount = expected.length
   }
+  throw assertionError(paragraphs.join('\n\n'))
 }
+
+export const createAssertions = (
+  cluster: TestCluster,
+  errors: ConsumerErrors,
+): ClusterAssertions => ({
+  atLeastOnce: (...args) => check({ cluster, errors, kind: 'atLeastOnce' }, ...args),
+  exactlyOnce: (...args) => check({ cluster, errors, kind: 'exactlyOnce' }, ...args),
+  orderedByKey: (...args) => check({ cluster, errors, kind: 'orderedByKey' }, ...args),
+  finalValues: (...args) => check({ cluster, errors, kind: 'finalValues' }, ...args),
+})
