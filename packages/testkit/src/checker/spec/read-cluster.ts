@@ -3,6 +3,7 @@ import { checkKeys, kindOfKey, nearestKey } from '@trimaran/config/known-keys'
 import { nodeConfig } from '../../cluster/node-config.ts'
 import { checkStartOptions } from '../../cluster/option-rules.ts'
 import type { SecurityOptions } from '../../cluster/options.ts'
+import { ClusterSecurity } from '../../security.lazy.ts'
 import { warn } from '../../support/warnings.ts'
 import { readJson, readMapping } from './read-values.ts'
 import type { SpecNode } from './spec-node.ts'
@@ -14,6 +15,8 @@ const reservedKey =
 function readBrokerConfig(node: SpecNode): string {
   const { name } = node
   if (reservedKey.test(name)) node.fail(`the test cluster sets ${name}. Remove it.`)
+  if (/^(sasl\.enabled\.mechanisms$|ssl\.(key|trust)store\.)/.test(name))
+    node.fail(`the test cluster sets ${name}. Use security instead.`)
   if (kindOfKey(name) === 'unknown') {
     const nearest = nearestKey(name)
     node.fail(`unknown broker config "${name}".${nearest ? ` Did you mean "${nearest}"?` : ''}`)
@@ -23,10 +26,14 @@ function readBrokerConfig(node: SpecNode): string {
   return node.text()
 }
 
-export function readBrokerConfigs(node: SpecNode): Record<string, string> {
+export function readBrokerConfigs(
+  node: SpecNode,
+  security: boolean | SecurityOptions,
+): Record<string, string> {
   const config = readMapping(node.entries(), readBrokerConfig)
+  const secured = security ? new ClusterSecurity(security === true ? {} : security) : null
   // Values that are valid alone may contradict each other.
-  node.validate(() => nodeConfig(1, { nodes: nodeCount, config, secured: null }, () => {}))
+  node.validate(() => nodeConfig(1, { nodes: nodeCount, config, secured }, () => {}))
   return config
 }
 

@@ -74,7 +74,7 @@ function readTopics(node: SpecNode, file: string): DeclaredTopic[] {
     )
 }
 
-/** Faults read a topic's limits and cleanup policy from its configs, which must show defaults too. */
+/** Faults read a topic's limits from its configs, which must therefore include broker defaults. */
 function withBrokerDefaults(
   { schemas: _, ...topic }: DeclaredTopic,
   config: Record<string, string>,
@@ -133,7 +133,7 @@ export function readSpec(file: string, text: string): Spec {
     fields.registry.fail('the schemas of the topics need the registry. Remove this line.')
   if (schemas.size > 0 && typeof security === 'object' && security.mechanism === 'OAUTHBEARER')
     fields.security?.fail('schemas cannot be used with OAUTHBEARER. Use another mechanism.')
-  const config = fields.config ? readBrokerConfigs(fields.config) : {}
+  const config = fields.config ? readBrokerConfigs(fields.config, security) : {}
   const topicNamed = (name: string): NewTopicOptions =>
     withBrokerDefaults(declared.find(each => each.name === name) ?? { name }, config)
   const inputs =
