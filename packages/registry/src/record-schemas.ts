@@ -55,7 +55,7 @@ export class FileSchema {
     this.#schema.requireMessage(messageName)
   }
 
-  /** Records that were encoded earlier must stay valid, so each registry must assign the same ID. */
+  /** An encoded key decides its partition, so each registry must assign the same ID. */
   async register(registry: RegistryClient, subject: string): Promise<void> {
     const { id } = await registry.register(subject, this.#content)
     if (this.#id !== 0 && id !== this.#id)
@@ -79,6 +79,11 @@ export class FileSchema {
   }
 }
 
+interface FrameOptions extends DecodeOptions {
+  /** Accepts Protobuf without message indexes, as @kafkajs/confluent-schema-registry writes it. */
+  readonly mayLackIndexes?: boolean
+}
+
 /** Decodes each key or value with the schema that it identifies. */
 export class FrameDecoder {
   readonly #registry: RegistryClient
@@ -92,11 +97,20 @@ export class FrameDecoder {
   async toJson(
     frame: Frame | null,
     warn?: (problem: string) => void,
-    options?: DecodeOptions,
+    options?: FrameOptions,
   ): Promise<string> {
     if (frame === null) throw new SchemaError('it has no schema ID prefix or header')
     const schema = this.#schemas.get(frame.name.name) ?? (await this.#load(frame.name))
-    return schema.decode(decoderInput(frame, schema.type), warn, options)
+    const decode = (indexes: Frame['indexes']): string =>
+      schema.decode(decoderInput({ ...frame, indexes }, schema.type), warn, options)
+    try {
+      return decode(frame.indexes)
+    } catch (error) {
+      if (!(error instanceof SchemaError) || !options?.mayLackIndexes) throw error
+      const json = decode(Buffer.alloc(0))
+      warn?.("a Protobuf record has no message indexes, which Confluent's deserializers require")
+      return json
+    }
   }
 
   async #load(name: SchemaName): Promise<ParsedSchema> {

@@ -80,6 +80,7 @@ export async function registerSchemas(
     try {
       const json = await decoder.toJson(parseFrame(record.bytes, part), warn, {
         unquotesLongs: true,
+        mayLackIndexes: true,
       })
       return json.startsWith('"') ? (JSON.parse(json) as string) : json
     } catch (error) {

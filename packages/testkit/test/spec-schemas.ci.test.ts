@@ -1,0 +1,134 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { partitionForKey } from '@trimaran/client'
+import { httpTransport, RegistryClient } from '@trimaran/registry/rest-client'
+import { writeFrame } from '@trimaran/schema/wire-format'
+import { multiplyInput } from '../src/checker/input/multiply-input.ts'
+import { planLargeRecord } from '../src/checker/input/unusual-input.ts'
+import { openContext } from '../src/checker/spec/open-context.ts'
+import { placeRecords } from '../src/checker/spec/partitioning.ts'
+import { readSpec } from '../src/checker/spec/read-spec.ts'
+import type { Spec, TopicInput } from '../src/checker/spec/spec-types.ts'
+import { type LocalCluster, startCluster } from '../src/local-cluster.ts'
+
+const long = '9223372036854775807'
+const avro = (name: string, ...fields: object[]) => JSON.stringify({ type: 'record', name, fields })
+const id = { name: 'id', type: 'long' }
+const files = {
+  'order.avsc': avro('Order', id),
+  'key.avsc': '"long"',
+  'order.json': '{ "type": "object", "properties": { "id": { "type": "integer" } } }',
+  'shop.proto': `syntax = "proto3";
+import "google/protobuf/wrappers.proto";
+message Other { string text = 1; }
+message Order {
+  int64 id = 1;
+  repeated Order parts = 2;
+  map<string, uint64> sums = 3;
+  google.protobuf.Int64Value limit = 4;
+}`,
+}
+const directory = mkdtempSync(join(tmpdir(), 'spec-schemas-'))
+let cluster: LocalCluster
+
+beforeAll(async () => {
+  for (const [name, text] of Object.entries(files))
+    writeFileSync(join(directory, name), `\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le')
+  cluster = await startCluster({ nodes: 1, registry: true, config: { 'num.partitions': 3 } })
+})
+afterAll(async () => {
+  rmSync(directory, { recursive: true })
+  await cluster.stop()
+})
+
+const read = (schemas: string, records = '{ count: 3, key: $n, value: { id: $n } }'): Spec =>
+  readSpec(
+    join(directory, 'spec.yaml'),
+    `topics: { orders: { ${schemas} } }
+input: { topic: orders, records: ${records} }
+expect: { topic: out, guarantee: at-least-once }`,
+  )
+
+async function writeInput(spec: Spec) {
+  await cluster.reset()
+  cluster.waitMs = 20_000
+  await openContext(spec, cluster, {
+    signal: new AbortController().signal,
+    onStep() {},
+    defer: step => onTestFinished(async () => void (await step())),
+  })
+  await cluster.createTopic({ name: 'orders' })
+  return cluster.produce('orders', ...placeRecords(spec, spec.inputs[0] as TopicInput))
+}
+
+test.each([
+  ['order.avsc', `{"id":${long}}`, 'feffffffffffffffff01'],
+  ['order.json', `{"id":${long}}`, Buffer.from(`{"id":${long}}`).toString('hex')],
+  [
+    '{ file: shop.proto, message: Order }',
+    `{"id":${long},"parts":[{"id":1,"parts":[],"sums":{}}],"sums":{"a":${long}},"limit":${long}}`,
+    '020208ffffffffffffffff7f',
+  ],
+])('%s encodes the input and decodes the output in every scenario', async (schema, value, hex) => {
+  const spec = read(`schema: ${schema}, keySchema: key.avsc`, `{ key: ${long}, value: ${value} }`)
+  expect(spec.cluster.registry).toBe(true)
+  const [first] = await writeInput(spec)
+  const [{ bytes, partition }] = await writeInput(spec)
+  expect(bytes).toEqual(first.bytes)
+  expect(bytes.value.toString('hex')).toMatch(new RegExp(`^00.{8}${hex}`))
+  expect(partition).toBe(partitionForKey(bytes.key, 3))
+  await cluster.assert.exactlyOnce('orders', [{ key: long, value }])
+  await expect(
+    cluster.assert.atLeastOnce('orders', [{ value: { id: BigInt(long) - 1n } }]),
+  ).rejects.toThrow(`id: ${long}`)
+})
+
+test("output is decoded with the application's version, and plain JSON does not match", async () => {
+  await writeInput(read('schema: order.avsc'))
+  const version = await new RegistryClient(httpTransport(cluster.registryUrl)).register(
+    'orders-value',
+    {
+      schemaType: 'AVRO',
+      schema: avro('Order', id, { name: 'n', type: 'int', default: 0 }),
+      references: [],
+    },
+  )
+  await cluster.produce(
+    'orders',
+    { value: writeFrame(version.id, Buffer.of(8, 10)) },
+    { value: { id: 9 } },
+  )
+  const options = { allowOthers: true, timeoutMs: 0 }
+  await cluster.assert.exactlyOnce('orders', [{ value: { id: 4, n: 5 } }], options)
+  await expect(
+    cluster.assert.atLeastOnce('orders', [{ value: { id: 9 } }], options),
+  ).rejects.toThrow('Missing')
+})
+
+test('Protobuf without message indexes is read as the first message', async () => {
+  const [{ bytes }] = await writeInput(read('schema: shop.proto', '{ key: a, value: { text: a } }'))
+  const value = Buffer.concat([bytes.value.subarray(0, 5), bytes.value.subarray(6)])
+  await cluster.produce('orders', { key: 'b', value })
+  const expected = ['a', 'b'].map(key => ({ key, value: { text: 'a' } }))
+  await expect(cluster.assert.exactlyOnce('orders', expected)).resolves.toBeUndefined()
+})
+
+test.each([
+  ['schema: order.avsc', '{ value: { id: a } }', /:2:.*value does not match.*64-bit integer/],
+  ['schema: order.avsc', '{ value: { id: 9223372036854775808 } }', /:2:.*64-bit integer/],
+  ['keySchema: key.avsc', '{ key: a }', /:2:.*key does not match/],
+  ['schema: missing.avsc', undefined, /:1:.*cannot use missing.avsc: it cannot be read/],
+  ['schema: order.txt', undefined, /:1:.*not an .avsc, .proto or .json file/],
+  ['schema: { file: shop.proto, message: Ordr }', undefined, /:1:.*has no message Ordr/],
+  ['schema: { file: order.avsc, message: Order }', undefined, /:1:.*only to Protobuf/],
+])('%s with %s is rejected with its position', (schemas, records, message) => {
+  expect(() => read(schemas, records)).toThrow(message)
+})
+
+test('faults add only what the schema accepts', () => {
+  expect(planLargeRecord(read('schema: order.avsc'))).toMatch(/accepts a padding field/)
+  expect(planLargeRecord(read('schema: order.json'))).toHaveLength(1)
+  expect((multiplyInput(read('schema: order.avsc')) as Spec).inputs[0].records).toHaveLength(5003)
+})
