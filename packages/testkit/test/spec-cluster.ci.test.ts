@@ -54,7 +54,10 @@ test.each([
   ['config:\n  log.retention.ms: 9223372036854775808', /:4:3: .*9223372036854775808/],
   ['topics: { in: { configs: { retention.ms: 9223372036854775808 } } }', /:3:.*775808/],
   ['config:\n  sasl.enabled.mechanisms: PLAIN', /:4:3: .*Use security instead/],
-  ['security: true\nconfig: { ssl.principal.mapping.rules: x }', /:4:.*mapping.rules/],
+  [
+    'security: true\nconfig: { listener.name.sasl_ssl.sasl.enabled.mechanisms: X }',
+    /:4:.*cannot offer X/,
+  ],
   ['security:\n  protocol: TLS', /:4:3: .*must be one of SASL_SSL/],
   ['security:\n  protocol: SSL\n  mechanism: PLAIN', /:5:3: .*by certificate/],
   ['security:\n  users:\n    a:\n    b: { pasword: x }', /:6:5: .*use 'password'/],
