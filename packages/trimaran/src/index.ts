@@ -72,6 +72,7 @@ export type { EventFilter } from '@trimaran/testkit/cluster/event-log'
 export type {
   Events,
   RecordsOptions,
+  FixtureCluster,
   TestCluster,
   TopicOptions,
   Until,

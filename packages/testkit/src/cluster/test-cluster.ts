@@ -73,7 +73,6 @@ export interface TestCluster extends Shared, ApplicationFaults, AsyncDisposable 
    * `connect(Kafka, { as: 'alice' })` authenticates as that user.
    */
   readonly connect: Connect
-  readonly assert: ClusterAssertions
   /** Waits for cluster conditions. On timeout, the error describes the actual state. */
   readonly until: Until
   /** The events that the nodes have journaled since the start or the last `reset`. */
@@ -85,6 +84,11 @@ export interface TestCluster extends Shared, ApplicationFaults, AsyncDisposable 
   waitMs: number
   /** Sets a shared deadline for all subsequent waits. `testMs` is the test's remaining time. */
   endWaitsIn(testMs: number): void
+}
+
+/** A cluster with all assertions. `TestCluster` stays smaller, as tests may implement it. */
+export interface FixtureCluster extends TestCluster {
+  readonly assert: ClusterAssertions
 }
 
 /** A topic for `createTopic`. */

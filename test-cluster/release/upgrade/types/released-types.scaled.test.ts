@@ -24,7 +24,6 @@ const exceptedNames = exceptions.flatMap(({ names }) => names)
 /** These apply only to releases that CI does not compare. */
 const exceptedInBetween = [
   'SaslServices.image',
-  'WithFaults.underFaults(rest)(fixtures)',
   'ClusterNodeOptions.answerClient(request).registryTopic',
   'VerificationRange.batches',
 ]

@@ -1,5 +1,5 @@
 import type { Output } from '../../cluster/fault-api.ts'
-import type { TestCluster } from '../../cluster/test-cluster.ts'
+import type { FixtureCluster } from '../../cluster/test-cluster.ts'
 import { itemOrigins } from '../assertions/guarantees.ts'
 import { assertionError } from '../fault-report.ts'
 import type { Caller } from './caller.ts'
@@ -11,7 +11,7 @@ import type { Spec } from './spec-types.ts'
 
 export async function checkOutputs(
   spec: Spec,
-  cluster: TestCluster,
+  cluster: FixtureCluster,
   caller: Caller,
   context: ScenarioContext,
 ): Promise<void> {

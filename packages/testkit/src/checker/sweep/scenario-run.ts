@@ -172,7 +172,7 @@ export class ScenarioRun {
     this.#dependencies.failOnRequest(channel).catch(this.#aborted.reject)
     const isOver = (): boolean => this.#watch.hasEnded || this.#hasTimedOut
     const fixtures: ScenarioFixtures = {
-      cluster,
+      cluster: cluster as ScenarioFixtures['cluster'],
       fault,
       run: supervisor.run.bind(supervisor) as ScenarioFixtures['run'],
       send: async (items, deliver) => {

@@ -1,6 +1,6 @@
 /** Implements `test.underFaults` for all test runners. */
 import type { FaultName } from '../../cluster/fault-api.ts'
-import type { TestCluster } from '../../cluster/test-cluster.ts'
+import type { FixtureCluster, TestCluster } from '../../cluster/test-cluster.ts'
 import { reportProblems } from '../../support/arguments.ts'
 import { warn } from '../../support/warnings.ts'
 import type { Dependencies } from '../dependencies/types.ts'
@@ -24,6 +24,7 @@ export interface FaultFixtures {
 
 /** All fixtures of `test.underFaults`. `FaultFixtures` stays smaller, as tests may implement it. */
 export interface ScenarioFixtures extends FaultFixtures {
+  readonly cluster: FixtureCluster
   /** Also accepts a command, which runs as a child process. */
   readonly run: <Instance = void>(
     application: Application<Instance> | CommandApplication,
