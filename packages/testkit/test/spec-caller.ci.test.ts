@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { expect, test, type TestContext, vi } from 'vitest'
-import { CallRun } from '../src/checker/input/call-run.ts'
+import { SpecRun } from '../src/checker/input/spec-run.ts'
 import { Caller } from '../src/checker/spec/caller.ts'
 import { reservePort } from '../src/checker/spec/free-port.ts'
 import { readSpec } from '../src/checker/spec/read-spec.ts'
@@ -43,7 +43,7 @@ async function send(
   }
   const context = { cluster, variables: { PORT: `${port}` }, signal, onStep }
   const caller = new Caller(context, { mayGiveUp })
-  const run = new CallRun(caller, { spec, cluster, context, timeoutMs: 30_000 })
+  const run = new SpecRun({ caller, spec, cluster, context, timeoutMs: 30_000 })
   vi.spyOn(run, 'note').mockResolvedValue()
   await caller.send(
     spec.inputs[0],

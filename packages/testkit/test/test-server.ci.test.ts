@@ -172,7 +172,7 @@ test('the OpenAPI document describes every method of the test kit, and each one 
   await call('setWaitMs', { waitMs: 20_000 })
   await call('createTopic', { name: topic, configs: { 'cleanup.policy': 'compact,delete' } })
   await each('produce produceAborted', { topic, records })
-  await each('assert.atLeastOnce assert.exactlyOnce assert.orderedByKey', {
+  await each('assert.atLeastOnce assert.exactlyOnce assert.orderedByKey assert.finalValues', {
     output: topic,
     expected: records,
   })

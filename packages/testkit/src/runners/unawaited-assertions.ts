@@ -1,6 +1,6 @@
 /** Finds the `cluster.assert` calls that a test does not wait for, and whose result it ignores. */
 import { waitAtMost } from '@trimaran/common'
-import type { Assertions } from '../cluster/fault-api.ts'
+import type { ClusterAssertions } from '../cluster/fault-api.ts'
 import { realClock } from '../support/real-clock.ts'
 import { warn } from '../support/warnings.ts'
 
@@ -37,13 +37,13 @@ export class UnawaitedAssertions {
   #calls: Call[] = []
   #hasEnded = false
 
-  watch(assertions: Assertions): Assertions {
+  watch(assertions: ClusterAssertions): ClusterAssertions {
     const entries = Object.entries(assertions).map(([name, assertion]: [string, Assertion]) => {
       const watched: Assertion = (...args) =>
         this.#hasEnded ? assertion(...args) : this.#track(name, watched, assertion(...args))
       return [name, watched]
     })
-    return Object.fromEntries(entries) as Assertions
+    return Object.fromEntries(entries) as ClusterAssertions
   }
 
   /**

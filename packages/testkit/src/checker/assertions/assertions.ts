@@ -2,6 +2,7 @@
 import { ClusterError, sleepFor } from '@trimaran/common'
 import type { ConsumerErrors } from '../../cluster/clients/consumer-errors.ts'
 import {
+  booleanRule,
   checkOptionsStrictly,
   durationRule,
   mustBe,
@@ -13,6 +14,7 @@ import { realClock } from '../../support/real-clock.ts'
 import { warn } from '../../support/warnings.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
 import { assertionError, formatFault } from '../fault-report.ts'
+import { defaultEvidenceTimeoutMs } from '../plan/timing.ts'
 import { Guarantee } from './guarantees.ts'
 import { explainMissingOutput } from './missing-output.ts'
 import { currentWatch } from './output-watch.ts'
@@ -40,8 +42,6 @@ const titles = {
 const pollIntervalMs = { first: 10, max: 250 }
 /** The last read starts at the deadline, and must still complete. */
 const readMsMin = 1000
-/** Exceeds the default commit intervals of Kafka Streams (30 s) and Kafka Connect (60 s). */
-const commitWaitMsMax = 65_000
 
 function checkArguments(
   kind: keyof ClusterAssertions,
@@ -61,7 +61,7 @@ function checkArguments(
   const hasKey = kind === 'orderedByKey' || kind === 'finalValues'
   const rules = {
     timeoutMs: optional(durationRule),
-    allowOthers: optional(mustBe('true or false', value => typeof value === 'boolean')),
+    allowOthers: optional(booleanRule),
     uncertain: optional(mustBe('an array', Array.isArray)),
     ...(hasKey && { key: optional(nonEmptyString('a path such as value.id')) }),
   }
@@ -93,13 +93,10 @@ function rejectIfFaultFired({ faults }: TestCluster, kind: string, timeoutMs: nu
   )
 }
 
-/** `settle` gives up on a slow commit, but a cache may write its values only at that commit. */
+/** Only in a sweep does `settle` know the commit interval, at which a cache writes its values. */
 async function awaitCommits(cluster: TestCluster, leftMs: number): Promise<void> {
-  const watch = currentWatch(cluster)
-  // An application may skip an added record without a commit.
-  if (watch !== undefined && (!watch.commitsAllInput || watch.allowsOthers)) return
   // The checks that follow need some of the time.
-  const deadlineMs = realClock.monotonicMs() + Math.min(0.9 * leftMs, commitWaitMsMax)
+  const deadlineMs = realClock.monotonicMs() + Math.min(0.9 * leftMs, defaultEvidenceTimeoutMs)
   for (let timeoutMs; (timeoutMs = deadlineMs - realClock.monotonicMs()) > 0;)
     if (await cluster.faults.settle({ timeoutMs })) return
 }
@@ -124,6 +121,8 @@ async function check(
   checkArguments(kind, output, expected, options)
   const watch = currentWatch(cluster)
   const isFinalValues = kind === 'finalValues'
+  const mayChange = kind === 'exactlyOnce' || isFinalValues
+  if (watch !== undefined) watch.countsOutput ||= mayChange
   const checks = watch?.allowsOthers ? forAddedInput(kind, expected, options) : options
   const guarantee = new Guarantee(kind, [...expected], checks, typeof output === 'string')
   const { timeoutMs = cluster.waitMs } = options
@@ -159,9 +158,8 @@ async function check(
     const isSettled = await cluster.faults.settle({ timeoutMs: leftMs() })
     // A timeout of 0 asks for a check of the current output only.
     const hasTimedOut = !isSettled && timeoutMs > 0 && leftMs() === 0
-    if (isFinalValues && !isSettled) await awaitCommits(cluster, leftMs())
+    if (isFinalValues && !isSettled && watch === undefined) await awaitCommits(cluster, leftMs())
     result = guarantee.compare(await readOutput())
-    const mayChange = kind === 'exactlyOnce' || isFinalValues
     if (mayChange && hasTimedOut && result.problems.length === 0)
       rejectIfFaultFired(cluster, kind, timeoutMs)
     // A replay may pass through earlier values again.
@@ -183,7 +181,7 @@ async function check(
   ]
   if (watch !== undefined) {
     // A total may include an aborted record, which is not a loss.
-    const hasCopy = status?.name === 'aborted-input' && result.missingCount === 0
+    const hasCopy = Boolean(status?.problem) && result.missingCount === 0
     watch.violation = result.isFinal || hasCopy ? 'other' : 'loss'
     watch.isProven = result.isFinal || isIdle
     watch.missingCount = result.missingCount

@@ -42,7 +42,7 @@ export class OutputWatch {
   readonly clusterId: string
   asserts: Baseline['asserts'] = null
   readonly allowsOthers: boolean
-  countsOutput = true
+  countsOutput = false
   outputDelayMs = 0
   outputWaitMs = 0
   hasEnded = false
@@ -81,11 +81,6 @@ export class OutputWatch {
   /** True if an assertion stopped waiting without proof that the application had finished. */
   get hasStalled(): boolean {
     return this.violation === 'loss' && this.#expired !== null && this.#expired !== 'committed'
-  }
-
-  /** Undefined in the run without faults. */
-  get commitsAllInput(): boolean | undefined {
-    return this.#setup.baseline?.commitsAllInput
   }
 
   /** True if the effects were complete whenever an assertion began, so they may predate the run. */

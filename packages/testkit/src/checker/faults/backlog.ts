@@ -117,7 +117,6 @@ export const backlog: Fault = {
   name: 'backlog',
   description: 'Up to thousands of records arrive at once.',
   finds: 'A batch outlasts the session, or a full queue drops records',
-  kind: 'other',
   only: 'spec',
   seconds: 150,
   requires: [hasInput],

@@ -326,7 +326,6 @@ export const dependencyFaults: readonly Fault[] = [
     name: 'dependency-hang',
     description: 'A request to a dependency never gets a response.',
     finds: 'A request has no timeout, or one above 60 s',
-    kind: 'other',
     optIn: '--all-faults',
     requires: [handlesInput, uses(['tcp'], 'has no declared dependency')],
     variants: [
@@ -343,7 +342,6 @@ export const dependencyFaults: readonly Fault[] = [
     name: 'disk-full',
     description: "The application's file writes fail for a while.",
     finds: 'A failed write or flush is ignored',
-    kind: 'other',
     // It can corrupt files outside the test.
     optIn: '--all-faults',
     seconds: 35,
@@ -357,7 +355,6 @@ export const dependencyFaults: readonly Fault[] = [
     name: 'worker-crash',
     description: 'A child process of the application is killed, and its parent survives.',
     finds: "A dead worker's records count as done",
-    kind: 'other',
     optIn: '--all-faults',
     only: 'command',
     requires: [handlesInput],

@@ -86,7 +86,6 @@ export const groupFaults: readonly Fault[] = [
     name: 'failed-commit',
     description: 'An offset commit fails with UNKNOWN_SERVER_ERROR, without a rebalance.',
     finds: 'A failed commit stops the consumer',
-    kind: 'other',
     // It overlaps `redelivery`.
     optIn: '--all-faults',
     requires: [joins, commits],

@@ -75,7 +75,7 @@ const ofSpec = (plan: (spec: Spec, facts: Facts) => InputPlan): Variant => ({
     const planned = plan(must(facts.spec, 'there is no spec'), facts)
     return typeof planned === 'string'
       ? { reason: planned, fix: 'Change the input in the spec' }
-      : planned.map(input => ({ ...input.scenario, input }))
+      : planned.map(input => ({ label: input.label, trigger: 'accepted', input }))
   },
 })
 
@@ -83,15 +83,14 @@ const hasTopicInput: Precondition = ({ spec }) =>
   spec?.inputs.some(each => 'topic' in each) === false ? { reason: 'no input is a topic' } : null
 
 /** Whether such input can occur depends on the topic's contract, so most of these are opt-in. */
-const optional = { kind: 'other', optIn: '--all-faults', only: 'spec' } as const
-const invalid = { kind: 'other', optIn: '--all-faults', addsRecords: true } as const
+const optional = { optIn: '--all-faults', only: 'spec' } as const
+const invalid = { optIn: '--all-faults', addsRecords: true } as const
 
 export const inputFaults: readonly Fault[] = [
   {
     name: 'aborted-input',
     description: 'Each input topic receives a copy of a record in an aborted transaction.',
     finds: 'A consumer uses `read_uncommitted`',
-    kind: 'other',
     isOriginal: true,
     isStricterIfRequested: true,
     triggers: ['delivery'],
@@ -137,7 +136,6 @@ export const inputFaults: readonly Fault[] = [
     name: 'offset-gaps',
     description: 'The input has offset gaps, as after retention, compaction and transactions.',
     finds: 'Offsets are assumed to be consecutive',
-    kind: 'other',
     only: 'spec',
     requires: [hasTopicInput],
     variants: [
@@ -148,7 +146,6 @@ export const inputFaults: readonly Fault[] = [
     name: 'idle-input',
     description: 'The input starts late and pauses, and idle connections are closed.',
     finds: 'An empty poll or a closed connection ends the consumer',
-    kind: 'other',
     only: 'spec',
     seconds: 20,
     requires: [hasInput],

@@ -112,7 +112,6 @@ export const nodeFaults: readonly Fault[] = [
     name: 'bootstrap-node-down',
     description: 'The first bootstrap server is down when the application connects.',
     finds: 'Only one bootstrap server is configured',
-    kind: 'other',
     isOriginal: true,
     nodesMin: 3,
     triggers: ['request'],

@@ -170,7 +170,6 @@ export const produceFaults: readonly Fault[] = [
     name: 'transaction-timeout',
     description: 'The coordinator aborts an open transaction, as on its timeout.',
     finds: 'An aborted batch is not processed again',
-    kind: 'other',
     only: 'command',
     requires: [transacts],
     variants: [

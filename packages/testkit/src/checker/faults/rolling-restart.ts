@@ -99,7 +99,6 @@ export const rollingRestart: Fault = {
   name: 'rolling-restart',
   description: 'The nodes restart in turn, and leaders and coordinators are unavailable.',
   finds: 'A transient error resets the position',
-  kind: 'other',
   only: 'command',
   nodesMin: 3,
   seconds: 60,

@@ -68,7 +68,6 @@ export const unknownTopic: Fault = {
   name: 'unknown-topic',
   description: 'The topics are unknown for the first seconds after the application starts.',
   finds: 'A missing topic is never looked up again',
-  kind: 'other',
   optIn: '--all-faults',
   only: 'command',
   requires: [works],

@@ -1,9 +1,9 @@
 import { ClusterError, sleepFor } from '@trimaran/common'
 import {
   badConfig,
+  booleanRule,
   checkOptionsStrictly,
   durationRule,
-  mustBe,
   optional,
 } from '../../support/arguments.ts'
 import type { Internals } from '../../cluster/internals.ts'
@@ -169,7 +169,7 @@ export class NamedFaults implements Faults {
   }
 
   async verify(options: Parameters<Faults['verify']>[0] = {}): Promise<void> {
-    const allowStopped = optional(mustBe('true or false', value => typeof value === 'boolean'))
+    const allowStopped = optional(booleanRule)
     checkOptionsStrictly<typeof options>('faults.verify', { allowStopped }, options)
     const fault = this.#fault
     if (fault === null) throw badConfig('faults.verify', ['no fault was injected'])

@@ -1,21 +1,21 @@
 /** Gives the application as many records at once as it can process in about half a minute. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { must } from '@trimaran/common'
-import { Guarantee } from '../assertions/guarantees.ts'
 import { currentWatch } from '../assertions/output-watch.ts'
-import { readTopic } from '../assertions/read-topic.ts'
 import type { Facts } from '../plan/fault.ts'
 import { channelOf } from '../scenario.ts'
-import type { ChangedInput } from '../spec/spec-scenario.ts'
 import { multiplyInput } from './multiply-input.ts'
-import type { TestCluster } from '../../cluster/test-cluster.ts'
-import type { Caller } from '../spec/caller.ts'
-import { checkEffects, rejectStaleEffects } from '../spec/effects.ts'
-import { canRepartition, inFirstPartition, writeRecords } from './input-scenario.ts'
+import { rejectStaleEffects } from '../spec/effects.ts'
+import {
+  type InputChange,
+  canRepartition,
+  inFirstPartition,
+  writeRecords,
+} from './input-scenario.ts'
 import { isOrdered, type PlacedRecord, placeRecords } from '../spec/partitioning.ts'
+import type { SpecRun } from './spec-run.ts'
 import { rejectRedeliveryLoop } from './rebalance-loops.ts'
 import type { ScenarioContext } from '../spec/scenario-context.ts'
-import type { Expectation, Input, Spec } from '../spec/spec-types.ts'
+import type { Input, Spec } from '../spec/spec-types.ts'
 
 /** A burst of records outlasts the 30 s session of kafkajs and kafka-go. */
 const targetMs = { records: 35_000, calls: 10_000, disrupted: 8000 }
@@ -34,67 +34,32 @@ const reportMs = 2000
 /** `growing` bursts measure the application's rate, by which the other scenarios size theirs. */
 export type BurstTiming = 'growing' | 'at startup' | 'during a stall' | 'during failures'
 
-export interface BacklogRun {
-  readonly cluster: TestCluster
-  readonly context: ScenarioContext
-  readonly caller: Caller
-  /** Restarts the scenario's timeout. */
-  readonly onProgress: () => void
-  readonly untilReady: () => Promise<void>
-}
-
 const inputOf = ({ inputs }: Spec): Input => must(inputs[0], 'the spec has no input')
 
 /** Resolves with false if the output stops growing before it is complete. */
-async function awaitOutput(expectation: Expectation, run: BacklogRun): Promise<boolean> {
-  const { cluster, context, caller, onProgress } = run
-  const { output, guarantees } = expectation
-  const { expected } = caller.owed(expectation)
-  const guarantee = new Guarantee(
-    'atLeastOnce',
-    expected,
-    { allowOthers: true },
-    typeof output === 'string',
-  )
+async function drain({ expectations }: Spec, run: SpecRun): Promise<boolean> {
+  const { cluster, context, caller } = run.parts
   const watch = must(currentWatch(cluster), 'no scenario is running')
-  const mayBeLate = guarantees.some(({ options }) => options.timeoutMs !== undefined)
-  let missing = expected.length
-  const poll = async (read: () => Promise<readonly unknown[]>): Promise<void> => {
-    let idleTimer = watch.startIdleTimer()
-    for (;;) {
-      const hasStalled = (idleTimer.hasExpired() && !mayBeLate) || cluster.waitMs <= reportMs
-      const items = await read()
-      const startMs = performance.now()
-      const { missingCount } = guarantee.compare(items)
-      context.onStep(`${expected.length - missingCount} of ${expected.length} records processed`)
-      if (missingCount < missing) {
-        missing = missingCount
-        idleTimer = watch.startIdleTimer()
-        onProgress()
-      } else if (hasStalled) return
-      if (missing === 0) return
-      // The comparison runs on the brokers' thread.
-      await sleep(pollIntervalMs + 4 * (performance.now() - startMs), null, {
-        signal: context.signal,
-      })
-    }
+  for (const expectation of expectations) {
+    const { expected } = caller.owed(expectation)
+    const mayBeLate = expectation.guarantees.some(({ options }) => options.timeoutMs !== undefined)
+    let missing = expected.length
+    await run.pollOutput(expectation.output, expected, async countMissing => {
+      for (let idleTimer = watch.startIdleTimer(); ; await run.sleep(pollIntervalMs)) {
+        const hasStalled = (idleTimer.hasExpired() && !mayBeLate) || cluster.waitMs <= reportMs
+        const count = await countMissing()
+        context.onStep(`${expected.length - count} of ${expected.length} records processed`)
+        if (count < missing) {
+          missing = count
+          idleTimer = watch.startIdleTimer()
+          run.restartTimeout()
+        } else if (hasStalled) return
+        if (missing === 0) return
+      }
+    })
+    if (missing > 0) return false
   }
-  await (typeof output === 'string'
-    ? poll(() => readTopic(cluster, output))
-    : checkEffects(output, context, poll))
-  return missing === 0
-}
-
-async function drain({ expectations }: Spec, run: BacklogRun): Promise<boolean> {
-  for (const expectation of expectations) if (!(await awaitOutput(expectation, run))) return false
   return true
-}
-
-/** A script that waits for further writes must not use up the timeout of the checks. */
-async function awaitFaultEnd({ cluster, context, onProgress }: BacklogRun): Promise<void> {
-  while (channelOf(cluster).progress().isFaultActive)
-    await sleep(pollIntervalMs, null, { signal: context.signal })
-  onProgress()
 }
 
 class Backlog {
@@ -110,7 +75,7 @@ class Backlog {
     this.#commitsAllInput = commitsAllInput
   }
 
-  input(timing: BurstTiming): ChangedInput {
+  input(timing: BurstTiming): InputChange {
     return {
       prepare: async context => {
         await this.#rejectStaleEffects(context)
@@ -138,7 +103,7 @@ class Backlog {
   }
 
   /** Resolves with the spec of all input that was sent, once the output is complete or stalls. */
-  async #run(timing: BurstTiming, run: BacklogRun): Promise<Spec> {
+  async #run(timing: BurstTiming, run: SpecRun): Promise<Spec> {
     const input = inputOf(this.#extended)
     const burstMs = 'topic' in input ? targetMs.records : targetMs.calls
     let spec = this.#initialSpec(timing)
@@ -174,7 +139,7 @@ class Backlog {
     return this.#upTo(this.#ownCount + Math.max(count, countMin))
   }
 
-  async #sendDuringStall(timing: BurstTiming, run: BacklogRun): Promise<Spec> {
+  async #sendDuringStall(timing: BurstTiming, run: SpecRun): Promise<Spec> {
     const spec = this.#disruptedSpec()
     const input = inputOf(spec)
     await channelOf(run.cluster).call('beforeCall')
@@ -182,9 +147,11 @@ class Backlog {
     const size = Math.ceil(records.length / ('topic' in input ? stallWrites.count : 1))
     for (let at = 0; at < records.length; at += size) {
       await this.#send({ ...input, records: records.slice(at, at + size) }, run)
-      await sleep(stallWrites.intervalMs, null, { signal: run.context.signal })
+      await run.sleep(stallWrites.intervalMs)
     }
-    if ((await drain(spec, run)) && timing === 'during failures') await awaitFaultEnd(run)
+    // A script that waits for further writes must not use up the timeout of the checks.
+    if ((await drain(spec, run)) && timing === 'during failures')
+      await run.until(() => !channelOf(run.cluster).progress().isFaultActive, Infinity)
     return spec
   }
 
@@ -193,8 +160,8 @@ class Backlog {
     return canRepartition(this.#extended) ? inFirstPartition(records) : records
   }
 
-  async #send(input: Input, run: BacklogRun): Promise<void> {
-    const { cluster, caller, onProgress, untilReady } = run
+  async #send(input: Input, run: SpecRun): Promise<void> {
+    const { cluster, caller, supervisor } = run.parts
     const spec = this.#extended
     if ('topic' in input)
       return writeRecords(cluster, input.topic, this.#skew(placeRecords(spec, input)))
@@ -204,9 +171,9 @@ class Backlog {
       const queue = items.values()
       const work = async (): Promise<void> => {
         for (const item of queue) {
-          await untilReady()
+          await supervisor.untilReady()
           await deliver(item)
-          onProgress()
+          run.restartTimeout()
         }
       }
       await Promise.all(Array.from({ length: isConcurrent ? concurrentCalls : 1 }, work))

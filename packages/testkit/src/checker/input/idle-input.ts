@@ -1,11 +1,11 @@
 /** The faults in which input is scarce. */
 import { assertionError } from '../fault-report.ts'
-import { channelOf, type Usage } from '../scenario.ts'
-import { type CallRun, findCallStream } from './call-run.ts'
-import type { InputRun } from './input-run.ts'
+import type { Facts } from '../plan/fault.ts'
+import { channelOf } from '../scenario.ts'
+import type { SpecRun } from './spec-run.ts'
 import { type InputPlan, type InputScenario, isDerived, middleRecord } from './input-scenario.ts'
 import type { Spec } from '../spec/spec-types.ts'
-import { type Entry, findStream, split, stepped } from './stream.ts'
+import { type Entry, findCallStream, findStream, split, stepped } from './stream.ts'
 
 /** Exceeds the common poll and idle timeouts of up to 10 s. */
 const defaultIdleMs = 15_000
@@ -16,7 +16,7 @@ const singleRecordsMax = 7
 
 const idleMsOf = ({ idleMs, options }: Spec): number => idleMs ?? options.outageMs ?? defaultIdleMs
 
-async function trickle(run: InputRun, entries: readonly Entry[]): Promise<void> {
+async function trickle(run: SpecRun, entries: readonly Entry[]): Promise<void> {
   await run.write(entries.slice(0, -singleRecordsMax))
   for (const entry of entries.slice(-singleRecordsMax)) {
     await run.write([entry])
@@ -24,9 +24,9 @@ async function trickle(run: InputRun, entries: readonly Entry[]): Promise<void> 
   }
 }
 
-export function planIdleInput(spec: Spec, usage: Usage): InputPlan {
+export function planIdleInput(spec: Spec, facts: Facts): InputPlan {
   const idleMs = idleMsOf(spec)
-  const stream = findStream(spec, usage)
+  const stream = findStream(spec, facts)
   if (typeof stream === 'string') {
     if (!spec.inputs.some(each => 'target' in each && each.records.length > 1)) return stream
     const label = 'an idle period between calls'
@@ -34,7 +34,7 @@ export function planIdleInput(spec: Spec, usage: Usage): InputPlan {
     const afterCall: InputScenario['afterCall'] = async (run, record) => {
       if (pauses.includes(record)) await run.idle(idleMs, { closesConnections: true })
     }
-    return [{ scenario: { label, trigger: 'accepted' }, afterCall }]
+    return [{ label, afterCall }]
   }
   const [first, rest] = split(stream)
   return [
@@ -48,7 +48,7 @@ export function planIdleInput(spec: Spec, usage: Usage): InputPlan {
   ]
 }
 
-async function requireOutput(run: InputRun | CallRun, spec: Spec, subject: string): Promise<void> {
+async function requireOutput(run: SpecRun, spec: Spec, subject: string): Promise<void> {
   const timeoutsMs = spec.expectations.flatMap(each => each.guarantees[0]?.options.timeoutMs ?? [])
   const timeoutMs = timeoutsMs.length > 0 ? Math.max(...timeoutsMs) : run.timeoutMs
   if (await run.untilProcessed(timeoutMs)) return
@@ -66,7 +66,7 @@ function planSparseCalls(spec: Spec): InputPlan | undefined {
   const pauses = [input.records[0], input.records[2 * Math.floor(input.records.length / 4)]]
   return [
     {
-      scenario: { label: 'output is required before more calls arrive', trigger: 'accepted' },
+      label: 'output is required before more calls arrive',
       afterCall: async (run, record) => {
         if (!pauses.includes(record)) return
         await run.note('waiting for the output of the calls so far')
@@ -76,8 +76,8 @@ function planSparseCalls(spec: Spec): InputPlan | undefined {
   ]
 }
 
-export function planSparseInput(spec: Spec, usage: Usage): InputPlan {
-  const stream = findStream(spec, usage)
+export function planSparseInput(spec: Spec, facts: Facts): InputPlan {
+  const stream = findStream(spec, facts)
   if (!isDerived(spec)) return 'listed output may depend on later records'
   if (typeof stream === 'string') return planSparseCalls(spec) ?? stream
   const [first, rest] = split(stream)

@@ -1,9 +1,8 @@
 /** The faults that change a spec's input, which the cluster cannot do without the spec. */
-import type { Scenario } from '../scenario.ts'
+import type { ScenarioContext } from '../spec/scenario-context.ts'
 import { encodeRecord, type Seed } from '../../cluster/records/record.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
-import type { CallRun } from './call-run.ts'
-import type { InputRun } from './input-run.ts'
+import type { SpecRun } from './spec-run.ts'
 import type { PlacedRecord } from '../spec/partitioning.ts'
 import type { Input, Spec } from '../spec/spec-types.ts'
 
@@ -12,9 +11,9 @@ const recordsPerCall = 10_000
 /** The lowest default limit of the common producers, that of librdkafka and sarama. */
 const messageBytesMax = 1_000_000
 
-export interface InputScenario {
-  /** With the trigger `accepted`, the fault fires when the topic input has been written. */
-  readonly scenario: Scenario
+export interface InputChange {
+  /** Resolves with the spec whose input is written before the application starts. */
+  readonly prepare?: (context: ScenarioContext) => Promise<Spec>
   /** Replaces `writeRecords` for each topic input. */
   readonly write?: (cluster: TestCluster, topic: string, records: PlacedRecord[]) => Promise<void>
   /** The records whose output may appear once more. */
@@ -24,9 +23,16 @@ export interface InputScenario {
   /** Replaces the topics, the input records and the expected output. */
   readonly spec?: Spec
   /** Writes one topic's input and starts the application, after the other topics are written. */
-  readonly steps?: { readonly topic: string; readonly run: (run: InputRun) => Promise<void> }
+  readonly steps?: { readonly topic: string; readonly run: (run: SpecRun) => Promise<void> }
   /** Runs after each record of an HTTP or command input, before the next is sent. */
-  readonly afterCall?: (run: CallRun, record: Seed) => Promise<void>
+  readonly afterCall?: (run: SpecRun, record: Seed) => Promise<void>
+  /** Sends further input, and resolves with the spec of all input. */
+  readonly finish?: (run: SpecRun) => Promise<Spec>
+}
+
+/** Its fault fires when the topic input has been written. */
+export interface InputScenario extends InputChange {
+  readonly label: string
 }
 
 /** The scenarios of a fault, or the reason why it does not apply. */
@@ -45,7 +51,7 @@ export const edited = (
   label: string,
   edit: (records: PlacedRecord[]) => readonly Seed[],
 ): InputScenario => ({
-  scenario: { label, trigger: 'accepted' },
+  label,
   write: (cluster, topic, records) => writeRecords(cluster, topic, edit(records)),
 })
 

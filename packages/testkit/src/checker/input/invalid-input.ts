@@ -1,12 +1,11 @@
 /** The opt-in faults that add records which the application must get past. */
 import { Buffer } from 'node:buffer'
 import { assertionError } from '../fault-report.ts'
-import type { Usage } from '../scenario.ts'
+import type { Facts } from '../plan/fault.ts'
 import { encodeRecord, matchesSchemas, type Seed } from '../../cluster/records/record.ts'
 import { ExactNumber } from '../../cluster/records/exact-json.ts'
 import { fingerprint, isStruct } from '../../cluster/records/fingerprint.ts'
-import { findCallStream } from './call-run.ts'
-import { type InputRun, lowestLag } from './input-run.ts'
+import type { SpecRun } from './spec-run.ts'
 import {
   edited,
   type InputPlan,
@@ -20,7 +19,14 @@ import {
 import { isOrdered, type PlacedRecord, placeRecords } from '../spec/partitioning.ts'
 import { rejectRebalancePerRecord } from './rebalance-loops.ts'
 import type { Expectation, Spec } from '../spec/spec-types.ts'
-import { type Entry, findRestartableStream, findStream, stepped, type Stream } from './stream.ts'
+import {
+  type Entry,
+  findCallStream,
+  findRestartableStream,
+  findStream,
+  stepped,
+  type Stream,
+} from './stream.ts'
 
 const invalidUtf8 = Buffer.from('\xff\xfe', 'latin1')
 const truncated = '{"id":'
@@ -97,28 +103,28 @@ function planCopies(
 }
 
 /** An application may skip the last record without a commit, but must commit the earlier ones. */
-async function requireCommits(run: InputRun, spec: Spec, usage: Usage): Promise<void> {
-  const { cluster, topic } = run
+async function requireCommits(run: SpecRun, spec: Spec, facts: Facts): Promise<void> {
+  const { topic } = run
   const commits =
-    usage.commitsAllInput && usage.inputs.some(each => each.name === topic && each.isCommitted)
+    facts.commitsAllInput && facts.inputs.some(each => each.name === topic && each.isCommitted)
   const isProcessed = await run.untilProcessed()
   if (!commits) return
   if (!isProcessed && isDerived(spec))
     return run.miss('the output came too late to check the commits')
   await run.note('waiting for commits')
-  const isCommitted = (): boolean => lowestLag(cluster, topic) <= 1
+  const isCommitted = (): boolean => run.lag() <= 1
   if (await run.until(isCommitted)) return
   // An application that commits after a number of records commits the remainder when it stops.
-  const stream = findRestartableStream(spec, usage)
+  const stream = findRestartableStream(spec, facts)
   if (typeof stream === 'string') return run.miss(`some input stays uncommitted, and ${stream}`)
   await run.restart(async () => {})
   if (isCommitted()) return
   throw assertionError(
-    `The commits stalled: even after a graceful stop, the lag on ${topic} is still ${lowestLag(cluster, topic)}, although the valid records were processed. Mark a skipped record as done, and commit the rest of its batch.`,
+    `The commits stalled: even after a graceful stop, the lag on ${topic} is still ${run.lag()}, although the valid records were processed. Mark a skipped record as done, and commit the rest of its batch.`,
   )
 }
 
-function planWrongValues(spec: Spec, usage: Usage): InputScenario {
+function planWrongValues(spec: Spec, facts: Facts): InputScenario {
   const label = 'empty, truncated and unexpected values, mid-batch and last'
   // With the same key, a forwarded record would count as the output of the valid one.
   const wrong = (
@@ -138,7 +144,7 @@ function planWrongValues(spec: Spec, usage: Usage): InputScenario {
     ...replaceMidBatch(all, record => [...wrongLike(record), record]),
     ...lastOf(all),
   ]
-  const stream = findStream(spec, usage)
+  const stream = findStream(spec, facts)
   if (typeof stream === 'string') return edited(label, edit)
   const sources = new Map(stream.entries.map(({ record, source }) => [record, source]))
   return {
@@ -148,8 +154,8 @@ function planWrongValues(spec: Spec, usage: Usage): InputScenario {
         edit([...sources.keys()]).map(record => ({ record, source: sources.get(record) ?? null })),
       )
       await run.start()
-      await requireCommits(run, spec, usage)
-      rejectRebalancePerRecord(run.cluster, usage, wrongValues.length + 2)
+      await requireCommits(run, spec, facts)
+      rejectRebalancePerRecord(run.cluster, facts, wrongValues.length + 2)
     }),
   }
 }
@@ -169,7 +175,7 @@ function planMalformedCalls(spec: Spec): InputScenario[] {
   const middle = input && middleRecord(input)
   if (input === undefined || middle === undefined) return []
   const inserted = (label: string, records: readonly Seed[]): InputScenario => ({
-    scenario: { label, trigger: 'accepted' },
+    label,
     afterCall: async (run, record) => {
       if (record === middle) await run.sendInvalid(input, records)
     },
@@ -194,7 +200,7 @@ function planMalformedCalls(spec: Spec): InputScenario[] {
   ]
 }
 
-export function planMalformedInput(spec: Spec, usage: Usage): InputPlan {
+export function planMalformedInput(spec: Spec, facts: Facts): InputPlan {
   const calls = planMalformedCalls(spec)
   if (!spec.inputs.some(each => 'topic' in each))
     return calls.length > 0 ? calls : 'no input is a topic, or has several calls that cause output'
@@ -207,7 +213,7 @@ export function planMalformedInput(spec: Spec, usage: Usage): InputPlan {
     record,
   ]
   return [
-    planWrongValues(spec, usage),
+    planWrongValues(spec, facts),
     ...planCopies(spec, 'copies with a missing field or an invalid one, mid-batch', record =>
       withInvalidFields(spec, record),
     ).map(each => ({ ...each, spec: withoutTopicOrder(spec) })),
@@ -231,8 +237,8 @@ function firstOfEachKey({ entries }: Stream): Entry[] {
   return [...byKey.values()].flatMap(each => each.slice(0, 1))
 }
 
-export function planTombstones(spec: Spec, usage: Usage): InputPlan {
-  const stream = findStream(spec, usage)
+export function planTombstones(spec: Spec, facts: Facts): InputPlan {
+  const stream = findStream(spec, facts)
   if (typeof stream === 'string' || !isDerived(spec)) return []
   const { entries } = stream
   const candidates = firstOfEachKey(stream)
@@ -251,7 +257,7 @@ export function planTombstones(spec: Spec, usage: Usage): InputPlan {
       tombstoneOf(last),
     ])
     await run.start()
-    await requireCommits(run, spec, usage)
+    await requireCommits(run, spec, facts)
     await run.write(entries.slice(first.length))
   })
   return [{ ...scenario, copied: [middle, last].flatMap(({ source }) => source ?? []) }]

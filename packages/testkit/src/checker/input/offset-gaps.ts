@@ -1,6 +1,6 @@
 /** Stores the input as in a log that retention and transactions have shaped. */
 import { type ClusterClient, TransactionalProducer } from '@trimaran/client'
-import type { Usage } from '../scenario.ts'
+import type { Facts } from '../plan/fault.ts'
 import { testkitClientId } from '../../cluster/client-id.ts'
 import { type EncodedRecord, encodeRecord } from '../../cluster/records/record.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
@@ -74,9 +74,9 @@ async function writeWithGaps(
 }
 
 /** Only with read_committed does a consumer have to wait below the high watermark. */
-function planOpenTransaction(spec: Spec, usage: Usage): InputScenario[] {
-  const stream = findStream(spec, usage)
-  if (typeof stream === 'string' || !usage.readsCommitted) return []
+function planOpenTransaction(spec: Spec, facts: Facts): InputScenario[] {
+  const stream = findStream(spec, facts)
+  if (typeof stream === 'string' || !facts.readsCommitted) return []
   const [first, rest] = split(stream)
   const partitions = Map.groupBy(
     rest.map(({ record }) => record),
@@ -102,23 +102,23 @@ function planOpenTransaction(spec: Spec, usage: Usage): InputScenario[] {
   return [scenario]
 }
 
-export function planOffsetGaps(spec: Spec, usage: Usage): InputPlan {
+export function planOffsetGaps(spec: Spec, facts: Facts): InputPlan {
   const hasPartitions = spec.inputs.some(
     each => 'topic' in each && partitionCountOf(spec, each.topic) > 1,
   )
   const plan: InputScenario[] = [
     {
-      scenario: { label: 'gaps before, within and after the input', trigger: 'accepted' },
+      label: 'gaps before, within and after the input',
       write: (cluster, topic, records) => writeWithGaps(spec, cluster, topic, records),
     },
     {
-      scenario: { label: 'all partitions but one are empty', trigger: 'accepted' },
+      label: 'all partitions but one are empty',
       write: (cluster, topic, records) =>
         writeWithGaps(spec, cluster, topic, inFirstPartition(records)),
     },
   ]
   return [
     ...plan.slice(0, hasPartitions && canRepartition(spec) ? 2 : 1),
-    ...planOpenTransaction(spec, usage),
+    ...planOpenTransaction(spec, facts),
   ]
 }

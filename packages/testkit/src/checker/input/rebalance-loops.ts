@@ -1,40 +1,33 @@
 /** Detects consumers that cause their own rebalances. Their output can still be complete. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import { assertionError } from '../fault-report.ts'
-import { channelOf, type Usage } from '../scenario.ts'
+import type { Facts } from '../plan/fault.ts'
+import { channelOf } from '../scenario.ts'
 import { stalledMs } from '../injection/stopped-groups.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
-import { lowestLag } from './input-run.ts'
-import type { ScenarioContext } from '../spec/scenario-context.ts'
+import type { SpecRun } from './spec-run.ts'
 
 const pollIntervalMs = 100
 /** An overloaded machine can cost a correct consumer one session. */
 const passesMax = 2
 
-interface Run {
-  readonly cluster: TestCluster
-  readonly context: ScenarioContext
-  readonly onProgress: () => void
-}
-
 /** Rejects if the consumer keeps losing its session during a burst, which takes `passMs`. */
 export async function rejectRedeliveryLoop(
-  { cluster, context, onProgress }: Run,
+  run: SpecRun,
   topic: string,
   passMs: number,
 ): Promise<void> {
-  const { signal } = context
+  const { cluster, context } = run.parts
   const observe = () => ({
     ...channelOf(cluster).progress(),
-    lag: lowestLag(cluster, topic),
+    lag: run.lag(topic),
     atMs: performance.now(),
   })
   let last = observe()
   let passes = 0
-  while (lowestLag(cluster, topic) > 0) {
+  while (run.lag(topic) > 0) {
     context.onStep('waiting for commits')
-    await sleep(pollIntervalMs, null, { signal })
-    onProgress()
+    await run.sleep(pollIntervalMs)
+    run.restartTimeout()
     const now = observe()
     if (now.lag < last.lag) [last, passes] = [now, 0]
     if (
@@ -55,12 +48,12 @@ export async function rejectRedeliveryLoop(
 /** Rejects if the group rebalanced for each of the invalid records. */
 export function rejectRebalancePerRecord(
   cluster: TestCluster,
-  usage: Usage,
+  facts: Facts,
   invalidCount: number,
 ): void {
   const count = channelOf(cluster).progress().generationCount
   // An application that rejoins without faults, such as for each batch, does so by design.
-  if (usage.generationCount > 1 || count < invalidCount) return
+  if (facts.generationCount > 1 || count < invalidCount) return
   throw assertionError(
     `${invalidCount} invalid records caused ${count} rebalances, so a stream of them stalls the whole group. Skip an invalid record without ending the consumer's session.`,
   )

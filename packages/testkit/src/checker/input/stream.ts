@@ -1,11 +1,10 @@
 /** Selects the input topic that a scenario writes in steps, while the application runs. */
 import type { Facts } from '../plan/fault.ts'
-import type { Usage } from '../scenario.ts'
 import type { Seed } from '../../cluster/records/record.ts'
-import type { InputRun } from './input-run.ts'
+import type { SpecRun } from './spec-run.ts'
 import type { InputScenario } from './input-scenario.ts'
 import { type PlacedRecord, placeRecords } from '../spec/partitioning.ts'
-import type { Spec } from '../spec/spec-types.ts'
+import type { CallInput, Spec } from '../spec/spec-types.ts'
 
 export interface Entry {
   readonly record: PlacedRecord
@@ -19,7 +18,7 @@ export interface Stream {
 }
 
 /** Returns the reason if there is none. A lookup table must be complete at startup. */
-export function findStream(spec: Spec, usage: Usage): Stream | string {
+export function findStream(spec: Spec, facts: Facts): Stream | string {
   const sources = new Set(spec.expectations.flatMap(({ items }) => items.map(each => each.source)))
   const inputs = spec.inputs.filter(each => 'topic' in each)
   const { topic } =
@@ -28,7 +27,7 @@ export function findStream(spec: Spec, usage: Usage): Stream | string {
     inputs.find(
       each =>
         spec.inputs.every(other => 'topic' in other && other.topic === each.topic) &&
-        usage.inputs.some(used => used.name === each.topic && used.isStream),
+        facts.inputs.some(used => used.name === each.topic && used.isStream),
     ) ??
     {}
   if (topic === undefined) return 'no input topic is known to be consumed as a stream'
@@ -43,8 +42,17 @@ export function findStream(spec: Spec, usage: Usage): Stream | string {
   return entries.length > 1 ? { topic, entries } : `topic ${topic} has only one input record`
 }
 
-export const findRestartableStream = (spec: Spec, usage: Usage): Stream | string =>
-  (usage as Facts).forbids('graceful restart') ?? findStream(spec, usage)
+/** Other calls may only prepare the application, as by registering a subscriber. */
+export function findCallStream({ inputs, expectations }: Spec): CallInput | undefined {
+  const sources = new Set(expectations.flatMap(({ items }) => items.map(each => each.source)))
+  return inputs
+    .filter(each => 'target' in each)
+    .filter(({ records }) => records.length > 1)
+    .find(({ records }) => inputs.length === 1 || records.some(each => sources.has(each)))
+}
+
+export const findRestartableStream = (spec: Spec, facts: Facts): Stream | string =>
+  facts.forbids('graceful restart') ?? findStream(spec, facts)
 
 /** Splits near the middle. The first part has an odd size, so it rarely fills a batch. */
 export function split({ entries }: Stream): [first: Entry[], rest: Entry[]] {
@@ -55,8 +63,8 @@ export function split({ entries }: Stream): [first: Entry[], rest: Entry[]] {
 export const stepped = (
   label: string,
   { topic }: Stream,
-  run: (run: InputRun) => Promise<void>,
+  run: (run: SpecRun) => Promise<void>,
 ): InputScenario => ({
-  scenario: { label, trigger: 'accepted' },
+  label,
   steps: { topic, run },
 })

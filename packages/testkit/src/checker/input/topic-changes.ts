@@ -1,9 +1,9 @@
 /** The faults in which an input topic, or the position in it, changes after some input. */
 import { assertionError } from '../fault-report.ts'
-import type { Usage } from '../scenario.ts'
+import type { Facts } from '../plan/fault.ts'
 import { fingerprint } from '../../cluster/records/fingerprint.ts'
 import { addPartitions, advanceLogStart, rewindGroup } from './input-admin.ts'
-import type { InputRun } from './input-run.ts'
+import type { SpecRun } from './spec-run.ts'
 import { canRepartition, edited, type InputPlan, isCompacted, isDerived } from './input-scenario.ts'
 import { isOrdered, partitionCountOf } from '../spec/partitioning.ts'
 import type { Spec } from '../spec/spec-types.ts'
@@ -12,17 +12,17 @@ import { type Entry, findRestartableStream, split, stepped, type Stream } from '
 /** Two-digit partition numbers expose offsets that are stored or sorted as text. */
 const addedPartitionCount = 11
 
-async function startWith(run: InputRun, entries: readonly Entry[]): Promise<boolean> {
+async function startWith(run: SpecRun, entries: readonly Entry[]): Promise<boolean> {
   await run.write(entries)
   await run.start()
   return run.untilProcessed()
 }
 
-export function planOffsetOutOfRange(spec: Spec, usage: Usage): InputPlan {
-  const stream = findRestartableStream(spec, usage)
+export function planOffsetOutOfRange(spec: Spec, facts: Facts): InputPlan {
+  const stream = findRestartableStream(spec, facts)
   if (typeof stream === 'string') return stream
   if (isCompacted(spec, stream.topic)) return `topic ${stream.topic} is compacted`
-  if (!isDerived(spec) && usage.groups.length > 1)
+  if (!isDerived(spec) && facts.groups.length > 1)
     return 'with listed output and several groups, it is unknown when a record is processed'
   const [first, rest] = split(stream)
   const partitions = [...new Set(stream.entries.map(({ record }) => record.partition))]
@@ -60,7 +60,7 @@ function moveToNewPartitions(spec: Spec, { entries }: Stream, count: number): [E
 }
 
 /** Clients refresh their metadata when a leader moves, as in a reassignment. */
-async function awaitDiscovery(run: InputRun, spec: Spec, partition: number): Promise<boolean> {
+async function awaitDiscovery(run: SpecRun, spec: Spec, partition: number): Promise<boolean> {
   const { cluster, topic } = run
   if (spec.topics.find(({ name }) => name === topic)?.replicationFactor !== 1) {
     await run.note(`the leader of ${topic}-0 moves`)
@@ -70,7 +70,7 @@ async function awaitDiscovery(run: InputRun, spec: Spec, partition: number): Pro
 }
 
 /** librdkafka and sarama assign new partitions only on a timer of minutes, or in a rebalance. */
-async function forceDiscovery(run: InputRun, partition: number): Promise<void> {
+async function forceDiscovery(run: SpecRun, partition: number): Promise<void> {
   const { cluster } = run
   const groups = cluster.groupIds().filter(id => cluster.membersOf(id) > 0)
   for (const id of groups) {
@@ -82,16 +82,16 @@ async function forceDiscovery(run: InputRun, partition: number): Promise<void> {
   await (isFound ? run.miss(reason) : run.restart(() => run.miss(reason)))
 }
 
-export function planAddedPartitions(spec: Spec, usage: Usage): InputPlan {
-  const stream = findRestartableStream(spec, usage)
+export function planAddedPartitions(spec: Spec, facts: Facts): InputPlan {
+  const stream = findRestartableStream(spec, facts)
   if (typeof stream === 'string') return stream
   if (!canRepartition(spec)) return 'the spec has several inputs or explicit partitions'
-  if (usage.groups.some(each => each.protocol === 'classic' && !each.hasStandardAssignor))
+  if (facts.groups.some(each => each.protocol === 'classic' && !each.hasStandardAssignor))
     return 'a custom assignor, as in Kafka Streams, may depend on the partition count'
   const count = partitionCountOf(spec, stream.topic) + addedPartitionCount
   const [kept, moved] = moveToNewPartitions(spec, stream, count)
   if (moved.length === 0) return 'all input must stay in one partition to keep its order'
-  const grow = async (run: InputRun, entries: readonly Entry[]): Promise<void> => {
+  const grow = async (run: SpecRun, entries: readonly Entry[]): Promise<void> => {
     await run.note(`${run.topic} grows to ${count} partitions`)
     await addPartitions(run, count)
     await run.write(entries)
@@ -116,7 +116,7 @@ export function planAddedPartitions(spec: Spec, usage: Usage): InputPlan {
   return [whileStopped, whileRunning]
 }
 
-export function planDuplicateInput(spec: Spec, usage: Usage): InputPlan {
+export function planDuplicateInput(spec: Spec, facts: Facts): InputPlan {
   const kinds = spec.expectations.flatMap(({ guarantees }) => guarantees.map(each => each.kind))
   if (!kinds.includes('exactlyOnce') && !kinds.includes('finalValues'))
     return 'no output is exactly-once or has final values'
@@ -124,7 +124,7 @@ export function planDuplicateInput(spec: Spec, usage: Usage): InputPlan {
     ...all.flatMap(each => [each, each]),
     ...all,
   ])
-  const stream = findRestartableStream(spec, usage)
+  const stream = findRestartableStream(spec, facts)
   if (typeof stream === 'string') return [adjacent]
   const [first] = split(stream)
   const late = stepped('rewound offsets and duplicates after a restart', stream, async run => {

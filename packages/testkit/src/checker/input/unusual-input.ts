@@ -1,7 +1,7 @@
 /** The opt-in faults whose records are valid, but unlike those of the spec. */
 import { createHash } from 'node:crypto'
 import { Producer } from '@trimaran/client'
-import type { Usage } from '../scenario.ts'
+import type { Facts } from '../plan/fault.ts'
 import { encodeRecord, matchesSchemas, type Seed } from '../../cluster/records/record.ts'
 import { isStruct, type Struct } from '../../cluster/records/fingerprint.ts'
 import { fieldAt } from '../spec/derive-items.ts'
@@ -96,7 +96,7 @@ export function planLargeRecord(spec: Spec): InputPlan {
   const bytes = Math.floor(largeShare * recordBytesMax(spec))
   return [
     {
-      scenario: { label: `records of ${bytes} bytes, mid-stream`, trigger: 'accepted' },
+      label: `records of ${bytes} bytes, mid-stream`,
       spec: withReplaced(spec, new Map(records.map(each => [each, padded(each, bytes)]))),
     },
   ]
@@ -149,7 +149,7 @@ export function planOversizedRecord(spec: Spec): InputPlan {
   }))
   return [
     {
-      scenario: { label: `a record of more than ${limit} bytes`, trigger: 'accepted' },
+      label: `a record of more than ${limit} bytes`,
       spec: { ...changed, topics, expectations },
       optional: [oversized],
     },
@@ -166,16 +166,16 @@ function planUnusualCalls(spec: Spec): InputScenario[] {
   if (calls.length === 0 || matchesJsonText(spec)) return []
   return [
     {
-      scenario: { label: 'an unknown field in a call', trigger: 'accepted' },
+      label: 'an unknown field in a call',
       spec: withReplaced(spec, new Map(calls)),
     },
   ]
 }
 
-export function planUnusualRecords(spec: Spec, usage: Usage): InputPlan {
+export function planUnusualRecords(spec: Spec, facts: Facts): InputPlan {
   const fields = matchesJsonText(spec) ? {} : extraFields
   const calls = planUnusualCalls(spec)
-  const stream = findStream(spec, usage)
+  const stream = findStream(spec, facts)
   if (typeof stream === 'string') return calls.length > 0 ? calls : stream
   // Windows, retention and timestamp validation give the time a meaning.
   const keepsTime =
@@ -189,7 +189,7 @@ export function planUnusualRecords(spec: Spec, usage: Usage): InputPlan {
     const headerList = [...encodeRecord(record).headers, ...extraHeaders]
     return { source, record: { ...others, headerList, ...(!keepsTime && { timestamp }) } }
   }
-  const canRestart = typeof findRestartableStream(spec, usage) !== 'string'
+  const canRestart = typeof findRestartableStream(spec, facts) !== 'string'
   const [first, rest] = split(stream)
   const scenario = stepped('unusual timestamps, headers and fields', stream, async run => {
     await run.start()
@@ -227,5 +227,5 @@ const writeCompressed: NonNullable<InputScenario['write']> = (cluster, topic, re
   })
 
 export const planCompressedInput = (): InputPlan => [
-  { scenario: { label: codecs.join(', '), trigger: 'accepted' }, write: writeCompressed },
+  { label: codecs.join(', '), write: writeCompressed },
 ]

@@ -1,7 +1,7 @@
 /** The definition of a fault. The planner, the cluster, the verdicts and the manual all read it. */
 import type { FaultName, FaultScope } from '../../cluster/fault-api.ts'
 import type { Script } from '../injection/script.ts'
-import type { ChangedInput } from '../spec/spec-scenario.ts'
+import type { InputChange } from '../input/input-scenario.ts'
 import type { Baseline, Scenario, Trigger } from '../scenario.ts'
 import type { Spec } from '../spec/spec-types.ts'
 
@@ -15,7 +15,6 @@ export type Kind =
   | 'transient error'
   | 'write error'
   | 'dependency outage'
-  | 'other'
 
 /** What a plan is made from: the run without faults, and the test's options. */
 export interface Facts extends Baseline {
@@ -40,7 +39,7 @@ export type Precondition = (facts: Facts) => Skip | null
 
 /** Only the scenario is sent to the cluster. The body of a spec carries out its `input`. */
 export interface PlannedScenario extends Scenario {
-  readonly input?: ChangedInput
+  readonly input?: InputChange
   /** True if later scenarios depend on its measurements, so that a rerun of one includes it. */
   readonly isCalibration?: boolean
 }
@@ -60,7 +59,8 @@ export interface Fault {
   readonly description: string
   /** For the manual: a typical bug that it finds. */
   readonly finds: string
-  readonly kind: Kind
+  /** Absent if no other scenario resembles it. */
+  readonly kind?: Kind
   /** Absent for a default fault. Otherwise, what selects it besides its name. */
   readonly optIn?: '--all-faults' | 'include'
   readonly only?: 'command' | 'spec'

@@ -12,6 +12,11 @@ interface Delivery {
   readonly uncertainCopies: number
 }
 
+interface CallerOptions {
+  readonly mayGiveUp: boolean
+  readonly beforeRetry?: (hasResponded: boolean) => Promise<void>
+}
+
 /** About four seconds of retries, if every call fails at once. */
 const attemptsMax = 10
 const produced: Delivery = { isAcknowledged: true, uncertainCopies: 0 }
@@ -19,12 +24,14 @@ const produced: Delivery = { isAcknowledged: true, uncertainCopies: 0 }
 export class Caller {
   readonly #context: ScenarioContext
   readonly #mayGiveUp: boolean
+  readonly #beforeRetry: CallerOptions['beforeRetry']
   readonly #deliveries = new Map<Seed, Delivery>()
   /** Never giving up twice in a row exposes a service that does not recover. */
   #hasJustGivenUp = false
   #isPreviousAcknowledged = false
 
-  constructor(context: ScenarioContext, { mayGiveUp }: { readonly mayGiveUp: boolean }) {
+  constructor(context: ScenarioContext, { mayGiveUp, beforeRetry }: CallerOptions) {
+    this.#beforeRetry = beforeRetry
     this.#context = context
     this.#mayGiveUp = mayGiveUp
   }
@@ -111,7 +118,11 @@ export class Caller {
     context.onStep(`sending ${name}`)
     let delivered = 0
     for (let retry = 0; ; retry++) {
-      const { result, description } = await callApplication(input.target, body, context)
+      const { result, description, hasTimedOut } = await callApplication(
+        input.target,
+        body,
+        context,
+      )
       context.signal.throwIfAborted()
       if (result !== 'undelivered') delivered++
       const isAcknowledged = result === 'acknowledged'
@@ -127,6 +138,7 @@ export class Caller {
         throw new HelperError(
           `The application did not acknowledge input ${name}. Attempt ${retry + 1}: ${description}`,
         )
+      await this.#beforeRetry?.(result !== 'undelivered' && !hasTimedOut)
     }
   }
 }

@@ -13,6 +13,7 @@ export interface Attempt {
   /** Only `undelivered` proves that the call had no effect. A `rejected` call is not retried. */
   readonly result: 'acknowledged' | 'undelivered' | 'rejected' | 'unknown'
   readonly description: string
+  readonly hasTimedOut?: boolean
 }
 
 /** The exit code of curl if it cannot connect. */
@@ -35,7 +36,7 @@ async function callCommand(
     if (!(error instanceof CommandError) || !['failed', 'timeout'].includes(error.reason))
       throw error
     const result = error.exitCode === undeliveredExitCode ? 'undelivered' : 'unknown'
-    return { result, description: error.message }
+    return { result, description: error.message, hasTimedOut: error.reason === 'timeout' }
   }
 }
 
@@ -79,8 +80,9 @@ async function callUrl(
       return { result: resultOf(statusCode), description }
     })
   } catch (error) {
-    const cause = error instanceof HttpTimeoutError ? 'no response' : describeHttpError(error)
-    return { result, description: `${name} failed: ${cause}` }
+    const hasTimedOut = error instanceof HttpTimeoutError
+    const cause = hasTimedOut ? 'no response' : describeHttpError(error)
+    return { result, description: `${name} failed: ${cause}`, hasTimedOut }
   }
 }
 

@@ -1,6 +1,7 @@
 /** Reads an entry of a spec's `expect`. */
 import type { NewTopicOptions } from '../../cluster/options.ts'
 import { fingerprint } from '../../cluster/records/fingerprint.ts'
+import { warn } from '../../support/warnings.ts'
 import { forbidsRepeats, Guarantee } from '../assertions/guarantees.ts'
 import { isCompacted } from '../input/input-scenario.ts'
 import { areDistinct, checkRecordPath, deriveItems, fieldAt } from './derive-items.ts'
@@ -101,13 +102,9 @@ function lastOfEachKey(
   })
 }
 
-/**
- * The records of a compacted topic are the latest ones of their keys. With `allowOthers`, they may
- * instead be a selection from its history.
- */
+/** The records of a compacted topic are the latest ones of their keys. */
 const listsTable = (fields: Fields, expected: unknown[], topic: NewTopicOptions): boolean =>
   fields.records !== undefined &&
-  fields.allowOthers?.boolean() !== true &&
   isCompacted({ topics: [topic] }, topic.name) &&
   areDistinct(expected.map(item => fieldAt(item, 'key'))) &&
   expected.every(item => fieldAt(item, 'value') !== undefined)
@@ -144,10 +141,16 @@ export function readExpectation(
         output === topic,
       ),
   )
-  const isTable =
+  const mayBeTable =
     selected.join() === 'exactlyOnce' &&
     output === topic &&
     listsTable(fields, expected, topicNamed(output.nonEmptyText()))
+  // With `allowOthers`, the records may instead be a selection from the topic's history.
+  const isTable = mayBeTable && allowOthers?.boolean() !== true
+  if (mayBeTable && !isTable)
+    warn(
+      'allowOthers also accepts a later, wrong value of a listed key. To check totals, use guarantee: final-values.',
+    )
   const isOrdered = selected.includes('orderedByKey')
   if (!isOrdered && !isFinal) key?.fail('key applies only to ordered-by-key and final-values.')
   if (output !== topic) fields.partitioner?.fail('partitioner applies only to a topic.')

@@ -1,11 +1,9 @@
 /** The test body that a spec describes. */
 import type { TestCluster } from '../../cluster/test-cluster.ts'
 import { StaleEffectsError } from '../fault-report.ts'
-import type { BacklogRun } from '../input/backlog.ts'
 import type { RunControls } from '../sweep/scenario-run.ts'
-import { CallRun } from '../input/call-run.ts'
-import { InputRun } from '../input/input-run.ts'
-import { type InputScenario, isDerived, writeRecords } from '../input/input-scenario.ts'
+import { SpecRun } from '../input/spec-run.ts'
+import { isDerived, writeRecords } from '../input/input-scenario.ts'
 import { channelOf } from '../scenario.ts'
 import type { ScenarioFixtures } from '../sweep/under-faults.ts'
 import { Caller } from './caller.ts'
@@ -18,7 +16,7 @@ import {
   readinessOf,
 } from './open-context.ts'
 import { placeRecords } from './partitioning.ts'
-import { runHelper, type ScenarioContext, toCommand } from './scenario-context.ts'
+import { runHelper, toCommand } from './scenario-context.ts'
 import type { Spec } from './spec-types.ts'
 
 /** On a busy machine, writing transactions or large records must not use the application's time. */
@@ -26,13 +24,6 @@ const inputWriteMs = 300_000
 
 export interface ScenarioOptions extends ContextOptions {
   readonly command: readonly string[]
-}
-
-export interface ChangedInput extends Omit<InputScenario, 'scenario'> {
-  /** Resolves with the spec whose input is written before the application starts. */
-  readonly prepare?: (context: ScenarioContext) => Promise<Spec>
-  /** Sends further input, and resolves with the spec of all input. */
-  readonly finish?: (run: BacklogRun) => Promise<Spec>
 }
 
 /**
@@ -98,18 +89,30 @@ export async function runScenario(
       ready: readinessOf(spec, context),
     })
   }
-  await (steps?.run(
-    new InputRun(steps.topic, { spec, cluster, context, supervisor, timeoutMs, start }),
-  ) ?? start())
-  const caller = new Caller(context, { mayGiveUp: fault !== null && isDerived(spec) })
-  const calls = new CallRun(caller, { spec, cluster, context, timeoutMs })
+  const caller = new Caller(context, {
+    mayGiveUp: fault !== null && isDerived(spec),
+    beforeRetry: async hasResponded => {
+      if (hasResponded) await channel.call('onCallFailed')
+      await supervisor.untilReady()
+    },
+  })
+  const specRun = new SpecRun({
+    spec,
+    cluster,
+    context,
+    caller,
+    supervisor,
+    timeoutMs,
+    start,
+    topic: steps?.topic ?? '',
+  })
+  await (steps?.run(specRun) ?? start())
   for (const input of changed.inputs)
     if ('target' in input)
-      await caller.send(input, send, async record => afterCall?.(calls, record))
+      await caller.send(input, send, async record => afterCall?.(specRun, record))
   for (const record of copied) caller.allowCopy(record)
   for (const record of optional) caller.allowLoss(record)
-  const parts = { cluster, context, caller, onProgress, untilReady: () => supervisor.untilReady() }
-  const sent = await change?.finish?.(parts)
+  const sent = await change?.finish?.(specRun)
   context.onStep('checking the output')
   await checkOutputs(sent ?? changed, cluster, caller, context)
 }

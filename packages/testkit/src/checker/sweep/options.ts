@@ -1,5 +1,6 @@
 import type { FaultName, FaultScope } from '../../cluster/fault-api.ts'
 import {
+  booleanRule,
   checkOptionsStrictly,
   integer,
   mustBe,
@@ -48,7 +49,7 @@ export function checkOptions(options: UnderFaultsOptions): void {
     ),
   )
   const duration = optional(integer('a positive integer', 1))
-  const flag = optional(mustBe('true or false', value => typeof value === 'boolean'))
+  const flag = optional(booleanRule)
   const rules = {
     faults: names,
     except: names,

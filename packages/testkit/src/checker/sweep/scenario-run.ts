@@ -24,7 +24,7 @@ import {
 import { unmatchedScope } from './scope.ts'
 import { sendInput } from './send-input.ts'
 import { Supervisor } from './supervisor.ts'
-import type { ChangedInput } from '../spec/spec-scenario.ts'
+import type { InputChange } from '../input/input-scenario.ts'
 import type { Fault } from '../plan/fault.ts'
 import { scenarioName } from '../plan/planner.ts'
 import type { ScenarioFixtures } from './under-faults.ts'
@@ -39,7 +39,7 @@ const unwindMs = 1000
 export interface RunControls {
   readonly supervisor: Supervisor
   readonly setup: Setup
-  readonly input: ChangedInput | undefined
+  readonly input: InputChange | undefined
 }
 
 export interface RunOptions extends Pick<RunControls, 'input'> {

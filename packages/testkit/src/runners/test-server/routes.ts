@@ -169,6 +169,9 @@ export const routes: Readonly<Record<string, Route>> = {
   'assert.orderedByKey': assertion('Fails if the items of a key are missing or out of order.', {
     key: name,
   }),
+  'assert.finalValues': assertion('Fails unless each key has its expected last value.', {
+    key: name,
+  }),
   failNext: {
     summary: 'Fails matching requests. Returns the ID of the failure.',
     requiredOptions: { api },
