@@ -1,4 +1,4 @@
-/** What the scripts of faults need from the broker. A test's process loads the faults without it. */
+/** What fault scripts need from the broker. A test's process loads the faults without it. */
 export { partitionKey, producedBatches } from './checker/injection/batches.ts'
 export { isCommit } from './checker/injection/traffic.ts'
 export { topicNameOf } from './cluster/requests/selector.ts'

@@ -144,8 +144,8 @@ export interface Setup {
 }
 
 /**
- * Why an application whose fault is over, and which has no write pending, may have finished: all its
- * input is `committed`, it `never commits`, or a consumer has `stopped`.
+ * Why an application whose fault is over, and which has no write pending, may have finished: all
+ * its input is `committed`, it `never commits`, or a consumer has `stopped`.
  */
 export type Idleness = 'committed' | 'never commits' | 'stopped' | 'unknown'
 

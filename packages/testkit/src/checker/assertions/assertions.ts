@@ -15,7 +15,7 @@ import { warn } from '../../support/warnings.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
 import { assertionError, formatFault } from '../fault-report.ts'
 import { defaultEvidenceTimeoutMs } from '../plan/timing.ts'
-import { Guarantee } from './guarantees.ts'
+import { type Comparison, Guarantee } from './guarantees.ts'
 import { explainMissingOutput } from './missing-output.ts'
 import { currentWatch } from './output-watch.ts'
 import { readTopic } from './read-topic.ts'
@@ -167,7 +167,22 @@ async function check(
   for (const warning of result.warnings ?? [])
     warn(`assert.${kind}: an added or retried input may explain this. ${warning}`)
   if (result.problems.length === 0) return
-  const waited = result.isFinal ? '' : `, after waiting ${Math.round(timeoutMs - leftMs())} ms`
+  const waitedMs = Math.round(timeoutMs - leftMs())
+  if (watch !== undefined) {
+    watch.isProven = result.isFinal || isIdle
+    watch.expectedCount = expected.length
+  }
+  throw describeViolation({ cluster, errors, kind }, output, result, { waitedMs, isLost })
+}
+
+function describeViolation(
+  { cluster, errors, kind }: Assertion,
+  output: Output,
+  result: Comparison,
+  { waitedMs, isLost }: { readonly waitedMs: number; readonly isLost: boolean },
+): Error {
+  const watch = currentWatch(cluster)
+  const waited = result.isFinal ? '' : `, after waiting ${waitedMs} ms`
   const status = cluster.faults.status()
   const paragraphs = [
     [
@@ -183,11 +198,9 @@ async function check(
     // A total may include an aborted record, which is not a loss.
     const hasCopy = Boolean(status?.problem) && result.missingCount === 0
     watch.violation = result.isFinal || hasCopy ? 'other' : 'loss'
-    watch.isProven = result.isFinal || isIdle
     watch.missingCount = result.missingCount
-    watch.expectedCount = expected.length
   }
-  throw assertionError(paragraphs.join('\n\n'))
+  return assertionError(paragraphs.join('\n\n'))
 }
 
 export const createAssertions = (

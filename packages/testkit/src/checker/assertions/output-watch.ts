@@ -88,7 +88,7 @@ export class OutputWatch {
     return this.asserts === 'effects' && !this.#hasSeenMissingEffects
   }
 
-  /** The clock of assertions. Their timeouts exclude a prolonged outage, and the backoff after it. */
+  /** The clock of assertions. Their timeouts exclude a prolonged outage and its backoff. */
   nowMs(): number {
     const nowMs = realClock.monotonicMs()
     return nowMs < this.#deadlineMs ? nowMs - 2 * this.#prolongedMs : nowMs

@@ -166,7 +166,7 @@ const failing =
         })),
       )
 
-/** One scenario for each input waits for a reaction, because a correct application may not react. */
+/** One scenario for each input waits for a reaction, as a correct application may not react. */
 function atInputUntilReaction(facts: Facts): Scenario[] {
   const all = atInput(facts)
   return all.map(each => ({ ...each, ...outageOf(facts, latest(all).includes(each)) }))

@@ -79,7 +79,7 @@ export interface Fault {
   readonly isStricterIfRequested?: boolean
   /** True if the test's own calls fail while it lasts. */
   readonly interruptsCalls?: boolean
-  /** True if the application may pass on a record that the fault adds, as to a dead-letter topic. */
+  /** True if the application may pass an added record on, as to a dead-letter topic. */
   readonly addsRecords?: boolean
   readonly needsKafkaTiming?: boolean
   /** The typical duration of a command's scenarios. With `--jobs`, the longest start first. */

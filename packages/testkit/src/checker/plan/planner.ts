@@ -10,7 +10,7 @@ import {
   type Skip,
 } from './fault.ts'
 
-/** The rule for `except`: it also forbids every scenario that adds a disruption of the same kind. */
+/** The rule for `except`: it also forbids a scenario that adds a disruption of the same kind. */
 export function forbiddenBy(
   kind: Kind,
   excluded: readonly Fault[],

@@ -5,7 +5,7 @@ import type { Facts } from './fault.ts'
 type Points = (facts: Facts) => Scenario[]
 
 /** The time for the several restarts or rebalances of one scenario. */
-export const roundsMs = 90_000
+const roundsMs = 90_000
 
 /** Returns an early and a mid-stream scenario for each matching resource. */
 export function forEach<Of extends NonNullable<Scenario['target']>['kind']>(

@@ -2,7 +2,7 @@
 import type { Baseline, Idleness, Scenario, Setup } from '../scenario.ts'
 import type { Facts } from './fault.ts'
 
-/** Exceeds the commit interval of Kafka Connect and the API timeout of the Java client, both 60 s. */
+/** Exceeds Kafka Connect's commit interval and the Java client's API timeout, both 60 s. */
 export const defaultEvidenceTimeoutMs = 70_000
 /** Exceeds the default `auto.commit.interval.ms` of librdkafka and the Java client. */
 const commitTimerMs = 6000

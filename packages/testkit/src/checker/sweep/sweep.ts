@@ -81,9 +81,9 @@ const defaultTimeoutMs = 30_000
 const defaultTimersMs = 60_000
 /** Staged input and a restart repeat the baseline's delays up to this often. */
 const baselineRepeatsMax = 4
-/** Later timeouts scale with the first run, but nothing shows yet how slowly a spec's command starts. */
+/** Later timeouts scale with this run, but nothing shows yet how slowly the command starts. */
 const specBaselineMs = 60_000
-/** The body of a spec restarts the usual timeout after it has written the input, and at each step. */
+/** The body of a spec restarts the usual timeout after writing the input, and at each step. */
 const inputStepsMs = 3_600_000
 const disconnectTimeoutMs = 500
 
