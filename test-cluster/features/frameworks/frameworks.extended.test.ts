@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict'
+import { describe, expect, test } from 'vitest'
+import { measured, seconds } from '../../support/run.ts'
+import { hasToolchain } from './builds.ts'
+import { frameworks } from './frameworks.ts'
+import { hasPostgres } from './postgres.ts'
+import { runFramework, sweepTimeoutMs } from './run-framework.ts'
+
+const violationExitCode = 4
+/** The scenarios mostly wait for the frameworks' timers. */
+const jobs = '4'
+/** The first run also downloads and builds the application. */
+const timeout = sweepTimeoutMs + 600_000
+
+for (const framework of frameworks) {
+  const canRun = hasToolchain(framework.language) && (!framework.needsPostgres || hasPostgres())
+  const bugs = framework.bug ? [framework.bug] : []
+
+  /** Returns the output, which is also the message if the exit code differs. */
+  const runExpecting = async (exitCode: number, version: string, options: readonly string[]) => {
+    const { code, stdout, stderr, elapsedMs } = await runFramework(framework, version, options)
+    measured(`${framework.name} ${version}: exit code ${code} after ${seconds(elapsedMs)}`)
+    assert.equal(code, exitCode, stdout + stderr)
+    return stdout + stderr
+  }
+
+  describe.runIf(canRun)(`the ${framework.name} application`, { timeout }, () => {
+    for (const { version, fault, cause } of bugs) {
+      test(`loses records on ${version} under ${fault}, because ${cause}`, async () => {
+        const output = await runExpecting(violationExitCode, version, ['--fault', fault])
+        expect(output).toMatch(/At-least-once delivery is violated.*\s+Missing/)
+      })
+    }
+
+    test(`passes the default faults on ${framework.version}`, async () => {
+      const output = await runExpecting(0, framework.version, ['--jobs', jobs])
+      // An inapplicable fault also exits with 0, as when the kit does not wait for a commit.
+      for (const fault of ['crash-before-commit', ...bugs.map(bug => bug.fault)])
+        expect(output).toMatch(new RegExp(`passed +${fault} `))
+    })
+  })
+}
