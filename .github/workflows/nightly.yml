@@ -33,6 +33,7 @@ jobs:
           - kafka-launcher client-progress mutations/run seed-runner shrink election-model
           - differential expired-tombstone command-faults
           - input-history overloaded-sweep call-faults
+          - frameworks
           - soak
           - steady-state
     steps:
