@@ -14,7 +14,8 @@ const timeout = sweepTimeoutMs + 600_000
 
 for (const framework of frameworks) {
   const canRun = hasToolchain(framework.language) && (!framework.needsPostgres || hasPostgres())
-  const bugs = framework.bug ? [framework.bug] : []
+  const fixed = framework.fixedBug ? [framework.fixedBug] : []
+  const bugs = framework.unfixedBug ? [...fixed, framework.unfixedBug] : fixed
 
   /** Returns the output, which is also the message if the exit code differs. */
   const runExpecting = async (exitCode: number, version: string, options: readonly string[]) => {
@@ -35,7 +36,7 @@ for (const framework of frameworks) {
     test(`passes the default faults on ${framework.version}`, async () => {
       const output = await runExpecting(0, framework.version, ['--jobs', jobs])
       // An inapplicable fault also exits with 0, as when the kit does not wait for a commit.
-      for (const fault of ['crash-before-commit', ...bugs.map(bug => bug.fault)])
+      for (const fault of ['crash-before-commit', ...fixed.map(bug => bug.fault)])
         expect(output).toMatch(new RegExp(`passed +${fault} `))
     })
   })

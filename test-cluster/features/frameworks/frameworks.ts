@@ -2,10 +2,9 @@
 
 export type Language = 'Java' | 'Python' | 'JavaScript' | 'Go'
 
-/** A published version with a delivery bug that its maintainers have fixed. */
-interface KnownBug {
+interface Bug {
+  /** A published version that has the bug. */
   readonly version: string
-  readonly report: string
   readonly cause: string
   /** The fault under which this version loses records. */
   readonly fault: string
@@ -22,9 +21,12 @@ export interface Framework {
   /** What pip, npm or Go installs. Maven reads the folder's `pom.xml` instead. */
   readonly packages?: (version: string) => readonly string[]
   readonly needsPostgres?: true
-  /** The version that must pass every default fault. */
+  /** The version that must pass the default faults. */
   readonly version: string
-  readonly bug?: KnownBug
+  /** A publicly reported bug that `version` has fixed. */
+  readonly fixedBug?: Bug & { readonly report: string }
+  /** A bug that `version` still has, so the spec excludes its fault. */
+  readonly unfixedBug?: Bug
 }
 
 export const frameworks: readonly Framework[] = [
@@ -33,8 +35,13 @@ export const frameworks: readonly Framework[] = [
     language: 'Java',
     folder: 'kafka-streams',
     args: ['Billing'],
-    spec: 'billing.yaml',
+    spec: 'kafka-streams/billing.yaml',
     version: '4.4.0',
+    unfixedBug: {
+      version: '4.4.0',
+      cause: 'only one task sees a failed write during shutdown, and the others commit',
+      fault: 'produce-outage',
+    },
   },
   {
     name: 'kafka-streams-exactly-once',
@@ -64,7 +71,7 @@ export const frameworks: readonly Framework[] = [
     spec: 'spring-kafka/order-store.yaml',
     needsPostgres: true,
     version: '4.1.3',
-    bug: {
+    fixedBug: {
       version: '4.1.0',
       report: 'https://github.com/spring-projects/spring-kafka/issues/4545',
       cause: 'a rebalance resumes the partitions during a retry, whose polls discard records',
@@ -79,7 +86,7 @@ export const frameworks: readonly Framework[] = [
     spec: 'billing.yaml',
     packages: version => [`quixstreams==${version}`],
     version: '3.28.0',
-    bug: {
+    fixedBug: {
       version: '2.4.2',
       report: 'https://github.com/quixio/quix-streams/pull/333',
       cause: 'offsets are committed without checking the delivery reports',
@@ -94,7 +101,7 @@ export const frameworks: readonly Framework[] = [
     spec: 'billing.yaml',
     packages: version => [`faststream[kafka]==${version}`, 'aiokafka==0.11.0', 'pydantic==2.9.2'],
     version: '0.5.23',
-    bug: {
+    fixedBug: {
       version: '0.5.19',
       report: 'https://github.com/ag2ai/faststream/issues/1748',
       cause: 'publish returns before the broker has acknowledged the record',
@@ -114,7 +121,7 @@ export const frameworks: readonly Framework[] = [
       'rxjs@7.8.2',
     ],
     version: '9.3.2',
-    bug: {
+    fixedBug: {
       version: '9.3.1',
       report: 'https://github.com/nestjs/nest/issues/10617',
       cause: 'only the first handler of an event is awaited, so errors of the others are ignored',
