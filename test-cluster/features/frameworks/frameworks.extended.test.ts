@@ -26,18 +26,20 @@ for (const framework of frameworks) {
   }
 
   describe.runIf(canRun)(`the ${framework.name} application`, { timeout }, () => {
-    for (const { version, fault, cause } of bugs) {
+    for (const { version, fault, scenario, cause } of bugs) {
       test(`loses records on ${version} under ${fault}, because ${cause}`, async () => {
-        const output = await runExpecting(violationExitCode, version, ['--fault', fault])
+        const options = scenario ? ['--scenario', `${fault}/${scenario}`] : ['--fault', fault]
+        const output = await runExpecting(violationExitCode, version, options)
         expect(output).toMatch(/At-least-once delivery is violated.*\s+Missing/)
       })
     }
 
     test(`passes the default faults on ${framework.version}`, async () => {
       const output = await runExpecting(0, framework.version, ['--jobs', jobs])
-      // An inapplicable fault also exits with 0, as when the kit does not wait for a commit.
+      // A fault that did not run also exits with 0. An outage is incomplete if the application
+      // retries until it ends, as the Spring application does.
       for (const fault of ['crash-before-commit', ...fixed.map(bug => bug.fault)])
-        expect(output).toMatch(new RegExp(`passed +${fault} `))
+        expect(output).toMatch(new RegExp(`(passed|incomplete) +${fault} `))
     })
   })
 }

@@ -8,6 +8,8 @@ interface Bug {
   readonly cause: string
   /** The fault under which this version loses records. */
   readonly fault: string
+  /** The test runs only this scenario, if the fault's others would take minutes. */
+  readonly scenario?: string
 }
 
 export interface Framework {
@@ -25,7 +27,7 @@ export interface Framework {
   readonly version: string
   /** A publicly reported bug that `version` has fixed. */
   readonly fixedBug?: Bug & { readonly report: string }
-  /** A bug that `version` still has, so the spec excludes its fault. */
+  /** A bug that `version` still has, so the spec excludes its scenario. */
   readonly unfixedBug?: Bug
 }
 
@@ -41,6 +43,7 @@ export const frameworks: readonly Framework[] = [
       version: '4.4.0',
       cause: 'only one task sees a failed write during shutdown, and the others commit',
       fault: 'produce-outage',
+      scenario: 'final flush',
     },
   },
   {
@@ -76,6 +79,7 @@ export const frameworks: readonly Framework[] = [
       report: 'https://github.com/spring-projects/spring-kafka/issues/4545',
       cause: 'a rebalance resumes the partitions during a retry, whose polls discard records',
       fault: 'dependency-outage',
+      scenario: 'DB, rebalance, topic orders, mid-stream',
     },
   },
   {

@@ -1,4 +1,6 @@
 input: { topic: orders, count: 10 }
 expect: { topic: invoices, guarantee: at-least-once, match: { value.orderId: value.id } }
-# Kafka Streams has an unfixed bug under this fault. See README.md in the parent folder.
-except: [produce-outage]
+# The fault cannot add a member to a group that uses the assignor of Kafka Streams.
+except: [scale-out]
+# Kafka Streams has an unfixed bug in this scenario. See README.md in the parent folder.
+exceptScenarios: [produce-outage/final flush]
