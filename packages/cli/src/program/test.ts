@@ -10,7 +10,7 @@ export const test = defineCommand('test', {
   options: {
     '--fault <name>': repeatable('run only this fault, after the run without faults'),
     '--scenario <name>': repeatable('run only this scenario, by the name that its failure prints'),
-    '--strict': 'fail if a default fault is not tested completely',
+    '--strict': 'fail if a default fault is untested or incomplete',
     '--all-faults': 'add the opt-in faults, except those that the spec must include',
     '--bail': 'stop at the first failure',
     '--junit <file>': 'write a JUnit XML report',

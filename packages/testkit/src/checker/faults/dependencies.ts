@@ -75,12 +75,13 @@ const rebalance: Course = async (fault, outageMs) => {
   )
   // A consumer rejoins only when it polls, which it does once its handler has given up waiting.
   const isClassic = baselineOf(fault).groups.some(({ protocol }) => protocol === 'classic')
-  await (isClassic ? fault.requireReaction((2 * outageMs) / 3) : fault.sleep((2 * outageMs) / 3))
+  await (isClassic ? fault.awaitReaction((2 * outageMs) / 3) : fault.sleep((2 * outageMs) / 3))
   for (const each of heartbeats) each.cancel()
   // An application that exits on errors is a member only some of the time.
   const deadlineMs = realClock.monotonicMs() + outageMs / 2
   while (!fault.isDisarmed && realClock.monotonicMs() < deadlineMs) {
-    if ((await fault.evictMembers(fault.placement.groups)) > 0) return fault.sleep(outageMs / 2)
+    if ((await fault.evictMembers(fault.placement.groups)) > 0)
+      return fault.awaitReaction(outageMs / 2)
     await fault.sleep(evictionRetryMs)
   }
   if (heartbeats.every(({ hits }) => hits === 0))
@@ -122,7 +123,7 @@ const during = (
   },
 })
 
-export const failDependency: ReturnType<typeof during> = during(fault => fault.requireReaction())
+export const failDependency: ReturnType<typeof during> = during(fault => fault.awaitReaction())
 
 /** The points at which input reaches the application. */
 function atInput(facts: Facts): Scenario[] {

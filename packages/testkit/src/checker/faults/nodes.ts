@@ -50,10 +50,7 @@ async function bootstrapNodeDown(fault: InjectedFault): Promise<void> {
 /** Only the application is cut off, so that the test can write input and read output meanwhile. */
 async function clusterOutage(fault: InjectedFault): Promise<void> {
   fault.host.setOutage(true)
-  // Clients hide an outage for minutes. `fatal-produce-error` tests what follows, so a wait is no
-  // gap.
-  if (!(await fault.awaitReaction()))
-    fault.remark = `The application waited for the cluster throughout an outage of ${fault.elapsedMs} ms.`
+  await fault.awaitReaction()
   fault.host.setOutage(false)
   fault.allowBackoff()
   fault.note('the nodes are reachable again')

@@ -76,7 +76,7 @@ const failTopic = (fault: InjectedFault): Promise<void> =>
     fault,
     call => failTarget(fault, call),
     async () => {
-      await fault.requireReaction()
+      await fault.awaitReaction()
       if (baselineOf(fault).groups.some(({ protocol }) => protocol === 'classic'))
         await rebalanceAt(fault, ['heartbeat'], heartbeatMsMax)
     },

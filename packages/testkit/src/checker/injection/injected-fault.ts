@@ -160,18 +160,16 @@ export class InjectedFault {
   }
 
   /**
-   * Waits for the usual duration of an outage, and then until the application has given up, exited
-   * or committed. Resolves with false if it has done none of that by the scenario's limit.
+   * Waits for the usual duration of an outage, and then, up to the scenario's limit, until the
+   * application has given up, exited or committed.
    */
-  async awaitReaction(
-    durationMs: number = this.host.setup.scenario?.outageMs ?? 0,
-  ): Promise<boolean> {
+  async awaitReaction(durationMs: number = this.host.setup.scenario?.outageMs ?? 0): Promise<void> {
     const { traffic, setup, dependencyOutage } = this.host
     const { outageMsMax, dependency } = setup.scenario ?? {}
     const countEnds = (): number => this.endCount + traffic.membershipChangeCount
-    const ends = countEnds()
+    const [ends, { redeliveryCount }] = [countEnds(), traffic]
     await this.sleep(durationMs)
-    if (outageMsMax === undefined || (dependency && dependencyOutage.wasHit === false)) return true
+    if (outageMsMax === undefined || (dependency && dependencyOutage.wasHit === false)) return
     // An earlier, partial commit may cover only records that the outage did not affect.
     const [{ commitCount }, usualMs] = [traffic, this.elapsedMs]
     const hasReacted = (): boolean =>
@@ -184,12 +182,12 @@ export class InjectedFault {
       await this.sleep(reactionPollMs)
       this.prolongedMs = this.elapsedMs - usualMs
     }
-    return hasReacted()
-  }
-
-  /** An application that only waits has not run its error handling, so that stays untested. */
-  async requireReaction(durationMs?: number): Promise<void> {
-    if (!(await this.awaitReaction(durationMs))) this.gapMs = this.elapsedMs
+    if (hasReacted() || this.#isDisarmed) return
+    // A pool can hide a dependency's errors from the handler, which a redelivery disproves. Fatal
+    // errors from Kafka always reach it, and `fatal-produce-error` tests what follows retriable
+    // ones.
+    if (dependency && traffic.redeliveryCount === redeliveryCount) this.gapMs = this.elapsedMs
+    else this.remark = `The application was still retrying after an outage of ${this.elapsedMs} ms.`
   }
 
   /** From now on the application's requests fail, so that it cannot shut down gracefully. */

@@ -49,15 +49,15 @@ export function lossTimeoutMs(baseline: Baseline | undefined): number {
   return 4000 + (defersWork ? deferredWorkMs + 3 * outputDelayMs : 0)
 }
 
-/** These exceed the usual backoff before a retry, and before a supervisor restarts a consumer. */
-const backoffsMs = { 'never commits': 20_000, stopped: 32_000 }
+/** These exceed the usual delay of a retry, of a consumer's restart, and of a session's expiry. */
+const backoffsMs = { 'never commits': 20_000, stopped: 32_000, unknown: 90_000 }
 
 /** The time for which an application must be idle before its missing output counts as lost. */
 export function idleTimeoutMs(idleness: Idleness, setup: Setup): number {
-  const { baseline, scenario, timeoutMs, awaitsTimeout } = setup
+  const { baseline, scenario, timeoutMs = Infinity, awaitsTimeout } = setup
   if (idleness === 'committed') return lossTimeoutMs(baseline)
   // Without a commit, nothing proves that the application has finished.
-  if (idleness === 'unknown' || awaitsTimeout || baseline === undefined)
-    return timeoutMs ?? Infinity
-  return backoffsMs[idleness] + baseline.outputWaitMs + (scenario?.extraMs ?? 0)
+  if (awaitsTimeout || baseline === undefined) return timeoutMs
+  const delayMs = Math.max(baseline.outputWaitMs, baseline.commitDelayMs) + (scenario?.extraMs ?? 0)
+  return Math.min(backoffsMs[idleness] + delayMs, timeoutMs)
 }

@@ -23,7 +23,7 @@ export interface UnderFaultsOptions extends FaultScope {
   readonly scenarios?: readonly string[]
   /** The scenarios to leave out. */
   readonly exceptScenarios?: readonly string[]
-  /** Fails if a default fault that applies is not tested completely. */
+  /** Fails a default fault that is untested, or that got no commit or reaction in time. */
   readonly strict?: boolean
   /** The time for each scenario, 30 s by default. The delays that a fault causes are added. */
   readonly timeoutMs?: number

@@ -42,7 +42,6 @@ export const failed = (error: Error): Verdict => ({
 })
 
 const isDefault = ({ optIn }: Fault): boolean => optIn === undefined
-const accept = ({ name }: Fault): string => `To accept that, list ${name} in except.`
 
 export function skipped(fault: Fault, { reason, fix }: Skip): Verdict {
   return fix === undefined || !isDefault(fault)
@@ -52,7 +51,7 @@ export function skipped(fault: Fault, { reason, fix }: Skip): Verdict {
       }
     : {
         outcome: 'untested',
-        message: `The fault ${fault.name} never fired, because ${reason}. ${fix}. ${accept(fault)}`,
+        message: `The fault ${fault.name} never fired, because ${reason}. ${fix}. To accept that, list it in except.`,
       }
 }
 
@@ -139,14 +138,12 @@ export function judge(result: RunResult, trial: Trial): Verdict {
   const { missReason, gapMs, remark } = result
   if (missReason !== null) {
     const message = `The fault ${fault.name} affected nothing, because ${missReason}.`
-    return isDefault(fault)
-      ? { outcome: 'untested', message: `${message} More input may help. ${accept(fault)}` }
-      : { outcome: 'inapplicable', message }
+    return { outcome: isDefault(fault) ? 'untested' : 'inapplicable', message }
   }
   if (gapMs === null) return { outcome: 'passed', message: remark ?? '' }
   return {
     outcome: isDefault(fault) ? 'incomplete' : 'warned',
-    message: `The application only waited: in an outage of ${gapMs} ms, it did not give up, exit or commit, so its error handling may be untested. If it has a longer timeout or retry budget, raise evidenceTimeoutMs. If it retries forever, set outageMs.`,
+    message: `The application only waited: in an outage of ${gapMs} ms, it did not give up, exit or commit, so its error handling may be untested. If it has a longer timeout or retry budget, raise evidenceTimeoutMs. If it retries forever, set outageMs to a time above its pool and request timeouts.`,
   }
 }
 
@@ -174,7 +171,8 @@ export function combine(
   if (last?.error !== undefined) return { ...failed(last.error), isProven: last.isProven ?? false }
   if (last !== undefined && results.every(hasNotRun)) {
     const { outcome, message } = results.findLast(each => each.outcome === 'never-fired') ?? last
-    return { outcome, message }
+    const advice = outcome === 'untested' ? ' Add input that reaches it, or list it in except.' : ''
+    return { outcome, message: message.endsWith('in except.') ? message : message + advice }
   }
   const lines = results.flatMap(({ scenario, message }) =>
     message === '' ? [] : results.length === 1 ? message : `${scenario}: ${message}`,
