@@ -1,6 +1,7 @@
 /**
  * Measures the cost of faults. Usage: node test-cluster/features/applications/bench.ts [RELEASE]
  */
+import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { Kafka } from 'kafkajs'
@@ -75,6 +76,16 @@ async function lossSeconds(directory: string): Promise<number> {
   return result !== undefined && String(result.error).includes('Missing') ? result.ms / 1000 : NaN
 }
 
+/** Returns the duration that `trimaran test` prints for the failing fault. */
+function uncommittedLossSeconds(directory: string, behavior: string): number {
+  const spec = join(import.meta.dirname, '../frameworks/billing.yaml')
+  const command = [process.execPath, join(import.meta.dirname, 'uncommitted-process.ts'), behavior]
+  const args = [join(directory, 'main.js'), 'test', spec, '--fault', 'fatal-produce-error']
+  const { stdout } = spawnSync(process.execPath, [...args, '--', ...command], { encoding: 'utf8' })
+  console.log(`${behavior}: ${stdout.match(/(passed|failed) .*\(.* s\)/g)?.join('; ')}`)
+  return Number(/failed +fatal-produce-error \(.*, ([\d.]+) s\)/.exec(stdout)?.[1])
+}
+
 /** Sends one record per request, so that any cost per request shows. */
 async function loadMs(cluster: LocalCluster): Promise<number> {
   await cluster.createTopic({ name: 'load' })
@@ -117,5 +128,15 @@ for (let round = 0; round < faultRounds; round++) {
   sweepRatios.push((await sweepMs(currentPackage)) / (before ?? (await sweepMs(releasedPackage))))
   losses.push(await lossSeconds(currentPackage))
 }
-report(`The default sweep, relative to ${release.commit}`, sweepRatios, 2)
+report(`The default sweep, relative to ${release.commit}`, sweepRatios, 1.05)
 report('Seconds to report a lost record', losses, lossSecondsMax)
+for (const behavior of ['never commits', 'stops']) {
+  const [before, after] = [releasedPackage, currentPackage].map(each =>
+    uncommittedLossSeconds(each, behavior),
+  )
+  report(
+    `A loss if the consumer ${behavior}, relative to ${release.commit}`,
+    [Number(after) / Number(before)],
+    0.33,
+  )
+}
