@@ -45,6 +45,8 @@ export class OutputWatch {
   countsOutput = false
   outputDelayMs = 0
   outputWaitMs = 0
+  /** What an assertion accepted, because it could not decide whether that is a violation. */
+  readonly doubts = new Set<string>()
   hasEnded = false
   #hasSeenMissingEffects = false
   /** Why an assertion failed. */

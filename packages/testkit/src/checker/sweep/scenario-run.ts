@@ -79,6 +79,7 @@ interface RunSuccess extends Pick<Progress, 'missReason' | 'gapMs' | 'remark'> {
   readonly outcome: 'passed'
   readonly facts: Baseline
   readonly mayBeStale: boolean
+  readonly doubts: readonly string[]
 }
 
 export type RunResult =
@@ -215,6 +216,7 @@ export class ScenarioRun {
       outcome: 'passed',
       facts,
       mayBeStale: this.#watch.mayBeStale,
+      doubts: [...this.#watch.doubts],
       missReason: missReason ?? (await this.#dependencies.findMissReason()),
       gapMs,
       remark,

@@ -135,7 +135,8 @@ export function judge(result: RunResult, trial: Trial): Verdict {
           fix: 'Raise the timeoutMs of its checks',
         })
       : result
-  const { missReason, gapMs, remark } = result
+  const { missReason, gapMs, remark, doubts } = result
+  if (doubts.length > 0) return { outcome: 'incomplete', message: doubts.join('\n') }
   if (missReason !== null) {
     const message = `The fault ${fault.name} affected nothing, because ${missReason}.`
     return { outcome: isDefault(fault) ? 'untested' : 'inapplicable', message }
