@@ -18,7 +18,7 @@ async function retryFor(durationMs: number, call: () => Promise<unknown>): Promi
 
 /** Like a connection pool, it waits for its database. It then drops the record, or throws. */
 const pooledSink =
-  (waitMs: number, { rethrows = false, timeoutMs = undefined } = {}) =>
+  (waitMs: number, { rethrows = false, deadLetters = false, timeoutMs = undefined } = {}) =>
   async ({ cluster, run, dependencies }) => {
     const rows = []
     await using server = createServer((request, response) => {
@@ -28,11 +28,17 @@ const pooledSink =
     await once(server.listen(0, '127.0.0.1'), 'listening')
     const { address } = await dependencies.proxy(`127.0.0.1:${server.address().port}`, 'DB')
     await cluster.createTopic({ name: 'orders', records: [order] })
-    const eachMessage = async ({ message: { key } }) => {
+    const handle = async (send, key) => {
       await retryFor(waitMs, () => fetch(`http://${address}/${key}`))
+      if (deadLetters && rows.length === 0) await send('orders-dlq', { key })
       if (rethrows && rows.length === 0) throw new Error('no connection')
     }
-    const start = () => startService(cluster, () => ({ eachMessage }), { sessionTimeout: 60_000 })
+    const start = () =>
+      startService(
+        cluster,
+        ({ send }) => ({ eachMessage: ({ message }) => handle(send, message.key) }),
+        { sessionTimeout: 60_000 },
+      )
     await run({ start, stop })
     await cluster.assert.atLeastOnce(rows, [keys[0]], { ...(timeoutMs && { timeoutMs }) })
   }
@@ -94,9 +100,7 @@ describe.concurrent('a fault', { timeout: 180_000 }, () => {
   })
 
   test('reports a loss without commits long before the timeout', async ({ expect }) => {
-    const result = await sweep('fatal-produce-error', timerRelay(Infinity), {
-      evidenceTimeoutMs: 1000,
-    })
+    const result = await sweep('fatal-produce-error', timerRelay(Infinity), { commits: false })
     expect(result).toMatchObject({
       message: expect.stringMatching(
         /Missing \(1\).*For 2\d{4} ms, the application had no new output/s,
@@ -124,6 +128,41 @@ describe.concurrent('a fault', { timeout: 180_000 }, () => {
     ).toMatchObject({
       outcome: 'incomplete',
       message: expect.stringMatching(/only waited.*evidenceTimeoutMs.*outageMs/),
+    })
+  })
+
+  test('accepts dead letters after a long outage, even if it is requested', async ({ expect }) => {
+    const options = { ...first, faults: ['dependency-outage'] }
+    expect(
+      await sweep('dependency-outage', pooledSink(14_000, { deadLetters: true }), options),
+    ).toMatchObject({
+      outcome: 'warned',
+      message: expect.stringContaining('dead-letter'),
+    })
+  })
+
+  test('is incomplete if only a short first scenario can run', async ({ expect }) => {
+    const body = invoicing(cluster => startService(cluster, relaying))
+    expect(
+      await sweep('cluster-outage', body, { faults: ['cluster-outage'], repeat: false }),
+    ).toMatchObject({
+      outcome: 'incomplete',
+      message: expect.stringContaining('repeatable'),
+    })
+  })
+
+  test('cuts the cluster off only until a handler throws', async ({ expect }) => {
+    const handlers = ({ sendOnce }) => ({
+      eachMessage: ({ message }) => sendOnce('invoices', message),
+    })
+    const body = invoicing(cluster => startService(cluster, handlers))
+    const options = {
+      scenarios: ['cluster-outage/topic invoices, mid-stream'],
+      faults: ['cluster-outage'],
+    }
+    expect(await sweep('cluster-outage', body, options)).toMatchObject({
+      outcome: 'passed',
+      message: '',
     })
   })
 

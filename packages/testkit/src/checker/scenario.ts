@@ -190,7 +190,8 @@ export interface ScenarioCalls {
   completeRestart(): Promise<void>
   onInputAccepted(): void
   beforeCall(): Promise<void>
-  onCallFailed(): void
+  /** Reports that the application has failed a call, or that its handler or consumer has thrown. */
+  onGaveUp(): void
   /** Waits for the commits of a consumer that may have a slow timer. True if the first came. */
   awaitCommits(timeoutMs: number): Promise<boolean>
   /** Resolves when a dependency must fail, or with false if the run ends first. */

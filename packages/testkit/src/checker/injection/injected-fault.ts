@@ -51,7 +51,7 @@ export class InjectedFault {
   prolongedMs = 0
   /** Until then, an application with exponential backoff may still be waiting to retry. */
   backoffEndMs = 0
-  /** Counts the exits of the application, and the calls to which it responded with an error. */
+  /** Counts the exits of the application, and the errors that it has passed on. */
   endCount = 0
   isCancelled = false
   /** True if the latest `settle`, which every assertion calls, ended before the fault fired. */
@@ -170,12 +170,12 @@ export class InjectedFault {
     const [ends, { redeliveryCount }] = [countEnds(), traffic]
     await this.sleep(durationMs)
     if (outageMsMax === undefined || (dependency && dependencyOutage.wasHit === false)) return
-    // An earlier, partial commit may cover only records that the outage did not affect.
+    // A partial commit may cover only earlier records, unless a timer has already had its turn.
     const [{ commitCount }, usualMs] = [traffic, this.elapsedMs]
     const hasReacted = (): boolean =>
       countEnds() > ends ||
-      traffic.commitCount > commitCount ||
-      (commitCount > this.#commitsWhenFired && traffic.isCommitted())
+      (dependency !== undefined && traffic.commitCount > commitCount) ||
+      (traffic.commitCount > this.#commitsWhenFired && traffic.isCommitted())
     if (!hasReacted())
       this.note('the outage continues until the application gives up, exits or commits')
     while (!hasReacted() && !this.#isDisarmed && this.elapsedMs < outageMsMax) {

@@ -225,7 +225,7 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
     await this.fault?.beforeCall()
   }
 
-  onCallFailed(): void {
+  onGaveUp(): void {
     if (this.fault !== null) this.fault.endCount++
   }
 
@@ -386,6 +386,8 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
       return 'committed'
     if (baseline === undefined || this.liveGroupIds.some(id => isRebalancing(parts, id)))
       return 'unknown'
+    const hasRestarted = this.instances.all.some(each => each.isFenced)
+    if (hasRestarted && realClock.monotonicMs() < this.#startDeadlineMs) return 'unknown'
     if (this.#runningGroupCount < baseline.runningGroupCount) return 'stopped'
     // A share consumer gets an unacknowledged record again when its lock expires.
     return baseline.commitsNothing && !baseline.usesShareGroups ? 'never commits' : 'unknown'

@@ -20,6 +20,9 @@ export type Kind =
 export interface Facts extends Baseline {
   readonly scope: FaultScope
   readonly spec: Spec | undefined
+  readonly nodeCount: number
+  /** True if the test declares that the application never commits. */
+  readonly deniesCommits: boolean
   readonly hasKafkaTiming: boolean
   readonly outageMs: number | undefined
   readonly evidenceTimeoutMs: number

@@ -31,12 +31,14 @@ function findMismatch({ only }: Pick<Fault, 'only'>, { spec, supervision }: Fact
 }
 
 function findObstacle(fault: Fault, facts: Facts): Skip | null {
-  if (needsRestart(fault) && facts.supervision === null)
-    return { reason: 'the test does not start the application with run', fix: 'Start it with run' }
-  return (fault.requires ?? []).reduce(
-    (skip, check) => skip ?? check(facts),
-    findMismatch(fault, facts),
-  )
+  const { requires = [], nodesMin = 1 } = fault
+  const skip = requires.reduce((found, check) => found ?? check(facts), findMismatch(fault, facts))
+  if (skip !== null) return skip
+  if (facts.nodeCount < nodesMin)
+    return { reason: `it needs ${nodesMin} nodes`, fix: 'Raise the option nodes' }
+  return needsRestart(fault) && facts.supervision === null
+    ? { reason: 'the test does not start the application with run', fix: 'Start it with run' }
+    : null
 }
 
 /** Returns the scenarios of a fault, or why it has none. */
@@ -62,7 +64,7 @@ export const scenarioName = (fault: FaultName, { label }: { readonly label: stri
 
 /** A UUID, a port or a timestamp differs in every run. */
 const withoutRandomParts = (name: string): string =>
-  name.replaceAll(/[\w-]+/g, word => (/\d{4}|(?=[\da-z]*\d)[\da-z]{6}/i.test(word) ? '*' : word))
+  name.replaceAll(/[\w-]+/g, word => (/\d{4}|\d[a-z]+\d/i.test(word) ? '*' : word))
 
 export function findScenarios(
   name: string,

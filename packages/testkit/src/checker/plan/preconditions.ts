@@ -2,7 +2,7 @@
  * What faults require of an application. One that has done all its work without some kind of
  * request does not need that fault. If the request may only have been missed, it is untested.
  */
-import type { Facts, Precondition } from './fault.ts'
+import type { Facts, Fault, Precondition } from './fault.ts'
 
 const needs =
   (holds: (facts: Facts) => boolean, lack: string, fix?: string): Precondition =>
@@ -44,7 +44,7 @@ export const joinsClassicGroup: Precondition = facts =>
 
 /** Holds unless the application may commit later than the run without faults has waited. */
 export const commitIsKnown: Precondition = facts => {
-  if (hasCommitted(facts) || !facts.mayCommit) return null
+  if (hasCommitted(facts) || !facts.mayCommit || facts.deniesCommits) return null
   return facts.asserts === null
     ? {
         reason: 'the test ended before the application committed',
@@ -52,11 +52,13 @@ export const commitIsKnown: Precondition = facts => {
       }
     : {
         reason: `the application committed no offsets in ${facts.evidenceTimeoutMs} ms`,
-        fix: 'If it commits later than that, raise evidenceTimeoutMs',
+        fix: 'If it commits later than that, raise evidenceTimeoutMs. If it never commits, set commits: false',
       }
 }
 
 export const commits: Precondition = facts =>
-  reads(facts) ??
-  commitIsKnown(facts) ??
-  needs(hasCommitted, 'neither joins a group nor reads committed offsets')(facts)
+  reads(facts) ?? commitIsKnown(facts) ?? needs(hasCommitted, 'commits no offsets')(facts)
+
+export const needsCommit = ({ requires, prefers, triggers }: Fault): boolean =>
+  [...(requires ?? []), prefers].some(each => each === commits || each === commitIsKnown) ||
+  triggers?.includes('offsets') === true

@@ -12,6 +12,7 @@ export const optionNames = [
   'include',
   'exceptScenarios',
   'strict',
+  'commits',
   'group',
   'clientId',
   'timeoutMs',
@@ -36,9 +37,10 @@ function readScenarioName(node: SpecNode): string {
 
 export function readOptions(root: SpecNode, fields: Fields): Spec['options'] {
   const { faults, except, include, group, clientId, timeoutMs, outageMs } = fields
-  const { exceptScenarios, strict, evidenceTimeoutMs } = fields
+  const { exceptScenarios, strict, commits, evidenceTimeoutMs } = fields
   const options = {
     ...(exceptScenarios && { exceptScenarios: exceptScenarios.oneOrMore().map(readScenarioName) }),
+    ...(commits && { commits: commits.boolean() }),
     ...(strict && { strict: strict.boolean() }),
     ...(evidenceTimeoutMs && { evidenceTimeoutMs: readDuration(evidenceTimeoutMs) }),
     ...(faults && { faults: readFaults(faults) }),

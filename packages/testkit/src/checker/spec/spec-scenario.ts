@@ -92,7 +92,7 @@ export async function runScenario(
   const caller = new Caller(context, {
     mayGiveUp: fault !== null && isDerived(spec),
     beforeRetry: async hasResponded => {
-      if (hasResponded) await channel.call('onCallFailed')
+      if (hasResponded) await channel.call('onGaveUp')
       await supervisor.untilReady()
     },
   })

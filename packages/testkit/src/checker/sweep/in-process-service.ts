@@ -109,12 +109,11 @@ export class InProcessService implements Service {
   async #startInstance(id: number, brokers: readonly string[]): Promise<unknown> {
     const previousId = this.#addressedId
     let isSharing = false
+    const addNote = (error: unknown): void => void this.#notes.push(`run: ${String(error)}`)
     const setSharing = (value: boolean): void => {
       isSharing = value
       if (previousId === null || this.#isClosed) return
-      this.#channel.call('setFenced', previousId, !value).catch((error: unknown) => {
-        this.#notes.push(`run: ${String(error)}`)
-      })
+      this.#channel.call('setFenced', previousId, !value).catch(addNote)
     }
     const takeBrokers = (): string[] => {
       this.#addressedId = Math.max(id, this.#addressedId ?? id)
@@ -123,8 +122,11 @@ export class InProcessService implements Service {
     }
     const start = async (): Promise<unknown> => this.#application.start()
     const onShortRetries = (): void => void (this.hasShortRetries = true)
+    const onConsumerError = (): void => {
+      if (!this.#isClosed) this.#channel.call('onGaveUp').catch(addNote)
+    }
     const starting = instanceContext.run(
-      { clusterId: this.#clusterId, takeBrokers, onShortRetries },
+      { clusterId: this.#clusterId, takeBrokers, onShortRetries, onConsumerError },
       () =>
         this.#timers !== null && this.#suspended === null ? this.#timers.track(start) : start(),
     )

@@ -29,6 +29,8 @@ export interface UnderFaultsOptions extends FaultScope {
   readonly timeoutMs?: number
   /** The longest wait for a commit, or for a reaction to an outage. The default is 70 s. */
   readonly evidenceTimeoutMs?: number
+  /** False declares that the application never commits offsets, so that nothing waits for it. */
+  readonly commits?: boolean
   /** A fixed duration for outages, which then do not wait for the application's reaction. */
   readonly outageMs?: number
   /**
@@ -57,6 +59,7 @@ export function checkOptions(options: UnderFaultsOptions): void {
     scenarios: scenarioNames,
     exceptScenarios: scenarioNames,
     strict: flag,
+    commits: flag,
     timeoutMs: duration,
     evidenceTimeoutMs: duration,
     outageMs: duration,

@@ -19,6 +19,7 @@ import {
   isNewResource,
   type Observation,
   type Progress,
+  type Resource,
   type Setup,
 } from '../scenario.ts'
 import { unmatchedScope } from './scope.ts'
@@ -68,8 +69,8 @@ export interface RunFailure {
   readonly mayBeDeadLetters: boolean
   /** True if the body threw, and not because `cluster.assert` found a violation. */
   readonly isOwnCheck: boolean
-  /** True if an outage was outlasting its usual duration. */
-  readonly isProlonged: boolean
+  /** True if an outage has outlasted its usual duration. */
+  readonly wasProlonged: boolean
   readonly isMisconfigured: boolean
   readonly problem: string | null
   readonly observed: Observation
@@ -263,26 +264,33 @@ export class ScenarioRun {
     return this.#watch.discountDuring(stop)
   }
 
-  async #mayBeDeadLetters({ inputs, outputs }: Observation): Promise<boolean> {
+  async #mayBeDeadLetters(
+    { inputs, outputs }: Observation,
+    wasProlonged: boolean,
+  ): Promise<boolean> {
     const { scenario, baseline } = this.#setup
     const { violation, missingCount, expectedCount } = this.#watch
     const isOutage =
       scenario?.dependency ?? this.#options.fault?.variants[scenario?.variant ?? 0]?.failsHandler
     if (!isOutage || baseline === undefined || violation !== 'loss' || this.#hasTimedOut)
       return false
-    // An application that reads a topic itself, such as a retry topic, still owes its records.
-    const added = outputs.filter(
+    const names = outputs.map(each => each.name)
+    // An application that reads a topic itself, such as a retry topic, still owes its records. A
+    // long outage exhausts more retry budgets, so a dead-letter topic that was in use then counts
+    // too.
+    const candidates = outputs.filter(
       ({ name, isConsumed }) =>
-        !isConsumed &&
-        isNewResource(
-          name,
-          baseline.outputs,
-          outputs.map(each => each.name),
-        ),
+        !isConsumed && (wasProlonged || isNewResource(name, baseline.outputs, names)),
     )
+    const countAdded = async ({ name }: Resource): Promise<number> =>
+      (await this.#cluster.records(name)).length -
+      (baseline.outputs.find(each => each.name === name)?.records ?? 0)
     // A topic that cannot be read excuses nothing, and its error must not replace the violation.
-    const reads = await Promise.allSettled(added.map(({ name }) => this.#cluster.records(name)))
-    const { length } = reads.flatMap(each => (each.status === 'fulfilled' ? each.value : []))
+    const counts = await Promise.allSettled(candidates.map(countAdded))
+    const length = counts.reduce(
+      (sum, each) => sum + (each.status === 'fulfilled' ? Math.max(0, each.value) : 0),
+      0,
+    )
     const streams = inputs.filter(({ isStream }) => isStream || inputs.length === 1)
     const callCount = baseline.callCount + this.#watch.addedCallCount
     const inputCount = streams.reduce((sum, { records }) => sum + records, callCount)
@@ -315,7 +323,9 @@ export class ScenarioRun {
       ...(this.#hasTimedOut && !hasFired
         ? ['If the application or the machine is only slow, raise timeoutMs.']
         : []),
-      ...(fault && scenario ? [`Scenario: ${scenarioName(fault, scenario)}`] : []),
+      ...(fault && scenario && this.#setup.baseline
+        ? [`Scenario: ${scenarioName(fault, scenario)}`]
+        : []),
       ...(name === 'CommandError' && !hasFired ? [] : services.flatMap(each => each.describe())),
       ...this.#dependencies.describe(),
       this.#options.rerunAdvice,
@@ -329,12 +339,12 @@ export class ScenarioRun {
       hasFired,
       isProven: this.#watch.isProven && !this.#watch.hasStalled,
       isOwnCheck: thrown === this.#bodyError && violation === null,
-      isProlonged: isFaultActive && prolongedMs > 0,
+      wasProlonged: prolongedMs > 0,
       isMisconfigured,
       isSetupFailure: name === 'ClusterError' && services.length === 0,
       hasTimedOut: this.#hasTimedOut,
       wasDisrupted: (isFaultActive || isRestarting) && !this.#supervisor.hasRestartFailed,
-      mayBeDeadLetters: await this.#mayBeDeadLetters(observed),
+      mayBeDeadLetters: await this.#mayBeDeadLetters(observed, prolongedMs > 0),
       problem: status?.problem ?? null,
       observed,
     }

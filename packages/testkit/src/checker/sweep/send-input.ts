@@ -53,7 +53,7 @@ export async function sendInput<Item>(
         await deliver(item)
         break
       } catch (error) {
-        if (!run.isOver()) await run.channel.call('onCallFailed')
+        if (!run.isOver()) await run.channel.call('onGaveUp')
         await sleepFor(realClock, retryBackoffMs)
         // A service may report a fault to its caller, which then tries again.
         if (run.isOver() || !run.channel.progress().hasFired) throw error

@@ -8,7 +8,7 @@ import { warn } from '../../support/warnings.ts'
 import { assertionError, StaleEffectsError } from '../fault-report.ts'
 import type { Facts, Fault, PlannedScenario } from '../plan/fault.ts'
 import { findScenarios, forbiddenBy, planScenarios, scenarioName } from '../plan/planner.ts'
-import { commits } from '../plan/preconditions.ts'
+import { needsCommit } from '../plan/preconditions.ts'
 import { defaultEvidenceTimeoutMs, lossTimeoutMs } from '../plan/timing.ts'
 import type { Baseline, Setup } from '../scenario.ts'
 import type { Spec } from '../spec/spec-types.ts'
@@ -24,6 +24,7 @@ import { faultOfScenario, type Selection } from './selection.ts'
 import {
   combine,
   failed,
+  hasNotRun,
   isStrict,
   judge,
   passed,
@@ -145,12 +146,10 @@ export class Sweep {
 
   async #makePlan(test: ActiveTest): Promise<Verdict> {
     const isRepetition = test.isClusterUsed
-    const awaitsCommits = this.#setup.selection.complete.some(
-      ({ requires, prefers }) => prefers !== undefined || requires?.includes(commits),
-    )
-    const result = await this.#run(test, {
-      ...(awaitsCommits && { commitWaitMs: this.#evidenceTimeoutMs }),
-    })
+    const awaitsCommits = this.#setup.selection.complete.some(needsCommit)
+    const commitWaitMs =
+      this.#options.commits === false ? 0 : awaitsCommits && this.#evidenceTimeoutMs
+    const result = await this.#run(test, commitWaitMs === false ? {} : { commitWaitMs })
     this.#blocker = null
     if ('message' in result) return result
     if (result.outcome === 'failed') {
@@ -199,12 +198,9 @@ export class Sweep {
       throw assertionError(
         `Not run, because "${this.#setup.title} without faults" ${this.#blocker}. Fix that first.`,
       )
-    const { nodesMin = 1 } = fault
-    if (test.cluster.nodeIds.length < nodesMin)
-      return skipped(fault, { reason: `it needs ${nodesMin} nodes`, fix: 'Raise the option nodes' })
     const plan = this.#plan ?? (await this.#planAlone(test, fault))
     if ('outcome' in plan) return plan
-    const facts = this.#factsOf(plan.baseline)
+    const facts = this.#factsOf(plan.baseline, test)
     const planned = planScenarios(fault, facts)
     if ('reason' in planned) return skipped(fault, planned)
     const chosen = this.#choose(fault, planned)
@@ -215,15 +211,22 @@ export class Sweep {
       const check = (): Promise<Verdict> => this.#checkScenario(test, fault, scenario, plan)
       if ((await this.#record(test, scenario.label, check)).outcome === 'failed') break
     }
-    return combine(test.results, fault.prefers?.(facts) ?? null)
+    const missed = chosen.find((each, at) => each.outageMsMax && hasNotRun(test.results[at]))
+    const gap = missed && {
+      reason: `the scenario "${missed.label}", which awaits a reaction, did not run or had no effect`,
+      fix: 'Make the test function repeatable, add input, or set outageMs',
+    }
+    return combine(test.results, fault.prefers?.(facts) ?? gap ?? null)
   }
 
-  #factsOf(baseline: Baseline): Facts {
+  #factsOf(baseline: Baseline, { cluster }: ActiveTest): Facts {
     const { spec, selection, timing } = this.#setup
     return {
       ...baseline,
       spec,
       scope: this.#scope,
+      nodeCount: cluster.nodeIds.length,
+      deniesCommits: this.#options.commits === false,
       hasKafkaTiming: timing === 'kafka',
       outageMs: this.#options.outageMs,
       evidenceTimeoutMs: this.#evidenceTimeoutMs,
@@ -258,8 +261,9 @@ export class Sweep {
   async #planAlone(test: ActiveTest, fault: Fault): Promise<Plan | Verdict> {
     const hasNames =
       this.#namesIn('scenarios', fault)[0] ?? this.#namesIn('exceptScenarios', fault)[0]
+    const lacksNodes = test.cluster.nodeIds.length < (fault.nodesMin ?? 1)
     const first =
-      fault.triggers === undefined || this.#options.repeat || hasNames
+      fault.triggers === undefined || lacksNodes || this.#options.repeat || hasNames
         ? null
         : await this.#run(test, { scenario: { label: 'first opportunity' } }, fault)
     const verdict: Verdict =

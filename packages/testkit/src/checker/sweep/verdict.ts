@@ -1,6 +1,7 @@
 /** Decides the outcome of a scenario and of a fault, for `test.underFaults` and `trimaran test`. */
 import type { Fault, Skip } from '../plan/fault.ts'
 import { forbiddenBy } from '../plan/planner.ts'
+import { needsCommit } from '../plan/preconditions.ts'
 import type { Baseline } from '../scenario.ts'
 import type { RunFailure, RunResult } from './scenario-run.ts'
 
@@ -65,10 +66,10 @@ const excusesOfAnyFault: readonly Excuse[] = [
     followsFirstRequest &&
     fault.isOriginal === true &&
     "The test's own check failed, and it may expect the fault at the first request",
-  ({ isOwnCheck, isProlonged }) =>
-    isOwnCheck &&
-    isProlonged &&
-    'The test ended while the outage awaited a reaction (outageMs sets a fixed duration)',
+  ({ mayBeDeadLetters, wasProlonged }, trial) =>
+    mayBeDeadLetters &&
+    (wasProlonged || !isStrict(trial)) &&
+    'The application wrote further records to a topic, which may be a dead-letter topic',
 ]
 
 const isInProcess = ({ baseline }: Trial): boolean =>
@@ -82,9 +83,6 @@ const excusesOfDefaultChecks: readonly Excuse[] = [
     !hasTimedOut &&
     !observed.usesTransactions &&
     'The application uses no transactions',
-  ({ mayBeDeadLetters }) =>
-    mayBeDeadLetters &&
-    'The application wrote to a further topic, which may be a dead-letter topic',
   ({ wasDisrupted, violation, hasTimedOut }, { fault }) =>
     fault.interruptsCalls === true &&
     wasDisrupted &&
@@ -116,12 +114,18 @@ export const isStrict = ({ fault, isRequested }: Trial): boolean =>
   isRequested && isDefault(fault) && fault.only !== 'spec'
 
 function judgeFailure(failure: RunFailure, trial: Trial): Verdict {
-  const { error, isProven, problem } = failure
-  const isCommandError = error.name === 'CommandError' || error.name === 'HelperError'
-  const excuses = [...excusesOfAnyFault, ...(isStrict(trial) ? [] : excusesOfDefaultChecks)]
-  const reason = !isCommandError && excuses.map(excuse => excuse(failure, trial)).find(Boolean)
-  if (!reason) return { ...failed(error), isProven }
+  const { error, isProven, problem, isOwnCheck, wasProlonged, wasDisrupted } = failure
   const detail = (failure.isMisconfigured && problem) || error.message.split('\n\n')[0]
+  const excuses = [...excusesOfAnyFault, ...(isStrict(trial) ? [] : excusesOfDefaultChecks)]
+  const reason = excuses.map(excuse => excuse(failure, trial)).find(Boolean)
+  if (error.name === 'CommandError' || error.name === 'HelperError')
+    return { ...failed(error), isProven }
+  if (isOwnCheck && wasProlonged && wasDisrupted)
+    return {
+      outcome: 'incomplete',
+      message: `The test ended while the outage awaited a reaction. Raise the timeout of its check, or set outageMs. The failure was: ${detail}`,
+    }
+  if (!reason) return { ...failed(error), isProven }
   return { outcome: 'warned', message: `${reason}, so this failure is only a warning: ${detail}` }
 }
 
@@ -129,7 +133,7 @@ export function judge(result: RunResult, trial: Trial): Verdict {
   const { fault, baseline } = trial
   if (result.outcome === 'failed') return judgeFailure(result, trial)
   if (result.outcome === 'never-fired')
-    return baseline?.commitsLate
+    return baseline?.commitsLate && needsCommit(fault)
       ? skipped(fault, {
           reason: 'the test ended before the application committed',
           fix: 'Raise the timeoutMs of its checks',
@@ -160,10 +164,10 @@ export function unconfirmedLoss(second?: RunResult): Verdict {
   }
 }
 
-export const hasNotRun = ({ outcome }: Verdict): boolean =>
-  outcome === 'inapplicable' || outcome === 'untested' || outcome === 'never-fired'
+export const hasNotRun = (verdict: Verdict | undefined): boolean =>
+  ['inapplicable', 'untested', 'never-fired', undefined].includes(verdict?.outcome)
 
-/** `gap` is what the plan lacked, although its scenarios could run. */
+/** `gap` is what the run lacked, although some scenarios had an effect. */
 export function combine(
   results: readonly (Verdict & { readonly scenario: string })[],
   gap: Skip | null,
@@ -178,7 +182,7 @@ export function combine(
   const lines = results.flatMap(({ scenario, message }) =>
     message === '' ? [] : results.length === 1 ? message : `${scenario}: ${message}`,
   )
-  if (gap !== null) lines.push(`It may have fired too early, because ${gap.reason}. ${gap.fix}.`)
+  if (gap !== null) lines.push(`The result is incomplete, because ${gap.reason}. ${gap.fix}.`)
   const isIncomplete = gap !== null || results.some(({ outcome }) => outcome === 'incomplete')
   const isClean = results.every(({ outcome }) => outcome === 'passed')
   return {

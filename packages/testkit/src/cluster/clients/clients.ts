@@ -138,7 +138,7 @@ export class Clients {
     const credentials = this.#cluster.credentials(user)
     const clientId = 'test'
     const isFast = this.#cluster.timing === 'fast'
-    if (isFast) instanceContext.getStore()?.onShortRetries?.()
+    if (isFast) instanceContext.getStore()?.onShortRetries()
     if (hasAll(methods, ['producer', 'consumer', 'admin'])) {
       // Only the kafkajs class has `logger`. Confluent's takes the same options nested under
       // `kafkaJS`.

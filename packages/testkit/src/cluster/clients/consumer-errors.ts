@@ -1,6 +1,7 @@
 import { inspect, types } from 'node:util'
 import { ClusterError } from '@trimaran/common'
 import { addErrorParagraph } from '../../support/error-paragraph.ts'
+import { instanceContext } from './instance-context.ts'
 
 type Handler = (...args: unknown[]) => unknown
 
@@ -32,10 +33,16 @@ export class ConsumerErrors {
     const consumer = client as Consumer | undefined
     const run = consumer?.run
     if (consumer === undefined || run === undefined) return
+    const instance = instanceContext.getStore()
     consumer.run = config => {
       const handlers = Object.entries(config ?? {}).flatMap(([name, handler]) =>
         (name === 'eachMessage' || name === 'eachBatch') && typeof handler === 'function'
-          ? [[name, this.#recordingErrors(group, name, handler as Handler)]]
+          ? [
+              [
+                name,
+                this.#recordingErrors(group, name, handler as Handler, instance?.onConsumerError),
+              ],
+            ]
           : [],
       )
       return run.call(consumer, config && { ...config, ...Object.fromEntries(handlers) })
@@ -43,6 +50,7 @@ export class ConsumerErrors {
     const crash = isKafkajs ? consumer.events?.CRASH : undefined
     if (crash === undefined) return
     consumer.on(crash, ({ payload: { error } }) => {
+      instance?.onConsumerError()
       this.#crashes.set(group, {
         text: `A consumer of group ${group} crashed with ${formatError(error)}`,
         error,
@@ -83,8 +91,9 @@ export class ConsumerErrors {
     return [...new Map([...this.#crashes, ...this.#handlerErrors]).values()]
   }
 
-  #recordingErrors(group: string, name: string, handler: Handler): Handler {
+  #recordingErrors(group: string, name: string, handler: Handler, onError?: () => void): Handler {
     const record = (error: unknown): void => {
+      onError?.()
       this.#isReported = false
       this.#handlerErrors.set(group, {
         text: `${name} of group ${group} threw ${formatError(error)}`,

@@ -5,7 +5,8 @@ export const instanceContext = new AsyncLocalStorage<{
   readonly clusterId: string
   readonly takeBrokers: () => string[]
   /** Reports that `connect` has replaced the retry settings of a client. */
-  readonly onShortRetries?: () => void
+  readonly onShortRetries: () => void
+  readonly onConsumerError: () => void
 }>()
 
 /** Returns the addresses of the calling application instance, or undefined for other callers. */
