@@ -1,7 +1,6 @@
 /** Disturbs an application in a backlog, when its queues and buffers are full. */
 import { errorCodes } from '@trimaran/protocol'
 import type { Response } from '../../cluster/requests/exchange.ts'
-import { backlogOf } from '../../input.lazy.ts'
 import { errorResponse } from '../../scripts.lazy.ts'
 import type { Call, InjectedFault } from '../injection/injected-fault.ts'
 import type { BurstTiming } from '../input/backlog.ts'
@@ -78,7 +77,7 @@ const withBurst =
     place: (facts: Facts) => Omit<Scenario, 'label'> | false,
   ): Variant['plan'] =>
   facts => {
-    const backlog = backlogOf(facts)
+    const backlog = facts.inputPlans?.backlogOf(facts) ?? 'there is no spec'
     if (typeof backlog === 'string')
       return { reason: backlog, fix: 'It needs a single input with a count, and derived output' }
     const placed = place(facts)

@@ -1,26 +1,10 @@
 /** The faults that change the application's input. */
 import { must } from '@trimaran/common'
 import type { Exchange } from '../../cluster/requests/exchange.ts'
-import {
-  planAddedPartitions,
-  planCompressedInput,
-  planDuplicateInput,
-  planIdleInput,
-  planLargeRecord,
-  planMalformedInput,
-  planOffsetGaps,
-  planOffsetOutOfRange,
-  planOversizedRecord,
-  planSparseInput,
-  planTombstones,
-  planUnusualRecords,
-} from '../../input.lazy.ts'
 import type { InjectedFault } from '../injection/injected-fault.ts'
-import type { InputPlan } from '../input/input-scenario.ts'
-import type { Facts, Fault, Precondition, Variant } from '../plan/fault.ts'
+import type { Fault, InputPlans, Precondition, Variant } from '../plan/fault.ts'
 import { atDeliveries, forEach, isEarly } from '../plan/points.ts'
 import { hasInput, reads } from '../plan/preconditions.ts'
-import type { Spec } from '../spec/spec-types.ts'
 import { hideMarkers } from './marker-gaps.ts'
 
 /** Invalid as UTF-8, JSON, Protobuf and the schema registry's wire format. */
@@ -69,10 +53,10 @@ const firstRecord = (value: Uint8Array | null): Variant => ({
 })
 
 /** The body of the spec changes the input, so the cluster has nothing to do. */
-const ofSpec = (plan: (spec: Spec, facts: Facts) => InputPlan): Variant => ({
+const ofSpec = (plan: Exclude<keyof InputPlans, 'backlogOf'>): Variant => ({
   only: 'spec',
   plan: facts => {
-    const planned = plan(must(facts.spec, 'there is no spec'), facts)
+    const planned = facts.inputPlans?.[plan](must(facts.spec, 'there is no spec'), facts) ?? []
     return typeof planned === 'string'
       ? { reason: planned, fix: 'Change the input in the spec' }
       : planned.map(input => ({ label: input.label, trigger: 'accepted', input }))
@@ -114,7 +98,7 @@ export const inputFaults: readonly Fault[] = [
       firstRecord(null),
       {
         summary: 'One is mid-batch, and one last',
-        ...ofSpec((spec, facts) => planTombstones(spec, facts)),
+        ...ofSpec('planTombstones'),
       },
     ],
   },
@@ -128,7 +112,7 @@ export const inputFaults: readonly Fault[] = [
       firstRecord(malformedValue),
       {
         summary: 'Truncated values, and copies with an invalid field or key, also in calls',
-        ...ofSpec((spec, facts) => planMalformedInput(spec, facts)),
+        ...ofSpec('planMalformedInput'),
       },
     ],
   },
@@ -138,9 +122,7 @@ export const inputFaults: readonly Fault[] = [
     finds: 'Offsets are assumed to be consecutive',
     only: 'spec',
     requires: [hasTopicInput],
-    variants: [
-      { ...ofSpec((spec, facts) => planOffsetGaps(spec, facts)), rewriteDelivery: hideMarkers },
-    ],
+    variants: [{ ...ofSpec('planOffsetGaps'), rewriteDelivery: hideMarkers }],
   },
   {
     name: 'idle-input',
@@ -149,28 +131,28 @@ export const inputFaults: readonly Fault[] = [
     only: 'spec',
     seconds: 20,
     requires: [hasInput],
-    variants: [ofSpec((spec, facts) => planIdleInput(spec, facts))],
+    variants: [ofSpec('planIdleInput')],
   },
   {
     ...optional,
     name: 'sparse-input',
     description: 'Input pauses until the output of the earlier records is complete.',
     finds: 'A partial batch is never flushed',
-    variants: [ofSpec((spec, facts) => planSparseInput(spec, facts))],
+    variants: [ofSpec('planSparseInput')],
   },
   {
     ...optional,
     name: 'large-record',
     description: 'Some input records are valid, but close to the size limit.',
     finds: 'An output batch exceeds the size limit',
-    variants: [ofSpec(spec => planLargeRecord(spec))],
+    variants: [ofSpec('planLargeRecord')],
   },
   {
     ...optional,
     name: 'offset-out-of-range',
     description: "Retention overtakes the stopped application's position.",
     finds: 'The consumer resumes at the latest offset',
-    variants: [ofSpec((spec, facts) => planOffsetOutOfRange(spec, facts))],
+    variants: [ofSpec('planOffsetOutOfRange')],
   },
   {
     ...optional,
@@ -178,14 +160,14 @@ export const inputFaults: readonly Fault[] = [
     description: 'An input topic gets more partitions, which receive records.',
     finds: 'New partitions are skipped',
     seconds: 50,
-    variants: [ofSpec((spec, facts) => planAddedPartitions(spec, facts))],
+    variants: [ofSpec('planAddedPartitions')],
   },
   {
     ...optional,
     name: 'unusual-records',
     description: 'Valid records have unusual timestamps, headers and fields.',
     finds: 'Timestamps are assumed to increase',
-    variants: [ofSpec((spec, facts) => planUnusualRecords(spec, facts))],
+    variants: [ofSpec('planUnusualRecords')],
   },
   // Correct applications commonly fail the rest: kafkajs, for example, includes only gzip, and many
   // applications halt rather than drop a valid record.
@@ -196,7 +178,7 @@ export const inputFaults: readonly Fault[] = [
     description: 'Each input record is repeated, as by an upstream retry.',
     finds: 'Exactly-once output relies on offsets alone',
     requires: [hasTopicInput],
-    variants: [ofSpec((spec, facts) => planDuplicateInput(spec, facts))],
+    variants: [ofSpec('planDuplicateInput')],
   },
   {
     ...optional,
@@ -204,7 +186,7 @@ export const inputFaults: readonly Fault[] = [
     name: 'oversized-record',
     description: 'A valid input record exceeds the size limit of the output topics.',
     finds: 'One rejected record drops or blocks others',
-    variants: [ofSpec(spec => planOversizedRecord(spec))],
+    variants: [ofSpec('planOversizedRecord')],
   },
   {
     ...optional,
@@ -213,6 +195,6 @@ export const inputFaults: readonly Fault[] = [
     description: 'The input is compressed with gzip, snappy, lz4 and zstd.',
     finds: 'A codec is missing',
     requires: [hasTopicInput],
-    variants: [ofSpec(() => planCompressedInput())],
+    variants: [ofSpec('planCompressedInput')],
   },
 ]

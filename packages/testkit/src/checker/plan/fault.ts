@@ -2,6 +2,7 @@
 import type { FaultName, FaultScope } from '../../cluster/fault-api.ts'
 import type { Script } from '../injection/script.ts'
 import type { InputChange } from '../input/input-scenario.ts'
+import type * as inputPlans from '../input/plans.ts'
 import type { Baseline, Scenario, Trigger } from '../scenario.ts'
 import type { Spec } from '../spec/spec-types.ts'
 
@@ -16,10 +17,13 @@ export type Kind =
   | 'write error'
   | 'dependency outage'
 
+export type InputPlans = typeof inputPlans
+
 /** What a plan is made from: the run without faults, and the test's options. */
 export interface Facts extends Baseline {
   readonly scope: FaultScope
   readonly spec: Spec | undefined
+  readonly inputPlans: InputPlans | undefined
   readonly nodeCount: number
   /** True if the test declares that the application never commits. */
   readonly deniesCommits: boolean

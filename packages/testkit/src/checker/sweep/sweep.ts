@@ -6,7 +6,7 @@ import type { TestCluster } from '../../cluster/test-cluster.ts'
 import { realClock } from '../../support/real-clock.ts'
 import { warn } from '../../support/warnings.ts'
 import { assertionError, StaleEffectsError } from '../fault-report.ts'
-import type { Facts, Fault, PlannedScenario } from '../plan/fault.ts'
+import type { Facts, Fault, InputPlans, PlannedScenario } from '../plan/fault.ts'
 import { findScenarios, forbiddenBy, planScenarios, scenarioName } from '../plan/planner.ts'
 import { needsCommit } from '../plan/preconditions.ts'
 import { defaultEvidenceTimeoutMs, lossTimeoutMs } from '../plan/timing.ts'
@@ -47,6 +47,7 @@ export interface SweepSetup extends Pick<StartClusterOptions, 'timing'>, Pick<Ru
   readonly options: UnderFaultsOptions
   readonly selection: Selection
   readonly spec?: Spec
+  readonly inputPlans?: InputPlans
 }
 
 export interface TestRun extends Pick<RunOptions, 'signal' | 'onStep'> {
@@ -220,10 +221,11 @@ export class Sweep {
   }
 
   #factsOf(baseline: Baseline, { cluster }: ActiveTest): Facts {
-    const { spec, selection, timing } = this.#setup
+    const { spec, inputPlans, selection, timing } = this.#setup
     return {
       ...baseline,
       spec,
+      inputPlans,
       scope: this.#scope,
       nodeCount: cluster.nodeIds.length,
       deniesCommits: this.#options.commits === false,

@@ -3,6 +3,7 @@ import { must } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
 import { StaleEffectsError } from '../../checker/fault-report.ts'
 import { faults } from '../../checker/faults/catalog.ts'
+import * as inputPlans from '../../checker/input/plans.ts'
 import type { Fault } from '../../checker/plan/fault.ts'
 import { describeChoices } from '../../checker/spec/spec-node.ts'
 import {
@@ -100,6 +101,7 @@ export class SpecSweep {
     this.#sweep = new Sweep({
       title: spec.name,
       spec,
+      inputPlans,
       options: given,
       selection: this.#selection,
       body: (fixtures, controls) => this.#runBody(fixtures, controls),
