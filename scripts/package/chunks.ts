@@ -46,6 +46,7 @@ const sharedWithFeatures = {
     'server/src/http/responses.ts',
     'server/src/warning-lines.ts',
     'storage/src/ballast-file.ts',
+    'testkit/src/support/tcp-forwarder.ts',
   ],
 }
 

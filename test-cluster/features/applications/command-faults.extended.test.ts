@@ -22,7 +22,7 @@ function sweepPipeline(fault: string, bug?: string) {
     await run({ command, env })
     await cluster.assert[isTransactional ? 'exactlyOnce' : 'atLeastOnce']('invoices', orders)
   }
-  const options = { include: [fault], outageMs: 8000, timeoutMs: 90_000 }
+  const options = { include: [fault], outageMs: 8000, evidenceTimeoutMs: 10_000, timeoutMs: 90_000 }
   return sweep(fault, body, options, { nodes: fault === 'rolling-restart' ? 3 : 1 })
 }
 

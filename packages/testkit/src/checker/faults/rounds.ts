@@ -24,11 +24,15 @@ export async function awaitHeartbeat(fault: InjectedFault): Promise<void> {
   await fault.until(() => fault.state !== 'armed', heartbeatMsMax)
 }
 
-export async function deliverStage(fault: InjectedFault): Promise<void> {
+export async function awaitStage(fault: InjectedFault): Promise<void> {
   const { input, traffic } = fault.host
-  input.advance()
   if (traffic.hasDelivered)
     await fault.until(() => input.deliveredStage === input.stage, deliveryMsMax)
+}
+
+export function deliverStage(fault: InjectedFault): Promise<void> {
+  fault.host.input.advance()
+  return awaitStage(fault)
 }
 
 export const awaitCommit = (fault: InjectedFault): Promise<void> =>

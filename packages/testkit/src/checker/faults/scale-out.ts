@@ -5,7 +5,7 @@ import { errorCodes, errorInfo } from '@trimaran/protocol'
 import { realClock } from '../../support/real-clock.ts'
 import { evictWhere } from '../../scripts.lazy.ts'
 import type { InjectedFault } from '../injection/injected-fault.ts'
-import { awaitHeartbeat, deliverStage, fetchMs, rejoinMsMax } from './rounds.ts'
+import { awaitHeartbeat, awaitStage, deliverStage, fetchMs, rejoinMsMax } from './rounds.ts'
 import type { Script } from '../injection/script.ts'
 import type { Facts, Fault, Variant } from '../plan/fault.ts'
 import { atHeartbeats, inRounds } from '../plan/points.ts'
@@ -187,9 +187,14 @@ async function scaleOutInSteps(members: IdleMembers, fault: InjectedFault): Prom
 
 /** Work that the revocation commits too early would still complete, if the process lived on. */
 async function revokeAndCrash(members: IdleMembers, fault: InjectedFault): Promise<void> {
-  members.growTo(members.partitionCount)
-  // A correct application delays the rebalance while its writes are pending.
-  const crashing = fault.until(() => fault.missReason === null, stayMs).then(() => fault.crash())
+  const crashing = (async () => {
+    // Some clients send heartbeats between their fetches, and have no records at the first.
+    await awaitStage(fault)
+    members.growTo(members.partitionCount)
+    // A correct application delays the rebalance while its writes are pending.
+    await fault.until(() => fault.missReason === null, stayMs)
+    fault.crash()
+  })()
   fault.onProduce = ({ exchange, execute }) => exchange.hold(crashing, execute)
   await crashing
   fault.onProduce = null
