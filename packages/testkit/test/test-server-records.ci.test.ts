@@ -120,7 +120,7 @@ test.each([
     expect(await post(method, body.replace('N', numeral), 400)).toContain(`got ${numeral}`)
 })
 
-test('a stored timestamp that would be rounded is an error', async () => {
+test('a stored timestamp beyond 2^53 is returned as the nearest double', async () => {
   const configs = `{"message.timestamp.after.max.ms":${int64Max}}`
   await post('createTopic', `{"name":"nanoseconds","configs":${configs}}`)
   const producer = kafka().producer()
@@ -128,5 +128,6 @@ test('a stored timestamp that would be rounded is an error', async () => {
   await producer
     .send({ topic: 'nanoseconds', messages: [{ value: 'a', timestamp: 2 ** 60 }] })
     .finally(() => producer.disconnect())
-  expect(await post('records', '{"topic":"nanoseconds"}', 500)).toMatch(/offset 0.*timestamp/)
+  const { result } = JSON.parse(await post('records', '{"topic":"nanoseconds"}'))
+  expect(result).toMatchObject([{ value: 'a', timestamp: 2 ** 60 }])
 })

@@ -37,7 +37,7 @@ export function jsonMethods(cluster: LocalCluster, addresses: AdvertisedAddresse
       const isInvalid = method.startsWith('produce') && invalidRecordPattern.test(error.message)
       throw isInvalid ? badConfig(method, [error.message]) : error
     })
-    if (route.result === storedRecords) return (result as RawRecord[]).map(exactRecordToJson)
+    if (route.result === storedRecords) return (result as RawRecord[]).map(recordToJson)
     return route.result === undefined ? null : result
   }
 }
@@ -55,14 +55,6 @@ function withExactConfigs(body: Body): Body {
     value instanceof ExactNumber ? value.text : value,
   ])
   return { ...body, configs: Object.fromEntries(entries) }
-}
-
-/** The broker decodes a timestamp as a double, so the digits of a larger one are lost. */
-function exactRecordToJson(record: RawRecord): unknown {
-  if (Number.isSafeInteger(record.timestamp)) return recordToJson(record)
-  throw new RangeError(
-    `the record at offset ${record.offset} of partition ${record.partition} has a timestamp beyond ±${Number.MAX_SAFE_INTEGER}, which cannot be returned exactly; produce timestamps in milliseconds`,
-  )
 }
 
 /** The schema cannot check expected records, because effects may have fields of the same names. */
