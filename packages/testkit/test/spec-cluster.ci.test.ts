@@ -51,6 +51,11 @@ test.each([
   ['config:\n  num.partition: 3', /:4:3: unknown broker config.*"num.partitions"/],
   ['config:\n  num.partitions: many', /:4:3: .*num.partitions/],
   ['config:\n  listeners: SSL://:9093', /:4:3: the test cluster sets listeners/],
+  ...[
+    'inter.broker.listener.name',
+    'listener.security.protocol.map',
+    'security.inter.broker.protocol',
+  ].map(key => [`config:\n  ${key}: SSL`, /:4:3: the test cluster sets/]),
   ['config:\n  log.retention.ms: 9223372036854775808', /:4:3: .*9223372036854775808/],
   ['topics: { in: { configs: { retention.ms: 9223372036854775808 } } }', /:3:.*775808/],
   ['config:\n  sasl.enabled.mechanisms: PLAIN', /:4:3: .*Use security instead/],
@@ -64,6 +69,20 @@ test.each([
   ['timeoutMs: 1000.00000000000000001', /:3:1: timeoutMs must be a whole number/],
 ])('%j is rejected with its position', (text, message) => {
   expect(() => read(copier + text)).toThrow(message)
+})
+
+test.each([
+  'a:hunter2',
+  '{ users: a:hunter2 }',
+  '{ users: { a: hunter2 } }',
+  '{ users: { a:hunter2 } }',
+  '{ users: { a: { password:hunter2 } } }',
+  '{ users: { a: { password: x,hunter2 } } }',
+  '{ users: { a: { password: *hunter2 } } }',
+  '{ users: { a: { password: !hunter2 } } }',
+  '\n  users:\n    a:\n      password: |hunter2',
+])('the error for security: %j omits the password', text => {
+  expect(() => read(`${copier}security: ${text}`)).toThrow(/^spec.yaml:\d(?!.*unter2)/s)
 })
 
 test.each([long, '9007199254740993', '1700000000000.00000001'])(

@@ -10,7 +10,7 @@ import type { SpecNode } from './spec-node.ts'
 
 export const nodeCount = 3
 const reservedKey =
-  /^((node|broker)\.id|process\.roles|log\.dirs?|(advertised\.)?listeners|controller\.(listener\.names|quorum\.(voters|bootstrap\.servers)))$/
+  /^((node|broker)\.id|process\.roles|log\.dirs?|(advertised\.)?listeners|inter\.broker\.listener\.name|listener\.security\.protocol\.map|security\.inter\.broker\.protocol|controller\.(listener\.names|quorum\.(voters|bootstrap\.servers)))$/
 
 function readBrokerConfig(node: SpecNode): string {
   const { name } = node

@@ -8,6 +8,8 @@ import { toDouble } from '../../cluster/records/exact-json.ts'
 interface Source {
   readonly file: string
   readonly lines: yaml.LineCounter
+  /** The offsets of the `security` section, in which any misplaced text may be a password. */
+  readonly secret: readonly [start: number, end: number]
   readonly aliases: Map<unknown, yaml.Node | undefined>
   /** The values that were read so far. Nested aliases multiply them. */
   valueCount: number
@@ -34,6 +36,17 @@ function mistake({ file, lines }: Source, offset: number, problem: string): Usag
   return new UsageError(`${file}:${Math.max(line, 1)}:${Math.max(col, 1)}: ${problem}`)
 }
 
+function findSecurity({ contents }: yaml.Document): Source['secret'] {
+  const keys = yaml.isMap(contents)
+    ? contents.items.map(({ key }) => key).filter(yaml.isScalar)
+    : []
+  const at = keys.findIndex(({ value }) => value === 'security')
+  return [keys[at]?.range?.[0] ?? Infinity, keys[at + 1]?.range?.[0] ?? Infinity]
+}
+
+const isSecretAt = ({ secret: [start, end] }: Source, offset: number): boolean =>
+  offset >= start && offset < end
+
 export function describeChoices(given: string, choices: readonly string[]): string {
   const closest = findClosestMatch(given, choices)
   const suggestion = closest === null ? '' : `Did you mean "${closest}"? `
@@ -51,7 +64,6 @@ export class SpecNode {
 
   static parse(file: string, text: string): SpecNode {
     const lines = new yaml.LineCounter()
-    const source: Source = { file, lines, aliases: new Map(), valueCount: 0, characterCount: 0 }
     const normalized = text.replaceAll(/\r\n?/g, '\n')
     // The failsafe schema keeps scalars as text. The others turn 007 into 7, and round long IDs.
     const document = yaml.parseDocument(normalized, {
@@ -60,8 +72,17 @@ export class SpecNode {
       lineCounter: lines,
       prettyErrors: false,
     })
+    const source: Source = {
+      file,
+      lines,
+      secret: findSecurity(document),
+      aliases: new Map(),
+      valueCount: 0,
+      characterCount: 0,
+    }
     for (const { code, pos, message } of [...document.errors, ...document.warnings]) {
-      const problem = code === 'MULTIPLE_DOCS' ? 'A spec must be a single document' : message
+      const detail = isSecretAt(source, pos[0]) ? `${code}. Quote a password with symbols` : message
+      const problem = code === 'MULTIPLE_DOCS' ? 'A spec must be a single document' : detail
       const line = normalized.split('\n')[lines.linePos(pos[0]).line - 1] ?? ''
       const hint = syntaxHints.find(([pattern]) => pattern.test(line))?.[1] ?? ''
       throw mistake(source, pos[0], `invalid YAML or JSON: ${problem}. ${hint}`.trim())
@@ -84,7 +105,9 @@ export class SpecNode {
     this.#offset = offset
     this.#depth = depth
     if (yaml.isAlias(node) && this.#node === undefined)
-      this.fail(`the alias *${node.source} has no anchor. Quote text that starts with *.`)
+      this.fail(
+        `the alias ${this.#conceal(`*${node.source}`, 'here')} has no anchor. Quote text that starts with *.`,
+      )
     if (depth > depthMax) this.fail(`values are nested more than ${depthMax} levels deep.`)
     if (++source.valueCount > valuesMax)
       this.fail(`the spec has more than ${formatNumber(valuesMax)} values.`)
@@ -168,7 +191,9 @@ export class SpecNode {
       const entry = this.#child(key.value, value, key)
       // YAML reads {id:1} and {text: a, b} as having a key without a value.
       if (value === null)
-        entry.fail(`"${key.value}" has no value. Put a space after ":", and quote text with ",".`)
+        entry.fail(
+          `${entry.#conceal(`"${key.value}"`, 'this key')} has no value. Put a space after ":", and quote text with ",".`,
+        )
       if (key.value !== '<<' || key.type !== 'PLAIN') entries.set(entry.name, entry)
       else
         for (const merged of entry.oneOrMore().flatMap(each => each.entries()))
@@ -209,9 +234,15 @@ export class SpecNode {
     return new SpecNode(this.#source, name, node, offset, this.#depth + 1)
   }
 
+  #conceal(text: string, substitute: string): string {
+    return isSecretAt(this.#source, this.#offset) ? substitute : text
+  }
+
   #mustBe(expected: string): never {
     const names: Record<string, string> = { mapping: 'a mapping', list: 'a list', null: 'empty' }
-    const actual = names[this.kind] ?? `the ${this.kind} "${this.text().slice(0, 60)}"`
+    const actual =
+      names[this.kind] ??
+      this.#conceal(`the ${this.kind} "${this.text().slice(0, 60)}"`, 'a scalar')
     return this.fail(`${this.name} must be ${expected}, but is ${actual}.`)
   }
 }
