@@ -72,6 +72,10 @@ export function sizeOf(record: Seed): number {
   return parts.reduce((sum, part) => sum + (part?.length ?? 0), 0)
 }
 
+/** The input records that cause expected output. */
+export const sourcesOf = ({ expectations }: Spec): Set<Seed | null> =>
+  new Set(expectations.flatMap(({ items }) => items.map(each => each.source)))
+
 /** Output that the spec lists may depend on every record. */
 export const isDerived = ({ expectations }: Spec): boolean =>
   expectations.every(({ items }) => items.every(({ source }) => source !== null))

@@ -2,7 +2,7 @@
 import type { Facts } from '../plan/fault.ts'
 import type { Seed } from '../../cluster/records/record.ts'
 import type { SpecRun } from './spec-run.ts'
-import type { InputScenario } from './input-scenario.ts'
+import { type InputScenario, sourcesOf } from './input-scenario.ts'
 import { type PlacedRecord, placeRecords } from '../spec/partitioning.ts'
 import type { CallInput, Spec } from '../spec/spec-types.ts'
 
@@ -19,7 +19,7 @@ export interface Stream {
 
 /** Returns the reason if there is none. A lookup table must be complete at startup. */
 export function findStream(spec: Spec, facts: Facts): Stream | string {
-  const sources = new Set(spec.expectations.flatMap(({ items }) => items.map(each => each.source)))
+  const sources = sourcesOf(spec)
   const inputs = spec.inputs.filter(each => 'topic' in each)
   const { topic } =
     inputs.find(({ records }) => records.some(each => sources.has(each))) ??
@@ -43,12 +43,12 @@ export function findStream(spec: Spec, facts: Facts): Stream | string {
 }
 
 /** Other calls may only prepare the application, as by registering a subscriber. */
-export function findCallStream({ inputs, expectations }: Spec): CallInput | undefined {
-  const sources = new Set(expectations.flatMap(({ items }) => items.map(each => each.source)))
-  return inputs
+export function findCallStream(spec: Spec): CallInput | undefined {
+  const sources = sourcesOf(spec)
+  return spec.inputs
     .filter(each => 'target' in each)
     .filter(({ records }) => records.length > 1)
-    .find(({ records }) => inputs.length === 1 || records.some(each => sources.has(each)))
+    .find(({ records }) => spec.inputs.length === 1 || records.some(each => sources.has(each)))
 }
 
 export const findRestartableStream = (spec: Spec, facts: Facts): Stream | string =>

@@ -13,6 +13,7 @@ import {
   middleOf,
   recordBytesMax,
   sizeOf,
+  sourcesOf,
 } from './input-scenario.ts'
 import { placeRecords } from '../spec/partitioning.ts'
 import type { Input, Spec } from '../spec/spec-types.ts'
@@ -108,7 +109,7 @@ const incompressibleText = (bytes: number): string =>
 
 /** Returns the longest sequence of records that cause output, and can block each other. */
 function longestSequence(spec: Spec, input: Input): Seed[] {
-  const sources = new Set(spec.expectations.flatMap(({ items }) => items.map(each => each.source)))
+  const sources = sourcesOf(spec)
   const placed = 'topic' in input ? placeRecords(spec, input) : []
   const [longest = []] = [...Map.groupBy(input.records, (_, at) => placed[at]?.partition).values()]
     .map(records => records.filter(each => sources.has(each)))
