@@ -1,9 +1,10 @@
 /** Connects the assertions of a test body to the run that it belongs to. */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { inspect } from 'node:util'
+import { waitAtMost } from '@trimaran/common'
 import { realClock } from '../../support/real-clock.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
-import { idleTimeoutMs } from '../plan/timing.ts'
+import { defaultEvidenceTimeoutMs, idleTimeoutMs } from '../plan/timing.ts'
 import {
   type Baseline,
   channelOf,
@@ -45,6 +46,7 @@ export class OutputWatch {
   countsOutput = false
   outputDelayMs = 0
   outputWaitMs = 0
+  commitWaitedMs = 0
   /** What an assertion accepted, because it could not decide whether that is a violation. */
   readonly doubts = new Set<string>()
   hasEnded = false
@@ -88,6 +90,20 @@ export class OutputWatch {
   /** True if the effects were complete whenever an assertion began, so they may predate the run. */
   get mayBeStale(): boolean {
     return this.asserts === 'effects' && !this.#hasSeenMissingEffects
+  }
+
+  get hasFault(): boolean {
+    return this.#setup.fault !== null
+  }
+
+  /** Only the first run has to wait. In later ones, `settle` knows the commit interval. */
+  async awaitCommits(limitMs: number): Promise<void> {
+    const { baseline, commitWaitMs = defaultEvidenceTimeoutMs } = this.#setup
+    if (this.hasFault || baseline !== undefined) return
+    const startMs = realClock.monotonicMs()
+    // `commitWaitMs` counts from the last delivery, so several calls share one wait.
+    await waitAtMost(realClock, limitMs, this.#channel.call('awaitCommits', commitWaitMs))
+    this.commitWaitedMs += realClock.monotonicMs() - startMs
   }
 
   /** The clock of assertions. Their timeouts exclude a prolonged outage and its backoff. */

@@ -250,7 +250,7 @@ export class ScenarioRun {
       outputWaitMs,
       commitsLate,
       commitsNothing: observed.firstCommitMs === 0 && (!observed.mayCommit || waitMs !== undefined),
-      durationMs,
+      durationMs: durationMs - this.#watch.commitWaitedMs,
     }
   }
 
