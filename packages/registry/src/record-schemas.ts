@@ -9,7 +9,7 @@ import {
   type SchemaType,
 } from '@trimaran/schema/format'
 import { parseSchema } from '@trimaran/schema/parse'
-import { decoderInput, type Frame, writeFrame } from '@trimaran/schema/wire-format'
+import { decoderInput, type Frame, idPrefixBytes, writeFrame } from '@trimaran/schema/wire-format'
 import type { RegistryClient, SchemaContent, SchemaName } from './rest-client.ts'
 
 /** A topic has few schemas, and a typical parsed schema uses about 10 KB. */
@@ -66,6 +66,11 @@ export class FileSchema {
   /** @throws SchemaError */
   encode(json: string): Buffer {
     return writeFrame(this.#id, this.#schema.encode(json, this.#messageName))
+  }
+
+  /** Decodes a result of `encode`, even before the schema has an ID. @throws SchemaError */
+  decode(framed: Buffer, options?: DecodeOptions): string {
+    return this.#schema.decode(framed.subarray(idPrefixBytes), undefined, options)
   }
 
   /** Untyped text is a string if the schema accepts that, and otherwise JSON, such as a number. */

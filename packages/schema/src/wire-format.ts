@@ -23,7 +23,7 @@ export interface Frame {
 
 const idMagic = 0
 const guidMagic = 1
-const idPrefixBytes = 5
+export const idPrefixBytes = 5
 const guidPrefixBytes = 17
 export const schemaHeaderNames = { key: '__key_schema_id', value: '__value_schema_id' } as const
 

@@ -18,6 +18,12 @@ const avro = (name: string, ...fields: object[]) => JSON.stringify({ type: 'reco
 const id = { name: 'id', type: 'long' }
 const files = {
   'order.avsc': avro('Order', id),
+  'payment.avsc': avro(
+    'Payment',
+    { name: 'at', type: { type: 'long', logicalType: 'timestamp-millis' } },
+    { name: 'note', type: ['null', 'string'], default: null },
+    { name: 'sum', type: { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 } },
+  ),
   'key.avsc': '"long"',
   'order.json': '{ "type": "object", "properties": { "id": { "type": "integer" } } }',
   'shop.proto': `syntax = "proto3";
@@ -105,6 +111,39 @@ test("output is decoded with the application's version, and plain JSON does not 
   await expect(
     cluster.assert.atLeastOnce('orders', [{ value: { id: 9 } }], options),
   ).rejects.toThrow('Missing')
+})
+
+test('an undecodable value does not count for its key, and the failure shows why', async () => {
+  await writeInput(read('schema: order.avsc', '{ key: a, value: { id: 1 } }'))
+  await cluster.produce('orders', { key: 'a', value: 'junk' }, { key: 'b', value: 'junk' })
+  await cluster.produce('orders', { key: 'c', value: null })
+  const options = { allowOthers: true, timeoutMs: 0 }
+  await cluster.assert.exactlyOnce('orders', [{ key: 'a' }, { key: 'c' }], options)
+  await expect(cluster.assert.atLeastOnce('orders', [{ key: 'b' }], options)).rejects.toThrow(
+    /Missing.*Undecodable.*no schema ID/s,
+  )
+  await expect(
+    cluster.assert.finalValues('orders', [{ key: 'a', value: { id: 1 } }], options),
+  ).rejects.toThrow('Wrong final value')
+})
+
+test.each([
+  ['"2024-01-01T00:00:00Z"', 'match: value'],
+  ['1700000000000', 'match: [value.at, value.note, value.sum]'],
+  ['1700000000000', 'records: { value: VALUE }'],
+])('a copy of the timestamp %s satisfies %s', async (at, fields) => {
+  const value = `{ at: ${at}, note: { string: x }, sum: "1.50" }`
+  const spec = readSpec(
+    join(directory, 'spec.yaml'),
+    `topics: { orders: { schema: payment.avsc }, out: { schema: payment.avsc } }
+input: { topic: orders, records: { key: a, value: ${value} } }
+expect: { topic: out, guarantee: exactly-once, ${fields.replace('VALUE', value)} }`,
+  )
+  const [{ bytes }] = await writeInput(spec)
+  await cluster.createTopic({ name: 'out', records: [{ value: bytes.value }] })
+  const expected = spec.expectations[0].items.map(({ item }) => item)
+  expect(Object.keys(expected[0].value)).toHaveLength(3)
+  await cluster.assert.exactlyOnce('out', expected, { timeoutMs: 0 })
 })
 
 test('Protobuf without message indexes is read as the first message', async () => {

@@ -174,7 +174,7 @@ test('the OpenAPI document describes every method of the test kit, and each one 
   await each('produce produceAborted', { topic, records })
   await each('assert.atLeastOnce assert.exactlyOnce assert.orderedByKey assert.finalValues', {
     output: topic,
-    expected: records,
+    expected: [{ key: 'a', value: null }],
   })
   // The offset varies, because the abort marker is written asynchronously and may be repeated.
   const { offset } = (await call('produceTwice', { topic, records })).at(-1)

@@ -12,9 +12,10 @@ import {
 } from '../../support/arguments.ts'
 import { realClock } from '../../support/real-clock.ts'
 import { warn } from '../../support/warnings.ts'
-import type { TestCluster } from '../../cluster/test-cluster.ts'
+import type { TestCluster, WaitOptions } from '../../cluster/test-cluster.ts'
 import { assertionError, formatFault } from '../fault-report.ts'
 import { defaultEvidenceTimeoutMs } from '../plan/timing.ts'
+import { keysOfAddedInput } from './added-input.ts'
 import { type Comparison, Guarantee } from './guarantees.ts'
 import { explainMissingOutput } from './missing-output.ts'
 import { currentWatch } from './output-watch.ts'
@@ -41,7 +42,9 @@ const titles = {
 /** Each poll reads the whole output, so the interval grows. */
 const pollIntervalMs = { first: 10, max: 250 }
 /** The last read starts at the deadline, and must still complete. */
-const readMsMin = 1000
+const readOptions = ({ waitMs }: TestCluster): WaitOptions => ({
+  timeoutMs: Math.max(waitMs, 1000),
+})
 
 function checkArguments(
   kind: keyof ClusterAssertions,
@@ -72,7 +75,7 @@ async function read(cluster: TestCluster, output: Output): Promise<readonly unkn
   if (typeof output === 'string') {
     // The application may not have created the topic yet.
     if (!cluster.topicNames().includes(output)) return []
-    return readTopic(cluster, output, { timeoutMs: Math.max(cluster.waitMs, readMsMin) })
+    return readTopic(cluster, output, readOptions(cluster))
   }
   const effects = typeof output === 'function' ? await output() : output
   reportProblems('assert', mustBe('an array', Array.isArray)(effects, "the function's result"))
@@ -93,24 +96,28 @@ function rejectIfFaultFired({ faults }: TestCluster, kind: string, timeoutMs: nu
   )
 }
 
-/** Only in a sweep does `settle` know the commit interval, at which a cache writes its values. */
+/** A cache writes its values at the next commit, which may come after `settle` has given up. */
 async function awaitCommits(cluster: TestCluster, leftMs: number): Promise<void> {
   // The checks that follow need some of the time.
-  const deadlineMs = realClock.monotonicMs() + Math.min(0.9 * leftMs, defaultEvidenceTimeoutMs)
+  const limitMs = 0.9 * leftMs
+  const watch = currentWatch(cluster)
+  if (watch !== undefined) return watch.awaitCommits(limitMs)
+  const deadlineMs = realClock.monotonicMs() + Math.min(limitMs, defaultEvidenceTimeoutMs)
   for (let timeoutMs; (timeoutMs = deadlineMs - realClock.monotonicMs()) > 0;)
     if (await cluster.faults.settle({ timeoutMs })) return
 }
 
-/** An application may pass an added record on, or include it in a total. */
-const forAddedInput = (
-  kind: Assertion['kind'],
-  expected: readonly unknown[],
-  options: OrderOptions,
-): OrderOptions => ({
-  allowOthers: true,
-  ...options,
-  ...(kind === 'finalValues' && { uncertain: [...expected, ...(options.uncertain ?? [])] }),
-})
+function reportDoubt(cluster: TestCluster, difference: string): void {
+  const watch = currentWatch(cluster)
+  const cause = watch?.allowsOthers
+    ? 'An added record may explain this. If the application counts such records'
+    : "A retried call may explain this. If the application deduplicates calls, set idempotent: true in the spec's input, or omit the option uncertain. If not"
+  if (watch?.hasFault)
+    watch.doubts.add(
+      `${difference}\n${cause}, list the fault in except, or the scenario in exceptScenarios.`,
+    )
+  else warn(`assert.finalValues: a retried input may explain this. ${difference}`)
+}
 
 async function check(
   { cluster, errors, kind }: Assertion,
@@ -123,7 +130,8 @@ async function check(
   const isFinalValues = kind === 'finalValues'
   const mayChange = kind === 'exactlyOnce' || isFinalValues
   if (watch !== undefined) watch.countsOutput ||= mayChange
-  const checks = watch?.allowsOthers ? forAddedInput(kind, expected, options) : options
+  // An application may pass an added record on, or include it in a total.
+  const checks = watch?.allowsOthers ? { allowOthers: true, ...options } : options
   const guarantee = new Guarantee(kind, [...expected], checks, typeof output === 'string')
   const { timeoutMs = cluster.waitMs } = options
   const nowMs = (): number => watch?.nowMs() ?? realClock.monotonicMs()
@@ -131,7 +139,13 @@ async function check(
   const leftMs = (): number => Math.max(0, deadlineMs - nowMs())
   const readAll = (): Promise<readonly unknown[]> => read(cluster, output)
   const readOutput = watch?.track(output, readAll) ?? readAll
-  let result = guarantee.compare(await readOutput())
+  const compare = async (): Promise<Comparison> => {
+    const items = await readOutput()
+    const strict = guarantee.compare(items)
+    if (!isFinalValues || !watch?.allowsOthers || strict.problems.length === 0) return strict
+    return guarantee.compare(items, await keysOfAddedInput(cluster, readOptions(cluster)))
+  }
+  let result = await compare()
   await watch?.onFirstRead(output, result.problems.length === 0)
   const idleTimer = watch?.startIdleTimer()
   let intervalMs = pollIntervalMs.first
@@ -147,7 +161,7 @@ async function check(
       await sleepFor(realClock, Math.min(intervalMs, leftMs()))
       intervalMs = Math.min(intervalMs * 1.2, pollIntervalMs.max)
       try {
-        result = guarantee.compare(await readOutput())
+        result = await compare()
       } catch (error) {
         // On a busy machine the last read can time out, but the previous one shows the problem.
         if (leftMs() > 0 || (error as Partial<ClusterError>).code !== 'RPC_TIMEOUT') throw error
@@ -158,14 +172,13 @@ async function check(
     const isSettled = await cluster.faults.settle({ timeoutMs: leftMs() })
     // A timeout of 0 asks for a check of the current output only.
     const hasTimedOut = !isSettled && timeoutMs > 0 && leftMs() === 0
-    if (isFinalValues && !isSettled && watch === undefined) await awaitCommits(cluster, leftMs())
-    result = guarantee.compare(await readOutput())
+    if (isFinalValues && !isSettled) await awaitCommits(cluster, leftMs())
+    result = await compare()
     if (mayChange && hasTimedOut && result.problems.length === 0)
       rejectIfFaultFired(cluster, kind, timeoutMs)
     // A replay may pass through earlier values again.
   } while (isFinalValues && mayImprove())
-  for (const warning of result.warnings ?? [])
-    warn(`assert.${kind}: an added or retried input may explain this. ${warning}`)
+  for (const difference of result.doubts ?? []) reportDoubt(cluster, difference)
   if (result.problems.length === 0) return
   const waitedMs = Math.round(timeoutMs - leftMs())
   if (watch !== undefined) {

@@ -16,6 +16,7 @@ import {
 } from '../../cluster/records/pattern-index.ts'
 import { warn } from '../../support/warnings.ts'
 import type { ClusterAssertions, OrderOptions } from '../../cluster/fault-api.ts'
+import { undecodable } from './read-topic.ts'
 
 export interface Comparison {
   /** One line for each kind of violation. Empty if the guarantee holds. */
@@ -25,7 +26,7 @@ export interface Comparison {
   readonly isEmpty: boolean
   readonly missingCount: number
   /** Differences that an uncertain input may explain. */
-  readonly warnings?: readonly string[]
+  readonly doubts?: readonly string[]
 }
 
 /** The input record of an expected item. */
@@ -39,11 +40,14 @@ export interface Origin {
 /** An internal option of `orderedByKey`, which also requires one output partition for each key. */
 export const itemOrigins: unique symbol = Symbol('itemOrigins')
 
-/** An internal option of `finalValues`, which rejects consecutive copies of a final value. */
-export const forbidsRepeats: unique symbol = Symbol('forbidsRepeats')
+/**
+ * An internal option of `finalValues`, which by default ignores all earlier items of a key.
+ * A `table` has none. A `changelog` has each expected record once, after other values of its key.
+ */
+export const outputForm: unique symbol = Symbol('outputForm')
 
 export interface GuaranteeOptions extends OrderOptions {
-  readonly [forbidsRepeats]?: boolean
+  readonly [outputForm]?: 'table' | 'changelog'
   readonly [itemOrigins]?: ReadonlyMap<unknown, Origin>
 }
 
@@ -84,6 +88,15 @@ const listSplitKeys = (partitionsByKey: Iterable<readonly [string, Set<number>]>
 
 const isTombstone = (item: unknown): boolean => valueAt(item, ['value']) === null
 
+const isUndecodable = (item: unknown): boolean => undecodable.has(item as object)
+
+const listUndecodable = (output: readonly unknown[]): string[] =>
+  listProblem('Undecodable', output.filter(isUndecodable), format)
+
+/** A header name may contain dots, but an effect may also have nested `headers`. */
+const pathIn = (item: unknown, path: string): string[] =>
+  valueAt(item, splitPath(path)) === undefined ? path.split('.') : splitPath(path)
+
 /** A delivery guarantee for a list of expected items. */
 export class Guarantee {
   readonly #kind: keyof ClusterAssertions
@@ -110,20 +123,37 @@ export class Guarantee {
     this.#expected = expected
     this.#options = options
     this.#keys = kind === 'finalValues' ? this.#indexKeys(isTopic) : undefined
-    this.#items = [...expected, ...(this.#keys ? [] : (options.uncertain ?? []))]
+    const countsCopies = this.#keys === undefined || options[outputForm] === 'changelog'
+    this.#items = [...expected, ...(countsCopies ? (options.uncertain ?? []) : [])]
     this.#effects = isTopic ? null : new PatternIndex(this.#items, this.#onAmbiguous)
     if (isTopic) this.#records = this.#indexRecords()
   }
 
-  compare(output: readonly unknown[]): Comparison {
-    if (this.#keys !== undefined) return this.#compareFinalValues(output, this.#keys)
+  /** `mayDiffer` selects the keys whose final values an added record may have changed. */
+  compare(output: readonly unknown[], mayDiffer = (_key: unknown): boolean => false): Comparison {
+    if (this.#keys === undefined) return this.#compareItems(output)
+    const values = this.#compareFinalValues(output, this.#keys, mayDiffer)
+    if (this.#options[outputForm] !== 'changelog') return values
+    const keys = this.#keys
+    const items = this.#compareItems(
+      output.filter(item => this.#positionOf(item) !== -1 || keys.#match(item) === -1),
+    )
+    return {
+      ...values,
+      problems: [...values.problems, ...items.problems],
+      isFinal: values.isFinal || items.isFinal,
+      missingCount: items.missingCount,
+    }
+  }
+
+  #compareItems(output: readonly unknown[]): Comparison {
     // A Map keeps the order of first appearance.
     const found = Map.groupBy(output, item => this.#positionOf(item))
     const others = this.#options.allowOthers ? [] : (found.get(-1) ?? [])
     found.delete(-1)
     const missing = this.#expected.filter((_, at) => !found.has(at))
     const repeated =
-      this.#kind === 'exactlyOnce'
+      this.#kind === 'exactlyOnce' || this.#kind === 'finalValues'
         ? [...found].filter(([at, all]) => all.length > this.#copiesMax(at))
         : []
     const name = (at: number): string => format(this.#items[at])
@@ -134,7 +164,11 @@ export class Guarantee {
     ]
     const label = final.length > 0 ? 'Missing so far' : 'Missing'
     return {
-      problems: [...final, ...listProblem(label, missing, format)],
+      problems: [
+        ...final,
+        ...listProblem(label, missing, format),
+        ...(missing.length > 0 && others.length === 0 ? listUndecodable(output) : []),
+      ],
       isFinal: final.length > 0,
       isEmpty: output.length === 0,
       missingCount: missing.length,
@@ -142,54 +176,76 @@ export class Guarantee {
   }
 
   /** Later output can correct a wrong value or delete an unexpected key, so neither is final. */
-  #compareFinalValues(output: readonly unknown[], keys: Guarantee): Comparison {
-    const found = Map.groupBy(output, item => keys.#positionOf(item))
+  #compareFinalValues(
+    output: readonly unknown[],
+    keys: Guarantee,
+    mayDiffer: (key: unknown) => boolean,
+  ): Comparison {
+    const { allowOthers, [outputForm]: form } = this.#options
+    const found = Map.groupBy(this.#withOwners(output), ({ owner }) => keys.#match(owner))
     const histories = this.#expected.map((item, at) => {
-      const all = found.get(at) ?? []
-      const copies = all.length - 1 - all.findLastIndex(each => this.#positionOf(each) !== at)
-      return { item, all, copies, copiesMax: keys.#copiesMax(at) }
+      const key = this.#keyOf(item)
+      const all = (found.get(at) ?? []).map(each => each.item)
+      const isWrong = all.length > 0 && this.#positionOf(all.at(-1)) !== at
+      // In a changelog, a retry permits only a copy, and a later value counts as other output.
+      const isInDoubt =
+        form === 'changelog'
+          ? allowOthers === true && mayDiffer(key)
+          : keys.#copiesMax(at) > 1 || mayDiffer(key)
+      return { item, key, all, isWrong, isInDoubt }
     })
-    // A cache or compaction may remove all records of a deleted key.
-    const missing = histories.filter(
-      ({ item, all }) => all.length === 0 && !(isTombstone(item) && output.some(isStoredRecord)),
-    )
-    const listWrong = (isUncertain: boolean): string[] =>
+    const listWrong = (isInDoubt: boolean): string[] =>
       listProblem(
         'Wrong final value',
-        histories.filter(
-          ({ all, copies, copiesMax }) =>
-            all.length > 0 && copies === 0 && copiesMax > 1 === isUncertain,
-        ),
+        histories.filter(each => each.isWrong && each.isInDoubt === isInDoubt),
         ({ item, all }) => `expected ${format(item)}, but got ${format(all.at(-1))}`,
       )
-    const others = this.#options.allowOthers ? [] : (found.get(-1) ?? [])
-    const lastOthers = new Map(others.map(item => [fingerprint(this.#keyOf(item)), item]))
     const final = [
       ...listSplitKeys(
-        histories.map(({ item, all }) => [
-          format(this.#keyOf(item)),
+        histories.map(({ key, all }) => [
+          format(key),
           new Set(all.filter(isStoredRecord).map(({ partition }) => partition)),
         ]),
       ),
       ...listProblem(
-        'Repeated',
-        histories.filter(each => this.#options[forbidsRepeats] && each.copies > each.copiesMax),
-        ({ item, copies }) => `${format(item)}, ${copies} times`,
+        'Several rows for one key; if the command prints a log, set history: true',
+        histories.filter(({ all }) => form === 'table' && all.length > 1),
+        ({ all }) => format(all.slice(0, shownMax)),
       ),
     ]
+    // A cache or compaction may remove all records of a deleted key.
+    const missing = histories.filter(
+      ({ item, all }) => all.length === 0 && !(isTombstone(item) && output.some(isStoredRecord)),
+    )
+    const others = allowOthers ? [] : (found.get(-1) ?? [])
+    const lastOthers = new Map(
+      others.map(({ item, owner }) => [fingerprint(this.#findKey(owner)), item]),
+    )
     const unexpected = [...lastOthers.values()].filter(item => !isTombstone(item))
+    const absentOrExtra = [
+      ...listProblem('Unexpected', unexpected, format),
+      ...listProblem('Missing', missing, ({ item }) => format(item)),
+      ...(missing.length > 0 && unexpected.length === 0 ? listUndecodable(output) : []),
+    ]
     return {
-      problems: [
-        ...final,
-        ...listWrong(false),
-        ...listProblem('Unexpected', unexpected, format),
-        ...listProblem('Missing', missing, ({ item }) => format(item)),
-      ],
+      // `#compareItems` has stricter rules for the keys of a changelog.
+      problems: [...final, ...listWrong(false), ...(form === 'changelog' ? [] : absentOrExtra)],
       isFinal: final.length > 0,
       isEmpty: output.length === 0,
       missingCount: missing.length,
-      warnings: listWrong(true),
+      doubts: listWrong(true),
     }
+  }
+
+  /** If the key is in the value, a tombstone belongs to the last record with its record key. */
+  #withOwners(output: readonly unknown[]): { item: unknown; owner: unknown }[] {
+    const latest = new Map<string, unknown>()
+    return output.map(item => {
+      const recordKey = fingerprint(isStoredRecord(item) ? item.bytes.key : valueAt(item, ['key']))
+      const lacksKey = isTombstone(item) && (this.#findKey(item) ?? null) === null
+      if (!lacksKey) latest.set(recordKey, item)
+      return { item, owner: latest.get(recordKey) ?? item }
+    })
   }
 
   #indexKeys(isTopic: boolean): Guarantee {
@@ -197,9 +253,12 @@ export class Guarantee {
     const toPattern = (item: unknown): unknown => {
       const key =
         this.#keyOf(item) ?? this.#reject(`${format(item)} has no key; set key to its path`)
-      return withField({}, splitPath(path), key)
+      return withField({}, pathIn(item, path), key)
     }
     const keys = this.#expected.map(toPattern)
+    for (const [at, item] of this.#expected.entries())
+      if (fingerprint(item) === fingerprint(keys[at]))
+        this.#reject(`${format(item)} has only its key, so no value would be checked`)
     for (const [first, second] of Map.groupBy(keys, fingerprint).values())
       if (second) this.#reject(`${path} ${format(this.#keyOf(first))} has several final values`)
     return new Guarantee('atLeastOnce', keys, { uncertain: uncertain.map(toPattern) }, isTopic)
@@ -209,7 +268,12 @@ export class Guarantee {
     return 1 + (this.#repeats.get(at)?.size ?? 0)
   }
 
+  /** A consumer cannot use an undecodable record, even if the compared fields are intact. */
   #positionOf(item: unknown): number {
+    return isUndecodable(item) ? -1 : this.#match(item)
+  }
+
+  #match(item: unknown): number {
     const at = this.#effects?.matches(item)[0]
     if (at !== undefined || !isStoredRecord(item)) return at ?? -1
     // Effects can be records too, as when a function filters a topic.
@@ -258,10 +322,14 @@ export class Guarantee {
     ]
   }
 
+  #findKey(item: unknown): unknown {
+    const names = pathIn(item, this.#options.key ?? 'key')
+    return valueAt(revealed(item), names) ?? valueAt(item, names)
+  }
+
   #keyOf(item: unknown): unknown {
     const { key: path } = this.#options
-    const names = splitPath(path ?? 'key')
-    const value = valueAt(revealed(item), names) ?? valueAt(item, names)
+    const value = this.#findKey(item)
     if (value === undefined && path !== undefined) this.#reject(`${format(item)} has no ${path}`)
     return value
   }

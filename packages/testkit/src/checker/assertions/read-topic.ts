@@ -12,3 +12,6 @@ export const readTopic = (
   ...args: Parameters<ReadTopic>
 ): Promise<StoredRecord[]> =>
   decodingReaders.get(cluster.clusterId)?.(...args) ?? cluster.records(...args)
+
+/** The records that a decoding reader returned with an error message as their key or value. */
+export const undecodable: WeakSet<object> = new WeakSet()

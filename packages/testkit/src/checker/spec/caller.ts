@@ -2,9 +2,12 @@
 import { Buffer } from 'node:buffer'
 import type { ScenarioFixtures } from '../sweep/under-faults.ts'
 import { encodeRecord, type Seed } from '../../cluster/records/record.ts'
+import { keyAsText } from '../../cluster/records/fingerprint.ts'
+import { outputForm } from '../assertions/guarantees.ts'
+import { fieldAt, pathsOf } from './derive-items.ts'
 import { callApplication } from './input-call.ts'
 import { backOff, HelperError, type ScenarioContext } from './scenario-context.ts'
-import type { CallInput, Expectation } from './spec-types.ts'
+import type { CallInput, Expectation, Input } from './spec-types.ts'
 
 interface Delivery {
   readonly isAcknowledged: boolean
@@ -20,6 +23,24 @@ interface CallerOptions {
 /** About four seconds of retries, if every call fails at once. */
 const attemptsMax = 10
 const produced: Delivery = { isAcknowledged: true, uncertainCopies: 0 }
+
+/**
+ * Returns the keys that a copy of the `retried` records cannot affect. Only a field that names an
+ * expected key in every record shows that. A key that no record names may be a grand total.
+ */
+function keysOfOthers(
+  { records }: Input,
+  retried: readonly Seed[],
+  keys: ReadonlySet<string>,
+): Set<string> {
+  const paths = pathsOf(records[0]).filter(path =>
+    records.every(record => keys.has(keyAsText(fieldAt(record, path)))),
+  )
+  const namedBy = (some: readonly Seed[]): Set<string> =>
+    new Set(some.flatMap(record => paths.map(path => keyAsText(fieldAt(record, path)))))
+  const affected = namedBy(retried)
+  return new Set([...namedBy(records)].filter(key => !affected.has(key)))
+}
 
 export class Caller {
   readonly #context: ScenarioContext
@@ -88,23 +109,43 @@ export class Caller {
   }
 
   /** Returns the arguments of an assertion. */
-  owed({ items }: Expectation): { expected: unknown[]; uncertain: unknown[] } {
-    // An item that the spec lists could come from any call.
+  owed(
+    expectation: Expectation,
+    inputs: readonly Input[] = [],
+  ): { expected: unknown[]; uncertain: unknown[] } {
+    const isCertain = this.#certainValues(expectation, inputs)
+    // Any other item that the spec lists could come from any call.
     const uncertainCopies = [...this.#deliveries.values()].reduce(
       (most, each) => Math.max(most, each.uncertainCopies),
       0,
     )
     const expected: unknown[] = []
     const uncertain: unknown[] = []
-    for (const { item, source } of items) {
+    for (const { item, source } of expectation.items) {
       const delivery =
         source === null
-          ? { ...produced, uncertainCopies }
+          ? { ...produced, uncertainCopies: isCertain(item) ? 0 : uncertainCopies }
           : (this.#deliveries.get(source) ?? produced)
       if (delivery.isAcknowledged) expected.push(item)
       for (let copy = 0; copy < delivery.uncertainCopies; copy++) uncertain.push(item)
     }
     return { expected, uncertain }
+  }
+
+  /** Selects the final values that no call with an unknown result can have changed. */
+  #certainValues(
+    { items, guarantees: [check] }: Expectation,
+    inputs: readonly Input[],
+  ): (item: unknown) => boolean {
+    if (check?.kind !== 'finalValues' || check.options[outputForm] === 'changelog')
+      return () => false
+    const keyOf = (item: unknown): string => keyAsText(fieldAt(item, check.options.key ?? 'key'))
+    const keys = new Set(items.map(({ item }) => keyOf(item)))
+    const unaffected = inputs.flatMap(input => {
+      const retried = input.records.filter(each => this.#deliveries.get(each)?.uncertainCopies)
+      return retried.length > 0 ? [keysOfOthers(input, retried, keys)] : []
+    })
+    return item => unaffected.length > 0 && unaffected.every(each => each.has(keyOf(item)))
   }
 
   async #deliver(

@@ -18,7 +18,7 @@ export async function checkOutputs(
   let hasChecked = false
   for (const expectation of spec.expectations) {
     const { output, guarantees } = expectation
-    const { expected, uncertain } = caller.owed(expectation)
+    const { expected, uncertain } = caller.owed(expectation, spec.inputs)
     if (expected.length === 0) continue
     hasChecked = true
     const order = isOrdered(expectation) && { [itemOrigins]: originsOf(spec, expectation) }

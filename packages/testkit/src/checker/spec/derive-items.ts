@@ -10,7 +10,7 @@ import { fingerprint, isStruct, type Struct } from '../../cluster/records/finger
 import { splitPath, withField } from '../../cluster/records/pattern-index.ts'
 import { readContent, readJson } from './read-values.ts'
 import { describeChoices, type SpecNode } from './spec-node.ts'
-import type { Expectation, Input } from './spec-types.ts'
+import type { Expectation, Input, Spec } from './spec-types.ts'
 
 interface Candidate {
   readonly source: Seed
@@ -36,7 +36,7 @@ export const fieldAt = (item: unknown, path: string): unknown =>
     return Object.hasOwn(parent, name) ? parent[name] : undefined
   }, item)
 
-function pathsOf(value: unknown): string[] {
+export function pathsOf(value: unknown): string[] {
   const struct = parsed(value)
   return Object.entries(isStruct(struct) ? struct : {}).flatMap(([name, field]) => [
     name,
@@ -75,8 +75,13 @@ export function checkRecordPath(node: SpecNode, path: string): void {
   node.fail(`a record has no "${path}". ${describeChoices(path, choices)}`)
 }
 
-function mapRecord({ fields }: Candidate, mappings: readonly Mapping[], isTopic: boolean): unknown {
+function mapRecord(
+  fieldsFor: (outputPath: string) => Struct,
+  mappings: readonly Mapping[],
+  isTopic: boolean,
+): unknown {
   return mappings.reduce<unknown>((item, { node, outputPath, inputPath }) => {
+    const fields = fieldsFor(outputPath)
     const value = fieldAt(fields, inputPath)
     if (value === undefined)
       node.fail(
@@ -94,6 +99,7 @@ export function deriveItems(
   node: SpecNode,
   { topic, where, match }: Partial<Record<'topic' | 'where' | 'match', SpecNode>>,
   inputs: readonly Input[],
+  schemas: Spec['schemas'],
 ): Expectation['items'] {
   const all: Candidate[] = inputs.flatMap(input =>
     input.records.map(source => ({
@@ -111,8 +117,13 @@ export function deriveItems(
   const path = areDistinct(selected.map(({ source }) => source.key)) ? 'key' : 'value'
   const mappings = match ? readMappings(match) : [{ node, outputPath: path, inputPath: path }]
   if (topic !== undefined) for (const each of mappings) checkRecordPath(each.node, each.outputPath)
-  return selected.map(candidate => ({
-    item: mapRecord(candidate, mappings, topic !== undefined),
-    source: candidate.source,
-  }))
+  // Only decoded output has the decoder's notation. Other output is expected as the spec writes it.
+  const decodedParts = (topic && schemas.get(topic.text())?.parts) ?? []
+  return selected.map(({ source, fields }) => {
+    const input = decodedParts.length > 0 ? schemas.get(String(fields['topic'])) : undefined
+    const canonical = { ...fields, ...input?.canonicalize(source) }
+    const fieldsFor = (outputPath: string): Struct =>
+      decodedParts.some(([part]) => part === splitPath(outputPath)[0]) ? canonical : fields
+    return { item: mapRecord(fieldsFor, mappings, topic !== undefined), source }
+  })
 }

@@ -1,8 +1,9 @@
 /** Reads an entry of a spec's `expect`. */
 import type { NewTopicOptions } from '../../cluster/options.ts'
+import type { Seed } from '../../cluster/records/record.ts'
 import { fingerprint } from '../../cluster/records/fingerprint.ts'
 import { warn } from '../../support/warnings.ts'
-import { forbidsRepeats, Guarantee } from '../assertions/guarantees.ts'
+import { Guarantee, outputForm } from '../assertions/guarantees.ts'
 import { isCompacted } from '../input/input-scenario.ts'
 import { areDistinct, checkRecordPath, deriveItems, fieldAt } from './derive-items.ts'
 import { repeatsKey } from './partitioning.ts'
@@ -18,7 +19,7 @@ import {
   topicRecordFields,
 } from './read-values.ts'
 import type { SpecNode } from './spec-node.ts'
-import type { Expectation, Input } from './spec-types.ts'
+import type { Expectation, Input, Spec } from './spec-types.ts'
 
 const kinds = {
   'at-least-once': 'atLeastOnce',
@@ -36,6 +37,7 @@ const fieldNames = [
   'records',
   'items',
   'key',
+  'history',
   'partitioner',
   'allowOthers',
   'timeoutMs',
@@ -56,12 +58,17 @@ function readEffect(entry: SpecNode, n: number | null): unknown {
   return isLine(item) ? readMapping(fields, field => readContent(field, n)) : item
 }
 
-function readItems(node: SpecNode, fields: Fields, inputs: readonly Input[]): Expectation['items'] {
+function readItems(
+  node: SpecNode,
+  fields: Fields,
+  inputs: readonly Input[],
+  schemas: Spec['schemas'],
+): Expectation['items'] {
   const { topic, command, records, items, match, where } = fields
   if (topic !== undefined) items?.fail('a topic has records instead of items.')
   if (command !== undefined) records?.fail('a command has items instead of records.')
   const list = records ?? items
-  if (list === undefined) return deriveItems(node, fields, inputs)
+  if (list === undefined) return deriveItems(node, fields, inputs, schemas)
   list.excludes(match, where)
   const listed =
     list === records
@@ -93,26 +100,46 @@ function lastOfEachKey(
   items: Expectation['items'],
   inputs: readonly Input[],
 ): Expectation['items'] {
+  const topics = new Map<Seed | null, string>(
+    inputs.flatMap(input =>
+      'topic' in input ? input.records.map(each => [each, input.topic]) : [],
+    ),
+  )
+  // Calls are sent one after another, and a record without a key may be in any partition.
+  const sequenceOf = ({ source }: (typeof items)[number], at: number): string =>
+    topics.has(source)
+      ? fingerprint([topics.get(source), source?.partition ?? [source?.key ?? at]])
+      : 'calls'
   const byKey = Map.groupBy(items, ({ item }) => fingerprint(fieldAt(item, path)))
   return [...byKey].map(([key, all]) => {
-    const inputKeys = new Set(all.map(({ source }, at) => fingerprint(source?.key ?? at)))
-    if (inputKeys.size > 1 && inputs.some(each => 'topic' in each))
-      match.fail(`the input records for ${path} ${key} have no order, as they share no key.`)
+    if (new Set(all.map(sequenceOf)).size > 1)
+      match.fail(
+        `the input records for ${path} ${key} have no order, as they may be in different topics or partitions.`,
+      )
     return { item: all.at(-1)?.item, source: null }
   })
 }
 
 /** The records of a compacted topic are the latest ones of their keys. */
-const listsTable = (fields: Fields, expected: unknown[], topic: NewTopicOptions): boolean =>
-  fields.records !== undefined &&
-  isCompacted({ topics: [topic] }, topic.name) &&
-  areDistinct(expected.map(item => fieldAt(item, 'key'))) &&
-  expected.every(item => fieldAt(item, 'value') !== undefined)
+function checksChangelog(fields: Fields, expected: unknown[], topic: NewTopicOptions): boolean {
+  const listsTable =
+    fields.records !== undefined &&
+    isCompacted({ topics: [topic] }, topic.name) &&
+    areDistinct(expected.map(item => fieldAt(item, 'key'))) &&
+    expected.every(item => fieldAt(item, 'value') !== undefined)
+  // With `allowOthers`, the records may instead be a selection from the topic's history.
+  if (!listsTable || fields.allowOthers?.boolean() !== true) return listsTable
+  warn(
+    'allowOthers also accepts a later, wrong value of a listed key. To check totals, use guarantee: final-values.',
+  )
+  return false
+}
 
 export function readExpectation(
   node: SpecNode,
   inputs: readonly Input[],
   topicNamed: (name: string) => NewTopicOptions,
+  schemas: Spec['schemas'],
 ): Expectation {
   const fields = node.fields(fieldNames)
   const { topic, command, guarantee, key, allowOthers, timeoutMs } = fields
@@ -125,7 +152,11 @@ export function readExpectation(
     guarantee.fail('final-values cannot be combined. Put the other guarantees in another entry.')
   if (isFinal && !(fields.match ?? fields.records ?? fields.items))
     guarantee.fail('final-values needs records, items, or a match such as [key, value].')
-  const all = readItems(node, fields, inputs)
+  const canonicalize = topic && schemas.get(topic.text())?.canonicalize
+  const all = readItems(node, fields, inputs, schemas).map(({ item, source }) => ({
+    item: canonicalize?.(item as Seed) ?? item,
+    source,
+  }))
   const keyOption = key && { key: key.nonEmptyText() }
   const items =
     isFinal && fields.match ? lastOfEachKey(fields.match, key?.text() ?? 'key', all, inputs) : all
@@ -141,18 +172,14 @@ export function readExpectation(
         output === topic,
       ),
   )
-  const mayBeTable =
+  const isChangelog =
     selected.join() === 'exactlyOnce' &&
     output === topic &&
-    listsTable(fields, expected, topicNamed(output.nonEmptyText()))
-  // With `allowOthers`, the records may instead be a selection from the topic's history.
-  const isTable = mayBeTable && allowOthers?.boolean() !== true
-  if (mayBeTable && !isTable)
-    warn(
-      'allowOthers also accepts a later, wrong value of a listed key. To check totals, use guarantee: final-values.',
-    )
+    checksChangelog(fields, expected, topicNamed(output.nonEmptyText()))
   const isOrdered = selected.includes('orderedByKey')
   if (!isOrdered && !isFinal) key?.fail('key applies only to ordered-by-key and final-values.')
+  const listsRows = isFinal && output === command
+  if (!listsRows) fields.history?.fail('history applies only to the final-values of a command.')
   if (output !== topic) fields.partitioner?.fail('partitioner applies only to a topic.')
   return {
     partitioner: fields.partitioner?.choice(['java'] as const),
@@ -162,12 +189,13 @@ export function readExpectation(
         ? readTopicName(output)
         : { command: readCommand(output), format: expected.every(isLine) ? 'lines' : 'json' },
     guarantees: selected.map(kind => ({
-      kind: isTable ? 'finalValues' : kind,
+      kind: isChangelog ? 'finalValues' : kind,
       options: {
         ...(allowOthers && { allowOthers: allowOthers.boolean() }),
         ...(timeoutMs && { timeoutMs: readDuration(timeoutMs) }),
         ...((kind === 'orderedByKey' || isFinal) && keyOption),
-        ...(isTable && { [forbidsRepeats]: true }),
+        ...(isChangelog && { [outputForm]: 'changelog' as const }),
+        ...(listsRows && !fields.history?.boolean() && { [outputForm]: 'table' as const }),
       },
     })),
     items,

@@ -139,7 +139,7 @@ export function readSpec(file: string, text: string): Spec {
   const inputs =
     fields.input?.oneOrMore().map(each => readInput(each, topicNamed, schemas, variables)) ?? []
   const expectationsFor: Spec['expectationsFor'] = given =>
-    expect?.oneOrMore().map(each => readExpectation(each, given, topicNamed)) ??
+    expect?.oneOrMore().map(each => readExpectation(each, given, topicNamed, schemas)) ??
     root.fail('the spec needs expect, such as { topic: invoices, guarantee: at-least-once }.')
   const expectations = expectationsFor(inputs)
   const topicNames = new Set([

@@ -31,3 +31,7 @@ export function fingerprint(value: unknown): string {
   }
   return inspect(value, { depth: null, sorted: true, maxArrayLength: null, maxStringLength: null })
 }
+
+/** A record's key is text, but the same key may be a number in a column or a JSON field. */
+export const keyAsText = (key: unknown): string =>
+  typeof key === 'string' ? key : fingerprint(key)
