@@ -1,14 +1,12 @@
 /** The faults that change the application's input. */
 import { must } from '@trimaran/common'
 import type { Exchange } from '../../cluster/requests/exchange.ts'
+import { malformedValue } from '../assertions/added-input.ts'
 import type { InjectedFault } from '../injection/injected-fault.ts'
 import type { Fault, InputPlans, Precondition, Variant } from '../plan/fault.ts'
 import { atDeliveries, forEach, isEarly } from '../plan/points.ts'
 import { hasInput, reads } from '../plan/preconditions.ts'
 import { hideMarkers } from './marker-gaps.ts'
-
-/** Invalid as UTF-8, JSON, Protobuf and the schema registry's wire format. */
-const malformedValue = Uint8Array.of(0xff, 0xfe, 0x7b, 0xff)
 
 async function abortCopy(fault: InjectedFault, topic: string): Promise<void> {
   const { cluster } = fault.host
