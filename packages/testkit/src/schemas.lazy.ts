@@ -1,2 +1,2 @@
 /** The schemas of a spec's topics. The built package loads this on first use. */
-export { readSchemas, registerSchemas } from './checker/spec/topic-schemas.ts'
+export { readSchemas } from './checker/spec/topic-schemas.ts'

@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { defaultUsers } from '@trimaran/local-cluster/secure/users'
 import { stringifyConfigs } from '../../cluster/options.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
-import { registerSchemas } from '../../schemas.lazy.ts'
 import { decodingReaders } from '../assertions/read-topic.ts'
 import type { Dependencies } from '../dependencies/types.ts'
 import type { Readiness } from '../process/types.ts'
@@ -89,6 +88,7 @@ export async function openContext(
   const context = { cluster, signal, onStep, mayPollSlowly, directory, variables, variablesFor }
   if (spec.schemas.size > 0) {
     const { clusterId } = cluster
+    const { registerSchemas } = await import('./register-schemas.ts')
     decodingReaders.set(clusterId, await registerSchemas(spec.schemas, cluster, context))
     defer(() => decodingReaders.delete(clusterId))
   }
