@@ -30,7 +30,7 @@ const pooledSink =
     await cluster.createTopic({ name: 'orders', records: [order] })
     const handle = async (send, key) => {
       await retryFor(waitMs, () => fetch(`http://${address}/${key}`))
-      if (deadLetters && rows.length === 0) await send('orders-dlq', { key })
+      if (deadLetters && rows.length === 0) await send('orders-dlq', { key, value: key })
       if (rethrows && rows.length === 0) throw new Error('no connection')
     }
     const start = () =>
@@ -122,9 +122,9 @@ describe.concurrent('a fault', { timeout: 180_000 }, () => {
   test("is incomplete if the application only waits, despite a check's timeout", async ({
     expect,
   }) => {
-    const body = pooledSink(Infinity, { timeoutMs: 10_000 })
+    const body = pooledSink(Infinity, { timeoutMs: 15_000 })
     expect(
-      await sweep('dependency-outage', body, { ...first, evidenceTimeoutMs: 16_000 }),
+      await sweep('dependency-outage', body, { ...first, evidenceTimeoutMs: 20_000 }),
     ).toMatchObject({
       outcome: 'incomplete',
       message: expect.stringMatching(/only waited.*evidenceTimeoutMs.*outageMs/),
@@ -149,6 +149,22 @@ describe.concurrent('a fault', { timeout: 180_000 }, () => {
       outcome: 'incomplete',
       message: expect.stringContaining('repeatable'),
     })
+  })
+
+  test('lets a consumer commit the record that it dropped in a cluster outage', async ({
+    expect,
+  }) => {
+    const handlers = ({ sendOnce }) => ({
+      eachMessage: ({ message }) => retryFor(4000, () => sendOnce('invoices', message)),
+    })
+    const config = { sessionTimeout: 10_000, retry: { retries: 30, maxRetryTime: 500 } }
+    const body = invoicing(cluster => startService(cluster, handlers, config), [order])
+    const options = {
+      scenarios: ['cluster-outage/topic invoices, early'],
+      faults: ['cluster-outage'],
+      evidenceTimeoutMs: 20_000,
+    }
+    expect((await sweep('cluster-outage', body, options)).message).toMatch(/Missing \(1\)/)
   })
 
   test('cuts the cluster off only until a handler throws', async ({ expect }) => {

@@ -1,4 +1,5 @@
 /** A warning or a skip must not hide a bug. */
+import { Kafka } from 'kafkajs'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { faultTests } from '../src/checker/sweep/under-faults.ts'
 import { type LocalCluster, startCluster } from '../src/local-cluster.ts'
@@ -60,4 +61,18 @@ test('the rerun command includes the baseline if a test cannot make its own plan
       : Promise.reject(new Error('failed'))
   const { message } = await sweep('rebalance', body, { repeat: false })
   expect(message).toContain('"a (without faults|under rebalance)"')
+})
+
+test('missing output names a failed authentication as its cause', async () => {
+  await using secured = await startCluster({ nodes: 1, security: true })
+  const as = { username: 'admin', password: 'wrong' }
+  await expect(
+    secured
+      .connect(Kafka, { as, retry: { retries: 0 } })
+      .producer()
+      .connect(),
+  ).rejects.toThrow('SASL')
+  await expect(
+    secured.assert.atLeastOnce('invoices', [{ key: 'a' }], { timeoutMs: 0 }),
+  ).rejects.toThrow(/Missing.*authenticat/is)
 })

@@ -34,7 +34,10 @@ function formatTestCase(classname: string, report: TestReport, isStrict: boolean
   const { fault, message, durationMs, scenarios } = report
   const element = elementOf(report, isStrict)
   const summary = element === 'system-err' ? {} : { message: message.split('\n', 1).join() }
-  const log = scenarios.map(({ scenario, outcome }) => `${outcome}: ${scenario}`).join('\n')
+  const log = [
+    ...scenarios.map(({ scenario, outcome }) => `${outcome}: ${scenario}`),
+    ...(element === null && message !== '' ? [message] : []),
+  ].join('\n')
   return [
     `    <testcase${attributes({ classname, name: testName(fault), time: seconds(durationMs) })}>`,
     ...(element

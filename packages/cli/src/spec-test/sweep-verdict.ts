@@ -43,7 +43,7 @@ export function verdictOf(reports: readonly TestReport[], isStrict: boolean): Ve
   if (neverFired !== '')
     return {
       exitCode: exitCodes.failed,
-      text: `Inconclusive: ${neverFired} never fired. To accept that, use except in the spec.`,
+      text: `Inconclusive: ${neverFired} never fired. See above, or use except in the spec.`,
     }
   const gaps = [
     ['Untested', faultsWith('untested')],

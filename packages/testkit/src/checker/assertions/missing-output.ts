@@ -1,5 +1,6 @@
 /** Explains why output is missing: lost records, a stopped consumer, or a mistake in the setup. */
 import { formatCount } from '@trimaran/common/tool'
+import { securityFailureText } from '../../cluster/security-failures.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
 
 const setupAdvice =
@@ -26,6 +27,8 @@ export function explainMissingOutput(cluster: TestCluster, isEmpty: boolean): st
     .groupIds()
     .filter(id => cluster.coordinatorOf(id) !== null)
     .map(id => describeGroup(cluster, id))
-  if (isEmpty && !hasFired) lines.push(setupAdvice)
+  const denials = hasFired ? [] : cluster.explain().refusals.map(securityFailureText)
+  lines.push(...denials)
+  if (isEmpty && !hasFired && denials.length === 0) lines.push(setupAdvice)
   return lines.length === 0 ? [] : [lines.join('\n')]
 }

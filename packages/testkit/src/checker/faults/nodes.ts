@@ -1,5 +1,6 @@
 /** The faults that make nodes unreachable. */
 import { must } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
 import type { Exchange } from '../../cluster/requests/exchange.ts'
 import type { InjectedFault } from '../injection/injected-fault.ts'
 import type { Facts, Fault } from '../plan/fault.ts'
@@ -14,6 +15,7 @@ import {
 import { commits, connects, joins, writes } from '../plan/preconditions.ts'
 import { defaultRetriesMs, lasting } from '../plan/timing.ts'
 import type { Scenario } from '../scenario.ts'
+import { failWrite } from './produce-outage.ts'
 
 /** Outlasts the retries of a consumer from `cluster.connect`, but not those of a producer. */
 const shortRetriesMs = 1000
@@ -50,10 +52,21 @@ async function bootstrapNodeDown(fault: InjectedFault): Promise<void> {
 /** Only the application is cut off, so that the test can write input and read output meanwhile. */
 async function clusterOutage(fault: InjectedFault): Promise<void> {
   fault.host.setOutage(true)
-  await fault.awaitReaction()
+  const { trigger, outageMs = 0, outageMsMax } = fault.host.setup.scenario ?? {}
+  const reacting = fault.awaitReaction()
+  // An expired session would redeliver a record that the application has dropped and wants to
+  // commit.
+  if (trigger === 'produce' && outageMsMax !== undefined) {
+    await fault.sleep(outageMs)
+    fault.onProduce = call => failWrite(fault, call, {}, errorCodes.NOT_ENOUGH_REPLICAS)
+    fault.host.setOutage(false)
+    fault.note('only writes still fail')
+  }
+  await reacting
+  fault.onProduce = null
   fault.host.setOutage(false)
   fault.allowBackoff()
-  fault.note('the nodes are reachable again')
+  fault.note('the cluster works again')
 }
 
 function planOutages(facts: Facts): Scenario[] {
@@ -62,9 +75,9 @@ function planOutages(facts: Facts): Scenario[] {
   const durationMs = hasDefaultTimers ? defaultRetriesMs : shortRetriesMs
   // The time at which a client with replaced retries gives up says nothing about production.
   const hasOwnRetries = hasDefaultTimers || (facts.isIdentified && !facts.hasShortRetries)
-  // Sessions expire in a long outage.
-  const isLong =
-    (hasOwnRetries || facts.isRequested('cluster-outage')) && !facts.forbids('rebalance')
+  // Without writes, the whole outage continues, and sessions expire.
+  const mayContinue = facts.outputs.length > 0 || !facts.forbids('rebalance')
+  const isLong = (hasOwnRetries || facts.isRequested('cluster-outage')) && mayContinue
   // A failed first connection ends a process, but a later failure may end only one thread.
   const atPosition: Scenario[] =
     isCommand && facts.inputs.length > 0

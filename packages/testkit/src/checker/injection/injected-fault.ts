@@ -187,7 +187,8 @@ export class InjectedFault {
     // errors from Kafka always reach it, and `fatal-produce-error` tests what follows retriable
     // ones.
     if (dependency && traffic.redeliveryCount === redeliveryCount) this.gapMs = this.elapsedMs
-    else this.remark = `The application was still retrying after an outage of ${this.elapsedMs} ms.`
+    else
+      this.remark = `The application did not exit or commit in an outage of ${this.elapsedMs} ms. To reach a longer timeout, raise evidenceTimeoutMs.`
   }
 
   /** From now on the application's requests fail, so that it cannot shut down gracefully. */

@@ -54,7 +54,10 @@ export function formatTimeline(
     if (!shownApis.has(api) && !hasFailed && fault === null) continue
     const text = describe(request)
     const last = lines.at(-1)
-    if (last?.text === text) last.count++
+    // A repetition after a step of the fault may be what that step has caused.
+    const isRepeat =
+      last?.text === text && !steps.some(step => step.atMs > last.atMs && step.atMs <= atMs)
+    if (isRepeat) last.count++
     else lines.push({ atMs, text, count: 1 })
   }
   const startMs = steps[0]?.atMs ?? lines[0]?.atMs ?? 0

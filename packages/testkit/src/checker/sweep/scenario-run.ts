@@ -232,7 +232,9 @@ export class ScenarioRun {
     const waitMs = asserts === null ? undefined : this.#setup.commitWaitMs
     if (waitMs !== undefined) {
       this.#cancelTimer()
-      this.#options.onStep?.(`waiting up to ${Math.round(waitMs / 1000)} s for a commit`)
+      this.#options.onStep?.(
+        `waiting up to ${Math.round(waitMs / 1000)} s for a commit (commits: false skips this)`,
+      )
     }
     const commitsLate = waitMs !== undefined && (await channel.call('awaitCommits', waitMs))
     if (waitMs !== undefined) this.#cluster.endWaitsIn(this.#options.timeoutMs)
