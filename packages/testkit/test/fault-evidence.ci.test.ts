@@ -18,7 +18,10 @@ async function retryFor(durationMs: number, call: () => Promise<unknown>): Promi
 
 /** Like a connection pool, it waits for its database. It then drops the record, or throws. */
 const pooledSink =
-  (waitMs: number, { rethrows = false, deadLetters = false, timeoutMs = undefined } = {}) =>
+  (
+    waitMs: number,
+    { rethrows = false, deadLetters = false, audits = false, timeoutMs = undefined } = {},
+  ) =>
   async ({ cluster, run, dependencies }) => {
     const rows = []
     await using server = createServer((request, response) => {
@@ -29,7 +32,9 @@ const pooledSink =
     const { address } = await dependencies.proxy(`127.0.0.1:${server.address().port}`, 'DB')
     await cluster.createTopic({ name: 'orders', records: [order] })
     const handle = async (send, key) => {
+      if (audits) await send('audit', order)
       await retryFor(waitMs, () => fetch(`http://${address}/${key}`))
+      if (audits && rows.length === 0) await send('audit', order)
       if (deadLetters && rows.length === 0) await send('orders-dlq', { key, value: key })
       if (rethrows && rows.length === 0) throw new Error('no connection')
     }
@@ -109,8 +114,12 @@ describe.concurrent('a fault', { timeout: 180_000 }, () => {
     })
   })
 
-  test('outlasts a pool that waits for its database', async ({ expect }) => {
-    const { message } = await sweep('dependency-outage', pooledSink(14_000), first)
+  test('outlasts a pool, and does not take duplicates for dead letters', async ({ expect }) => {
+    const { message } = await sweep(
+      'dependency-outage',
+      pooledSink(14_000, { audits: true }),
+      first,
+    )
     expect(message).toMatch(/Missing \(1\).*the outage continues until/s)
   })
 
@@ -136,7 +145,7 @@ describe.concurrent('a fault', { timeout: 180_000 }, () => {
     expect(
       await sweep('dependency-outage', pooledSink(14_000, { deadLetters: true }), options),
     ).toMatchObject({
-      outcome: 'warned',
+      outcome: 'incomplete',
       message: expect.stringContaining('dead-letter'),
     })
   })

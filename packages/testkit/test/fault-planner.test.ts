@@ -84,8 +84,7 @@ test.for([
   ['dependency-outage', { outageMs: 100 }, []],
   ['produce-outage', {}, ['topic invoices, mid-stream']],
   ['cluster-outage', {}, ['topic invoices, mid-stream']],
-  ['cluster-outage', { except: ['eviction'] }, ['topic invoices, mid-stream']],
-  ['cluster-outage', { except: ['eviction'], outputs: [] }, []],
+  ['cluster-outage', { except: ['eviction'] }, []],
   [
     'cluster-outage',
     { supervision: 'in-process', isIdentified: true },

@@ -146,6 +146,20 @@ expect:
   expect(await check(text, 0)).toMatch(result)
 })
 
+test('a retried call may affect a key in a field that other calls lack', async () => {
+  const topic = await topicWith(...totals('a', 3), ...totals('b', 1))
+  const text = `input:
+  url: http://127.0.0.1:$PORT
+  records: [{ value: { to: a } }, { value: { from: a, to: b } }]
+expect:
+  topic: ${topic}
+  guarantee: final-values
+  timeoutMs: 200
+  records: [{ key: a, value: 4 }, { key: b, value: 1 }]`
+  expect(await check(text)).toMatch(/Wrong final value/)
+  expect(await check(text, 1)).toBe('passed')
+})
+
 test.each([
   ['', /Several rows.*history: true/s],
   ['history: true', /^passed$/],

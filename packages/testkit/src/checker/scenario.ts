@@ -135,7 +135,8 @@ export interface Setup {
   readonly timeoutMs?: number
   /** If true, only committed input counts as lost before the timeout. */
   readonly awaitsTimeout?: boolean
-  /** The time for which the run without faults waits for commits after its body. */
+  /** True if the run without faults waits for commits after its body, for up to `commitWaitMs`. */
+  readonly awaitsCommits?: boolean
   readonly commitWaitMs?: number
   /** Withholds the input until an assertion has read the initial effects. */
   readonly awaitsAssertion?: boolean

@@ -75,9 +75,9 @@ function planOutages(facts: Facts): Scenario[] {
   const durationMs = hasDefaultTimers ? defaultRetriesMs : shortRetriesMs
   // The time at which a client with replaced retries gives up says nothing about production.
   const hasOwnRetries = hasDefaultTimers || (facts.isIdentified && !facts.hasShortRetries)
-  // Without writes, the whole outage continues, and sessions expire.
-  const mayContinue = facts.outputs.length > 0 || !facts.forbids('rebalance')
-  const isLong = (hasOwnRetries || facts.isRequested('cluster-outage')) && mayContinue
+  // A session can expire in a long outage.
+  const isLong =
+    (hasOwnRetries || facts.isRequested('cluster-outage')) && !facts.forbids('rebalance')
   // A failed first connection ends a process, but a later failure may end only one thread.
   const atPosition: Scenario[] =
     isCommand && facts.inputs.length > 0

@@ -167,7 +167,7 @@ export class InjectedFault {
     const { traffic, setup, dependencyOutage } = this.host
     const { outageMsMax, dependency } = setup.scenario ?? {}
     const countEnds = (): number => this.endCount + traffic.membershipChangeCount
-    const [ends, { redeliveryCount }] = [countEnds(), traffic]
+    const [ends, earlierMs] = [countEnds(), this.prolongedMs]
     await this.sleep(durationMs)
     if (outageMsMax === undefined || (dependency && dependencyOutage.wasHit === false)) return
     // A partial commit may cover only earlier records, unless a timer has already had its turn.
@@ -180,13 +180,12 @@ export class InjectedFault {
       this.note('the outage continues until the application gives up, exits or commits')
     while (!hasReacted() && !this.#isDisarmed && this.elapsedMs < outageMsMax) {
       await this.sleep(reactionPollMs)
-      this.prolongedMs = this.elapsedMs - usualMs
+      this.prolongedMs = earlierMs + this.elapsedMs - usualMs
     }
     if (hasReacted() || this.#isDisarmed) return
-    // A pool can hide a dependency's errors from the handler, which a redelivery disproves. Fatal
-    // errors from Kafka always reach it, and `fatal-produce-error` tests what follows retriable
-    // ones.
-    if (dependency && traffic.redeliveryCount === redeliveryCount) this.gapMs = this.elapsedMs
+    // A pool can hide a dependency's errors from the handler. Fatal errors from Kafka always reach
+    // it, and `fatal-produce-error` tests what follows retriable ones.
+    if (dependency) this.gapMs = this.elapsedMs
     else
       this.remark = `The application did not exit or commit in an outage of ${this.elapsedMs} ms. To reach a longer timeout, raise evidenceTimeoutMs.`
   }

@@ -64,7 +64,7 @@ export const scenarioName = (fault: FaultName, { label }: { readonly label: stri
 
 /** A UUID, a port or a timestamp differs in every run. */
 const withoutRandomParts = (name: string): string =>
-  name.replaceAll(/[\w-]+/g, word => (/\d{4}|\d[a-z]+\d/i.test(word) ? '*' : word))
+  name.replaceAll(/[\w-]+/g, word => (/\d{4}|\d[a-z]/i.test(word) ? '*' : word))
 
 export function findScenarios(
   name: string,

@@ -36,10 +36,11 @@ function keysOfOthers(
   const paths = pathsOf(records[0]).filter(path =>
     records.every(record => keys.has(keyAsText(fieldAt(record, path)))),
   )
-  const namedBy = (some: readonly Seed[]): Set<string> =>
-    new Set(some.flatMap(record => paths.map(path => keyAsText(fieldAt(record, path)))))
-  const affected = namedBy(retried)
-  return new Set([...namedBy(records)].filter(key => !affected.has(key)))
+  const named = records.flatMap(record => paths.map(path => keyAsText(fieldAt(record, path))))
+  const affected = new Set(
+    retried.flatMap(record => pathsOf(record).map(path => keyAsText(fieldAt(record, path)))),
+  )
+  return new Set(named.filter(key => !affected.has(key)))
 }
 
 export class Caller {

@@ -29,10 +29,18 @@ const encode = (schema: FileSchema, content: string | object): Buffer =>
 /** Omits the defaults that the decoder adds, because only the spec's fields are compared. */
 function withFieldsOf(given: unknown, decoded: unknown): unknown {
   if (!isStruct(given) || !isStruct(decoded)) return decoded
-  const names = Object.keys(given)
-  // The decoder removes the wrapper of a union, and replaces an alternative field name.
-  if (!names.every(name => Object.hasOwn(decoded, name))) return decoded
-  return Object.fromEntries(names.map(name => [name, withFieldsOf(given[name], decoded[name])]))
+  const plain = (name: string): string => name.replaceAll('_', '').toLowerCase()
+  const fields: [string, unknown][] = []
+  for (const [name, value] of Object.entries(given)) {
+    // Protobuf also accepts a field's JSON name, which is in camel case.
+    const own = Object.hasOwn(decoded, name)
+      ? name
+      : Object.keys(decoded).find(each => plain(each) === plain(name))
+    // The decoder removes the wrapper of a union.
+    if (own === undefined) return decoded
+    fields.push([own, withFieldsOf(value, decoded[own])])
+  }
+  return Object.fromEntries(fields)
 }
 
 function toCanonical(schema: FileSchema, content: string | object): unknown {

@@ -4,6 +4,7 @@ import { ClusterError, sleepFor, waitAtMost } from '@trimaran/common'
 import { DeclaredDependencies } from '../dependencies/declared-dependencies.ts'
 import { reportProblems } from '../../support/arguments.ts'
 import { realClock } from '../../support/real-clock.ts'
+import { fingerprint } from '../../cluster/records/fingerprint.ts'
 import type { TestCluster } from '../../cluster/test-cluster.ts'
 import {
   assertionError,
@@ -15,6 +16,7 @@ import {
 import { OutputWatch } from '../assertions/output-watch.ts'
 import {
   type Baseline,
+  baselineIndexOf,
   channelOf,
   isNewResource,
   type Observation,
@@ -229,7 +231,8 @@ export class ScenarioRun {
     const { supervision, services } = this.#supervisor
     const channel = channelOf(this.#cluster)
     // A body without assertions would also end before the commit under a fault.
-    const waitMs = asserts === null ? undefined : this.#setup.commitWaitMs
+    const waitMs =
+      asserts !== null && this.#setup.awaitsCommits ? this.#setup.commitWaitMs : undefined
     if (waitMs !== undefined) {
       this.#cancelTimer()
       this.#options.onStep?.(
@@ -277,16 +280,16 @@ export class ScenarioRun {
     if (!isOutage || baseline === undefined || violation !== 'loss' || this.#hasTimedOut)
       return false
     const names = outputs.map(each => each.name)
-    // An application that reads a topic itself, such as a retry topic, still owes its records. A
-    // long outage exhausts more retry budgets, so a dead-letter topic that was in use then counts
-    // too.
-    const candidates = outputs.filter(
-      ({ name, isConsumed }) =>
-        !isConsumed && (wasProlonged || isNewResource(name, baseline.outputs, names)),
-    )
-    const countAdded = async ({ name }: Resource): Promise<number> =>
-      (await this.#cluster.records(name)).length -
-      (baseline.outputs.find(each => each.name === name)?.records ?? 0)
+    const countAdded = async ({ name }: Resource): Promise<number> => {
+      const records = await this.#cluster.records(name)
+      if (isNewResource(name, baseline.outputs, names)) return records.length
+      // A long outage exhausts more retry budgets, so a topic that was in use counts too.
+      const usual = baseline.outputs[baselineIndexOf(name, baseline.outputs, names)]?.records ?? 0
+      const distinct = new Set(records.map(({ key, value }) => fingerprint([key, value])))
+      return wasProlonged ? distinct.size - usual : 0
+    }
+    // An application that reads a topic itself, such as a retry topic, still owes its records.
+    const candidates = outputs.filter(({ isConsumed }) => !isConsumed)
     // A topic that cannot be read excuses nothing, and its error must not replace the violation.
     const counts = await Promise.allSettled(candidates.map(countAdded))
     const length = counts.reduce(

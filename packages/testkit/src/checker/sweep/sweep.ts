@@ -67,7 +67,7 @@ interface ActiveTest extends TestRun {
 
 interface RunSetup extends Pick<
   Setup,
-  'baseline' | 'awaitsAssertion' | 'suspendsOnCrash' | 'commitWaitMs'
+  'baseline' | 'awaitsAssertion' | 'suspendsOnCrash' | 'awaitsCommits' | 'commitWaitMs'
 > {
   readonly scenario?: PlannedScenario
 }
@@ -147,10 +147,11 @@ export class Sweep {
 
   async #makePlan(test: ActiveTest): Promise<Verdict> {
     const isRepetition = test.isClusterUsed
-    const awaitsCommits = this.#setup.selection.complete.some(needsCommit)
-    const commitWaitMs =
-      this.#options.commits === false ? 0 : awaitsCommits && this.#evidenceTimeoutMs
-    const result = await this.#run(test, commitWaitMs === false ? {} : { commitWaitMs })
+    const neverCommits = this.#options.commits === false
+    const result = await this.#run(test, {
+      awaitsCommits: neverCommits || this.#setup.selection.complete.some(needsCommit),
+      commitWaitMs: neverCommits ? 0 : this.#evidenceTimeoutMs,
+    })
     this.#blocker = null
     if ('message' in result) return result
     if (result.outcome === 'failed') {

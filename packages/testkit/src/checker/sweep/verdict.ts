@@ -58,18 +58,23 @@ export function skipped(fault: Fault, { reason, fix }: Skip): Verdict {
 
 type Excuse = (failure: RunFailure, trial: Trial) => string | false | null
 
-/** These also hold for a fault that the test requests, because such a test passed in a release. */
-const excusesOfAnyFault: readonly Excuse[] = [
-  ({ isOwnCheck }, { fault, isRequested, followsFirstRequest }) =>
+/** This also holds for a fault that the test requests, because such a test passed in a release. */
+const expectsFirstRequest: Excuse = ({ isOwnCheck }, { fault, isRequested, followsFirstRequest }) =>
+  isOwnCheck &&
+  isRequested &&
+  followsFirstRequest &&
+  fault.isOriginal === true &&
+  "The test's own check failed, and it may expect the fault at the first request"
+
+/** A shorter outage may have passed, so these leave the result open. */
+const effectsOfProlonging: readonly Excuse[] = [
+  ({ isOwnCheck, wasDisrupted }) =>
     isOwnCheck &&
-    isRequested &&
-    followsFirstRequest &&
-    fault.isOriginal === true &&
-    "The test's own check failed, and it may expect the fault at the first request",
-  ({ mayBeDeadLetters, wasProlonged }, trial) =>
+    wasDisrupted &&
+    'The test ended while the outage awaited a reaction. Raise the timeout of its check, or set outageMs',
+  ({ mayBeDeadLetters }) =>
     mayBeDeadLetters &&
-    (wasProlonged || !isStrict(trial)) &&
-    'The application wrote further records to a topic, which may be a dead-letter topic',
+    'The long outage may have sent records to a dead-letter topic. Set outageMs below the retry budget',
 ]
 
 const isInProcess = ({ baseline }: Trial): boolean =>
@@ -83,6 +88,9 @@ const excusesOfDefaultChecks: readonly Excuse[] = [
     !hasTimedOut &&
     !observed.usesTransactions &&
     'The application uses no transactions',
+  ({ mayBeDeadLetters }) =>
+    mayBeDeadLetters &&
+    'The application wrote to a further topic, which may be a dead-letter topic',
   ({ wasDisrupted, violation, hasTimedOut }, { fault }) =>
     fault.interruptsCalls === true &&
     wasDisrupted &&
@@ -114,17 +122,14 @@ export const isStrict = ({ fault, isRequested }: Trial): boolean =>
   isRequested && isDefault(fault) && fault.only !== 'spec'
 
 function judgeFailure(failure: RunFailure, trial: Trial): Verdict {
-  const { error, isProven, problem, isOwnCheck, wasProlonged, wasDisrupted } = failure
+  const { error, isProven, problem, wasProlonged } = failure
+  const isCommandError = error.name === 'CommandError' || error.name === 'HelperError'
+  const firstOf = (excuses: readonly Excuse[]): ReturnType<Excuse> | undefined =>
+    !isCommandError && excuses.map(excuse => excuse(failure, trial)).find(Boolean)
   const detail = (failure.isMisconfigured && problem) || error.message.split('\n\n')[0]
-  const excuses = [...excusesOfAnyFault, ...(isStrict(trial) ? [] : excusesOfDefaultChecks)]
-  const reason = excuses.map(excuse => excuse(failure, trial)).find(Boolean)
-  if (error.name === 'CommandError' || error.name === 'HelperError')
-    return { ...failed(error), isProven }
-  if (isOwnCheck && wasProlonged && wasDisrupted)
-    return {
-      outcome: 'incomplete',
-      message: `The test ended while the outage awaited a reaction. Raise the timeout of its check, or set outageMs. The failure was: ${detail}`,
-    }
+  const doubt = wasProlonged && firstOf(effectsOfProlonging)
+  if (doubt) return { outcome: 'incomplete', message: `${doubt}. The failure was: ${detail}` }
+  const reason = firstOf([expectsFirstRequest, ...(isStrict(trial) ? [] : excusesOfDefaultChecks)])
   if (!reason) return { ...failed(error), isProven }
   return { outcome: 'warned', message: `${reason}, so this failure is only a warning: ${detail}` }
 }
