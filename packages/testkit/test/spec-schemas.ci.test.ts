@@ -28,7 +28,7 @@ const files = {
   'order.json': '{ "type": "object", "properties": { "id": { "type": "integer" } } }',
   'shop.proto': `syntax = "proto3";
 import "google/protobuf/wrappers.proto";
-message Other { string text = 1; }
+message Other { string text = 1; int32 order_id = 2; }
 message Order {
   int64 id = 1;
   repeated Order parts = 2;
@@ -144,6 +144,15 @@ expect: { topic: out, guarantee: exactly-once, ${fields.replace('VALUE', value)}
   const expected = spec.expectations[0].items.map(({ item }) => item)
   expect(Object.keys(expected[0].value)).toHaveLength(3)
   await cluster.assert.exactlyOnce('out', expected, { timeoutMs: 0 })
+})
+
+test('an expected Protobuf record with a JSON name gains no defaults', () => {
+  const { expectations } = readSpec(
+    join(directory, 'spec.yaml'),
+    `topics: { out: { schema: shop.proto } }
+expect: { topic: out, guarantee: at-least-once, records: { value: { orderId: 1 } } }`,
+  )
+  expect(expectations[0].items[0].item.value).toEqual({ order_id: 1 })
 })
 
 test('Protobuf without message indexes is read as the first message', async () => {
