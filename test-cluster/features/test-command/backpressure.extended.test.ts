@@ -26,7 +26,7 @@ function copierSpec(directory: string, reset: string): string {
 
 describe.concurrent('trimaran test', { timeout: 300_000 }, () => {
   test.for([
-    ['none', 0, /passed +backlog \(4 scenarios/],
+    ['none', 0, /passed +backlog \(5 scenarios/],
     ['drops-when-full', 4, /Missing.*Scenario: [\w-]+\/stalled output/s],
     ['skips-on-rebalance', 4, /Missing.*Scenario: [\w-]+\/a rebalance/s],
   ] as const)('backlog with the bug %s exits with %i', async ([bug, code, text]) => {
@@ -61,7 +61,7 @@ describe.concurrent('trimaran test', { timeout: 300_000 }, () => {
   test('--all-faults crashes a service after it has acknowledged calls', async () => {
     const args = ['--all-faults', '--fault', 'crash-in-flight', '--fault', 'tombstone']
     const { stdout } = await run('queueing-api.yaml', ...args, ...relay('acknowledges-early'))
-    expect(stdout).toMatch(/Missing.*Rerun this test: .* --all-faults --fault crash-in-flight/s)
+    expect(stdout).toMatch(/Missing.*Rerun this test: .* --all-faults --scenario .crash-in-flight/s)
     expect(stdout).toMatch(/inapplicable +tombstone/)
   })
 
@@ -77,6 +77,6 @@ describe.concurrent('trimaran test', { timeout: 300_000 }, () => {
     const args = ['--jobs', '2', '--fault', 'aborted-input', '--fault', 'unreplicated-write']
     const { stdout, stderr } = await run(file, ...args, '--', 'node', 'copier.ts')
     expect(stderr).toContain('one at a time despite --jobs 2')
-    expect(stdout).toMatch(/passed +aborted-input.*inapplicable +unreplicated-write/s)
+    expect(stdout).toMatch(/inapplicable +unreplicated-write.*passed +aborted-input/s)
   })
 })

@@ -41,7 +41,10 @@ test.for([
         Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 800)
       },
     }).run()
-    expect(reports[1]).toMatchObject({ outcome, message: expect.stringContaining('MARKER') })
+    expect(reports.find(({ fault }) => fault === 'aborted-input')).toMatchObject({
+      outcome,
+      message: expect.stringContaining('MARKER'),
+    })
     expect(attempts).toBe(2)
   },
 )
