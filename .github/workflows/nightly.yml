@@ -32,7 +32,7 @@ jobs:
           - trial rolling-upgrade link-credentials released-types cached-directory
           - kafka-launcher client-progress mutations/run seed-runner shrink election-model
           - differential expired-tombstone command-faults
-          - input-history overloaded-sweep call-faults final-values.extended
+          - input-history overloaded-sweep call-faults test-command/final-values
           - frameworks
           - soak
           - steady-state

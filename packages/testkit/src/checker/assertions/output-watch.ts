@@ -96,10 +96,11 @@ export class OutputWatch {
     return this.#setup.fault !== null
   }
 
-  /** Only the first run has to wait. In later ones, `settle` knows the commit interval. */
+  /** A commit can come later after a restart than the run without faults has shown. */
   async awaitCommits(limitMs: number): Promise<void> {
     const { baseline, commitWaitMs = defaultEvidenceTimeoutMs } = this.#setup
-    if (this.hasFault || baseline !== undefined) return
+    // An application may skip an added record without a commit.
+    if (baseline?.commitsAllInput === false || this.allowsOthers) return
     const startMs = realClock.monotonicMs()
     // `commitWaitMs` counts from the last delivery, so several calls share one wait.
     await waitAtMost(realClock, limitMs, this.#channel.call('awaitCommits', commitWaitMs))

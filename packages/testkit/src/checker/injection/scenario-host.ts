@@ -234,7 +234,9 @@ export class ScenarioHost implements Omit<ScenarioCalls, 'begin'> {
     const { commitCount, lastDeliveryMs } = traffic
     // Two commits show the interval, even if the application leaves some records uncommitted.
     const isPending = (): boolean =>
-      traffic.mayCommit && traffic.commitCount < 2 && !traffic.isCommitted()
+      traffic.mayCommit &&
+      (this.fault !== null || traffic.commitCount < 2) &&
+      !traffic.isCommitted()
     const isConsuming = (): boolean =>
       this.#runningGroupCount > 0 || realClock.monotonicMs() < traffic.lastFetchMs + stalledMs
     while (

@@ -201,11 +201,11 @@ export class Traffic {
   onDelivery(delivery: Delivery): void {
     const { topic, start, end } = delivery
     const previousEnd = this.#latestDeliveries.get(partitionKey(delivery))?.end ?? start
+    this.lastDeliveryMs = realClock.monotonicMs()
     if (start < previousEnd) this.redeliveryCount++
     if (end <= previousEnd) return
     this.#latestDeliveries.set(partitionKey(delivery), delivery)
     this.fetched.set(topic, (this.fetched.get(topic) ?? 0) + end - Math.max(start, previousEnd))
-    this.lastDeliveryMs = realClock.monotonicMs()
     this.#uncommittedSinceMs ??= this.lastDeliveryMs
     this.#unwrittenSinceMs ??= this.lastDeliveryMs
   }

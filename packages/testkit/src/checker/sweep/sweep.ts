@@ -67,7 +67,7 @@ interface ActiveTest extends TestRun {
 
 interface RunSetup extends Pick<
   Setup,
-  'baseline' | 'awaitsAssertion' | 'suspendsOnCrash' | 'awaitsCommits' | 'commitWaitMs'
+  'baseline' | 'awaitsAssertion' | 'suspendsOnCrash' | 'awaitsCommits'
 > {
   readonly scenario?: PlannedScenario
 }
@@ -147,11 +147,9 @@ export class Sweep {
 
   async #makePlan(test: ActiveTest): Promise<Verdict> {
     const isRepetition = test.isClusterUsed
-    const neverCommits = this.#options.commits === false
-    const result = await this.#run(test, {
-      awaitsCommits: neverCommits || this.#setup.selection.complete.some(needsCommit),
-      commitWaitMs: neverCommits ? 0 : this.#evidenceTimeoutMs,
-    })
+    const awaitsCommits =
+      this.#options.commits === false || this.#setup.selection.complete.some(needsCommit)
+    const result = await this.#run(test, { awaitsCommits })
     this.#blocker = null
     if ('message' in result) return result
     if (result.outcome === 'failed') {
@@ -365,6 +363,7 @@ export class Sweep {
       fault: fault?.name ?? null,
       scope: this.#scope,
       timeoutMs,
+      commitWaitMs: this.#options.commits === false ? 0 : this.#evidenceTimeoutMs,
       awaitsTimeout:
         this.#options.timeoutMs !== undefined ||
         timing === 'kafka' ||
