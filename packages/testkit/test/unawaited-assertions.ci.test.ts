@@ -58,6 +58,6 @@ test('node:test fails the test, and reports the location of its definition', asy
   const { stdout } = await run.catch(error => error)
   expect(stdout).toMatch(/^not ok 1 - forgets await.*atLeastOnce was not awaited.*^not ok 2/ms)
   expect(stdout).toMatch(/^not ok 2 - fails without faults/m)
-  expect(stdout).toMatch(/location: '.*node-test-process.ts:6:1'/)
+  expect(stdout).toMatch(/location: '.*node-test-process.ts:6:6'/)
   expect(stdout).toMatch(/location: '.*node-test-process.ts:10:6'/)
 }, 30_000)

@@ -3,7 +3,7 @@ import { testWith } from '../../src/runners/node-test.ts'
 
 const test = testWith({ nodes: 1 })
 
-test('forgets await', ({ cluster }) => {
+void test('forgets await', ({ cluster }) => {
   void cluster.assert.atLeastOnce(['a'], ['b'], { timeoutMs: 20 })
 })
 
