@@ -1,8 +1,9 @@
 /**
  * Measures the cost of faults. Usage: node test-cluster/features/applications/bench.ts [RELEASE]
  */
-import { spawnSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { pathToFileURL } from 'node:url'
 import { Kafka } from 'kafkajs'
 import type { FaultName, LocalCluster } from 'trimaran'
@@ -77,11 +78,11 @@ async function lossSeconds(directory: string): Promise<number> {
 }
 
 /** Returns the duration that `trimaran test` prints for the failing fault. */
-function uncommittedLossSeconds(directory: string, behavior: string): number {
+async function uncommittedLossSeconds(directory: string, behavior: string): Promise<number> {
   const spec = join(import.meta.dirname, '../frameworks/billing.yaml')
   const command = [process.execPath, join(import.meta.dirname, 'uncommitted-process.ts'), behavior]
   const args = [join(directory, 'main.js'), 'test', spec, '--fault', 'fatal-produce-error']
-  const { stdout } = spawnSync(process.execPath, [...args, '--', ...command], { encoding: 'utf8' })
+  const stdout = await text(spawn(process.execPath, [...args, '--', ...command]).stdout)
   console.log(`${behavior}: ${stdout.match(/(passed|failed) .*\(.* s\)/g)?.join('; ')}`)
   return Number(/failed +fatal-produce-error \(.*, ([\d.]+) s\)/.exec(stdout)?.[1])
 }
@@ -130,13 +131,17 @@ for (let round = 0; round < faultRounds; round++) {
 }
 report(`The default sweep, relative to ${release.commit}`, sweepRatios, 1.05)
 report('Seconds to report a lost record', losses, lossSecondsMax)
-for (const behavior of ['never commits', 'stops']) {
-  const [before, after] = [releasedPackage, currentPackage].map(each =>
-    uncommittedLossSeconds(each, behavior),
-  )
-  report(
-    `A loss if the consumer ${behavior}, relative to ${release.commit}`,
-    [Number(after) / Number(before)],
-    0.33,
-  )
-}
+// These runs only wait, so they can overlap.
+await Promise.all(
+  ['never commits', 'stops'].map(async behavior => {
+    const [before, after] = await Promise.all([
+      uncommittedLossSeconds(releasedPackage, behavior),
+      uncommittedLossSeconds(currentPackage, behavior),
+    ])
+    report(
+      `A loss if the consumer ${behavior}, relative to ${release.commit}`,
+      [after / before],
+      0.33,
+    )
+  }),
+)

@@ -10,7 +10,8 @@ await consumer.run({
   autoCommit: !neverCommits,
   // An error that is not retriable stops the consumer, while the process lives on.
   eachMessage: async ({ message: { key, value } }) => {
-    const sending = producer.send({ topic: 'invoices', messages: [{ key, value }] })
+    const invoice = JSON.stringify({ orderId: JSON.parse(String(value)).id })
+    const sending = producer.send({ topic: 'invoices', messages: [{ key, value: invoice }] })
     await (neverCommits ? sending.catch(console.error) : sending)
   },
 })
