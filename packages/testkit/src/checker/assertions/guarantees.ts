@@ -214,8 +214,9 @@ export class Guarantee {
       ),
     ]
     // A cache or compaction may remove all records of a deleted key.
+    const hasRecords = output.some(isStoredRecord)
     const missing = histories.filter(
-      ({ item, all }) => all.length === 0 && !(isTombstone(item) && output.some(isStoredRecord)),
+      ({ item, all }) => all.length === 0 && !(isTombstone(item) && hasRecords),
     )
     const others = allowOthers ? [] : (found.get(-1) ?? [])
     const lastOthers = new Map(

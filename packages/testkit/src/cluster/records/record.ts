@@ -95,7 +95,7 @@ export function encodeRecord(newRecord: Serializable): EncodedRecord {
   return encodeFields('produce', newRecord[serializer]?.(newRecord) ?? newRecord)
 }
 
-/** False if a changed record no longer matches its topic's schemas. */
+/** Returns true if the topic's schemas accept the record, which a fault may have changed. */
 export function matchesSchemas(record: Serializable): boolean {
   try {
     record[serializer]?.(record)
