@@ -12,7 +12,7 @@ import {
 } from '@trimaran/metadata'
 import { type Cluster, type Decision, failure, findDuplicates, success } from './cluster.ts'
 import { shareVersionProblem } from './dead-letter-feature.ts'
-import { formatUpgradeBlocker, withFormatUpgrade } from './format-version.ts'
+import { formatUpgradeBlocker, raiseFormatVersion, withFormatUpgrade } from './format-version.ts'
 import { updateSchemaIds } from './schema-id-updates.ts'
 
 type Request = ControllerRequests['updateFeatures']['request']
@@ -41,7 +41,7 @@ function validateUpdate(
   if (level < minVersion || level > maxVersion)
     return `The cluster only supports versions ${minVersion}-${maxVersion}.`
   if (!toggleableFeatures.some(each => each === name)) {
-    return `It is fixed at ${finalizedVersion}; only ${toggleableFeatures.join(' and ')} can be changed.`
+    return `It is fixed at ${finalizedVersion}; only ${toggleableFeatures.join(', ')} can be changed.`
   }
   if (level < finalizedVersion && !allowsDowngrade)
     return 'It is lower than the current version, so the request must allow a downgrade.'
@@ -91,6 +91,9 @@ export function updateFeatures(
   request: Request,
 ): Decision<ControllerRequests['updateFeatures']['response']> {
   if (request.schemaIds) return updateSchemaIds(cluster, request.schemaIds)
-  const { records, response } = updateLevels(cluster, request)
+  const { records, response } =
+    request.formatVersion > 0
+      ? raiseFormatVersion(cluster, request.formatVersion)
+      : updateLevels(cluster, request)
   return { records, response: { ...response, schemaIds: null } }
 }

@@ -1,5 +1,6 @@
 import { assert } from '@trimaran/common'
 import {
+  type CallOutcome,
   deadLetterFormatVersion,
   deadLetterShareVersion,
   defaultFormatVersion,
@@ -12,7 +13,7 @@ import {
   packedTierFormatVersion,
   untilAllAreUpgraded,
 } from '@trimaran/metadata'
-import type { Cluster } from './cluster.ts'
+import { type Cluster, type Decision, failure, success } from './cluster.ts'
 
 /**
  * True if no controller has been active yet. The first one writes the cluster-wide
@@ -48,6 +49,32 @@ export function formatUpgradeBlocker(cluster: Cluster, version: number): string 
   return hasOldTier && config.upgradesTierFormat !== true
     ? 'until tiered storage is upgraded with remote.log.format.upgrade.enable=true'
     : null
+}
+
+/**
+ * Upgrades the format for a feature that writes no metadata record of its own. The error is
+ * BROKER_NOT_AVAILABLE if the only obstacle is a node that is down, whose release is unknown. An
+ * error message is the end of a sentence.
+ */
+export function raiseFormatVersion(cluster: Cluster, version: number): Decision<CallOutcome> {
+  const { image, config } = cluster
+  if (image.formatVersion >= version) return { records: [], response: success }
+  const blocker = formatUpgradeBlocker(cluster, version)
+  if (blocker === null) return { records: [{ kind: 'formatVersion', version }], response: success }
+  const reported = config.formatVersions()
+  const nodeIds = [...new Set([...reported.keys(), ...image.brokers.keys()])].sort((a, b) => a - b)
+  const older = nodeIds.filter(id => (reported.get(id) ?? version) < version)
+  const down = nodeIds.filter(id => (reported.get(id) ?? null) === null)
+  const response =
+    older.length > 0
+      ? failure('UNSUPPORTED_VERSION', `until these nodes are upgraded: ${older.join(', ')}`)
+      : down.length > 0
+        ? failure(
+            'BROKER_NOT_AVAILABLE',
+            `until these nodes are started or removed: ${down.join(', ')}`,
+          )
+        : failure('UNSUPPORTED_VERSION', blocker)
+  return { records: [], response }
 }
 
 /** Returns the records that upgrade the metadata format, if all nodes support a newer one. */

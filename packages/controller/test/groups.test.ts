@@ -226,6 +226,30 @@ describe('features', () => {
   })
 })
 
+test.for([
+  [6, NONE, null],
+  [5, UNSUPPORTED_VERSION, 'until these nodes are upgraded: 2'],
+  [null, errorCodes.BROKER_NOT_AVAILABLE, 'until these nodes are started or removed: 2'],
+])(
+  'a broker can raise the format only if the other voter supports it (it reports %s)',
+  async ([other, errorCode, errorMessage]) => {
+    const formatVersions = () =>
+      new Map([
+        [1, 6],
+        [2, other],
+      ])
+    const cluster = await TestCluster.of([1], { config: { formatVersions } })
+    const before = cluster.image.formatVersion
+    const request = { validateOnly: false, updates: [], schemaIds: null, formatVersion: 6 }
+    expect(await cluster.request('updateFeatures', request)).toMatchObject({
+      errorCode,
+      errorMessage,
+    })
+    expect(cluster.image.formatVersion).toBe(errorCode === NONE ? 6 : before)
+    expect(before).toBeLessThan(6)
+  },
+)
+
 describe('dead-letter queues', () => {
   const key = 'errors.deadletterqueue.topic.name'
   const config = { formatVersions: () => new Map([[1, 5]]) }

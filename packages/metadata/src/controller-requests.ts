@@ -542,6 +542,11 @@ export const controllerCalls = {
           hasLoadedBackups: bool(5),
         }),
       ),
+      /**
+       * If not 0, requests this metadata format instead of `updates`. An earlier release reports
+       * success without raising it.
+       */
+      formatVersion: int(4),
       asker,
     },
     response: {

@@ -5,7 +5,7 @@ import type { MetadataRecord } from './records.ts'
  * The newest metadata format that this release supports. A node exits on a record that it cannot
  * read, so the controller writes a record only once all nodes have reported support for its format.
  */
-export const newestFormatVersion = 5
+export const newestFormatVersion = 6
 
 /**
  * The format that introduced tiered storage. A cluster upgrades only when it enables that feature.
@@ -66,6 +66,12 @@ export const groupsFormatVersion = 2
  * `__share_group_state` nor their inter-node calls.
  */
 export const deadLetterFormatVersion = 5
+
+/**
+ * The format that streams groups need. A cluster upgrades with the first one. It adds no record, and
+ * excludes coordinators that would ignore such a group's members and expire its offsets.
+ */
+export const streamsFormatVersion = 6
 
 /** The suffix of error messages for operations that need a newer metadata format. */
 export const untilAllAreUpgraded =

@@ -139,6 +139,6 @@ test('a node that reads a newer format reports which release it needs, before an
   const payload = encodeRecords([{ kind: 'formatVersion', version: 99 }, { kind: 'noOp' }])
   payload[payload.length - 3] = 127
   expect(() => decodeRecords(payload)).toThrow(
-    'the cluster has format 99, and this release reads up to 5',
+    'the cluster has format 99, and this release reads up to 6',
   )
 })

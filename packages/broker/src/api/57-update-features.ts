@@ -62,7 +62,7 @@ async function update(
   const forwarded = await forwardChange(
     context,
     'updateFeatures',
-    { validateOnly, updates, schemaIds: null },
+    { validateOnly, updates, schemaIds: null, formatVersion: 0 },
     waitMs,
   )
   const outcome = forwarded.kind === 'failed' ? forwarded : forwarded.response

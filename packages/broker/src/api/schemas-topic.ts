@@ -18,7 +18,7 @@ export async function forwardSchemaIds(
   context: AdminContext,
 ) {
   if (await awaitFormatVersion(context, groupsFormatVersion)) {
-    const request = { validateOnly: false, updates: [], schemaIds, asker: null }
+    const request = { validateOnly: false, updates: [], schemaIds, formatVersion: 0, asker: null }
     const forwarded = await forward(context.controller, 'updateFeatures', request, forwardTimeoutMs)
     if (forwarded.kind === 'failed') return forwarded
     const { schemaIds: result, ...outcome } = forwarded.response

@@ -111,6 +111,7 @@ export class DynamicConfigs {
         validateOnly: false,
         updates,
         schemaIds: null,
+        formatVersion: 0,
       }),
     )
     await this.#admin.awaitPropagation(
