@@ -228,15 +228,15 @@ describe('features', () => {
 
 test.for([
   [6, NONE, null],
-  [5, UNSUPPORTED_VERSION, 'until these nodes are upgraded: 2'],
-  [null, errorCodes.BROKER_NOT_AVAILABLE, 'until these nodes are started or removed: 2'],
+  [5, UNSUPPORTED_VERSION, 'until these nodes are upgraded: 1'],
+  [null, errorCodes.BROKER_NOT_AVAILABLE, 'until these nodes are started or removed: 1'],
 ])(
-  'a broker can raise the format only if the other voter supports it (it reports %s)',
+  'a broker can raise the format only if every node supports it (one reports %s)',
   async ([other, errorCode, errorMessage]) => {
     const formatVersions = () =>
       new Map([
-        [1, 6],
-        [2, other],
+        [1, other],
+        [2, 6],
       ])
     const cluster = await TestCluster.of([1], { config: { formatVersions } })
     const before = cluster.image.formatVersion
