@@ -21,6 +21,7 @@ import {
   consumerProtocolSubscription,
   groupMetadataValue,
   groupRecordSchemas,
+  streamsGroupRecordSchemas,
   inVersions,
   offsetCommitValue,
   shareStateRecordSchemas,
@@ -246,7 +247,7 @@ for (const message of messages) {
   lines.push(...compareMessage({ ...ours, fields: ours[message.type] }, message))
   compared++
 }
-const records = [...groupRecordSchemas, ...shareStateRecordSchemas]
+const records = [...groupRecordSchemas, ...streamsGroupRecordSchemas, ...shareStateRecordSchemas]
 for (const { key, type } of records) {
   const theirs = messages.find(candidate => candidate.name === key.name)?.apiKey
   if (theirs !== type) lines.push(`DIFFERS ${key.name}: type ${type}, Kafka has ${theirs}`)

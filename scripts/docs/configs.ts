@@ -22,8 +22,8 @@ const updateModes = { readOnly: 'read-only', perBroker: 'per-broker', clusterWid
 const partlySupported: Readonly<Record<string, string>> = {
   'authorizer.class.name': "Kafka's built-in authorizer only",
   'config.providers': 'built-in providers only; dynamic values are ignored',
-  'group.coordinator.rebalance.protocols': 'no streams groups',
   'group.share.assignors': '`simple` only',
+  'group.streams.assignors': '`sticky` only',
   'replica.selector.class': '`RackAwareReplicaSelector` only',
   'sasl.enabled.mechanisms': 'no GSSAPI',
   'ssl.provider': 'only `SunJSSE` is accepted',
@@ -49,7 +49,6 @@ function brokerSupport({ name, type }: ConfigDef): string {
 
 /** A topic or group key has the status of the broker key that supplies its default. */
 function overrideSupport(def: ConfigDef): string {
-  if (def.name.startsWith('streams.')) return 'rejected'
   return brokerSupport({ ...def, name: def.brokerSynonyms[0] ?? def.name })
 }
 

@@ -30,6 +30,7 @@ const groupStates = [
 const groupStatesByProtocol = {
   consumer: ['Empty', 'Assigning', 'Reconciling', 'Stable', 'Dead'],
   share: ['Empty', 'Stable', 'Dead'],
+  streams: ['Empty', 'NotReady', 'Assigning', 'Reconciling', 'Stable', 'Dead'],
 } as const
 
 const replicaGauges: readonly (readonly [name: string, count: StatusField, help: string])[] = [
@@ -229,7 +230,7 @@ function registerGroupGauges(registry: MetricsRegistry, groups: Scan<GroupStatus
 function registerGroupCounts(registry: MetricsRegistry, status: Scan<GroupStatus>): void {
   const countBean = (name: string, help: string): ReturnType<typeof bean> =>
     bean('kafka.server', 'group-coordinator-metrics', name, help)
-  for (const protocol of ['classic', 'consumer', 'share'] as const) {
+  for (const protocol of ['classic', 'consumer', 'share', 'streams'] as const) {
     const count = scannedGauge(status, ({ groups }) =>
       Object.values(groups[protocol]).reduce((sum, each) => sum + each, 0),
     )
@@ -242,7 +243,7 @@ function registerGroupCounts(registry: MetricsRegistry, status: Scan<GroupStatus
       `Number of ${protocol} groups on this broker, by state`,
     )
     for (const state of groupStatesByProtocol[protocol]) {
-      const labels = { state: state.toLowerCase() }
+      const labels = { state: state.replace(/\B[A-Z]/, '_$&').toLowerCase() }
       registry.gauge(
         byState,
         scannedGauge(status, ({ groups }) => groups[protocol][state] ?? 0),

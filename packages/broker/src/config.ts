@@ -57,7 +57,8 @@ export interface BrokerConfig extends BrokerIdentity {
   /** Whether consumers are redirected to a replica in their own rack. */
   readonly usesRackAwareSelector: boolean
   readonly fetchMaxBytes: number
-  readonly servesConsumerProtocol: boolean
+  /** Classic groups and share groups are served even if they are not listed. */
+  readonly rebalanceProtocols: readonly string[]
   /** The timeout of controller requests that do not specify their own. */
   readonly requestTimeoutMs: number
   readonly maxRequestPartitionSizeLimit: number
@@ -127,9 +128,7 @@ export function brokerConfig(
     shareSessionsMax: settings.number('group.share.max.share.sessions'),
     usesRackAwareSelector: settings.text('replica.selector.class') === rackAwareSelector,
     fetchMaxBytes: settings.number('fetch.max.bytes'),
-    servesConsumerProtocol: settings
-      .list('group.coordinator.rebalance.protocols')
-      .includes('consumer'),
+    rebalanceProtocols: settings.list('group.coordinator.rebalance.protocols'),
     stalledAfterMs: settings.number('journal.stalled.after.ms'),
     requestStalledAfterMs: settings.number('request.stalled.after.ms'),
     requestTimeoutMs: settings.number('request.timeout.ms'),

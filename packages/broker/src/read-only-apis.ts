@@ -31,6 +31,7 @@ export const readOnlyApiKeys: ReadonlySet<number> = new Set(
     apis.saslAuthenticate,
     apis.saslHandshake,
     apis.shareGroupDescribe,
+    apis.streamsGroupDescribe,
     privateApis.describeEvents,
     privateApis.describeMirrors,
     privateApis.describeNode,

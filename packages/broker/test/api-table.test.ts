@@ -78,6 +78,8 @@ const kafka: ReadonlyMap<number, readonly [number, number]> = new Map([
   [79, [1, 2]],
   [80, [0, 1]],
   [81, [0, 0]],
+  [88, [0, 1]],
+  [89, [0, 1]],
   [90, [0, 1]],
   [91, [0, 0]],
   [92, [0, 0]],

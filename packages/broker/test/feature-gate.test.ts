@@ -7,13 +7,13 @@ const { NONE, UNSUPPORTED_VERSION } = errorCodes
 
 function probe(
   api,
-  { formatVersion = 2, off = [], servesConsumerProtocol = true },
+  { formatVersion = 2, off = [], rebalanceProtocols = ['consumer', 'streams'] },
   shape = errorCode => ({ errorCode }),
 ) {
   const featureLevels = PersistentMap.from(off.map(name => [name, 0]))
   const context = {
     nodeId: 1,
-    config: { servesConsumerProtocol },
+    config: { rebalanceProtocols },
     image: () => ({ ...emptyImage, formatVersion, featureLevels }),
   }
   const handler = {
@@ -30,14 +30,17 @@ const rejectedKeys = (situation): number[] =>
     .map(({ key }) => key)
 
 const consumerKeys = [68, 69]
+const streamsKeys = [88, 89]
 const shareKeys = [76, 77, 78, 79, 90, 91, 92]
 
 test('a disabled feature rejects its own APIs and no others', () => {
   expect(rejectedKeys({})).toEqual([])
   expect(rejectedKeys({ off: ['group.version'] })).toEqual(consumerKeys)
-  expect(rejectedKeys({ servesConsumerProtocol: false })).toEqual(consumerKeys)
+  expect(rejectedKeys({ rebalanceProtocols: ['streams'] })).toEqual(consumerKeys)
+  expect(rejectedKeys({ rebalanceProtocols: ['consumer'] })).toEqual(streamsKeys)
+  expect(rejectedKeys({ off: ['streams.version'] })).toEqual(streamsKeys)
   expect(rejectedKeys({ off: ['share.version'] })).toEqual(shareKeys)
-  expect(rejectedKeys({ formatVersion: 1 })).toEqual([...consumerKeys, ...shareKeys])
+  expect(rejectedKeys({ formatVersion: 1 })).toEqual([...consumerKeys, ...shareKeys, ...streamsKeys].sort((a, b) => a - b))
 })
 
 test('the error explains how to enable the feature, also for each described group', () => {

@@ -84,6 +84,7 @@ test.for([
   ['leaveGroup', 3, changes, () => member],
   ['consumerGroupHeartbeat', 1, changes, () => heartbeat],
   ['shareGroupHeartbeat', 1, changes, () => heartbeat],
+  ['streamsGroupHeartbeat', 1, changes, () => heartbeat],
   ['alterShareGroupOffsets', 0, changes, () => ({ topics: [] })],
   ['deleteShareGroupOffsets', 0, changes, () => ({ topics: [] })],
   ['incrementalAlterConfigs', 1, changes, () => ({ validateOnly: true })],
@@ -93,6 +94,7 @@ test.for([
   ['describeGroups', 5, reads, groupId => ({ groups: [groupId] })],
   ['consumerGroupDescribe', 0, reads],
   ['shareGroupDescribe', 1, reads],
+  ['streamsGroupDescribe', 1, reads],
   ['describeShareGroupOffsets', 0, reads, groupId => ({ groups: [{ groupId, topics: null }] })],
   ['describeConfigs', 4, reads],
 ] as const)(

@@ -37,7 +37,7 @@ export type RebalanceReason =
    * A topic that a consumer group or share group subscribes to was created, expanded or deleted.
    */
   | 'topicsChanged'
-  /** Most members of a consumer group now request a different assignor. */
+  /** Most members of a consumer group request another assignor, or a `streams.*` config changed. */
   | 'assignorChanged'
   /** A member of a consumer group did not revoke partitions within its `max.poll.interval.ms`. */
   | 'revocationTimeout'
@@ -323,6 +323,12 @@ export interface LocalFacts extends QuorumFacts {
   'group.moved': { readonly type: string; readonly members: number; readonly partition: number }
   /** A non-empty group changed its type between `classic` and `consumer`. */
   'group.converted': { readonly from: string; readonly to: string; readonly members: number }
+  /**
+   * A streams group cannot run. `reason` is `missingSourceTopics`, `incorrectlyPartitionedTopics`,
+   * `missingInternalTopics` (their creation failed) or `formatUpgrade`. `detail` is what its
+   * members are told, and requires READ on the group.
+   */
+  'group.notReady': { readonly reason: string; readonly detail: string | null }
   /** A non-empty group has committed no progress for `idleMs`, despite a lag of `lag` records. */
   'group.stalled': {
     readonly type: string

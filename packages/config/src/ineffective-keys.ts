@@ -22,7 +22,7 @@ const unsupportedFeatures: Readonly<Record<string, string>> = {
   'controller.quorum.auto.join.enable': 'a controller is an observer until it is added as a voter',
   'early.start.listeners': 'no listener starts early',
   'follower.fetch.last.tiered.offset.enable': 'a new replica always skips the tiered records',
-  'group.streams.': 'there are no streams groups',
+  'group.streams.topology.description.': 'topology descriptions are not stored',
   'listener.name.': 'the value without the listener prefix applies',
   'log.preallocate': 'segments grow as they are written',
   'offsets.topic.compression.codec': 'committed offsets are not compressed',

@@ -16,7 +16,7 @@ export interface GroupConfig {
   readonly hiddenGroupId?: string
   /** Returns a snapshot of the current topics. */
   readonly topics: () => TopicsView
-  /** Returns the effective config of a consumer or share group. */
+  /** Returns the effective config of a consumer, share or streams group. */
   readonly settingsOf: (groupId: string) => GroupSettings
   /**
    * Sends an operation to the share coordinator, local or remote. Times out after a few seconds

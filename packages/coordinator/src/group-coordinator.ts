@@ -162,9 +162,7 @@ export class GroupCoordinator {
     })
   }
 
-  /**
-   * Runs a consumer or share group request. `errorResponse` builds the response for an error code.
-   */
+  /** Runs a modern group's request. `errorResponse` builds the response for an error code. */
   decide<R>(
     groupId: string,
     errorResponse: (errorCode: number) => R,
@@ -195,10 +193,10 @@ export class GroupCoordinator {
       const members =
         modernGroup === null ? undefined : groupTypeByName(modernGroup.type).classicMembers
       const reject = (code: number) => reply(errorResponse(code))
-      if (modernGroup === null || members === undefined) {
-        inClassic(shard, group, reply)
-      } else if (modernGroup.isEmpty) {
+      if (modernGroup?.isEmpty === true) {
         runWhenCommitted(shard, groupId, () => inClassic(shard, group, reply), reject)
+      } else if (modernGroup === null || members === undefined) {
+        inClassic(shard, group, reply)
       } else {
         const decision = inModern(members, shard.decisionExecutor, modernGroup)
         shard.decisionExecutor.execute(groupId, decision, reply, reject)
@@ -316,7 +314,7 @@ export class GroupCoordinator {
           : validateOffsetCommit(shard, group, request)
       if (errorCode !== errorCodes.NONE) {
         const reject = (code: number) => reply(errorResponse(code || errorCode))
-        // The state of a consumer or share group may be ahead of the committed log, and a member
+        // The state of a modern group may be ahead of the committed log, and a member
         // must not be fenced by a record that could still be lost.
         if (group.stored.modernGroup === null) reject(errorCode)
         else shard.whenCommitted(group.groupId, { onComplete: reject, onTimeout: reject })
@@ -524,8 +522,8 @@ function runWhenCommitted(
 }
 
 /**
- * Returns NONE if JoinGroup can proceed as a classic group. An empty consumer group is converted
- * and keeps its offsets.
+ * Returns NONE if JoinGroup can proceed as a classic group. An empty consumer or streams group is
+ * converted and keeps its offsets.
  */
 function convertToClassic(shard: GroupShard, group: ClassicGroup, memberId: string): number {
   const {

@@ -33,7 +33,7 @@ type GroupCounts = Record<GroupOffsets['type'], Record<string, number>>
 export function* countGroups(
   shards: readonly GroupShard[],
 ): Steps<{ groups: GroupCounts; loadingPartitions: number }> {
-  const groups: GroupCounts = { classic: {}, consumer: {}, share: {} }
+  const groups: GroupCounts = { classic: {}, consumer: {}, share: {}, streams: {} }
   let loadingPartitions = 0
   for (const shard of shards) {
     if (shard.availabilityErrorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS) loadingPartitions++

@@ -20,4 +20,10 @@ export { ShareCoordinator } from './share-coordinator.ts'
 export type * from './share/requests.ts'
 export { ShareGroups } from './share-groups.ts'
 export * from './consumer/api.ts'
+export * from './streams/requests.ts'
+export {
+  describeStreamsGroup,
+  streamsHeartbeat,
+  streamsRequestError,
+} from './streams-groups.lazy.ts'
 export type { CommittedOffset } from './group/records.ts'

@@ -7,6 +7,7 @@ import { describe } from './consumer/describe.ts'
 import { describeGroup } from './group/describe.ts'
 import type { GroupShard } from './group/group-shard.ts'
 import { describeShareGroup } from './share-groups.lazy.ts'
+import { streamsAssignments } from './streams-groups.lazy.ts'
 
 type Topics = readonly { readonly topicName: string; readonly partitions: readonly number[] }[]
 
@@ -14,7 +15,7 @@ export interface MemberAssignment {
   readonly memberId: string
   readonly clientId: string
   readonly assigned: Topics
-  /** Differs from `assigned` only in a consumer group. */
+  /** Differs from `assigned` only in a consumer or streams group. */
   readonly target: Topics
 }
 
@@ -30,6 +31,7 @@ export function assignmentsOf(shard: GroupShard, groupId: string): MemberAssignm
         target: targetAssignment.topicPartitions,
       }),
     )
+  if (summary?.type === 'streams') return streamsAssignments(context, groupId)
   if (summary?.type === 'share')
     return describeShareGroup(context, groupId).members.map(({ memberId, clientId, assignment }) =>
       reconciledAssignment(memberId, clientId, assignment.topicPartitions),

@@ -97,7 +97,12 @@ test('lists and gauges have every type, and a list is complete or an error (libr
   expect(listed({ typesFilter: ['consumer', 'classic'], statesFilter: ['STABLE'] })).toEqual([
     all[0],
   ])
-  const counts = { classic: { Empty: 1 }, consumer: { Stable: 1 }, share: { Stable: 1 } }
+  const counts = {
+    classic: { Empty: 1 },
+    consumer: { Stable: 1 },
+    share: { Stable: 1 },
+    streams: {},
+  }
   expect(world.coordinator.status().groups).toEqual(counts)
   expect(world.coordinator.status().groupsByState).toMatchObject({ Empty: 1, Stable: 0 })
   await world.failOver({ knownTo: 0 })

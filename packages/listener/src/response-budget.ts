@@ -25,6 +25,7 @@ export const budgetExemptApiKeys: ReadonlySet<number> = new Set(
     apis.heartbeat,
     apis.consumerGroupHeartbeat,
     apis.shareGroupHeartbeat,
+    apis.streamsGroupHeartbeat,
     apis.leaveGroup,
     apis.offsetCommit,
     apis.findCoordinator,

@@ -12,15 +12,15 @@ export interface Feature {
 }
 
 /**
- * UpdateFeatures turns these on (1) and off (0): consumer groups (KIP-848) and share groups
- * (KIP-932). Level 2 of `share.version` adds dead-letter queues (KIP-1191).
+ * UpdateFeatures turns these on (1) and off (0): consumer groups (KIP-848), share groups (KIP-932)
+ * and streams groups (KIP-1071). Level 2 of `share.version` adds dead-letter queues (KIP-1191).
  */
-export const toggleableFeatures = ['group.version', 'share.version'] as const
+export const toggleableFeatures = ['group.version', 'share.version', 'streams.version'] as const
 export type ToggleableFeature = (typeof toggleableFeatures)[number]
 
 /**
  * A feature is enabled automatically once all nodes support its records, unless an operator has
- * disabled it.
+ * disabled it. Streams groups are enabled with the others, and the first one raises the format.
  */
 export const featureLevelOf = (image: Image, name: ToggleableFeature): number =>
   image.featureLevels.get(name) ?? (image.formatVersion >= groupsFormatVersion ? 1 : 0)
@@ -33,8 +33,7 @@ export const transactionVersionOf = (settings: Settings): number =>
   settings.number('test.transaction.version')
 
 /**
- * Lists the supported features. Unsupported ones, such as streams.version, are omitted, which
- * clients treat as level 0.
+ * Lists the supported features. Unsupported ones are omitted, which clients treat as level 0.
  *
  * - metadata.version 33 is 4.4-IV2, the Kafka release whose API versions are served.
  * - kraft.version 1 means that the voter set is stored in the log and can change (KIP-853). That is

@@ -68,8 +68,8 @@ export const groupsFormatVersion = 2
 export const deadLetterFormatVersion = 5
 
 /**
- * The format that streams groups need. A cluster upgrades with the first one. It adds no record, and
- * excludes coordinators that would ignore such a group's members and expire its offsets.
+ * The format that streams groups need. A cluster upgrades with the first one. It adds no record,
+ * and excludes coordinators that would ignore such a group's members and expire its offsets.
  */
 export const streamsFormatVersion = 6
 

@@ -31,6 +31,13 @@ function after(records: readonly MetadataRecord[], base: Image = emptyImage): Im
 test('without any setting a group has the defaults of Kafka', () => {
   const times = { sessionTimeoutMs: 45_000, heartbeatIntervalMs: 5000, assignmentIntervalMs: 1000 }
   expect(resolveGroupSettings(emptyImage, none, 'g')).toEqual({
+    streams: {
+      ...times,
+      maxSize: 2 ** 31 - 1,
+      initialRebalanceDelayMs: 3000,
+      standbyReplicas: 0,
+      rackAwareTags: [],
+    },
     consumer: {
       ...times,
       maxSize: 2 ** 31 - 1,

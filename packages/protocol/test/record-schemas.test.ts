@@ -5,6 +5,7 @@ import {
   consumerGroupMemberMetadataRecord,
   consumerGroupMetadataRecord,
   groupRecordSchemas,
+  streamsGroupRecordSchemas,
   shareGroupMetadataRecord,
   shareStateRecordSchemas,
 } from '../src/index.ts'
@@ -13,7 +14,7 @@ import { anyStruct } from './values.ts'
 const hex = (text: string): Uint8Array =>
   Uint8Array.from(Buffer.from(text.replaceAll(' ', ''), 'hex'))
 
-test.for([...groupRecordSchemas, ...shareStateRecordSchemas])(
+test.for([...groupRecordSchemas, ...streamsGroupRecordSchemas, ...shareStateRecordSchemas])(
   '$name is read as it was written',
   schema => {
     const prng = new Prng(schema.type)

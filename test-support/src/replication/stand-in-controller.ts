@@ -331,8 +331,9 @@ export class StandInController implements ControllerChannel {
         return { topic, partition, ...fine }
       }),
     }),
-    updateFeatures: ({ updates }) => {
-      this.commit(updates.map(({ name, level }) => ({ kind: 'featureLevel', name, level })))
+    updateFeatures: ({ updates, formatVersion }) => {
+      if (formatVersion > 0) this.commit([{ kind: 'formatVersion', version: formatVersion }])
+      else this.commit(updates.map(({ name, level }) => ({ kind: 'featureLevel', name, level })))
       return fine
     },
     unregisterBroker: ({ brokerId }) => {

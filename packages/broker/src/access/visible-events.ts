@@ -100,6 +100,9 @@ function withVisibleFacts(event: ClusterEvent, caller: Caller): ClusterEvent | n
       return canDescribeConfigs() ? event : null
     case 'writes.refused':
       return canDescribeConfigs() ? event : redactFact('required')
+    // The detail names topics. A heartbeat, which requires READ, returns the same text.
+    case 'group.notReady':
+      return caller.isAllowed('read', 'group', group) ? event : redactFact('detail')
     case 'quota.changed':
       return canDescribeConfigs() ? event : null
     // DescribeLogDirs requires DESCRIBE on the cluster to see sizes and paths.

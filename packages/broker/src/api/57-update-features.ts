@@ -1,5 +1,5 @@
 /**
- * UpdateFeatures v0–2: enables or disables `group.version` and `share.version` (KIP-584). Forwarded
+ * UpdateFeatures v0–2: enables or disables the feature of a group type (KIP-584). Forwarded
  * to the controller. The response waits until every live broker has applied the new levels.
  *
  * - Updates are atomic. Any other feature can only be set to the level that it already has.

@@ -10,7 +10,7 @@ import { consumerGroupError, describeConsumerGroup } from '@trimaran/coordinator
 import { apis } from '@trimaran/protocol'
 import { operationsNotRequested } from '../access/caller.ts'
 import { authorizeEach } from '../access/rules.ts'
-import { describeAuthorizedGroups } from './described-groups.ts'
+import { assignedTopicsOf, describeAuthorizedGroups } from './described-groups.ts'
 import { handler } from './handler.ts'
 
 const failed = (...error: Parameters<typeof consumerGroupError>) => ({
@@ -31,6 +31,7 @@ export const consumerGroupDescribe = handler({
       caller,
       groupId => describeConsumerGroup(groups, groupId),
       failed,
+      assignedTopicsOf,
     ),
   errorResponse: ({ groupIds }, errorCode) => ({
     groups: groupIds.map(groupId => failed(groupId, errorCode)),

@@ -9,7 +9,7 @@
 import { apis } from '@trimaran/protocol'
 import { operationsNotRequested } from '../access/caller.ts'
 import { authorizeEach } from '../access/rules.ts'
-import { describeAuthorizedGroups } from './described-groups.ts'
+import { assignedTopicsOf, describeAuthorizedGroups } from './described-groups.ts'
 import { handler } from './handler.ts'
 
 export const shareGroupDescribe = handler({
@@ -20,7 +20,13 @@ export const shareGroupDescribe = handler({
       caller.check('describe', 'group', groupId),
     ),
   handle: (request, { shareGroups, caller }) =>
-    describeAuthorizedGroups(request, caller, groupId => shareGroups.describe(groupId), failed),
+    describeAuthorizedGroups(
+      request,
+      caller,
+      groupId => shareGroups.describe(groupId),
+      failed,
+      assignedTopicsOf,
+    ),
   errorResponse: ({ groupIds }, errorCode) => ({
     groups: groupIds.map(groupId => failed(groupId, errorCode, null)),
   }),

@@ -3,6 +3,7 @@ import type {
   BrokerEpoch,
   BrokerId,
   Clock,
+  EmitEvent,
   Hashing,
   LogEvent,
   Random,
@@ -83,6 +84,7 @@ export interface AdminServices {
 export interface BrokerServices extends AdminServices {
   readonly config: BrokerConfig
   readonly random: Random
+  readonly emit: EmitEvent
   readonly threads: Threads
   /** Returns −1 until the broker has registered. */
   brokerEpoch(): BrokerEpoch

@@ -1,4 +1,4 @@
-/** Authorization logic shared by ConsumerGroupDescribe and ShareGroupDescribe. */
+/** Authorization logic shared by the Describe APIs of consumer, share and streams groups. */
 import { distinctInSteps, type Task } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { authorizedOperations, type Caller, operationsNotRequested } from '../access/caller.ts'
@@ -8,31 +8,32 @@ interface Assignment {
   readonly topicPartitions: readonly { readonly topicName: string }[]
 }
 
-interface DescribedGroup {
-  readonly errorCode: number
+interface AssignedGroup {
   readonly members: readonly {
     readonly assignment: Assignment
     readonly targetAssignment?: Assignment
   }[]
 }
 
-/**
- * Describes each group once. A group fails if it is assigned a topic that the caller may not
- * describe.
- */
-export function* describeAuthorizedGroups<Group extends DescribedGroup, Failed>(
+export const assignedTopicsOf = ({ members }: AssignedGroup): string[] =>
+  members
+    .flatMap(({ assignment, targetAssignment }) => [
+      ...assignment.topicPartitions,
+      ...(targetAssignment?.topicPartitions ?? []),
+    ])
+    .map(({ topicName }) => topicName)
+
+/** Describes each group once. A group fails if the caller may not describe one of its topics. */
+export function* describeAuthorizedGroups<Group extends { readonly errorCode: number }, Failed>(
   request: { readonly groupIds: readonly string[]; readonly includeAuthorizedOperations: boolean },
   caller: Caller,
   describe: (groupId: string) => Promise<Group>,
   failed: (groupId: string, errorCode: number, errorMessage: string) => Failed,
+  topicsOf: (group: NoInfer<Group>) => readonly string[],
 ): Task<Promise<{ groups: (Failed | (Group & { authorizedOperations: number }))[] }>> {
   const describeIfAuthorized = async (groupId: string) => {
     const group = await describe(groupId)
-    const topics = group.members.flatMap(({ assignment, targetAssignment }) => [
-      ...assignment.topicPartitions,
-      ...(targetAssignment?.topicPartitions ?? []),
-    ])
-    const names = [...new Set(topics.map(({ topicName }) => topicName))]
+    const names = [...new Set(topicsOf(group))]
     if (names.some(name => caller.check('describe', 'topic', name) !== errorCodes.NONE))
       return failed(
         groupId,

@@ -1,7 +1,4 @@
-/**
- * The consumer group and share group APIs return UNSUPPORTED_VERSION while their feature is
- * disabled.
- */
+/** The APIs of a modern group type return UNSUPPORTED_VERSION while its feature is disabled. */
 import {
   featureLevelOf,
   groupsFormatVersion,
@@ -14,6 +11,7 @@ import type { HandlerContext } from './context.ts'
 import type { Handler } from './handler.ts'
 
 const consumerApis = [apis.consumerGroupHeartbeat, apis.consumerGroupDescribe]
+const streamsApis = [apis.streamsGroupHeartbeat, apis.streamsGroupDescribe]
 const shareApis = [
   apis.shareGroupHeartbeat,
   apis.shareGroupDescribe,
@@ -35,25 +33,30 @@ function featureDisabledReason(
     : `${subject} is disabled. Enable it with kafka-features upgrade --feature ${feature}=1.`
 }
 
-function consumerProtocolDisabledReason(context: HandlerContext): string | null {
-  const subject = 'The consumer protocol'
-  if (context.config.servesConsumerProtocol)
-    return featureDisabledReason(context.image(), 'group.version', subject)
-  return `${subject} is not listed in group.coordinator.rebalance.protocols on broker ${context.nodeId}.`
-}
+const rebalanceProtocolGate =
+  (protocol: 'consumer' | 'streams', feature: ToggleableFeature) =>
+  (context: HandlerContext): string | null => {
+    const subject = `The ${protocol} protocol`
+    if (context.config.rebalanceProtocols.includes(protocol))
+      return featureDisabledReason(context.image(), feature, subject)
+    return `${subject} is not listed in group.coordinator.rebalance.protocols on broker ${context.nodeId}.`
+  }
 
-const shareProtocolDisabledReason = (context: HandlerContext): string | null =>
-  featureDisabledReason(context.image(), 'share.version', 'The share protocol')
+const gates = [
+  { gated: consumerApis, disabledReason: rebalanceProtocolGate('consumer', 'group.version') },
+  { gated: streamsApis, disabledReason: rebalanceProtocolGate('streams', 'streams.version') },
+  {
+    gated: shareApis,
+    disabledReason: (context: HandlerContext) =>
+      featureDisabledReason(context.image(), 'share.version', 'The share protocol'),
+  },
+]
 
 /** Returns the handler unchanged if its API does not depend on a feature. */
 export function withFeatureGate(handler: Handler): Handler {
-  const isHandlerApi = ({ key }: { readonly key: number }): boolean => key === handler.api.key
-  const disabledReason = consumerApis.some(isHandlerApi)
-    ? consumerProtocolDisabledReason
-    : shareApis.some(isHandlerApi)
-      ? shareProtocolDisabledReason
-      : null
-  if (disabledReason === null) return handler
+  const gate = gates.find(({ gated }) => gated.some(({ key }) => key === handler.api.key))
+  if (gate === undefined) return handler
+  const { disabledReason } = gate
   return {
     ...handler,
     handle: (request, context) => {

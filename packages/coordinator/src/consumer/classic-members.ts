@@ -10,6 +10,18 @@ import { newMemberId } from '../group/join.ts'
 import { copyProtocols, rebalanceTimeoutOf } from '../group/member.ts'
 import { joinError, syncError } from '../group/rebalance.ts'
 import type { ClassicMembers, Decision, ModernGroupContext } from '../modern/group-type.ts'
+import { mergePartitions } from '../reconciliation/current-assignment.ts'
+import {
+  armRebalanceDeadline,
+  armSessionTimer,
+  cancelRebalanceDeadline,
+  hasRebalanceDeadline,
+  hasCapacityFor,
+  identityRejection,
+  removeMember,
+} from '../reconciliation/membership.ts'
+import { reconcile } from '../reconciliation/reconcile.ts'
+import { refreshTarget } from '../reconciliation/targets.ts'
 import type {
   HeartbeatRequest,
   JoinGroupRequest,
@@ -23,19 +35,8 @@ import { encodeAssignment, readClassicMember } from './classic-format.ts'
 import { finishOrDowngrade } from './downgrade.ts'
 import { DecisionBuilder } from './decision-builder.ts'
 import type { ConsumerGroup } from './group.ts'
-import { mergePartitions } from './member.ts'
-import {
-  armRebalanceDeadline,
-  armSessionTimer,
-  cancelRebalanceDeadline,
-  upsertMember,
-  hasRebalanceDeadline,
-  hasCapacityFor,
-  identityRejection,
-  removeMember,
-} from './membership.ts'
-import { reconcile } from './reconcile.ts'
-import { refreshTarget } from './targets.ts'
+import { toReported } from './member.ts'
+import { upsertMember } from './subscription.ts'
 
 export const classicMembers: ClassicMembers<ConsumerGroup> = { join, sync, heartbeat, leave }
 
@@ -100,7 +101,11 @@ function join(
   const isReplacing = (group.staticMemberId(groupInstanceId) ?? memberId) !== memberId
   const hasNewSubscription = upsertMember(builder, memberId, read.memberMetadata, request.reason)
   refreshTarget(builder)
-  const next = reconcile(group, { memberId, ...read, hasNewSubscription }, builder.topics)
+  const next = reconcile(
+    group,
+    { memberId, reported: toReported(read.reported), hasNewSubscription },
+    builder.topics,
+  )
   if (next !== null) builder.writeCurrentAssignment(memberId, next)
   armSessionTimer(builder, memberId)
   armRebalanceDeadline(builder, memberId, 'sync')
@@ -171,14 +176,7 @@ function heartbeat(
 function mustRejoin({ group, topics }: DecisionBuilder, memberId: string): boolean {
   const { epoch, state } = group.currentAssignmentOf(memberId)
   if (epoch < group.targetEpoch || state === 'unrevoked') return true
-  const memberMetadata = must(group.members.get(memberId), 'the member is not in the group')
-  return (
-    reconcile(
-      group,
-      { memberId, memberMetadata, reported: null, hasNewSubscription: false },
-      topics,
-    ) !== null
-  )
+  return reconcile(group, { memberId, reported: null, hasNewSubscription: false }, topics) !== null
 }
 
 /** Admin clients also use LeaveGroup to remove members of either protocol. */

@@ -1,8 +1,8 @@
 import { errorCodes } from '@trimaran/protocol'
 import type { ModernGroupContext } from '../modern/group-type.ts'
 import { noPartitions, type Partitions } from '../modern/target.ts'
+import { mergePartitions } from '../reconciliation/current-assignment.ts'
 import { findConsumerGroup } from './group.ts'
-import { mergePartitions } from './member.ts'
 import {
   consumerGroupError,
   type DescribeConsumerGroupResponse,

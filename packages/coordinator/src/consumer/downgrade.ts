@@ -4,10 +4,10 @@ import { errorCodes } from '@trimaran/protocol'
 import type { RebalanceCause } from '../group/group-events.ts'
 import type { GroupMetadata } from '../group/records.ts'
 import type { Decision } from '../modern/group-type.ts'
+import { mergePartitions } from '../reconciliation/current-assignment.ts'
+import { memberFactsOf, emitConverted } from '../reconciliation/events.ts'
 import { encodeAssignment } from './classic-format.ts'
 import type { DecisionBuilder } from './decision-builder.ts'
-import { memberFactsOf, emitConverted } from './events.ts'
-import { mergePartitions } from './member.ts'
 
 /**
  * Builds a decision that removed a member, and downgrades the group if only classic members remain.
@@ -38,7 +38,7 @@ export function finishOrDowngrade<Response>(
     response: asClassic(value),
     effects: () => {
       builder.writeLog()
-      emitConverted(context, groupId, 'down', value.members.length)
+      emitConverted(context, group, 'down', value.members.length)
     },
     ...(value.leader === null && { classicRebalance }),
   }

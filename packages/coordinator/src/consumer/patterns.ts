@@ -3,10 +3,11 @@ import { StepCounter, type Steps } from '@trimaran/common'
 import { namesMatching, PatternError } from '@trimaran/common/patterns'
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernGroupContext } from '../modern/group-type.ts'
+import { joinEpoch } from '../reconciliation/current-assignment.ts'
+import type { EpochBumpCause } from '../reconciliation/events.ts'
 import { DecisionBuilder } from './decision-builder.ts'
-import type { EpochBumpCause } from './events.ts'
 import { type ConsumerGroup, findConsumerGroup, type PatternResolution } from './group.ts'
-import { joinEpoch, sameNames, sortedNames } from './member.ts'
+import { sameNames, sortedNames } from './member.ts'
 
 /**
  * Patterns are resolved again at this interval even if no topic has changed, because the ACLs may
@@ -51,7 +52,7 @@ export function refreshPattern(builder: DecisionBuilder, subscriber: Subscriber)
   const { pattern } = subscriber
   if (!needsResolution(context, group, pattern))
     return group.transient.patternResolutions.get(pattern)?.endedMs === Infinity
-  builder.afterAppend(stored => {
+  builder.afterAppend(({ group: stored }) => {
     if (!needsResolution(context, stored, pattern)) return
     const { transient } = stored
     const resolution: PatternResolution = {
@@ -91,7 +92,7 @@ async function resolve(
     if (!isStillCurrent() || (before !== undefined && sameNames(before.topicNames, topicNames)))
       return { response: errorCodes.NONE }
     const builder = new DecisionBuilder(context, group)
-    builder.write('consumerPattern', pattern, {
+    builder.writePattern(pattern, {
       topicNames,
       version: topics.version,
       timestampMs: context.wallMs(),

@@ -16,26 +16,13 @@ import {
 import type { Partitions } from '../modern/target.ts'
 import type { EncodedRecord } from '../shard/stored-state.ts'
 import {
+  type CurrentAssignment,
+  type MemberState,
   type OwnedPartitions,
   OwnedPartitionsBuilder,
-  toTopicPartitions,
-  type MemberState,
-  type MemberMetadata,
-  type CurrentAssignment,
-  sortedNames,
-} from './member.ts'
-
-export interface GroupEpoch {
-  readonly epoch: number
-  /** The hash of the topics from which the last target was computed. */
-  readonly metadataHash: number
-}
-
-export interface TargetEpoch {
-  readonly epoch: number
-  /** When the target was computed, or 0 if the next one need not wait. */
-  readonly timestampMs: number
-}
+} from '../reconciliation/current-assignment.ts'
+import type { GroupEpoch, KeyedRecord, TargetEpoch } from '../reconciliation/reconciling-group.ts'
+import { type MemberMetadata, sortedNames, toTopicPartitions } from './member.ts'
 
 export interface ResolvedPattern {
   /** Sorted. */
@@ -45,36 +32,15 @@ export interface ResolvedPattern {
   readonly timestampMs: number
 }
 
-interface Keyed<Kind, Value> {
-  readonly kind: Kind
-  readonly groupId: string
-  /** A member ID or a pattern. Empty for group-level records. */
-  readonly key: string
-  readonly value: Value | null
-}
-
 export type ConsumerRecord =
-  | Keyed<'consumerEpoch', GroupEpoch>
-  | Keyed<'consumerTargetEpoch', TargetEpoch>
-  | Keyed<'consumerMember', MemberMetadata>
-  | Keyed<'consumerTarget', Partitions>
-  | Keyed<'consumerCurrentAssignment', CurrentAssignment>
-  | Keyed<'consumerPattern', ResolvedPattern>
+  | KeyedRecord<'consumerEpoch', GroupEpoch>
+  | KeyedRecord<'consumerTargetEpoch', TargetEpoch>
+  | KeyedRecord<'consumerMember', MemberMetadata>
+  | KeyedRecord<'consumerTarget', Partitions>
+  | KeyedRecord<'consumerCurrentAssignment', CurrentAssignment>
+  | KeyedRecord<'consumerPattern', ResolvedPattern>
   /** Kafka wrote this record before 4.1. It is kept only so that it is deleted with its group. */
-  | Keyed<'consumerLegacy', Uint8Array>
-
-export type ConsumerKind = ConsumerRecord['kind']
-export type ValueOf<Kind extends ConsumerKind> = Extract<ConsumerRecord, { kind: Kind }>['value']
-
-export const consumerKeyTypes: readonly number[] = [
-  epochSchema,
-  legacySchema,
-  memberSchema,
-  targetEpochSchema,
-  targetSchema,
-  currentAssignmentSchema,
-  patternSchema,
-].map(schema => schema.type)
+  | KeyedRecord<'consumerLegacy', Uint8Array>
 
 const states: readonly MemberState[] = ['stable', 'unrevoked', 'unreleased']
 const unknownStateCode = 127

@@ -6,18 +6,17 @@ import { errorCodes } from '@trimaran/protocol'
 import type { ClassicGroup } from '../group/group.ts'
 import type { Member } from '../group/member.ts'
 import { metadataHash } from '../modern/topics.ts'
-import { byTopicId, readAssignment, readClassicMember } from './classic-format.ts'
-import type { DecisionBuilder } from './decision-builder.ts'
-import { emitConverted } from './events.ts'
-import { firstEpoch } from './group.ts'
 import {
-  OwnedPartitionsBuilder,
   initialAssignment,
   mergePartitions,
-  type MemberMetadata,
-  type TopicPartitions,
-} from './member.ts'
-import { armAllDeadlines, type MemberRejection } from './membership.ts'
+  OwnedPartitionsBuilder,
+} from '../reconciliation/current-assignment.ts'
+import { emitConverted } from '../reconciliation/events.ts'
+import { armAllDeadlines, type MemberRejection } from '../reconciliation/membership.ts'
+import { firstEpoch } from '../reconciliation/reconciling-group.ts'
+import { byTopicId, readAssignment, readClassicMember } from './classic-format.ts'
+import type { DecisionBuilder } from './decision-builder.ts'
+import type { MemberMetadata, TopicPartitions } from './member.ts'
 
 /**
  * Writes the first records of the builder's group. Returns an error if the ID cannot become a
@@ -32,7 +31,7 @@ export function createGroup(builder: DecisionBuilder): MemberRejection | null {
     return rejection(`Group ${groupId} is not a consumer group.`)
   const members = classic?.size ?? 0
   if (classic === undefined || members === 0)
-    builder.write('consumerEpoch', '', { epoch: firstEpoch, metadataHash: 0 })
+    builder.writeEpoch({ epoch: firstEpoch, metadataHash: 0 })
   else {
     const problem = upgradeProblem(builder, classic) ?? upgrade(builder, classic)
     if (problem !== null)
@@ -40,7 +39,7 @@ export function createGroup(builder: DecisionBuilder): MemberRejection | null {
   }
   if (classic !== undefined)
     builder.effects.push(() =>
-      emitConverted(context, groupId, members === 0 ? 'empty' : 'up', members),
+      emitConverted(context, builder.group, members === 0 ? 'empty' : 'up', members),
     )
   return null
 }
@@ -114,8 +113,8 @@ function upgrade(builder: DecisionBuilder, classic: ClassicGroup): string | null
     isReconciled &&= state === 'stable'
     // A large write may be split only between two adjacent target records. In this order none are
     // adjacent, so the upgrade is written atomically in one batch.
-    builder.write('consumerMember', memberId, memberMetadata)
-    builder.write('consumerTarget', memberId, mergePartitions(assigned))
+    builder.writeMember(memberId, memberMetadata)
+    builder.writeTarget(memberId, mergePartitions(assigned))
     builder.write('consumerCurrentAssignment', memberId, {
       ...initialAssignment,
       epoch,
@@ -130,11 +129,11 @@ function upgrade(builder: DecisionBuilder, classic: ClassicGroup): string | null
     const topic = topics.byName(name)
     isReconciled &&= topic === undefined || owned.get(topic.id)?.size === topic.partitionCount
   }
-  builder.write('consumerEpoch', '', {
+  builder.writeEpoch({
     epoch,
     metadataHash: metadataHash(group.topicNames(), topics),
   })
-  builder.write('consumerTargetEpoch', '', { epoch, timestampMs: 0 })
+  builder.writeTargetEpoch({ epoch, timestampMs: 0 })
   if (!isReconciled) builder.bumpGroupEpoch({ reason: 'converted' })
   armAllDeadlines(builder)
   return null

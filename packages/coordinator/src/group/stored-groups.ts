@@ -7,19 +7,16 @@ import type { CommittedOffset, GroupMetadata, GroupRecord } from './records.ts'
 export interface StoredGroup {
   /** The record of a classic group. */
   readonly metadata: GroupMetadata | null
-  /**
-   * The KIP-848 consumer group or share group with this ID, if any. Both types are called "modern",
-   * as in Kafka.
-   */
+  /** The consumer, share or streams group with this ID, if any. These types are called "modern". */
   readonly modernGroup: ModernGroup | null
   /**
-   * The replayed state of each consumer or share group that has records under this ID, most
+   * The replayed state of each modern group that has records under this ID, most
    * recently written last. A load may find records of several types under one ID. The next write
    * through `DecisionExecutor.apply` deletes all but one type, counting classic `metadata` as a
    * type.
    */
   readonly modernStates: readonly ModernGroup[]
-  /** The time of the last consumer or share group record; −1 if there is none. */
+  /** The time of the last record of a modern group; −1 if there is none. */
   readonly lastModernRecordMs: number
   /** Maps topic → partition → offset. No inner map is empty. */
   readonly offsets: ReadonlyMap<string, ReadonlyMap<number, CommittedOffset>>

@@ -5,7 +5,7 @@ import type {
 } from '../requests.ts'
 import type { TopicsView } from '../modern/topics.ts'
 
-export type GroupTypeName = 'classic' | 'consumer' | 'share'
+export type GroupTypeName = 'classic' | 'consumer' | 'share' | 'streams'
 
 /** Topic names, held either in a `Set` or as the keys of a `Map`. */
 export interface TopicNames {

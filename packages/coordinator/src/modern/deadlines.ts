@@ -18,7 +18,7 @@ interface DeadlinesOptions {
   readonly execute: (groupId: string, decision: Decision<void>) => boolean
 }
 
-/** The session and rebalance timers of a shard's consumer groups (KIP-848) and share groups. */
+/** The session and rebalance timers of a shard's consumer, share and streams groups. */
 export class Deadlines {
   readonly #options: DeadlinesOptions
   readonly #byGroup = new Map<string, Map<string, Entry>>()

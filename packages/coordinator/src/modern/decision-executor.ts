@@ -31,7 +31,7 @@ const isBetweenTargets = (before: GroupRecord, after: GroupRecord): boolean =>
 const computeLingerMs = (size: number): number => Math.min(100, Math.floor(size / 50))
 
 /**
- * Executes the decisions of a shard's consumer groups (KIP-848) and share groups. A decision is the
+ * Executes the decisions of a shard's consumer, share and streams groups. A decision is the
  * result of one operation: this class writes its records, sets its deadlines, runs its effects and
  * sends its response, in that order.
  */

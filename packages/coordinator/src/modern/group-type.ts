@@ -1,8 +1,8 @@
 /**
  * The interface between the group shard and the "modern" group types, which is Kafka's term for
- * consumer groups (KIP-848) and share groups (KIP-932). A modern group consists of the state
- * replayed from its records and functions that compute decisions from that state. The types are
- * registered in `group-types.ts`.
+ * consumer groups (KIP-848), share groups (KIP-932) and streams groups (KIP-1071). A modern group
+ * consists of the state replayed from its records and functions that compute decisions from that
+ * state. The types are registered in `group-types.ts`.
  *
  * A shard holds the groups of one `__consumer_offsets` partition. Each group has a queue that runs
  * its operations one at a time.
@@ -47,7 +47,7 @@ export interface ModernGroup<Rec extends ModernRecord = ModernRecord> extends Gr
   /** Must accept any record in any state, because compaction may have removed any earlier one. */
   replay(record: Rec): void
   /** Returns tombstones for all live records, ordered so that any prefix leaves a valid group. */
-  tombstones(): Rec[]
+  tombstones(): ModernRecord[]
 }
 
 export interface GroupType<
@@ -55,8 +55,6 @@ export interface GroupType<
   Group extends ModernGroup<Rec> = ModernGroup<Rec>,
 > extends RecordCodec<Rec> {
   readonly name: ModernTypeName
-  /** The int16 prefixes of this type's record keys. `decode` is called only for these. */
-  readonly keyTypes: readonly number[]
   /**
    * The record kind of a member's target assignment. A decision too large for one batch may be
    * split only between two of these.
@@ -164,7 +162,7 @@ export type Deadline =
     }
   | { readonly name: string; readonly afterMs: null }
 
-/** The shard services that consumer groups and share groups use. */
+/** The shard services that modern groups use. */
 export interface ModernGroupContext {
   readonly config: GroupConfig
   readonly random: Random

@@ -2,35 +2,38 @@ import { must } from '@trimaran/common'
 import { consumerType } from '../consumer/consumer-type.ts'
 import type { GroupRecord } from '../group/records.ts'
 import { shareType } from '../share-groups.lazy.ts'
+import { streamsType } from '../streams-groups.lazy.ts'
 import type { GroupType, ModernRecord, ModernTypeName } from './group-type.ts'
 
-/** Key types 0 and 1 are offset commits, and 2 is a classic group. */
-const classicKeyTypeMax = 2
-
-/**
- * Searches the "modern" group types: consumer groups (KIP-848) and share groups (KIP-932). Records
- * of any other non-classic type are ignored. `shareType` is tried last, because the built package
- * loads the share group code lazily, on the first use of `shareType`.
- */
-function findType(matches: (type: GroupType) => boolean): GroupType | undefined {
-  if (matches(consumerType)) return consumerType
-  return matches(shareType) ? shareType : undefined
+interface Registration {
+  readonly name: ModernTypeName
+  /** The int16 prefixes of the type's record keys. */
+  readonly keyTypes: readonly number[]
+  /** The built package loads a type's code when this is first called. */
+  readonly load: () => GroupType
 }
+
+/** The "modern" group types. Records of any other non-classic type are ignored. */
+const registrations: readonly Registration[] = [
+  { name: 'consumer', keyTypes: [3, 4, 5, 6, 7, 8, 16], load: () => consumerType },
+  { name: 'share', keyTypes: [10, 11, 12, 13, 14, 15], load: () => shareType },
+  { name: 'streams', keyTypes: [17, 19, 20, 21, 22, 23], load: () => streamsType },
+]
 
 export const groupTypeByName = (name: ModernTypeName): GroupType =>
   must(
-    findType(type => type.name === name),
+    registrations.find(type => type.name === name),
     'unknown group type',
-  )
+  ).load()
 
 export const isModernRecord = (record: GroupRecord): record is ModernRecord =>
   record.kind !== 'offset' && record.kind !== 'group'
 
 export const typeOfRecord = ({ kind }: ModernRecord): GroupType =>
   must(
-    findType(type => kind.startsWith(type.name)),
+    registrations.find(type => kind.startsWith(type.name)),
     'the record belongs to no known group type',
-  )
+  ).load()
 
 export const typeOfKey = (keyType: number): GroupType | undefined =>
-  keyType <= classicKeyTypeMax ? undefined : findType(type => type.keyTypes.includes(keyType))
+  registrations.find(type => type.keyTypes.includes(keyType))?.load()

@@ -1,13 +1,15 @@
-/** Helpers for the target assignments of consumer groups (KIP-848) and share groups (KIP-932). */
-import { inSlices, type Steps } from '@trimaran/common'
-import type { Assignment } from '../assignors/assignor.ts'
+/** Helpers for the target assignments of all modern group types. */
+import { inSlices, type Steps, type TopicId } from '@trimaran/common'
 
-/** Sorted partition numbers by topic ID: a member's target, or the partitions that it owns. */
-export type Partitions = Assignment
+/**
+ * Sorted partition numbers: a member's target, or the partitions that it owns. The key is a topic
+ * ID, or in a streams group a subtopology and a task role.
+ */
+export type Partitions<Key extends string = TopicId> = ReadonlyMap<Key, readonly number[]>
 
-export const noPartitions: Partitions = new Map()
+export const noPartitions: Partitions<never> = new Map<never, number[]>()
 
-export function samePartitions(a: Partitions, b: Partitions): boolean {
+export function samePartitions(a: Partitions<string>, b: Partitions<string>): boolean {
   if (a === b) return true
   if (a.size !== b.size) return false
   for (const [topicId, mine] of a) {
@@ -19,10 +21,10 @@ export function samePartitions(a: Partitions, b: Partitions): boolean {
 }
 
 /** Yields the members of `next` whose target is new or differs from the stored one. */
-export function* changedTargets(
-  next: Iterable<readonly [memberId: string, target: Partitions]>,
-  storedOf: (memberId: string) => Partitions | undefined,
-): Generator<readonly [memberId: string, target: Partitions]> {
+export function* changedTargets<Key extends string>(
+  next: Iterable<readonly [memberId: string, target: Partitions<Key>]>,
+  storedOf: (memberId: string) => Partitions<Key> | undefined,
+): Generator<readonly [memberId: string, target: Partitions<Key>]> {
   for (const entry of next) {
     const stored = storedOf(entry[0])
     if (stored === undefined || !samePartitions(stored, entry[1])) yield entry

@@ -62,7 +62,7 @@ export function metadataHash(names: Iterable<string>, topics: TopicsView): numbe
 }
 
 /** Mixes after each character, so that sums of hashes do not cancel out. */
-function hash32(text: string, oddFactor: number): number {
+export function hash32(text: string, oddFactor: number): number {
   let hash = oddFactor
   for (let index = 0; index < text.length; index++) {
     hash = Math.imul(hash ^ text.charCodeAt(index), oddFactor)

@@ -2,7 +2,7 @@
 import { assert, keyLengthMax } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernGroupContext } from '../modern/group-type.ts'
-import { noPartitions, samePartitions, computeInline } from '../modern/target.ts'
+import { noPartitions, type Partitions, samePartitions, computeInline } from '../modern/target.ts'
 import { metadataHash } from '../modern/topics.ts'
 import {
   computeTarget,
@@ -322,7 +322,7 @@ class HeartbeatDecision {
   #reconcile(
     before: CurrentAssignment,
     memberEpoch: number,
-    target = noPartitions,
+    target: Partitions = noPartitions,
   ): CurrentAssignment {
     assert(memberEpoch <= this.#groupEpoch, 'a member epoch must not exceed the share group epoch')
     const mayDiffer = this.#isEpochNew || this.#request.subscribedTopicNames !== null

@@ -3,7 +3,6 @@
  */
 import type { TopicId } from '@trimaran/common'
 import {
-  type RecordSchema,
   shareGroupCurrentMemberAssignmentRecord as currentSchema,
   shareGroupMemberMetadataRecord as memberSchema,
   shareGroupMetadataRecord as epochSchema,
@@ -69,16 +68,6 @@ export type ShareRecord =
   | MemberKeyedRecord<'shareTarget', Partitions>
   | MemberKeyedRecord<'shareCurrent', CurrentAssignment>
   | GroupKeyedRecord<'shareTopics', TopicStates>
-
-const schemas: readonly RecordSchema[] = [
-  memberSchema,
-  epochSchema,
-  targetEpochSchema,
-  targetSchema,
-  currentSchema,
-  stateSchema,
-]
-export const shareKeyTypes = schemas.map(({ type }) => type)
 
 /**
  * Share group members never revoke or wait for partitions, so their stored state is always STABLE.

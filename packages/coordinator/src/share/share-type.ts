@@ -2,14 +2,13 @@ import type { GroupType } from '../modern/group-type.ts'
 import { deleteAllState, dropDeletedTopics } from './deletion.ts'
 import { emitCoordinatorMoved } from './events.ts'
 import { sessionDeadline } from './membership.ts'
-import { decodeShareRecord, encodeShareRecord, shareKeyTypes, type ShareRecord } from './records.ts'
+import { decodeShareRecord, encodeShareRecord, type ShareRecord } from './records.ts'
 import { ShareGroup } from './share-group.ts'
 import { runInGroupQueue } from './state-changes.ts'
 
 /** Registers share groups (KIP-932) as a group type of the shard. */
 export const shareType: GroupType<ShareRecord, ShareGroup> = {
   name: 'share',
-  keyTypes: shareKeyTypes,
   targetKind: 'shareTarget',
   encode: encodeShareRecord,
   decode: decodeShareRecord,

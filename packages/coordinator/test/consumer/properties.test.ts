@@ -2,7 +2,7 @@ import { errorCodes } from '@trimaran/protocol'
 import fc from 'fast-check'
 import { assert, expect, test } from 'vitest'
 import { ConsumerGroup } from '../../src/consumer/group.ts'
-import { forEachOwned } from '../../src/consumer/member.ts'
+import { forEachOwned } from '../../src/reconciliation/current-assignment.ts'
 import { ClassicConsumer, Consumer, start } from './support.ts'
 
 const subscriptions = [

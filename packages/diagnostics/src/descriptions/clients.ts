@@ -88,6 +88,9 @@ function describeRejectedWrites({
   }
 }
 
+/** A streams group's status names up to three topics, each with an error message. */
+const statusLengthMax = 1000
+
 export const clientDescribers: Describers<
   KindsOf<'writes' | 'requests' | 'group' | 'share' | 'transaction'>
 > = {
@@ -134,6 +137,12 @@ export const clientDescribers: Describers<
     sentence: `${groupSubject(event)} is now a ${displayName(event.facts.to)} group`,
     detail: pluralize(event.facts.members, 'member'),
     rule: 'A group is a consumer group while one of its members has group.protocol=consumer, and a classic one otherwise.',
+  }),
+  'group.notReady': event => ({
+    sentence: `${groupSubject(event)} cannot run its tasks`,
+    detail: displayName(event.facts.detail ?? event.facts.reason, statusLengthMax),
+    severity: 'warn',
+    rule: 'A streams group gets tasks once all topics of its topology exist with matching partition counts.',
   }),
   'group.stalled': event => ({
     sentence: `${groupSubject(event)} is stalled on ${formatTopicNames(event.about.topics)}`,

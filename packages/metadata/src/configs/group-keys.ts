@@ -17,13 +17,13 @@ share.partition.max.record.locks | int | 2000 | group.share.partition.max.record
 share.record.lock.duration.ms | int | 30000 | group.share.record.lock.duration.ms | >=1000 | How long an acquired record stays locked for one member.
 share.renew.acknowledge.enable | boolean | true |  |  | Whether members may renew their locks.
 share.session.timeout.ms | int | 45000 | group.share.session.timeout.ms | >=1 | Time without a heartbeat after which a share group member is removed.
-streams.assignment.interval.ms | int | 1000 | group.streams.assignment.interval.ms | >=0 | For streams groups, which are not supported.
-streams.assignor.name | string | sticky | group.streams.assignors |  | For streams groups, which are not supported.
-streams.heartbeat.interval.ms | int | 5000 | group.streams.heartbeat.interval.ms | >=1 | For streams groups, which are not supported.
-streams.initial.rebalance.delay.ms | int | 3000 | group.streams.initial.rebalance.delay.ms | >=0 | For streams groups, which are not supported.
-streams.num.standby.replicas | int | 0 | group.streams.num.standby.replicas | >=0 | For streams groups, which are not supported.
-streams.rack.aware.assignment.tags | list |  | group.streams.rack.aware.assignment.tags |  | For streams groups, which are not supported.
-streams.session.timeout.ms | int | 45000 | group.streams.session.timeout.ms | >=1 | For streams groups, which are not supported.
+streams.assignment.interval.ms | int | 1000 | group.streams.assignment.interval.ms | >=0 | Minimum interval between target assignments of a streams group.
+streams.assignor.name | string | sticky | group.streams.assignors |  | Task assignor of a streams group.
+streams.heartbeat.interval.ms | int | 5000 | group.streams.heartbeat.interval.ms | >=1 | How often the members of a streams group send a heartbeat.
+streams.initial.rebalance.delay.ms | int | 3000 | group.streams.initial.rebalance.delay.ms | >=0 | How long the first assignment of an empty streams group waits for more members.
+streams.num.standby.replicas | int | 0 | group.streams.num.standby.replicas | >=0 | Number of standby replicas of each stateful task.
+streams.rack.aware.assignment.tags | list |  | group.streams.rack.aware.assignment.tags |  | Client tags across which the replicas of a task are spread.
+streams.session.timeout.ms | int | 45000 | group.streams.session.timeout.ms | >=1 | Time without a heartbeat after which a streams group member is removed.
 `,
   'group',
 )

@@ -1,6 +1,6 @@
 /**
- * Resolves the effective config of a consumer or share group: its overrides, clamped to the
- * broker's bounds, or else the broker's values.
+ * Resolves the effective config of a consumer, share or streams group: its overrides, clamped to
+ * the broker's bounds, or else the broker's values.
  */
 import { type BrokerId, must } from '@trimaran/common'
 import { configKey, noConfigs } from '../image.ts'
@@ -37,16 +37,24 @@ export interface ShareGroupSettings extends MembershipSettings {
   readonly renewAcknowledgeEnable: boolean
 }
 
+export interface StreamsGroupSettings extends MembershipSettings {
+  readonly initialRebalanceDelayMs: number
+  readonly standbyReplicas: number
+  /** The client tags in which a task's active and standby owners should differ. */
+  readonly rackAwareTags: readonly string[]
+}
+
 export interface GroupSettings {
   readonly consumer: ConsumerGroupSettings
   readonly share: ShareGroupSettings
+  readonly streams: StreamsGroupSettings
 }
 
 type Values = ReadonlyMap<string, string>
 type Layers = readonly BrokerConfigLayer[]
 type GroupType = keyof GroupSettings
 
-const groupTypes: readonly GroupType[] = ['consumer', 'share']
+const groupTypes: readonly GroupType[] = ['consumer', 'share', 'streams']
 
 /**
  * If the heartbeat interval is not below the session timeout, it is reduced to allow this many
@@ -55,9 +63,14 @@ const groupTypes: readonly GroupType[] = ['consumer', 'share']
 const heartbeatsPerSession = 3
 
 /** Kafka also accepts an assignor's class name. */
-const assignorClass = /^org\.apache\.kafka\.coordinator\.group\.assignor\.(\w+)Assignor$/
+const assignorClass =
+  /^org\.apache\.kafka\.coordinator\.group\.(?:streams\.)?assignor\.(\w+?)(?:Task)?Assignor$/
 const assignorName = (text: string): string => assignorClass.exec(text)?.[1]?.toLowerCase() ?? text
-const knownAssignors = { consumer: ['uniform', 'range'], share: ['simple'] } as const
+const knownAssignors = {
+  consumer: ['uniform', 'range'],
+  share: ['simple'],
+  streams: ['sticky'],
+} as const
 
 function brokerValue(layers: Layers, key: string): ConfigValue {
   const def = must(brokerConfigDef(key), `${key} is not defined in any config table`)
@@ -75,12 +88,14 @@ interface Bound {
 /**
  * Returns the bounds of a numeric group config: `group.share.min.NAME` and `group.share.max.NAME`
  * for `share.NAME`. They are widened to include the broker's own value, so that setting only that
- * value is enough.
+ * value is enough. A bound that has no key is infinite.
  */
 function boundsOf(layers: Layers, name: string): { readonly min: Bound; readonly max: Bound } {
   const configured = Number(brokerValue(layers, `group.${name}`))
   const bound = (which: 'min' | 'max'): Bound => {
-    const key = `group.${name.replace('.', `.${which}.`)}`
+    const key = `group.${name.replace(/\.(num\.)?/, `.${which}.`)}`
+    if (brokerConfigDef(key) === undefined)
+      return { key, value: which === 'min' ? -Infinity : Infinity }
     return { key, value: Math[which](configured, Number(brokerValue(layers, key))) }
   }
   return { min: bound('min'), max: bound('max') }
@@ -96,8 +111,10 @@ function effectiveValue(overrides: Values, layers: Layers, name: string): Config
   if (synonym === undefined)
     return parseConfigValueOrThrow(def, configured ?? def.defaultValue ?? '')
   if (configured === undefined) return brokerValue(layers, synonym)
+  const value = parseConfigValueOrThrow(def, configured)
+  if (typeof value !== 'number') return value
   const { min, max } = boundsOf(layers, name)
-  return Math.min(Math.max(Number(parseConfigValueOrThrow(def, configured)), min.value), max.value)
+  return Math.min(Math.max(value, min.value), max.value)
 }
 
 function membershipSettings(
@@ -145,6 +162,12 @@ function resolve(overrides: Values, layers: Layers): GroupSettings {
       isolationLevel: value('share.isolation.level') as ShareGroupSettings['isolationLevel'],
       renewAcknowledgeEnable: value('share.renew.acknowledge.enable') === true,
     },
+    streams: {
+      ...membershipSettings(overrides, layers, 'streams'),
+      initialRebalanceDelayMs: Number(value('streams.initial.rebalance.delay.ms')),
+      standbyReplicas: Number(value('streams.num.standby.replicas')),
+      rackAwareTags: value('streams.rack.aware.assignment.tags') as readonly string[],
+    },
   }
 }
 
@@ -168,9 +191,13 @@ export const resolveGroupSettings = (
 function overrideProblem(layers: Layers, name: string, text: string): string | null {
   const def = groupConfigs.get(name)
   if (def === undefined) return `Unknown group config name: ${name}`
-  if (name.startsWith('streams.')) return `${name} is for streams groups, which are not supported.`
   const parsed = parseConfigValue(def, text)
   if (!parsed.ok) return parsed.error
+  if (
+    name === 'streams.assignor.name' &&
+    !knownAssignors.streams.some(each => each === parsed.value)
+  )
+    return `${name} must be one of: ${knownAssignors.streams.join(', ')}`
   if (typeof parsed.value !== 'number') return null
   const { min, max } = boundsOf(layers, name)
   const outOfBoundsMessage = (relation: string, { key, value }: Bound): string =>

@@ -1,12 +1,12 @@
 /** Bugs of consumer groups (KIP-848) and share groups (KIP-932). */
 import { at, type Edit, type Mutation, testIn } from './mutation.ts'
 
-const group = at('coordinator/src/consumer/group.ts')
-const reconcile = at('coordinator/src/consumer/reconcile.ts')
-const offsetValidator = at('coordinator/src/consumer/offset-validator.ts')
-const membership = at('coordinator/src/consumer/membership.ts')
-const heartbeat = at('coordinator/src/consumer/heartbeat.ts')
-const targets = at('coordinator/src/consumer/targets.ts')
+const group = at('coordinator/src/reconciliation/reconciling-group.ts')
+const reconcile = at('coordinator/src/reconciliation/reconcile.ts')
+const offsetValidator = at('coordinator/src/reconciliation/offset-validator.ts')
+const membership = at('coordinator/src/reconciliation/membership.ts')
+const heartbeat = at('coordinator/src/reconciliation/heartbeat-steps.ts')
+const targets = at('coordinator/src/reconciliation/targets.ts')
 const shareState = at('coordinator/src/share-state/decisions.ts')
 const sharePartition = at('broker/src/share/share-partition.ts')
 const archiver = at('broker/src/dead-letters/archiver.ts')
@@ -58,10 +58,7 @@ export const newGroupMutations = {
   loadForgetsRevocations: {
     ...bug(
       'a new coordinator gives no deadline to a member that has to revoke',
-      membership(
-        "if (group.currentAssignmentOf(memberId).state === 'unrevoked')",
-        'if (classic !== null)',
-      ),
+      membership("if (group.currentAssignmentOf(memberId).state === 'unrevoked')", 'if (classic)'),
     ),
     test: heartbeatTest(
       'an unresponsive member and one that does not revoke are removed (after a failover: %s)',
@@ -73,10 +70,7 @@ export const newGroupMutations = {
   ),
   targetWithoutEpoch: bug(
     'target assignments are written without their epoch',
-    targets(
-      "  builder.write('consumerTargetEpoch', '', { epoch, timestampMs: context.wallMs() })\n",
-      '',
-    ),
+    targets('  builder.writeTargetEpoch({ epoch, timestampMs: context.wallMs() })\n', ''),
   ),
   awayIsGone: bug(
     'a static member that leaves temporarily is removed',

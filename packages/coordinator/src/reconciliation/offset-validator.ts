@@ -2,8 +2,8 @@ import { errorCodes } from '@trimaran/protocol'
 import type { OffsetValidator } from '../group/summary.ts'
 import type { TopicsView } from '../modern/topics.ts'
 import type { CommitOffsetsRequest } from '../requests.ts'
-import type { ConsumerGroup } from './group.ts'
-import { assignmentEpochOf, type MemberMetadata } from './member.ts'
+import { assignmentEpochOf } from './current-assignment.ts'
+import type { BaseMember, ReconcilingGroup } from './reconciling-group.ts'
 
 type Commit = Pick<CommitOffsetsRequest, 'memberId' | 'generationId' | 'topics'>
 
@@ -12,30 +12,30 @@ type Commit = Pick<CommitOffsetsRequest, 'memberId' | 'generationId' | 'topics'>
  * partitions that it has owned since then, so that a commit does not fail by racing with a
  * heartbeat (KIP-1251).
  */
-function mayCommit(group: ConsumerGroup, commit: Commit, topics: TopicsView): boolean {
+function mayCommit(group: ReconcilingGroup, commit: Commit, topics: TopicsView): boolean {
   const current = group.currentAssignmentOf(commit.memberId)
   const epoch = commit.generationId
   if (epoch >= current.epoch) return epoch === current.epoch
-  return commit.topics.every(({ name, topicId = topics.byName(name)?.id, partitions }) =>
-    partitions.every(({ partition }) => {
-      const since =
-        topicId === undefined ? undefined : assignmentEpochOf(current, topicId, partition)
+  return commit.topics.every(({ name, topicId = topics.byName(name)?.id, partitions }) => {
+    const key = group.keyOfTopic(name, topicId)
+    return partitions.every(({ partition }) => {
+      const since = key === undefined ? undefined : assignmentEpochOf(current, key, partition)
       return since !== undefined && since <= epoch
-    }),
-  )
+    })
+  })
 }
 
-const staleEpochError = ({ classic }: MemberMetadata): number =>
-  classic === null ? errorCodes.STALE_MEMBER_EPOCH : errorCodes.ILLEGAL_GENERATION
+const staleEpochError = ({ classic }: BaseMember): number =>
+  classic ? errorCodes.ILLEGAL_GENERATION : errorCodes.STALE_MEMBER_EPOCH
 
-/** The checks of a consumer group (KIP-848) for offset commits and fetches. */
-export const createOffsetValidator = (group: ConsumerGroup): OffsetValidator => ({
+/** The checks of a consumer or streams group for offset commits and fetches. */
+export const createOffsetValidator = (group: ReconcilingGroup): OffsetValidator => ({
   validateOffsetCommit(request, topics) {
     // Admin clients may commit only to an empty group.
     if (request.generationId < 0 && group.isEmpty) return errorCodes.NONE
     const memberMetadata = group.members.get(request.memberId)
     if (memberMetadata === undefined) return errorCodes.UNKNOWN_MEMBER_ID
-    if (memberMetadata.classic === null && !request.supportsMemberEpoch)
+    if (!memberMetadata.classic && !request.supportsMemberEpoch)
       return errorCodes.UNSUPPORTED_VERSION
     return mayCommit(group, request, topics) ? errorCodes.NONE : staleEpochError(memberMetadata)
   },

@@ -1,25 +1,22 @@
 /**
- * Emits journal events for consumer group rebalances. A rebalance lasts from a group epoch bump
- * until all members have reconciled. It produces two events, however many members join or leave
- * meanwhile.
+ * Emits journal events for the rebalances of consumer and streams groups. A rebalance lasts from a
+ * group epoch bump until all members have reconciled. It produces two events, however many members
+ * join or leave meanwhile.
  */
 import type { EventId, RebalanceReason } from '@trimaran/common'
 import { truncate, memberEventFacts, removedMembersPerEventMax } from '../group/group-events.ts'
 import type { ModernGroupContext } from '../modern/group-type.ts'
-import { type ConsumerGroup, findConsumerGroup } from './group.ts'
-import type { MemberMetadata } from './member.ts'
+import { type BaseMember, type ReconcilingGroup, storedInstanceOf } from './reconciling-group.ts'
 
 export interface EpochBumpCause {
   readonly reason: RebalanceReason
-  readonly member?: { readonly memberId: string; readonly memberMetadata: MemberMetadata }
+  readonly member?: { readonly memberId: string; readonly memberMetadata: BaseMember }
   /** The change removes the member from the group. */
   readonly isRemoval?: boolean
   /** The reason that the client supplied (KIP-800). */
   readonly clientReason?: string | null
   readonly eventId?: EventId
 }
-
-const type = 'consumer'
 
 export const memberFactsOf = ({
   memberId,
@@ -33,15 +30,14 @@ export const memberFactsOf = ({
  */
 export function createRebalanceEmitter(
   context: ModernGroupContext,
-  group: ConsumerGroup,
+  group: ReconcilingGroup,
   causes: readonly EpochBumpCause[],
   membersBefore: number,
 ): () => void {
-  const { groupId, epoch, state, size: members } = group
+  const { groupId, type, epoch, state, size: members } = group
   const about = { group: groupId }
   return () => {
-    // A group's first decision is built on a temporary instance, so look up the stored one.
-    const { transient } = findConsumerGroup(context, groupId) ?? group
+    const { transient } = storedInstanceOf(context, group) ?? group
     for (const { reason, member, isRemoval, clientReason, eventId: cause = null } of causes) {
       const memberFacts = member === undefined ? null : memberFactsOf(member)
       if (transient.rebalance === null) {
@@ -89,7 +85,7 @@ export function createRebalanceEmitter(
 
 export const emitCoordinatorMoved = (
   context: ModernGroupContext,
-  { groupId, size }: ConsumerGroup,
+  { groupId, type, size }: ReconcilingGroup,
 ): EventId =>
   context.emit({
     kind: 'group.moved',
@@ -99,7 +95,7 @@ export const emitCoordinatorMoved = (
 
 export function emitConverted(
   context: ModernGroupContext,
-  groupId: string,
+  { groupId, type }: ReconcilingGroup,
   direction: 'up' | 'down' | 'empty',
   members: number,
 ): void {

@@ -1,13 +1,9 @@
-/**
- * Adds, updates and removes consumer group members of either protocol, and manages their timeouts.
- */
-import { equalBytes, must, type RebalanceReason } from '@trimaran/common'
+/** Adds and removes the members of consumer and streams groups, and manages their timeouts. */
+import { must, type RebalanceReason } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import { type Decision, type ModernGroupContext, noDecision } from '../modern/group-type.ts'
-import { DecisionBuilder } from './decision-builder.ts'
-import { type ConsumerGroup, findConsumerGroup } from './group.ts'
-import { initialAssignment, type MemberMetadata, sameNames } from './member.ts'
-import { finishOrDowngrade } from './downgrade.ts'
+import { type Decision, noDecision } from '../modern/group-type.ts'
+import type { ReconcilingBuilder } from './reconciling-builder.ts'
+import type { BaseMember, ReconcilingGroup } from './reconciling-group.ts'
 
 export interface MemberRejection {
   readonly errorCode: number
@@ -21,7 +17,7 @@ export const unknownMember = (groupId: string, memberId: string): MemberRejectio
 
 /** Returns null if the member exists and, for a static member, still owns its instance ID. */
 export function identityRejection(
-  group: ConsumerGroup,
+  group: ReconcilingGroup,
   memberId: string,
   instanceId: string | null,
 ): MemberRejection | null {
@@ -42,7 +38,7 @@ export function identityRejection(
 
 /** A full group still accepts the replacement of a static member (KAFKA-20601). */
 export const hasCapacityFor = (
-  group: ConsumerGroup,
+  group: ReconcilingGroup,
   maxSize: number,
   memberId: string,
   instanceId: string | null,
@@ -51,65 +47,15 @@ export const hasCapacityFor = (
   group.members.has(memberId) ||
   group.staticMemberId(instanceId) !== undefined
 
-const noSubscription = { topicNames: [], pattern: '' }
-
-/**
- * Stores the metadata of a new or existing member, replacing any other member with its instance ID.
- * Returns true if the subscription changed.
- */
-export function upsertMember(
-  builder: DecisionBuilder,
+/** Stores the metadata of a new or existing member, replacing any other with its instance ID. */
+export function storeMember<Member extends BaseMember>(
+  builder: ReconcilingBuilder<string, Member>,
   memberId: string,
-  memberMetadata: MemberMetadata,
-  clientReason: string | null = null,
-): boolean {
-  const { group, settings } = builder
-  const predecessor = group.staticMemberId(memberMetadata.instanceId) ?? memberId
-  const before = group.members.get(predecessor)
-  if (predecessor === memberId && before !== undefined && sameMetadata(before, memberMetadata))
-    return false
-  const assignorBefore = group.preferredAssignor(settings.assignors)
-  if (predecessor === memberId) builder.write('consumerMember', memberId, memberMetadata)
+  memberMetadata: Member,
+): void {
+  const predecessor = builder.group.staticMemberId(memberMetadata.instanceId) ?? memberId
+  if (predecessor === memberId) builder.writeMember(memberId, memberMetadata)
   else replaceStaticMember(builder, predecessor, memberId, memberMetadata)
-  const { topicNames, pattern } = before ?? noSubscription
-  releasePattern(builder, pattern)
-  const hasNewNames = !sameNames(topicNames, memberMetadata.topicNames)
-  const hasNewPattern = pattern !== memberMetadata.pattern
-  // If the member had no pattern and its new one is not resolved yet, the group epoch is bumped
-  // later, when the pattern is resolved.
-  const bumpsForPattern = pattern !== '' || group.resolvedPatterns.has(memberMetadata.pattern)
-  const bump = (reason: RebalanceReason) =>
-    builder.bumpGroupEpoch({
-      reason: before === undefined ? 'joined' : reason,
-      member: { memberId, memberMetadata },
-      clientReason,
-    })
-  if (hasNewNames || (hasNewPattern && bumpsForPattern)) bump('subscriptionChanged')
-  else if (group.preferredAssignor(settings.assignors) !== assignorBefore) bump('assignorChanged')
-  return hasNewNames || hasNewPattern
-}
-
-function sameMetadata(a: MemberMetadata, b: MemberMetadata): boolean {
-  const fields = [
-    'instanceId',
-    'rackId',
-    'clientId',
-    'clientHost',
-    'pattern',
-    'rebalanceTimeoutMs',
-    'assignor',
-  ] as const
-  const [mine = [], theirs = []] = [a.classic?.protocols, b.classic?.protocols]
-  return (
-    fields.every(field => a[field] === b[field]) &&
-    sameNames(a.topicNames, b.topicNames) &&
-    a.classic?.sessionTimeoutMs === b.classic?.sessionTimeoutMs &&
-    mine.length === theirs.length &&
-    mine.every(
-      ({ name, metadata }, index) =>
-        name === theirs[index]?.name && equalBytes(metadata, theirs[index].metadata),
-    )
-  )
 }
 
 /**
@@ -117,19 +63,21 @@ function sameMetadata(a: MemberMetadata, b: MemberMetadata): boolean {
  * and partitions.
  */
 function replaceStaticMember(
-  builder: DecisionBuilder,
+  builder: ReconcilingBuilder,
   oldMemberId: string,
   memberId: string,
-  memberMetadata: MemberMetadata,
+  memberMetadata: BaseMember,
 ): void {
   const { group } = builder
   if (group.members.has(memberId)) removeMember(builder, memberId, 'replaced')
   const target = group.targets.get(oldMemberId) ?? null
   const { assigned } = group.currentAssignmentOf(oldMemberId)
+  const oldMetadata = must(group.members.get(oldMemberId), 'cannot replace an unknown member')
   writeMemberTombstones(builder, oldMemberId)
-  builder.write('consumerMember', memberId, memberMetadata)
-  builder.write('consumerTarget', memberId, target)
-  builder.writeCurrentAssignment(memberId, { ...initialAssignment, assigned })
+  builder.writeMember(memberId, memberMetadata)
+  builder.onMemberRemoved(oldMemberId, oldMetadata)
+  builder.writeTarget(memberId, target)
+  builder.inheritAssignment(memberId, assigned)
   builder.log('info', 'static member replaced', {
     instanceId: memberMetadata.instanceId,
     oldMemberId,
@@ -137,25 +85,17 @@ function replaceStaticMember(
   })
 }
 
-function writeMemberTombstones(builder: DecisionBuilder, memberId: string): void {
-  builder.write('consumerCurrentAssignment', memberId, null)
-  builder.write('consumerTarget', memberId, null)
-  builder.write('consumerMember', memberId, null)
+function writeMemberTombstones(builder: ReconcilingBuilder, memberId: string): void {
+  builder.writeCurrentAssignment(memberId, null)
+  builder.writeTarget(memberId, null)
+  builder.writeMember(memberId, null)
   builder.deadlines.push({ name: sessionDeadlineName(memberId), afterMs: null })
   cancelRebalanceDeadline(builder, memberId)
 }
 
-function releasePattern(builder: DecisionBuilder, pattern: string): void {
-  if (pattern === '' || builder.group.usesPattern(pattern)) return
-  builder.write('consumerPattern', pattern, null)
-  builder.group.transient.patternResolutions.delete(pattern)
-}
-
-/**
- * Removes a member and frees its partitions. The decision must be built with `finishOrDowngrade`.
- */
+/** Removes a member and frees its partitions. The decision must be built with `finish`. */
 export function removeMember(
-  builder: DecisionBuilder,
+  builder: ReconcilingBuilder,
   memberId: string,
   reason: RebalanceReason,
   clientReason: string | null = null,
@@ -163,7 +103,7 @@ export function removeMember(
   const { group } = builder
   const memberMetadata = must(group.members.get(memberId), 'cannot remove an unknown member')
   writeMemberTombstones(builder, memberId)
-  releasePattern(builder, memberMetadata.pattern)
+  builder.onMemberRemoved(memberId, memberMetadata)
   builder.bumpGroupEpoch({
     reason,
     member: { memberId, memberMetadata },
@@ -174,8 +114,8 @@ export function removeMember(
   // now. The zero timestamp lets the next member get a target without waiting for the assignment
   // interval (KAFKA-20442).
   if (group.isEmpty) {
-    builder.write('consumerEpoch', '', { epoch: group.epoch, metadataHash: 0 })
-    builder.write('consumerTargetEpoch', '', { epoch: group.epoch, timestampMs: 0 })
+    builder.writeEpoch({ epoch: group.epoch, metadataHash: 0 })
+    builder.writeTargetEpoch({ epoch: group.epoch, timestampMs: 0 })
   }
 }
 
@@ -198,28 +138,24 @@ export const sessionDeadlineName = (memberId: string): string => `session ${memb
 const rebalanceDeadlineName = (memberId: string): string => `rebalance ${memberId}`
 
 function fence(
-  context: ModernGroupContext,
-  groupId: string,
+  builder: ReconcilingBuilder | undefined,
   memberId: string,
   deadlineKind: keyof typeof reasons,
 ): Decision<void> {
-  const group = findConsumerGroup(context, groupId)
-  if (group?.members.has(memberId) !== true) return noDecision
-  const builder = new DecisionBuilder(context, group)
+  if (builder?.group.members.has(memberId) !== true) return noDecision
   removeMember(builder, memberId, reasons[deadlineKind])
   builder.log('info', 'member fenced', { memberId, reason: deadlineKind })
-  return finishOrDowngrade(builder, undefined)
+  return builder.finish(undefined)
 }
 
 function armDeadline(
-  builder: DecisionBuilder,
+  builder: ReconcilingBuilder,
   memberId: string,
   deadlineKind: keyof typeof reasons,
   afterMs: number,
 ): void {
-  const { context } = builder
-  const { groupId } = builder.group
-  const expired = () => fence(context, groupId, memberId, deadlineKind)
+  const { nextBuilder } = builder
+  const expired = () => fence(nextBuilder(), memberId, deadlineKind)
   builder.deadlines.push({
     name: (deadlineKind === 'session' ? sessionDeadlineName : rebalanceDeadlineName)(memberId),
     afterMs,
@@ -227,14 +163,14 @@ function armDeadline(
   })
 }
 
-export function armSessionTimer(builder: DecisionBuilder, memberId: string): void {
+export function armSessionTimer(builder: ReconcilingBuilder, memberId: string): void {
   const classic = builder.group.members.get(memberId)?.classic
   armDeadline(builder, memberId, 'session', (classic ?? builder.settings).sessionTimeoutMs)
 }
 
 /** A member has one pending action at a time, so this replaces any earlier rebalance deadline. */
 export function armRebalanceDeadline(
-  builder: DecisionBuilder,
+  builder: ReconcilingBuilder,
   memberId: string,
   action: PendingAction,
 ): void {
@@ -246,20 +182,20 @@ export function armRebalanceDeadline(
 }
 
 export const hasRebalanceDeadline = (
-  { context, group }: DecisionBuilder,
+  { context, group }: ReconcilingBuilder,
   memberId: string,
 ): boolean => context.isArmed(group.groupId, rebalanceDeadlineName(memberId))
 
-export function cancelRebalanceDeadline(builder: DecisionBuilder, memberId: string): void {
+export function cancelRebalanceDeadline(builder: ReconcilingBuilder, memberId: string): void {
   builder.deadlines.push({ name: rebalanceDeadlineName(memberId), afterMs: null })
 }
 
 /** Starts all members' timers after a load or a conversion. */
-export function armAllDeadlines(builder: DecisionBuilder): void {
+export function armAllDeadlines(builder: ReconcilingBuilder): void {
   const { group } = builder
   for (const [memberId, { classic }] of group.members) {
     armSessionTimer(builder, memberId)
     if (group.currentAssignmentOf(memberId).state === 'unrevoked')
-      armRebalanceDeadline(builder, memberId, classic === null ? 'revocation' : 'join')
+      armRebalanceDeadline(builder, memberId, classic ? 'join' : 'revocation')
   }
 }

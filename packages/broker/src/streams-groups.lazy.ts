@@ -1,0 +1,3 @@
+/** Streams groups. The built package loads this on first use. */
+export { streamsHeartbeatIn } from './streams/heartbeat.ts'
+export { topicNamesIn } from './streams/topology-topics.ts'
