@@ -40,7 +40,9 @@ test('a disabled feature rejects its own APIs and no others', () => {
   expect(rejectedKeys({ rebalanceProtocols: ['consumer'] })).toEqual(streamsKeys)
   expect(rejectedKeys({ off: ['streams.version'] })).toEqual(streamsKeys)
   expect(rejectedKeys({ off: ['share.version'] })).toEqual(shareKeys)
-  expect(rejectedKeys({ formatVersion: 1 })).toEqual([...consumerKeys, ...shareKeys, ...streamsKeys].sort((a, b) => a - b))
+  expect(rejectedKeys({ formatVersion: 1 })).toEqual(
+    [...consumerKeys, ...shareKeys, ...streamsKeys].sort((a, b) => a - b),
+  )
 })
 
 test('the error explains how to enable the feature, also for each described group', () => {

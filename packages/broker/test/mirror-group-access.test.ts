@@ -84,7 +84,12 @@ test.for([
   ['leaveGroup', 3, changes, () => member],
   ['consumerGroupHeartbeat', 1, changes, () => heartbeat],
   ['shareGroupHeartbeat', 1, changes, () => heartbeat],
-  ['streamsGroupHeartbeat', 1, changes, () => heartbeat],
+  [
+    'streamsGroupHeartbeat',
+    1,
+    changes,
+    () => ({ ...heartbeat, topology: null, userEndpoint: null }),
+  ],
   ['alterShareGroupOffsets', 0, changes, () => ({ topics: [] })],
   ['deleteShareGroupOffsets', 0, changes, () => ({ topics: [] })],
   ['incrementalAlterConfigs', 1, changes, () => ({ validateOnly: true })],
