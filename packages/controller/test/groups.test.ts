@@ -86,7 +86,9 @@ describe('group configs', () => {
     [{ 'share.record.lock.duration.ms': 'long' }, 'Not a number'],
     [{ 'share.auto.offset.reset': 'never' }, 'by_duration:'],
     [{ 'share.auto.offset.reset': `latest${' '.repeat(200)}` }, 'more than 128 characters'],
-    [{ 'streams.num.standby.replicas': '1' }, 'not supported'],
+    [{ 'streams.num.standby.replicas': '3' }, 'group.streams.max.standby.replicas, which is 2'],
+    [{ 'streams.assignor.name': 'balanced' }, 'must be one of: sticky'],
+    [{ 'streams.rack.aware.assignment.tags': 'a,a' }, 'duplicates'],
   ])('%j is rejected, and no other key is set', async ([values, message]) => {
     const cluster = await start(2, { 'group.consumer.max.heartbeat.interval.ms': '60000' })
     expect(
@@ -176,7 +178,7 @@ describe('features', () => {
     expect(levelsOf(cluster)).toEqual([1, 1])
     await update(cluster, [
       ['share.version', 0],
-      ['streams.version', 0],
+      ['unknown.version', 0],
       ['metadata.version', 33],
     ])
     expect(cluster.journal.at(-1)).toMatchObject({
@@ -201,7 +203,7 @@ describe('features', () => {
   })
 
   test.for([
-    ['streams.version', 1, 'does not support'],
+    ['unknown.version', 1, 'does not support'],
     ['group.version', 2, 'only supports versions 0-1'],
     ['group.version', -1, 'less than 0'],
     ['transaction.version', 1, 'It is fixed at 2'],

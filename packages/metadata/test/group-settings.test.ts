@@ -36,6 +36,8 @@ test('without any setting a group has the defaults of Kafka', () => {
       maxSize: 2 ** 31 - 1,
       initialRebalanceDelayMs: 3000,
       standbyReplicas: 0,
+      taskOffsetIntervalMs: 60_000,
+      acceptableRecoveryLag: 10_000,
       rackAwareTags: [],
     },
     consumer: {

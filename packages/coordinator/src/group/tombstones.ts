@@ -92,7 +92,7 @@ export function* deleteOffsetsDecision(
   )
     return errorResponse(errorCodes.GROUP_ID_NOT_FOUND)
   const { summary } = group
-  if (!summary.isEmpty && summary.protocolType !== 'consumer')
+  if (!summary.isEmpty && summary.type === 'classic' && summary.protocolType !== 'consumer')
     return errorResponse(errorCodes.NON_EMPTY_GROUP)
   const subscribed = summary.isEmpty ? new Set<string>() : summary.subscribedTopics()
   const records: GroupRecord[] = []

@@ -71,11 +71,18 @@ function nextAssignment<Key extends string>(
   for (const [key, partitions] of effectiveTarget(group, memberId, topics)) {
     for (const partition of partitions) {
       const since = current.assigned.get(key)?.get(partition)
-      if (since !== undefined) kept.put(key, partition, since)
+      if (since !== undefined) {
+        kept.put(key, partition, since)
+        continue
+      }
+      const change = group.roleChangeOf(memberId, key, partition)
       // A partition that the member just revoked is still recorded as its own, so it can take it
       // back (KAFKA-19449).
-      else if (group.isFreeFor(memberId, key, partition)) free.push([key, partition])
-      else isWaiting = true
+      if (!group.isFreeFor(memberId, key, partition)) {
+        isWaiting = true
+        if (change?.keepsRoleWhileWaiting) kept.put(change.from, partition, change.since)
+      } else if (change === undefined) free.push([key, partition])
+      else kept.put(key, partition, current.epoch)
     }
   }
   const revoking = new OwnedPartitionsBuilder<Key>()

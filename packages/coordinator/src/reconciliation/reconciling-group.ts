@@ -32,6 +32,19 @@ export interface BaseMember {
   readonly classic?: { readonly sessionTimeoutMs: number } | null
 }
 
+/**
+ * A task that stays with its member in another role. The new role is assigned in the response that
+ * revokes the old one, because otherwise the client would close the task and drop its in-memory
+ * state.
+ */
+export interface RoleChange<Key> {
+  readonly from: Key
+  /** The assignment epoch of the old role. */
+  readonly since: number
+  /** True if the member keeps the old role until the new one is free. */
+  readonly keepsRoleWhileWaiting: boolean
+}
+
 type Kind = ModernRecord['kind']
 
 export interface KeyedRecord<K extends Kind = Kind, Value = unknown> {
@@ -129,6 +142,11 @@ export abstract class ReconcilingGroup<
   /** Adds a member to the type's own indexes, or removes it. */
   protected abstract indexMember(member: Member, by: 1 | -1): void
   protected abstract indexOwner(memberId: string, key: Key, partition: number, by: 1 | -1): void
+
+  /** Returns undefined unless the member has this partition under another key. */
+  roleChangeOf(_memberId: string, _key: Key, _partition: number): RoleChange<Key> | undefined {
+    return undefined
+  }
 
   protected recordsOf<Value>(kind: Kind): ReadonlyMap<string, Value> {
     return (this.#records.get(kind) ?? noRecords) as ReadonlyMap<string, Value>

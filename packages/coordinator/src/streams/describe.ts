@@ -11,11 +11,8 @@ import { roleOf, type Tasks, toTaskLists } from './tasks.ts'
 import type { ResolvedTopology } from './topic-resolution.ts'
 import { type InternalTopic, sortedById } from './topology.ts'
 
-/** Includes the tasks that are being revoked, because the member may still be running them. */
-function ownedTasksOf(group: StreamsGroup, memberId: string): Tasks {
-  const { assigned, revoking } = group.currentAssignmentOf(memberId)
-  return mergePartitions(assigned, revoking)
-}
+const ownedTasksOf = (group: StreamsGroup, memberId: string): Tasks =>
+  mergePartitions(group.currentAssignmentOf(memberId).assigned)
 
 export function describe(context: ModernGroupContext, groupId: string): DescribedStreamsGroup {
   const group = findStreamsGroup(context, groupId)

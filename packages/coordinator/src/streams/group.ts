@@ -5,6 +5,7 @@ import type { TopicsView } from '../modern/topics.ts'
 import {
   ReconcilingGroup,
   recordKindsOf,
+  type RoleChange,
   TransientState,
 } from '../reconciliation/reconciling-group.ts'
 import type { StreamsEpoch, StreamsMember, StreamsRecord } from './records.ts'
@@ -101,6 +102,21 @@ export class StreamsGroup extends ReconcilingGroup<TaskKey, StreamsMember> {
           owner === memberId || !(isExclusive || this.members.get(owner)?.processId === processId),
       )
     })
+  }
+
+  /** A standby keeps replicating until it is promoted. Another member may await an active task. */
+  override roleChangeOf(
+    memberId: string,
+    key: TaskKey,
+    partition: number,
+  ): RoleChange<TaskKey> | undefined {
+    const { assigned } = this.currentAssignmentOf(memberId)
+    for (const role of roles) {
+      const from = taskKey(role, subtopologyOf(key))
+      const since = assigned.get(from)?.get(partition)
+      if (since !== undefined) return { from, since, keepsRoleWhileWaiting: role !== 'active' }
+    }
+    return undefined
   }
 
   /** All members run the whole topology. */

@@ -35,10 +35,6 @@ import {
 import { toTaskLists } from './tasks.ts'
 import type { ResolvedTopology } from './topic-resolution.ts'
 
-/** Kafka 4.4 has no public configs for these two. */
-const taskOffsetIntervalMs = 60_000
-const acceptableRecoveryLag = 10_000
-
 /** Creating the internal topics takes about this long. */
 const topicCreationMs = 500
 
@@ -126,8 +122,8 @@ function joinOrUpdate(
     // Kafka Streams waits two of these intervals for a missing source topic before it fails.
     heartbeatIntervalMs:
       resolved.problem === null || isCreating ? fastMs : settings.heartbeatIntervalMs,
-    taskOffsetIntervalMs,
-    acceptableRecoveryLag,
+    taskOffsetIntervalMs: settings.taskOffsetIntervalMs,
+    acceptableRecoveryLag: settings.acceptableRecoveryLag,
     status: statusesOf(builder, request, member, { resolved, delayMs, shutdownRequester }),
     ...(needsTasks && toTaskLists(mergePartitions(step.current.assigned))),
     endpointInformationEpoch: endpoints.epoch,

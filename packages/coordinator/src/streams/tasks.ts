@@ -1,7 +1,6 @@
 /**
  * Represents tasks as `Partitions`, so that they are reconciled like the partitions of a consumer
- * group. A task is one partition number of a subtopology, and the key also has its role. A change
- * of role is therefore a revocation followed by an assignment.
+ * group. A task is one partition number of a subtopology, and the key also has its role.
  */
 import type { Partitions } from '../modern/target.ts'
 

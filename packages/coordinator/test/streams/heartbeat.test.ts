@@ -35,7 +35,7 @@ describe('assignment', () => {
     expect([b.active, world.summary]).toEqual([['0_1', '1_1'], 'streams Stable 2'])
   })
 
-  test('the standby takes over when the active owner expires, once it has closed the standby', async () => {
+  test('the standby is promoted in place when the active owner expires', async () => {
     const world = await start({ standbyReplicas: 1, partitions: 3 })
     const [a, b, c] = [await world.joined('a'), await world.joined('b'), await world.joined('c')]
     await world.settle(a, b, c)
@@ -45,9 +45,42 @@ describe('assignment', () => {
     await world.settle(b, c)
     await world.clock.run(30_000)
     await heir.beat()
-    expect([...heir.active, ...heir.standby]).not.toContain(task)
-    await world.settle(b, c)
     expect(heir.active).toContain(task)
+  })
+
+  test('two members swap the roles of a task without closing it', async () => {
+    const world = await start({ standbyReplicas: 1, partitions: 1 })
+    const [a, b] = [await world.joined('a'), await world.joined('b')]
+    await world.settle(a, b)
+    const [active, standby] = a.active.includes('1_0') ? [a, b] : [b, a]
+    const targetOf = (member, ...keys) => ({
+      kind: 'streamsTarget',
+      groupId: 'g',
+      key: member.own.memberId,
+      value: new Map(keys.map(key => [key, [0]])),
+    })
+    const { epochRecord, epoch } = world.coordinator.summaryOf('g')
+    await world.write(
+      { kind: 'streamsEpoch', groupId: 'g', key: '', value: { ...epochRecord, epoch: epoch + 1 } },
+      targetOf(active, 'active 0', 'standby 1'),
+      targetOf(standby, 'active 1'),
+      {
+        kind: 'streamsTargetEpoch',
+        groupId: 'g',
+        key: '',
+        value: { epoch: epoch + 1, timestampMs: 0 },
+      },
+    )
+    const roles = []
+    for (const member of [standby, standby, active, standby, active, standby]) {
+      await member.beat()
+      roles.push(
+        member.active.includes('1_0') ? 'active' : member.standby.includes('1_0') && 'standby',
+      )
+    }
+    expect(roles).toEqual(['standby', 'standby', 'standby', 'standby', 'standby', 'active'])
+    await world.settle(a, b)
+    expect(world.summary).toBe('streams Stable 2')
   })
 
   test('a member gets a task only after the other threads of its process have closed the standby', async () => {
@@ -209,11 +242,11 @@ describe('members', () => {
     },
   )
 
-  test.for([null, 'static'])(
+  test.for(['dynamic', 'static'])(
     'a shutdown request reaches all members, but not their restart (%s)',
     async kind => {
       const world = await start()
-      const member = id => world.member(id, kind ? { instanceId: id[0] } : {})
+      const member = id => world.member(id, kind === 'static' ? { instanceId: id[0] } : {})
       const [a, b] = [member('a'), member('b')]
       await world.settle(a, b)
       await a.leave({ shutdownApplication: true })
@@ -304,6 +337,17 @@ describe('other group types', () => {
     expect([world.summary, offsetOf(world)]).toEqual(['classic Stable 1', 7])
   })
 
+  test('the offsets of a running group can be deleted, except those of its source topics', async () => {
+    const world = await start()
+    await world.joined('a')
+    const topics = ['orders', 'other'].map(name => ({ name, partitions: [0] }))
+    const response = await world.wait(world.coordinator.deleteOffsets({ groupId: 'g', topics }))
+    expect(response.topics.map(({ partitions }) => partitions[0].errorCode)).toEqual([
+      errorCodes.GROUP_SUBSCRIBED_TO_TOPIC,
+      NONE,
+    ])
+  })
+
   test('deleting the group removes its topology', async () => {
     const world = await start()
     const a = await world.joined('a')
@@ -320,13 +364,7 @@ describe('other group types', () => {
   test('a group whose topology record was lost recovers when its members rejoin', async () => {
     const world = await start()
     const a = await world.joined('a')
-    await world.wait(
-      world.coordinator.decide(
-        'g',
-        () => {},
-        () => ({ records: [{ kind: 'streamsTopology', groupId: 'g', key: '', value: null }] }),
-      ),
-    )
+    await world.write({ kind: 'streamsTopology', groupId: 'g', key: '', value: null })
     expect((await world.describe()).topology).toBeNull()
     expect((await a.beat()).errorCode).toBe(FENCED_MEMBER_EPOCH)
     await a.beat()

@@ -47,6 +47,10 @@ class StreamsWorld extends ConsumerWorld {
     return member
   }
 
+  write(...records) {
+    return this.wait(this.coordinator.decide('g', String, () => ({ records })))
+  }
+
   describe() {
     return this.wait(describeStreamsGroup(this.coordinator, 'g'))
   }

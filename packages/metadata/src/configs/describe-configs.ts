@@ -12,7 +12,7 @@ import {
   collectSynonyms,
 } from './config-sources.ts'
 import { brokerConfigDef, brokerConfigs } from './config-tables.ts'
-import { groupConfigs } from './group-keys.ts'
+import { groupConfigs, internalGroupKeys } from './group-keys.ts'
 import { settingDef } from './settings.ts'
 import { topicDefaultText } from './topic-config.ts'
 import { topicConfigs } from './topic-config-table.ts'
@@ -125,7 +125,10 @@ export function describeGroupConfigs(
 ): readonly DescribedConfig[] {
   const overrides = image.configs.get(configKey('group', groupId)) ?? noConfigs
   const layers = brokerConfigLayers(image, staticConfig, brokerId)
-  return [...groupConfigs.values()].map(def => {
+  const listed = [...groupConfigs.values()].filter(
+    ({ name }) => overrides.has(name) || !internalGroupKeys.has(name),
+  )
+  return listed.map(def => {
     const { name, brokerSynonyms, defaultValue } = def
     const override = overrides.get(name)
     const overrideSynonym =

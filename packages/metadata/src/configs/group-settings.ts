@@ -40,6 +40,8 @@ export interface ShareGroupSettings extends MembershipSettings {
 export interface StreamsGroupSettings extends MembershipSettings {
   readonly initialRebalanceDelayMs: number
   readonly standbyReplicas: number
+  readonly taskOffsetIntervalMs: number
+  readonly acceptableRecoveryLag: number
   /** The client tags in which a task's active and standby owners should differ. */
   readonly rackAwareTags: readonly string[]
 }
@@ -165,6 +167,11 @@ function resolve(overrides: Values, layers: Layers): GroupSettings {
     streams: {
       ...membershipSettings(overrides, layers, 'streams'),
       initialRebalanceDelayMs: Number(value('streams.initial.rebalance.delay.ms')),
+      taskOffsetIntervalMs: Number(value('streams.task.offset.interval.ms')),
+      acceptableRecoveryLag: Math.min(
+        Number(value('streams.acceptable.recovery.lag')),
+        Number.MAX_SAFE_INTEGER,
+      ),
       standbyReplicas: Number(value('streams.num.standby.replicas')),
       rackAwareTags: value('streams.rack.aware.assignment.tags') as readonly string[],
     },
@@ -198,7 +205,9 @@ function overrideProblem(layers: Layers, name: string, text: string): string | n
     !knownAssignors.streams.some(each => each === parsed.value)
   )
     return `${name} must be one of: ${knownAssignors.streams.join(', ')}`
-  if (typeof parsed.value !== 'number') return null
+  if (Array.isArray(parsed.value) && new Set(parsed.value).size < parsed.value.length)
+    return `${name} must not contain duplicates`
+  if (typeof parsed.value !== 'number' || def.brokerSynonyms.length === 0) return null
   const { min, max } = boundsOf(layers, name)
   const outOfBoundsMessage = (relation: string, { key, value }: Bound): string =>
     `${name} must be ${relation} than or equal to ${key}, which is ${value} on the controller`
