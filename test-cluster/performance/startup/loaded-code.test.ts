@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { apis, errorCodes } from '@trimaran/protocol'
+import { countingTopology, StreamsMember } from '@trimaran/test-support/streams-member'
 import { afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { KafkaClient } from '@trimaran/test-support/server/kafka-client'
 import { MockS3 } from '@trimaran/test-support/object-store/mock-s3'
@@ -30,6 +31,7 @@ const unusedFeatures = {
   'consumer groups': /coordinator\/src\/(group\/|consumer\/heartbeat)/,
   'dead-letter queues': /broker\/src\/dead-letters\//,
   'share groups': /coordinator\/src\/share\/|share-state-shard|share\/share-partition/,
+  'streams groups': /(coordinator|broker)\/src\/streams\/(?!requests)/,
   transactions: /coordinator\/src\/transaction\/transaction-shard/,
   'diagnostic text': /packages\/diagnostics\/src\//,
   'zero-copy fetch': /packages\/zero-copy\/src\//,
@@ -154,6 +156,41 @@ test('a node process loads only what its first acknowledgement needs', async () 
     'the client': /packages\/client\/src\//,
   })
   expect(problems).toBe('')
+})
+
+test('a consumer group loads no other group type, and a streams group loads its own', async () => {
+  const { client } = await startNode(generated, 'offsets.topic.replication.factor=1')
+  const others = {
+    share: unusedFeatures['share groups'],
+    streams: unusedFeatures['streams groups'],
+  }
+  await client.request(apis.findCoordinator, 4, { keyType: 0, coordinatorKeys: ['g'] })
+  const join = {
+    groupId: 'g',
+    memberId: 'a',
+    memberEpoch: 0,
+    instanceId: null,
+    rackId: null,
+    rebalanceTimeoutMs: 1000,
+    subscribedTopicNames: ['a'],
+    serverAssignor: null,
+    topicPartitions: [],
+  }
+  const accepted = { errorCode: errorCodes.NONE }
+  await expect
+    .poll(() => client.request(apis.consumerGroupHeartbeat, 0, join), eventually)
+    .toMatchObject(accepted)
+  expect(await startupProblems(Infinity, others)).toBe('')
+  const member = new StreamsMember(
+    request => client.request(apis.streamsGroupHeartbeat, 1, request),
+    {
+      groupId: 'app',
+      memberId: 'a',
+      topology: countingTopology('app', 'a'),
+    },
+  )
+  expect(await member.beat()).toMatchObject(accepted)
+  expect(await startupProblems(Infinity, others)).toMatch(/^Startup must not load streams,.*\nLoad/)
 })
 
 test('startCluster loads only what its first acknowledgement needs', async () => {
