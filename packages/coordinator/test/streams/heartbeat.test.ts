@@ -429,7 +429,7 @@ describe('invalid requests', () => {
       'more than 20000',
     ],
     [
-      'too many bytes',
+      'too many bytes (bound: streams topologies)',
       only({ sourceTopics: many(2200, index => `${index}`.padEnd(240, 'x')) }),
       invalidTopology,
       'more than 524288 bytes',

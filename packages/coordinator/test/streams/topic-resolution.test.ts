@@ -63,7 +63,7 @@ test('contradicting counts name the topics', () => {
   )
 })
 
-test('a group has a limited number of tasks', () => {
+test('a group has a limited number of tasks (bound: tasks of a streams group)', () => {
   expect(resolve({ a: tasksMax }, { sourceTopics: ['a'] })).toBe('ready')
   expect(resolve({ a: tasksMax + 1 }, { sourceTopics: ['a'] })).toContain('at most 100000')
 })
