@@ -72,6 +72,10 @@ async function upgradeFormat(
     return streamsHeartbeatError(COORDINATOR_LOAD_IN_PROGRESS, forwarded.errorMessage)
   const { errorCode, errorMessage } = forwarded.response
   if (errorCode === NONE && (await awaitFormatVersion(context, streamsFormatVersion))) return null
+  if (
+    ![NONE, UNSUPPORTED_VERSION, errorCodes.BROKER_NOT_AVAILABLE].some(code => code === errorCode)
+  )
+    return streamsHeartbeatError(COORDINATOR_LOAD_IN_PROGRESS, errorMessage)
   // After a success, either this broker lags, or the controller is too old to know the request.
   const message = `Streams groups are unavailable ${errorMessage ?? untilAllAreUpgraded}.`
   reportNotReady(context, groupId, 'formatUpgrade', message)

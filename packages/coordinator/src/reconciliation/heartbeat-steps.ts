@@ -23,7 +23,7 @@ import {
   removeMember,
   unknownMember,
 } from './membership.ts'
-import { reconcile } from './reconcile.ts'
+import { mayOwnAny, reconcile } from './reconcile.ts'
 import type { ReconcilingBuilder } from './reconciling-builder.ts'
 import type { ReconcilingGroup } from './reconciling-group.ts'
 import { nextTargetInMs } from './targets.ts'
@@ -122,10 +122,27 @@ export function leave<Response>(
 
 export interface MemberStep<Key extends string = string> {
   readonly current: CurrentAssignment<Key>
-  /** True if the client missed the response with its current epoch. */
+  /** True if the client missed a response, or may have. */
   readonly isBehind: boolean
   /** True if the client may not have its current assignment. */
   readonly needsAssignment: boolean
+}
+
+const resentGrants = new WeakSet<CurrentAssignment<string>>()
+
+/**
+ * A client that missed the response which gave it partitions sees no change when they are revoked,
+ * so it would never acknowledge that. Returns true, once, if it should first get them again.
+ */
+function needsGrantResent(
+  before: CurrentAssignment<string>,
+  next: CurrentAssignment<string> | null,
+  reported: ReportedPartitions | null,
+): boolean {
+  if (next?.state !== 'unrevoked' || mayOwnAny(reported, next.revoking) || resentGrants.has(before))
+    return false
+  resentGrants.add(before)
+  return true
 }
 
 /** Reconciles a member whose metadata is stored, and renews its deadlines. */
@@ -140,11 +157,14 @@ export function advanceMember<Key extends string>(
   // If the client missed a response, resend the current epoch and assignment without reconciling.
   // Otherwise a second lost response would leave the client two epochs behind, and it would be
   // fenced.
-  const isBehind = memberEpoch !== joinEpoch && memberEpoch !== before.epoch
+  const hasOldEpoch = memberEpoch !== joinEpoch && memberEpoch !== before.epoch
   const mayOwnUnreported = memberEpoch !== joinEpoch
-  const next = isBehind
+  const planned = hasOldEpoch
     ? null
     : reconcile(group, { memberId, reported, mayOwnUnreported, hasNewSubscription }, topics)
+  const isBehind =
+    hasOldEpoch || (!hasNewSubscription && needsGrantResent(before, planned, reported))
+  const next = isBehind ? null : planned
   if (next !== null) builder.writeCurrentAssignment(memberId, next)
   if (next?.state === 'unrevoked') armRebalanceDeadline(builder, memberId, 'revocation')
   else if (next !== null || memberEpoch === joinEpoch) cancelRebalanceDeadline(builder, memberId)

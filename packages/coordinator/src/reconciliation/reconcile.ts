@@ -31,7 +31,10 @@ export interface ReconcilingMember {
 /**
  * True if the client reports a partition of `owned`, or may have one because it reports nothing.
  */
-const mayOwnAny = (reported: ReportedPartitions | null, owned: OwnedPartitions<string>): boolean =>
+export const mayOwnAny = (
+  reported: ReportedPartitions | null,
+  owned: OwnedPartitions<string>,
+): boolean =>
   owned.size > 0 &&
   (reported?.some(([key, partitions]) =>
     partitions.some(partition => owned.get(key)?.has(partition)),

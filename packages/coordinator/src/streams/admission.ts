@@ -1,12 +1,16 @@
 /** Decides whether a streams group accepts a heartbeat. Nothing here changes the group. */
 import { errorCodes } from '@trimaran/protocol'
 import type { ModernGroupContext } from '../modern/group-type.ts'
-import { joinEpoch, type ReportedPartitions } from '../reconciliation/current-assignment.ts'
+import {
+  assignmentEpochOf,
+  joinEpoch,
+  type ReportedPartitions,
+} from '../reconciliation/current-assignment.ts'
 import { fenced, memberRejection } from '../reconciliation/heartbeat-steps.ts'
 import { identityRejection, type MemberRejection } from '../reconciliation/membership.ts'
 import type { StreamsBuilder } from './decision-builder.ts'
 import type { StreamsHeartbeatRequest as Request } from './requests.ts'
-import { entriesOf } from './tasks.ts'
+import { entriesOf, roles, taskKey } from './tasks.ts'
 import { sameTopology } from './topology.ts'
 
 const invalid = (message: string): MemberRejection => ({
@@ -66,16 +70,25 @@ function unknownTaskRejection(
 ): MemberRejection | null {
   const { problem, taskCounts } = group.resolve(topics)
   if (problem !== null) return null
-  const lists = [request.activeTasks, request.standbyTasks, request.warmupTasks]
-  for (const { subtopologyId, partitions } of lists.flatMap(list => list ?? [])) {
-    const count = taskCounts.get(subtopologyId)
-    if (count === undefined)
-      return invalid(`Subtopology ${subtopologyId.slice(0, 1000)} does not exist in the topology.`)
-    const unknown = partitions.find(partition => partition < 0 || partition >= count)
-    if (unknown !== undefined)
-      return invalid(
-        `Task ${unknown} for subtopology ${subtopologyId} is invalid. Number of tasks for this subtopology: ${count}`,
+  // A member may still own tasks of a source topic that was recreated with fewer partitions.
+  const current = group.currentAssignmentOf(request.memberId)
+  for (const role of roles)
+    for (const { subtopologyId, partitions } of request[`${role}Tasks`] ?? []) {
+      const count = taskCounts.get(subtopologyId)
+      if (count === undefined)
+        return invalid(
+          `Subtopology ${subtopologyId.slice(0, 1000)} does not exist in the topology.`,
+        )
+      const unknown = partitions.find(
+        partition =>
+          partition < 0 ||
+          (partition >= count &&
+            assignmentEpochOf(current, taskKey(role, subtopologyId), partition) === undefined),
       )
-  }
+      if (unknown !== undefined)
+        return invalid(
+          `Task ${unknown} for subtopology ${subtopologyId} is invalid. Number of tasks for this subtopology: ${count}`,
+        )
+    }
   return null
 }

@@ -77,14 +77,23 @@ function updatedMember(request: Request, stored: StreamsMember | undefined): Str
   }
 }
 
-/** Keeps the offsets of the topology's tasks, for the assignor and for StreamsGroupDescribe. */
-export function storeOffsets(builder: StreamsBuilder, request: Request): void {
+/** Keeps one offset for each existing task, for the assignor and for StreamsGroupDescribe. */
+export function storeOffsets(
+  builder: StreamsBuilder,
+  request: Request,
+  { taskCounts }: ResolvedTopology,
+): void {
   if (request.taskOffsets === null && request.taskEndOffsets === null) return
   const { memberId } = request
-  const { topology, transient } = builder.group
-  const before = transient.offsetsByMember.get(memberId)
-  const known = (offsets: TaskOffsets | null) =>
-    offsets?.filter(each => topology?.byId.has(each.subtopologyId))
+  const before = builder.group.transient.offsetsByMember.get(memberId)
+  const known = (offsets: TaskOffsets | null) => {
+    if (offsets === null) return null
+    const byTask = new Map<string, TaskOffsets[number]>()
+    for (const each of offsets)
+      if (each.partition >= 0 && each.partition < (taskCounts.get(each.subtopologyId) ?? 0))
+        byTask.set(`${each.partition} ${each.subtopologyId}`, each)
+    return [...byTask.values()]
+  }
   const offsets = {
     taskOffsets: known(request.taskOffsets) ?? before?.taskOffsets ?? [],
     taskEndOffsets: known(request.taskEndOffsets) ?? before?.taskEndOffsets ?? [],

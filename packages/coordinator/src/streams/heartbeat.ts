@@ -63,8 +63,10 @@ export function heartbeat(context: ModernGroupContext, request: Request): Decisi
 }
 
 /**
- * A request to shut down lasts until all members have left, so that it reaches all of them. Static
- * members count too, because otherwise an application that restarts promptly would stop forever.
+ * A request to shut down lasts until all members have left, so that it reaches all of them. A
+ * static member that left temporarily counts as gone, or an application that restarts promptly
+ * would be stopped again. The change does not wait for a commit, because the next join may not
+ * either.
  */
 function updateShutdownRequest(builder: StreamsBuilder, request: Request): string | null {
   const { group } = builder
@@ -75,8 +77,9 @@ function updateShutdownRequest(builder: StreamsBuilder, request: Request): strin
     stored !== null &&
     (request.memberEpoch !== joinEpoch || [...group.members.keys()].some(isPresent))
   const requester = isPending ? stored : request.shutdownApplication ? request.memberId : null
-  if (requester !== stored)
-    builder.updateTransient(transient => (transient.shutdownRequester = requester))
+  group.transient.shutdownRequester = requester
+  if (requester !== null && group.isNonexistent)
+    builder.afterAppend(created => (created.group.transient.shutdownRequester = requester))
   if (requester !== null && !isPending)
     builder.log('warn', 'application shutdown requested', { memberId: requester })
   return requester
@@ -92,13 +95,14 @@ function joinOrUpdate(
   const wasEmpty = group.isEmpty
   initialize(builder, request)
   const member = upsertMember(builder, request)
-  storeOffsets(builder, request)
   const resolved = group.resolve(topics)
+  storeOffsets(builder, request, resolved)
   refreshAssignorInput(builder, resolved)
   reportProblem(builder, resolved)
   const delayMs = initialDelayMs(builder, wasEmpty)
   if (delayMs === null) refreshTarget(builder)
   const reported = reportedTasksOf(request)
+  const wasRevoking = group.currentAssignmentOf(memberId).state === 'unrevoked'
   const step = advanceMember(builder, request, reported)
   const endpoints = endpointInformationOf(group, resolved)
   const endpointCost = endpoints.entries.length + endpoints.partitionCount / partitionsPerEndpoint
@@ -110,11 +114,12 @@ function joinOrUpdate(
     ),
     awaitsCoordinator: isCreating || delayMs !== null,
   })
-  // After a lost response, a client reports its old tasks again, and must get the new ones.
+  // After a lost response, a client reports its old tasks again, and must get the new ones. It may
+  // also have been about to start a task that the lost response revoked.
   const needsTasks =
     step.needsAssignment ||
     request.memberEpoch === joinEpoch ||
-    (reported !== null && !reportsExactly(reported, step.current.assigned))
+    (reported !== null && (wasRevoking || !reportsExactly(reported, step.current.assigned)))
   return {
     ...streamsHeartbeatError(errorCodes.NONE),
     memberId,

@@ -27,6 +27,8 @@ export const topologyElementsMax = 20_000
 
 /** These are part of a member's record, and the endpoint is also sent to all other members. */
 const identifierLengthMax = 1000
+/** It is part of every task's key. Kafka Streams sends a decimal number. */
+const subtopologyIdLengthMax = 100
 /** Kafka Streams allows five rack-aware tags. */
 const clientTagsMax = 100
 
@@ -122,6 +124,13 @@ function* elementsOf({ subtopologies }: TopologyDefinition): Generator<string> {
 }
 
 function topologyProblem(topology: TopologyDefinition): string | null {
-  const result = structureProblem(topology) ?? repartitionCounts(topology.subtopologies, () => 1)
+  const longestId = topology.subtopologies.reduce(
+    (max, each) => Math.max(max, each.subtopologyId.length),
+    0,
+  )
+  const result =
+    checkLength('SubtopologyId', longestId, subtopologyIdLengthMax) ??
+    structureProblem(topology) ??
+    repartitionCounts(topology.subtopologies, () => 1)
   return typeof result === 'string' ? result : null
 }

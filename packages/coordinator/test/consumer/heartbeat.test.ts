@@ -430,6 +430,10 @@ test('a member is instructed to revoke a partition that it has not reported yet 
   const b = await world.joined('b')
   expect(await a.beat({ topicPartitions: [] })).toMatchObject({ memberEpoch: 2 })
   await b.beat()
+  // The member may have missed its partitions, so it gets them once more before the revocation.
+  expect([a.owns.length, b.owns.length]).toEqual([4, 0])
+  expect(await a.beat({ topicPartitions: [] })).toMatchObject({ memberEpoch: 2 })
+  await b.beat()
   expect([a.owns.length, b.owns.length]).toEqual([2, 0])
   await a.beat()
   await b.beat()

@@ -132,6 +132,9 @@ describe('assignment', () => {
     await world.clock.run(100)
     await world.settle(...members)
     expect(members.map(({ active }) => active.at(-1))).toEqual(['1_1', '1_0'])
+    await members[0].beat({
+      taskOffsets: [1, 1, 2, -1].flatMap(each => withState(each).taskOffsets),
+    })
     expect((await world.describe()).members[0]).toMatchObject(withState(1))
   })
 
@@ -143,6 +146,28 @@ describe('assignment', () => {
     await b.send(b.request())
     await b.beat()
     expect(b.active).toEqual(['0_1', '1_1'])
+  })
+
+  test('a member that missed a task which is revoked again sees both changes, and so acknowledges', async () => {
+    const world = await start({ partitions: 1 })
+    const [a, b] = [await world.joined('a'), await world.joined('b')]
+    await a.beat()
+    await a.beat()
+    await b.send(b.request())
+    world.topics.delete('orders')
+    await b.beat()
+    expect(b.active).toHaveLength(1)
+    await b.beat()
+    expect(b.active).toEqual([])
+  })
+
+  test('a member whose report already lacks a revoked task is still told about the revocation', async () => {
+    const world = await start()
+    const [a, b] = [await world.joined('a'), await world.joined('b')]
+    const { activeTasks } = await a.send(a.request())
+    expect((await a.beat({ activeTasks })).activeTasks).toEqual(activeTasks)
+    await b.beat()
+    expect(b.active).toHaveLength(2)
   })
 
   test('a member that does not revoke is removed after its rebalance timeout', async () => {
@@ -195,6 +220,13 @@ describe('topics', () => {
     for (const name of world.topics.view.names()) world.topics.set(name, 3)
     await world.settle(a)
     expect(a.active).toHaveLength(6)
+  })
+
+  test('a member survives topics that are recreated with fewer partitions', async () => {
+    const world = await start()
+    const a = await world.joined('a')
+    for (const name of world.topics.view.names()) world.topics.set(name, 1)
+    expect([(await a.beat()).errorCode, a.active]).toEqual([NONE, ['0_0', '1_0']])
   })
 
   test('a different topology is rejected, and an older one is only told so', async () => {
@@ -252,7 +284,9 @@ describe('members', () => {
       await a.leave({ shutdownApplication: true })
       expect(statusCodes(await b.beat())).toEqual([codes.shutdownApplication])
       await b.leave()
-      const restarted = member('a2')
+      const [restarted, other] = [member('a2'), member('b2')]
+      const joins = [restarted, other].map(each => world.sendStreamsBeat(each.request()))
+      expect((await world.wait(Promise.all(joins))).map(statusCodes)).toEqual([[], []])
       expect([statusCodes(await restarted.beat()), statusCodes(await restarted.beat())]).toEqual([
         [],
         [],
@@ -397,6 +431,12 @@ describe('invalid requests', () => {
       { clientTags: many(101, key => ({ key: `${key}`, value: '' })) },
       INVALID_REQUEST,
       'at most 100',
+    ],
+    [
+      'a long ID',
+      only({ subtopologyId: '0'.repeat(101) }),
+      invalidTopology,
+      'SubtopologyId has 101',
     ],
     ['no source', only({ sourceTopics: [] }), invalidTopology, 'No source topics'],
     ['a loop', only(loop), invalidTopology, 'loops'],
