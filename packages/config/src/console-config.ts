@@ -30,7 +30,13 @@ export interface ConsoleConfig {
 
 type ConsoleContext = Pick<
   ServerConfig,
-  'properties' | 'listeners' | 'securityProtocols' | 'sasl' | 'links' | 'httpListener'
+  | 'properties'
+  | 'listeners'
+  | 'securityProtocols'
+  | 'sasl'
+  | 'links'
+  | 'httpListener'
+  | 'exporterListeners'
 >
 
 const enabledPasswordMechanisms = ({ sasl }: ConsoleContext, listenerName: string | null) =>
@@ -88,7 +94,8 @@ export function parseConsoleConfig(
   if (context.httpListener === null || !settings.boolean('console.enable')) {
     const keys = [...properties.keys()].filter(key => key.startsWith('console.'))
     warnIfSet(keys, 'the console needs http.listener and console.enable')
-    if (context.httpListener === null) warnIfSet(['http.ssl.enable'], 'http.listener is not set')
+    if (context.httpListener === null && !context.exporterListeners?.length)
+      warnIfSet(['http.ssl.enable'], 'http.listener is not set')
     return null
   }
   const [user, password] = [text('console.user'), text('console.password')]

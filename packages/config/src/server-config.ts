@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto'
 import { ClusterError, uuidFromBytes } from '@trimaran/common'
 import type { HostPort, LogLevel, NodeId, Uuid } from '@trimaran/common'
 import { type InitialSecurity, settingDef, Settings } from '@trimaran/metadata'
-import { parseSystemProperties } from '@trimaran/security/jaas'
+import { allOptionVariables, parseSystemProperties } from '@trimaran/security/jaas'
 import { type JvmTrustStore, readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { isProviderKey, redactResolved } from '@trimaran/security/config-providers'
 import { hungTimeoutMs } from '@trimaran/storage/hung-disk-detector'
@@ -20,7 +20,7 @@ import { initialAclNotices } from './initial-acls.ts'
 import { resolveHttpAddress } from './implicit-addresses.ts'
 import { parseInitialSecurity } from './initial-security.ts'
 import { type InitialTopic, parseInitialTopics } from './initial-topics.ts'
-import { jmxNotices } from './jmx-notice.ts'
+import { applyJvmOptions } from './jvm.lazy.ts'
 import { checkKeys } from './known-keys.ts'
 import { type LinkSecurityConfig, buildLinkSecurityConfig } from './link-security-config.ts'
 import { splitList, nodeIdMax, parseVoters, type VoterAddress } from './listeners.ts'
@@ -46,6 +46,12 @@ import { readRackFile } from './rack-file.ts'
 import { parseRegistryListener, type RegistryListener } from './registry-listener.ts'
 import { type SaslListenerConfig, resolveSaslListeners } from './sasl.ts'
 
+/** The port of a JMX exporter agent, on which the node serves only /metrics. */
+export interface ExporterListener extends HostPort {
+  /** The agent's file requires authentication or TLS, which then applies to local requests too. */
+  readonly isProtected: boolean
+}
+
 export interface ServerConfig extends NodeAddresses {
   readonly nodeId: NodeId
   readonly roles: { readonly broker: boolean; readonly controller: boolean }
@@ -68,6 +74,7 @@ export interface ServerConfig extends NodeAddresses {
   /** The security settings of the links (connections) between nodes. */
   readonly links: LinkSecurityConfig
   readonly httpListener: BindAddress | null
+  readonly exporterListeners?: readonly ExporterListener[]
   /** Null if this node serves no schema registry. */
   readonly registryListener: RegistryListener | null
   /** Null unless this node is a broker with tiered storage. It may contain credentials. */
@@ -144,15 +151,24 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
   try {
     const config = buildConfig(sources, merged)
     const notices = [...config.notices, ...initialAclNotices(config.properties)]
-    parseConsoleConfig(config, notices)
     const registryListener = parseRegistryListener(config.properties, config.roles.broker, notices)
-    return { ...config, registryListener, notices }
+    const { variables } = merged.fromEnvironment
+    const base = { ...config, registryListener, notices }
+    const complete = hasJvmOptions(variables) ? applyJvmOptions(base, variables) : base
+    const consoleNotices: ConfigNotice[] = []
+    parseConsoleConfig(complete, consoleNotices)
+    return { ...complete, notices: [...complete.notices, ...consoleNotices] }
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
     const message = redactResolved(error.message, merged.original, merged.resolved)
     throw message === error.message ? error : new ClusterError(error.code, message)
   }
 }
+
+const hasJvmOptions = (variables: Environment): boolean =>
+  Object.keys(variables).some(
+    name => allOptionVariables.includes(name) || /^(?:KAFKA_)?(?:JMX|LOG4J)_/.test(name),
+  )
 
 type BaseConfig = Omit<ServerConfig, 'registryListener'>
 
@@ -222,7 +238,6 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
       ...zookeeperNotices(given, discovery),
       ...authorizerNotices(given),
       ...checkIgnoredSecurity(given, fromEnvironment.variables, { ...addresses, sasl }),
-      ...jmxNotices(sources.environment ?? {}, httpListener),
     ],
   }
 }

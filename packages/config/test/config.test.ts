@@ -478,7 +478,7 @@ test('keys without effect are reported once at startup, unless they have their d
 test('a JMX configuration gets a notice about where the same MBeans are served', () => {
   const notices = (overrides: Record<string, string>, environment: Record<string, string>) =>
     loadConfig({ overrides, environment }).notices
-  expect(notices({}, { JMX_PORT: ' ', KAFKA_HEAP_OPTS: '-Xmx1g' })).toEqual([])
+  expect(notices({}, { JMX_PORT: ' ', KAFKA_HEAP_OPTS: '' })).toEqual([])
   const request = { JMX_PORT: '9999', KAFKA_JMX_OPTS: '-Dcom.sun.management.jmxremote' }
   const [unserved, ...others] = notices({}, request)
   expect(others).toEqual([])

@@ -276,7 +276,7 @@ export class NodeHost {
     const stopSampling = startListenerMetrics(this.#metrics, opened.listener)
     // Without an HTTP listener no client can read the rates.
     const stopRateUpdates =
-      options.config.httpListener === null
+      options.config.httpListener === null && !options.config.exporterListeners?.length
         ? () => {}
         : startRateUpdates(options.clock, () => {
             const broker = this.#node?.broker?.metrics.registry

@@ -325,6 +325,7 @@ async function open(
     return [host, started]
   }
   const [{ endpoints, boundPorts }, first] = await start()
+  await startExporterPorts(config, node, logEvent)
   // Write the compile cache now instead of at exit. That frees its copy in memory, and leaves a
   // cache even if the node is killed.
   module.flushCompileCache?.()
@@ -489,6 +490,15 @@ async function startHttp(config: ServerConfig, options: HttpOptions): Promise<Ht
   })
   onHttp?.({ host: httpListener.host, port })
   return server
+}
+
+async function startExporterPorts(
+  config: ServerConfig,
+  node: () => ClusterNode | null,
+  logEvent: LogEvent,
+): Promise<void> {
+  if (config.exporterListeners?.length)
+    await (await import('./http/exporter-ports.ts')).serveExporterPorts(config, node, logEvent)
 }
 
 function tuneV8(random: Random, memory: ServerConfig['memory']): void {

@@ -5,7 +5,7 @@
 import { isWildcardHost, type LogEvent } from '@trimaran/common'
 import { isLoopbackHost } from '@trimaran/config/listeners'
 import type { ServerConfig } from '@trimaran/config/server-config'
-import { assessConsole, assessHttp } from './http.ts'
+import { assessConsole, assessExporter, assessHttp } from './http.ts'
 import { assessInterNode } from './inter-node.ts'
 import {
   type LinkSecurity,
@@ -67,6 +67,8 @@ function assess(
       return assessInterNode(config.links, links)
     case 'http':
       return assessHttp(config)
+    case 'metrics':
+      return assessExporter(config, socket)
     case 'console':
       return assessConsole(config)
     case 'registry':

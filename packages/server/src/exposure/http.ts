@@ -1,5 +1,5 @@
 /** Assesses how the HTTP port and the web console are protected, for `trimaran security check`. */
-import { must } from '@trimaran/common'
+import { type HostPort, must } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import { parseClientAuth, listenerTlsSettings } from '@trimaran/security/client-auth'
 import { parseConsoleConfig } from '@trimaran/config/console-config'
@@ -36,6 +36,14 @@ export function assessHttp(config: ServerConfig): Assessment {
     authorization: config.testFaults ? 'none' : 'read-only',
     findings,
   }
+}
+
+/** The port of a JMX exporter agent has the protection of the HTTP port, but only /metrics. */
+export function assessExporter(config: ServerConfig, { port }: HostPort): Assessment {
+  const isProtected = config.exporterListeners?.some(each => each.port === port && each.isProtected)
+  const properties = new Map(config.properties)
+  if (isProtected === true) properties.set('http.trust.loopback', 'false')
+  return assessHttp({ ...config, properties, testFaults: false })
 }
 
 export function assessConsole(config: ServerConfig): Assessment {

@@ -9,10 +9,10 @@ import type { BindAddress } from '@trimaran/runtime/addresses'
 import type { ServerConfig } from '@trimaran/config/server-config'
 
 /** One socket can serve several protocols, each with its own protection. */
-export type Service = 'kafka' | 'inter-node' | 'http' | 'console' | 'registry'
+export type Service = 'kafka' | 'inter-node' | 'http' | 'metrics' | 'console' | 'registry'
 
 export interface NodeSocket extends BindAddress {
-  readonly role: 'broker' | 'inter-node' | 'http' | 'registry'
+  readonly role: 'broker' | 'inter-node' | 'http' | 'metrics' | 'registry'
   /** The listener name, which selects the settings of the `kafka` service. */
   readonly name: string
   readonly services: readonly Service[]
@@ -34,6 +34,10 @@ export function collectSockets(config: ServerConfig): readonly NodeSocket[] {
       name: registryListenerName,
       services: ['registry'],
     })
+  }
+  for (const { host, port } of config.exporterListeners ?? []) {
+    const note = 'not opened if the port is in use'
+    sockets.push({ host, port, role: 'metrics', name: 'JMX exporter', services: ['metrics'], note })
   }
   const sharesPortWithIpv6 = ({ host, port }: NodeSocket): boolean =>
     host === '0.0.0.0' &&

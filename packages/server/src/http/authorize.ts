@@ -18,6 +18,8 @@ export interface HttpAccess extends AllowedHosts {
   /** If false, no request counts as local. */
   readonly trustsLoopback: boolean
   readonly https: Https | null
+  /** Every path other than /metrics is rejected. */
+  readonly isMetricsOnly?: boolean
 }
 
 export const unsecuredAccess: HttpAccess = {
@@ -68,6 +70,8 @@ export function authorizeRequest(
     ...decision,
     rejection: { status, text },
   })
+  if (access.isMetricsOnly === true && path !== '/metrics')
+    return reject(404, 'this port serves only /metrics')
   if (['/healthz', '/livez', '/readyz', '/api/health'].includes(path)) return decision
   if (needsTls) {
     const text = 'this port requires TLS (http.ssl.enable); use https://'

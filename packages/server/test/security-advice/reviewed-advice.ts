@@ -47,6 +47,7 @@ export const reviewedAdvice: Readonly<Record<string, readonly string[]>> = {
     'or to super.users if node.link.principals is not set',
     'list them in node.link.principals as DNS:NAME;DNS:NAME',
     'add a rule, or DEFAULT, to ssl.principal.mapping.rules',
+    'set http.token, and configure Prometheus to send it',
     'Add its CA certificate to ssl.truststore.location or ssl.ca.location.',
   ],
   'It names a confirmation flag, after the consequence that the flag confirms.': [
