@@ -225,6 +225,22 @@ groups:
           severity: warning
         annotations:
           summary: A node cannot verify that the cluster is healthy.
+      - alert: TrimaranGroupLagUnknown
+        expr: max by (job, namespace) (trimaran_consumergroup_unknown_lags) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The lag of some groups is unknown, so alerts on it cannot fire.
+          description: A partition is offline, or its leader does not respond to the coordinator.
+      - alert: TrimaranSeriesLimitReached
+        expr: max by (job, namespace) (trimaran_metrics_series_needed > trimaran_metrics_series_limit)
+        for: 15m
+        labels:
+          severity: info
+        annotations:
+          summary: Metrics are aggregated, so queries by partition may have no data.
+          description: Set metrics.series.max to at least {{ $value }} to get every series.
       - alert: TrimaranNodeUnreachable
         expr: up == 0 and on (job, namespace) max_over_time(trimaran_health_status[1d])
         for: 2m

@@ -10,7 +10,7 @@ const regionPatterns = {
   mirrors: /^trimaran_mirror_/,
   registry: /^trimaran_schemaregistry_/,
   tiering: /^trimaran_tier_|_brokertopicmetrics_remote/,
-  process: /^(process|nodejs)_|idlepercent$|_internal_errors_|_eventloop_/,
+  process: /^(process|nodejs)_|idlepercent$|_internal_errors_|_eventloop_|^trimaran_metrics_/,
   quotas: /^kafka_server_(produce|fetch|request|\w+erreplication)_|throttletimems$/,
   transactions: /transaction/,
   share: /^kafka_server_share/,
@@ -29,7 +29,8 @@ const linuxOnly = /_linux_disk_|^process_(open|max)_fds$/
 
 /** These replace HELP texts that make sense only next to another metric. */
 const descriptions: Readonly<Record<string, string>> = {
-  kafka_consumergroup_lag: 'Records between the committed offset and the end of the partition',
+  kafka_consumergroup_lag:
+    'Records between the committed offset and the end of the partition, or NaN if unknown',
   kafka_consumergroup_lag_sum: 'Lag summed over the partitions of a topic',
   kafka_coordinator_transaction_transactionstatemanager_oldestcompletingms:
     'Longest current wait of a decided transaction for its markers, ms',

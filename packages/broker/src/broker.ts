@@ -190,7 +190,7 @@ export class Broker implements MetadataPublisher {
       metrics: this.metrics,
       replicas: this.#replicas,
       imageWaiters: this.#imageWaiters,
-      leaderLease: options.lease ?? permanentLease,
+      leaderLease: this.leaderLease,
       producerIds: new ProducerIds({ controller, brokerId: nodeId, brokerEpoch, image }),
     }
     const propagation = new MetadataPropagation({ ...shared, controller, peers })
@@ -271,6 +271,14 @@ export class Broker implements MetadataPublisher {
       onChange: () => this.#lifecycle.onLogDirsChange(),
       onFatal,
     })
+  }
+
+  get nodeId(): BrokerId {
+    return this.#options.nodeId
+  }
+
+  get leaderLease(): LeaderLease {
+    return this.#options.lease ?? permanentLease
   }
 
   get image(): Image {

@@ -2,7 +2,12 @@ export type { ControllerRequests } from '@trimaran/metadata'
 export type { EventPage, EventQuery, ReadEvents } from './event-query.ts'
 export { errorResponses } from './api/table.ts'
 export type { Bean, BeanValue } from './beans.ts'
-export { partitionBeans, registryBeans, writeItemMetrics } from './monitoring.lazy.ts'
+export {
+  fetchGroupEndOffsets,
+  partitionBeans,
+  registryBeans,
+  writeItemMetrics,
+} from './monitoring.lazy.ts'
 export { Broker } from './broker.ts'
 export type { BrokerChannel } from './channels.ts'
 export { brokerConfig, type BrokerConfig } from './config.ts'

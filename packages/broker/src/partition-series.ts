@@ -1,6 +1,6 @@
 /** Per-partition metrics, for Prometheus and as JMX beans. */
 import { scanInSteps, type Steps } from '@trimaran/common'
-import type { WriteText } from '@trimaran/common/metrics'
+import type { SeriesLimit, WriteText } from '@trimaran/common/metrics'
 import { type PerItemGauge, ItemSeries } from '@trimaran/common/metrics/item-series'
 import type { HostedPartition } from '@trimaran/replication'
 
@@ -124,16 +124,20 @@ export const toLeaderPartition = (partition: HostedPartition): LeaderPartition |
 export function* writePartitionMetrics(
   write: WriteText,
   partitions: Iterable<HostedPartition>,
+  limit?: SeriesLimit,
 ): Steps {
   const byTopic = { getKey: (each: HostedPartition) => each.topicName, formatLabels: topicLabels }
   const ledByTopic = {
     getKey: ({ partition }: LeaderPartition) => partition.topicName,
     formatLabels: ({ partition }: LeaderPartition) => topicLabels(partition),
   }
-  const logs = new ItemSeries(logFamilies, partitionLabels, [byTopic])
-  const leaders = new ItemSeries(leaderFamilies, each => partitionLabels(each.partition), [
-    ledByTopic,
-  ])
+  const logs = new ItemSeries(logFamilies, partitionLabels, [byTopic], limit)
+  const leaders = new ItemSeries(
+    leaderFamilies,
+    each => partitionLabels(each.partition),
+    [ledByTopic],
+    limit,
+  )
   yield* scanInSteps(partitions, partition => {
     logs.add(partition)
     const led = toLeaderPartition(partition)

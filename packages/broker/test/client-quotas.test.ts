@@ -1,4 +1,4 @@
-import { collectText } from '@trimaran/common/metrics'
+import { collectText, SeriesLimit } from '@trimaran/common/metrics'
 import { bucketsMax, concatBytes, userPrincipal } from '@trimaran/common'
 import { type QuotaEntity, quotaEntityKey, effectiveQuota } from '@trimaran/metadata'
 import { apis, encodeRequest } from '@trimaran/protocol'
@@ -7,7 +7,10 @@ import { writeItemMetrics } from '../src/index.ts'
 import type { TestClient } from '@trimaran/test-support/broker/client'
 import { batchOf, TestCluster } from '@trimaran/test-support/broker/test-cluster'
 
-const itemMetricsText = (...args) => collectText(write => writeItemMetrics(write, ...args))
+const itemMetricsText = broker =>
+  collectText(write =>
+    writeItemMetrics(write, broker, { nowMs: 0, limit: new SeriesLimit(), groupEnds: new Map() }),
+  )
 
 const rate = 100_000
 

@@ -1,4 +1,4 @@
-import { collectText, writeFamilies } from '@trimaran/common/metrics'
+import { collectText, SeriesLimit, writeFamilies } from '@trimaran/common/metrics'
 import { itemSeriesMax } from '@trimaran/common/metrics/item-series'
 import { expect, test } from 'vitest'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
@@ -66,7 +66,7 @@ test('ten thousand partitions are added up by topic, and those of too many topic
   expect(valuesIn(ofTopics(10_000), 'kafka_topic_partition_replicas')).toEqual([['', 30_000]])
 })
 
-test('a lag that this broker cannot know is left out, and so is its sum', () => {
+test('an unknown lag is NaN and has no sum, and a deleted topic has no lag', () => {
   const committed = (offset: number) => ({
     offset,
     leaderEpoch: 0,
@@ -77,23 +77,29 @@ test('a lag that this broker cannot know is left out, and so is its sum', () => 
   const offsets = new Map([
     ['orders', new Map([0, 1].map(partition => [partition, committed(4)]))],
     ['words', new Map([[0, committed(30)]])],
+    ['deleted', new Map([[0, committed(1)]])],
   ])
   const ends = new Map([
     ['orders 0', 10],
+    ['orders 1', Number.NaN],
     ['words 0', 25],
   ])
-  const text = groupMetricsText([{ groupId: 'b"g', memberCount: 2, offsets }], (topic, partition) =>
-    ends.get(`${topic} ${partition}`),
+  const text = groupMetricsText(
+    [{ groupId: 'b"g', memberCount: 2, offsets }],
+    (topic, partition) => ends.get(`${topic} ${partition}`) ?? null,
   )
   expect(valuesIn(text, 'kafka_consumergroup_lag')).toEqual([
     ['b\\"g orders 0', 6],
+    ['b\\"g orders 1', Number.NaN],
     ['b\\"g words 0', 0],
   ])
   expect(valuesIn(text, 'kafka_consumergroup_lag_sum')).toEqual([['b\\"g words', 0]])
   expect(valuesIn(text, 'kafka_consumergroup_current_offset_sum')).toEqual([
     ['b\\"g orders', 8],
     ['b\\"g words', 30],
+    ['b\\"g deleted', 1],
   ])
+  expect(valuesIn(text, 'trimaran_consumergroup_unknown_lags')).toEqual([['', 1]])
   expect(valuesIn(text, 'kafka_consumergroup_members')).toEqual([['b\\"g', 2]])
 })
 
@@ -118,14 +124,33 @@ test.each([
   [[10, 10, 10], 1000, ['g9 t9 9', 6]],
   [[7, 11, 13], 77, ['g6 t10', 78]],
   [[100, 10, 2], 1000, ['g99 t9', 12]],
-  [[1000, 2, 2], 1000, ['g999', 24]],
-  [[1001, 1, 2], 1, ['', 12_012]],
+  [[1000, 2, 2], 2000, ['g999 t1', 12]],
+  [[1001, 1, 2], 1001, ['g1000 t0', 12]],
 ])('the lag of %j groups, topics and partitions has %i series', (sizes, count, last) => {
   const lags = valuesIn(
     groupMetricsText(groupsOf(...sizes), () => 10),
     'kafka_consumergroup_lag',
   )
   expect([lags.length, lags.at(-1)]).toEqual([count, last])
+})
+
+test.each([
+  [2000, 2000, []],
+  [
+    1999,
+    1,
+    ['kafka_log_log_size', 'kafka_cluster_partition_replicascount', 'kafka_consumergroup_lag'],
+  ],
+])('a limit of %i leaves %i series, and records the metrics above it', (max, count, exceededBy) => {
+  const limit = new SeriesLimit(max)
+  const text =
+    partitionMetricsText(
+      range(2000).map(at => hosted('orders', at)),
+      limit,
+    ) + groupMetricsText(groupsOf(1, 1, 2000), () => 10, limit)
+  expect(valuesIn(text, 'kafka_log_log_size')).toHaveLength(count)
+  expect(valuesIn(text, 'kafka_consumergroup_lag')).toHaveLength(count)
+  expect(limit).toMatchObject({ needed: 2000, exceededBy })
 })
 
 test.each([

@@ -503,3 +503,10 @@ test('a node that is only a controller may advertise its listener', () => {
   })
   expect(config).toMatchObject({ advertised: [], nodeAdvertised: { host: 'node4', port: 9093 } })
 })
+
+test('metrics.series.max is not reported like the metrics settings of Kafka', () => {
+  const overrides = { 'metrics.series.max': '5000', 'metrics.num.samples': '3' }
+  expect(loadConfig({ overrides }).notices).toMatchObject([
+    { fields: { keys: ['metrics.num.samples'] } },
+  ])
+})

@@ -273,6 +273,9 @@ export class NodeHost {
     if (opened.storage.metadataDirectory === undefined) this.#zeroCopy.disable()
     this.#zeroCopy.registerMetrics(this.#metrics)
     registerProcessGauges(this.#metrics)
+    this.#metrics.itemSeriesMax = new Settings(options.config.properties).number(
+      'metrics.series.max',
+    )
     const stopSampling = startListenerMetrics(this.#metrics, opened.listener)
     // Without an HTTP listener no client can read the rates.
     const stopRateUpdates =

@@ -3,6 +3,7 @@ import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { writeItemMetrics } from '@trimaran/broker'
 import { runToCompletion } from '@trimaran/common'
+import { SeriesLimit } from '@trimaran/common/metrics'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { ruleNames } from '@trimaran/diagnostics/findings'
 import { healthEvents } from '@trimaran/server/health/health-events'
@@ -135,7 +136,8 @@ test('scans that are suspended at any step survive the deletion of their topic',
   // Only the first scrape has the steps that parse the journal.
   runToCompletion(healthMetrics(node))
   const health = suspendedAtEachStep(() => healthMetrics(node))
-  const items = suspendedAtEachStep(() => writeItemMetrics(() => {}, node.broker))
+  const scrape = { nowMs: 0, limit: new SeriesLimit(), groupEnds: new Map() }
+  const items = suspendedAtEachStep(() => writeItemMetrics(() => {}, node.broker, scrape))
   await cluster.deleteTopic('orders')
   await expect.poll(() => node.broker.status().replication.partitionCount).toBeLessThan(300)
   for (const steps of items) runToCompletion(steps)

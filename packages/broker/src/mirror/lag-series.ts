@@ -3,10 +3,9 @@
  * on the target, so they keep aging when the copier is dead.
  */
 import { scanInSteps, type Steps } from '@trimaran/common'
-import { labelText, type WriteText } from '@trimaran/common/metrics'
+import { labelText, SeriesLimit, type WriteText } from '@trimaran/common/metrics'
 import {
   ItemSeries,
-  itemSeriesMax,
   type PerItemGauge,
   writePerItemGauges,
 } from '@trimaran/common/metrics/item-series'
@@ -124,8 +123,9 @@ export function* writeMirrorMetrics(
   sources: Sources,
   topics: readonly TopicImage[],
   nowMs: number,
+  limit = new SeriesLimit(),
 ): Steps {
-  const partitions = new ItemSeries(partitionFamilies, partitionLabels, [byTopic])
+  const partitions = new ItemSeries(partitionFamilies, partitionLabels, [byTopic], limit)
   const rows: TopicRow[] = []
   const total = newRow(null)
   let isCoordinator = true
@@ -145,6 +145,6 @@ export function* writeMirrorMetrics(
   }
   yield* partitions.write(write)
   // Ages cannot be summed, as `ItemSeries` would do above its limit.
-  const shown = rows.length > itemSeriesMax ? [total] : rows
-  yield* writePerItemGauges(write, topicFamilies, shown, topicLabels)
+  const shown = rows.length > limit.max ? [total] : rows
+  yield* writePerItemGauges(write, topicFamilies, shown, topicLabels, limit)
 }

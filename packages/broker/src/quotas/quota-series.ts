@@ -1,5 +1,5 @@
 import { scanInSteps, sortInSteps, type Steps } from '@trimaran/common'
-import { labelText, type WriteText } from '@trimaran/common/metrics'
+import { labelText, type SeriesLimit, type WriteText } from '@trimaran/common/metrics'
 import { writePerItemGauges } from '@trimaran/common/metrics/item-series'
 import type { ClientBucket } from './client-bucket.ts'
 import type { ClientQuotas, QuotaKind } from './client-quotas.ts'
@@ -17,7 +17,11 @@ const usages: readonly (readonly [kind: QuotaKind, name: string, help: string, s
 ]
 
 /** Writes the Prometheus text for the usage and throttle times of clients with a quota. */
-export function* writeQuotaMetrics(write: WriteText, { buckets, services }: ClientQuotas): Steps {
+export function* writeQuotaMetrics(
+  write: WriteText,
+  { buckets, services }: ClientQuotas,
+  limit?: SeriesLimit,
+): Steps {
   const { clock } = services
   for (const [kind, name, help, scale] of usages) {
     const nowMs = clock.monotonicMs()
@@ -40,6 +44,7 @@ export function* writeQuotaMetrics(write: WriteText, { buckets, services }: Clie
         buckets[kind].values().filter(({ lastUsedMs }) => nowMs - lastUsedMs < idleMs),
       ),
       formatQuotaLabels,
+      limit,
     )
   }
 }

@@ -1,5 +1,8 @@
 import { scanInSteps, type Steps } from '../steps.ts'
 import { collectText, headerText, withBraces, type WriteText } from './prometheus-text.ts'
+import { SeriesLimit } from './series-limit.ts'
+
+export { itemSeriesMax } from './series-limit.ts'
 
 /**
  * A Prometheus gauge with one series per item, such as a partition or a consumer group. It is
@@ -15,13 +18,6 @@ export interface PerItemGauge<T> {
   /** False for values that cannot be summed, such as ids. */
   readonly isSummable?: false
 }
-
-/**
- * Maximum series per family in a scrape, which would otherwise reach 10 MB with ten thousand
- * partitions. Above the limit, items are summed per topic, or into one total if there are too many
- * topics.
- */
-export const itemSeriesMax = 1_000
 
 /** An aggregation level: items with the same key are summed into one series. */
 export interface AggregationLevel<T> {
@@ -44,6 +40,8 @@ interface Row<T> {
 export class ItemSeries<T> {
   readonly #families: readonly PerItemGauge<T>[]
   readonly #labelsOf: (item: T) => string
+  readonly #limit: SeriesLimit
+  #count = 0
   /** Null once there are too many items. */
   #items: Row<T>[] | null = []
   readonly #levels: { readonly level: AggregationLevel<T>; readonly rows: Map<string, Row<T>> }[]
@@ -56,28 +54,22 @@ export class ItemSeries<T> {
     families: readonly PerItemGauge<T>[],
     labelsOf: (item: T) => string,
     levels: readonly AggregationLevel<T>[] = [],
+    limit = new SeriesLimit(),
   ) {
+    this.#limit = limit
     this.#families = families
     this.#labelsOf = labelsOf
     this.#levels = levels.map(level => ({ level, rows: new Map() }))
     while (this.#values.length < families.length) this.#values.push(Number.NaN)
   }
 
-  /**
-   * Announces `count` items, and returns true if each can get its own series. Otherwise the caller
-   * may add their sum as one item.
-   */
-  reserve(count: number): boolean {
-    if (this.#items !== null && this.#items.length + count > itemSeriesMax) this.#items = null
-    return this.#items !== null
-  }
-
   add(item: T): void {
     let index = 0
     for (const { value } of this.#families) this.#values[index++] = value(item) ?? Number.NaN
-    if (this.reserve(1)) this.#items?.push(this.#newRow(item))
+    if (++this.#count > this.#limit.max) this.#items = null
+    this.#items?.push(this.#newRow(item))
     for (const { level, rows } of this.#levels) {
-      if (rows.size > itemSeriesMax) continue
+      if (rows.size > this.#limit.max) continue
       const key = level.getKey(item)
       const row = rows.get(key)
       if (row === undefined) rows.set(key, this.#newRow(item))
@@ -89,6 +81,7 @@ export class ItemSeries<T> {
 
   *write(write: WriteText): Steps {
     if (this.#total === undefined) return
+    this.#limit.admits(this.#families[0]?.name ?? '', this.#count)
     const [rows, labelsOf] = this.#finestRows(this.#total)
     const series: { readonly labels: string; readonly sums: number[] }[] = []
     yield* scanInSteps(rows, ({ item, sums }) =>
@@ -107,7 +100,7 @@ export class ItemSeries<T> {
 
   #finestRows(total: Row<T>): [rows: Iterable<Row<T>>, labelsOf: (item: T) => string] {
     if (this.#items !== null) return [this.#items, this.#labelsOf]
-    const finest = this.#levels.find(({ rows }) => rows.size <= itemSeriesMax)
+    const finest = this.#levels.find(({ rows }) => rows.size <= this.#limit.max)
     return finest ? [finest.rows.values(), finest.level.formatLabels] : [[total], () => '']
   }
 
@@ -126,8 +119,9 @@ export function* writePerItemGauges<T>(
   families: readonly PerItemGauge<T>[],
   items: Iterable<T>,
   labelsOf: (item: T) => string,
+  limit?: SeriesLimit,
 ): Steps {
-  const series = new ItemSeries(families, labelsOf)
+  const series = new ItemSeries(families, labelsOf, [], limit)
   yield* scanInSteps(items, item => series.add(item))
   yield* series.write(write)
 }

@@ -4,13 +4,7 @@ import type { Family, MetricKind, MetricLabels, Series } from './families.ts'
 import type { Histogram } from './histogram.ts'
 import { aliasNames, prometheusName } from './published-names.ts'
 import { MetricReader } from './scanned-gauges.ts'
-
-/**
- * Some metrics are also exported under the alias names that common Kafka dashboards use. If one has
- * more series than this, repeating them all would slow down scrapes, so the aliases get only the
- * series without labels (the total over all topics).
- */
-const aliasedSeriesMax = 1_000
+import { SeriesLimit } from './series-limit.ts'
 
 /**
  * The quantile labels that the JMX exporter derives from a bean's percentiles: `999thPercentile`
@@ -60,13 +54,17 @@ function namesOf(family: Family): FamilyNames {
   return names
 }
 
-export function* writeFamilies(write: WriteText, families: Iterable<Family>): Steps {
+export function* writeFamilies(
+  write: WriteText,
+  families: Iterable<Family>,
+  limit = new SeriesLimit(),
+): Steps {
   const reader = new MetricReader()
   for (const family of families) {
     if (family.series.size === 0) continue
     write(namesOf(family).header)
     if (family.kind === 'histogram') yield* writeHistograms(write, family)
-    else yield* writeSamples(write, family, reader)
+    else yield* writeSamples(write, family, reader, limit)
     yield
   }
 }
@@ -88,7 +86,17 @@ function* writeHistograms(write: WriteText, family: Family): Steps {
 /** Quantiles are estimates, so more digits would be noise. */
 const roundQuantile = (value: number): number => Number(value.toPrecision(4))
 
-function* writeSamples(write: WriteText, family: Family, reader: MetricReader): Steps {
+/**
+ * Some metrics are also exported under the alias names that common Kafka dashboards use. Above the
+ * series limit, repeating them all would slow down scrapes, so the aliases get only the series
+ * without labels (the total over all topics).
+ */
+function* writeSamples(
+  write: WriteText,
+  family: Family,
+  reader: MetricReader,
+  limit: SeriesLimit,
+): Steps {
   const { name, aliases } = namesOf(family)
   // A live iterator would repeat a series that is removed and registered again meanwhile.
   const keys = [...family.series.keys()]
@@ -100,6 +108,7 @@ function* writeSamples(write: WriteText, family: Family, reader: MetricReader): 
   // because followers use the inter-node link.
   const consumerSamples: string[] = []
   let index = 0
+  let sampleCount = 0
   yield* scanInSteps(series, ({ metric }) => {
     const key = keys[index++] as string
     const value = reader.read(metric as Exclude<Series['metric'], Histogram>)
@@ -108,12 +117,14 @@ function* writeSamples(write: WriteText, family: Family, reader: MetricReader): 
     const sample = `${withBraces(key)} ${value}\n`
     write(name + sample)
     if (key === '') totals.push(sample)
-    if (samples.length > aliasedSeriesMax) return
+    if (++sampleCount > limit.max) return
     samples.push(sample)
     if (key.startsWith('request="Fetch"'))
       consumerSamples.push(sample.replace('"Fetch"', '"FetchConsumer"'))
   })
-  const aliased = samples.length > aliasedSeriesMax ? totals : samples.concat(consumerSamples)
+  if (aliases[0] === undefined) return
+  const isComplete = limit.admits(aliases[0].name, sampleCount)
+  const aliased = isComplete ? samples.concat(consumerSamples) : totals
   if (aliased.length === 0) return
   for (const alias of aliases) {
     write(alias.header + alias.name + aliased.join(alias.name))

@@ -11,11 +11,14 @@ import type { Family, MetricKind, MetricLabels, MetricName, Series } from './fam
 import { collectText, labelText, writeFamilies } from './prometheus-text.ts'
 import { Meter, DecayingHistogram } from './rates.ts'
 import { runToCompletion, type Steps, scanInSteps } from '../steps.ts'
+import { itemSeriesMax } from './series-limit.ts'
 
 /** Limits cardinality, because label values may come from clients. */
 const seriesPerFamilyMax = 10_000
 
 export class MetricsRegistry {
+  /** The series limit for scrapes of this registry's node. */
+  itemSeriesMax = itemSeriesMax
   readonly #families = new Map<string, Family>()
   #sampledAtMs: number | null = null
 

@@ -47,6 +47,7 @@ log.scrub.initial.delay.ms | long | 600000 | R | >=0 | Time after startup before
 log.scrub.interval.ms | long | 604800000 | R | >=100 | Time between the starts of two scrub passes.
 log.scrub.io.max.bytes.per.second | long | 8388608 | R | >=1024 | Read rate of the scrubber in each log directory.
 memory.limit.bytes | long | -1 | R | >=-1 | Memory limit of the process, from which buffer sizes are derived; -1 uses the container's limit, and 0 is unlimited.
+metrics.series.max | int | 1000 | R | >=1 | Series per partition, group, topic or client metric, above which they are aggregated. Each group keeps its lag per topic.
 node.advertised.listener | string | null | R |  | The host:port advertised to other nodes. By default it is derived from the voters, the controller listener or the inter-broker listener.
 node.id.offset | int | 0 | R | >=0 | Added to node.ordinal to compute the node ID.
 node.link.principals | string | null | R |  | Principals that are accepted as nodes in addition to this node's own, as User:a;User:b. The default depends on the authorizer and super.users.

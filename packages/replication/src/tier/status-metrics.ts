@@ -1,6 +1,6 @@
 /** Prometheus gauges for tiered storage. */
 import { scanInSteps, type Steps } from '@trimaran/common'
-import type { WriteText } from '@trimaran/common/metrics'
+import type { SeriesLimit, WriteText } from '@trimaran/common/metrics'
 import { type PerItemGauge, writePerItemGauges } from '@trimaran/common/metrics/item-series'
 import type { TieredReplicaStatus, TierStatus } from '@trimaran/common/tier-status'
 import type { Partition } from '../partition.ts'
@@ -81,6 +81,7 @@ export function* writeTierGauges(
   write: WriteText,
   broker: BrokerStatus,
   leaders: readonly LeaderStatus[],
+  limit?: SeriesLimit,
 ): Steps {
   const topics = new Map<string, LeaderStatus[]>()
   yield* scanInSteps(leaders, each => {
@@ -89,5 +90,5 @@ export function* writeTierGauges(
     topics.get(topicName)?.push(each)
   })
   yield* writePerItemGauges(write, brokerFamilies, [broker], () => '')
-  yield* writePerItemGauges(write, topicFamilies, topics, ([topic]) => `topic="${topic}"`)
+  yield* writePerItemGauges(write, topicFamilies, topics, ([topic]) => `topic="${topic}"`, limit)
 }

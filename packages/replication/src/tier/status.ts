@@ -1,4 +1,9 @@
-import { collectText, writeFamilies, type WriteText } from '@trimaran/common/metrics'
+import {
+  collectText,
+  writeFamilies,
+  type SeriesLimit,
+  type WriteText,
+} from '@trimaran/common/metrics'
 import { partitionKey, sleepFor, runToCompletion, type Steps, scanInSteps } from '@trimaran/common'
 import type { TieredReplicaStatus, TierFailure, TierStatus } from '@trimaran/common/tier-status'
 import { nextSealedEndOffset } from '@trimaran/log/tiering'
@@ -59,13 +64,13 @@ export class TierReporter {
     return collectText(write => this.writeMetrics(write))
   }
 
-  *writeMetrics(write: WriteText): Steps {
+  *writeMetrics(write: WriteText, limit?: SeriesLimit): Steps {
     const leaders = yield* this.#leaders()
     const status = yield* this.#summarize(leaders)
     const { cachedBytes } = this.#sources.reader
     const { repairCount } = this.#context.monitor
-    yield* writeFamilies(write, this.#traffic.registry.families)
-    yield* writeTierGauges(write, { ...status, cachedBytes, repairCount }, leaders)
+    yield* writeFamilies(write, this.#traffic.registry.families, limit)
+    yield* writeTierGauges(write, { ...status, cachedBytes, repairCount }, leaders, limit)
   }
 
   replicaStatus(name: PartitionName): TieredReplicaStatus | null {

@@ -1,6 +1,6 @@
 import type { Steps } from '@trimaran/common'
 import { type PerItemGauge, writePerItemGauges } from '@trimaran/common/metrics/item-series'
-import { labelText, type WriteText } from '@trimaran/common/metrics'
+import { labelText, type SeriesLimit, type WriteText } from '@trimaran/common/metrics'
 import type { BrokerImage, Image, TopicImage } from '@trimaran/metadata'
 
 const topicFamilies: readonly PerItemGauge<TopicImage>[] = [
@@ -25,7 +25,7 @@ const clusterFamilies: readonly PerItemGauge<Image>[] = [
  * Writes the cluster-wide series of kafka_exporter. Only the active controller serves them, so
  * that they appear once regardless of how many nodes are scraped.
  */
-export function* writeClusterMetrics(write: WriteText, image: Image): Steps {
+export function* writeClusterMetrics(write: WriteText, image: Image, limit: SeriesLimit): Steps {
   const formatAddressLabels = ({ id, endpoints: [endpoint] }: BrokerImage): string =>
     labelText({ id: String(id), address: endpoint ? `${endpoint.host}:${endpoint.port}` : '' })
   yield* writePerItemGauges(write, clusterFamilies, [image], () => '')
@@ -35,5 +35,6 @@ export function* writeClusterMetrics(write: WriteText, image: Image): Steps {
     topicFamilies,
     image.topicsById.values(),
     ({ name }) => `topic="${name}"`,
+    limit,
   )
 }

@@ -79,7 +79,7 @@ export async function serveHttp(
     else if (!decision.isTrusted && decision.path.startsWith('/faults/') && faults !== null)
       respond(response, 403, textType, 'fault injection is allowed only from localhost\n')
     else if (faults?.(request, response) !== true)
-      await route(request, response, node(), decision, report)
+      await route(request, response, node(), decision, { report, logEvent })
   }
   // By default Node checks request timeouts only every 30 s. By then, slow requests could hold all
   // connections.
@@ -136,7 +136,7 @@ async function route(
   response: ServerResponse,
   node: ClusterNode | null,
   { path, isTrusted, maySeeNames }: AccessDecision,
-  report: (error: unknown) => void,
+  { report, logEvent }: { report: (error: unknown) => void; logEvent: LogEvent },
 ): Promise<void> {
   const send = (code: number, type: string, body: string): void =>
     respond(response, code, type, body)
@@ -176,7 +176,7 @@ async function route(
   else if (path === '/api/health') send(200, textType, 'healthy')
   else if (path === '/profile') serveProfile(request, response, isTrusted)
   else if (node === null) send(503, textType, 'starting\n')
-  else if (path === '/metrics') await serveMetrics(response, node, report)
+  else if (path === '/metrics') await serveMetrics(response, node, report, logEvent)
   else if (isJolokia) await serveJolokia(request, response, node)
   else if (path === '/status')
     await serveStatus(response, node, isTrusted && /[?&]events\b/.test(request.url ?? ''))

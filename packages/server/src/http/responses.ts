@@ -1,6 +1,6 @@
 import type { Server, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import { JobCancelled, type Scheduler, Semaphore, type Steps } from '@trimaran/common'
+import { JobCancelled, type Scheduler, Semaphore, type Task } from '@trimaran/common'
 import type { WriteText } from '@trimaran/common/metrics'
 
 export const textType = 'text/plain; charset=utf-8'
@@ -100,7 +100,7 @@ export async function streamResponse(
   response: ServerResponse,
   scheduler: Scheduler,
   { endpoint, type, isBuffered = false }: StreamOptions,
-  writer: (write: WriteText) => Steps,
+  writer: (write: WriteText) => Task,
 ): Promise<void> {
   if (response.socket === null && !(await awaitEarlierResponses(response)))
     return respond(response, 429, textType, 'too many pipelined requests; wait for the responses\n')
@@ -134,13 +134,18 @@ export async function streamResponse(
     if (!response.headersSent) response.writeHead(200, headersFor(type))
     for (const bytes of encoded.splice(0)) response.write(bytes)
   }
-  function* writeUntilFull(): Steps {
-    while (steps.next().done !== true) {
+  function* writeUntilFull(): Task {
+    for (let step = steps.next(); step.done !== true;) {
+      if (step.value !== undefined) {
+        step = steps.next(yield step.value)
+        continue
+      }
       if (chunk.length >= chunkLength) {
         flush(false)
         if (response.writableLength >= unsentBytesMax) return
       }
       yield
+      step = steps.next()
     }
     flush(true)
     response.end()

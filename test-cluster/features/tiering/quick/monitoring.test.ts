@@ -1,7 +1,7 @@
 /** What operators see of tiered storage. The tests share a cluster, and run in order. */
 import { mkdirSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
-import { collectText } from '@trimaran/common/metrics'
+import { collectText, SeriesLimit } from '@trimaran/common/metrics'
 import { runToCompletion } from '@trimaran/common'
 import { writeItemMetrics } from '@trimaran/broker'
 import { ClusterClient } from '@trimaran/client'
@@ -15,7 +15,10 @@ import { testConsole } from '@trimaran/test-support/console/console-api'
 import { start } from '@trimaran/test-support/testkit/clusters'
 import { allowsHanging, hang } from '@trimaran/test-support/testkit/transactions'
 
-const itemMetricsText = (...args) => collectText(write => writeItemMetrics(write, ...args))
+const itemMetricsText = broker =>
+  collectText(write =>
+    writeItemMetrics(write, broker, { nowMs: 0, limit: new SeriesLimit(), groupEnds: new Map() }),
+  )
 
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 })
 
