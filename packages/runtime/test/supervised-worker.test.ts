@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { SupervisedWorker } from '../src/threads/supervised-worker.ts'
+import { SupervisedWorker, workerFailureFields } from '../src/threads/supervised-worker.ts'
 
 const script = `
   const { parentPort, threadId } = require('node:worker_threads')
@@ -36,6 +36,26 @@ test('a hung worker fails its calls, and is replaced after the backoff', async (
   vi.advanceTimersByTime(1000)
   expect(await identify()).toBeGreaterThan(first)
   expect(failures).toEqual([failure])
+})
+
+test.each([
+  ['is blocked', 0, true],
+  ['is short of CPU time', 30, undefined],
+  ['is in an endless loop', 1900, true],
+  ['cannot be measured', null, undefined],
+])('a worker that %s is classified by its CPU time', async (_name, msPerPing, internalError) => {
+  const { worker, failures, identify } = supervise()
+  await identify()
+  const thread = worker.ensureStarted()
+  // The worker's responses are dropped, so that it stays able to exit.
+  thread.removeAllListeners('message')
+  let user = 0
+  thread.cpuUsage = async () => {
+    if (msPerPing === null) throw new Error('ERR_WORKER_NOT_RUNNING')
+    return { user: (user += msPerPing * 1000), system: 0 }
+  }
+  await vi.advanceTimersByTimeAsync(32_000)
+  expect(workerFailureFields('the test', failures[0]).internalError).toBe(internalError)
 })
 
 test('a long call does not count as a hang, and can be canceled', async () => {

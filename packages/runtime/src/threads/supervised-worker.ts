@@ -44,16 +44,33 @@ const stopped: WorkerFailure = { reason: 'worker thread was stopped' }
 
 const exited = { reason: 'worker thread exited' }
 
+const hung = { reason: 'worker thread is unresponsive' }
+const starved = { reason: 'worker thread is unresponsive, and may be short of CPU time' }
+
+/** A blocked thread uses less CPU time than this during the missed pings. */
+const blockedCpuMsMax = 10
+/** No single task of a worker needs this much CPU time. */
+const spinningCpuMsMin = 5000
+
 /**
- * Returns the log fields for a failure. An unresponsive worker is not an internal error, because it
- * may only be short of CPU time.
+ * Distinguishes a bug from a thread that hardly got a CPU, which is likely on a busy machine because
+ * workers have a low priority. `cpuMs` has the samples since its last message, or is null if the
+ * runtime cannot take any. A thread that is blocked in native code yields none.
  */
+function classifyUnresponsive(cpuMs: readonly number[] | null): WorkerFailure {
+  if (cpuMs === null) return starved
+  const usedMs = (cpuMs.at(-1) ?? 0) - (cpuMs[0] ?? 0)
+  return usedMs < blockedCpuMsMax || usedMs >= spinningCpuMsMin ? hung : starved
+}
+
+/** Returns the log fields for a failure, which is an internal error unless it may be overload. */
 export function workerFailureFields(
   place: string,
   failure: WorkerFailure,
 ): Readonly<Record<string, unknown>> {
   if ('err' in failure) return unexpectedErrorFields(place, failure.err)
-  return failure === exited ? unexpectedErrorFields(place, new Error(exited.reason)) : failure
+  const isInternal = failure === exited || failure === hung
+  return isInternal ? unexpectedErrorFields(place, new Error(failure.reason)) : failure
 }
 
 export class SupervisedWorker<Message extends { readonly kind: string }, Result> {
@@ -111,9 +128,19 @@ export class SupervisedWorker<Message extends { readonly kind: string }, Result>
       if (worker === this.#worker) this.#fail(failure)
     }
     let missedPings = 0
+    let cpuMs: number[] | null = null
     this.#watchdog = setInterval(() => {
-      if (++missedPings > missedPingsMax) fail({ reason: 'worker thread is unresponsive' })
-      else worker.postMessage({ kind: 'ping' } satisfies Ping)
+      if (++missedPings > missedPingsMax) return fail(classifyUnresponsive(cpuMs))
+      worker.postMessage({ kind: 'ping' } satisfies Ping)
+      // Node.js before 22.19 and other runtimes lack this method.
+      if (missedPings === 1) cpuMs = typeof worker.cpuUsage === 'function' ? [] : null
+      else if (cpuMs !== null) {
+        const samples = cpuMs
+        worker.cpuUsage().then(
+          ({ user, system }) => samples.push((user + system) / 1000),
+          () => (cpuMs = null),
+        )
+      }
     }, pingIntervalMs).unref()
     worker.on('message', (message: Reply<Result>) => {
       missedPings = 0
