@@ -57,6 +57,17 @@ test.for([1, 2, 3, 4])('a checkpoint keeps a truncation and a deletion after ste
   expect(checked).toEqual([1, undefined, 2, undefined, 1])
 })
 
+test("a truncation rewrites only its own log's recovery point", async () => {
+  const { bench, directory, logs } = await manyLogs()
+  runToCompletion(directory.checkpointRecoveryPointsInSteps())
+  for (const log of logs) log.appendAsLeader(batch(), 0)
+  await bench.clock.run(10)
+  await Promise.all(logs.map(log => log.flush()))
+  logs[0].truncateTo(1)
+  const offsets = [...stored(bench, recoveryPointsFileName).values()]
+  expect(offsets).toEqual([1, ...Array(logCount - 1).fill(2)])
+})
+
 test('a truncation lowers the file although the cache already has a lower high watermark', () => {
   const bench = new Bench()
   bench.appendMany(5)

@@ -159,10 +159,19 @@ export class DirectoryCheckpoints {
   }
 
   /**
+   * Corrects the entries of a truncated log. `open` is that log, unless it is still being recovered.
+   * The other logs' entries can only be behind, and updating them all would stall the event loop.
+   */
+  onTruncated(log: PartitionLogView, open: PartitionLog | undefined): void {
+    this.#lowerHighWatermark(log)
+    this.lowerRecoveryPoint(log, open === undefined ? [] : [open])
+  }
+
+  /**
    * Lowers the checkpointed high watermark to the end of a truncated log. Otherwise, after a power
    * loss, recovery would mistake the truncation for data loss.
    */
-  lowerHighWatermark({ topicName, partition, logEndOffset }: PartitionLogView): void {
+  #lowerHighWatermark({ topicName, partition, logEndOffset }: PartitionLogView): void {
     if (this.highWatermark(topicName, partition) > logEndOffset)
       this.#highWatermarks.set(topicName, partition, logEndOffset)
     if (this.#highWatermarks.hasUnwrittenDecrease) this.#highWatermarks.write()

@@ -127,8 +127,7 @@ export class LogDirectory {
       },
       logTruncated: log => {
         this.#inventory.lowerEndOffset(log, log.logEndOffset, { isSynced: true })
-        this.#checkpoints.lowerHighWatermark(log)
-        this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values())
+        this.#checkpoints.onTruncated(log, this.#logs.get(log.topicId, log.partition))
       },
       startOffsetAdvanced: () => this.#checkpoints.scheduleLogStarts(this.#context, this.#logs),
       flushed: options.flushed ?? (() => {}),
