@@ -1,24 +1,30 @@
 /** Handles ShareAcknowledge. `79-share-acknowledge.ts` describes its behavior. */
-import { runToCompletion } from '@trimaran/common'
+import type { Steps, TopicId } from '@trimaran/common'
 import { type apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { FetchPace } from '../fetch-job.ts'
 import { closingEpoch, openingEpoch } from '../share/share-leader.ts'
 import { LeaderHints } from '../topics.ts'
 import type { HandlerContext } from './context.ts'
+import type { Sliced } from './handler.ts'
 import { failedRequest } from './share-access.ts'
 import {
-  acknowledge,
-  byTopic,
+  type Acknowledged,
+  acknowledgeInSteps,
   currentLeaderOf,
-  requestedPartitions,
   hasMemberId,
+  isSuperseded,
   missingMemberResponse,
+  requestedPartitions,
+  type SessionStep,
 } from './share-requests.ts'
 
-export async function serveShareAcknowledge(
+type Response = ResponseOf<typeof apis.shareAcknowledge>
+type PartitionResponse = Response['responses'][number]['partitions'][number]
+
+export function* serveShareAcknowledge(
   request: RequestOf<typeof apis.shareAcknowledge>,
   context: HandlerContext,
-): Promise<ResponseOf<typeof apis.shareAcknowledge>> {
+): Sliced<Response> {
   const { shares, connection } = context
   if (!hasMemberId(request)) return missingMemberResponse
   if (request.shareSessionEpoch === openingEpoch)
@@ -26,21 +32,36 @@ export async function serveShareAcknowledge(
   const session = shares.openOrContinueSession(request, connection)
   if (typeof session === 'number') return failedRequest(session)
   const pace = new FetchPace(context.clock)
-  const pendingAcks = acknowledge(
-    session,
-    runToCompletion(requestedPartitions(request, pace)),
-    request.isRenewAck,
-    context,
-  )
+  const current = { session, generation: session.generation, pace }
+  const requested = yield* requestedPartitions(request, pace)
+  const pendingAcks = yield* acknowledgeInSteps(current, requested, request.isRenewAck, context)
+  // Only a part of the request may have been applied, so the member has to open a new session.
+  if (isSuperseded(current)) return failedRequest(errorCodes.INVALID_SHARE_SESSION_EPOCH)
   if (request.shareSessionEpoch === closingEpoch) shares.close(session)
-  else runToCompletion(session.leaveForgottenPartitions(pace))
-  const acknowledged = await pendingAcks
-  const hints = new LeaderHints(context.image(), connection.listenerName)
-  const responses = byTopic(acknowledged, each => ({
-    partitionIndex: each.partition,
-    ...each.outcome,
-    currentLeader: currentLeaderOf(each, each.outcome.errorCode, hints),
-  }))
+  else yield* session.leaveForgottenPartitions(pace)
+  return Promise.all(pendingAcks).then(each => buildResponse(current, each.flat(), context))
+}
+
+function* buildResponse(
+  { session, pace }: SessionStep,
+  acknowledged: readonly Acknowledged[],
+  { image, connection, shares }: HandlerContext,
+): Steps<Response> {
+  const hints = new LeaderHints(image(), connection.listenerName)
+  const responses: { topicId: TopicId; partitions: PartitionResponse[] }[] = []
+  let count = 0
+  // The partitions of a topic are consecutive, because `requestedPartitions` groups them.
+  for (const each of acknowledged) {
+    let topic = responses.at(-1)
+    if (topic?.topicId !== each.topicId)
+      responses.push((topic = { topicId: each.topicId, partitions: [] }))
+    topic.partitions.push({
+      partitionIndex: each.partition,
+      ...each.outcome,
+      currentLeader: currentLeaderOf(each, each.outcome.errorCode, hints),
+    })
+    if (pace.endsStep(++count)) yield
+  }
   return {
     errorCode: errorCodes.NONE,
     errorMessage: null,

@@ -20,8 +20,11 @@ import type { HandlerContext } from './context.ts'
 import type { Sliced } from './handler.ts'
 import { failedRequest } from './share-access.ts'
 import {
-  acknowledge,
   type Acknowledged,
+  acknowledgeInSteps,
+  changeInSteps,
+  isSuperseded,
+  type SessionStep,
   currentLeaderOf,
   type RequestedPartition,
   requestedPartitions,
@@ -52,17 +55,9 @@ interface ShareFetchPlan {
   readonly joining: readonly Promise<void>[]
 }
 
-/** A request that has advanced its session. */
-interface SessionFetch {
+interface SessionFetch extends SessionStep {
   readonly request: Request
-  readonly session: ShareSession
-  readonly generation: number
-  readonly pace: FetchPace
 }
-
-/** True if the session has closed, or a newer request has superseded this one. */
-const isSuperseded = ({ session, generation }: SessionFetch): boolean =>
-  session.generation !== generation
 
 export function* serveShareFetch(request: Request, context: HandlerContext): Sliced<Response> {
   const { shares, connection, clock } = context
@@ -81,35 +76,18 @@ export function* serveShareFetch(request: Request, context: HandlerContext): Sli
   const isClosing = request.shareSessionEpoch === closingEpoch
   if (!isClosing && !(yield* updateSession(current, requested, context)))
     return sessionLimitReached(deadlineMs, context)
-  const pendingAcks: Promise<Acknowledged[]>[] = []
-  yield* changeInSteps(current, withAcknowledgements.length, (start, end) => {
-    const some = withAcknowledgements.slice(start, end)
-    pendingAcks.push(acknowledge(session, some, request.isRenewAck, context))
-  })
+  const pendingAcks = yield* acknowledgeInSteps(
+    current,
+    withAcknowledgements,
+    request.isRenewAck,
+    context,
+  )
   // Only a part of the request may have been applied, so the member has to open a new session.
   if (isSuperseded(current)) return failedRequest(errorCodes.INVALID_SHARE_SESSION_EPOCH)
   if (isClosing) shares.close(session)
   const plan = yield* planFetch(current, deadlineMs, context)
   yield* session.leaveForgottenPartitions(pace)
   return fetchWhenReady(current, plan, pendingAcks, context)
-}
-
-/**
- * Calls `change` for consecutive ranges of `count` partitions: once, unless they are many. It stops
- * if the request is superseded, because a closed session must not join or acknowledge anything.
- */
-function* changeInSteps(
-  current: SessionFetch,
-  count: number,
-  change: (start: number, end: number) => void,
-): Steps {
-  const { pace } = current
-  const stepSize = pace.isWide(count) ? pace.partitionsPerStep : count
-  for (let start = 0; start < count; start += stepSize) {
-    if (start > 0) yield
-    if (isSuperseded(current)) return
-    change(start, start + stepSize)
-  }
 }
 
 /** Returns false if the session was closed because it exceeded the limit on partitions. */

@@ -1,5 +1,5 @@
 /** Helpers shared by ShareFetch and ShareAcknowledge. */
-import { TopicPartitionMap, type TopicId, keyLengthMax, type Steps } from '@trimaran/common'
+import { TopicPartitionMap, keyLengthMax, type Steps } from '@trimaran/common'
 import { readOnlyReason } from '@trimaran/metadata'
 import { type apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import type { CurrentLeader, PartitionName } from '@trimaran/replication'
@@ -72,12 +72,55 @@ export function partitionError(
   return isLeader ? errorCodes.NONE : errorCodes.NOT_LEADER_OR_FOLLOWER
 }
 
+/** A request that has advanced its session. */
+export interface SessionStep {
+  readonly session: ShareSession
+  readonly generation: number
+  readonly pace: FetchPace
+}
+
+/** True if the session has closed, or a newer request has superseded this one. */
+export const isSuperseded = ({ session, generation }: SessionStep): boolean =>
+  session.generation !== generation
+
+/**
+ * Calls `change` for consecutive ranges of `count` partitions: once, unless they are many. It stops
+ * if the request is superseded, because a closed session must not join or acknowledge anything.
+ */
+export function* changeInSteps(
+  current: SessionStep,
+  count: number,
+  change: (start: number, end: number) => void,
+): Steps {
+  const { pace } = current
+  const stepSize = pace.isWide(count) ? pace.partitionsPerStep : count
+  for (let start = 0; start < count; start += stepSize) {
+    if (start > 0) yield
+    if (isSuperseded(current)) return
+    change(start, start + stepSize)
+  }
+}
+
 export interface Acknowledged extends PartitionName {
   readonly outcome: ShareResult
 }
 
+/** Returns a promise for each step's partitions, in their order. */
+export function* acknowledgeInSteps(
+  current: SessionStep,
+  requested: readonly RequestedPartition[],
+  isRenewAck: boolean,
+  context: HandlerContext,
+): Steps<Promise<Acknowledged[]>[]> {
+  const pending: Promise<Acknowledged[]>[] = []
+  yield* changeInSteps(current, requested.length, (start, end) => {
+    pending.push(acknowledge(current.session, requested.slice(start, end), isRenewAck, context))
+  })
+  return pending
+}
+
 /** Applies the acknowledgements synchronously, and resolves once they are persisted. */
-export function acknowledge(
+function acknowledge(
   { groupId, memberId }: ShareSession,
   requested: readonly RequestedPartition[],
   isRenewAck: boolean,
@@ -110,15 +153,4 @@ export function currentLeaderOf(
   const leader = hints.leaderOf(topicId, partition) ?? { leaderId: -1, leaderEpoch: -1 }
   hints.add(leader)
   return leader
-}
-
-export function byTopic<Item extends PartitionName, Response>(
-  items: Iterable<Item>,
-  toResponse: (item: Item) => Response,
-): { topicId: TopicId; partitions: Response[] }[] {
-  const topics = Map.groupBy(items, ({ topicId }) => topicId)
-  return Array.from(topics, ([topicId, topicItems]) => ({
-    topicId,
-    partitions: topicItems.map(toResponse),
-  }))
 }

@@ -60,6 +60,17 @@ test('the work per event loop iteration does not grow with the partitions', asyn
   expect(total).toBeGreaterThan(3 * hosted.length)
   // A request's first slice has 16 steps of 32 partitions, each of which is checked three times.
   expect(iterationMax).toBeLessThan(2000)
+  const partitions = wide.partitions.map(({ partition }) => ({
+    partitionIndex: partition,
+    acknowledgementBatches: [],
+  }))
+  const acknowledged = await countReads(cluster, hosted, 'role', () =>
+    member.sendAcks([], { topics: [{ topicId: wide.id, partitions }] }),
+  )
+  expect(acknowledged.response.responses).toMatchObject([
+    { partitions: partitions.map(() => ({ errorCode: 0 })) },
+  ])
+  expect(acknowledged.iterationMax).toBeLessThan(1000)
 })
 
 test.each([0, 2])(

@@ -56,6 +56,7 @@ export async function countReads(cluster: TestCluster, replicas, property: strin
     const { get, value } = Object.getOwnPropertyDescriptor(owner, property)
     let current = value
     Object.defineProperty(replica, property, {
+      configurable: true,
       get() {
         counts.total++
         clock.nowMs += 0.001
