@@ -119,8 +119,10 @@ groups:
         annotations:
           summary: A share group cannot write to its dead-letter queue.
       - alert: TrimaranDeadLettersDropped
+        # Nodes before 0.7.0 export only the counter.
         expr: >-
-          sum by (job, namespace)
+          max by (job, namespace) (trimaran_health_condition{rule="deadLettersDropped"}) == 1
+          or sum by (job, namespace)
           (increase(kafka_server_sharegroupmetrics_deadletterqueuedroppedrecords_total[15m])) > 0
         labels:
           severity: critical

@@ -22,6 +22,7 @@ import {
 } from './findings/service.ts'
 import { cutoverInterrupted } from './findings/cutovers.ts'
 import { deadLettersStalled } from './findings/dead-letters.ts'
+import { deadLettersDropped } from './findings/dropped-dead-letters.ts'
 import { fetchStalled, produceStalled } from './findings/stalled-requests.ts'
 import { tierConflict, tierFailing, tierLag, tierUnavailable } from './findings/tier.ts'
 import { Remedies } from './remedies.ts'
@@ -49,6 +50,7 @@ const rules: Readonly<Record<HealthRuleName, HealthRule>> = {
   fetchStalled,
   produceStalled,
   deadLettersStalled,
+  deadLettersDropped,
   cutoverInterrupted,
   hanging: hangingTransactions,
   stuck: stalledGroups,

@@ -94,6 +94,7 @@ export interface ReplicaProblem {
    * directory. `logDirFull`: the replica is in a full directory of a node that has several.
    * `fetchStalled` and `produceStalled`: such requests keep failing, for any reason.
    * `deadLettersStalled`: a share group's records cannot be written to its dead-letter queue.
+   * `deadLettersDropped`: some were recently archived without that write.
    * The rules ignore kinds that a later release adds.
    */
   readonly kind: string

@@ -158,12 +158,12 @@ function isImplied(
   chain: readonly IncidentStep[],
   { downNodes }: ClusterState,
 ): boolean {
-  // An offline directory, a link, an internal error, a cutover or the object store explains no
-  // down node.
+  // An offline directory, a link, an internal error, a cutover, a dead-letter queue or the object
+  // store explains no down node.
   if (['logDirOffline', 'linkDown'].includes(first.rule) && other.rule === 'fragile')
     return downNodes.length === 0
   if (first.rule === 'internalError' || other.rule === 'linkDown') return false
-  if (first.rule === 'cutoverInterrupted') return false
+  if (first.rule === 'cutoverInterrupted' || first.rule === 'deadLettersDropped') return false
   if (first.rule.startsWith('tier') && other.rule === 'fragile') return false
   return (
     impliedRules.has(other.rule) ||

@@ -250,6 +250,15 @@ const situations = {
     fires: withProblem('deadLettersStalled', 0),
     quiet: { 'a problem of an unknown kind': withProblem('deadLettersDelayed', 0) },
   },
+  deadLettersDropped: {
+    fires: withProblem('deadLettersDropped', 0),
+    quiet: {
+      'records that only wait for their queue': {
+        ...withProblem('deadLettersStalled', 0),
+        instead: 'deadLettersStalled',
+      },
+    },
+  },
   // The next two: broker/test/stalls.ci.test.ts
   hanging: {
     fires: after(hanging),

@@ -1,5 +1,5 @@
 import { backoffMs, Timer } from '@trimaran/common'
-import { deadLetterSettingsOf, deadLetterTopicKey } from '@trimaran/metadata'
+import { deadLetterSettingsOf } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { lengthOf } from '../share/range-length.ts'
 import { isArchiving, type Run } from '../share/runs.ts'
@@ -8,6 +8,7 @@ import type { ShareWindow } from '../share/window.ts'
 import type { DeadLetterContext, DeadLetterStall } from './context.ts'
 import type { DeadLetterBatch, Source } from './dead-letter-batch.ts'
 import { configProblem } from './destination.ts'
+import type { DroppedRecords } from './dropped-records.ts'
 import type { DeadLetterSender } from './sender.ts'
 
 const initialBackoffMs = 50
@@ -16,6 +17,10 @@ const backoffMaxMs = 3000
 const failuresBeforeWarning = 6
 /** A share partition repeats a warning at most this often. */
 const warningIntervalMs = 60_000
+
+interface ArchiverContext extends DeadLetterContext {
+  readonly droppedRecords: DroppedRecords
+}
 
 export interface ArchiverOptions extends Source {
   readonly window: ShareWindow
@@ -33,7 +38,7 @@ export interface ArchiverOptions extends Source {
  * without that write, as in Kafka, because waiting would stop the group indefinitely.
  */
 export class Archiver {
-  readonly #context: DeadLetterContext
+  readonly #context: ArchiverContext
   readonly #sender: DeadLetterSender
   /** The broker's archivers that have work. */
   readonly #running: Set<Archiver>
@@ -45,7 +50,7 @@ export class Archiver {
   #problem: string | null = null
 
   constructor(
-    context: DeadLetterContext,
+    context: ArchiverContext,
     sender: DeadLetterSender,
     running: Set<Archiver>,
     options: ArchiverOptions,
@@ -137,13 +142,7 @@ export class Archiver {
   #drop(runs: readonly Run[], problem: string): void {
     const records = runs.reduce((sum, run) => sum + lengthOf(run), 0)
     this.#context.counters.droppedRecords.add(records)
-    this.#context.logEvent('error', 'records archived without a dead-letter record', {
-      ...this.#logFields,
-      offsets: runs.map(({ first, last }) => (first === last ? first : `${first}-${last}`)).join(),
-      records,
-      problem,
-      hint: `correct the dead-letter topic or the group's ${deadLetterTopicKey}, and read these offsets from the source topic before retention deletes them`,
-    })
+    this.#context.droppedRecords.add(this.#logFields, runs, problem)
     this.#finish(runs, Infinity)
   }
 
@@ -187,7 +186,7 @@ export class Archiver {
     logEvent('warn', phrase, { ...this.#logFields, ...fields })
   }
 
-  get #logFields(): Record<string, unknown> {
+  get #logFields() {
     const { groupId, partition } = this.#options.key
     const deadLetterTopic = deadLetterSettingsOf(this.#context.image(), groupId).topicName
     return { groupId, topic: this.#options.replica.topicName, partition, deadLetterTopic }

@@ -56,3 +56,10 @@ export interface DeadLetterStall {
   readonly timeMs: number
   readonly error: string
 }
+
+/** A share partition that has recently archived records without a dead-letter record. */
+export interface DeadLetterDrop extends Omit<DeadLetterStall, 'kind'> {
+  readonly kind: 'deadLettersDropped'
+  /** When that last happened, in Unix milliseconds. */
+  readonly timeMs: number
+}

@@ -518,3 +518,26 @@ test('group configs grant neither writes nor reads', async () => {
     copiesRecords: true,
   })
 })
+
+test('dropped batches share a log line with all their offsets, and are reported for a while', async () => {
+  const queue = await start({ hasTopic: false })
+  const { shares } = queue.cluster.broker(1)
+  const dropBatches = async (count: number): Promise<void> => {
+    for (let batch = 0; batch < count; batch++) {
+      await queue.produce(2)
+      await queue.rejectAll()
+      await queue.cluster.clock.run(1000)
+    }
+  }
+  const loggedOffsets = () => queue.logged(dropped).map(({ offsets }) => offsets)
+  await dropBatches(5)
+  expect(loggedOffsets()).toEqual(['0-1'])
+  expect(shares.deadLetterDrops()).toMatchObject([{ group: groupId, topic: 'jobs', partition: 0 }])
+  await queue.cluster.clock.run(60_000)
+  expect(loggedOffsets()).toEqual(['0-1', '2-9'])
+  await queue.cluster.clock.run(15 * 60_000)
+  expect(shares.deadLetterDrops()).toEqual([])
+  await dropBatches(2)
+  shares.stop()
+  expect(loggedOffsets()).toEqual(['0-1', '2-9', '10-11', '12-13'])
+})

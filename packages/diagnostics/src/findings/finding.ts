@@ -33,6 +33,7 @@ export type HealthRuleName =
   | 'fetchStalled'
   | 'produceStalled'
   | 'deadLettersStalled'
+  | 'deadLettersDropped'
   | 'cutoverInterrupted'
   | 'hanging'
   | 'stuck'

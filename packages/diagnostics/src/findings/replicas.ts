@@ -28,7 +28,8 @@ export const collectReplicaProblems = (
     | 'restored'
     | 'fetchStalled'
     | 'produceStalled'
-    | 'deadLettersStalled',
+    | 'deadLettersStalled'
+    | 'deadLettersDropped',
 ): NodeProblem[] =>
   (snapshot?.nodes ?? []).flatMap(({ id, replicaProblems }) =>
     replicaProblems.filter(each => each.kind === kind).map(each => ({ ...each, node: id })),

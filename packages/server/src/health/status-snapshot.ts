@@ -80,6 +80,7 @@ function nodeSnapshot(
     replicaProblems: replicaProblems(corrupt ?? [], status?.strays ?? [], inFullDirs ?? []).concat(
       status?.stalledPartitions ?? [],
       status?.deadLetterStalls ?? [],
+      status?.deadLetterDrops ?? [],
     ),
     logDirs: status?.logDirs ?? [],
     // The status of tiered storage.

@@ -19,6 +19,7 @@ import type {
   LifecycleState,
   ReplicationStatus,
   StrayStatus,
+  DeadLetterDrop,
   DeadLetterStall,
   StalledPartition,
 } from '@trimaran/broker'
@@ -103,6 +104,7 @@ export interface NodeStatus {
   /** The partitions on which fetch or produce requests keep failing. Older nodes omit it. */
   readonly stalledPartitions?: readonly StalledPartition[]
   readonly deadLetterStalls?: readonly DeadLetterStall[]
+  readonly deadLetterDrops?: readonly DeadLetterDrop[]
   /** The mirrors with an unfinished promotion or return. Absent if there are none. */
   readonly cutovers?: readonly TopicCutover[]
 }
@@ -319,6 +321,7 @@ function summarize(
     strays: broker?.replicas.strays() ?? [],
     stalledPartitions: broker?.requestStalls.list() ?? [],
     deadLetterStalls: broker?.shares.deadLetterStalls() ?? [],
+    deadLetterDrops: broker?.shares.deadLetterDrops() ?? [],
   }
 }
 
