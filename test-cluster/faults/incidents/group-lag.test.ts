@@ -73,6 +73,8 @@ test('the lag is complete with more nodes than replicas, and unknown without a l
 test('above the series limit, one node reports the total, even during a failover', async () => {
   const { cluster, scrape, logged, coordinator } = await startWithLag(3, {
     'metrics.series.max': 4,
+    'broker.session.timeout.ms': 2000,
+    'broker.heartbeat.interval.ms': 250,
   })
   await expect.poll(async () => (await scrape())(), eventually).toEqual([5])
   const valuesOf = await scrape([coordinator])
