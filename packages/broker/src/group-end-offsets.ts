@@ -1,4 +1,4 @@
-/** Finds the end offsets of the partitions for which this broker's groups have committed offsets. */
+/** Finds the end offsets of the partitions that this broker's groups consume. */
 import { awaited, type Clock, scanInSteps, type Steps, type Task } from '@trimaran/common'
 import type { BrokerId, TopicId } from '@trimaran/common'
 import type { HostedPartition } from '@trimaran/replication'
@@ -28,7 +28,7 @@ function inSyncReplica(broker: Broker, topicId: TopicId, index: number): HostedP
   return hosted.role === 'leader' || hosted.isr.includes(broker.nodeId) ? hosted : null
 }
 
-/** Returns the partitions that have no in-sync replica here, by leader and in one array per call. */
+/** Returns the partitions without an in-sync replica here, by leader and then by call. */
 function* planCalls(broker: Broker): Steps<Map<BrokerId, Query[][]>> {
   const names = new Set<string>()
   for (const { offsets } of broker.groups.committed()) {

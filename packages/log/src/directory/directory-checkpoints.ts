@@ -159,7 +159,7 @@ export class DirectoryCheckpoints {
   }
 
   /**
-   * Corrects the entries of a truncated log. `open` is that log, unless it is still being recovered.
+   * Corrects the entries of a truncated log. `open` is that log, unless it is being recovered.
    * The other logs' entries can only be behind, and updating them all would stall the event loop.
    */
   onTruncated(log: PartitionLogView, open: PartitionLog | undefined): void {

@@ -53,7 +53,7 @@ const blockedCpuMsMax = 10
 const spinningCpuMsMin = 5000
 
 /**
- * Distinguishes a bug from a thread that hardly got a CPU, which is likely on a busy machine because
+ * Distinguishes a bug from a thread that hardly got a CPU, which is likely under load because
  * workers have a low priority. `cpuMs` has the samples since its last message, or is null if the
  * runtime cannot take any. A thread that is blocked in native code yields none.
  */
