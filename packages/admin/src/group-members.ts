@@ -1,4 +1,4 @@
-/** One model of group members for DescribeGroups, ConsumerGroupDescribe and ShareGroupDescribe. */
+/** One model of group members for the describe APIs of all group types. */
 import type { AssignedPartition, KafkaConnection } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import {
@@ -10,9 +10,24 @@ import {
   type IncomingResponseOf,
 } from '@trimaran/protocol'
 import { comparePartitions } from './partitions.ts'
+import {
+  taskPartitionsIn,
+  toStreamsMember,
+  toTopology,
+  type StreamsGroupResult,
+  type StreamsMember,
+  type Topology,
+} from './streams-groups.ts'
 
-export const groupTypes = ['classic', 'consumer', 'share'] as const
+export const groupTypes = ['classic', 'consumer', 'share', 'streams'] as const
 export type GroupType = (typeof groupTypes)[number]
+
+/** A broker that lacks one of these APIs has no groups of that type. */
+export const describeApis = {
+  consumer: apis.consumerGroupDescribe,
+  share: apis.shareGroupDescribe,
+  streams: apis.streamsGroupDescribe,
+}
 
 export interface DescribedMember {
   readonly memberId: string
@@ -21,15 +36,17 @@ export interface DescribedMember {
   readonly host: string
   /**
    * The partitions the member owns, including those it has yet to revoke. In a share group, other
-   * members may read them too.
+   * members may read them too. In a streams group, they are those of its active tasks.
    */
   readonly assignment: readonly AssignedPartition[]
   /** Null in a classic group. */
   readonly epoch: number | null
-  /** The target assignment. Only consumer groups (KIP-848) reconcile gradually; null otherwise. */
+  /** The target assignment. Only consumer and streams groups reconcile gradually; null otherwise. */
   readonly target: readonly AssignedPartition[] | null
   /** True for a member of a consumer group that still uses the classic protocol. */
   readonly isMigrating: boolean
+  /** Only in a streams group. */
+  readonly streams?: StreamsMember
 }
 
 export interface Membership {
@@ -45,6 +62,8 @@ export interface Membership {
   readonly members: readonly DescribedMember[]
   /** A bit field of ACL operations, or negative if not reported. */
   readonly authorizedOperations: number
+  /** Only for a streams group, which keeps its topology while it is empty. */
+  readonly topology?: Topology | null
 }
 
 type ResponseOf<Name extends keyof typeof apis> = IncomingResponseOf<(typeof apis)[Name]>
@@ -73,20 +92,30 @@ export async function describeMemberships(
     const request = { groups: groupIds, includeAuthorizedOperations }
     return (await coordinator.request(apis.describeGroups, request)).groups.map(classicMembership)
   }
-  const api = type === 'share' ? apis.shareGroupDescribe : apis.consumerGroupDescribe
-  if (coordinator.versionOf(api) === null) return []
-  const request = { groupIds, includeAuthorizedOperations }
-  const { groups } = await (type === 'share'
-    ? coordinator.request(apis.shareGroupDescribe, request)
-    : coordinator.request(apis.consumerGroupDescribe, request))
+  if (coordinator.versionOf(describeApis[type]) === null) return []
+  const groups = await requestMemberships(coordinator, type, {
+    groupIds,
+    includeAuthorizedOperations,
+  })
   // These errors mean that no such group exists: either the protocol is disabled, or the id is
   // empty, which only classic groups allow.
-  return groups
-    .filter(
-      ({ errorCode }) =>
-        errorCode !== errorCodes.UNSUPPORTED_VERSION && errorCode !== errorCodes.INVALID_GROUP_ID,
-    )
-    .map(group => consumerOrShareMembership(type, group))
+  return groups.filter(
+    ({ errorCode }) =>
+      errorCode !== errorCodes.UNSUPPORTED_VERSION && errorCode !== errorCodes.INVALID_GROUP_ID,
+  )
+}
+
+async function requestMemberships(
+  coordinator: KafkaConnection,
+  type: keyof typeof describeApis,
+  request: { readonly groupIds: readonly string[]; readonly includeAuthorizedOperations: boolean },
+): Promise<Membership[]> {
+  if (type === 'streams')
+    return (await coordinator.request(describeApis[type], request)).groups.map(streamsMembership)
+  const { groups } = await (type === 'share'
+    ? coordinator.request(describeApis[type], request)
+    : coordinator.request(describeApis[type], request))
+  return groups.map(group => consumerOrShareMembership(type, group))
 }
 
 function classicMembership(group: ResponseOf<'describeGroups'>['groups'][number]): Membership {
@@ -153,6 +182,37 @@ function consumerOrShareMembership(type: GroupType, group: ConsumerOrShareGroup)
       target: 'targetAssignment' in member ? flattenAssignment(member.targetAssignment) : null,
       isMigrating: 'memberType' in member && member.memberType === classicMemberType,
     })),
+  }
+}
+
+function streamsMembership(group: StreamsGroupResult): Membership {
+  const topology = toTopology(group)
+  const partitionsOf = taskPartitionsIn(topology)
+  return {
+    groupId: group.groupId,
+    errorCode: group.errorCode,
+    type: 'streams',
+    protocolType: 'streams',
+    state: group.groupState,
+    assignor: group.assignorName ?? '',
+    epoch: group.groupEpoch,
+    assignmentEpoch: group.assignmentEpoch,
+    authorizedOperations: group.authorizedOperations,
+    topology,
+    members: group.members.map(member => {
+      const streams = toStreamsMember(member)
+      return {
+        memberId: member.memberId,
+        instanceId: member.instanceId,
+        clientId: member.clientId,
+        host: member.clientHost,
+        assignment: partitionsOf(streams.tasks.active),
+        epoch: member.memberEpoch,
+        target: partitionsOf(streams.targetTasks.active),
+        isMigrating: member.isClassic,
+        streams,
+      }
+    }),
   }
 }
 

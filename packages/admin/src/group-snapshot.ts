@@ -18,6 +18,7 @@ import {
 } from './leader-queries.ts'
 import { comparePartitions } from './partitions.ts'
 import { describeShareOffsets } from './share-offsets.ts'
+import type { Topology } from './streams-groups.ts'
 
 export interface GroupPartition extends PartitionWithLeader {
   /** The offset is null if the group has committed none. */
@@ -43,7 +44,9 @@ export interface GroupWithOffsets extends ListedGroup {
    */
   readonly isDenied: boolean
   readonly assignor: string
-  /** Null if the coordinator does not report members, as for a streams group. */
+  /** Null unless this is a streams group with members. */
+  readonly topology: Topology | null
+  /** Null if the coordinator does not report members, as for a group of an unknown type. */
   readonly members: readonly DescribedMember[] | null
   /**
    * The partitions with a committed offset or an assignment. Null if the offsets could not be
@@ -180,6 +183,7 @@ async function describeCoordinatorGroups(
         coordinatorId: nodeId,
         isDenied,
         assignor: isDescribed ? group.assignor : '',
+        topology: (isDescribed && group.topology) || null,
         members: isDescribed ? group.members : state === 'Empty' ? [] : null,
         offsets: committed?.errorCode === errorCodes.NONE ? committed.offsets : null,
       })

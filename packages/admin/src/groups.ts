@@ -1,9 +1,15 @@
 /** Lists, describes and deletes groups, and removes their offsets and members. */
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { ClusterClient, AssignedPartition, KafkaConnection } from '@trimaran/client'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { requireSuccess, retryUnlessSuccess, type ResponseStatus } from './client.ts'
-import { describeMemberships, groupTypes, type Membership } from './group-members.ts'
-import { groupByTopic, type PartitionOutcome } from './partitions.ts'
+import {
+  describeMemberships,
+  groupTypes,
+  type DescribedMember,
+  type Membership,
+} from './group-members.ts'
+import { fetchLeaders, groupByTopic, type PartitionOutcome } from './partitions.ts'
 
 export interface ListedGroup {
   readonly groupId: string
@@ -61,10 +67,29 @@ export const describeGroup = (
       const [group] = await describeMemberships(coordinator, type, [groupId])
       if (group === undefined || group.errorCode === errorCodes.GROUP_ID_NOT_FOUND) continue
       retryUnlessSuccess(group)
-      if (group.state !== 'Dead') return { ...group, coordinator: { nodeId, address } }
+      if (group.state === 'Dead') continue
+      const members =
+        type === 'streams' ? await omitAbsentPartitions(client, group.members) : group.members
+      return { ...group, members, coordinator: { nodeId, address } }
     }
     return null
   })
+
+/** The tasks of a streams group also cover partition numbers that a smaller topic lacks. */
+async function omitAbsentPartitions(
+  client: ClusterClient,
+  members: readonly DescribedMember[],
+): Promise<readonly DescribedMember[]> {
+  const all = members.flatMap(({ assignment, target }) => [...assignment, ...(target ?? [])])
+  if (all.length === 0) return members
+  const leaders = await fetchLeaders(client, all)
+  const exists = (each: AssignedPartition): boolean => leaders.has(toPartitionName(each))
+  return members.map(member => ({
+    ...member,
+    assignment: member.assignment.filter(exists),
+    target: member.target?.filter(exists) ?? null,
+  }))
+}
 
 /** Resolves to the error code. */
 export async function deleteGroup(client: ClusterClient, groupId: string): Promise<number> {
@@ -99,9 +124,19 @@ export async function deleteOffsets(
 /** Removes all members without waiting for their sessions to time out. */
 export async function removeMembers(
   client: ClusterClient,
-  { groupId, members }: DescribedGroup,
+  { groupId, type, members }: DescribedGroup,
 ): Promise<void> {
   const coordinator = await client.coordinator(groupId)
+  if (type === 'streams') {
+    // LeaveGroup does not apply to a streams group, whose members leave with a heartbeat.
+    for (const { memberId, instanceId } of members) {
+      const request = streamsLeaveRequest(groupId, memberId, instanceId)
+      const response = await coordinator.request(apis.streamsGroupHeartbeat, request)
+      if (response.errorCode !== errorCodes.UNKNOWN_MEMBER_ID)
+        requireSuccess({ ...response, groupId })
+    }
+    return
+  }
   const leaving = members.map(({ memberId, instanceId }) => ({
     memberId,
     groupInstanceId: instanceId,
@@ -109,3 +144,23 @@ export async function removeMembers(
   const request = { groupId, memberId: '', members: leaving }
   requireSuccess({ ...(await coordinator.request(apis.leaveGroup, request)), groupId })
 }
+
+const streamsLeaveRequest = (groupId: string, memberId: string, instanceId: string | null) => ({
+  groupId,
+  memberId,
+  instanceId,
+  memberEpoch: -1,
+  endpointInformationEpoch: -1,
+  shutdownApplication: false,
+  rackId: null,
+  rebalanceTimeoutMs: -1,
+  topology: null,
+  activeTasks: null,
+  standbyTasks: null,
+  warmupTasks: null,
+  processId: null,
+  userEndpoint: null,
+  clientTags: null,
+  taskOffsets: null,
+  taskEndOffsets: null,
+})
