@@ -270,13 +270,9 @@ test.each([
   expect([code, stdout + stderr]).toEqual([1, expect.stringMatching(why)])
 })
 
-test.each([
-  ['kafka-client-metrics.sh --list', '--alter --generate-name'],
-  ['kafka-streams-groups.sh --list', '--describe --group a'],
-])('%s lists nothing, and the rest is not supported', async (list, rest) => {
-  expect((await ok(list)).split('\n').length).toBeLessThanOrEqual(2)
-  const [name = ''] = list.split(' ')
-  const { code, stderr } = await run(`${name} ${rest}`)
+test('kafka-client-metrics.sh lists nothing, and the rest is not supported', async () => {
+  expect((await ok('kafka-client-metrics.sh --list')).split('\n').length).toBeLessThanOrEqual(2)
+  const { code, stderr } = await run('kafka-client-metrics.sh --alter --generate-name')
   expect(code).toBe(1)
   expect(stderr).toMatch(/^\S.* not (?:supported|collected)\b.*\n$/)
 })

@@ -8,7 +8,7 @@ import { parsePartitionName } from '@trimaran/admin/partitions'
 import { atMostOneOf } from '../actions.ts'
 import { printNotice, type ScriptOptions } from '../options.ts'
 import { formatRow, fitColumnWidths } from './columns.ts'
-import { describeConsumerGroup, resolveTopicPartitions } from './groups.ts'
+import { describeCommittingGroup, resolveTopicPartitions } from './groups.ts'
 import {
   parseResetStrategy,
   fallbackWarnings,
@@ -20,10 +20,13 @@ import {
 import { csvLine } from './offsets-file.ts'
 
 /** A CSV file for a single group has no group column. */
-const hasSingleGroup = (options: ScriptOptions): boolean => options.all('group').length === 1
+export const hasSingleGroup = (options: ScriptOptions): boolean => options.all('group').length === 1
 
 /** Validates the options before connecting, and returns the reset strategy. */
-export function resetStrategy(options: ScriptOptions): ResetStrategy {
+export function resetStrategy(
+  options: ScriptOptions,
+  topicScopes: readonly string[],
+): ResetStrategy {
   atMostOneOf(options, ['execute', 'dry-run'])
   const scenario = atMostOneOf(options, scenarios)
   if (scenario === undefined) {
@@ -32,9 +35,11 @@ export function resetStrategy(options: ScriptOptions): ResetStrategy {
       `Option '[reset-offsets]' requires one of the following scenarios: [${all}]`,
     )
   }
-  const scopes = ['from-file', 'all-topics', 'topic'].filter(name => options.has(name))
+  const scopes = ['from-file', ...topicScopes].filter(name => options.has(name))
   if (scopes.length === 0)
-    throw new UsageError('One of the reset scopes should be defined: --all-topics, --topic.')
+    throw new UsageError(
+      `One of the reset scopes should be defined: --${topicScopes.join(', --')}.`,
+    )
   for (const name of scopes.slice(1)) printNotice(`--${name} has no effect with --${scopes[0]}.`)
   const strategy = parseResetStrategy(options, scenario)
   if (strategy.kind === 'file' && strategy.lines[0]?.groupId === null && !hasSingleGroup(options))
@@ -63,7 +68,7 @@ export async function resetOffsets(
   const planned = new Map<string, readonly NewOffset[]>()
   for (const groupId of groupIds) {
     // A group that does not exist can be given offsets before its first member joins.
-    const state = (await describeConsumerGroup(client, groupId))?.state ?? 'Empty'
+    const state = (await describeCommittingGroup(client, groupId))?.state ?? 'Empty'
     if (state !== 'Empty') {
       messageStream.write(
         `\nError: Assignments can only be reset if the group '${printable(groupId)}' is inactive, but the current state is ${state}.\n`,

@@ -1,27 +1,20 @@
 import { errorCodes } from '@trimaran/protocol'
-import type { ClusterClient, AssignedPartition } from '@trimaran/client'
-import { toPartitionName } from '@trimaran/client/partition-name'
+import type { ClusterClient } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { printLine, formatErrorMessage } from '@trimaran/terminal/output'
 import { isConsumerGroup } from '@trimaran/admin/group-members'
-import { deleteGroup, deleteOffsets } from '@trimaran/admin/groups'
-import { comparePartitions } from '@trimaran/admin/partitions'
+import { deleteGroup } from '@trimaran/admin/groups'
 import { selectAction, atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, KafkaApiError } from '../errors.ts'
 import { flag, repeatable, noEffect, single, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { formatRow, missingValue } from './columns.ts'
+import { formatRow } from './columns.ts'
 import { describeGroups } from './consumer-groups-describe.ts'
 import { resetStrategy, resetOffsets } from './consumer-groups-reset.ts'
-import {
-  parseListFilter,
-  listGroupsForDisplay,
-  resolveTopicPartitions,
-  printDeletions,
-  quoteGroupIds,
-} from './groups.ts'
+import { removeOffsets } from './delete-offsets.ts'
+import { parseListFilter, listGroupsForDisplay, printDeletions, quoteGroupIds } from './groups.ts'
 import { scenarioOptions, scenarios } from './offset-reset.ts'
 
 const groupScope = ['group', 'all-groups']
@@ -126,13 +119,19 @@ function parseOperation(
     case 'delete':
       return async client => remove(client, await groupIds(client), options)
     case 'reset-offsets': {
-      const strategy = resetStrategy(options)
+      const strategy = resetStrategy(options, ['all-topics', 'topic'])
       return async client => resetOffsets(client, await groupIds(client), { options, strategy })
     }
     case 'delete-offsets':
       if (options.all('group').length > 1)
         throw new UsageError('--delete-offsets takes only one --group.')
-      return client => removeOffsets(client, options.require('group'), options)
+      return client =>
+        removeOffsets(
+          client,
+          options.require('group'),
+          options.all('topic'),
+          options.has('dry-run'),
+        )
   }
 }
 
@@ -192,41 +191,4 @@ async function remove(
     return { groupId, failure }
   })
   printDeletions('consumer', await Promise.all(outcomes))
-}
-
-async function removeOffsets(
-  client: ClusterClient,
-  groupId: string,
-  options: ScriptOptions,
-): Promise<void> {
-  const rows: (AssignedPartition & { readonly error: string | null })[] = []
-  const partitions: AssignedPartition[] = []
-  for (const name of options.all('topic')) {
-    try {
-      partitions.push(...(await resolveTopicPartitions(client, name)))
-    } catch (error) {
-      if (!(error instanceof KafkaApiError)) throw error
-      rows.push({ topic: name, partition: -1, error: error.asException })
-    }
-  }
-  if (options.has('dry-run'))
-    return printLine(
-      `Without --dry-run the offsets of these partitions would be deleted: ${partitions.map(toPartitionName).join(', ')}`,
-    )
-  const { errorCode, outcomes } = await deleteOffsets(client, groupId, partitions)
-  for (const { errorCode: code, ...topicPartition } of outcomes)
-    rows.push({
-      ...topicPartition,
-      error: code === errorCodes.NONE ? null : new KafkaApiError(code).asException,
-    })
-  if (errorCode !== errorCodes.NONE) printLine(`\nError: ${new KafkaApiError(errorCode).message}`)
-  else if (outcomes.some(each => each.errorCode !== errorCodes.NONE))
-    printLine('\nError: Encountered some partition-level error, see the follow-up details.')
-  else printLine(`Request succeeded for deleting offsets from group ${printable(groupId)}.`)
-  const width = Math.max(15, ...rows.map(({ topic }) => topic.length))
-  printLine(`\n${formatRow([width, 10, 15], ['TOPIC', 'PARTITION', 'STATUS'])}`)
-  for (const { topic, partition, error } of rows.toSorted(comparePartitions)) {
-    const status = error === null ? 'Successful' : `Error: ${error}`
-    printLine(formatRow([width, 10, 15], [topic, partition < 0 ? missingValue : partition, status]))
-  }
 }

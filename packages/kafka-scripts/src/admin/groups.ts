@@ -24,13 +24,34 @@ export const listGroupsForDisplay = async (client: ClusterClient): Promise<Liste
   }))
 
 /** Returns null if the group does not exist, and throws if it is not a consumer group. */
-export async function describeConsumerGroup(
+export const describeConsumerGroup = async (
+  client: ClusterClient,
+  groupId: string,
+): Promise<DescribedGroup | null> => checkConsumerGroup(await describeGroup(client, groupId))
+
+/** Also accepts a streams group, whose offsets Kafka's tools reset like those of consumers. */
+export async function describeCommittingGroup(
   client: ClusterClient,
   groupId: string,
 ): Promise<DescribedGroup | null> {
   const group = await describeGroup(client, groupId)
+  return group?.type === 'streams' ? group : checkConsumerGroup(group)
+}
+
+export async function requireStreamsGroup(
+  client: ClusterClient,
+  groupId: string,
+): Promise<DescribedGroup> {
+  const group = await describeGroup(client, groupId)
+  if (group?.type === 'streams') return group
+  const problem = group === null ? 'not found' : 'is not a streams group'
+  throw new KafkaApiError(errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} ${problem}.`)
+}
+
+function checkConsumerGroup(group: DescribedGroup | null): DescribedGroup | null {
   if (group === null || isConsumerGroup(group)) return group
-  if (group.type === 'share')
+  const { groupId } = group
+  if (group.type !== 'classic')
     throw new KafkaApiError(
       errorCodes.GROUP_ID_NOT_FOUND,
       `Group ${groupId} is not a consumer group.`,
@@ -85,11 +106,16 @@ export function parseListFilter(
   })
 }
 
+/** Kafka's group tools print errors on stdout. */
+export function printError(message: string, stream: NodeJS.WriteStream = process.stdout): void {
+  stream.write(`\nError: ${printable(message)}\n`)
+}
+
 export const quoteGroupIds = (groupIds: readonly string[]): string =>
   `'${groupIds.map(printable).join("', '")}'`
 
 export function printDeletions(
-  kind: 'consumer' | 'share',
+  kind: 'consumer' | 'share' | 'streams',
   outcomes: readonly { readonly groupId: string; readonly failure: string | null }[],
 ): void {
   const deleted = outcomes.filter(each => each.failure === null).map(({ groupId }) => groupId)
@@ -103,6 +129,7 @@ export function printDeletions(
       printLine(
         `* Group ${quoteGroupIds([groupId])} could not be deleted due to: ${printable(failure)}`,
       )
+  const end = kind === 'streams' ? '.' : ''
   if (deleted.length > 0)
-    printLine(`\nThese ${kind} groups were deleted successfully: ${quoteGroupIds(deleted)}`)
+    printLine(`\nThese ${kind} groups were deleted successfully: ${quoteGroupIds(deleted)}${end}`)
 }

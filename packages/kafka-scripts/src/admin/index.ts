@@ -24,7 +24,7 @@ export const adminScripts: ScriptLoaders = {
     (await import('./reassign-partitions.ts')).reassignPartitions,
   'kafka-share-groups': async () => (await import('./share-groups.ts')).shareGroups,
   'kafka-streams-application-reset': async () => (await import('./streams-reset.ts')).streamsReset,
-  'kafka-streams-groups': async () => (await notSupported()).streamsGroups,
+  'kafka-streams-groups': async () => (await import('./streams-groups.ts')).streamsGroups,
   'kafka-topics': async () => (await import('./topics.ts')).topics,
   'kafka-transactions': async () => (await import('./transactions.ts')).transactions,
 }

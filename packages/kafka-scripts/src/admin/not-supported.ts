@@ -1,16 +1,10 @@
-/**
- * kafka-client-metrics.sh and kafka-streams-groups.sh, whose features Trimaran does not support.
- */
+/** kafka-client-metrics.sh, whose feature Trimaran does not support. */
 import { apis } from '@trimaran/protocol'
 import { softwareOf } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
-import { printLine } from '@trimaran/terminal/output'
-import { printable } from '@trimaran/common/printable'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { parseOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { formatRow } from './columns.ts'
-import { listGroupsForDisplay } from './groups.ts'
 
 /**
  * A tool for a feature that Trimaran does not support. Listing still succeeds, with an empty
@@ -67,25 +61,3 @@ export const clientMetrics = unsupportedScript({
   apiKey: 71,
   reason: 'Client metrics are not collected. Each node serves its own metrics at /metrics.',
 })
-
-/** Trimaran has no streams groups, but listing them works against any Kafka cluster. */
-export const streamsGroups: Script = {
-  purpose: 'Lists streams groups.',
-  skipsParsing: true,
-  options: clusterOptions,
-  run: async (_, context) => {
-    const { args } = context
-    if (!args.includes('--list') || args.some(isChange))
-      throw new CliError(
-        'Streams groups are not supported. Kafka Streams applications run as consumer groups; use kafka-consumer-groups.sh.',
-      )
-    await withCluster(connectionOptionsIn(args), context, async client => {
-      const groups = (await listGroupsForDisplay(client)).filter(group => group.type === 'Streams')
-      const hasState = args.includes('--state')
-      const width = Math.max(15, ...groups.map(({ groupId }) => groupId.length)) + 10
-      if (hasState) printLine(formatRow([width, 20], ['GROUP', 'STATE']))
-      for (const { groupId, state } of groups)
-        printLine(hasState ? formatRow([width, 20], [groupId, state]) : printable(groupId))
-    })
-  },
-}

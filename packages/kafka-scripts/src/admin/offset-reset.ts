@@ -1,4 +1,4 @@
-/** The offset reset options shared by kafka-consumer-groups and kafka-streams-application-reset. */
+/** The offset reset options shared by the group scripts and kafka-streams-application-reset. */
 import { earliest, latest, type ClusterClient } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { UsageError } from '@trimaran/common/tool'

@@ -19,7 +19,7 @@ import {
   type ScriptOptions,
 } from '../options.ts'
 import type { Script } from '../script.ts'
-import { describeConsumerGroup, resolveTopicPartitions } from './groups.ts'
+import { describeCommittingGroup, resolveTopicPartitions } from './groups.ts'
 import {
   parseResetStrategy,
   fallbackWarnings,
@@ -29,6 +29,7 @@ import {
   scenarios,
   type ResetStrategy,
 } from './offset-reset.ts'
+import { selectInternalTopics } from './streams-internal-topics.ts'
 
 /** kafka-streams-application-reset.sh makes a Kafka Streams application reprocess its input. */
 export const streamsReset: Script = {
@@ -67,7 +68,7 @@ export const streamsReset: Script = {
       const { topics } = await client.metadata(null)
       const existingTopics = topics.map(({ name }) => name ?? '').toSorted()
       const application = { groupId, options, existingTopics }
-      const internal = internalTopics(application)
+      const internal = await internalTopics(client, application)
       await checkStopped(client, application)
       if (options.has('dry-run'))
         printLine(
@@ -94,7 +95,7 @@ async function checkStopped(
   client: ClusterClient,
   { groupId, options }: Application,
 ): Promise<void> {
-  const group = await describeConsumerGroup(client, groupId)
+  const group = await describeCommittingGroup(client, groupId)
   if (group === null || group.members.length === 0) return
   const members = group.members.map(({ memberId }) => printable(memberId)).join(', ')
   if (!options.has('force'))
@@ -164,22 +165,17 @@ async function offsetsOfTopics(
   return planOffsetReset(client, { ...reset, committed })
 }
 
-/** The suffixes of Kafka Streams internal topics, whose names start with the application id. */
-const internalPattern =
-  /-(?:changelog|repartition|subscription-registration-topic|subscription-response-topic|KTABLE-FK-JOIN-SUBSCRIPTION-(?:REGISTRATION|RESPONSE)-\d+-topic)$/
-
 /**
  * Returns the topics to delete. Input and intermediate topics are never internal, whatever their
  * names (KAFKA-7930).
  */
-function internalTopics({ groupId, options, existingTopics }: Application): string[] {
+async function internalTopics(
+  client: ClusterClient,
+  { groupId, options, existingTopics }: Application,
+): Promise<string[]> {
   const consumedTopics = [...options.list('input-topics'), ...options.list('intermediate-topics')]
-  const inferred = existingTopics.filter(
-    topic =>
-      topic.startsWith(`${groupId}-`) &&
-      internalPattern.test(topic) &&
-      !consumedTopics.includes(topic),
-  )
+  const candidates = existingTopics.filter(topic => !consumedTopics.includes(topic))
+  const inferred = await selectInternalTopics(client, groupId, candidates)
   if (!options.has('internal-topics')) return inferred
   const requestedTopics = [...new Set(options.list('internal-topics'))]
   if (requestedTopics.every(topic => inferred.includes(topic))) return requestedTopics
