@@ -6,23 +6,20 @@ import { formatDuration } from '@trimaran/diagnostics/format'
 import { dim, printJson, printLine, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import { describeEvents } from '@trimaran/admin/events'
-import {
-  assignmentText,
-  pendingAssignmentChanges,
-  type DescribedMember,
-} from '@trimaran/admin/group-members'
+import { assignmentText, pendingAssignmentChanges } from '@trimaran/admin/group-members'
 import { deleteGroup, describeGroup, listGroups, type DescribedGroup } from '@trimaran/admin/groups'
 import { groupLags, type PartitionLag } from '@trimaran/admin/lag'
 import { totalLag, type Lag } from '@trimaran/common'
 import type { ClientCommandOptions } from '../program/options.ts'
+import {
+  findMissingSourceTopics,
+  notReadyText,
+  taskTable,
+  toStreamsMemberJson,
+  toTopologyJson,
+} from './groups-streams.ts'
+import { lagText, memberText } from './groups-text.ts'
 import { reportOutcomes } from './outcomes.ts'
-
-/**
- * Formats lag as `120`, as `≤50` if the group has no committed offset, or as `?` if a partition has
- * no leader.
- */
-const lagText = ({ lag = null, lagMax = null }: Partial<Lag>): string | number =>
-  lag ?? (lagMax === null ? '?' : `≤${lagMax}`)
 
 /** `--lag` is optional because it costs a few requests per group. */
 export async function list(
@@ -65,18 +62,26 @@ export async function describe(groupId: string, options: ClientCommandOptions): 
   await withClient(options, async client => {
     const group = await describeGroup(client, groupId)
     if (group === null) throw new CliError(`There is no group "${groupId}".`)
-    const [rows, rebalance] = await Promise.all([
+    const [rows, rebalance, missingTopics] = await Promise.all([
       groupLags(client, groupId, group),
       fetchLastRebalance(client, group),
+      findMissingSourceTopics(client, group),
     ])
-    if (options.json === true) return printJson(toGroupJson(group, rows, rebalance))
+    const isStreams = group.type === 'streams'
+    if (options.json === true)
+      return printJson({
+        ...toGroupJson(group, rows, rebalance),
+        ...(isStreams && { topology: toTopologyJson(group, missingTopics) }),
+      })
     const lagSummary = rows.length === 0 ? '' : `, ${lagText(totalLag(rows))} records behind`
     const type = group.type === 'classic' ? '' : ` (${group.type} group, epoch ${group.epoch})`
     printLine(
       `${printable(groupId)}: ${group.state || 'Empty'}, ${formatCount(group.members.length, 'member')}${lagSummary}${type}`,
     )
     printOffsets(group, rows)
-    if (group.type !== 'classic' && group.members.length > 0) printLine(`\n${memberTable(group)}`)
+    if (group.type !== 'classic' && group.members.length > 0)
+      printLine(`\n${isStreams ? taskTable(group, rows) : memberTable(group)}`)
+    if (group.state === 'NotReady') printLine(notReadyText(missingTopics))
     if (rebalance !== null) {
       const ago = formatDuration(Math.max(1, Date.now() - rebalance.timeMs))
       printLine(dim(`${printable(rebalance.sentence)}, ${ago} ago.`))
@@ -119,7 +124,15 @@ function toGroupJson(
     epoch: group.epoch,
     members: group.members.map(member => {
       const { memberId, clientId, host, epoch, assignment: owns } = member
-      return { memberId, clientId, host, epoch, owns, ...pendingAssignmentChanges(member) }
+      return {
+        memberId,
+        clientId,
+        host,
+        epoch,
+        owns,
+        ...pendingAssignmentChanges(member),
+        ...(member.streams && toStreamsMemberJson(member.streams)),
+      }
     }),
     offsets: rows.map(({ topic, partition, offset, end, lag, lagMax, unread, member }) => ({
       topic,
@@ -195,20 +208,6 @@ function memberTable({ type, members }: DescribedGroup): string {
       ]
     }),
   )
-}
-
-/** Long enough to distinguish members. A full id would take half a line. */
-const memberIdLengthMax = 20
-
-function memberText(member: DescribedMember | null): string {
-  if (member === null) return '-'
-  const { memberId, host } = member
-  const end = memberId.slice(-8)
-  const short =
-    memberId.length <= memberIdLengthMax
-      ? memberId
-      : `${memberId.slice(0, memberIdLengthMax - end.length - 1)}…${end}`
-  return `${short} ${host.replace(/^\//, '')}`.trimEnd()
 }
 
 export async function remove(

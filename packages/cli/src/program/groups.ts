@@ -9,7 +9,7 @@ import {
 
 export const groups = commandGroup(
   'groups|group',
-  'consumer and share groups: members, offsets, lag',
+  'consumer, share and streams groups: members, offsets, lag',
   [
     defineCommand('list|ls', {
       description: 'show the groups with their states',

@@ -1,0 +1,102 @@
+/** The parts of `trimaran groups describe` that only a streams group has: processes and tasks. */
+import type { ClusterClient } from '@trimaran/client'
+import { totalLag } from '@trimaran/common'
+import { printable } from '@trimaran/common/printable'
+import { table } from '@trimaran/terminal/output'
+import type { DescribedMember } from '@trimaran/admin/group-members'
+import type { DescribedGroup } from '@trimaran/admin/groups'
+import type { PartitionLag } from '@trimaran/admin/lag'
+import {
+  internalTopicsOf,
+  missingSourceTopics,
+  pendingTaskChanges,
+  sourceTopicsOf,
+  taskName,
+  type StreamsMember,
+  type Task,
+} from '@trimaran/admin/streams-groups'
+import { lagText, memberText, shortId } from './groups-text.ts'
+
+export async function findMissingSourceTopics(
+  client: ClusterClient,
+  { state, topology = null }: DescribedGroup,
+): Promise<string[]> {
+  if (state !== 'NotReady') return []
+  return missingSourceTopics(topology, (await client.metadata(sourceTopicsOf(topology))).topics)
+}
+
+export function notReadyText(missingTopics: readonly string[]): string {
+  const reason =
+    missingTopics.length > 0
+      ? `these source topics exist: ${printable(missingTopics.join(', '))}.`
+      : 'its internal topics exist and all partition counts match. For the cause, run trimaran why group NAME.'
+  return `The group gets no tasks until ${reason}`
+}
+
+const tasksText = (tasks: readonly Task[] = []): string => tasks.map(taskName).join(',') || '-'
+
+/** One row for each stream thread, with those of a process together. */
+export function taskTable({ members }: DescribedGroup, rows: readonly PartitionLag[]): string {
+  const lagsByMember = Map.groupBy(rows, row => row.member)
+  const hasWarmups = members.some(({ streams }) => (streams?.tasks.warmup.length ?? 0) > 0)
+  const sortKey = ({ streams, memberId }: DescribedMember) => `${streams?.processId} ${memberId}`
+  return table(
+    [
+      'PROCESS',
+      'MEMBER',
+      'EPOCH',
+      'ACTIVE',
+      'STANDBY',
+      ...(hasWarmups ? ['WARMUP'] : []),
+      'REVOKING',
+      'PENDING',
+      'LAG',
+    ],
+    members
+      .toSorted((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1))
+      .map(member => {
+        const { streams } = member
+        const changes = streams && pendingTaskChanges(streams)
+        const process = member.instanceId ?? shortId(streams?.processId ?? '')
+        const lags = lagsByMember.get(member)
+        return [
+          streams?.endpoint ? `${process} (${streams.endpoint})` : process,
+          memberText(member),
+          member.epoch ?? '-',
+          tasksText(streams?.tasks.active),
+          tasksText(streams?.tasks.standby),
+          ...(hasWarmups ? [tasksText(streams?.tasks.warmup)] : []),
+          tasksText(changes?.givesUp),
+          tasksText(changes?.waitsFor),
+          lags === undefined ? '-' : lagText(totalLag(lags)),
+        ]
+      }),
+  )
+}
+
+export function toStreamsMemberJson(member: StreamsMember) {
+  const { processId, endpoint, tasks } = member
+  const { givesUp, waitsFor } = pendingTaskChanges(member)
+  return {
+    processId,
+    endpoint,
+    tasks: {
+      active: tasks.active.map(taskName),
+      standby: tasks.standby.map(taskName),
+      warmup: tasks.warmup.map(taskName),
+      revoking: givesUp.map(taskName),
+      pending: waitsFor.map(taskName),
+    },
+  }
+}
+
+export const toTopologyJson = (
+  { topology = null }: DescribedGroup,
+  missingTopics: readonly string[],
+) =>
+  topology && {
+    epoch: topology.epoch,
+    sourceTopics: sourceTopicsOf(topology),
+    internalTopics: internalTopicsOf(topology),
+    missingSourceTopics: missingTopics,
+  }
