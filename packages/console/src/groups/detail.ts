@@ -6,6 +6,13 @@ import {
   pendingAssignmentChanges,
 } from '@trimaran/admin/group-members'
 import type { GroupWithOffsets } from '@trimaran/admin/group-snapshot'
+import {
+  missingSourceTopics,
+  pendingTaskChanges,
+  taskName,
+  type StreamsMember,
+  type Task,
+} from '@trimaran/admin/streams-groups'
 import type { AssignedPartition } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { consumerLag, totalLag } from '@trimaran/common'
@@ -93,6 +100,8 @@ export async function groupDetail(
     silent: groupSnapshot.round.unresponsive,
     group: lagView.buildRow(group),
     assignor: group.assignor,
+    /** The source topics that a streams group is waiting for. */
+    missingTopics: missingSourceTopics(group.topology, groupSnapshot.topics),
     whyNotReset,
     whyNotDelete,
     curve: lagView.buildLagCurve(group, historyMs, curveSteps),
@@ -122,6 +131,7 @@ export async function groupDetail(
         owns: abbreviatedAssignment(subset),
         givesUp: abbreviatedAssignment(visiblePartitions(givesUp)),
         waitsFor: abbreviatedAssignment(visiblePartitions(waitsFor)),
+        streams: member.streams === undefined ? null : summarizeTasks(member.streams),
       }
     }),
     partitions: {
@@ -139,11 +149,26 @@ export async function groupDetail(
   }
 }
 
-function abbreviatedAssignment(partitions: readonly AssignedPartition[]): string {
-  const more = partitions.length - partitionsShownMax
-  return (
-    assignmentText(partitions.slice(0, partitionsShownMax)) + (more > 0 ? ` and ${more} more` : '')
-  )
+function abbreviate<T>(items: readonly T[], format: (shown: readonly T[]) => string): string {
+  const more = items.length - partitionsShownMax
+  return format(items.slice(0, partitionsShownMax)) + (more > 0 ? ` and ${more} more` : '')
+}
+
+const abbreviatedAssignment = (partitions: readonly AssignedPartition[]): string =>
+  abbreviate(partitions, assignmentText)
+
+function summarizeTasks(member: StreamsMember) {
+  const text = (tasks: readonly Task[]) => abbreviate(tasks, all => all.map(taskName).join(', '))
+  const { givesUp, waitsFor } = pendingTaskChanges(member)
+  return {
+    processId: member.processId,
+    endpoint: member.endpoint,
+    active: text(member.tasks.active),
+    standby: text(member.tasks.standby),
+    warmup: text(member.tasks.warmup),
+    revoking: text(givesUp),
+    pending: text(waitsFor),
+  }
 }
 
 /** Coordinators format addresses as Java does, with a leading slash. */

@@ -28,6 +28,8 @@ export type LagStatus =
   | { readonly kind: 'catchesUp'; readonly inMs: number }
   /** In order: the lag is increasing, steady or negligible, or the group is rebalancing. */
   | { readonly kind: 'fallsBehind' | 'staysBehind' | 'keepsUp' | 'rebalancing' }
+  /** A streams group has no tasks, because a topic is missing or has the wrong partition count. */
+  | { readonly kind: 'notReady' }
   /** The group is lagging, but there is not enough history for a trend. */
   | { readonly kind: 'behind' }
   /**
@@ -81,8 +83,9 @@ export function computeLagStatus(
   if (group.isDenied) return { kind: 'denied' }
   if (group.partitions === null) return { kind: 'unknown' }
   if (group.state.endsWith('Rebalance')) return { kind: 'rebalancing' }
-  if (partitionLags.length === 0 || !(isConsumerGroup(group) || group.type === 'share'))
-    return { kind: 'noOffsets' }
+  if (group.state === 'NotReady') return { kind: 'notReady' }
+  const consumes = isConsumerGroup(group) || group.type === 'share' || group.type === 'streams'
+  if (partitionLags.length === 0 || !consumes) return { kind: 'noOffsets' }
   const hasMembers = group.members === null ? group.state !== 'Empty' : group.members.length > 0
   // Consumers with manually assigned partitions commit without being members.
   if (!hasMembers && (trend?.readPerSecond ?? 0) === 0) return { kind: 'idle' }
@@ -137,6 +140,7 @@ const ranks: Partial<Record<LagStatus['kind'], number>> = {
   overtaken: 0,
   stuck: 0,
   held: 0,
+  notReady: 0,
   fallsBehind: 1,
   idle: 3,
   noOffsets: 4,

@@ -11,7 +11,7 @@ import { startGroupMonitor, type GroupMonitor, type GroupSnapshot } from './grou
 
 export interface GroupRow extends Lag {
   readonly id: string
-  /** `classic`, `consumer` or `share`; Apache Kafka also has `streams`. */
+  /** `classic`, `consumer`, `share` or `streams`. */
   readonly type: string
   readonly protocolType: string
   readonly state: string

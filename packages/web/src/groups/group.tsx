@@ -3,7 +3,6 @@
  * means that records were deleted before the group consumed them, `held` that an open transaction
  * blocks it, and `stillMs` is the time without a commit.
  */
-import type { LagStatus } from '@trimaran/console/groups/lag-status'
 import type { VNode } from 'preact'
 import { useApi, type ResponseOf } from '../api.ts'
 import {
@@ -37,9 +36,14 @@ import { timeLagText, lagText, LagStatusLabel, statusLabelOf } from './lag-statu
 import { ResetGroup } from './reset.tsx'
 
 type Detail = ResponseOf<'group'>
+type Member = Detail['members'][number]
 type GroupPartition = Detail['partitions']['rows'][number]
 
-function adviceText(lagStatus: LagStatus): string | null {
+function adviceText({ group: { outlook: lagStatus }, missingTopics }: Detail): string | null {
+  if (lagStatus.kind === 'notReady')
+    return missingTopics.length > 0
+      ? `The group gets no tasks until these source topics exist: ${missingTopics.join(', ')}.`
+      : 'The group gets no tasks until its internal topics exist and all partition counts match. View its events for the cause.'
   if (lagStatus.kind === 'overtaken')
     return 'Records were deleted, by retention or explicitly, before this group consumed them. The group resumes according to its auto.offset.reset.'
   if (lagStatus.kind !== 'stuck' && lagStatus.kind !== 'held') return null
@@ -142,6 +146,43 @@ const Lag = ({ group, curve }: Detail): VNode => (
   </Card>
 )
 
+const assignmentColumns = (
+  members: readonly Member[],
+  isShare: boolean,
+): (Column<Member> | false)[] => [
+  { title: isShare ? 'Consuming' : 'Assignment', cell: row => row.owns },
+  members.some(row => row.givesUp !== '') && {
+    title: 'Revoking',
+    cell: row => row.givesUp,
+  },
+  members.some(row => row.waitsFor !== '') && {
+    title: 'Pending assignment',
+    hint: 'Partitions that this member receives once their current owners revoke them',
+    cell: row => row.waitsFor,
+  },
+]
+
+function taskColumns(members: readonly Member[]): (Column<Member> | false)[] {
+  const optional = (title: string, field: keyof NonNullable<Member['streams']>) =>
+    members.some(row => Boolean(row.streams?.[field])) && {
+      title,
+      cell: (row: Member) => row.streams?.[field] ?? '',
+    }
+  return [
+    {
+      title: 'Active tasks',
+      hint: 'A task is named after its subtopology and partition',
+      cell: row => row.streams?.active ?? '',
+    },
+    optional('Standby tasks', 'standby'),
+    optional('Warm-up tasks', 'warmup'),
+    optional('Revoking', 'revoking'),
+    optional('Pending tasks', 'pending'),
+    optional('Process ID', 'processId'),
+    optional('Endpoint', 'endpoint'),
+  ]
+}
+
 const Members = ({ group, members }: Detail): VNode => (
   <Card
     title="Members"
@@ -159,7 +200,7 @@ const Members = ({ group, members }: Detail): VNode => (
           { title: 'Client ID', cell: row => row.clientId },
           members.some(row => row.isMigrating) && {
             title: 'Protocol',
-            cell: row => (row.isMigrating ? 'classic' : 'consumer'),
+            cell: row => (row.isMigrating ? 'classic' : group.type),
           },
           members.some(row => row.instanceId !== null) && {
             title: 'Instance ID',
@@ -173,16 +214,9 @@ const Members = ({ group, members }: Detail): VNode => (
             cell: row => formatNumber(row.lag),
             sortBy: row => row.lag,
           },
-          { title: group.type === 'share' ? 'Consuming' : 'Assignment', cell: row => row.owns },
-          members.some(row => row.givesUp !== '') && {
-            title: 'Revoking',
-            cell: row => row.givesUp,
-          },
-          members.some(row => row.waitsFor !== '') && {
-            title: 'Pending assignment',
-            hint: 'Partitions that this member receives once their current owners revoke them',
-            cell: row => row.waitsFor,
-          },
+          ...(group.type === 'streams'
+            ? taskColumns(members)
+            : assignmentColumns(members, group.type === 'share')),
         ]}
         empty={
           group.members === null ? (
@@ -226,7 +260,7 @@ export function Group({ id }: { readonly id: string }): VNode {
   const { page, pager } = usePaged()
   const query = useApi('group', { id, ...page })
   const { data } = query
-  const advice = data && adviceText(data.group.outlook)
+  const advice = data && adviceText(data)
   return (
     <>
       <Title

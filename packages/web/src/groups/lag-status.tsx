@@ -16,6 +16,7 @@ const statusLabels = {
   staysBehind: ['warn', 'Lag steady'],
   keepsUp: ['good', 'Keeping up'],
   rebalancing: ['warn', 'Rebalancing'],
+  notReady: ['bad', 'Topics not ready'],
   behind: ['plain', 'Lagging; no trend yet'],
   noCommits: ['plain', 'Not committing'],
   idle: ['plain', 'No active consumers'],
