@@ -1,4 +1,5 @@
 /** What a test and its cluster, which may be in another process, exchange about one run. */
+import type { GroupProtocol } from '../cluster/requests/membership.ts'
 import type { PartialFailure, UsedDependency } from './dependencies/types.ts'
 import type { TestCluster } from '../cluster/test-cluster.ts'
 import type { FaultName, FaultScope } from '../cluster/fault-api.ts'
@@ -24,7 +25,7 @@ export interface Usage {
   })[]
   readonly groups: readonly (Resource & {
     /** Null for a consumer that assigns its own partitions. */
-    readonly protocol: 'classic' | 'consumer' | null
+    readonly protocol: GroupProtocol | null
     readonly commits: boolean
     readonly hasStandardAssignor: boolean
   })[]

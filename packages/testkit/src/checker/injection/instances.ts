@@ -10,7 +10,7 @@ import { errorResponse } from '../../cluster/requests/injected-response.ts'
 import type { Body } from '../../cluster/requests/selector.ts'
 import { evictWhere } from '../../cluster/actions.ts'
 import { Gateway } from './gateway.ts'
-import { memberApis } from './traffic.ts'
+import { memberApis } from '../../cluster/requests/membership.ts'
 
 /** A client needs these to send a write, and they change nothing. */
 export const discoveryApis = new Set([

@@ -24,7 +24,8 @@ import type {
 } from '../scenario.ts'
 import { type Stage, StagedInput } from './staged-input.ts'
 import { findStoppedGroups, isRebalancing, stalledMs } from './stopped-groups.ts'
-import { memberApis, type ObservedGroup, Traffic } from './traffic.ts'
+import { memberApis } from '../../cluster/requests/membership.ts'
+import { type ObservedGroup, Traffic } from './traffic.ts'
 
 const tickMs = 10
 /** The scenarios of a command mostly wait for its timers, with no stage of the input to end. */

@@ -2,11 +2,11 @@ import type { apis, RequestOf } from '@trimaran/protocol'
 import type { Internals } from '../../cluster/internals.ts'
 import { realClock } from '../../support/real-clock.ts'
 import type { Exchange, Response } from '../../cluster/requests/exchange.ts'
+import { type GroupProtocol, isJoinOrLeave, memberApis } from '../../cluster/requests/membership.ts'
 import { topicNameOf } from '../../cluster/requests/selector.ts'
 import { type Delivery, partitionKey, producedBatches } from './batches.ts'
 import type { Usage } from '../scenario.ts'
 
-export const memberApis = new Set(['joinGroup', 'syncGroup', 'heartbeat', 'consumerGroupHeartbeat'])
 export const offsetApis = new Set(['offsetCommit', 'txnOffsetCommit'])
 
 export type JoinRequest = RequestOf<typeof apis.joinGroup>
@@ -20,7 +20,7 @@ export interface ObservedGroup {
   readonly topics: Set<string>
   /** By partition key. */
   readonly offsets: Map<string, number>
-  protocol: 'classic' | 'consumer' | null
+  protocol: GroupProtocol | null
   /** It claims no partitions yet, so it is also what a further instance would send. */
   firstJoin?: JoinRequest
   readonly generations: Set<unknown>
@@ -146,8 +146,7 @@ export class Traffic {
     this.#readsOffsets ||= api === 'offsetFetch'
     this.#usesShareGroups ||= api === 'shareFetch'
     if (api === 'fetch') this.lastFetchMs = nowMs
-    const isNewEpoch = api === 'consumerGroupHeartbeat' && Number(exchange.body['memberEpoch']) <= 0
-    if (api === 'joinGroup' || api === 'leaveGroup' || isNewEpoch) this.membershipChangeCount++
+    if (isJoinOrLeave(exchange)) this.membershipChangeCount++
     this.usesTransactions ||= transactionalIds.length > 0
     if (api === 'fetch') this.#readsCommitted &&= exchange.body['isolationLevel'] === 1
     if (api === 'produce') this.#onWrite(exchange)
@@ -168,7 +167,7 @@ export class Traffic {
       this.groups.set(id, group)
       if (api === 'joinGroup') group.firstJoin ??= structuredClone(exchange.body) as JoinRequest
       if (offsetApis.has(api)) for (const { topic } of topics) group.topics.add(topic)
-      else group.protocol = api === 'consumerGroupHeartbeat' ? 'consumer' : 'classic'
+      else group.protocol = memberApis.get(api) ?? null
     }
   }
 

@@ -88,6 +88,8 @@ export function planAddedPartitions(spec: Spec, facts: Facts): InputPlan {
   if (!canRepartition(spec)) return 'the spec has several inputs or explicit partitions'
   if (facts.groups.some(each => each.protocol === 'classic' && !each.hasStandardAssignor))
     return 'a custom assignor, as in Kafka Streams, may depend on the partition count'
+  if (facts.groups.some(each => each.protocol === 'streams'))
+    return 'the internal topics of a streams group depend on the partition count'
   const count = partitionCountOf(spec, stream.topic) + addedPartitionCount
   const [kept, moved] = moveToNewPartitions(spec, stream, count)
   if (moved.length === 0) return 'all input must stay in one partition to keep its order'

@@ -20,6 +20,7 @@ const member =
 const commit = /COMMIT|^OFFSET_METADATA_/
 const transaction = /PRODUCER_|TRANSACTION|_TXN_|^(OPERATION_NOT_ATTEMPTED|UNSUPPORTED_FOR_)/
 const share = /SHARE_|^(INVALID_RECORD_STATE|FENCED_STATE_EPOCH)/
+const streams = /^STREAMS_/
 const sasl = /SASL_/
 
 const groupErrors = [topic, coordinator, group, member]
@@ -38,6 +39,7 @@ const errorsByApi: readonly (readonly [apis: readonly ApiName[], errors: readonl
   [['findCoordinator'], [coordinator, group, /^TRANSACTIONAL_ID_/]],
   [['joinGroup', 'syncGroup', 'heartbeat', 'leaveGroup'], groupErrors],
   [['consumerGroupHeartbeat', 'shareGroupHeartbeat'], groupErrors],
+  [['streamsGroupHeartbeat'], [...groupErrors, streams]],
   [
     ['offsetCommit', 'offsetFetch'],
     [...groupErrors, commit],

@@ -1,6 +1,7 @@
 import type { apis, RequestOf } from '@trimaran/protocol'
 import { realClock } from '../../support/real-clock.ts'
 import type { Exchange } from './exchange.ts'
+import { isJoinOrLeave } from './membership.ts'
 import { topicNameOf } from './selector.ts'
 
 /** Clients that retry a commit do so within their maximum backoff, which defaults to 1 s. */
@@ -33,10 +34,10 @@ export class FailedCommits {
   }
 
   /** A later commit supersedes a failed one, and a rebalance resumes from the stored offsets. */
-  onRequest({ entry: { api, groups, topics }, body }: Exchange): void {
+  onRequest(exchange: Exchange): void {
+    const { api, groups, topics } = exchange.entry
     const [group = ''] = groups
-    const isJoinOrLeave = api === 'consumerGroupHeartbeat' && Number(body['memberEpoch']) <= 0
-    if (api === 'joinGroup' || api === 'leaveGroup' || isJoinOrLeave) this.#byGroup.delete(group)
+    if (isJoinOrLeave(exchange)) this.#byGroup.delete(group)
     if (api !== 'offsetCommit') return
     for (const { topic, partitions } of topics)
       for (const partition of partitions)
