@@ -6,7 +6,6 @@ import { parseCleanShutdown } from '@trimaran/log/directory/checkpoints'
 import { cleanShutdownFileName } from '@trimaran/log/directory/file-names'
 import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
 import { planError, type PlanIssue, planWarning } from '@trimaran/metadata/migration/plan-issues'
-import { checkGroupType } from '@trimaran/metadata/migration/unsupported'
 import type { QuorumCheckpoint, QuorumWrite } from '@trimaran/raft'
 import {
   checkMinIsr,
@@ -31,7 +30,6 @@ import {
   readIfPresent,
   type KafkaNodeFiles,
 } from './source.ts'
-import { findStreamsGroups } from './streams-groups.ts'
 import {
   findLeftovers,
   measureVolumes,
@@ -119,7 +117,6 @@ export async function planImport(
     checkLeaderCandidates(translator),
     checkElections(image, config),
     checkAuthorizer(image, config),
-    checkGroups(translator, used),
   )
   const hasFailed = found.some(({ level }) => level === 'error')
   const verifies = verification === 'unlessFailed' ? !hasFailed : verification === 'always'
@@ -279,17 +276,6 @@ function checkElections(image: Image, { properties }: ImportConfig): PlanIssue[]
         `Topic ${name} allows unclean leader elections, so it loses records if a lagging replica starts first. To prevent that, disable them in Kafka first.`,
       ),
     )
-}
-
-function checkGroups(
-  { featureLevels }: Translator,
-  partitionDirectories: readonly PartitionDirectory[],
-): PlanIssue[] {
-  if ((featureLevels.get('streams.version') ?? 0) === 0) return []
-  return partitionDirectories
-    .filter(({ topicName }) => topicName === '__consumer_offsets')
-    .flatMap(({ path }) => findStreamsGroups(path))
-    .flatMap(id => checkGroupType('streams', id) ?? [])
 }
 
 /** A shutdown was clean only if all directories with partitions record the same broker epoch. */

@@ -35,7 +35,6 @@ export const unfinishedMigration = planError(
  * because each node starts from a different snapshot.
  */
 export class Translator {
-  readonly featureLevels = new Map<string, number>()
   /** The IDs of each broker's online log directories in Kafka. */
   readonly kafkaDirectoryIds = new Map<BrokerId, readonly Uuid[]>()
   readonly #describeNode: DescribeNode
@@ -144,8 +143,6 @@ export class Translator {
       case 'ProducerIdsRecord':
         if (record.nextProducerId <= this.image.nextProducerId) return
         return this.#emit({ ...record, kind: 'producerIds' })
-      case 'FeatureLevelRecord':
-        return void this.featureLevels.set(record.name, record.featureLevel)
       case 'ZkMigrationStateRecord': {
         const isFinished = statesWithoutZookeeper.includes(record.zkMigrationState)
         return this.#report('zookeeper', '', isFinished ? null : unfinishedMigration)
@@ -165,6 +162,7 @@ export class Translator {
       case 'RemoveDelegationTokenRecord':
         if (!this.image.delegationTokens.has(record.tokenId)) return
         return this.#emit({ kind: 'removeDelegationToken', tokenId: record.tokenId })
+      case 'FeatureLevelRecord':
       case 'FenceBrokerRecord':
       case 'UnfenceBrokerRecord':
       case 'RegisterControllerRecord':

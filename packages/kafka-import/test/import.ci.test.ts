@@ -260,7 +260,7 @@ test('a running Kafka whose lock is not visible is detected by its metadata log'
   expect((await planning).errors).toEqual([expect.stringContaining(`Kafka is running on ${log}`)])
 })
 
-test('warnings name topics with unclean elections, and streams groups', async () => {
+test('warnings name topics with unclean elections, but not streams groups or their configs', async () => {
   const { a, plan } = createNode([
     ...kafka.topic('logs', [2, 3]),
     config(4, '', 'unclean.leader.election.enable', 'true'),
@@ -278,11 +278,7 @@ test('warnings name topics with unclean elections, and streams groups', async ()
   }))
   kafka.writePartition(a, '__consumer_offsets', [])
   writeFiles(a, { [`__consumer_offsets-0/${firstSegment}`]: encodeBatch({ records }) })
-  expect((await plan()).warnings).toEqual([
-    expect.stringContaining('Set num.standby.replicas in the application'),
-    expect.stringContaining('Topic logs allows unclean'),
-    expect.stringContaining('Streams group app'),
-  ])
+  expect((await plan()).warnings).toEqual([expect.stringContaining('Topic logs allows unclean')])
 })
 
 test('placement skips a full volume, and counts a shared volume once', () => {

@@ -57,24 +57,25 @@ const streamsClientKeys: ReadonlySet<string> = new Set([
   'session.timeout.ms',
 ])
 
-/** Completes a sentence about a group config that cannot be set at all, or returns null. */
-export function groupConfigProblem(key: string): string | null {
+/**
+ * Completes a sentence about a group config that cannot be set at all, or returns null. The target
+ * of a mirror may be an earlier release, which has no streams groups.
+ */
+export function groupConfigProblem(key: string, { hasStreamsGroups = true } = {}): string | null {
   const clientKey = /^streams\.(.*)/.exec(key)?.[1]
-  if (clientKey === undefined) return configDefOf('group', key) === undefined ? notSupported : null
+  if (clientKey === undefined || hasStreamsGroups)
+    return configDefOf('group', key) === undefined ? notSupported : null
   if (!streamsClientKeys.has(clientKey)) return notSupported
   return `${notSupported} Set ${clientKey} in the application instead.`
 }
 
-/** Returns what to do about a group that cannot keep its type, or null. */
-export function checkGroupType(type: string, groupId: string): PlanIssue | null {
-  if (['classic', 'consumer', 'share'].includes(type)) return null
+/** Says what to do about a group whose type the target's release does not have. */
+export function unsupportedGroupType(type: string, groupId: string): string {
   const advice =
     type === 'streams'
-      ? ', so its application cannot start with group.protocol=streams. Run it with group.protocol=classic, and set num.standby.replicas there if it needs standbys'
+      ? ', so its application cannot start with group.protocol=streams. Upgrade the target, or run the application with group.protocol=classic, and set num.standby.replicas there if it needs standbys'
       : ''
-  return planWarning(
-    `${capitalize(type)} group ${groupId} is not supported${advice}. Only its committed offsets are copied.`,
-  )
+  return `${capitalize(type)} group ${groupId} is not supported by the target${advice}. Only its committed offsets are copied.`
 }
 
 function checkBrokerConfig(

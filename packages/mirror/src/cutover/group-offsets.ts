@@ -5,6 +5,7 @@ import { fetchOffsetBounds, partitionsWithLeaders } from '@trimaran/admin/leader
 import { comparePartitions, groupByTopic } from '@trimaran/admin/partitions'
 import { RequestRound } from '@trimaran/admin/request-round'
 import { fetchShareOffsets } from '@trimaran/admin/share-offsets'
+import { sourceTopicsOf } from '@trimaran/admin/streams-groups'
 import { hasAllCoordinators } from '@trimaran/admin/transactions'
 import { type AssignedPartition, type KafkaConnection, RetriableError } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
@@ -34,7 +35,7 @@ export interface Group {
   readonly groupId: string
   readonly isShare: boolean
   readonly hasMembers: boolean
-  /** Empty for a streams group, whose members cannot be described. */
+  /** Empty for a group of an unknown type, whose members cannot be described. */
   readonly members: readonly DescribedMember[]
   /** Only those of the selected topics. */
   readonly offsets: readonly GroupOffset[]
@@ -121,7 +122,11 @@ export async function findGroups(
       isShare || !namesPartitions ? all : await fetchGroupOffsets(logs, groupId, partitions)
     const offsets = own.filter(isSelected).sort(comparePartitions)
     const isAssigned = described?.members.some(each => each.assignment.some(isSelected))
-    if (offsets.length === 0 && !isAssigned) return []
+    // A streams group that is waiting for a topic has members, but no assignment.
+    const isSubscribed = sourceTopicsOf(described?.topology ?? null).some(topic =>
+      logs.topicIds.has(topic),
+    )
+    if (offsets.length === 0 && !isAssigned && !isSubscribed) return []
     const others = new Set(all.filter(each => !isSelected(each)).map(each => each.topic))
     const hasMembers = !isInactive(described?.state ?? state)
     const members = described?.members ?? []

@@ -13,16 +13,18 @@ import {
 } from '@trimaran/admin/group-snapshot'
 import { RequestRound, splitIntoChunks } from '@trimaran/admin/request-round'
 import { type ClusterClient, formatKafkaError } from '@trimaran/client'
-import {
-  type PlanIssue,
-  planWarning,
-  promotionError,
-} from '@trimaran/metadata/migration/plan-issues'
-import { checkGroupType, groupConfigProblem } from '@trimaran/metadata/migration/unsupported'
-import { apis, errorCodes } from '@trimaran/protocol'
+import { planWarning, promotionError } from '@trimaran/metadata/migration/plan-issues'
+import { groupConfigProblem } from '@trimaran/metadata/migration/unsupported'
+import { errorCodes } from '@trimaran/protocol'
 import type { MirrorContext } from '../context.ts'
 import { describeByText, listNames } from '../rejection.ts'
 import { brokerTimeoutMs, mayDescribeCluster } from '../requests.ts'
+import {
+  describeMissingTypes,
+  findMissingTypes,
+  findStateLeftBehind,
+  type MissingTypes,
+} from './group-types.ts'
 import type { ReadinessScope } from './readiness.ts'
 
 type Groups = readonly GroupWithOffsets[]
@@ -33,22 +35,27 @@ const idsOf = (groups: Groups): string[] => groups.map(each => each.groupId)
 export async function checkGroups(context: MirrorContext, scope: ReadinessScope) {
   const { selected, promoted, isPromoting } = scope
   const round = new RequestRound(context.source, brokerTimeoutMs)
-  const { groups, loading } = await describeAllGroups(round)
+  const { groups, topics, loading } = await describeAllGroups(round)
   // Without DESCRIBE on the cluster, ListGroups omits groups that the user may not describe.
   const mayListAll = await mayDescribeCluster(context.source)
   const unavailable = [...new Set([...round.unresponsive, ...loading])]
   const moving = groups.filter(group => group.partitions?.some(each => selected.has(each.topic)))
   // The topics of such a group are unknown, because it has committed nothing or is unreadable.
   const undecided = groups.filter(each => !each.partitions?.length)
+  const mayMove = [...moving, ...undecided]
+  const missingTypes = await findMissingTypes(context.target, mayMove)
+  const isOnTarget = (topic: string): boolean => selected.has(topic) || promoted.has(topic)
+  const sourceTopics = new Set(topics.map(({ name }) => name))
+  const staysOnSource = (topic: string): boolean => sourceTopics.has(topic) && !isOnTarget(topic)
   const warnings = [
-    ...(isPromoting ? [] : findSplit(moving, topic => selected.has(topic) || promoted.has(topic))),
-    ...(await findDisabledTypes(context.target, moving)),
-    ...(await findMissingConfigs(context, moving)),
+    ...describeMissingTypes(missingTypes, mayMove),
+    ...(isPromoting ? [] : findSplit(moving, isOnTarget)),
+    ...(await findStateLeftBehind(context.source, moving, staysOnSource)),
+    ...(await findMissingConfigs(context, moving, missingTypes)),
     ...findHidden(groups, mayListAll, unavailable),
   ]
   return [
     ...Array.from(isPromoting ? [] : findUndrained(groups, selected), promotionError),
-    ...findUnsupportedTypes([...moving, ...undecided]),
     ...warnings.map(planWarning),
   ]
 }
@@ -84,28 +91,6 @@ export function findSplit(moving: Groups, isOnTarget: (topic: string) => boolean
   ]
 }
 
-/** Each group gets its own issue, because its application needs a change before it can move. */
-const findUnsupportedTypes = (groups: Groups): PlanIssue[] =>
-  groups.flatMap(({ type, groupId }) => checkGroupType(type, groupId) ?? [])
-
-const describeApis = { consumer: apis.consumerGroupDescribe, share: apis.shareGroupDescribe }
-
-/** A broker reports a disabled protocol whether or not it is the group's coordinator. */
-async function findDisabledTypes(target: ClusterClient, moving: Groups): Promise<string[]> {
-  const problems: string[] = []
-  for (const type of ['consumer', 'share'] as const) {
-    const ids = idsOf(moving.filter(each => each.type === type))
-    if (ids.length === 0) continue
-    const request = { groupIds: ids.slice(0, 1), includeAuthorizedOperations: false }
-    const [result] = (await target.request(describeApis[type], request)).groups
-    if (result?.errorCode === errorCodes.UNSUPPORTED_VERSION)
-      problems.push(
-        `The target has disabled the ${type} group protocol, which these groups use: ${listNames(ids)}. ${result.errorMessage ?? 'Enable it there.'}`,
-      )
-  }
-  return problems
-}
-
 /** A group has about 25 keys. */
 const groupsPerRequest = 500
 
@@ -124,7 +109,12 @@ async function readOverrides(client: ClusterClient, ids: readonly string[]) {
 }
 
 /** Group configs are not copied. Those that the user has set on the target are not reported. */
-export async function findMissingConfigs({ source, target }: MirrorContext, moving: Groups) {
+export async function findMissingConfigs(
+  { source, target }: MirrorContext,
+  moving: Groups,
+  missingTypes: MissingTypes = new Map(),
+) {
+  const hasStreamsGroups = missingTypes.get('streams')?.kind !== 'unknown'
   // Classic groups have no configs, and Kafka before 4.0 rejects this resource type.
   const wanted = await readOverrides(source, idsOf(moving.filter(each => each.type !== 'classic')))
   const configured = [...wanted].filter(([, each]) => typeof each !== 'number' && each.length > 0)
@@ -143,7 +133,7 @@ export async function findMissingConfigs({ source, target }: MirrorContext, movi
     const current = existing.get(name)
     const setKeys = new Set(typeof current === 'number' ? [] : current?.map(([key]) => key))
     for (const change of overrides.filter(([key]) => !setKeys.has(key))) {
-      const problem = groupConfigProblem(change[0])
+      const problem = groupConfigProblem(change[0], { hasStreamsGroups })
       if (problem === null) missing.set(name, [...(missing.get(name) ?? []), change])
       else found.push({ name, text: `Config ${change[0]} ${problem}` })
     }
