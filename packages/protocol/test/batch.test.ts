@@ -18,6 +18,7 @@ import {
   assignOffsetAndEpoch,
   verifyBatchCrc,
 } from '../src/index.ts'
+import { updateCrc } from '../src/records/batch.ts'
 
 const text = (value: string): Uint8Array => Uint8Array.from(Buffer.from(value))
 const nowMs = 1_700_000_000_000
@@ -323,4 +324,14 @@ describe('decompression is bounded', () => {
       OutputTooLargeError,
     )
   })
+})
+
+test('an encoded surrogate in a header key is decoded as Java decodes it', () => {
+  const headers = [{ key: 'a€b', value: null }]
+  const batch = Buffer.from(
+    encodeBatch({ records: [{ key: null, value: null, timestampMs: nowMs, headers }] }),
+  )
+  batch.write('eda080', batch.lastIndexOf('€'), 'hex')
+  updateCrc(batch, 0, batch.length)
+  expect(decodeBatch(batch).records[0].headers[0].key).toBe('a\ufffdb')
 })

@@ -2,6 +2,7 @@
  * Encodes and decodes whole batches for clients, coordinators and tools. The produce path never
  * needs this.
  */
+import { decodeJavaString } from '@trimaran/common/java-string'
 import { setInt16, setInt32, setInt64 } from '../big-endian.ts'
 import { ProtocolError } from '../errors.ts'
 import {
@@ -297,7 +298,7 @@ function readHeaders(cursor: RecordCursor): RecordHeader[] {
   const headers: RecordHeader[] = []
   const { bytes } = cursor
   cursor.forEachHeader((keyAt, keyLength, valueAt, valueLength) => {
-    const key = Buffer.from(bytes.buffer, bytes.byteOffset + keyAt, keyLength).toString('utf8')
+    const key = decodeJavaString(new Uint8Array(bytes.buffer, bytes.byteOffset + keyAt, keyLength))
     headers.push({ key, value: viewOrNull(bytes, valueAt, valueLength) })
   })
   return headers
