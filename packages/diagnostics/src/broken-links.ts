@@ -80,6 +80,26 @@ export function findBrokenLinksOf(cluster: ClusterState, node: NodeId): BrokenLi
   return [...inbound, ...outbound]
 }
 
+/** A peer reports an outage after 5 s, and may notice it later than the controller. */
+const reportDelayMs = 10_000
+
+/**
+ * Returns the reported links to a node that has been down since `sinceMs`, if another peer that uses
+ * a link to it has not lost it. The controller's console cannot query a broker that has lost only
+ * the controller, so it has no other sign that the broker is running.
+ */
+export function findPartialLinkFaults(
+  cluster: ClusterState,
+  node: NodeId,
+  sinceMs: number,
+): BrokenLink[] {
+  const { snapshot, nowMs } = cluster
+  if (snapshot === null || nowMs - sinceMs < reportDelayMs) return []
+  const links = reportedLinks(cluster).filter(({ to }) => to === node)
+  const isOnlyFromController = links.every(({ from }) => from === snapshot.quorum?.leaderId)
+  return isOnlyFromController && isReachedByPeer(snapshot, node) ? links : []
+}
+
 /** `links` lead to the same node. */
 export function cannotReachText(links: readonly BrokenLink[]): string {
   const { to, address } = links.find(each => each.address !== '') ?? (links[0] as BrokenLink)

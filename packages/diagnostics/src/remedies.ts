@@ -5,6 +5,7 @@ import {
   type BrokenLink,
   findBrokenLinks,
   findBrokenLinksOf,
+  findPartialLinkFaults,
   groupByTarget,
   reportedLinks,
 } from './broken-links.ts'
@@ -144,6 +145,12 @@ export class Remedies {
           command: this.#nodeCommand('logs', node),
         },
       ]
+    const hasUnknownCause = failureMode === 'disconnected' || failureMode === 'silent'
+    const faults =
+      nodeOutage && hasUnknownCause && preparation.length === 0
+        ? findPartialLinkFaults(this.#cluster, node, nodeOutage.time)
+        : []
+    if (faults.length > 0) return this.forBrokenLinks(faults)
     const text =
       failureMode === 'silent'
         ? `Check the machine and network of node ${node}. If its process hangs, restart it.`

@@ -215,6 +215,22 @@ describe('a fenced node that is running', () => {
     })
     expect(titles(events)).toEqual(['Node 2 lost its link to node 1'])
   })
+
+  test("and has lost only the controller is not advised to start by the controller's console", () => {
+    const advice = (ageMs, ...lost) => {
+      const view = withoutLinks(viewOf({ down: [2], silent: [2] }), [[1, 2], ...lost])
+      const events = [...fencing(emit, 2, 0), gone(1, 2, 0)]
+      const nowMs = events[0].time + ageMs
+      return evaluateRunningCluster(
+        { ...view, quorum: { ...view.quorum, leaderId: 1 }, nowMs },
+        events,
+      ).remedies[0].text
+    }
+    expect(advice(20 * second)).toMatch(/check firewalls.* from node 1 to node 2 /)
+    expect(advice(20 * second, [3, 2])).toMatch(/^Start node 2\./)
+    // Node 3 has had no time to report a crash.
+    expect(advice(2 * second)).toMatch(/^Start node 2\./)
+  })
 })
 
 test.for([[[]], [[2]]])('a node that has just resumed has no link fault (fenced: %j)', ([down]) => {
