@@ -58,6 +58,7 @@ const testConfig = {
   'group.min.session.timeout.ms': 1000,
   'group.consumer.min.session.timeout.ms': 1000,
   'group.share.min.session.timeout.ms': 1000,
+  'group.streams.min.session.timeout.ms': 1000,
   'group.share.min.record.lock.duration.ms': 1000,
 }
 

@@ -49,12 +49,15 @@ export function nodeConfig(
       'default.replication.factor': replicas,
       'group.initial.rebalance.delay.ms': '0',
       ...(inMemory && { 'log.scrub.enable': 'false' }),
-      // Consumer and share group members receive changes with their next heartbeat, which defaults
-      // to every 5 s in Kafka.
+      'group.streams.initial.rebalance.delay.ms': '0',
+      // Members of consumer, share and streams groups receive changes with their next heartbeat,
+      // which defaults to every 5 s in Kafka.
       'group.consumer.heartbeat.interval.ms': '200',
       'group.consumer.assignment.interval.ms': '100',
       'group.share.heartbeat.interval.ms': '200',
       'group.share.assignment.interval.ms': '100',
+      'group.streams.heartbeat.interval.ms': '200',
+      'group.streams.assignment.interval.ms': '100',
       // Kafka's default of 50 partitions is for clusters with thousands of groups. It would delay
       // the first consumer, which waits until all partitions are created.
       'offsets.topic.num.partitions': '3',

@@ -1,12 +1,34 @@
-import { type GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
+import { type GroupCoordinator, ShareGroups, streamsHeartbeat } from '@trimaran/coordinator'
 import { realClock } from '../support/real-clock.ts'
 
 export const isShareGroup = (coordinator: GroupCoordinator | null, groupId: string): boolean =>
   coordinator?.summaryOf(groupId)?.type === 'share'
 
+const streamsLeave = {
+  memberEpoch: -1,
+  endpointInformationEpoch: -1,
+  instanceId: null,
+  rackId: null,
+  rebalanceTimeoutMs: -1,
+  topology: null,
+  activeTasks: null,
+  standbyTasks: null,
+  warmupTasks: null,
+  processId: null,
+  userEndpoint: null,
+  clientTags: null,
+  taskOffsets: null,
+  taskEndOffsets: null,
+  shutdownApplication: false,
+  clientId: '',
+  clientHost: '',
+  knowsMissingTags: false,
+  isDryRun: false,
+}
+
 /**
- * LeaveGroup removes members of classic and consumer groups. A share group member can leave only
- * through a heartbeat.
+ * LeaveGroup removes members of classic and consumer groups. A member of a share or streams group
+ * can leave only through a heartbeat.
  */
 export async function removeMembers(
   coordinator: GroupCoordinator,
@@ -23,6 +45,12 @@ export async function removeMembers(
       ),
     )
   }
+  if (coordinator.summaryOf(groupId)?.type === 'streams')
+    return Promise.all(
+      memberIds.map(memberId =>
+        streamsHeartbeat(coordinator, { ...streamsLeave, groupId, memberId }),
+      ),
+    )
   const members = memberIds.map(memberId => ({ memberId, groupInstanceId: null, reason }))
   return members.length === 0 ? [] : [await coordinator.leaveGroup({ groupId, members })]
 }
