@@ -17,6 +17,14 @@ export const differences: readonly [line: RegExp, why: string][] = [
   ],
   [/^kafka-share-groups \| --(list|describe|delete).* \| to-offset[=?]$/, unread],
   [
+    /^kafka-streams-groups \| --(list|describe|delete).* \| (to-offset[=?]|shift-by[+=?]|by-duration\+)$/,
+    unread,
+  ],
+  [
+    /^kafka-streams-groups \| --delete-offsets .* \| all-input-topics$/,
+    'Kafka drops --input-topic, and deletes the offsets of all input topics.',
+  ],
+  [
     /^kafka-topics \| --describe --topic-id .* \| (topic\+|partition-size-\S+[+=?])$/,
     'The script checks these values whichever way the topic is named.',
   ],

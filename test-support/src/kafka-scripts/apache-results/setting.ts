@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { ClusterClient } from '@trimaran/client'
 import { startCluster } from '@trimaran/testkit'
 import { runScript } from '../../../../packages/kafka-scripts/src/run.ts'
+import { promptAssignment, stoppedStreamsGroup, storing } from '../../cli/streams-groups.ts'
 import { argumentsOf } from './command-lines.ts'
 import type { Tool } from './tools.ts'
 
@@ -31,6 +32,7 @@ const preparations = [
   'kafka-topics --create --topic billing-sums-changelog',
   'kafka-consumer-groups --reset-offsets --group billing --topic orders --to-earliest --execute',
   'kafka-share-groups --reset-offsets --group workers --topic orders --to-earliest --execute',
+  'streams-group counter',
   'kafka-transactions forceTerminateTransaction --transactionalId till',
 ]
 
@@ -40,6 +42,7 @@ const preparations = [
  */
 export async function startSetting(directory: string, run = runScript) {
   const config = {
+    ...promptAssignment,
     'offsets.topic.num.partitions': 1,
     'transaction.state.log.num.partitions': 1,
     'group.initial.rebalance.delay.ms': 0,
@@ -52,15 +55,17 @@ export async function startSetting(directory: string, run = runScript) {
     things[name] = join(directory, name)
     writeFileSync(things[name], text)
   }
+  const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
   const prepare = async (line: string): Promise<void> => {
     const [name = '', ...args] = line.split(' ')
+    // No script can create a streams group.
+    if (name === 'streams-group')
+      return stoppedStreamsGroup(client, args[0], storing(['orders'], []))
     if ((await run(name, ['--bootstrap-server', cluster.bootstrapServers, ...args])) !== 0)
       throw new Error(`${line} has failed`)
   }
   for (const line of preparations) await prepare(line)
-  const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
   things['topicId'] = (await client.topic('orders')).topicId
-  await client.close()
   let count = 0
   /** Prepares for a command line, and returns its arguments. */
   const argumentsFor = async (tool: Tool, action: Tool['actions'][number], question: string) => {
@@ -71,5 +76,5 @@ export async function startSetting(directory: string, run = runScript) {
       word.startsWith('@') ? things[word.slice(1)] : word.replace('%', number),
     )
   }
-  return { argumentsFor, stop: () => cluster.stop() }
+  return { argumentsFor, stop: () => client.close().then(() => cluster.stop()) }
 }

@@ -111,6 +111,19 @@ export const tools: Readonly<Record<string, Tool>> = {
       ['--delete-offsets --group old% --topic orders', newShareGroup],
     ],
   },
+  'kafka-streams-groups': {
+    mainClass: `${java}.streams.StreamsGroupCommand`,
+    options: `${cluster} --list --describe --delete --reset-offsets --delete-offsets --group counter --all-groups
+      --input-topic orders --all-input-topics --members --offsets --state Empty --topology --verbose ${scenarios} --to-current
+      --export --execute --dry-run --delete-internal-topic counter-sums-changelog --delete-all-internal-topics --timeout 5000`,
+    actions: [
+      '--list',
+      '--describe --group counter',
+      '--reset-offsets --group counter --input-topic orders --to-earliest --dry-run',
+      ['--delete --group old%', 'streams-group old%'],
+      ['--delete-offsets --group old% --input-topic orders', 'streams-group old%'],
+    ],
+  },
   'kafka-delete-records': {
     mainClass: `${java}.DeleteRecordsCommand`,
     options: `${cluster} --offset-json-file @partitions`,
