@@ -1,7 +1,6 @@
 /** The parts of `trimaran groups describe` that only a streams group has: processes and tasks. */
 import type { ClusterClient } from '@trimaran/client'
 import { totalLag } from '@trimaran/common'
-import { printable } from '@trimaran/common/printable'
 import { table } from '@trimaran/terminal/output'
 import type { DescribedMember } from '@trimaran/admin/group-members'
 import type { DescribedGroup } from '@trimaran/admin/groups'
@@ -23,14 +22,6 @@ export async function findMissingSourceTopics(
 ): Promise<string[]> {
   if (state !== 'NotReady') return []
   return missingSourceTopics(topology, (await client.metadata(sourceTopicsOf(topology))).topics)
-}
-
-export function notReadyText(missingTopics: readonly string[]): string {
-  const reason =
-    missingTopics.length > 0
-      ? `these source topics exist: ${printable(missingTopics.join(', '))}.`
-      : 'its internal topics exist and all partition counts match. For the cause, run trimaran why group NAME.'
-  return `The group gets no tasks until ${reason}`
 }
 
 const tasksText = (tasks: readonly Task[] = []): string => tasks.map(taskName).join(',') || '-'

@@ -9,11 +9,11 @@ import { describeEvents } from '@trimaran/admin/events'
 import { assignmentText, pendingAssignmentChanges } from '@trimaran/admin/group-members'
 import { deleteGroup, describeGroup, listGroups, type DescribedGroup } from '@trimaran/admin/groups'
 import { groupLags, type PartitionLag } from '@trimaran/admin/lag'
-import { totalLag, type Lag } from '@trimaran/common'
+import { totalLag, type ClusterEvent, type Lag } from '@trimaran/common'
 import type { ClientCommandOptions } from '../program/options.ts'
+import { explainStreamsGroup } from '../why/streams-group.ts'
 import {
   findMissingSourceTopics,
-  notReadyText,
   taskTable,
   toStreamsMemberJson,
   toTopologyJson,
@@ -62,11 +62,12 @@ export async function describe(groupId: string, options: ClientCommandOptions): 
   await withClient(options, async client => {
     const group = await describeGroup(client, groupId)
     if (group === null) throw new CliError(`There is no group "${groupId}".`)
-    const [rows, rebalance, missingTopics] = await Promise.all([
+    const [rows, events, missingTopics] = await Promise.all([
       groupLags(client, groupId, group),
-      fetchLastRebalance(client, group),
+      fetchCoordinatorEvents(client, group),
       findMissingSourceTopics(client, group),
     ])
+    const rebalance = findLastRebalance(groupId, events)
     const isStreams = group.type === 'streams'
     if (options.json === true)
       return printJson({
@@ -81,7 +82,8 @@ export async function describe(groupId: string, options: ClientCommandOptions): 
     printOffsets(group, rows)
     if (group.type !== 'classic' && group.members.length > 0)
       printLine(`\n${isStreams ? taskTable(group, rows) : memberTable(group)}`)
-    if (group.state === 'NotReady') printLine(notReadyText(missingTopics))
+    if (isStreams)
+      for (const line of explainStreamsGroup({ ...group, missingTopics }, events)) printLine(line)
     if (rebalance !== null) {
       const ago = formatDuration(Math.max(1, Date.now() - rebalance.timeMs))
       printLine(dim(`${printable(rebalance.sentence)}, ${ago} ago.`))
@@ -94,17 +96,17 @@ interface Rebalance {
   readonly sentence: string
 }
 
-/**
- * Returns the group's last rebalance from the coordinator's event journal, or null if it has none
- * or the broker is not Trimaran.
- */
-async function fetchLastRebalance(
+/** Returns no events if the broker is not Trimaran. */
+async function fetchCoordinatorEvents(
   client: ClusterClient,
-  { groupId, coordinator }: DescribedGroup,
-): Promise<Rebalance | null> {
+  { coordinator }: DescribedGroup,
+): Promise<readonly ClusterEvent[]> {
   const { brokers } = await client.metadata([])
   const nodes = brokers.filter(({ nodeId }) => nodeId === coordinator.nodeId)
-  const { events } = await describeEvents(client, { nodes, streams: ['clients'] })
+  return (await describeEvents(client, { nodes, streams: ['clients'] })).events
+}
+
+function findLastRebalance(groupId: string, events: readonly ClusterEvent[]): Rebalance | null {
   const last = events.findLast(
     ({ kind, about }) => kind.startsWith('group.rebalanc') && about.group === groupId,
   )

@@ -48,6 +48,7 @@ import {
   verdictLines,
 } from '../why/format.ts'
 import { DiagnosisSource, type ClusterReport } from '../why/diagnosis-source.ts'
+import { fetchStreamsGroupExplanation } from '../why/streams-group.ts'
 
 interface WhyOptions extends ClientCommandOptions {
   readonly since?: string
@@ -96,10 +97,19 @@ export async function why(args: string[], options: WhyOptions, command: Command)
     const read = (): Promise<ClusterReport> => sources.read(client, limit)
     const report = await read()
     const isWatched = options.watch === true && event === undefined
-    if (options.json !== true) printLine(formatDiagnosis(report, query, sources).join('\n'))
-    else if (isWatched)
-      printJsonLine(jsonDocument(report, query, incidentsFor(report, query).shown))
-    else printJson(jsonDocument(report, query, incidentsFor(report, query).shown))
+    const [kind, groupId] = args
+    const groupState =
+      kind === 'group' && groupId !== undefined && report.snapshot !== null
+        ? await fetchStreamsGroupExplanation(client, groupId, report.history.events)
+        : []
+    const toJson = () => ({
+      ...jsonDocument(report, query, incidentsFor(report, query).shown),
+      ...(groupState.length > 0 && { groupState }),
+    })
+    if (options.json !== true)
+      printLine(formatDiagnosis(report, query, sources, groupState).join('\n'))
+    else if (isWatched) printJsonLine(toJson())
+    else printJson(toJson())
     if (isWatched) return watch(report, read, query, options.json === true)
     // `well` means that no health rule found a problem. Without a snapshot, no node responded and
     // only journal files were read, so the cluster is unhealthy regardless of its last recorded
@@ -191,6 +201,7 @@ function formatDiagnosis(
   report: ClusterReport,
   query: WhyQuery,
   sources: DiagnosisSource,
+  groupState: readonly string[],
 ): string[] {
   const { verdict, history, snapshot } = report
   const { subject, shown, omittedCount } = incidentsFor(report, query)
@@ -209,6 +220,7 @@ function formatDiagnosis(
     paragraph(stoppedSummary?.heading ?? ''),
     verdictLines(verdict),
     stateLines(report, subject),
+    paragraph(groupState.join('\n')),
     mirrorSummary(snapshot, subject && 'topic' in subject ? subject.topic : undefined).flatMap(
       line => paragraph(line),
     ),

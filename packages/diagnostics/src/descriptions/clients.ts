@@ -11,6 +11,7 @@ import {
   formatTopicNames,
 } from '../format.ts'
 import type { EventOfKind, KindsOf, Describers, DescriptionDraft } from './description.ts'
+import { notReadyAdvice, notReadyCause, statusLengthMax } from '../streams-groups.ts'
 
 const groupSubject = ({ about }: HistoryEvent): string => `Group ${displayName(about.group ?? '')}`
 
@@ -88,9 +89,6 @@ function describeRejectedWrites({
   }
 }
 
-/** A streams group's status names up to three topics, each with an error message. */
-const statusLengthMax = 1000
-
 export const clientDescribers: Describers<
   KindsOf<'writes' | 'requests' | 'group' | 'share' | 'transaction'>
 > = {
@@ -139,10 +137,10 @@ export const clientDescribers: Describers<
     rule: 'A group is a consumer group while one of its members has group.protocol=consumer, and a classic one otherwise.',
   }),
   'group.notReady': event => ({
-    sentence: `${groupSubject(event)} cannot run its tasks`,
-    detail: displayName(event.facts.detail ?? event.facts.reason, statusLengthMax),
+    sentence: `${groupSubject(event)} cannot run its tasks, because ${notReadyCause(event.facts.reason)}`,
+    detail: event.facts.detail === null ? null : displayName(event.facts.detail, statusLengthMax),
     severity: 'warn',
-    rule: 'A streams group gets tasks once all topics of its topology exist with matching partition counts.',
+    rule: `A streams group gets tasks once all topics of its topology exist with matching partition counts. ${notReadyAdvice(event.facts.reason)}`,
   }),
   'group.stalled': event => ({
     sentence: `${groupSubject(event)} is stalled on ${formatTopicNames(event.about.topics)}`,

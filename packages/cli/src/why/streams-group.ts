@@ -1,0 +1,106 @@
+/**
+ * Explains why a streams group has no tasks or is still moving them. This is not a health rule,
+ * because an application that waits for its topics does not make the cluster unhealthy.
+ */
+import { describeAllGroups } from '@trimaran/admin/group-snapshot'
+import type { DescribedMember } from '@trimaran/admin/group-members'
+import { RequestRound } from '@trimaran/admin/request-round'
+import { missingSourceTopics, pendingTaskChanges, taskName } from '@trimaran/admin/streams-groups'
+import type { ClusterClient } from '@trimaran/client'
+import {
+  notReadyAdvice,
+  notReadyCause,
+  statusLengthMax,
+} from '@trimaran/diagnostics/streams-groups'
+import type { HistoryEvent } from '@trimaran/diagnostics/event-history'
+import { abbreviatedList, displayName, formatDuration } from '@trimaran/diagnostics/format'
+import type { ClusterEvent } from '@trimaran/common'
+
+interface StreamsGroupState {
+  readonly groupId: string
+  readonly state: string
+  readonly members: readonly DescribedMember[] | null
+  readonly missingTopics: readonly string[]
+}
+
+type Events = readonly (ClusterEvent | HistoryEvent)[]
+
+const blockersShownMax = 5
+const namesShownMax = 10
+
+/** Returns no sentences for a group that is stable or empty. `events` are sorted by time. */
+export function explainStreamsGroup(group: StreamsGroupState, events: Events): string[] {
+  const own = events.filter(({ about }) => about.group === group.groupId)
+  // Earlier events belong to a rebalance that has ended.
+  const current = own.slice(own.findLastIndex(({ kind }) => kind === 'group.rebalanced') + 1)
+  if (group.state === 'NotReady') return explainNotReady(group, current)
+  if (group.state !== 'Reconciling' && group.state !== 'Assigning') return []
+  const start = current.findLast(({ kind }) => kind === 'group.rebalancing')
+  const subject = `Streams group ${displayName(group.groupId)}`
+  const heading =
+    start === undefined
+      ? `${subject} is rebalancing.`
+      : `${subject} began to rebalance ${formatDuration(Math.max(1, Date.now() - start.time))} ago.`
+  return [heading, ...explainReconciliation(group.members ?? [])]
+}
+
+function explainNotReady({ groupId, missingTopics }: StreamsGroupState, events: Events): string[] {
+  const heading = `Streams group ${displayName(groupId)} gets no tasks`
+  if (missingTopics.length > 0) {
+    const names = abbreviatedList(
+      missingTopics.map(topic => displayName(topic)),
+      namesShownMax,
+    )
+    return [
+      `${heading} until these source topics exist: ${names}.`,
+      notReadyAdvice('missingSourceTopics'),
+    ]
+  }
+  const event = events.findLast(({ kind }) => kind === 'group.notReady')
+  // The source topics exist now, so an event about them is outdated.
+  if (event?.kind !== 'group.notReady' || event.facts.reason === 'missingSourceTopics')
+    return [
+      `${heading} until its internal topics exist and all partition counts match.`,
+      "If this persists, the application's log has the cause.",
+    ]
+  const { reason, detail } = event.facts
+  return [
+    `${heading}, because ${notReadyCause(reason)}.`,
+    ...(detail === null ? [] : [displayName(detail, statusLengthMax)]),
+    notReadyAdvice(reason),
+  ]
+}
+
+function explainReconciliation(members: readonly DescribedMember[]): string[] {
+  const blockers = members.flatMap(({ streams, instanceId, clientId, host }) => {
+    const tasks = streams === undefined ? [] : pendingTaskChanges(streams).givesUp
+    if (tasks.length === 0) return []
+    const names = abbreviatedList(
+      tasks.map(task => displayName(taskName(task))),
+      namesShownMax,
+    )
+    const member = `${displayName(instanceId ?? clientId)} at ${displayName(host.replace(/^\//, ''))}`
+    return `Member ${member} has yet to revoke ${tasks.length === 1 ? 'task' : 'tasks'} ${names}.`
+  })
+  if (blockers.length === 0)
+    return ['No task is being revoked. The members receive their tasks with a later heartbeat.']
+  const omitted = blockers.length - blockersShownMax
+  return [
+    ...blockers.slice(0, blockersShownMax),
+    ...(omitted > 0 ? [`Further members with tasks to revoke: ${omitted}.`] : []),
+    'A task moves only after its owner has revoked it. A blocked stream thread delays that until max.poll.interval.ms expires, and the member is removed.',
+  ]
+}
+
+/** Describes the group without FindCoordinator, which could create the offsets topic. */
+export async function fetchStreamsGroupExplanation(
+  client: ClusterClient,
+  groupId: string,
+  events: Events,
+): Promise<string[]> {
+  const { groups, topics } = await describeAllGroups(new RequestRound(client), groupId)
+  const [group] = groups
+  if (group?.type !== 'streams' || group.members === null) return []
+  const missingTopics = missingSourceTopics(group.topology, topics)
+  return explainStreamsGroup({ ...group, missingTopics }, events)
+}

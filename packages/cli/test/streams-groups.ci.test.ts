@@ -1,0 +1,79 @@
+import { beforeAll, expect, test } from 'vitest'
+import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
+import { commandFor } from '@trimaran/test-support/cli/in-process-cli'
+import { promptAssignment, storing, streamsMember } from '@trimaran/test-support/cli/streams-groups'
+import { createStreamsGroups } from '@trimaran/test-support/kafka-scripts/streams-setting'
+
+const { cluster, client } = await sharedCluster(1, promptAssignment)
+const trimaran = commandFor(cluster.bootstrapServers)
+const linesOf = async (line: string) =>
+  (await trimaran(line)).stdout.split('\n').map(each => each.trim().replace(/ +/g, ' '))
+
+beforeAll(() => createStreamsGroups(cluster, client))
+
+test('describe shows the processes with their active and standby tasks, and their lag', async () => {
+  const live = await linesOf('groups describe live')
+  expect(live[0]).toMatch(
+    /^live: Stable, 1 member, ≤3 records behind \(streams group, epoch \d+\)$/,
+  )
+  expect(live).toContain('orders 0 2 5 3 first 127.0.0.1')
+  expect(live).toContainEqual(
+    expect.stringMatching(/^process-first \(first:7070\) first \S+ \d+ 0_0,0_1,1_0,1_1 - - - ≤3$/),
+  )
+  expect(JSON.parse((await trimaran('groups describe pair --json')).stdout)).toMatchObject({
+    type: 'streams',
+    topology: { sourceTopics: ['clicks'], internalTopics: ['pair-sums-changelog'] },
+    members: expect.arrayContaining([
+      expect.objectContaining({
+        processId: 'process-second',
+        owns: [],
+        tasks: { active: [], standby: ['0_0'], warmup: [], revoking: [], pending: [] },
+      }),
+    ]),
+  })
+})
+
+test('describe shows the tasks that are moving between members', async () => {
+  const [old, added] = ['old', 'added'].map(id =>
+    streamsMember(client, 'moving', storing(['orders'], []), id),
+  )
+  await old.awaitTasks()
+  await added.join()
+  await old.beat()
+  const { state, members } = JSON.parse((await trimaran('groups describe moving --json')).stdout)
+  const tasksOf = (id: string) => members.find(each => each.memberId === id).tasks
+  expect(state).toBe('Reconciling')
+  expect(tasksOf('added')).toMatchObject({ active: [], pending: [expect.any(String)] })
+  expect(tasksOf('old').revoking).toEqual(tasksOf('added').pending)
+  expect((await linesOf('why group moving')).join(' ')).toMatch(
+    /began to rebalance .* ago\. Member \S+ at 127.0.0.1 has yet to revoke task 0_\d\./,
+  )
+  expect((await trimaran('why group live')).stdout).not.toContain('Streams group')
+})
+
+test.for([
+  ['waiting', null, 'until these source topics exist: absent.'],
+  ['uneven', storing(['orders'], ['clicks']), /wrong partition count\. .*clicks.* expected 2/],
+  ['wide', storing(['orders'], ['wide-changelog'], 3), /could not be created\. .*wide-changelog/],
+])('why and describe explain why the group %s is not ready', async ([id, topology, cause]) => {
+  const member = topology && streamsMember(client, id, topology)
+  const explanation = async (line: string) => {
+    await member?.beat()
+    return (await linesOf(line)).join(' ')
+  }
+  await expect.poll(() => explanation(`groups describe ${id}`), { timeout: 10_000 }).toMatch(cause)
+  const why = await explanation(`why group ${id}`)
+  expect(why).toMatch(cause)
+  expect(why).toMatch(/The cluster is healthy.* gets no tasks/)
+})
+
+test('a streams group is listed with its lag, and is reset and deleted once it is empty', async () => {
+  expect(await linesOf('groups list --lag')).toContain('idle1 streams Empty streams 1 4')
+  const reset = (id: string) => trimaran(`groups reset ${id} --topic orders --to latest --execute`)
+  expect((await reset('live')).stderr).toContain('has 1 member')
+  await reset('idle1')
+  expect(await linesOf('groups list --lag')).toContain('idle1 streams Empty streams 1 0')
+  expect((await trimaran('groups delete live')).code).not.toBe(0)
+  expect((await trimaran('groups delete idle1')).code).toBe(0)
+  expect(cluster.groupIds()).not.toContain('idle1')
+})

@@ -1,0 +1,42 @@
+/** The reasons why a streams group is not ready, and what to do about each. */
+
+/** A streams group's status names up to three topics, each with an error message. */
+export const statusLengthMax = 1000
+
+const reasons: ReadonlyMap<string, readonly [cause: string, advice: string]> = new Map([
+  [
+    'missingSourceTopics',
+    [
+      'source topics are missing',
+      'Create them, or correct their names in the application. The group then starts by itself.',
+    ],
+  ],
+  [
+    'incorrectlyPartitionedTopics',
+    [
+      'topics have the wrong partition count',
+      'Topics that are joined need equal counts. If an input topic has grown, stop the application and reset it with kafka-streams-application-reset.sh, which deletes its state.',
+    ],
+  ],
+  [
+    'missingInternalTopics',
+    [
+      'its internal topics could not be created',
+      "They are created with the application's permissions and its replication.factor. The creation is retried automatically.",
+    ],
+  ],
+  [
+    'formatUpgrade',
+    [
+      'the cluster cannot upgrade its metadata format',
+      'The first streams group requires that all nodes are up and support streams groups.',
+    ],
+  ],
+])
+
+/** Completes "because". A later release may report other reasons. */
+export const notReadyCause = (reason: string): string =>
+  reasons.get(reason)?.[0] ?? 'its topology cannot run'
+
+export const notReadyAdvice = (reason: string): string =>
+  reasons.get(reason)?.[1] ?? "The application's log has the cause."
