@@ -4,6 +4,7 @@ import { alterShareOffsets } from '@trimaran/admin/share-offsets'
 import { apis } from '@trimaran/protocol'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { handOver, joinShareGroup } from '@trimaran/test-support/cli/modern-groups'
+import { storing, streamsMember } from '@trimaran/test-support/cli/streams-groups'
 import { begin, hang, hangingProducerId } from '@trimaran/test-support/testkit/transactions'
 import { adminCluster, commit, fill, join, withAuthorizer } from './support/admin-cluster.ts'
 
@@ -55,6 +56,24 @@ describe('with a topic', { timeout: 30_000 }, () => {
     ])
     await api.run('reset-group', { group: 'idle', by: 15 })
     expect((await api.request('group?id=idle')).group.lag).toBe(25)
+  })
+
+  test('a streams group shows its tasks, and the topics that it is waiting for', async () => {
+    await fill(client, 'orders', { count: 100, firstMs: Date.now() })
+    const member = streamsMember(client, 'counter', storing(['orders'], []))
+    await member.awaitTasks()
+    await member.commit('orders', 0, 60)
+    await streamsMember(client, 'waiting', storing(['absent', 'orders'], [])).join()
+    expect((await api.request('groups')).rows).toMatchObject([
+      { id: 'waiting', type: 'streams', members: 1, outlook: { kind: 'notReady' } },
+      { id: 'counter', type: 'streams', members: 1, owned: 2, lagMax: 40 },
+    ])
+    const { group, members } = await api.request('group?id=counter')
+    expect(group.outlook.kind).not.toBe('noOffsets')
+    expect(members).toMatchObject([
+      { owns: 'orders:0,1', streams: { processId: 'process-first', active: '0_0, 0_1' } },
+    ])
+    expect((await api.request('group?id=waiting')).missingTopics).toEqual(['absent'])
   })
 
   test('a group has lag in records, and time lag from its first unread record', async () => {

@@ -14,6 +14,7 @@ import {
   Reader,
   type RecordSchema,
   shareStateRecordSchemas,
+  streamsGroupRecordSchemas,
 } from '@trimaran/protocol'
 import type { RegistryTransport, SchemaName } from '@trimaran/registry/rest-client'
 import { SchemaError } from '@trimaran/schema/format'
@@ -207,7 +208,9 @@ function decodeWithoutSchema(frame: Frame | Unframed): Partial<Decoded> {
 function recordSchemaOf(topic: string, key: Uint8Array): RecordSchema | undefined {
   const keyType = new Reader(key).int16()
   const isShareState = topic === '__share_group_state'
-  const schemas = isShareState ? shareStateRecordSchemas : groupRecordSchemas
+  const schemas = isShareState
+    ? shareStateRecordSchemas
+    : [...groupRecordSchemas, ...streamsGroupRecordSchemas]
   const schema = schemas.find(({ type }) => type === keyType)
   if (isShareState && schema === undefined)
     throw new ProtocolError(`unknown key version ${keyType}`)

@@ -10,6 +10,7 @@ import {
   consumerGroupMetadataRecord,
   encodeOffsetCommitKey,
   shareUpdateRecord,
+  streamsGroupRecordSchemas,
 } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
 import { RecordDecoder } from '../../src/records/decoding.ts'
@@ -312,6 +313,12 @@ test.each([
     '__consumer_offsets',
     consumerGroupMetadataRecord,
     { groupId: 'billing' },
+    { epoch: 7, metadataHash: 1 },
+  ],
+  [
+    '__consumer_offsets',
+    streamsGroupRecordSchemas[0],
+    { groupId: 'counter' },
     { epoch: 7, metadataHash: 1 },
   ],
   [
