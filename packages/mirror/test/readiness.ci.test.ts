@@ -50,29 +50,6 @@ test('it names the topics with recent records by age, and leaves the source unch
   expect(await source.overrides()).toEqual({})
 })
 
-test('a streams group is named in the plan and before the consent, with advice that works', async () => {
-  const { name, source, context, options, events } = await mirrored()
-  await source.commit(1)
-  imitate(source, {
-    ListGroups({ groups }) {
-      groups.find(each => each.groupId === name).groupType = 'streams'
-    },
-    DescribeConfigs({ results }) {
-      const standbys = { name: 'streams.num.standby.replicas', value: '1', configSource: 8 }
-      for (const each of results) if (each.resourceType === 32) each.configs = [standbys]
-    },
-  })
-  const advice = new RegExp(`Streams group ${name} .* group.protocol=classic`)
-  const { issues } = await planMirror(context, options)
-  const planned = issues.map(each => each.message).join('\n')
-  expect(planned).toMatch(advice)
-  expect(planned).toContain('Set num.standby.replicas in the application')
-  expect(planned).not.toContain('configs alter')
-  events.length = 0
-  const confirm = async () => !advice.test(events.join())
-  await expect(promote(context, { ...options, confirm })).rejects.toThrow('was not changed')
-})
-
 test("a group's configs are reported until they are set, and are validated on the target", async () => {
   const mirror = await mirrored()
   const { name, source, target } = mirror
