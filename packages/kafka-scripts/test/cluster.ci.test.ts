@@ -152,7 +152,7 @@ test('a feature is disabled, and re-enabled by upgrading to its release', async 
   expect(await run('kafka-features.sh upgrade --release-version 4.4')).toMatchObject({
     code: 0,
     stdout: expect.stringContaining('share.version was upgraded to 2.\n'),
-    stderr: expect.stringContaining('streams.version'),
+    stderr: expect.stringContaining('eligible.leader.replicas.version'),
   })
   expect(await level()).toBe('2')
 })
