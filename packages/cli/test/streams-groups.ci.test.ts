@@ -53,8 +53,8 @@ test('describe shows the tasks that are moving between members', async () => {
 
 test.for([
   ['waiting', null, 'until these source topics exist: absent.'],
-  ['uneven', storing(['orders'], ['clicks']), /wrong partition count\. .*clicks.* expected 2/],
-  ['wide', storing(['orders'], ['wide-changelog'], 3), /could not be created\. .*wide-changelog/],
+  ['uneven', storing(['orders'], ['clicks']), /wrong partition count .*clicks.* expected 2/],
+  ['wide', storing(['orders'], ['wide-changelog'], 3), /could not be created .*wide-changelog/],
 ])('why and describe explain why the group %s is not ready', async ([id, topology, cause]) => {
   const member = topology && streamsMember(client, id, topology)
   const explanation = async (line: string) => {
@@ -65,6 +65,16 @@ test.for([
   const why = await explanation(`why group ${id}`)
   expect(why).toMatch(cause)
   expect(why).toMatch(/The cluster is healthy.* gets no tasks/)
+})
+
+test('the cause is still known after the application has restarted', async () => {
+  const member = streamsMember(client, 'restarted', storing(['orders'], ['clicks']))
+  await member.join()
+  await member.leave()
+  await member.join()
+  await expect
+    .poll(async () => (await linesOf('groups describe restarted')).join(' '))
+    .toContain('wrong partition count')
 })
 
 test('a streams group is listed with its lag, and is reset and deleted once it is empty', async () => {

@@ -28,11 +28,18 @@ type Events = readonly (ClusterEvent | HistoryEvent)[]
 const blockersShownMax = 5
 const namesShownMax = 10
 
+const timeAgo = (timeMs: number): string =>
+  `${formatDuration(Math.max(1, Date.now() - timeMs))} ago`
+
 /** Returns no sentences for a group that is stable or empty. `events` are sorted by time. */
 export function explainStreamsGroup(group: StreamsGroupState, events: Events): string[] {
   const own = events.filter(({ about }) => about.group === group.groupId)
-  // Earlier events belong to a rebalance that has ended.
-  const current = own.slice(own.findLastIndex(({ kind }) => kind === 'group.rebalanced') + 1)
+  // A problem is reported only once, so its event holds until the group is stable, even if the
+  // application restarts meanwhile.
+  const lastStable = own.findLastIndex(
+    event => event.kind === 'group.rebalanced' && event.facts.members > 0,
+  )
+  const current = own.slice(lastStable + 1)
   if (group.state === 'NotReady') return explainNotReady(group, current)
   if (group.state !== 'Reconciling' && group.state !== 'Assigning') return []
   const start = current.findLast(({ kind }) => kind === 'group.rebalancing')
@@ -40,7 +47,7 @@ export function explainStreamsGroup(group: StreamsGroupState, events: Events): s
   const heading =
     start === undefined
       ? `${subject} is rebalancing.`
-      : `${subject} began to rebalance ${formatDuration(Math.max(1, Date.now() - start.time))} ago.`
+      : `${subject} began to rebalance ${timeAgo(start.time)}.`
   return [heading, ...explainReconciliation(group.members ?? [])]
 }
 
@@ -65,7 +72,7 @@ function explainNotReady({ groupId, missingTopics }: StreamsGroupState, events: 
     ]
   const { reason, detail } = event.facts
   return [
-    `${heading}, because ${notReadyCause(reason)}.`,
+    `${heading}, because ${notReadyCause(reason)} (reported ${timeAgo(event.time)}).`,
     ...(detail === null ? [] : [displayName(detail, statusLengthMax)]),
     notReadyAdvice(reason),
   ]
