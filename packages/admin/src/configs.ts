@@ -3,7 +3,7 @@ import { apis } from '@trimaran/protocol'
 import { ConnectionError, type ClusterClient } from '@trimaran/client'
 import { retryForwarding, type ResponseStatus } from './client.ts'
 
-export const resourceTypes = { topics: 2, brokers: 4, groups: 32 } as const
+export const resourceTypes = { topics: 2, brokers: 4, brokerLoggers: 8, groups: 32 } as const
 
 /** The ConfigSource values of DescribeConfigs. */
 export const configSources = {
@@ -12,6 +12,7 @@ export const configSources = {
   allBrokers: 3,
   file: 4,
   default: 5,
+  logger: 6,
   group: 8,
 } as const
 
@@ -33,6 +34,10 @@ export const brokerResource = (resourceName: string): ConfigResource => ({
   resourceType: resourceTypes.brokers,
   resourceName,
 })
+export const loggersResource = (nodeId: string): ConfigResource => ({
+  resourceType: resourceTypes.brokerLoggers,
+  resourceName: nodeId,
+})
 export const groupResource = (resourceName: string): ConfigResource => ({
   resourceType: resourceTypes.groups,
   resourceName,
@@ -42,6 +47,7 @@ export const groupResource = (resourceName: string): ConfigResource => ({
 export function overrideSourceOf({ resourceType, resourceName }: ConfigResource): number {
   if (resourceType === resourceTypes.topics) return configSources.topic
   if (resourceType === resourceTypes.groups) return configSources.group
+  if (resourceType === resourceTypes.brokerLoggers) return configSources.logger
   return resourceName === '' ? configSources.allBrokers : configSources.broker
 }
 

@@ -12,6 +12,9 @@ import {
   type EmitEvent,
   type Threads,
   type ResponsePart,
+  type LogLevels,
+  namedLogger,
+  withLogger,
 } from '@trimaran/common'
 import type { ReportProgress } from '@trimaran/common'
 import type { ConfiguredCredentials } from '@trimaran/common/configured-credentials'
@@ -99,6 +102,7 @@ export interface BrokerOptions {
     readonly isCopied?: boolean | undefined
     readonly configuredCredentials?: ConfiguredCredentials | undefined
     readonly logEvent: LogEvent
+    readonly logLevels?: LogLevels | undefined
     readonly emit: EmitEvent
     readonly readEvents: ReadEvents
   }
@@ -133,8 +137,8 @@ export interface BrokerStatus {
 
 /** The ports that request handlers use directly. */
 function handlerPorts(ports: BrokerOptions['ports']) {
-  const { hashing, threads, readEvents, checkStores, inspection, aclIndexer } = ports
-  return { hashing, threads, readEvents, checkStores, inspection, aclIndexer }
+  const { hashing, threads, readEvents, checkStores, inspection, aclIndexer, logLevels } = ports
+  return { hashing, threads, readEvents, checkStores, inspection, aclIndexer, logLevels }
 }
 
 /**
@@ -195,12 +199,20 @@ export class Broker implements MetadataPublisher {
     }
     const propagation = new MetadataPropagation({ ...shared, controller, peers })
     const topicCreator = new TopicAutoCreator({ ...shared, controller, propagation })
-    const forShares = { ...shared, peers, topicCreator, threads: ports.threads }
+    const forShares = {
+      ...withLogger(shared, 'shares'),
+      peers,
+      topicCreator,
+      threads: ports.threads,
+    }
     this.shareState = new ShareState(forShares)
     this.shares = new ShareLeader({ ...forShares, controller, shareState: this.shareState })
-    this.#groups = new Groups({ ...shared, persister: this.shareState.persister })
+    this.#groups = new Groups({
+      ...withLogger(shared, 'groups'),
+      persister: this.shareState.persister,
+    })
     const groups = this.#groups.coordinator
-    this.transactions = new Transactions({ ...shared, groups, peers })
+    this.transactions = new Transactions({ ...withLogger(shared, 'transactions'), groups, peers })
     const requestStalls = (this.requestStalls = new RequestStalls(shared))
     this.#stalls = new StallDetector({ ...shared, groups })
     const services: BrokerServices = {
@@ -479,7 +491,7 @@ function createReplicaManager(
       cleanerBackoffMs: image => cleanerBackoffMs(image, config, nodeId),
       rates: image => ioRates(image, config, nodeId),
     },
-    logEvent,
+    logEvent: namedLogger(logEvent, 'replication'),
     emit,
     metrics: metrics.replication,
     lease: options.lease,

@@ -1,4 +1,4 @@
-import type { BrokerId, Clock, Hashing, LogEvent, ResponsePart } from '@trimaran/common'
+import type { BrokerId, Clock, Hashing, LogEvent, ResponsePart, LogLevels } from '@trimaran/common'
 import type { AclIndexer, Image, MetadataChannel } from '@trimaran/metadata'
 import { apis } from '@trimaran/protocol'
 import { CloseConnection, type ConnectionContext } from '@trimaran/protocol/connection'
@@ -22,6 +22,7 @@ export interface ControllerEndpointOptions {
   readonly hashing: Hashing
   readonly checkStores?: CheckStores | undefined
   readonly logEvent: LogEvent
+  readonly logLevels?: LogLevels | undefined
   readonly controller: ControllerChannel
   readonly peers: MetadataChannel
   readonly metrics: BrokerMetrics
@@ -64,7 +65,7 @@ export class ControllerEndpoint {
   constructor({ hasLoadedMetadata, ...options }: ControllerEndpointOptions) {
     this.#imageWaiters = new ImageWaiters(options.clock, options.image)
     this.#hasLoadedMetadata = hasLoadedMetadata
-    const shared = { ...options, imageWaiters: this.#imageWaiters }
+    const shared = { ...options, imageWaiters: this.#imageWaiters, isControllerListener: true }
     const services: ControllerServices = { ...shared, propagation: new MetadataPropagation(shared) }
     this.#dispatcher = new Dispatcher(services, controllerHandlers, hasLoadedMetadata)
   }

@@ -51,6 +51,8 @@ import { RequestJob } from './request-job.ts'
 
 /** The size of the API key, version and correlation id, which start the header in every version. */
 const headerStartBytes = 8
+/** A client ID can have 32,767 characters. */
+const loggedClientIdLengthMax = 256
 /** Like the read-only APIs, these stop when their client leaves. */
 const logReadApiKeys: ReadonlySet<number> = new Set([apis.fetch.key, apis.listOffsets.key])
 
@@ -258,7 +260,10 @@ export class Dispatcher<S extends AdminServices> {
         : yield* this.#encode(exchange, quota?.respond(body, each => each) ?? body)
     const nowMs = this.#services.clock.monotonicMs()
     quota?.chargeEncoding(job.takeBusyMs(nowMs))
-    this.#recordMetrics(exchange, response, errors.errorCode(errorCodeIn(body)), nowMs)
+    const errorCode = errors.errorCode(errorCodeIn(body))
+    this.#recordMetrics(exchange, response, errorCode, nowMs)
+    if (this.#services.logLevels?.isEnabled('debug', 'requests') === true)
+      this.#logRequest(exchange, response, errorCode, nowMs)
     return response
   }
 
@@ -332,6 +337,25 @@ export class Dispatcher<S extends AdminServices> {
     if (response !== null) for (const part of response) metrics.responseBytes.add(part.length)
     if (errorCode !== errorCodes.NONE)
       this.#services.metrics.countError(handler.api.name, errorInfo(errorCode).name)
+  }
+
+  /** Unlike Kafka, this omits the bodies, which can contain records and credentials. */
+  #logRequest(exchange: Exchange<S>, response: Response, errorCode: number, nowMs: number): void {
+    const { header, job, requestBytes, startMs } = exchange
+    const fields = {
+      api: job.name,
+      apiVersion: header.apiVersion,
+      correlationId: header.correlationId,
+      clientId: header.clientId?.slice(0, loggedClientIdLengthMax) ?? null,
+      principal: job.client.principal,
+      client: job.client.remoteAddress,
+      listener: job.client.listenerName,
+      requestBytes,
+      responseBytes: response?.reduce((sum, part) => sum + part.length, 0) ?? 0,
+      elapsedMs: Math.round((nowMs - startMs) * 1000) / 1000,
+      ...(errorCode !== errorCodes.NONE && { error: errorInfo(errorCode).name }),
+    }
+    this.#services.logEvent('debug', 'request completed', fields, 'requests')
   }
 
   /**

@@ -3,7 +3,7 @@ import { startCluster } from '@trimaran/testkit'
 import { expect, test } from 'vitest'
 import { confirm } from '@trimaran/terminal/confirm'
 import { sizeText } from '../src/commands/topic-sizes.ts'
-import { commandFor } from '@trimaran/test-support/cli/in-process-cli'
+import { command, commandFor } from '@trimaran/test-support/cli/in-process-cli'
 import { startTrimaran } from '@trimaran/test-support/cli/local-cli'
 import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
 
@@ -24,6 +24,43 @@ test('a change of settings prints the old values and a command that restores the
   expect(own).toEqual([{ name: 'retention.ms', value: '1000', source: 'topic' }])
   const same = await trimaran('configs alter topic tuned --set retention.ms=1000')
   expect(same).toMatchObject({ stdout: 'Altered topic tuned.\n', stderr: '' })
+})
+
+const revertCommand = ({ stderr }: { stderr: string }): string =>
+  /^To revert: trimaran (.*)$/m.exec(stderr)?.[1] ?? ''
+
+test('a printed command selects the same cluster, and contains no secret', async () => {
+  const connection = `--bootstrap-server ${cluster.bootstrapServers} -X client.id=ops`
+  const change = await command(
+    `configs alter group --set consumer.session.timeout.ms=50000 ${connection} -- -odd`,
+  )
+  const back = revertCommand(change)
+  expect(back).toBe(
+    `configs alter group --delete consumer.session.timeout.ms ${connection} -- -odd`,
+  )
+  expect((await command(back)).stderr).toContain('50000 → 45000')
+  const { stderr } = await command(
+    `configs alter logger 1 --set kafka.log=fatal ${connection} -X ssl.key.password=hunter2`,
+  )
+  expect(stderr).toContain(`--delete kafka.log ${connection}\n  Add the other -X options again.`)
+  expect(stderr.split('To revert')[1]).not.toContain('hunter2')
+})
+
+test('a log level changes on one node, and the printed command restores it', async () => {
+  const levels = async (nodeId: number) =>
+    JSON.parse((await trimaran(`configs describe logger ${nodeId} --json`)).stdout)
+  const before = await levels(2)
+  const back = revertCommand(await trimaran('configs alter logger 2 --set trimaran.links=fatal'))
+  expect(await levels(2)).toContainEqual({
+    name: 'trimaran.links',
+    value: 'FATAL',
+    source: 'memory',
+  })
+  expect(await levels(3)).toEqual(before)
+  await trimaran(back)
+  expect(await levels(2)).toEqual(before)
+  const { stderr } = await trimaran('configs alter broker 2 --set log.level=debug')
+  expect(stderr).toContain('set its broker logger "root"')
 })
 
 test('creating a topic that cannot tolerate one node failure prints a note', async () => {

@@ -313,11 +313,30 @@ export interface VolumeSize {
 }
 
 export type LogLevel = 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal'
+/** The parts of a node whose log levels can be set separately. */
+export type LoggerName =
+  | 'root'
+  | 'authorizer'
+  | 'controller'
+  | 'groups'
+  | 'links'
+  | 'log'
+  | 'network'
+  | 'partitions'
+  | 'quorum'
+  | 'registry'
+  | 'replication'
+  | 'requests'
+  | 'shares'
+  | 'tiering'
+  | 'transactions'
 /**
  * `phrase` is a lowercase constant. Variable data goes in `fields`, which are flat and camelCase.
+ * `logger` is `root` by default. Components get it from `withLogger`, and wrappers must pass it on.
  */
 export type LogEvent = (
   level: LogLevel,
   phrase: string,
   fields?: Readonly<Record<string, unknown>>,
+  logger?: LoggerName,
 ) => void

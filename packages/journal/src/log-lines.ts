@@ -7,6 +7,7 @@ import type {
   EventKind,
   LogLevel,
   TopicPartitions,
+  LoggerName,
 } from '@trimaran/common'
 
 type Fields = Readonly<Record<string, unknown>>
@@ -16,6 +17,7 @@ export interface LogLine {
   readonly level: LogLevel
   readonly phrase: string
   readonly fields: Fields
+  readonly logger: LoggerName
 }
 
 export const diskRemedy = 'delete topics or records, shorten their retention, or expand the volume'
@@ -133,6 +135,25 @@ const logTemplates: {
   'journal.gap': ['info', 'journal has a gap'],
 }
 
+/** By the first part of an event's kind. Other events, such as those of disks, belong to `root`. */
+const loggers: Readonly<Record<string, LoggerName>> = {
+  broker: 'controller',
+  controller: 'controller',
+  leaders: 'controller',
+  reassign: 'controller',
+  group: 'groups',
+  peer: 'links',
+  segments: 'log',
+  isr: 'partitions',
+  partition: 'partitions',
+  quorum: 'quorum',
+  log: 'replication',
+  replica: 'replication',
+  share: 'shares',
+  tier: 'tiering',
+  transaction: 'transactions',
+}
+
 type LoggableEvent = Pick<ClusterEvent, 'kind' | 'about' | 'facts'> &
   Partial<Pick<ClusterEvent, 'id' | 'cause' | 'by' | 'cost'>>
 
@@ -152,7 +173,8 @@ export function buildLogLine(event: LoggableEvent, details: Fields = {}): LogLin
     eventId,
     causeId,
   }).filter(([, value]) => value !== null && value !== undefined && !isNested(value))
-  return { level, phrase, fields: Object.fromEntries(presentFields) }
+  const logger = loggers[event.kind.slice(0, event.kind.indexOf('.'))] ?? 'root'
+  return { level, phrase, fields: Object.fromEntries(presentFields), logger }
 }
 
 const isNested = (value: unknown): boolean => Array.isArray(value) && typeof value[0] === 'object'

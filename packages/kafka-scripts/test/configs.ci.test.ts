@@ -83,11 +83,21 @@ test.each([
   ['--alter --user eve --add-config SCRAM-SHA-256=[iterations=9,password=x]', '4096 to 16384'],
   ['--alter --user eve --add-config SCRAM-SHA-256=[password=x],request_percentage=1', 'both'],
   ['--alter --group g --add-config x=1', 'Unknown group config name: x'],
-  ['--describe --broker-logger 1', 'Configs for broker-loggers are not supported'],
+  ['--describe --entity-type broker-loggers', 'An entity name must be specified'],
+  ['--alter --broker-logger 1 --add-config nope=INFO', 'Invalid broker logger(s): nope'],
 ])('kafka-configs %s is rejected', async (line, message) => {
   const { code, stdout, stderr } = await configs(line)
   expect([code, stdout]).toEqual([1, ''])
   expect(stderr).toContain(message)
+})
+
+test('a log level is set and shown', async () => {
+  expect((await configs('--alter --broker-logger 1 --add-config kafka.log=FATAL')).stdout).toBe(
+    'Completed updating config for broker-logger 1.\n',
+  )
+  const { stdout } = await configs('--describe --entity-type broker-loggers --entity-name 1')
+  expect(stdout).toMatch(/^Dynamic configs for broker-logger 1 are:\n/)
+  expect(stdout).toContain('\n  kafka.log=FATAL sensitive=false synonyms={}\n')
 })
 
 test('a group can have configs before it exists', async () => {

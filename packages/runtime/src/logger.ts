@@ -72,7 +72,8 @@ const reservedKeys = ['level', 'time', 'msg']
 /**
  * Creates a pino logger that writes one JSON line per event: a constant message and flat fields.
  * Secrets are redacted by field name. The logger is usable immediately, because events are buffered
- * until pino has loaded. It never throws and never waits for its reader.
+ * until pino has loaded, which the first event causes. It never throws and never waits for its
+ * reader.
  */
 export function openLogger({ level, base, format, descriptor = 1, path }: LoggerOptions): Logger {
   if (level === 'silent') return silentLogger
@@ -102,10 +103,14 @@ export function openLogger({ level, base, format, descriptor = 1, path }: Logger
   let buffered: Event[] = []
   /** Timestamp of the buffered event being written; null means the current time. */
   let eventTime: string | null = null
+  let opened: Promise<void> | undefined
   let write: LogEvent = (eventLevel, message, fields) => {
-    if (levels[eventLevel] >= levels[level]) buffered.push(createEvent(eventLevel, message, fields))
+    if (levels[eventLevel] < levels[level]) return
+    buffered.push(createEvent(eventLevel, message, fields))
+    opened ??= open()
   }
-  const opened = import('pino').then(({ default: pino }) => {
+  async function open(): Promise<void> {
+    const { default: pino } = await import('pino')
     const options = {
       level,
       base,
@@ -121,14 +126,14 @@ export function openLogger({ level, base, format, descriptor = 1, path }: Logger
     }
     eventTime = null
     buffered = []
-  })
+  }
   return {
     logEvent: (eventLevel, message, fields) => write(eventLevel, message, fields),
     flush: () => {
       for (const event of buffered.splice(0)) sink.write(formatWithoutPino(event))
       sink.flushNow()
     },
-    drained: () => opened.then(() => sink.drained()),
+    drained: () => Promise.resolve(opened).then(() => sink.drained()),
   }
 }
 

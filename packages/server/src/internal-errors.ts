@@ -45,8 +45,8 @@ export class InternalErrors {
   }
 
   /** The logger for all components of the node. */
-  readonly logEvent: LogEvent = (level, phrase, fields) => {
-    if (fields?.['internalError'] !== true) return this.#log(level, phrase, fields)
+  readonly logEvent: LogEvent = (level, phrase, fields, logger) => {
+    if (fields?.['internalError'] !== true) return this.#log(level, phrase, fields, logger)
     this.#count++
     subscribers.publish({ msg: phrase, ...fields })
     // The journal records a fatal error as `node.died`.

@@ -1,6 +1,12 @@
 import type { Socket } from 'node:net'
 import { availableParallelism } from 'node:os'
-import { must, randomUuid, AssertionError, unexpectedErrorFields } from '@trimaran/common'
+import {
+  must,
+  randomUuid,
+  AssertionError,
+  unexpectedErrorFields,
+  namedLogger,
+} from '@trimaran/common'
 import type { Clock, Disk, HostPort, LogEvent, Random, ResponsePart } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import type { ObjectStore } from '@trimaran/common/object-store'
@@ -93,6 +99,7 @@ export interface NodeHostOptions {
   readonly clock: Clock
   readonly random: Random
   readonly logEvent: LogEvent
+  readonly logLevels?: ClusterNodeOptions['logLevels']
   /** Pass it, with its `logEvent`, to track components outside the host too, such as a console. */
   readonly internalErrors?: InternalErrors
   readonly openStorage: () => Promise<NodeStorage>
@@ -161,7 +168,8 @@ export class NodeHost {
       if (source) host.#sourceStore = await openStore(source, options)
       if (config.registryListener === null) return host
       const { openRegistry } = await import('./registry/node-registry.ts')
-      host.#registry = await openRegistry({ config, host, logEvent, metrics: host.#metrics })
+      const context = { config, host, logEvent: namedLogger(logEvent, 'registry') }
+      host.#registry = await openRegistry({ ...context, metrics: host.#metrics })
       return host
     } catch (error) {
       await host.kill()
@@ -176,7 +184,7 @@ export class NodeHost {
     void started.promise.then(built => {
       node = built
     })
-    const tls = await openTlsListeners(config, logEvent)
+    const tls = await openTlsListeners(config, namedLogger(logEvent, 'network'))
     const { authenticator, sockets } = await openExposure(options)
     const sasl = await openSasl(options)
     // Requests that arrive before the node is built wait for it, in order.
@@ -204,7 +212,7 @@ export class NodeHost {
       acceptQueued: options.ownsProcess ? createAcceptQueued(logEvent) : undefined,
       isLoadingMetadata: () => node?.raft.isLoadingSnapshot === true,
       connectionRules: connectionRules(config, () => node?.image ?? emptyImage, logEvent),
-      logEvent,
+      logEvent: namedLogger(logEvent, 'network'),
       clock: faults?.clock ?? clock,
       handle: faults ? (connection, frame) => faults.handle(connection, frame, requests) : handle,
       failed: error =>
@@ -406,6 +414,7 @@ export class NodeHost {
       store,
       links: faults?.links(this.#links) ?? this.#links,
       logEvent,
+      logLevels: this.#options.logLevels,
       journal,
       onFatal,
       isClusterStopping: this.#options.isClusterStopping,
@@ -513,7 +522,7 @@ async function openStore(
 ): Promise<ObjectStore> {
   const shareBytes = memory.limitBytes === Infinity ? Infinity : memory.workerBytes.objectStore
   const { openObjectStore } = await import('@trimaran/object-store/open-store')
-  return openObjectStore(store, shareBytes, logEvent)
+  return openObjectStore(store, shareBytes, namedLogger(logEvent, 'tiering'))
 }
 
 async function openConfiguredObjectStore(
@@ -527,8 +536,9 @@ async function openConfiguredObjectStore(
 }
 
 async function openSasl(options: NodeHostOptions): Promise<SaslListeners | null> {
-  const { config, clock, faults, logEvent } = options
+  const { config, clock, faults } = options
   if (config.sasl.size === 0) return null
+  const logEvent = namedLogger(options.logEvent, 'network')
   const loaded = await import('@trimaran/listener/sasl-listeners')
   return loaded.SaslListeners.open({ config, clock: faults?.clock ?? clock, logEvent })
 }
@@ -543,7 +553,7 @@ async function openExposure({ config, logEvent }: NodeHostOptions): Promise<Open
   const exposure = assessExposure(config, security)
   logExposure(exposure, logEvent)
   return {
-    authenticator: await openLinkAuthenticator(config, logEvent, security),
+    authenticator: await openLinkAuthenticator(config, namedLogger(logEvent, 'links'), security),
     sockets: exposure.sockets,
   }
 }
@@ -576,7 +586,7 @@ function openLinks(
     copyGuard: copyGuard.then(opened => opened?.guard ?? null),
     authorizerDigest: authorizerDigest(config.properties),
     controllerSettings: readControllerSettings(config.properties),
-    logEvent,
+    logEvent: namedLogger(logEvent, 'links'),
   })
 }
 

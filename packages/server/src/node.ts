@@ -11,6 +11,7 @@ import {
   runToCompletion,
   type Scheduler,
   schedulerOf,
+  withLogger,
 } from '@trimaran/common'
 import {
   Broker,
@@ -413,11 +414,12 @@ export class ClusterNode {
   }
 
   #createPorts(): NodePorts {
-    const { random, threads, checkStores } = this.#options
+    const { random, threads, checkStores, logLevels } = this.#options
     const { clock, logEvent, emit } = this.#failStop
     return {
       clock,
       random,
+      logLevels,
       hashing: createHashing(random),
       threads: this.#failStop.threads(threads ?? inlineThreads),
       logEvent,
@@ -436,7 +438,7 @@ export class ClusterNode {
     return new RaftDriver({
       config: buildRaftConfig(config, settings, recorded, this.#ports),
       durable,
-      ...this.#ports,
+      ...withLogger(this.#ports, 'quorum'),
       network: {
         send: (to, message) => {
           if (!this.#failStop.isHalted) links.send(to, encodeEnvelope({ kind: 'quorum', message }))
@@ -450,7 +452,7 @@ export class ClusterNode {
   #createRpc(settings: Settings): PeerRpc {
     const { links } = this.#options
     return new PeerRpc({
-      ...this.#ports,
+      ...withLogger(this.#ports, 'links'),
       send: (to, frame, lane) => !this.#failStop.isHalted && links.send(to, frame, lane),
       transfer: (peer, lane, direction) => links.transfer?.(peer, lane, direction) ?? null,
       socketTimeoutMs: settings.number('replica.socket.timeout.ms'),
@@ -482,8 +484,8 @@ export class ClusterNode {
       id === this.#options.config.nodeId
         ? servePeerRequest(this.#peerServices, id, 'prepareHandover', request)
         : this.#rpc.request(id, 'prepareHandover', request, handoverTimeouts.requestTimeoutMs)
-    const log = this.#metadataLog
-    return new Controller({ ...this.#ports, log, config: { ...config, prepareHandover } })
+    const ports = { ...withLogger(this.#ports, 'controller'), log: this.#metadataLog }
+    return new Controller({ ...ports, config: { ...config, prepareHandover } })
   }
 
   #createEndpoint(settings: Settings, metrics: BrokerMetrics): ControllerEndpoint {

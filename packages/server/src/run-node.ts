@@ -13,7 +13,12 @@ import {
 import { saveNoInitialControllers } from '@trimaran/config/format-arguments'
 import { withSavedCredentials } from '@trimaran/config/initial-security'
 import type { Environment } from '@trimaran/config/environment'
-import { ClusterError, programmingErrorFields, unexpectedErrorFields } from '@trimaran/common'
+import {
+  ClusterError,
+  LogLevels,
+  programmingErrorFields,
+  unexpectedErrorFields,
+} from '@trimaran/common'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import type { HostPort, LogEvent, Random } from '@trimaran/common'
 import { ensureConsoleKey } from './console/key-file.ts'
@@ -139,9 +144,11 @@ export async function runConfiguredNode(
     roles: roles.filter(role => role !== '').join(','),
   }
   const loggerOn = (descriptor: number, path: string | undefined): Logger =>
-    openLogger({ level: config.logLevel, format: config.logFormat, base, descriptor, path })
+    openLogger({ level: 'trace', format: config.logFormat, base, descriptor, path })
   const loggers = [loggerOn(1, options.outputFile)]
-  const logger = joinLoggers(loggers)
+  const logLevels = new LogLevels(config.logLevel)
+  const joined = joinLoggers(loggers)
+  const logger = { ...joined, logEvent: logLevels.filter(joined.logEvent) }
   try {
     const { logFile } = options
     if (logFile !== undefined) loggers.push(loggerOn(openSync(logFile, 'a'), logFile))
@@ -155,14 +162,13 @@ export async function runConfiguredNode(
   // A hung secondary directory blocks a thread, which `process.exit` would wait for.
   const exit: (code: number) => never = code =>
     config.logDirs.length > 1 ? exitImmediately(code) : process.exit(code)
-  const opening = open(config, logger, { die, fatalErrors, stored, progress, ...options }).catch(
-    (error: unknown): never => {
-      logger.logEvent('fatal', fatalMessage, programmingErrorFields('startup', error))
-      fatalErrors.write(error, 'startup')
-      logger.flush()
-      exit(1)
-    },
-  )
+  const openOptions = { die, fatalErrors, stored, progress, logLevels, ...options }
+  const opening = open(config, logger, openOptions).catch((error: unknown): never => {
+    logger.logEvent('fatal', fatalMessage, programmingErrorFields('startup', error))
+    fatalErrors.write(error, 'startup')
+    logger.flush()
+    exit(1)
+  })
   const shutdown = await Promise.race([
     opening,
     stopRequested.then(() => sleep(openingGraceMs, null)),
@@ -277,6 +283,7 @@ interface OpenOptions extends Pick<
 > {
   readonly die: (error: unknown) => never
   readonly fatalErrors: FatalErrorRecorder
+  readonly logLevels: LogLevels
   readonly progress: LifecycleProgress
   readonly stored: StoredDiscoveryState | null
 }
@@ -362,7 +369,7 @@ interface HostContext extends Pick<StartedNode, 'config' | 'clusterId' | 'logEve
 function openHost(
   { config, clusterId, random, logEvent, space, faults, isNewCluster }: HostContext,
   internalErrors: InternalErrors,
-  { die, fatalErrors, isClusterStopping, progress }: OpenOptions,
+  { die, fatalErrors, isClusterStopping, logLevels, progress }: OpenOptions,
 ): Promise<NodeHost> {
   return NodeHost.open({
     config,
@@ -370,6 +377,7 @@ function openHost(
     clock: systemClock,
     random,
     logEvent,
+    logLevels,
     internalErrors,
     ownsProcess: true,
     defersClientPorts: true,

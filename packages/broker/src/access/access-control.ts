@@ -1,4 +1,4 @@
-import { type Principal, runToCompletion, type Steps } from '@trimaran/common'
+import { namedLogger, type Principal, runToCompletion, type Steps } from '@trimaran/common'
 import {
   type AclIndex,
   type AclIndexer,
@@ -35,7 +35,7 @@ import { type Restricted, resultOf } from './rules.ts'
  */
 const cachedTopicsMax = 512
 
-/** A connection's cached permissions, valid until the ACLs change. */
+/** A connection's cached permissions, valid until the ACLs or the log levels change. */
 interface PermissionCache {
   readonly connection: ConnectionContext
   /**
@@ -43,6 +43,8 @@ interface PermissionCache {
    * set of the operations that it may perform at most, as for a guest of the web console.
    */
   readonly authorizer: Authorizer | null
+  /** A cached permission is not logged, so it would be missing after DEBUG is enabled. */
+  readonly levelChangeCount: number | undefined
   /** Topics already authorized, so that Produce and Fetch need only one lookup per topic. */
   readonly topics: { readonly [operation in Operation]?: Set<string> }
 }
@@ -61,7 +63,7 @@ export class AccessControl {
   /** `hasLoadedAcls` returns false during startup, while the metadata image may still be stale. */
   constructor(services: AdminServices, hasLoadedAcls: () => boolean) {
     this.services = services
-    this.audit = new Audit(services.clock, services.logEvent)
+    this.audit = new Audit(services.clock, namedLogger(services.logEvent, 'authorizer'))
     this.#indexer = services.aclIndexer ?? createAclIndexer(services.config.properties)
     this.#hasLoadedAcls = hasLoadedAcls
   }
@@ -73,8 +75,13 @@ export class AccessControl {
     const isObserver = connection.isObserver === true && connection.ceiling !== undefined
     const authorizer = isObserver ? null : this.#authorizer()
     let permissions = this.#permissions.get(connection)
-    if (permissions === undefined || permissions.authorizer !== authorizer) {
-      permissions = { connection, authorizer, topics: { read: new Set(), write: new Set() } }
+    const levelChangeCount = this.services.logLevels?.changeCount
+    if (
+      permissions?.authorizer !== authorizer ||
+      permissions.levelChangeCount !== levelChangeCount
+    ) {
+      const topics = { read: new Set<string>(), write: new Set<string>() }
+      permissions = { connection, authorizer, levelChangeCount, topics }
       this.#permissions.set(connection, permissions)
     }
     return new RestrictedCaller(this, permissions, { api, clientId })

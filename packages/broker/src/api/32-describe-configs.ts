@@ -1,13 +1,13 @@
 /**
- * DescribeConfigs v1–4: returns the configs of topics, groups and this broker, with their sources
- * and optionally their synonyms. v3+ adds the type and documentation (KIP-569).
+ * DescribeConfigs v1–4: returns the configs of topics, groups, this broker and its loggers, with
+ * their sources and optionally their synonyms. v3+ adds the type and documentation (KIP-569).
  *
  * - A broker describes only itself and the cluster-wide default (the empty name). Any other id is
  *   INVALID_REQUEST. Sensitive values are never returned.
  * - Duplicate resources are returned once. An empty key list selects all keys.
  * - Before v4, a resource with a name or value of more than 32,767 bytes is UNSUPPORTED_VERSION.
  *
- * Not supported: broker logger and client metrics resources (INVALID_REQUEST).
+ * Not supported: client metrics resources (INVALID_REQUEST).
  */
 import { mapInSteps } from '@trimaran/common'
 import {
@@ -25,6 +25,7 @@ import {
   type ResponseOf,
 } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
+import { describeLoggers } from '../broker-loggers.lazy.ts'
 import { topicNameError } from '../topics.ts'
 import { authorizeConfigResource, resourceTypes } from './alter-configs.ts'
 import { type AdminContext, withFixedImage } from './context.ts'
@@ -132,6 +133,12 @@ function lookUpConfigs(
       kind: 'found',
       configs: describeGroupConfigs(image, properties, resourceName, context.nodeId),
     }
+  }
+  if (resourceType === resourceTypes.brokerLogger) {
+    const configs = describeLoggers(resourceName, context)
+    return 'errorCode' in configs
+      ? rejected(configs.errorCode, configs.errorMessage ?? '')
+      : { kind: 'found', configs }
   }
   if (resourceType !== resourceTypes.broker) {
     return rejected(

@@ -4,7 +4,7 @@
  * controller as a diff against this broker's metadata.
  *
  * A null value is INVALID_REQUEST, as is a duplicate resource or key (to which a Kafka broker sends
- * no response).
+ * no response). As in Kafka, broker loggers need IncrementalAlterConfigs.
  */
 import { type Steps } from '@trimaran/common'
 import { configKey } from '@trimaran/metadata'
@@ -16,6 +16,7 @@ import {
   failedResources,
   configResourceType,
   rejectedPlan,
+  resourceTypes,
   type RequestedResource,
   type ConfigChange,
 } from './alter-configs.ts'
@@ -47,6 +48,8 @@ function* planChanges(
   { resourceType, resourceName, configs }: Resource,
   context: AdminContext,
 ): Steps<RequestedResource['plan']> {
+  if (resourceType === resourceTypes.brokerLogger)
+    return rejectedPlan(`Unknown resource type ${resourceType}`)
   const duplicateKeys = yield* findDuplicateKeys(configs, config => config.name)
   if (duplicateKeys.size > 0)
     return rejectedPlan(`Error due to duplicate config keys: ${[...duplicateKeys].join(', ')}`)

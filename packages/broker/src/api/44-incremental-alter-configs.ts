@@ -5,7 +5,9 @@
  * A duplicate resource or key, an unknown operation or a missing value is INVALID_REQUEST for that
  * resource. The other resources are still changed.
  *
- * Not supported: broker logger and client metrics resources (INVALID_REQUEST).
+ * The node that receives the request changes its own loggers (KIP-412).
+ *
+ * Not supported: client metrics resources (INVALID_REQUEST).
  */
 import { type Steps } from '@trimaran/common'
 import { apis, type RequestOf } from '@trimaran/protocol'

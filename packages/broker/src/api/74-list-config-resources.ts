@@ -1,10 +1,9 @@
 /**
- * ListConfigResources v0–1: lists topics, brokers and groups with config overrides (KIP-1142). Web
- * consoles and the Kafka tools use it to discover configurable resources. An unknown type is
- * UNSUPPORTED_VERSION.
+ * ListConfigResources v0–1: lists topics, brokers, their loggers, and groups with config overrides
+ * (KIP-1142). Web consoles and the Kafka tools use it to discover configurable resources. An
+ * unknown type is UNSUPPORTED_VERSION.
  *
- * Broker logger and client metrics resources are not supported. v0 covers only client metrics, so
- * it always returns an empty list.
+ * Client metrics resources are not supported. v0 covers only those, so it returns an empty list.
  */
 import { type Steps } from '@trimaran/common'
 import { groupIdsWithConfigs } from '@trimaran/metadata'
@@ -39,6 +38,7 @@ export const listConfigResources = handler({
     }
     yield* list(resourceTypes.topic, image.topicsByName.keys())
     yield* list(resourceTypes.broker, image.brokers.keys())
+    yield* list(resourceTypes.brokerLogger, image.brokers.keys())
     yield* list(resourceTypes.group, groupIdsWithConfigs(image))
     return { errorCode: errorCodes.NONE, configResources }
   },

@@ -4,12 +4,14 @@
  */
 import { awaited, type Steps, type Task } from '@trimaran/common'
 import {
+  type CallOutcome,
   type ConfigResourceType,
   type ControllerRequests,
   groupsFormatVersion,
   untilAllAreUpgraded,
 } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
+import { alterLoggers } from '../broker-loggers.lazy.ts'
 import { awaitFormatVersion } from './cluster-format.ts'
 import { authorizeDeadLetterChanges } from './dead-letter-access.ts'
 import { forwardChange } from './forward-change.ts'
@@ -58,19 +60,22 @@ export const rejectedPlan = (
 
 /**
  * Returns NONE or the denial response. Broker, broker logger and client metrics resources are
- * authorized against the cluster.
+ * authorized against the cluster. As in Kafka, changing a logger through a controller listener
+ * needs CLUSTER_ACTION instead of ALTER_CONFIGS.
  */
 export function authorizeConfigResource(
   operation: 'describeConfigs' | 'alterConfigs',
   { resourceType, resourceName }: Omit<RequestedResource, 'plan'>,
-  { caller }: AdminContext,
+  { caller, isControllerListener = false }: AdminContext,
 ): ResourceResponse | typeof errorCodes.NONE {
+  const altersLoggers = operation === 'alterConfigs' && resourceType === resourceTypes.brokerLogger
+  const clusterOperation = altersLoggers && isControllerListener ? 'clusterAction' : operation
   const [kind, errorCode] =
     resourceType === resourceTypes.topic
       ? ['Topic', caller.check(operation, 'topic', resourceName)]
       : resourceType === resourceTypes.group
         ? ['Group', caller.check(operation, 'group', resourceName)]
-        : ['Cluster', caller.check(operation, 'cluster')]
+        : ['Cluster', caller.check(clusterOperation, 'cluster')]
   if (errorCode === errorCodes.NONE) return errorCodes.NONE
   return { errorCode, errorMessage: `${kind} authorization failed.`, resourceType, resourceName }
 }
@@ -115,30 +120,22 @@ export function* alterResources(
           )
         : authorizePlan(resource, context)
     const kind = configResourceType(resourceType)
-    if (plan.kind === 'rejected')
-      responses.set(toResourceKey(resource), { ...plan, resourceType, resourceName })
+    const respond = (outcome: CallOutcome): void =>
+      void responses.set(toResourceKey(resource), { ...outcome, resourceType, resourceName })
+    const errorCode = errorCodes.INVALID_REQUEST
+    if (plan.kind === 'rejected') respond(plan)
+    else if (resourceType === resourceTypes.brokerLogger)
+      respond(alterLoggers(resourceName, plan.changes, validateOnly, context))
     else if (kind === null) {
       const errorMessage = `Configurations of resource type ${resourceType} are not supported.`
-      responses.set(toResourceKey(resource), {
-        errorCode: errorCodes.INVALID_REQUEST,
-        errorMessage,
-        resourceType,
-        resourceName,
-      })
+      respond({ errorCode, errorMessage })
     } else {
       const change = { resourceType: kind, resourceName, changes: plan.changes }
       const errorMessage = changesTlsStores(change)
         ? yield* awaited(validateTlsStores(change, context))
         : schemasConfigProblem(change, context)
-      const errorCode = errorCodes.INVALID_REQUEST
       if (errorMessage === null) resources.push(change)
-      else
-        responses.set(toResourceKey(resource), {
-          errorCode,
-          errorMessage,
-          resourceType,
-          resourceName,
-        })
+      else respond({ errorCode, errorMessage })
     }
     yield
   }

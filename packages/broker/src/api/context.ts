@@ -6,6 +6,7 @@ import type {
   EmitEvent,
   Hashing,
   LogEvent,
+  LogLevels,
   Random,
   Threads,
 } from '@trimaran/common'
@@ -60,6 +61,9 @@ export interface AdminServices {
   /** Validates new keystores and truststores. Present if any of the node's listeners uses TLS. */
   readonly checkStores?: CheckStores | undefined
   readonly logEvent: LogEvent
+  /** Absent if the program that embeds the node filters the log itself. */
+  readonly logLevels?: LogLevels | undefined
+  readonly isControllerListener?: boolean
   /** The newest metadata that this node has applied. */
   image(): Image
   /** Has the index of each image before it is published. Otherwise a request builds the index. */

@@ -15,6 +15,7 @@ import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice, printWarning, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
+import { type RunningCommand, suggestedCommand } from '../program/suggested-command.ts'
 import {
   aclJson,
   aclText,
@@ -135,7 +136,7 @@ async function warnAboutOpenResources(
     )
 }
 
-export async function remove(options: RemoveOptions): Promise<void> {
+export async function remove(options: RemoveOptions, command: RunningCommand): Promise<void> {
   const filters = await filtersToRemove(options)
   if (filters.some(filter => Object.keys(filter).length === 0))
     throw new UsageError(
@@ -144,7 +145,9 @@ export async function remove(options: RemoveOptions): Promise<void> {
   const acls = await withClient(options, async client => {
     const found = await describeAcls(client, filters)
     if (found.length === 0)
-      throw new CliError('No ACLs match these filters. To see all ACLs: trimaran acls list')
+      throw new CliError(
+        `No ACLs match these filters. To see all ACLs: ${suggestedCommand(['acls', 'list'], command)}`,
+      )
     await warnAboutOpenResources(client, found)
     if (options.dryRun === true) return found
     const question = `${formatTable(found)}\nThis deletes ${formatCount(found.length, 'ACL')}.`

@@ -1,6 +1,6 @@
 import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
 import { ignoredKeyWarnings } from '@trimaran/config/ignored-keys'
-import { printable, printableShellQuote } from '@trimaran/common/printable'
+import { printable } from '@trimaran/common/printable'
 import { outcomeText, type ClusterClient, type KafkaConnection } from '@trimaran/client'
 import { CliError, UsageError, parseSetting } from '@trimaran/common/tool'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -15,11 +15,13 @@ import {
   table,
 } from '@trimaran/terminal/output'
 import type { ClientCommandOptions } from '../program/options.ts'
+import { type RunningCommand, suggestedCommand } from '../program/suggested-command.ts'
 import {
   resourceTypes,
   topicResource,
   brokerResource,
   groupResource,
+  loggersResource,
   overrideSourceOf,
   describeConfigs,
   alterConfigs,
@@ -36,25 +38,31 @@ const sources: Readonly<Record<number, string>> = {
   3: 'all brokers',
   4: 'file',
   5: 'default',
+  6: 'memory',
   8: 'group',
 }
 /** The sources of dynamic configs, as opposed to defaults and server.properties. */
-const dynamicSources = new Set([1, 2, 3, 8])
+const dynamicSources = new Set([1, 2, 3, 6, 8])
 
 function parseResource(kind: string, name: string): ConfigResource {
   // Also accept the plural forms, which kafka-configs.sh uses for --entity-type.
   if (kind === 'topic' || kind === 'topics') return topicResource(name)
   if (kind === 'broker' || kind === 'brokers') return brokerResource(name === 'default' ? '' : name)
   if (kind === 'group' || kind === 'groups') return groupResource(name)
-  throw new UsageError(`Unknown entity type "${kind}". Use topic, broker or group.`)
+  if (/^(broker-)?loggers?$/.test(kind)) return loggersResource(name)
+  throw new UsageError(`Unknown entity type "${kind}". Use topic, broker, group or logger.`)
 }
+
+const isLoggers = ({ resourceType }: ConfigResource): boolean =>
+  resourceType === resourceTypes.brokerLoggers
 
 /** A broker's own configs must be requested from that broker. */
 async function connectionFor(
   client: ClusterClient,
   resource: ConfigResource,
 ): Promise<KafkaConnection> {
-  if (resource.resourceType === resourceTypes.brokers && resource.resourceName !== '') {
+  const isBroker = resource.resourceType === resourceTypes.brokers && resource.resourceName !== ''
+  if (isBroker || isLoggers(resource)) {
     if (!/^\d+$/.test(resource.resourceName))
       throw new UsageError(`The broker id must be a number, not "${resource.resourceName}".`)
     return client.broker(Number(resource.resourceName))
@@ -126,18 +134,26 @@ interface AlterOptions extends ClientCommandOptions {
   readonly delete: readonly string[]
 }
 
-export async function alter(kind: string, name: string, options: AlterOptions): Promise<void> {
+export async function alter(
+  kind: string,
+  name: string,
+  options: AlterOptions,
+  command: RunningCommand,
+): Promise<void> {
   const resource = parseResource(kind, name)
-  const settings = options.set.map(text => parseSetting('--set', text))
+  const settings = options.set
+    .map(text => parseSetting('--set', text))
+    // Brokers accept only uppercase levels, whereas log.level is written in lowercase.
+    .map(([key, value]) => [key, isLoggers(resource) ? value.toUpperCase() : value] as const)
   const configs = [...settings, ...options.delete.map(resetToDefault)]
   if (configs.length === 0)
     throw new UsageError('Nothing to change. Specify --set key=value or --delete key.')
   await withClient(options, async client => {
     const connection = await connectionFor(client, resource)
     const keys = configs.map(([key]) => key)
+    const fetchChanged = () => fetchConfigs(connection, resource, isLoggers(resource) ? null : keys)
     // Ignore errors here: the alter request rejects an unknown topic or key with a better message.
-    const before =
-      options.json === true ? [] : await fetchConfigs(connection, resource, keys).catch(() => [])
+    const before = options.json === true ? null : await fetchChanged().catch(() => null)
     const outcomes = await alterConfigs(connection, [resource], configs)
     reportOutcomes(
       options.json,
@@ -148,45 +164,45 @@ export async function alter(kind: string, name: string, options: AlterOptions): 
     if (isDone) warnAboutIgnoredKeys(keys.slice(0, options.set.length))
     const { topicName } = parseDeadLetterSettings(new Map(settings))
     if (isDone && topicName !== '') await warnAboutDeadLetterTopic(client, topicName)
-    if (!isDone || options.json === true) return
-    const after = await fetchConfigs(connection, resource, keys)
-    printChanges({ kind, name, overrideSource: overrideSourceOf(resource) }, before, after)
+    if (!isDone || before === null) return
+    const after = await fetchChanged()
+    const revertFlags = [...new Set(keys)]
+      .toSorted()
+      .flatMap(key => printChange(key, resource, before, after))
+    // A name that starts with a dash would be parsed as an option.
+    const revert = name.startsWith('-') ? [...revertFlags, '--', name] : [name, ...revertFlags]
+    if (isTiered(before) && !isTiered(after))
+      printNotice('Tiered storage is now disabled, and the remote records are permanently deleted.')
+    else if (!isTiered(before) && isTiered(after))
+      printNotice('To stop uploads and keep the remote records, set remote.log.copy.disable=true.')
+    else if (revertFlags.length > 0)
+      printNotice(`To revert: ${suggestedCommand(['configs', 'alter', kind, ...revert], command)}`)
   })
 }
 
-/** Prints the old and new values to stderr, with a command that reverts the change. */
-function printChanges(
-  {
-    kind,
-    name,
-    overrideSource,
-  }: { readonly kind: string; readonly name: string; readonly overrideSource: number },
+/** Prints the old and new value to stderr, and returns the options that revert the change. */
+function printChange(
+  key: string,
+  resource: ConfigResource,
   before: readonly Config[],
   after: readonly Config[],
-): void {
-  const keys = new Set([...before, ...after].map(config => config.name))
-  const revertFlags: string[] = []
-  for (const key of keys) {
-    const old = before.find(config => config.name === key)
-    const updated = after.find(config => config.name === key)
-    if (old?.value === updated?.value && old?.configSource === updated?.configSource) continue
-    const formatConfigValue = (config: Config | undefined): string =>
-      config?.isSensitive === true ? '(hidden)' : (config?.value ?? 'not set')
-    printNotice(printable(`  ${key}: ${formatConfigValue(old)} → ${formatConfigValue(updated)}`))
-    if (old?.configSource !== overrideSource)
-      revertFlags.push(`--delete ${printableShellQuote(key)}`)
-    // Brokers do not reveal the old value of a secret, so no command can restore it.
-    else if (!old.isSensitive)
-      revertFlags.push(`--set ${printableShellQuote(`${key}=${old.value ?? ''}`)}`)
+): string[] {
+  const old = before.find(config => config.name === key)
+  const updated = after.find(config => config.name === key)
+  if (old?.value === updated?.value && old?.configSource === updated?.configSource) return []
+  const formatConfigValue = (config: Config | undefined): string =>
+    config?.isSensitive === true ? '(hidden)' : (config?.value ?? 'not set')
+  printNotice(printable(`  ${key}: ${formatConfigValue(old)} → ${formatConfigValue(updated)}`))
+  if (old?.configSource !== overrideSourceOf(resource)) return ['--delete', key]
+  if (isLoggers(resource)) {
+    // The response does not say whether a level is inherited, but one that equals root's usually is.
+    const root = before.find(config => config.name === 'root')
+    if (old !== root && old.value === root?.value) return ['--delete', key]
+    // A node can start with logging off, but FATAL is the highest level that a request can set.
+    if (old.value === 'OFF') return ['--set', `${key}=FATAL`]
   }
-  if (isTiered(before) && !isTiered(after))
-    printNotice('Tiered storage is now disabled, and the remote records are permanently deleted.')
-  else if (!isTiered(before) && isTiered(after))
-    printNotice('To stop uploads and keep the remote records, set remote.log.copy.disable=true.')
-  else if (revertFlags.length > 0)
-    printNotice(
-      `To revert: trimaran configs alter ${kind} ${printableShellQuote(name)} ${revertFlags.join(' ')}`,
-    )
+  // Brokers do not reveal the old value of a secret, so no command can restore it.
+  return old.isSensitive ? [] : ['--set', `${key}=${old.value ?? ''}`]
 }
 
 const isTiered = (configs: readonly Config[]): boolean =>

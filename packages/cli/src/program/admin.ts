@@ -20,22 +20,24 @@ export const brokers = commandGroup('brokers|broker', 'list the brokers of any c
 
 export const configs = commandGroup(
   'configs|config',
-  'show and change topic, broker and group configs',
+  'show and change topic, broker and group configs, and log levels',
   [
     defineCommand('describe', {
-      description: 'show the configs of a topic, broker or group',
-      arguments: ['<topic|broker|group>', ['<name>', 'topic name, broker id or group id']],
+      description: "show the configs of a topic, broker or group, or a node's log levels",
+      arguments: ['<topic|broker|group|logger>', ['<name>', 'topic name, broker id or group id']],
       options: { '--all': 'include default and static values', ...clientOptions },
       examples: [
         'trimaran configs describe topic orders',
         'trimaran configs describe broker 1 --all',
+        'trimaran configs describe logger 1',
       ],
       load: async () => (await import('../commands/configs.ts')).describe,
     }),
     defineCommand('alter', {
-      description: 'change the configs of a topic, a group, a broker or all brokers',
+      description:
+        "change the configs of a topic, a group, a broker or all brokers, or a node's log levels",
       arguments: [
-        '<topic|broker|group>',
+        '<topic|broker|group|logger>',
         ['<name>', 'topic name, group id, broker id, or "default" for all brokers'],
       ],
       options: {
@@ -46,6 +48,7 @@ export const configs = commandGroup(
       examples: [
         'trimaran configs alter topic orders --set retention.ms=86400000 --delete max.message.bytes',
         'trimaran configs alter group workers --set share.auto.offset.reset=earliest',
+        'trimaran configs alter logger 1 --set root=DEBUG   # until node 1 restarts',
       ],
       load: async () => (await import('../commands/configs.ts')).alter,
     }),

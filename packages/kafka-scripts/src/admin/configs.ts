@@ -18,6 +18,7 @@ import {
   topicResource,
   brokerResource,
   groupResource,
+  loggersResource,
   resourceTypes,
   overrideSourceOf,
   describeConfigs,
@@ -28,7 +29,8 @@ import {
 } from '@trimaran/admin/configs'
 
 export const configs: Script = {
-  purpose: 'Describes and alters topic, broker and group configs, quotas and SCRAM credentials.',
+  purpose:
+    'Describes and alters topic, broker and group configs, log levels, quotas and SCRAM credentials.',
   actions: {
     describe: { optional: [...entityOptions, 'all'], ignored: ['add-config-file'] },
     alter: {
@@ -42,7 +44,9 @@ export const configs: Script = {
     describe: flag('Describe configs.'),
     alter: flag('Alter configs.'),
     all: flag('With --describe: include configs that have their default value.'),
-    'entity-type': repeatable('The entity type: topics, brokers, groups, users, clients or ips.'),
+    'entity-type': repeatable(
+      'The entity type: topics, brokers, broker-loggers, groups, users, clients or ips.',
+    ),
     'entity-name': repeatable('The entity name, such as a topic, group or broker id.'),
     'entity-default': flag(
       'The default entity of the type, such as the cluster-wide broker defaults.',
@@ -50,7 +54,7 @@ export const configs: Script = {
     topic: single('Short for --entity-type topics --entity-name.'),
     broker: single('Short for --entity-type brokers --entity-name.'),
     'broker-defaults': flag('Short for --entity-type brokers --entity-default.'),
-    'broker-logger': single('The loggers of a broker.'),
+    'broker-logger': single('Short for --entity-type broker-loggers --entity-name.'),
     user: single('A user.'),
     'user-defaults': flag('The defaults for all users.'),
     client: single('A client id.'),
@@ -98,23 +102,14 @@ export const configs: Script = {
 const withoutSecrets = (arg: string): string =>
   arg.replace(/(password|secret|jaas\.config|keystore\.key)([\w.]*\s*=).*/is, '$1$2[hidden]')
 
-const toConfigResource = (type: Entity['type'], name: string): ConfigResource =>
-  type === 'topics'
-    ? topicResource(name)
-    : type === 'groups'
-      ? groupResource(name)
-      : brokerResource(name)
-
-/** The unsupported entity types, with the reason or alternative. */
-const unsupported: Partial<Record<Entity['type'], string>> = {
-  'broker-loggers': "set log.level in the node's properties file and restart it",
-  'client-metrics': 'client metrics are not collected',
+function toConfigResource(type: Entity['type'], name: string): ConfigResource {
+  if (type === 'topics') return topicResource(name)
+  if (type === 'groups') return groupResource(name)
+  return type === 'broker-loggers' ? loggersResource(name) : brokerResource(name)
 }
 
-function checkSupported({ type }: Entity): void {
-  const reason = unsupported[type]
-  if (reason !== undefined) throw new CliError(`Configs for ${type} are not supported: ${reason}.`)
-}
+const isOfBroker = (type: Entity['type']): boolean =>
+  type === 'brokers' || type === 'broker-loggers'
 
 function parseConfigChanges(options: ScriptOptions): ConfigChange[] {
   atMostOneOf(options, ['add-config', 'add-config-file'])
@@ -156,10 +151,10 @@ async function connectionFor(
   client: ClusterClient,
   { type, name }: Entity,
 ): Promise<KafkaConnection> {
-  if (type !== 'brokers' || name === undefined || name === '') return client.anyBroker()
+  if (!isOfBroker(type) || name === undefined || name === '') return client.anyBroker()
   if (!/^\d+$/.test(name))
     throw new UsageError(
-      `The entity name for brokers must be a valid integer broker id, found: ${name}`,
+      `The entity name for ${type} must be a valid integer broker id, found: ${name}`,
     )
   return client.broker(Number(name))
 }
@@ -169,9 +164,11 @@ async function alter(
   entity: Entity,
   changes: readonly ConfigChange[],
 ): Promise<void> {
-  checkSupported(entity)
   const { type, name = '' } = entity
+  if (type === 'client-metrics')
+    throw new CliError(`Configs for ${type} are not supported: client metrics are not collected.`)
   const broker = await connectionFor(client, entity)
+  if (type === 'broker-loggers') await requireLoggers(broker, name, changes)
   const responses = await alterConfigs(broker, [toConfigResource(type, name)], changes)
   for (const each of responses) throwIfError(each)
   const setKeys = changes.filter(([, value]) => value !== null).map(([key]) => key)
@@ -183,16 +180,32 @@ async function alter(
   )
 }
 
+/** Like Kafka's tool, this reports all unknown loggers, whereas the broker reports the first. */
+async function requireLoggers(
+  broker: KafkaConnection,
+  nodeId: string,
+  changes: readonly ConfigChange[],
+): Promise<void> {
+  const [result] = await describeConfigs(broker, [loggersResource(nodeId)])
+  // A user who has only CLUSTER_ACTION can change a controller's loggers, but not list them.
+  if (result?.errorCode !== errorCodes.NONE) return
+  const known = new Set(result.configs.map(({ name }) => name))
+  const unknown = changes.map(([name]) => name).filter(name => !known.has(name))
+  if (unknown.length > 0)
+    throw new CliError(
+      printable(`Invalid broker logger(s): ${unknown.join(',')}. --describe lists the loggers.`),
+    )
+}
+
 async function describe(
   client: ClusterClient,
   entity: Entity,
   options: ScriptOptions,
 ): Promise<void> {
-  if (entity.type in unsupported) {
-    // There are no client metrics subscriptions, and Kafka's tool prints nothing for an empty list.
-    if (entity.type !== 'broker-loggers') return
-    checkSupported(entity)
-  }
+  // There are no client metrics subscriptions, and Kafka's tool prints nothing for an empty list.
+  if (entity.type === 'client-metrics') return
+  if (entity.type === 'broker-loggers' && entity.name === undefined)
+    throw new UsageError('An entity name must be specified with --describe of broker-loggers')
   if (entity.type === 'groups') return describeGroups(client, entity, options)
   const names = entity.name === undefined ? await listEntityNames(client, entity) : [entity.name]
   for (const name of names) await describeOne(client, { ...entity, name }, options)
@@ -248,9 +261,11 @@ async function describeOne(
   options: ScriptOptions,
 ): Promise<void> {
   const { type, name } = entity
-  const exists = type !== 'brokers' || !/^\d+$/.test(name) || (await isLive(client, name))
+  const exists = !isOfBroker(type) || !/^\d+$/.test(name) || (await isLive(client, name))
   if (!exists) {
-    printLine(`The broker '${name}' doesn't exist and doesn't have dynamic config.`)
+    printLine(
+      `The ${singularEntityType(type)} '${name}' doesn't exist and doesn't have dynamic config.`,
+    )
     return
   }
   const resource = toConfigResource(type, name)

@@ -1,5 +1,12 @@
 /** Creates the config, clock and object store that a broker's tiered storage components share. */
-import { type Clock, sleepFor, TokenBucket, schedulerUntil, withScheduler } from '@trimaran/common'
+import {
+  type Clock,
+  sleepFor,
+  TokenBucket,
+  schedulerUntil,
+  withScheduler,
+  namedLogger,
+} from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
 import { effectiveBrokerConfig, type Image, Settings } from '@trimaran/metadata'
 import type { TierConfig, TierContext } from '@trimaran/tiering/context'
@@ -25,7 +32,8 @@ export function createTierContext(
   options: TierOptions,
   isStopped: () => boolean,
 ): TierContext {
-  const { brokerId, random, controller, logEvent, emit, brokerEpoch, table } = replication
+  const { brokerId, random, controller, emit, brokerEpoch, table } = replication
+  const logEvent = namedLogger(replication.logEvent, 'tiering')
   const clock = stoppableClock(replication)
   let cached: { readonly configs: Image['configs']; readonly config: TierConfig } | undefined
   const config = (): TierConfig => {

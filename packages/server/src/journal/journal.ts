@@ -312,7 +312,7 @@ export class Journal {
 
   #log(event: ClusterEvent, details: NewEvent['details']): void {
     const line = buildLogLine(event, details)
-    if (line !== null) this.#ports?.logEvent(line.level, line.phrase, line.fields)
+    if (line !== null) this.#ports?.logEvent(line.level, line.phrase, line.fields, line.logger)
   }
 
   #append(event: ClusterEvent): void {

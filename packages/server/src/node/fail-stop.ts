@@ -45,8 +45,8 @@ export class FailStop {
   }
 
   /** A halted node logs nothing and emits no events. */
-  readonly logEvent: LogEvent = (level, phrase, fields) => {
-    if (!this.#isHalted) this.#ports.logEvent(level, phrase, fields)
+  readonly logEvent: LogEvent = (level, phrase, fields, logger) => {
+    if (!this.#isHalted) this.#ports.logEvent(level, phrase, fields, logger)
   }
 
   readonly emit: EmitEvent = event => (this.#isHalted ? '' : this.#ports.emit(event))

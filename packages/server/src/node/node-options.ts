@@ -11,6 +11,7 @@ import type {
   RunObserver,
   Threads,
   Uuid,
+  LogLevels,
 } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
 import type { ConfiguredCredentials } from '@trimaran/common/configured-credentials'
@@ -122,6 +123,8 @@ export interface ClusterNodeOptions {
   /** The connections to other nodes. */
   readonly links: PeerLinks
   readonly logEvent: LogEvent
+  /** The levels that `logEvent` applies. Without them, requests for broker loggers fail. */
+  readonly logLevels?: LogLevels | undefined
   /** If absent, the node keeps its events in memory. */
   readonly journal?: Journal | undefined
   /** Validates dynamic key store and trust store configs. Present only if a listener uses TLS. */

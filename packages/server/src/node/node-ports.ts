@@ -6,7 +6,7 @@ import type { ClusterNodeOptions } from './node-options.ts'
 /** The dependencies that a node injects into its components. */
 export type NodePorts = Pick<
   ClusterNodeOptions,
-  'clock' | 'random' | 'logEvent' | 'checkStores'
+  'clock' | 'random' | 'logEvent' | 'logLevels' | 'checkStores'
 > & {
   readonly hashing: Hashing
   readonly threads: Threads

@@ -1,5 +1,5 @@
 import { type BrokerConfig, type BrokerMetrics, topicReplicaConfig } from '@trimaran/broker'
-import type { EmitEvent, Threads } from '@trimaran/common'
+import { type EmitEvent, namedLogger, type Threads } from '@trimaran/common'
 import { LogDirectory, type LogDirectoryOptions, type LogDirs } from '@trimaran/log'
 import { emptyImage, type Image } from '@trimaran/metadata'
 import { dedupeBufferBytes } from '@trimaran/config/dedupe-buffer'
@@ -35,7 +35,7 @@ export function openLogs(
     random,
     threads,
     zeroCopy: options.zeroCopy,
-    logEvent,
+    logEvent: namedLogger(logEvent, 'log'),
     onProgress: options.onProgress,
     configFor: () => log,
     compactionKeyBytesMax: dedupeBufferBytes({ nodeId, properties, image }),

@@ -27,6 +27,7 @@ export class Nodes {
   readonly #properties = new Map()
   readonly #incarnationIds = new Map()
   snapshotLoadSlices = undefined
+  logLevels = undefined
   readonly #machines = new Map()
   readonly #receivers = new Map()
 
@@ -101,8 +102,10 @@ export class Nodes {
         }),
         start: receiver => this.#receivers.set(nodeId, receiver),
       },
-      logEvent: (level, phrase, fields) => {
+      logLevels: this.logLevels,
+      logEvent: (level, phrase, fields, logger) => {
         checkLogRecord(phrase, fields)
+        if (this.logLevels?.isEnabled(level, logger) === false) return
         this.logged.push({ nodeId, level, phrase, ...fields })
       },
       onFatal: error => this.fatal.push(error),

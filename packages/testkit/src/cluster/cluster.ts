@@ -1,4 +1,4 @@
-import { ClusterError, randomUuid } from '@trimaran/common'
+import { ClusterError, LogLevels, randomUuid } from '@trimaran/common'
 import type { ClusterEvent, LogEvent, NodeId } from '@trimaran/common'
 import { storedClusterId } from '@trimaran/config/data-directory'
 import type { VoterAddress } from '@trimaran/config/listeners'
@@ -94,7 +94,9 @@ export class Cluster implements AsyncDisposable {
     const random = systemRandom()
     const stored = directory === undefined ? null : storedClusterId(dataDirectoryOf(directory, 1))
     this.#clusterId = stored ?? randomUuid(random)
-    this.#logEvent = openLogger({ level: options.logLevel ?? 'silent', base: {} }).logEvent
+    const { logEvent } = openLogger({ level: 'trace', base: {} })
+    const logLevel = options.logLevel ?? 'silent'
+    this.#logEvent = new LogLevels(logLevel).filter(logEvent)
     internals.set(this, {
       admin: this.#admin,
       groups: this.#groups,
@@ -109,7 +111,8 @@ export class Cluster implements AsyncDisposable {
       objectStore: options.tieredStorage ? createBucket(options) : undefined,
       clock: this.#clock,
       random,
-      logEvent: this.#securityFailures.wrapLogger(this.#logEvent),
+      logLevel,
+      openLog: levels => this.#securityFailures.wrapLogger(levels.filter(logEvent)),
       onEvent: this.#events.add,
       links: this.#linkFaults,
       requests: this.#requestFaults,

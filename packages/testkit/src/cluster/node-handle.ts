@@ -1,4 +1,4 @@
-import { ClusterError, randomUuid } from '@trimaran/common'
+import { ClusterError, LogLevels, type LogThreshold, randomUuid } from '@trimaran/common'
 import type { Clock, ClusterEvent, LogEvent, NodeId, Random } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { ServerConfig } from '@trimaran/config/server-config'
@@ -25,7 +25,9 @@ export interface NodeContext {
   readonly objectStore: ObjectStore | undefined
   readonly clock: Clock
   readonly random: Random
-  readonly logEvent: LogEvent
+  /** The level with which a node starts. */
+  readonly logLevel: LogThreshold
+  readonly openLog: (levels: LogLevels) => LogEvent
   readonly onEvent: (event: ClusterEvent) => void
   readonly links: LinkFaults
   readonly requests: RequestFaults
@@ -187,10 +189,12 @@ export class NodeHandle {
   async #open(stopCount: number): Promise<void> {
     const { clusterId, clock, random, links, requests } = this.#context
     const { nodeId } = this
-    const internalErrors = new InternalErrors(realClock, (level, message, fields) => {
+    const logLevels = new LogLevels(this.#context.logLevel)
+    const log = this.#context.openLog(logLevels)
+    const internalErrors = new InternalErrors(realClock, (level, message, fields, logger) => {
       // The log is silent by default, and the test may pass although a request has failed.
       if (level === 'error' && fields?.['internalError'] === true) warnOfBug(nodeId, fields)
-      this.#context.logEvent(level, message, { nodeId, ...fields })
+      log(level, message, { nodeId, ...fields }, logger)
     })
     const { logEvent } = internalErrors
     links.revealCrash(nodeId)
@@ -206,6 +210,7 @@ export class NodeHandle {
       clock: realClock,
       random,
       logEvent,
+      logLevels,
       internalErrors,
       openStorage: async () => {
         const storage = await this.#openStorageWithFaults(logEvent)

@@ -51,13 +51,13 @@ export class SecurityFailures {
   }
 
   wrapLogger(logEvent: LogEvent): LogEvent {
-    return (level, message, fields = {}) => {
+    return (level, message, fields = {}, logger) => {
       const failure = parseFailure(
         message === 'log line suppressed' ? String(fields['line']) : message,
         fields,
       )
       if (failure !== null) this.#record(failure)
-      logEvent(level, message, fields)
+      logEvent(level, message, fields, logger)
     }
   }
 
