@@ -1,4 +1,5 @@
 /** Parses and formats ACLs in CLI syntax: `alice`, `describe-configs`, `topic orders-*`. */
+import { isIP } from 'node:net'
 import { type AclResource, operationByName } from './acls.ts'
 import { userPrincipal } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
@@ -13,6 +14,7 @@ import {
   operationsByResourceType,
   patternTypes,
   resourceTypes,
+  hasValidSubnet,
 } from '@trimaran/protocol'
 
 export interface ResourceOptions {
@@ -116,3 +118,7 @@ export function decisionText(decision: AccessDecision): string {
     return "none of the resource's ACLs allows this operation for the user"
   return `the resource has no ACLs, and allow.everyone.if.no.acl.found is ${decision.isAllowed}`
 }
+
+/** Brokers compare only IP addresses, so a DENY for a host name would never match. */
+export const isUsableHost = (host: string): boolean =>
+  host === '*' || isIP(host) !== 0 || hasValidSubnet({ host })

@@ -7,8 +7,12 @@ import {
   apis,
   type AuthorizerSettings,
   errorCodes,
+  hasValidSubnet,
   patternTypes,
   resourceTypes,
+  subnetAclsFeature,
+  subnetAclsMetadataVersion,
+  trimaranSoftwareName,
 } from '@trimaran/protocol'
 import { requireSuccess } from './client.ts'
 import { brokerResource, describeConfigs as describeConfigsOf } from './configs.ts'
@@ -102,13 +106,36 @@ export async function deleteAcls(
   )
 }
 
+/** True if the cluster, which may be Kafka, is known to enforce ACLs with subnets. */
+async function fetchEnforcesSubnets(client: ClusterClient): Promise<boolean> {
+  const software = { clientSoftwareName: trimaranSoftwareName, clientSoftwareVersion: '1' }
+  const response = await client.request(apis.apiVersions, software)
+  requireSuccess(response)
+  const levelOf = (feature: string): number =>
+    response.finalizedFeatures.find(({ name }) => name === feature)?.maxVersionLevel ?? 0
+  // Trimaran reports the metadata.version whose APIs it serves, even if it ignores subnets.
+  const isTrimaran = response.privateApiKeys.length > 0
+  return isTrimaran
+    ? levelOf(subnetAclsFeature) > 0
+    : levelOf('metadata.version') >= subnetAclsMetadataVersion
+}
+
+/** Returns those of the stored ACLs whose subnets have no effect yet. */
+export async function findInactiveSubnets(
+  client: ClusterClient,
+  acls: readonly Acl[],
+): Promise<Acl[]> {
+  const subnets = acls.filter(hasValidSubnet)
+  return subnets.length === 0 || (await fetchEnforcesSubnets(client)) ? [] : subnets
+}
+
 /**
  * Reads the authorizer configs from one broker. Apache Kafka always hides them, and Trimaran hides
  * them from unauthorized users.
  */
 export async function describeAuthorizer(
   client: ClusterClient,
-): Promise<AuthorizerSettings & { readonly isHidden: boolean }> {
+): Promise<AuthorizerSettings & { readonly isHidden: boolean; readonly enforcesSubnets: boolean }> {
   const keys = ['super.users', 'allow.everyone.if.no.acl.found']
   const nodeId = (await client.metadata([])).brokers[0]?.nodeId ?? 0
   const broker = await client.broker(nodeId)
@@ -120,6 +147,7 @@ export async function describeAuthorizer(
   return {
     superUsers: new Set(superUsers.split(';').map(each => each.trim())),
     allowsIfNoAclFound: allowEveryone.trim().toLowerCase() === 'true',
+    enforcesSubnets: await fetchEnforcesSubnets(client),
     isHidden: result?.errorCode !== errorCodes.NONE || configs.some(each => each.isSensitive),
   }
 }

@@ -68,15 +68,22 @@ test('exported ACLs and quotas are applied with mapped principals', async () => 
   expect(await list('quotas')).toEqual([{ entity: { user: 'CN=shop,O=x' }, values: shop.quotas }])
 })
 
-test.each(['10.0.0.0/8', 'app.example'])('an ACL for %s causes a warning', async host => {
+test.each([
+  ['10.0.0.0/8', true],
+  ['app.example', false],
+])('an ACL for %s is exported as a command: %s', async (host, isEnforced) => {
   const resource = { resourceType: 2, resourceName: 'orders', patternType: 3 }
   const entry = { principal: 'User:a', host, operation: 3, permissionType: 3 }
   await withClient({ bootstrapServer: target.bootstrapServers }, client =>
     createAcls(client, [{ ...resource, ...entry }]),
   )
   const exported = await command(['mirror', 'export-access', '--source', target.bootstrapServers])
-  expect(exported.stderr).toContain(host)
-  expect(exported.stdout).toMatch(new RegExp(`set -e\n(printf .*\n)*printf .*${host}.*; exit 1\n`))
+  const stop = new RegExp(`set -e\n(printf .*\n)*printf .*${host}.*; exit 1\n`)
+  expect(exported.stdout.includes(`read --host=${host} `)).toBe(isEnforced)
+  expect([exported.stderr.includes(host), stop.test(exported.stdout)]).toEqual([
+    !isEnforced,
+    !isEnforced,
+  ])
 })
 
 test('an export without permission does not pass for an empty one', async () => {

@@ -71,7 +71,7 @@ test.each([
   ['acls allow ann read,write --group g', 'None of these resources supports the operation write'],
   ['acls allow ann eat --topic t', '"eat" is not a valid operation'],
   ['acls allow ann read', 'Specify a resource'],
-  ['acls deny ann read --topic t --host 10.0.0.0/8', 'a single IP address'],
+  ['acls deny ann read --topic t --host 10.0.0.0/33', 'an IP address or a subnet'],
   ['acls delete', 'Specify the ACLs to delete'],
   ['users set ann --iterations 10', '4096 to 16384'],
   ['users set ann --password-file -', 'The password is empty'],
@@ -79,6 +79,15 @@ test.each([
   ['quotas set --user ann producer_byte_rate=fast', 'must be a number'],
 ])('%s is rejected', async (line, words) => {
   expect(await run(line)).toMatchObject({ code: 2, stderr: expect.stringContaining(words) })
+})
+
+test('a subnet is accepted as a host, and check evaluates it', async () => {
+  expect((await run('acls allow sue read --topic net --host 10.0.0.0/8')).code).toBe(0)
+  const check = (host: string) => run(`acls check sue read --topic net --host ${host}`)
+  expect([(await check('10.1.2.3')).code, (await check('11.1.2.3')).code]).toEqual([0, 1])
+  expect((await run('acls list --user sue')).stderr).toBe('')
+  expect(await json('acls enforce-subnets')).toEqual([])
+  expect(await json('acls delete --yes --host 10.0.0.0/8')).toHaveLength(1)
 })
 
 test('a user gets a random password once, and keeps it without --replace', async () => {

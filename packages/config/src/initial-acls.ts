@@ -114,7 +114,7 @@ function parseRule(rule: readonly string[], notices: ConfigNotice[]): Acl[] {
   const acls = operations.split(',').map(operation => {
     const acl = { ...common, operation: parseCode(aclOperations, operation) }
     if (!canMatchHost(acl))
-      reject('the host must be an IP address or *; names and subnets match no client')
+      reject('the host must be an IP address, a subnet such as 10.0.0.0/8, or *')
     const problem = aclProblem(acl)
     return problem === null ? acl : reject(problem)
   })

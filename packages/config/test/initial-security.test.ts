@@ -120,7 +120,7 @@ test.each([
   ['ALLOW alice READ Topic:t', 'Could not parse principal'],
   ['ALLOW User:a READ Topic', 'empty resource name'],
   ['ALLOW User:a READ Topic:orders*', 'Topic:PREFIXED:NAME'],
-  ['DENY User:a READ Topic:t 10.0.0.0/8', 'must be an IP address'],
+  ['DENY User:a READ Topic:t 10.0.0.0/33', 'must be an IP address'],
   ['ALLOW "User:a READ Topic:t', 'close the quotes'],
 ])('initial.acls=%s prevents startup', (text, why) => {
   expect(rejectionOf(() => parseInitialAcls(text))).toContain(why)

@@ -3,10 +3,14 @@ import {
   aclFilterProblem,
   aclKey,
   aclProblem,
+  enforcesSubnets,
+  enforceSubnetsRecord,
   matchesAcl,
   exactResourceNameOf,
+  subnetProblem,
 } from '@trimaran/metadata'
-import type { ControllerRequests, MetadataRecord } from '@trimaran/metadata'
+import type { Acl, ControllerRequests, MetadataRecord } from '@trimaran/metadata'
+import { hasValidSubnet } from '@trimaran/protocol'
 import {
   type Cluster,
   type Decision,
@@ -15,7 +19,9 @@ import {
   success,
   tooManyRecords,
 } from './cluster.ts'
+import { withFormatUpgrade } from './format-version.ts'
 import { rejectRequest, securityItemsMax, tooManyItems } from './security-limits.ts'
+import { subnetBlocker } from './subnet-acls.ts'
 
 type Creation = ControllerRequests['createAcls']
 type Deletion = ControllerRequests['deleteAcls']
@@ -26,10 +32,34 @@ type Deletion = ControllerRequests['deleteAcls']
  */
 const comparisonsMax = 2_000_000
 
-/** Creating an ACL that already exists succeeds without writing a record. */
+/** With the first subnet, the cluster begins to enforce subnets, or the whole request fails. */
 export function createAcls(
-  { image, random }: Cluster,
+  cluster: Cluster,
   { acls }: Creation['request'],
+): Decision<Creation['response']> {
+  const { image } = cluster
+  const { records, response } = storeAcls(
+    cluster,
+    acls,
+    acl => aclProblem(acl) ?? subnetProblem(acl),
+  )
+  const accepted = acls.filter(
+    (_acl, index) => response.results[index]?.errorCode === success.errorCode,
+  )
+  if (enforcesSubnets(image) || !accepted.some(hasValidSubnet)) return { records, response }
+  const blocker = subnetBlocker(cluster, accepted)
+  if (blocker !== null) return rejectRequest(blocker)
+  const all = withFormatUpgrade(image, [enforceSubnetsRecord, ...records])
+  return all.length > recordsPerOperationMax
+    ? rejectRequest(tooManyRecords)
+    : { records: all, response }
+}
+
+/** Storing an ACL that already exists succeeds without writing a record. */
+export function storeAcls(
+  { image, random }: Cluster,
+  acls: readonly Acl[],
+  problemOf: (acl: Acl) => string | null = aclProblem,
 ): Decision<Creation['response']> {
   if (acls.length > recordsPerOperationMax) return rejectRequest(tooManyRecords)
   const names = new Set(acls.map(acl => acl.resourceName))
@@ -38,7 +68,7 @@ export function createAcls(
     if (names.has(acl.resourceName)) existingKeys.add(aclKey(acl))
   const records: MetadataRecord[] = []
   const results = acls.map(acl => {
-    const problem = aclProblem(acl)
+    const problem = problemOf(acl)
     if (problem !== null) return failure('INVALID_REQUEST', problem)
     const key = aclKey(acl)
     if (!existingKeys.has(key)) records.push({ kind: 'acl', id: randomUuid(random), ...acl })

@@ -2,7 +2,6 @@
  * Bootstraps the users and ACLs from a node's configuration. Each kind is written only once per
  * cluster.
  */
-import { securityFormatVersion } from '@trimaran/metadata'
 import type { ControllerRequests, MetadataRecord, CallOutcome } from '@trimaran/metadata'
 import { createAcls } from './acls.ts'
 import {
@@ -13,7 +12,7 @@ import {
   success,
   tooManyRecords,
 } from './cluster.ts'
-import { isNewCluster } from './format-version.ts'
+import { isNewCluster, withFormatUpgrade } from './format-version.ts'
 import { buildCredentialRecord, decoyKeyRecordIfMissing } from './scram-credentials.ts'
 
 /**
@@ -60,7 +59,9 @@ export function bootstrapSecurity(cluster: Cluster): MetadataRecord[] {
   const { credentials, acls } = config.initialSecurity
   if (credentials.length + acls.length === 0) return []
   const { records } = recordInitialSecurity(cluster, config.initialSecurity)
-  return records.length === 0
-    ? []
-    : [{ kind: 'formatVersion', version: securityFormatVersion }, ...records]
+  // Subnets come with an upgrade of their own, but the users before them need one too.
+  return withFormatUpgrade(
+    image,
+    records.filter(({ kind }) => kind !== 'formatVersion'),
+  )
 }

@@ -19,7 +19,7 @@ import {
   newTier,
   quotaEntityKey,
 } from '@trimaran/metadata'
-import { createAcls } from './acls.ts'
+import { storeAcls } from './acls.ts'
 import {
   type Cluster,
   failure,
@@ -150,7 +150,7 @@ function missingRecords(cluster: Cluster, bytes: Uint8Array): Result {
   // The ACLs keep their original IDs, because the ACLs that `quorum recover` adds to lock down a
   // cluster are recognized by ID.
   const acls = missing.filter(record => record.kind === 'acl')
-  const created = createAcls(cluster, { acls })
+  const created = storeAcls(cluster, acls)
   const rejection = [created.response, ...created.response.results].find(isFailure)
   const others = missing.filter(({ kind }) => kind !== 'acl')
   return rejection ?? withFormatUpgrade(cluster.image, [...created.records, ...others])

@@ -9,6 +9,7 @@ import {
   encodeSnapshot,
   newTier,
   remoteEpochsMax,
+  enforcesSubnets,
 } from '@trimaran/metadata'
 import { describe, expect, test } from 'vitest'
 import { nameOf, TestCluster, uuid } from '@trimaran/test-support/controller/harness'
@@ -430,6 +431,7 @@ test('a restore keeps subnet ACLs, also in a batch that raises the format', asyn
   ])
   expect(await call(cluster, 'restoreMetadata', { tierId, records, topics: [] })).toBe('NONE')
   expect([cluster.image.acls.size, cluster.image.formatVersion]).toEqual([3, 5])
+  expect(enforcesSubnets(cluster.image)).toBe(false)
 })
 
 describe('recovery elections with offsets 0 to 99 tiered in epoch 0', () => {

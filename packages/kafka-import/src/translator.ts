@@ -6,15 +6,23 @@ import {
   aclProblem,
   Delta,
   emptyImage,
+  enforcesSubnets,
+  enforceSubnetsRecord,
   type Image,
   type MetadataRecord,
   scramMechanismOf,
   securityFormatVersion,
+  subnetAclsFormatVersion,
   toQuotaEntity,
 } from '@trimaran/metadata'
 import { planError, type PlanIssue, planWarning } from '@trimaran/metadata/migration/plan-issues'
 import { checkConfig, configResourceTypes } from '@trimaran/metadata/migration/unsupported'
-import { aclPermissions, hasSubnet } from '@trimaran/protocol'
+import {
+  aclPermissions,
+  hasSubnet,
+  hasValidSubnet,
+  subnetAclsMetadataVersion,
+} from '@trimaran/protocol'
 import { applyChange, offlineState } from './partition-state.ts'
 import type { KafkaChange, KafkaPartition } from './partition-state.ts'
 
@@ -75,14 +83,41 @@ export class Translator {
       .concat(gaps, this.#subnetIssues())
   }
 
-  /** Kafka 4.4 enforces a stored subnet at any metadata.version, so no level makes a DENY safe. */
+  /**
+   * Below 4.4-IV1, the metadata does not show whether a subnet had an effect: Kafka 4.4 enforces a
+   * stored one at any metadata.version, and earlier releases never do.
+   */
   #subnetIssues(): PlanIssue[] {
-    return [...this.image.acls.values()].filter(hasSubnet).map(acl => {
-      const problem = `The ACL of ${acl.principal} on ${acl.resourceName} names the subnet ${acl.host}, which matches no client in Trimaran.`
-      return acl.permissionType === aclPermissions.deny
-        ? planError(`${problem} Replace it with ACLs for single IP addresses in Kafka first.`)
-        : planWarning(problem)
-    })
+    const isEnforced = enforcesSubnets(this.image)
+    return [...this.image.acls.values()]
+      .filter(acl => hasSubnet(acl) && !(isEnforced && hasValidSubnet(acl)))
+      .map(acl => {
+        const subject = `The ACL of ${acl.principal} on ${acl.resourceName} names the subnet ${acl.host}`
+        const isValid = hasValidSubnet(acl)
+        const problem = isValid
+          ? `${subject}, which is not enforced, because Kafka's metadata.version is below 4.4-IV1.`
+          : `${subject}, which is invalid and matches no client.`
+        if (acl.permissionType === aclPermissions.deny)
+          return planError(
+            `${problem} In Kafka, ${isValid ? 'upgrade metadata.version or ' : ''}delete the ACL first.`,
+          )
+        return planWarning(
+          isValid
+            ? `${problem} To enforce it after the import, run: trimaran acls enforce-subnets`
+            : problem,
+        )
+      })
+  }
+
+  /**
+   * This cannot depend on whether an ACL has a subnet: the format is never lowered, so the image
+   * would depend on ACLs that were created and deleted again.
+   */
+  #changeFeatureLevel(name: string, level: number): void {
+    if (name !== 'metadata.version' || level < subnetAclsMetadataVersion) return
+    if (this.image.formatVersion < subnetAclsFormatVersion)
+      this.#emit({ kind: 'formatVersion', version: subnetAclsFormatVersion })
+    if (!enforcesSubnets(this.image)) this.#emit(enforceSubnetsRecord)
   }
 
   /** Kafka's own partition states, by directory name. Those in `image` have a reduced ISR. */
@@ -143,6 +178,8 @@ export class Translator {
       case 'ProducerIdsRecord':
         if (record.nextProducerId <= this.image.nextProducerId) return
         return this.#emit({ ...record, kind: 'producerIds' })
+      case 'FeatureLevelRecord':
+        return this.#changeFeatureLevel(record.name, record.featureLevel)
       case 'ZkMigrationStateRecord': {
         const isFinished = statesWithoutZookeeper.includes(record.zkMigrationState)
         return this.#report('zookeeper', '', isFinished ? null : unfinishedMigration)

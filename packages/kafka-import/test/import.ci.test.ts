@@ -1,3 +1,4 @@
+import { enforcesSubnets } from '@trimaran/metadata'
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { basename, join } from 'node:path'
@@ -201,6 +202,9 @@ test.each([
   expect((await createNode(records).plan())[level].join()).toContain('subnet 10.0.0.0/8')
   const removal = record('RemoveAccessControlEntryRecord', { id })
   expect((await createNode([...records, removal]).plan())[level]).toEqual([])
+  // From 4.4-IV1, Kafka is known to enforce it.
+  const { errors, warnings, image } = await createNode([...records, metadataVersion(32)]).plan()
+  expect([errors, warnings, enforcesSubnets(image), image.formatVersion]).toEqual([[], [], true, 6])
 })
 
 test('a deleted tiered topic is accepted, and an unknown record type is not', async () => {

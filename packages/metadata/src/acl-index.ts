@@ -1,8 +1,15 @@
 import { inSlices, runToCompletion, type Steps } from '@trimaran/common'
-import { type Acl, aclPermissions, Authorizer, type AuthorizerSettings } from '@trimaran/protocol'
+import {
+  type Acl,
+  aclPermissions,
+  Authorizer,
+  type AuthorizerSettings,
+  hasValidSubnet,
+} from '@trimaran/protocol'
 import { emptyImage, persistent } from './image.ts'
 import type { Image } from './image-types.ts'
 import { canMatchHost } from './security-rules.ts'
+import { enforcesSubnets } from './subnet-acls.ts'
 
 /** Comparing, grouping or indexing one ACL takes about 1 µs. */
 const operationsPerStep = 32
@@ -11,9 +18,14 @@ const operationsPerStep = 32
 export interface AclIndex {
   readonly acls: Image['acls']
   readonly authorizer: Authorizer
-  /** The DENY ACLs whose host matches no client. */
+  /** The DENY ACLs whose host is neither an IP address nor a subnet. */
   readonly unenforced: ReadonlySet<Acl>
+  /** The number of ACLs whose host is a subnet. */
+  readonly subnetCount: number
+  readonly enforcesSubnets: boolean
 }
+
+type AclImage = Pick<Image, 'acls' | 'featureLevels'>
 
 /** Indexes a node's ACLs once for all of its listeners. */
 export class AclIndexer {
@@ -25,37 +37,55 @@ export class AclIndexer {
   constructor(settings: AuthorizerSettings) {
     this.settings = settings
     const authorizer = new Authorizer([], settings)
-    this.#latest = { acls: emptyImage.acls, authorizer, unenforced: new Set() }
+    const { acls } = emptyImage
+    this.#latest = {
+      acls,
+      authorizer,
+      unenforced: new Set(),
+      subnetCount: 0,
+      enforcesSubnets: false,
+    }
   }
 
   /** Builds the index in one step unless `prepare` has completed for these ACLs. */
-  indexOf(acls: Image['acls']): AclIndex {
-    return this.#indexes.get(acls) ?? runToCompletion(this.#build(acls))
+  indexOf(image: AclImage): AclIndex {
+    return this.#cached(image) ?? runToCompletion(this.#build(image))
   }
 
   /** Call this before an image is published, so that no request has to build its index. */
-  *prepare(acls: Image['acls']): Steps {
-    if (!this.#indexes.has(acls)) yield* inSlices(this.#build(acls), operationsPerStep)
+  *prepare(image: AclImage): Steps {
+    if (this.#cached(image) === undefined) yield* inSlices(this.#build(image), operationsPerStep)
+  }
+
+  /** A cluster can begin to enforce subnets without a change to its ACLs. */
+  #cached(image: AclImage): AclIndex | undefined {
+    const index = this.#indexes.get(image.acls)
+    return index?.enforcesSubnets === enforcesSubnets(image) ? index : undefined
   }
 
   /** Indexes only the differences from the latest index, which remains valid for its own image. */
-  *#build(acls: Image['acls']): Steps<AclIndex> {
+  *#build(image: AclImage): Steps<AclIndex> {
+    const { acls } = image
     const base = this.#latest
     const added: Acl[] = []
     const removed: Acl[] = []
     const unenforced = new Set(base.unenforced)
+    let { subnetCount } = base
     yield* persistent(base.acls).compareInSteps(persistent(acls), (before, after) => {
       if (before !== undefined) {
         removed.push(before)
         unenforced.delete(before)
+        if (hasValidSubnet(before)) subnetCount--
       }
       if (after === undefined) return
       added.push(after)
-      if (after.permissionType === aclPermissions.deny && !canMatchHost(after))
+      if (hasValidSubnet(after)) subnetCount++
+      else if (after.permissionType === aclPermissions.deny && !canMatchHost(after))
         unenforced.add(after)
     })
-    const authorizer = yield* base.authorizer.withChanges(added, removed)
-    this.#latest = { acls, authorizer, unenforced }
+    const isEnforcing = enforcesSubnets(image)
+    const authorizer = yield* base.authorizer.withChanges(added, removed, isEnforcing)
+    this.#latest = { acls, authorizer, unenforced, subnetCount, enforcesSubnets: isEnforcing }
     this.#indexes.set(acls, this.#latest)
     return this.#latest
   }

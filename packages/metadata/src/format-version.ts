@@ -1,3 +1,4 @@
+import { subnetAclsFeature } from '@trimaran/protocol'
 import { deadLetterShareVersion } from './configs/dead-letter-settings.ts'
 import type { MetadataRecord } from './records.ts'
 
@@ -20,6 +21,9 @@ export const packedTierFormatVersion = 4
 
 /** The format that introduced mirror states. A cluster upgrades with its first mirror. */
 export const mirrorFormatVersion = 5
+
+/** The format that enforcing ACLs with subnets needs. It excludes nodes that would ignore a DENY. */
+export const subnetAclsFormatVersion = 6
 
 /** A cluster upgrades to this format automatically, as soon as all nodes support it. */
 export const defaultFormatVersion = 2
@@ -80,6 +84,8 @@ export const untilAllAreUpgraded =
 /** Group configs need format 2, because a format 1 node would misread them as broker configs. */
 export function formatVersionOf(record: MetadataRecord): number {
   if (record.kind === 'config' && record.resourceType === 'group') return groupsFormatVersion
+  if (record.kind === 'featureLevel' && record.name === subnetAclsFeature)
+    return subnetAclsFormatVersion
   const enablesDeadLetters =
     record.kind === 'featureLevel' &&
     record.name === 'share.version' &&

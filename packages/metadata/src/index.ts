@@ -32,6 +32,7 @@ export * from './replica-states.ts'
 export { isRestorable } from './restorable-records.ts'
 export * from './security-records.ts'
 export * from './security-rules.ts'
+export * from './subnet-acls.ts'
 export {
   decodeSnapshot,
   decodeSnapshotInSteps,

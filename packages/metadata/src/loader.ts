@@ -111,7 +111,7 @@ export class MetadataLoader {
   }
 
   *#publish(delta: Delta, image: Image): Steps {
-    if (this.#aclIndexer !== null) yield* this.#aclIndexer.prepare(image.acls)
+    if (this.#aclIndexer !== null) yield* this.#aclIndexer.prepare(image)
     assert(this.#image === delta.base, 'the image must not change while the next one is built')
     this.#image = image
     for (const publisher of this.#publishers) publisher.onMetadata(delta, image)

@@ -7,6 +7,8 @@ import {
   aclOperations,
   aclPermissions,
   clusterResourceName,
+  hasSubnet,
+  hasValidSubnet,
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'
@@ -138,8 +140,15 @@ export function isIpAddress(text: string): boolean {
   return halves.length === 2 ? groups.length < 8 : groups.length === 8
 }
 
-/** Kafka accepts any string as an ACL's host, but compares it with the client's IP address. */
-export const canMatchHost = ({ host }: Acl): boolean => host === '*' || isIpAddress(host)
+/** Kafka accepts a name as an ACL's host, but compares it with the client's IP address. */
+export const canMatchHost = ({ host }: Pick<Acl, 'host'>): boolean =>
+  host === '*' || isIpAddress(host) || hasValidSubnet({ host })
+
+/** Only new ACLs are checked, because a restore or an import must keep the stored ones. */
+export const subnetProblem = (acl: Pick<Acl, 'host'>): string | null =>
+  hasSubnet(acl) && !hasValidSubnet(acl)
+    ? `Invalid CIDR notation '${acl.host}': expected a subnet such as 10.0.0.0/8 or 2001:db8::/32, and not an IPv4-mapped one`
+    : null
 
 /** Identifies an ACL by its content. */
 export const aclKey = (acl: Acl): string =>

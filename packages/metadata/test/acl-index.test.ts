@@ -7,6 +7,7 @@ import {
   resourceTypes,
 } from '@trimaran/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { emptyImage } from '../src/image.ts'
 import { AclIndexer } from '../src/acl-index.ts'
 import { encodeRecords, encodeSnapshot, MetadataLoader, PersistentMap } from '../src/index.ts'
 
@@ -55,7 +56,7 @@ test('an updated index decides like a new one, and no later change affects it', 
       else editor.delete(id)
     }
     const acls = editor.freeze()
-    const index = indexer.indexOf(acls)
+    const index = indexer.indexOf({ ...emptyImage, acls })
     versions.push({ index, expected: decisionsOf(new Authorizer(acls.values(), settings)) })
   }
   for (const { index, expected } of versions)
@@ -81,7 +82,7 @@ test.for(['an entry', 'a snapshot'])('the ACLs of %s are indexed before publicat
   const loader = new MetadataLoader({ publishers: [], aclIndexer })
   loader.committed(entries.slice(0, 1), 1)
   const before = loader.image
-  const { authorizer } = aclIndexer.indexOf(before.acls)
+  const { authorizer } = aclIndexer.indexOf(before)
   const decisions = decisionsOf(authorizer)
   const withChanges = vi.spyOn(Authorizer.prototype, 'withChanges')
   onTestFinished(() => withChanges.mockRestore())
@@ -93,26 +94,28 @@ test.for(['an entry', 'a snapshot'])('the ACLs of %s are indexed before publicat
   for (const _ of steps) {
     count++
     expect(loader.image).toBe(before)
-    expect(aclIndexer.indexOf(before.acls).authorizer).toBe(authorizer)
+    expect(aclIndexer.indexOf(before).authorizer).toBe(authorizer)
   }
   // A step per record, and then four operations per ACL in steps of 32.
   expect(count).toBeGreaterThan(640 + 70)
   expect(withChanges).toHaveBeenCalledTimes(1)
-  expect(decisionsOf(aclIndexer.indexOf(loader.image.acls).authorizer)).toEqual(
+  expect(decisionsOf(aclIndexer.indexOf(loader.image).authorizer)).toEqual(
     decisionsOf(new Authorizer(reference.image.acls.values(), settings)),
   )
   expect(withChanges).toHaveBeenCalledTimes(1)
   expect(decisionsOf(authorizer)).toEqual(decisions)
 })
 
-test('a DENY for a subnet is listed as unenforced until it is removed', () => {
+test('a DENY for an invalid subnet is listed as unenforced until it is removed', () => {
   const indexer = new AclIndexer(settings)
   const deny = {
     ...randomAcl(new Prng(1)),
     permissionType: aclPermissions.deny,
-    host: '10.0.0.0/8',
+    host: '10.0.0.0/33',
   }
-  const unenforced = acls => [...indexer.indexOf(PersistentMap.from(acls)).unenforced]
+  const unenforced = acls => [
+    ...indexer.indexOf({ ...emptyImage, acls: PersistentMap.from(acls) }).unenforced,
+  ]
   const allow = ['allow', { ...deny, permissionType: aclPermissions.allow }]
   expect(unenforced([allow, ['deny', deny]])).toEqual([deny])
   expect(unenforced([allow])).toEqual([])

@@ -1,3 +1,5 @@
+import { parseSubnet } from './subnets.ts'
+
 /** ACL codes, as used in requests and in the metadata. `any` and `match` occur only in filters. */
 export const aclOperations = {
   any: 1,
@@ -81,5 +83,16 @@ export const isOperationOf = (resourceType: number, operation: number): boolean 
   operation === aclOperations.all ||
   operationsByResourceType[resourceType]?.includes(operation) === true
 
-/** Kafka matches such a host as a CIDR range since 4.4. Here it matches no client. */
+/** True if the host is meant as a subnet (CIDR), whether or not it is valid. */
 export const hasSubnet = ({ host }: Pick<Acl, 'host'>): boolean => host.includes('/')
+
+export const hasValidSubnet = ({ host }: Pick<Acl, 'host'>): boolean => parseSubnet(host) !== null
+
+/** The level of `metadata.version` from which Kafka accepts subnets: 4.4-IV1. */
+export const subnetAclsMetadataVersion = 32
+
+/**
+ * The feature level that is 1 once a Trimaran cluster enforces subnets. ApiVersions reports it only
+ * to Trimaran's client, and UpdateFeatures cannot change it.
+ */
+export const subnetAclsFeature = 'trimaran.subnet.acls'

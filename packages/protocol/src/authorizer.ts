@@ -3,8 +3,9 @@
  * tools explain them.
  */
 import { distinctInSteps, groupInSteps, runToCompletion, type Steps } from '@trimaran/common'
-import { aclOperations, aclPermissions, patternTypes, type Acl } from './acls.ts'
+import { aclOperations, aclPermissions, hasSubnet, patternTypes, type Acl } from './acls.ts'
 import { ShardedMap } from './sharded-map.ts'
+import { isInSubnet, parseAddress, parseSubnet, type Subnet } from './subnets.ts'
 
 /** Each node reads these from its own configuration. */
 export interface AuthorizerSettings {
@@ -92,10 +93,13 @@ function* updatePatterns(
  */
 export class Authorizer {
   readonly #settings: AuthorizerSettings
+  readonly #enforcesSubnets: boolean
   readonly #byType = new Map<number, Patterns>()
 
-  constructor(acls: Iterable<Acl>, settings: AuthorizerSettings) {
+  /** Unless `enforcesSubnets` is set, an ACL with a subnet matches no client. */
+  constructor(acls: Iterable<Acl>, settings: AuthorizerSettings & { enforcesSubnets?: boolean }) {
     this.#settings = settings
+    this.#enforcesSubnets = settings.enforcesSubnets ?? false
     runToCompletion(this.#update([...acls], []))
   }
 
@@ -103,8 +107,12 @@ export class Authorizer {
    * Returns a new authorizer, which shares the unchanged part of the index. This one stays as it
    * is, for requests in progress. ACLs are removed by object identity.
    */
-  *withChanges(added: readonly Acl[], removed: readonly Acl[]): Steps<Authorizer> {
-    const next = new Authorizer([], this.#settings)
+  *withChanges(
+    added: readonly Acl[],
+    removed: readonly Acl[],
+    enforcesSubnets = this.#enforcesSubnets,
+  ): Steps<Authorizer> {
+    const next = new Authorizer([], { ...this.#settings, enforcesSubnets })
     for (const [type, patterns] of this.#byType) next.#byType.set(type, patterns)
     yield* next.#update(added, removed)
     return next
@@ -120,7 +128,7 @@ export class Authorizer {
     for (const acls of patterns) {
       for (const acl of acls) {
         if (
-          !matchesPrincipalAndHost(acl, request.principal, host) ||
+          !this.#matchesPrincipalAndHost(acl, request.principal, host) ||
           !matchesOperation(acl, request.operation)
         )
           continue
@@ -145,7 +153,7 @@ export class Authorizer {
     if (patterns === undefined) return false
     const host = canonicalHost(request.host)
     const applies = (acl: Acl): boolean =>
-      matchesPrincipalAndHost(acl, principal, host) && matchesOperation(acl, operation)
+      this.#matchesPrincipalAndHost(acl, principal, host) && matchesOperation(acl, operation)
     const isOverriddenByDeny = (allow: Acl): boolean =>
       this.#aclsOn(resourceType, allow.resourceName).some(acls =>
         acls.some(acl => isDeny(acl) && applies(acl) && !isNarrower(acl, allow)),
@@ -153,6 +161,14 @@ export class Authorizer {
     return [patterns.literals, patterns.prefixes].some(byName =>
       byName.some(acls => acls.some(acl => applies(acl) && !isOverriddenByDeny(acl))),
     )
+  }
+
+  #matchesPrincipalAndHost(acl: Acl, principal: string, host: string): boolean {
+    if (acl.principal !== principal && acl.principal !== wildcardPrincipal) return false
+    if (acl.host === wildcard) return true
+    return this.#enforcesSubnets && hasSubnet(acl)
+      ? matchesSubnet(acl, host)
+      : canonicalHost(acl.host) === host
   }
 
   *#update(added: readonly Acl[], removed: readonly Acl[]): Steps {
@@ -186,9 +202,16 @@ const isPrefixed = (acl: Acl): boolean => acl.patternType === patternTypes.prefi
 const isNarrower = (deny: Acl, allow: Acl): boolean =>
   isPrefixed(allow) && !isPrefixed(deny) && deny.resourceName !== wildcard
 
-const matchesPrincipalAndHost = (acl: Acl, principal: string, host: string): boolean =>
-  (acl.principal === principal || acl.principal === wildcardPrincipal) &&
-  (acl.host === wildcard || canonicalHost(acl.host) === host)
+const subnets = new WeakMap<Acl, Subnet | null>()
+/** A request compares one address with many subnets. */
+let lastClient: { host: string; address: ReturnType<typeof parseAddress> } | undefined
+
+function matchesSubnet(acl: Acl, host: string): boolean {
+  let subnet = subnets.get(acl)
+  if (subnet === undefined) subnets.set(acl, (subnet = parseSubnet(acl.host)))
+  if (lastClient?.host !== host) lastClient = { host, address: parseAddress(host) }
+  return subnet !== null && lastClient.address !== null && isInSubnet(lastClient.address, subnet)
+}
 
 const matchesOperation = (acl: Acl, operation: number): boolean =>
   acl.operation === operation ||

@@ -4,7 +4,6 @@ import {
   type DiskState,
   type HostPort,
   type NodeId,
-  inlineThreads,
   type TopicId,
   requireBytes,
   type ResponsePart,
@@ -25,7 +24,6 @@ import { MetricsRegistry } from '@trimaran/common/metrics'
 import { Controller, type PrepareHandover } from '@trimaran/controller'
 import type { BrokerLogs } from '@trimaran/log'
 import {
-  createAclIndexer,
   type Delta,
   handoverTimeouts,
   type Image,
@@ -43,12 +41,13 @@ import { registerNodeGauges } from './node/node-gauges.ts'
 import { type ClusterNodeOptions, objectStorePorts } from './node/node-options.ts'
 import { nodeStatus, type NodeStatus, type StatusSources } from './node/node-status.ts'
 import { ControllerActivation } from './node/controller-activation.ts'
+import { aclWarnings } from './node/acl-warnings.ts'
 import { AddressBook } from './node/address-book.ts'
 import { buildControllerConfig } from './node/controller-config.ts'
 import { FailStop } from './node/fail-stop.ts'
 import { completeConnection, completeRequest } from './node/legacy-requests.ts'
 import type { LegacyConnection, RelayRequest } from './node/legacy-requests.ts'
-import type { NodePorts } from './node/node-ports.ts'
+import { createNodePorts, type NodePorts } from './node/node-ports.ts'
 import { QuorumMetadataLog } from './node/metadata-log.ts'
 import { openLogs } from './node/open-logs.ts'
 import { QuorumCheckpointWriter, verifiedCheckpoint } from './node/quorum-checkpoint.ts'
@@ -64,7 +63,6 @@ import { RequestGate } from './node/request-gate.ts'
 import { TransferWaiter } from './node/transfer-waiter.ts'
 import { openUnverifiedMarker } from './node/unverified-logs-marker.ts'
 import { OverrideMonitor } from './overrides/override-monitor.ts'
-import { createHashing } from '@trimaran/runtime/hashing'
 import type { Wait } from './readiness/unmet-conditions.ts'
 import { mirrorWarnings } from './recovery/mirror-warnings.ts'
 import { lockdownWarnings } from './recovery/recovery-lockdown.ts'
@@ -131,7 +129,9 @@ export class ClusterNode {
     this.#addresses = new AddressBook(config, options.links)
     this.#peerHealth = new PeerHealth(options.links, this.#addresses, this)
     this.#events = new NodeEvents(config.nodeId, this.journal, this.#peerHealth, { clock, emit })
-    const { aclIndexer } = (this.#ports = this.#createPorts())
+    const inspection = createInspection(this, options, () => this.#disks.primary.space)
+    this.#ports = createNodePorts(options, this.#failStop, this.journal, inspection)
+    const { aclIndexer } = this.#ports
     const settings = new Settings(config.properties)
     const diskPorts = { ...this.#ports, metrics: this.metrics, failed: this.#diskFailed }
     const disks = (this.#disks = new NodeDisks(options, settings, diskPorts))
@@ -355,6 +355,7 @@ export class ClusterNode {
         ...this.#disks.warnings,
         ...this.#quorumProblems.warnings,
         ...lockdownWarnings(image, config.properties),
+        ...aclWarnings(image, this.aclIndexer),
         ...mirrorWarnings(image),
         ...(this.#overrides?.warnings() ?? []),
         ...replicaWarnings,
@@ -411,24 +412,6 @@ export class ClusterNode {
     if (this.#channel === undefined) throw error
     this.#logs?.invalidateIncarnationMarker()
     this.#failStop.fail(error)
-  }
-
-  #createPorts(): NodePorts {
-    const { random, threads, checkStores, logLevels } = this.#options
-    const { clock, logEvent, emit } = this.#failStop
-    return {
-      clock,
-      random,
-      logLevels,
-      hashing: createHashing(random),
-      threads: this.#failStop.threads(threads ?? inlineThreads),
-      logEvent,
-      emit,
-      readEvents: query => this.journal.read(query),
-      checkStores,
-      aclIndexer: createAclIndexer(this.#options.config.properties),
-      inspection: createInspection(this, this.#options, () => this.#disks.primary.space),
-    }
   }
 
   #createRaft(settings: Settings): RaftDriver {

@@ -202,25 +202,6 @@ test('the users of a node that is not the first controller are recorded, and onl
   expect(await offer()).toEqual([[], [{ missingUsers: ['alice'] }]])
 })
 
-test('an ALLOW for a subnet grants nothing, and a DENY for one fails its whole request', async () => {
-  const { call } = await start([1])
-  const create = async (...changes) => {
-    const request = { creations: changes.map(each => ({ ...creations[0], ...each })) }
-    const { results } = await call('admin', apis.createAcls, 3, request)
-    return results.map(each => each.errorCode)
-  }
-  const describe = async () => {
-    const request = { topics: [{ name: 'orders' }], allowAutoTopicCreation: false }
-    return (await call('alice', apis.metadata, 4, request)).topics[0].errorCode
-  }
-  const { NONE, INVALID_REQUEST, TOPIC_AUTHORIZATION_FAILED } = errorCodes
-  const host = '0.0.0.0/0'
-  expect(await create({ host })).toEqual([NONE])
-  expect(await describe()).toBe(TOPIC_AUTHORIZATION_FAILED)
-  expect(await create({}, { host, permissionType: 2 })).toEqual([INVALID_REQUEST, INVALID_REQUEST])
-  expect(await describe()).toBe(TOPIC_AUTHORIZATION_FAILED)
-})
-
 test('UnregisterController is not forwarded to a 0.5.0 leader, which would drop it', async () => {
   const { nodes, call } = await start([1, 2, 3])
   const unregister = async () =>
@@ -236,19 +217,15 @@ test('UnregisterController is not forwarded to a 0.5.0 leader, which would drop 
   expect(await unregister()).toBe(errorCodes.UNSUPPORTED_VERSION)
 })
 
-test('a subnet DENY that a 0.5.0 broker has forwarded is reported once', async () => {
+test('a DENY for a host name is reported once', async () => {
   const { nodes, call } = await start([1, 2, 3])
-  nodes.onTheWay = (_from, _to, frame) => {
-    const envelope = decodeEnvelope(frame)
-    if (envelope.kind !== 'request' || envelope.call !== 'createAcls') return frame
-    const acls = envelope.body.acls.flatMap(acl => [acl, { ...acl, host: '10.0.0.0/8' }])
-    return concatBytes(encodeEnvelope({ ...envelope, body: { ...envelope.body, acls } }))
-  }
   for (const permissionType of [2, 3]) {
-    await call('admin', apis.createAcls, 3, { creations: [{ ...creations[0], permissionType }] })
+    await call('admin', apis.createAcls, 3, {
+      creations: [{ ...creations[0], permissionType, host: 'app-1' }],
+    })
     await call('alice', apis.metadata, 4, { topics: [], allowAutoTopicCreation: false })
   }
   expect(nodes.logged.filter(({ phrase }) => phrase.startsWith('DENY ACLs are not'))).toMatchObject(
-    [{ count: 1, acl: 'DENY User:alice READ TOPIC:LITERAL:orders 10.0.0.0/8' }],
+    [{ count: 1, acl: 'DENY User:alice READ TOPIC:LITERAL:orders app-1' }],
   )
 })

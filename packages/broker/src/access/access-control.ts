@@ -59,6 +59,8 @@ export class AccessControl {
   readonly #hasLoadedAcls: () => boolean
   readonly #permissions = new WeakMap<ConnectionContext, PermissionCache>()
   #current: AclIndex | null = null
+  /** Those of the image for which `#current` was chosen. They say whether subnets are enforced. */
+  #featureLevels: Image['featureLevels'] | null = null
 
   /** `hasLoadedAcls` returns false during startup, while the metadata image may still be stale. */
   constructor(services: AdminServices, hasLoadedAcls: () => boolean) {
@@ -100,16 +102,27 @@ export class AccessControl {
 
   #authorizer(): Authorizer | null {
     if (this.#indexer === null) return null
-    const { acls } = this.services.image()
-    if (this.#current === null || this.#current.acls !== acls) {
-      const index = this.#indexer.indexOf(acls)
+    const image = this.services.image()
+    if (this.#current?.acls !== image.acls || this.#featureLevels !== image.featureLevels) {
+      const index = this.#indexer.indexOf(image)
       this.#warnAboutUnenforcedAcls(index)
+      this.#reportInactiveSubnets(index)
       this.#current = index
+      this.#featureLevels = image.featureLevels
     }
     return this.#current.authorizer
   }
 
-  /** An earlier release or a restore can store a subnet DENY, which CreateAcls would reject. */
+  #reportInactiveSubnets(index: AclIndex): void {
+    const [before, count] = [inactiveSubnetCount(this.#current), inactiveSubnetCount(index)]
+    const { logEvent } = this.services
+    if (count > before) {
+      const hint = 'review them with: trimaran acls enforce-subnets'
+      logEvent('warn', 'stored ACLs with subnets are not enforced', { count, hint })
+    } else if (before > 0 && index.enforcesSubnets)
+      logEvent('warn', 'stored ACLs with subnets are now enforced', { count: index.subnetCount })
+  }
+
   #warnAboutUnenforcedAcls({ unenforced }: AclIndex): void {
     const added = [...unenforced].filter(acl => this.#current?.unenforced.has(acl) !== true)
     if (added[0] === undefined) return
@@ -119,6 +132,9 @@ export class AccessControl {
     })
   }
 }
+
+const inactiveSubnetCount = (index: AclIndex | null): number =>
+  index === null || index.enforcesSubnets ? 0 : index.subnetCount
 
 type Rules = Pick<Handler, 'access' | 'errorResponse' | 'authorizesByImage'>
 

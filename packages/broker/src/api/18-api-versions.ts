@@ -15,11 +15,12 @@
  * - Private APIs are not listed. Trimaran's own client receives them in a tagged field.
  * - As in Kafka, the APIs of a disabled feature are still listed (feature-gate.ts).
  */
-import { collectFeatures, Settings } from '@trimaran/metadata'
+import { collectFeatures, enforcesSubnets, Settings } from '@trimaran/metadata'
 import {
   apis,
   errorCodes,
   isPrivateKey,
+  subnetAclsFeature,
   trimaranSoftwareName,
   type ResponseOf,
 } from '@trimaran/protocol'
@@ -33,6 +34,9 @@ const softwareLengthMax = 256
 
 const isValidSoftwareField = (text: string): boolean =>
   text.length <= softwareLengthMax && softwarePattern.test(text)
+
+/** Tools that evaluate ACLs need to know whether subnets match. */
+const subnetAcls = { name: subnetAclsFeature, minVersion: 0, maxVersion: 1, finalizedVersion: 1 }
 
 export interface AdvertisedApi {
   readonly apiKey: number
@@ -82,6 +86,7 @@ export const apiVersions = (
       const isTrimaranClient = request.clientSoftwareName === trimaranSoftwareName
       const features = collectFeatures(context.image(), new Settings(context.config.properties))
       const finalized = features.filter(feature => feature.finalizedVersion > 0)
+      if (isTrimaranClient && enforcesSubnets(context.image())) finalized.push(subnetAcls)
       const supported = features.filter(feature => apiVersion >= 4 || feature.minVersion > 0)
       return {
         errorCode: errorCodes.NONE,

@@ -2,13 +2,22 @@
  * CreateAcls v1–3: forwarded to the controller, which writes the valid ACLs atomically, so that no
  * request is authorized against only some of them (KAFKA-14214). Returns SECURITY_DISABLED without
  * an authorizer.
+ *
+ * Unlike in Kafka, a subnet that cannot be enforced yet fails the whole request, because its ALLOWs
+ * could grant too much without a DENY.
  */
-import { canMatchHost, type CallOutcome } from '@trimaran/metadata'
-import { aclPermissions, apis, errorCodes, hasSubnet, type RequestOf } from '@trimaran/protocol'
+import {
+  type CallOutcome,
+  canMatchHost,
+  enforcesSubnets,
+  subnetAclsFormatVersion,
+} from '@trimaran/metadata'
+import { apis, errorCodes, hasSubnet, hasValidSubnet, type RequestOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { aclText, hasAuthorizer, rejectUnknownCodes, securityDisabled } from './acl-requests.ts'
 import { logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
+import { checkControllerFormat } from './cluster-format.ts'
 import type { AdminContext } from './context.ts'
 import { handler } from './handler.ts'
 
@@ -16,10 +25,18 @@ const failed = ({ creations }: RequestOf<typeof apis.createAcls>, outcome: CallO
   results: creations.map(() => outcome),
 })
 
-const subnetDenyUnsupported = {
-  errorCode: errorCodes.INVALID_REQUEST,
-  errorMessage:
-    'No ACL was created, because a DENY for a subnet would not be enforced. Use single IP addresses.',
+/** A controller of an earlier release would store a subnet, and no node would enforce it. */
+const checkSubnetSupport = (context: AdminContext): Promise<CallOutcome | null> =>
+  checkControllerFormat(
+    context,
+    subnetAclsFormatVersion,
+    'ACLs with subnets',
+    context.config.requestTimeoutMs,
+  )
+
+const subnetsUnconfirmed = {
+  errorCode: errorCodes.REQUEST_TIMED_OUT,
+  errorMessage: 'The ACLs were stored, but their subnets may not be enforced. Repeat the request.',
 }
 
 export const createAcls = handler({
@@ -34,16 +51,19 @@ export const createAcls = handler({
     for (const acl of acls)
       rejectUnknownCodes(acl.resourceType, acl.patternType, acl.operation, acl.permissionType)
     if (!hasAuthorizer(context)) return failed(request, securityDisabled)
-    // The whole request fails, because its ALLOWs would grant too much without the DENY. This is
-    // checked before forwarding, since the controller may run an earlier release.
-    if (acls.some(acl => acl.permissionType === aclPermissions.deny && hasSubnet(acl)))
-      return failed(request, subnetDenyUnsupported)
+    const unsupported = acls.some(hasSubnet) ? await checkSubnetSupport(context) : null
+    if (unsupported !== null) return failed(request, unsupported)
     // Even an ALLOW revokes access under allow.everyone.if.no.acl.found.
     const changed = await changeSecurity(context, 'createAcls', { acls }, { mayRevoke: true })
     if ('failure' in changed) return failed(request, changed.failure)
     const { results } = changed.response
     const created = acls.filter((_acl, index) => results[index]?.errorCode === errorCodes.NONE)
     logChange(context, 'ACLs created', created.map(aclText))
+    if (created.some(hasValidSubnet)) {
+      // An older controller may have been elected since the check above.
+      await context.imageWaiters.waitUntil(enforcesSubnets)
+      if (!enforcesSubnets(context.image())) return failed(request, subnetsUnconfirmed)
+    }
     const unmatchable = created.find(acl => !canMatchHost(acl))
     if (unmatchable !== undefined) {
       context.logEvent('warn', 'ACL matches no client: its host is not an IP address', {

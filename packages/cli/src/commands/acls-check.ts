@@ -1,10 +1,13 @@
+import { isIP } from 'node:net'
 import { describeAcls, describeAuthorizer } from '@trimaran/admin/acls'
 import { printable } from '@trimaran/common/printable'
 import { exitCodes } from '@trimaran/common/tool'
-import { Authorizer, patternTypes } from '@trimaran/protocol'
+import { Authorizer, hasValidSubnet, patternTypes } from '@trimaran/protocol'
 import { green, printJson, printLine, printWarning, red } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
+import type { RunningCommand } from '../program/suggested-command.ts'
+import { warnAboutInactiveSubnets } from './acls.ts'
 import {
   aclJson,
   decisionText,
@@ -24,6 +27,7 @@ export async function check(
   user: string,
   operations: string,
   options: ClientCommandOptions & ResourceOptions & { readonly host?: string },
+  command: RunningCommand,
 ): Promise<void> {
   const principal = toUserPrincipal(user)
   const resources = parseAclResources(options, false)
@@ -41,6 +45,9 @@ export async function check(
     )
   if (host === '' && acls.some(acl => acl.host !== '*'))
     printWarning('Some ACLs apply to a specific client address. Pass --host to evaluate them.')
+  if (host !== '' && isIP(host) === 0)
+    printWarning(printable(`"${host}" is not a single IP address, so no client has this host.`))
+  if (!settings.enforcesSubnets && acls.some(hasValidSubnet)) warnAboutInactiveSubnets(command)
   const authorizer = new Authorizer(acls, settings)
   const decisions = requests.map(request => ({
     operation: formatOperation(request.operation),

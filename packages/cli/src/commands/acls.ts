@@ -1,10 +1,10 @@
-import { isIP } from 'node:net'
 import {
   type AclFilter,
   createAcls,
   deleteAcls,
   describeAcls,
   describeAuthorizer,
+  findInactiveSubnets,
 } from '@trimaran/admin/acls'
 import type { ClusterClient } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
@@ -19,6 +19,7 @@ import { type RunningCommand, suggestedCommand } from '../program/suggested-comm
 import {
   aclJson,
   aclText,
+  isUsableHost,
   parseOperation,
   pairOperations,
   toUserPrincipal,
@@ -59,22 +60,50 @@ const formatTable = (acls: readonly Acl[]): string =>
     }),
   )
 
-export async function list(options: FilterOptions): Promise<void> {
+export async function list(options: FilterOptions, command: RunningCommand): Promise<void> {
   const filters = buildFilters(options).map(filter =>
     filter.patternType === patternTypes.literal
       ? { ...filter, patternType: patternTypes.match }
       : filter,
   )
-  const acls = await withClient(options, client => describeAcls(client, filters))
+  const [acls, inactive] = await withClient(options, async client => {
+    const found = await describeAcls(client, filters)
+    return [found, await findInactiveSubnets(client, found)]
+  })
   if (options.json === true) printJson(acls.map(aclJson))
   else printLine(acls.length === 0 ? 'No matching ACLs.' : formatTable(acls))
   const hosts = new Set(acls.filter(acl => !canMatchHost(acl)).map(acl => `"${acl.host}"`))
   if (hosts.size > 0)
     printWarning(
       printable(
-        `These hosts match no client, so their ACLs are not enforced: ${[...hosts].join(', ')}. Replace them with single IP addresses.`,
+        `These hosts match no client, so their ACLs are not enforced: ${[...hosts].join(', ')}. Replace them with IP addresses or subnets.`,
       ),
     )
+  if (inactive.length > 0) warnAboutInactiveSubnets(command)
+}
+
+export const warnAboutInactiveSubnets = (command: RunningCommand): void =>
+  printWarning(
+    `The ACLs with subnets are not enforced. To review them: ${suggestedCommand(['acls', 'enforce-subnets'], command)}`,
+  )
+
+/** The controller begins to enforce subnets when one request repeats all of the stored ones. */
+export async function enforceSubnets(
+  options: ClientCommandOptions & { readonly yes?: boolean; readonly dryRun?: boolean },
+): Promise<void> {
+  const acls = await withClient(options, async client => {
+    const found = await findInactiveSubnets(client, await describeAcls(client))
+    if (found.length === 0 || options.dryRun === true) return found
+    const question = `${formatTable(found)}\nThese ACLs have had no effect so far, and will allow or deny access from now on. Releases up to 0.6.0 can then no longer run this cluster.`
+    if (options.yes !== true && !(await confirm(question)))
+      throw new CliError('Nothing was changed.')
+    await createAcls(client, found)
+    return found
+  })
+  if (options.json === true) return printJson(acls.map(aclJson))
+  if (acls.length === 0) printLine('No ACL with a subnet is waiting to be enforced.')
+  const done = options.dryRun === true ? 'Would enforce' : 'Enforced'
+  for (const acl of acls) printLine(printable(`${done}: ${aclText(acl)}`))
 }
 
 const addCommand =
@@ -85,10 +114,10 @@ const addCommand =
     options: PatternOptions & { readonly host: string },
   ): Promise<void> => {
     const { host } = options
-    // Brokers compare IP addresses literally, so a DENY for a hostname or CIDR range would never
-    // match.
-    if (host !== '*' && isIP(host) === 0)
-      throw new UsageError(`--host must be a single IP address, not "${host}".`)
+    if (!isUsableHost(host))
+      throw new UsageError(
+        `--host must be an IP address or a subnet such as 10.0.0.0/8, not "${host}".`,
+      )
     const entry = { principal: toUserPrincipal(user), host, permissionType }
     const resources = parseAclResources(options, options.literal !== true)
     const acls = pairOperations(resources, operations).map(each => ({ ...each, ...entry }))

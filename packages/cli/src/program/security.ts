@@ -27,14 +27,17 @@ const patternOptions = {
 const filterOptions = {
   '-u, --user <user>': 'only ACLs for this user',
   '--operation <operation>': 'only ACLs for this operation',
-  '--host <address>': 'only ACLs for this client address',
+  '--host <address>': 'only ACLs with exactly this client address or subnet',
   '--permission <permission>': oneOf(['any', 'allow', 'deny']),
   ...patternOptions,
   ...clientOptions,
 }
 const ruleOptions = {
   ...patternOptions,
-  '--host <address>': withDefault('*', 'only for clients at this address'),
+  '--host <address>': withDefault(
+    '*',
+    'only for clients at this IP address, or in this subnet (CIDR)',
+  ),
   ...clientOptions,
 }
 
@@ -71,6 +74,7 @@ export const acls = commandGroup('acls|acl', 'manage ACLs and check authorizatio
     examples: [
       'trimaran acls allow shop write --topic orders',
       "trimaran acls allow billing read --topic orders --group 'billing-*'",
+      'trimaran acls allow ops describe --cluster --host 10.0.0.0/8',
     ],
     load: async () => (await import('../commands/acls.ts')).allow,
   }),
@@ -91,6 +95,16 @@ export const acls = commandGroup('acls|acl', 'manage ACLs and check authorizatio
     },
     examples: ['trimaran acls delete --user shop --topic orders'],
     load: async () => (await import('../commands/acls.ts')).remove,
+  }),
+  defineCommand('enforce-subnets', {
+    description: 'review and enforce the subnet ACLs that an earlier release stored without effect',
+    options: {
+      '-y, --yes': 'skip the confirmation prompt',
+      '--dry-run': 'only show what would be enforced',
+      ...clientOptions,
+    },
+    examples: ['trimaran acls enforce-subnets --dry-run'],
+    load: async () => (await import('../commands/acls.ts')).enforceSubnets,
   }),
   defineCommand('check', {
     description: 'check whether a user is authorized, and by which rule; exit code 1 if denied',

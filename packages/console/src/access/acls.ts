@@ -8,6 +8,7 @@ import {
   formatOperation,
   toUserPrincipal,
   resourceText,
+  isUsableHost,
 } from '@trimaran/admin/acl-text'
 import {
   aclKey,
@@ -32,6 +33,7 @@ import {
   operationsByResourceType,
   patternTypes,
   resourceTypes,
+  hasValidSubnet,
 } from '@trimaran/protocol'
 import { equivalentCommand, type CommandOptions } from '../equivalent-command.ts'
 import { listOf, oneOf, optional, paginate, paging, text, type Input } from '../input.ts'
@@ -97,9 +99,8 @@ function resourceOptions(pattern: Pattern): CommandOptions | null {
 }
 
 function checkHost(host: string): void {
-  // Brokers compare IP addresses literally, so a DENY for a host name or a range would never match.
-  if (host !== '*' && isIP(host) === 0)
-    throw new HttpError(400, 'The host must be a single IP address or *.')
+  if (!isUsableHost(host))
+    throw new HttpError(400, 'The host must be an IP address, a subnet such as 10.0.0.0/8, or *.')
 }
 
 async function fetchAcls(client: ClusterClient, filter: AclFilter = {}): Promise<Acl[]> {
@@ -329,6 +330,9 @@ const check = get({
         host === '' &&
           applicableAcls.some(acl => acl.host !== '*') &&
           'Some ACLs apply only to a specific host. Enter a host to include them.',
+        !settings.enforcesSubnets &&
+          applicableAcls.some(hasValidSubnet) &&
+          'The ACLs with subnets are not enforced. Review them with: trimaran acls enforce-subnets',
       ].filter(each => each !== false),
       command: equivalentCommand(
         context,

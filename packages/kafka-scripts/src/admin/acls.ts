@@ -5,6 +5,7 @@ import {
   createAcls,
   deleteAcls,
   describeAcls,
+  findInactiveSubnets,
 } from '@trimaran/admin/acls'
 import { ResponseError } from '@trimaran/admin/client'
 import type { ClusterClient } from '@trimaran/client'
@@ -19,7 +20,7 @@ import {
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'
-import { printLine } from '@trimaran/terminal/output'
+import { printLine, printWarning } from '@trimaran/terminal/output'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
 import { exceptionText } from '../errors.ts'
 import { flag, repeatable, noEffect, single, printNotice, type ScriptOptions } from '../options.ts'
@@ -65,11 +66,11 @@ export const acls: Script = {
       'literal or prefixed. --list and --remove also accept any and match.',
     ),
     'allow-principal': repeatable("A principal to allow: User:alice, or User:'*'."),
-    'allow-host': repeatable('A host address to allow (default: any).'),
+    'allow-host': repeatable('An IP address or subnet to allow (default: any).'),
     'deny-principal': repeatable(
       'A principal to deny. Deny rules take precedence over allow rules.',
     ),
-    'deny-host': repeatable('A host address to deny (default: any).'),
+    'deny-host': repeatable('An IP address or subnet to deny (default: any).'),
     operation: repeatable('Read, Write, Create, Delete, Alter, Describe, … (default: All).'),
     producer: flag('The operations that a producer needs.'),
     consumer: flag('The operations that a consumer needs.'),
@@ -126,6 +127,16 @@ function printAcls(all: readonly Acl[]): void {
     printLine(`Current ACLs for resource \`${resource}\`:\n${entryLines(entries)}`)
 }
 
+async function warnAboutInactiveSubnets(
+  client: ClusterClient,
+  stored: readonly Acl[],
+): Promise<void> {
+  if ((await findInactiveSubnets(client, stored)).length > 0)
+    printWarning(
+      'The stored ACLs with subnets are not enforced. See: trimaran acls enforce-subnets --help',
+    )
+}
+
 const list: Action = options => {
   const resources = parseResources(options)
   const principals = parsePrincipals(options, 'principal')
@@ -136,6 +147,7 @@ const list: Action = options => {
       printLine(`ACLs for principal \`${printable(principal)}\``)
       printAcls(all.filter(acl => acl.principal === principal))
     }
+    await warnAboutInactiveSubnets(client, all)
   }
 }
 
@@ -152,7 +164,9 @@ const add: Action = options => {
     )
   return async client => {
     for (const { resource, entries } of aclsToAdd) {
-      const existingKeys = new Set((await describeAcls(client, [resource])).map(aclKey))
+      const existing = await describeAcls(client, [resource])
+      await warnAboutInactiveSubnets(client, existing)
+      const existingKeys = new Set(existing.map(aclKey))
       const newAcls: Acl[] = []
       for (const entry of entries) {
         const acl = { ...resource, ...entry }

@@ -7,6 +7,7 @@ import { canMatchHost } from '@trimaran/metadata'
 import {
   type Acl,
   clusterResourceName,
+  hasSubnet,
   isOperationOf,
   patternTypes,
   resourceTypes,
@@ -86,7 +87,10 @@ function quotaCommand({ entity, values }: Quotas): string[] | null {
 }
 
 /** An entry that no command can apply stops the script before any change, as it may be a DENY. */
-export function formatAccessScript(access: Access): { script: string; unsupported: string[] } {
+export function formatAccessScript(
+  access: Access,
+  enforcesSubnets = false,
+): { script: string; unsupported: string[] } {
   const unsupported: string[] = []
   const commands: string[] = []
   const add = (entry: object, words: string[] | null): void => {
@@ -102,7 +106,9 @@ export function formatAccessScript(access: Access): { script: string; unsupporte
   // A failure must not leave an ALLOW without the DENY that restricts it.
   for (const isAllow of [false, true])
     for (const acl of access.acls)
-      if ((aclJson(acl).permission === 'allow') === isAllow) add(aclJson(acl), aclCommand(acl))
+      if ((aclJson(acl).permission === 'allow') === isAllow)
+        // A subnet that had no effect on the source must not gain one without review.
+        add(aclJson(acl), hasSubnet(acl) && !enforcesSubnets ? null : aclCommand(acl))
   const rejections = unsupported.map(entry => {
     const advice = `Apply or replace this entry manually, then delete its line: ${entry}`
     return `printf '%s\\n' ${printableShellQuote(advice)} >&2; exit 1`

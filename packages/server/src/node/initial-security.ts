@@ -1,13 +1,16 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError, type LogEvent } from '@trimaran/common'
 import type { ControllerChannel } from '@trimaran/broker'
 import {
+  type CallOutcome,
   type Image,
   type InitialSecurity,
   securityFormatVersion,
   parseAuthorizerSettings,
   standardAuthorizer,
+  subnetAclsFormatVersion,
 } from '@trimaran/metadata'
-import { errorCodes } from '@trimaran/protocol'
+import { errorCodes, hasSubnet } from '@trimaran/protocol'
 import { isLockedDown } from '../recovery/recovery-lockdown.ts'
 
 interface RunningNode {
@@ -37,10 +40,7 @@ export async function offerInitialSecurity(
   if (offer === null) return
   while (!isRecorded(node.image)) {
     try {
-      const { errorCode, errorMessage } = await node.controllerChannel.request(
-        'recordInitialSecurity',
-        offer,
-      )
+      const { errorCode, errorMessage } = await record(node, offer, logEvent)
       if (errorCode !== errorCodes.NONE) {
         return logEvent('error', 'initial users and ACLs not recorded', { errorCode, errorMessage })
       }
@@ -60,6 +60,36 @@ export async function offerInitialSecurity(
       missingUsers: users.filter(name => !node.image.scramCredentials.has(name)),
     },
   )
+}
+
+const upgradeRetryMs = 5000
+
+/**
+ * With subnets, this waits until all nodes support them. A controller of an earlier release would
+ * store them without effect, and the initial ACLs are recorded only once.
+ */
+async function record(
+  { controllerChannel }: RunningNode,
+  offer: InitialSecurity,
+  logEvent: LogEvent,
+): Promise<CallOutcome> {
+  const send = () => controllerChannel.request('recordInitialSecurity', offer)
+  if (!offer.acls.some(hasSubnet)) return send()
+  for (let attempt = 0; ; attempt++) {
+    const { voters, leaderId } = await controllerChannel.request('describeQuorum', {
+      isLocal: false,
+    })
+    const isOlder = voters.some(
+      each => each.nodeId === leaderId && each.formatVersion < subnetAclsFormatVersion,
+    )
+    const outcome = isOlder ? null : await send()
+    if (outcome !== null && outcome.errorCode !== errorCodes.UNSUPPORTED_VERSION) return outcome
+    if (attempt === 0)
+      logEvent('warn', 'initial users and ACLs are waiting for support of subnets', {
+        reason: outcome?.errorMessage ?? 'The active controller runs an earlier release.',
+      })
+    await sleep(upgradeRetryMs, undefined, { ref: false })
+  }
 }
 
 /**

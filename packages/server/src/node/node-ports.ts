@@ -1,6 +1,9 @@
 import type { Inspection, ReadEvents } from '@trimaran/broker'
-import type { EmitEvent, Hashing, Threads } from '@trimaran/common'
-import type { AclIndexer } from '@trimaran/metadata'
+import { type EmitEvent, type Hashing, inlineThreads, type Threads } from '@trimaran/common'
+import { type AclIndexer, createAclIndexer } from '@trimaran/metadata'
+import { createHashing } from '@trimaran/runtime/hashing'
+import type { Journal } from '../journal/journal.ts'
+import type { FailStop } from './fail-stop.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
 
 /** The dependencies that a node injects into its components. */
@@ -14,4 +17,26 @@ export type NodePorts = Pick<
   readonly readEvents: ReadEvents
   readonly inspection: Inspection
   readonly aclIndexer: AclIndexer | null
+}
+
+export function createNodePorts(
+  { config, random, threads, checkStores, logLevels }: ClusterNodeOptions,
+  failStop: FailStop,
+  journal: Journal,
+  inspection: Inspection,
+): NodePorts {
+  const { clock, logEvent, emit } = failStop
+  return {
+    clock,
+    random,
+    hashing: createHashing(random),
+    threads: failStop.threads(threads ?? inlineThreads),
+    logEvent,
+    logLevels,
+    emit,
+    readEvents: query => journal.read(query),
+    checkStores,
+    aclIndexer: createAclIndexer(config.properties),
+    inspection,
+  }
 }

@@ -166,6 +166,6 @@ export class RegistryService {
 
   #authorizer(): Authorizer | null {
     const { aclIndexer, image } = must(this.#context.host.node, 'the node has not started')
-    return aclIndexer && aclIndexer.indexOf(image.acls).authorizer
+    return aclIndexer && aclIndexer.indexOf(image).authorizer
   }
 }

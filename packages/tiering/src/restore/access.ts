@@ -2,7 +2,14 @@
  * The backup decides who has access after a restore. The new cluster's own users and ACLs usually
  * come from its initial configuration, which still has everything that was revoked since.
  */
-import { type Acl, aclKey, type Image, type MetadataRecord } from '@trimaran/metadata'
+import {
+  type Acl,
+  aclKey,
+  type Image,
+  type MetadataRecord,
+  enforcesSubnets,
+  inactiveSubnetAcls,
+} from '@trimaran/metadata'
 import { aclPermissions } from '@trimaran/protocol'
 
 export interface AccessPlan {
@@ -47,6 +54,21 @@ export function accessRemovals({
   return records
 }
 
+export const inactiveSubnetsBlocker =
+  'The backup has ACLs with subnets that were never enforced, and they would take effect here, ' +
+  'because this cluster enforces subnets. Restore into a new cluster that has no ACL with a subnet.'
+
+/** A restore must not turn on the ACLs with subnets that either cluster has stored without effect. */
+export function subnetBlockers({ source, target }: AccessPlan): string[] {
+  if (enforcesSubnets(target))
+    return inactiveSubnetAcls(source).length > 0 ? [inactiveSubnetsBlocker] : []
+  if (!enforcesSubnets(source) || inactiveSubnetAcls(target).length === 0) return []
+  return [
+    'This cluster has ACLs with subnets that are not enforced, and they would take effect, ' +
+      'because the lost cluster enforced subnets. Delete them first.',
+  ]
+}
+
 function additionalAcls(source: Image, target: Image): [string, Acl][] {
   const own = [...target.acls].filter(([id]) => !source.acls.has(id))
   const names = new Set(own.map(([, acl]) => acl.resourceName))
@@ -83,6 +105,9 @@ export function accessWarnings(plan: AccessPlan): string[] {
       users.kept,
     'These ACLs are not in the backup, and are deleted': describe(acls.deleted),
     'These ACLs are not in the backup, but are kept': describe(acls.kept),
+    'These ACLs have subnets that were not enforced, and stay without effect': inactiveSubnetAcls(
+      source,
+    ).map(acl => `${acl.principal} on ${acl.resourceName}`),
     'These delegation tokens are not in the backup, and are deleted': tokens,
   }
   return Object.entries(lists).flatMap(([label, names = []]) =>

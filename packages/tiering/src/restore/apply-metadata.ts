@@ -12,7 +12,7 @@ import {
   snapshotRecords,
   withSchemaIdMargin,
 } from '@trimaran/metadata'
-import { aclPermissions } from '@trimaran/protocol'
+import { aclPermissions, subnetAclsFeature } from '@trimaran/protocol'
 import type { TierContext } from '../context.ts'
 import { requireAccepted, brokerIdentity } from '../ownership/tier-updates.ts'
 import { type AccessPlan, accessRemovals } from './access.ts'
@@ -58,7 +58,10 @@ function* restorableRecords(access: AccessPlan): Steps<MetadataRecord[]> {
       access.target.scramCredentials.get(record.user)?.has(record.mechanism) === true
     )
       continue
-    if (record.kind === 'acl' && record.permissionType === aclPermissions.deny) denials.push(record)
+    // A DENY for a subnet has no effect without this level, which precedes the ACLs in a snapshot.
+    if (record.kind === 'featureLevel' && record.name === subnetAclsFeature) denials.push(record)
+    else if (record.kind === 'acl' && record.permissionType === aclPermissions.deny)
+      denials.push(record)
     else if (isRestorable(record)) others.push(record)
     yield
   }

@@ -14,6 +14,7 @@ import {
   needsConfirmation,
   readOnlyReason,
   recoveryProducerIdMargin,
+  inactiveSubnetAcls,
 } from '@trimaran/metadata'
 import {
   type MetadataBackup,
@@ -23,7 +24,7 @@ import {
 } from '../backup/format.ts'
 import type { TierContext } from '../context.ts'
 import { readJson } from '../format/document.ts'
-import { accessWarnings } from './access.ts'
+import { accessWarnings, subnetBlockers } from './access.ts'
 import { keptUserBlockers } from './kept-users.ts'
 import type { PlannedTopic } from './partition-source.ts'
 import type { RestorePlan } from './plan.ts'
@@ -51,6 +52,8 @@ export interface RestoreJob extends RestoreReport {
   readonly createdWallMs: number
   /** Absent in the job of an earlier release, which keeps all users. */
   readonly keptUsers?: readonly string[]
+  /** The backup has ACLs with subnets that were not enforced. */
+  readonly hasInactiveSubnets?: true
 }
 
 export const jobKey = (tierId: string): string => `${restorePrefix(tierId)}job`
@@ -98,7 +101,7 @@ export async function createJob(
       hashing: options.hashing,
     }
     const userBlockers = await keptUserBlockers({ ...access, keptUsers: unconfirmed }, evidence)
-    blockers.push(...formatBlockers(target), ...userBlockers)
+    blockers.push(...formatBlockers(target), ...subnetBlockers(access), ...userBlockers)
   }
   return {
     location: context.store.locationOf?.(`${plan.tierId}/`) ?? context.store.location,
@@ -106,6 +109,7 @@ export async function createJob(
     sourceClusterId: backup.clusterId,
     metadataTimeMs: backup.writtenWallMs,
     aclCount: image.acls.size,
+    ...(inactiveSubnetAcls(image).length > 0 && { hasInactiveSubnets: true }),
     userCount: image.scramCredentials.size,
     ...(plan.groupOffsetsTimeMs !== undefined && { groupOffsetsTimeMs: plan.groupOffsetsTimeMs }),
     ...(plan.rewindingPartitions && { rewindingPartitions: plan.rewindingPartitions }),

@@ -1,6 +1,8 @@
+import { enforcesSubnets } from '@trimaran/metadata'
 import { randomUuid, Semaphore, sleepFor, type TopicId } from '@trimaran/common'
 import type { RestoreProgress, RestoreReport } from '@trimaran/common/restore-report'
 import { errorCodes } from '@trimaran/protocol'
+import { inactiveSubnetsBlocker } from './access.ts'
 import type { StaticConfig } from '../backup/format.ts'
 import type { TierContext } from '../context.ts'
 import { deleteObject } from '../deletion/rule.ts'
@@ -108,6 +110,9 @@ export class Restores {
     const { job } = this.#planned
     const blockers = job.blockers.length > 0 ? job.blockers : formatBlockers(context.image())
     if (blockers.length > 0) throw new RestoreError(blockers.join(' '))
+    // A subnet may have been added since the plan was made.
+    if (job.hasInactiveSubnets === true && enforcesSubnets(context.image()))
+      throw new RestoreError(inactiveSubnetsBlocker)
     this.#setPlan(null)
     await context.store.put(jobKey(tierId), [encodeJson('restore-job', job)])
     const { errorCode, errorMessage } = await context.controller.request('beginRestore', {

@@ -40,6 +40,7 @@ const topicNames = ['a', 'ab', 'aba', 'abc', 'b', 'ba']
 const known = { groups: ['g', 'gh', 'ghi', 'h'], transactionalIds: ['x', 'xy', 'y'] }
 const users = ['User:alice', 'User:bob', 'User:ANONYMOUS']
 const hosts = ['10.0.0.1', '10.0.0.2']
+const subnets = ['10.0.0.0/31', '10.0.0.3/31', '0.0.0.0/0', '2001:db8::/33', '::/0']
 const ceilings = [
   new Set(['describe'] as const),
   new Set(['describe', 'describeConfigs', 'read topic'] as const),
@@ -215,7 +216,7 @@ export class AccessSimulation {
       resourceName: !isCluster && !isPrefixed && random.chance(1, 6) ? '*' : random.pick(names),
       patternType: isPrefixed ? patternTypes.prefixed : patternTypes.literal,
       principal: random.chance(1, 3) ? 'User:*' : random.pick(users),
-      host: random.chance(3, 4) ? '*' : random.pick(hosts),
+      host: random.chance(3, 4) ? '*' : random.pick(random.chance(1, 3) ? subnets : hosts),
       operation: random.pick(operations),
       permissionType: random.chance(1, 4) ? aclPermissions.deny : aclPermissions.allow,
     }
@@ -377,7 +378,7 @@ export class AccessSimulation {
     const random = this.#random
     return {
       principal: random.chance(1, 8) ? admin.principal : random.pick(users),
-      host: random.pick([...hosts, `::ffff:${hosts[0]}`]),
+      host: random.pick([...hosts, `::ffff:${hosts[0]}`, '2001:db8::1']),
       ceiling: random.chance(1, 8) ? random.pick(ceilings) : undefined,
     }
   }

@@ -2,6 +2,7 @@
  * A naive reference implementation of Kafka's ACL rules that scans all ACLs for each check. It
  * shares no code with the broker's authorizer.
  */
+import { BlockList, isIP } from 'node:net'
 import { aclOperations, aclPermissions, patternTypes, resourceTypes } from '@trimaran/protocol'
 import type { Acl, AuthorizerSettings } from '@trimaran/protocol'
 
@@ -33,7 +34,7 @@ export class ReferenceAuthorizer {
     const ofResource = this.#acls.filter(acl => matches(acl, type, name))
     const principalAcls = ofResource
       .filter(acl => acl.principal === principal || acl.principal === 'User:*')
-      .filter(acl => acl.host === host || acl.host === '*')
+      .filter(acl => acl.host === host || acl.host === '*' || isInSubnet(host, acl.host))
     const has = (permission: number, operations: readonly Operation[]): boolean =>
       principalAcls.some(
         acl =>
@@ -53,6 +54,15 @@ export class ReferenceAuthorizer {
       .map(acl => acl.resourceName + (acl.patternType === patternTypes.prefixed ? '?' : ''))
     return ['?', ...allowed].some(name => this.may('write', 'topic', name))
   }
+}
+
+function isInSubnet(host: string, subnet: string): boolean {
+  const [network = '', prefixLength] = subnet.split('/')
+  if (prefixLength === undefined || isIP(network) !== isIP(host)) return false
+  const family = isIP(host) === 4 ? 'ipv4' : 'ipv6'
+  const list = new BlockList()
+  list.addSubnet(network, Number(prefixLength), family)
+  return list.check(host, family)
 }
 
 function implying(operation: Operation): Operation[] {

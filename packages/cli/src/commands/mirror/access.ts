@@ -1,5 +1,5 @@
 import { aclJson } from '@trimaran/admin/acl-text'
-import { describeAcls } from '@trimaran/admin/acls'
+import { describeAcls, findInactiveSubnets } from '@trimaran/admin/acls'
 import { ResponseError } from '@trimaran/admin/client'
 import { describeQuotas } from '@trimaran/admin/quotas'
 import { printable } from '@trimaran/common/printable'
@@ -43,8 +43,10 @@ export async function exportAccess(
       process.exitCode = exitCodes.partialFailure
       return []
     }
+    const acls = await read('ACLs', apis.describeAcls, 'DESCRIBE', () => describeAcls(source))
     return {
-      acls: await read('ACLs', apis.describeAcls, 'DESCRIBE', () => describeAcls(source)),
+      acls,
+      enforcesSubnets: (await findInactiveSubnets(source, acls)).length === 0,
       quotas: await read('Quotas', apis.describeClientQuotas, 'DESCRIBE_CONFIGS', () =>
         describeQuotas(source, [], false),
       ),
@@ -55,10 +57,10 @@ export async function exportAccess(
     printWarning(
       printable(`No ACL or quota has these principals of ${file}: ${listNames(unused)}.`),
     )
-  const { script, unsupported } = formatAccessScript({ acls, quotas })
+  const { script, unsupported } = formatAccessScript({ acls, quotas }, access.enforcesSubnets)
   if (unsupported.length > 0)
     printWarning(
-      `The script stops before any change, because it cannot apply ${listNames(unsupported)}. An ACL needs a User principal, and * or a single IP address as its host. Omitting a DENY can grant access.`,
+      `The script stops before any change, because it cannot apply ${listNames(unsupported)}. An ACL needs a User principal, and as its host *, an IP address, or a subnet that the source enforces. Omitting a DENY can grant access.`,
     )
   if (options.json === true) printJson({ acls: acls.map(aclJson), quotas })
   else await writeStdout(script)
