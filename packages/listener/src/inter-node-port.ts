@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net'
 import type { LogEvent } from '@trimaran/common'
+import { securedPreface } from '@trimaran/protocol'
 import type { BindAddress } from '@trimaran/runtime/addresses'
 import { TcpPorts } from './tcp-ports.ts'
 
@@ -8,11 +9,6 @@ import { TcpPorts } from './tcp-ports.ts'
  * prefix they would mean 1.25 GiB.
  */
 const http2Preface = 'PRI '
-/**
- * The first bytes of a secured inter-node link (see handshake.ts in the transport package). As the
- * size prefix of a Kafka request they would mean 1.3 GiB.
- */
-export const securedPreface = 'TRMN'
 /**
  * Nodes and tools send their first bytes immediately. A connection is treated as a Kafka client if
  * it sends nothing for this long, or if it is the oldest when too many connections are still
@@ -70,6 +66,7 @@ export class InterNodePort {
   close(): void {
     this.#ports.close()
     for (const socket of this.#unclassified.keys()) socket.destroy()
+    this.#unclassified.clear()
     if (this.#grpcSockets.size > 0)
       setTimeout(destroyAll, flushTimeoutMs, this.#grpcSockets).unref()
   }
@@ -83,7 +80,7 @@ export class InterNodePort {
       this.#unclassified.delete(socket)
       socket
         .off('readable', peek)
-        .off('timeout', treatAsClient)
+        .off('timeout', onTimeout)
         .off('end', destroy)
         .off('close', stopClassifying)
       socket.setTimeout(0)
@@ -102,6 +99,7 @@ export class InterNodePort {
       stopClassifying()
       this.#options.clients(socket)
     }
+    const onTimeout = (): void => afterNextPoll(() => this.#unclassified.get(socket)?.())
     const destroy = (): void => void socket.destroy()
     this.#unclassified.set(socket, treatAsClient)
     // `close` follows every error. An error can also occur just after the socket has been handed
@@ -109,12 +107,18 @@ export class InterNodePort {
     socket.on('error', () => {})
     socket
       .on('readable', peek)
-      .on('timeout', treatAsClient)
+      .on('timeout', onTimeout)
       .on('end', destroy)
       .on('close', stopClassifying)
     socket.setTimeout(classifyTimeoutMs)
-    const [classifyOldest] = this.#unclassified.values()
-    if (this.#unclassified.size > unclassifiedMax) classifyOldest?.()
+    if (this.#unclassified.size > unclassifiedMax) afterNextPoll(this.#classifyExcess)
+  }
+
+  readonly #classifyExcess = (): void => {
+    for (const treatAsClient of this.#unclassified.values()) {
+      if (this.#unclassified.size <= unclassifiedMax) return
+      treatAsClient()
+    }
   }
 
   /**
@@ -127,6 +131,14 @@ export class InterNodePort {
     socket.on('close', () => this.#grpcSockets.delete(socket))
     this.#options.grpc(socket)
   }
+}
+
+/**
+ * After log recovery has blocked the event loop, timers fire and queued connections are accepted
+ * before any socket is read. A node's first bytes may then have arrived, but not been seen.
+ */
+function afterNextPoll(callback: () => void): void {
+  setImmediate(() => setImmediate(callback))
 }
 
 function destroyAll(sockets: ReadonlySet<Socket>): void {

@@ -35,7 +35,7 @@ export interface KafkaListenerOptions {
   readonly listeners: readonly NamedAddress[]
   /**
    * Keeps the ports closed until `openDeferredPorts`. It does not apply to port 0, whose number is
-   * needed earlier, or to a port that is shared with inter-node connections.
+   * needed earlier.
    */
   readonly defersPorts?: boolean | undefined
   /** By listener name. If omitted, all listeners are PLAINTEXT. */
@@ -239,7 +239,7 @@ export class KafkaListener {
     const nodePort = name === this.#options.nodes?.listenerName ? this.#interNodePort : null
     const accept = (socket: Socket): void =>
       nodePort === null ? this.accept(socket, name) : nodePort.accept(socket)
-    if (this.#options.defersPorts !== true || port === 0 || nodePort !== null)
+    if (this.#options.defersPorts !== true || port === 0)
       return { ...address, port: await this.#ports.listen(address, description, accept) }
     const open = await this.#ports.prepare(address, description, accept)
     const openOrSkip = (): Promise<unknown> =>

@@ -1,8 +1,11 @@
+import { once } from 'node:events'
 import { type ClientHttp2Session, connect, createServer } from 'node:http2'
+import { connect as connectTcp, createServer as createTcpServer } from 'node:net'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { afterEach, expect, test } from 'vitest'
 import { InterNodePort } from '../src/inter-node-port.ts'
 import { Client, echo, limitedBy, listening, text } from '@trimaran/test-support/listener/listening'
+import { allocatePorts } from '@trimaran/test-support/ports'
 
 const open = new Set<() => void>()
 afterEach(() => {
@@ -116,6 +119,52 @@ test('excess idle connections are classified as clients, and can send requests l
   await expect.poll(() => listener.connectionCount).toBe(4)
   for (const one of idle) one.send(text('late'))
   for (const one of idle) expect(await one.receive(8)).toEqual(text('late'))
+})
+
+test('a node whose first bytes are unread when its timeout fires is still recognized', async () => {
+  const seen = []
+  const ports = new InterNodePort({
+    logEvent: () => {},
+    grpc: () => seen.push('node'),
+    clients: () => seen.push('client'),
+  })
+  const server = createTcpServer().listen(0, '127.0.0.1')
+  open.add(() => server.close()).add(() => ports.close())
+  await once(server, 'listening')
+  const node = new Client(server.address().port)
+  const [[socket]] = await Promise.all([once(server, 'connection'), once(node.socket, 'connect')])
+  ports.accept(socket)
+  // This is the order of events after the event loop was blocked for longer than the timeout.
+  node.send(Buffer.from('TRMN'))
+  socket.emit('timeout')
+  await expect.poll(() => seen).toEqual(['node'])
+})
+
+test('a late inter-node handshake is not logged as an oversized request', async () => {
+  const { listener, log, port } = await listening(echo)
+  open.add(() => listener.destroy())
+  const node = new Client(port)
+  node.send(Buffer.from('TRMN'))
+  await node.ended
+  expect(log.at(-1).fields.reason).toContain('an inter-node handshake')
+})
+
+test('a client port that nodes share stays closed until the deferred ports open', async () => {
+  const port = await allocatePorts()
+  const seen = []
+  const { listener } = await listening(
+    echo,
+    {},
+    {
+      listeners: [{ name: 'PLAINTEXT', host: '127.0.0.1', port }],
+      nodes: { listenerName: 'PLAINTEXT', grpc: () => seen.push('node') },
+      defersPorts: true,
+    },
+  )
+  await expect(once(connectTcp(port, '127.0.0.1'), 'connect')).rejects.toThrow('ECONNREFUSED')
+  await listener.openDeferredPorts()
+  new Client(port).send(http2Greeting)
+  await expect.poll(() => seen).toEqual(['node'])
 })
 
 test('a connection that closes without sending anything leaks nothing', async () => {

@@ -10,6 +10,12 @@ export const responseBytesMax = 256 * 1024 * 1024
  */
 const preallocateAfterBytes = 16 * 1024
 
+/**
+ * The first bytes of a secured inter-node link (see handshake.ts in the transport package). As the
+ * size prefix of a Kafka request they would mean 1.3 GiB.
+ */
+export const securedPreface = 'TRMN'
+
 export const tlsOnPlaintextMessage = 'a TLS handshake on a plaintext listener'
 
 /**
@@ -188,6 +194,8 @@ export class FrameReader {
   #describe(head: Buffer, size: number): string {
     if (head[0] === 0x16 && head[1] === 3) return tlsOnPlaintextMessage
     if (httpMethods.has(head.toString('latin1'))) return 'an HTTP request on a Kafka listener'
+    if (head.toString('latin1') === securedPreface)
+      return 'an inter-node handshake that is late, or on a listener for clients'
     if (size <= 0) return `a request of ${size} bytes`
     return `a request of ${size} bytes; ${this.#limitKey} is ${this.#frameBytesMax}`
   }

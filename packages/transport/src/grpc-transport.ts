@@ -21,7 +21,8 @@ import type { DialOptions, LinkAuthenticator } from './link-security/link-authen
 import { declineOffer } from './link-security/messages.ts'
 import { setupTimeoutMs } from './link-state/link-timing.ts'
 import { joinStreams, type LinkStream, StreamPairs } from './link-stream.ts'
-import { InterNodePort, securedPreface } from '@trimaran/listener/inter-node-port'
+import { InterNodePort } from '@trimaran/listener/inter-node-port'
+import { securedPreface } from '@trimaran/protocol'
 import { tryDecodeHello } from './rpc/envelope.ts'
 import type { ClaimedIdentity } from './rpc/rejections.ts'
 

@@ -8,7 +8,7 @@ import { randomBytes } from 'node:crypto'
 import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
 import type { Image } from '@trimaran/metadata'
-import { securedPreface } from '@trimaran/listener/inter-node-port'
+import { securedPreface } from '@trimaran/protocol'
 import type { ClaimedIdentity } from '../rpc/rejections.ts'
 import type { LinkAuthMethod } from './auth-methods.ts'
 import {
