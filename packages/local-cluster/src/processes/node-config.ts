@@ -6,6 +6,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import { CliError } from '@trimaran/common/tool'
+import { restrictToOwner } from '@trimaran/runtime/platform/private-files'
 import { mergeNodeSettings } from './settings.ts'
 import { shellEnvironment } from './shell-environment.ts'
 import {
@@ -75,7 +76,9 @@ export function writeNodeConfig(
 ): void {
   // Prevent other local users from bypassing the ACLs by reading the files.
   const mode = state.isSecured === true ? 0o700 : 0o777
-  mkdirSync(nodeDirectory(directory, node.id), { recursive: true, mode })
+  const isNew =
+    mkdirSync(nodeDirectory(directory, node.id), { recursive: true, mode }) !== undefined
+  if (isNew && state.isSecured === true) restrictToOwner(nodeDirectory(directory, node.id))
   const logDirs = logDirsOf(directory, node.id, state.logDirCount)
   const data = propertiesText([['log.dirs', logDirs.join()]])
   const text = `${fileHeader}${serverProperties(state, node, overrides)}${data}`

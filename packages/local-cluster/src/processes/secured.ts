@@ -1,5 +1,5 @@
 /** Manages the files that `cluster up --secure` adds to a cluster directory. */
-import { existsSync, lstatSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, lstatSync, readFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { aclCodeName, aclOperations, resourceTypes } from '@trimaran/protocol'
@@ -7,6 +7,7 @@ import { parseProperties } from '@trimaran/config/properties-file'
 import { trySymlink } from '@trimaran/runtime/platform/links'
 import { removePathSync } from '@trimaran/runtime/platform/busy-files'
 import { quoteArgument } from '@trimaran/runtime/platform/quote-argument'
+import { writePrivateFile } from '@trimaran/runtime/platform/private-files'
 import { secretFiles, securedSettings, defaultAuthentication } from '../secure/node-settings.ts'
 import { hasSecrets, createSecrets } from '../secure/secrets-directory.ts'
 import { buildAcls, adminUserName, defaultUserNames, defaultUsers } from '../secure/users.ts'
@@ -73,7 +74,7 @@ function createClientProperties(directory: string): void {
   const file = clientPropertiesFile(directory)
   if (trySymlink(target, file)) return
   ignoreInGit(directory, basename(file))
-  writeFileSync(file, readFileSync(join(directory, target)), { mode: 0o600, flag: 'wx' })
+  writePrivateFile(file, readFileSync(join(directory, target)), 'wx')
 }
 
 /** The default users have only ALLOW ACLs with literal patterns. */

@@ -21,6 +21,7 @@ import {
 } from '@trimaran/runtime/platform/process-identity'
 import { renamePathSync } from '@trimaran/runtime/platform/busy-files'
 import { quoteArgument } from '@trimaran/runtime/platform/quote-argument'
+import { writePrivateFile } from '@trimaran/runtime/platform/private-files'
 
 export type { ProcessState }
 
@@ -134,10 +135,9 @@ export function ignoreInGit(directory: string, name: string): void {
 export function writeState(directory: string, state: LocalClusterState): void {
   createClusterDirectory(directory)
   const temporary = `${stateFile(directory)}.tmp`
-  writeFileSync(temporary, `${JSON.stringify(state, null, 2)}\n`, {
-    // The settings may hold passwords.
-    mode: state.isSecured === true ? 0o600 : 0o666,
-  })
+  // The settings may hold passwords.
+  const write = state.isSecured === true ? writePrivateFile : writeFileSync
+  write(temporary, `${JSON.stringify(state, null, 2)}\n`)
   renamePathSync(temporary, stateFile(directory))
 }
 

@@ -7,6 +7,7 @@ import { dirname, join, resolve } from 'node:path'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { formatCredentialForPassword } from '@trimaran/config/initial-users'
 import { removePathSync, renamePathSync } from '@trimaran/runtime/platform/busy-files'
+import { restrictToOwner } from '@trimaran/runtime/platform/private-files'
 import { forJava, forLibrdkafka, formatJavaProperties } from './credentials.ts'
 import { loopbackHosts, nodeSubject, secretFiles, defaultAuthentication } from './node-settings.ts'
 import { randomPassword } from './users.ts'
@@ -31,6 +32,7 @@ export function createSecrets(
   mkdirSync(dirname(path), { recursive: true })
   const temporary = mkdtempSync(`${path}.new-`)
   try {
+    restrictToOwner(temporary)
     for (const [name, text] of files)
       writeFileSync(join(temporary, name), text, { mode: 0o600, flush: true })
     // Windows cannot rename over an empty directory. This fails if the directory has entries.
