@@ -25,6 +25,7 @@ import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
 import { exceptionText } from '../errors.ts'
 import { flag, repeatable, noEffect, single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
+import { lockoutAdvice, warnIfLockedOut } from './acl-lockout.ts'
 import {
   type AclEntry,
   parsePatternType,
@@ -95,6 +96,8 @@ export const acls: Script = {
         return 0
       }
       printLine(`Error while executing ACL command: ${exceptionText(error)}`)
+      const isDenied = error.status.errorCode === errorCodes.CLUSTER_AUTHORIZATION_FAILED
+      if (isDenied && options.has('authorizer-properties')) printNotice(lockoutAdvice)
       return 1
     }
   },
@@ -137,6 +140,14 @@ async function warnAboutInactiveSubnets(
     )
 }
 
+const isCluster = ({ resource }: { readonly resource: AclResource }): boolean =>
+  resource.resourceType === resourceTypes.cluster
+
+/** A change to the cluster's ACLs can deny this client the rest of its own command. */
+const withClusterLast = <T extends { readonly resource: AclResource }>(
+  changes: readonly T[],
+): T[] => changes.toSorted((a, b) => Number(isCluster(a)) - Number(isCluster(b)))
+
 const list: Action = options => {
   const resources = parseResources(options)
   const principals = parsePrincipals(options, 'principal')
@@ -157,7 +168,7 @@ const add: Action = options => {
     throw new UsageError(
       `A '--resource-pattern-type' value of '${aclCodeName(patternTypes, patternType)}' is not valid when adding acls.`,
     )
-  const aclsToAdd = parseResourceAcls(options)
+  const aclsToAdd = withClusterLast(parseResourceAcls(options))
   if (aclsToAdd.some(({ entries }) => entries.length === 0))
     throw new UsageError(
       'You must specify one of: --allow-principal, --deny-principal when trying to add ACLs.',
@@ -177,12 +188,14 @@ const add: Action = options => {
       if (newAcls.length === 0) continue
       printLine(`Adding ACLs for resource \`${resourceText(resource)}\`: \n ${entryLines(newAcls)}`)
       await createAcls(client, newAcls)
+      if (isCluster({ resource }) && options.has('authorizer-properties'))
+        await warnIfLockedOut(client)
     }
   }
 }
 
 const remove: Action = options => {
-  const aclsToRemove = parseResourceAcls(options)
+  const aclsToRemove = withClusterLast(parseResourceAcls(options))
   if (!options.has('force') && process.stdin.isTTY !== true)
     throw new CliError(
       'Cannot ask for confirmation without a terminal. Use --force to remove without confirmation.',
