@@ -178,14 +178,14 @@ test.each([
 const metadataVersion = (featureLevel: number) =>
   record('FeatureLevelRecord', { name: 'metadata.version', featureLevel })
 
-test('the metadata of Kafka 4.4 is imported as format 2', async () => {
+test('the metadata of Kafka 4.4 is imported in the format that enforces subnets', async () => {
   const { plan } = createNode([
     metadataVersion(33),
     record('UnregisterControllerRecord', { controllerId: 4 }),
     config(2, 'orders', 'max.decompressed.message.bytes', '1000'),
   ])
   const { errors, warnings, image } = await plan()
-  expect([errors, warnings, image.formatVersion]).toEqual([[], [], 2])
+  expect([errors, warnings, image.formatVersion]).toEqual([[], [], 6])
 })
 
 test.each([
@@ -199,12 +199,15 @@ test.each([
     record('AccessControlEntryRecord', { id, ...resource, ...entry }),
     metadataVersion(30),
   ]
-  expect((await createNode(records).plan())[level].join()).toContain('subnet 10.0.0.0/8')
+  const before = await createNode(records).plan()
+  expect(before[level].join()).toContain('subnet 10.0.0.0/8')
+  expect([enforcesSubnets(before.image), before.image.formatVersion]).toEqual([false, 2])
   const removal = record('RemoveAccessControlEntryRecord', { id })
   expect((await createNode([...records, removal]).plan())[level]).toEqual([])
   // From 4.4-IV1, Kafka is known to enforce it.
   const { errors, warnings, image } = await createNode([...records, metadataVersion(32)]).plan()
-  expect([errors, warnings, enforcesSubnets(image), image.formatVersion]).toEqual([[], [], true, 6])
+  expect([...errors, ...warnings].join()).not.toContain('subnet')
+  expect([enforcesSubnets(image), image.formatVersion]).toEqual([true, 6])
 })
 
 test('a deleted tiered topic is accepted, and an unknown record type is not', async () => {

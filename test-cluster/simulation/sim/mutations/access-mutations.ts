@@ -19,18 +19,18 @@ export const accessMutations = {
   removedAclCounts: {
     row: null,
     rule: 'the ACL index is not rebuilt after an ACL is removed',
-    edits: [gate('this.#current.acls !== acls', 'this.#current.acls.size < acls.size')],
+    edits: [
+      gate(
+        'this.#current?.acls !== image.acls',
+        '!this.#current || this.#current.acls.size < image.acls.size',
+      ),
+    ],
     focus: 'access',
   },
   cachedRightsStay: {
     row: null,
     rule: 'a connection keeps its cached topic permissions when the ACLs change',
-    edits: [
-      gate(
-        'topics: { read: new Set(), write: new Set() }',
-        'topics: permissions?.topics ?? { read: new Set(), write: new Set() }',
-      ),
-    ],
+    edits: [gate('const topics = { read:', 'const topics = permissions?.topics ?? { read:')],
     focus: 'access',
   },
   deniedPartitionForgotten: {
