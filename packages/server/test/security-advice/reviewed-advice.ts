@@ -15,6 +15,7 @@ export const reviewedAdvice: Readonly<Record<string, readonly string[]>> = {
     'or set sasl.username and sasl.password.',
     '${principalClaim}="NAME" in sasl.jaas.config.',
     'remove it to use a token command.',
+    'or list the ACLs in initial.acls on the brokers.',
     'or a file: URL in sasl.oauthbearer.token.endpoint.url.',
     "which is not supported; use Kafka's built-in classes.",
   ],
