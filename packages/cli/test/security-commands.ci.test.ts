@@ -1,5 +1,6 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { createAcls } from '@trimaran/admin/acls'
+import { ClusterClient } from '@trimaran/client'
 import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
 
@@ -88,6 +89,25 @@ test('a subnet is accepted as a host, and check evaluates it', async () => {
   expect((await run('acls list --user sue')).stderr).toBe('')
   expect(await json('acls enforce-subnets')).toEqual([])
   expect(await json('acls delete --yes --host 10.0.0.0/8')).toHaveLength(1)
+})
+
+test('a subnet that the cluster stores without enforcing it is not reported as a success', async () => {
+  const { request } = ClusterClient.prototype
+  // Releases up to 0.6.0 do not report the feature.
+  const spy = vi.spyOn(ClusterClient.prototype, 'request').mockImplementation(async function (
+    ...args
+  ) {
+    return { ...(await request.apply(this, args)), finalizedFeatures: [] }
+  })
+  onTestFinished(() => spy.mockRestore())
+  const failure = { code: 1, stdout: '', stderr: expect.stringContaining('have no effect') }
+  expect(await run('acls allow sue read --topic net --host 10.0.0.0/8')).toMatchObject(failure)
+  expect((await run('acls list --user sue')).stderr).toContain(
+    `trimaran acls enforce-subnets --bootstrap-server ${cluster.bootstrapServers}`,
+  )
+  expect(await json('acls enforce-subnets --dry-run')).toMatchObject([{ host: '10.0.0.0/8' }])
+  expect(await run('acls enforce-subnets --yes')).toMatchObject(failure)
+  await run('acls delete --yes --user sue')
 })
 
 test('a user gets a random password once, and keeps it without --replace', async () => {

@@ -87,6 +87,15 @@ export const warnAboutInactiveSubnets = (command: RunningCommand): void =>
     `The ACLs with subnets are not enforced. To review them: ${suggestedCommand(['acls', 'enforce-subnets'], command)}`,
   )
 
+/** Earlier releases of Trimaran and Kafka accept a subnet, although it matches no client. */
+async function createEnforcedAcls(client: ClusterClient, acls: readonly Acl[]): Promise<void> {
+  await createAcls(client, acls)
+  if ((await findInactiveSubnets(client, acls)).length > 0)
+    throw new CliError(
+      'The ACLs are stored, but have no effect, because this cluster does not enforce subnets. Upgrade all of its nodes, or replace the subnets with single IP addresses.',
+    )
+}
+
 /** The controller begins to enforce subnets when one request repeats all of the stored ones. */
 export async function enforceSubnets(
   options: ClientCommandOptions & { readonly yes?: boolean; readonly dryRun?: boolean },
@@ -97,7 +106,7 @@ export async function enforceSubnets(
     const question = `${formatTable(found)}\nThese ACLs have had no effect so far, and will allow or deny access from now on. Releases up to 0.6.0 can then no longer run this cluster.`
     if (options.yes !== true && !(await confirm(question)))
       throw new CliError('Nothing was changed.')
-    await createAcls(client, found)
+    await createEnforcedAcls(client, found)
     return found
   })
   if (options.json === true) return printJson(acls.map(aclJson))
@@ -121,7 +130,7 @@ const addCommand =
     const entry = { principal: toUserPrincipal(user), host, permissionType }
     const resources = parseAclResources(options, options.literal !== true)
     const acls = pairOperations(resources, operations).map(each => ({ ...each, ...entry }))
-    await withClient(options, client => createAcls(client, acls))
+    await withClient(options, client => createEnforcedAcls(client, acls))
     if (options.json === true) printJson(acls.map(aclJson))
     else for (const acl of acls) printLine(printable(`Added: ${aclText(acl)}`))
   }

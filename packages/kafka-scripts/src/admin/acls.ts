@@ -188,6 +188,7 @@ const add: Action = options => {
       if (newAcls.length === 0) continue
       printLine(`Adding ACLs for resource \`${resourceText(resource)}\`: \n ${entryLines(newAcls)}`)
       await createAcls(client, newAcls)
+      await warnAboutInactiveSubnets(client, newAcls)
       if (isCluster({ resource }) && options.has('authorizer-properties'))
         await warnIfLockedOut(client)
     }
