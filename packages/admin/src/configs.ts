@@ -12,9 +12,11 @@ export const configSources = {
   allBrokers: 3,
   file: 4,
   default: 5,
-  logger: 6,
   group: 8,
 } as const
+
+/** The source of every log level, whether it was set or is inherited. */
+const loggerSource = 6
 
 /** A topic, group or broker. An empty broker name means the cluster-wide default. */
 export interface ConfigResource {
@@ -47,7 +49,7 @@ export const groupResource = (resourceName: string): ConfigResource => ({
 export function overrideSourceOf({ resourceType, resourceName }: ConfigResource): number {
   if (resourceType === resourceTypes.topics) return configSources.topic
   if (resourceType === resourceTypes.groups) return configSources.group
-  if (resourceType === resourceTypes.brokerLoggers) return configSources.logger
+  if (resourceType === resourceTypes.brokerLoggers) return loggerSource
   return resourceName === '' ? configSources.allBrokers : configSources.broker
 }
 

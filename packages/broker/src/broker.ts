@@ -167,7 +167,7 @@ export class Broker implements MetadataPublisher {
 
   constructor(options: BrokerOptions) {
     const { nodeId, clusterId, config, ports, controller, peers } = (this.#options = options)
-    const { clock, random, logEvent, emit } = ports
+    const { clock, random, threads, logEvent, emit } = ports
     const image = (): Image => this.#image
     const brokerEpoch = (): BrokerEpoch => this.brokerEpoch
     this.metrics = options.metrics ?? new BrokerMetrics()
@@ -199,18 +199,11 @@ export class Broker implements MetadataPublisher {
     }
     const propagation = new MetadataPropagation({ ...shared, controller, peers })
     const topicCreator = new TopicAutoCreator({ ...shared, controller, propagation })
-    const forShares = {
-      ...withLogger(shared, 'shares'),
-      peers,
-      topicCreator,
-      threads: ports.threads,
-    }
+    const forShares = withLogger({ ...shared, peers, topicCreator, threads }, 'shares')
     this.shareState = new ShareState(forShares)
     this.shares = new ShareLeader({ ...forShares, controller, shareState: this.shareState })
-    this.#groups = new Groups({
-      ...withLogger(shared, 'groups'),
-      persister: this.shareState.persister,
-    })
+    const { persister } = this.shareState
+    this.#groups = new Groups({ ...withLogger(shared, 'groups'), persister })
     const groups = this.#groups.coordinator
     this.transactions = new Transactions({ ...withLogger(shared, 'transactions'), groups, peers })
     const requestStalls = (this.requestStalls = new RequestStalls(shared))

@@ -22,7 +22,7 @@ export const packedTierFormatVersion = 4
 /** The format that introduced mirror states. A cluster upgrades with its first mirror. */
 export const mirrorFormatVersion = 5
 
-/** The format that enforcing ACLs with subnets needs. It excludes nodes that would ignore a DENY. */
+/** The format that ACLs with subnets need. It excludes nodes that would ignore such a DENY. */
 export const subnetAclsFormatVersion = 6
 
 /** A cluster upgrades to this format automatically, as soon as all nodes support it. */

@@ -439,6 +439,14 @@ export class NodeHost {
     this.#options.internalErrors?.attach(config.nodeId, journal.emit, this.#metrics)
     this.#copyGuard?.start(clock, () => tierLeaseToken(node))
     void offerInitialSecurity(node, config.initialSecurity, logEvent, config.properties)
+    this.#watchTlsConfigs(node)
+    this.#started.resolve(node)
+    return node
+  }
+
+  #watchTlsConfigs(node: ClusterNode): void {
+    const { config, logEvent } = this.#options
+    const { tls } = this.#listener
     for (const stores of [tls, this.#links.authenticator, this.#registry?.stores ?? null])
       if (stores !== null)
         void watchDynamicTlsConfig(
@@ -446,8 +454,6 @@ export class NodeHost {
           node,
           config.nodeId,
         )
-    this.#started.resolve(node)
-    return node
   }
 
   /**

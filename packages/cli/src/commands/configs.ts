@@ -195,7 +195,7 @@ function printChange(
   printNotice(printable(`  ${key}: ${formatConfigValue(old)} → ${formatConfigValue(updated)}`))
   if (old?.configSource !== overrideSourceOf(resource)) return ['--delete', key]
   if (isLoggers(resource)) {
-    // The response does not say whether a level is inherited, but one that equals root's usually is.
+    // Brokers do not say whether a level is inherited, but one that equals root's usually is.
     const root = before.find(config => config.name === 'root')
     if (old !== root && old.value === root?.value) return ['--delete', key]
     // A node can start with logging off, but FATAL is the highest level that a request can set.

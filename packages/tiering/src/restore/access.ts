@@ -58,7 +58,7 @@ export const inactiveSubnetsBlocker =
   'The backup has ACLs with subnets that were never enforced, and they would take effect here, ' +
   'because this cluster enforces subnets. Restore into a new cluster that has no ACL with a subnet.'
 
-/** A restore must not turn on the ACLs with subnets that either cluster has stored without effect. */
+/** A restore must not enforce the subnet ACLs that either cluster has stored without effect. */
 export function subnetBlockers({ source, target }: AccessPlan): string[] {
   if (enforcesSubnets(target))
     return inactiveSubnetAcls(source).length > 0 ? [inactiveSubnetsBlocker] : []
