@@ -569,7 +569,9 @@ export class Controller {
     term.operations.run(() => this.#fenceExpired(term, nowMs))
     if (nowMs >= term.nextRebalanceMs && this.#term === term) {
       term.nextRebalanceMs = nowMs + this.#config.leaderImbalanceCheckIntervalMs
-      term.operations.run(this.#writeAfterHandovers(term, { kind: 'rebalance' }, rebalanceLeaders))
+      const round = term.rebalanceCount++
+      const plan = (cluster: Cluster) => rebalanceLeaders(cluster, round)
+      term.operations.run(this.#writeAfterHandovers(term, { kind: 'rebalance' }, plan))
     }
     this.#schedule(nowMs)
   }

@@ -171,10 +171,16 @@ export function* electLeaders(
  */
 const rebalancedPerRoundMax = 1000
 
-/** Moves leadership back to preferred leaders that are in sync. */
-export function* rebalanceLeaders(cluster: Cluster): Steps<MetadataRecord[]> {
+/**
+ * Moves leadership back to preferred leaders that are in sync. Each round starts further on,
+ * because partitions whose handover keeps failing would otherwise use up every round.
+ */
+export function* rebalanceLeaders(cluster: Cluster, round: number): Steps<MetadataRecord[]> {
   const records: MetadataRecord[] = []
-  for (const named of resolvePartitions(cluster, cluster.index.preferredElectable)) {
+  const refs = [...cluster.index.preferredElectable]
+  const start =
+    refs.length > rebalancedPerRoundMax ? (round * rebalancedPerRoundMax) % refs.length : 0
+  for (const named of resolvePartitions(cluster, refs.slice(start).concat(refs.slice(0, start)))) {
     yield
     if (cluster.declinedLeaderships.has(named.topicId, named.partition.partition, cluster.wallMs()))
       continue

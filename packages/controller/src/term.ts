@@ -65,6 +65,7 @@ export interface Term {
    */
   pendingEnd: Offset
   nextRebalanceMs: number
+  rebalanceCount: number
   /** The first heartbeat after this time removes the delegation tokens that have expired. */
   nextTokenSweepMs: number
 }
@@ -117,6 +118,7 @@ export function initialTermState(
     nextRebalanceMs: config.autoLeaderRebalanceEnable
       ? nowMs + config.leaderImbalanceCheckIntervalMs
       : Infinity,
+    rebalanceCount: 0,
     nextTokenSweepMs: nowMs,
   }
 }

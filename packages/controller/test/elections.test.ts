@@ -90,3 +90,32 @@ test('a preferred replica that is not in sync is left alone', async () => {
   cluster.commit()
   expect(cluster.describe('orders')).toBe('2/2')
 })
+
+test('preferred leaders that keep lagging do not keep the rebalance from the others', async () => {
+  const isLagging = ({ partition }) => partition < 1_000
+  const prepareHandover = async (_, { partitions }) => ({
+    partitions: partitions
+      .filter(each => !isLagging(each))
+      .map(each => ({ ...each, incompleteFollowers: [] })),
+  })
+  const rebalance = { autoLeaderRebalanceEnable: true, leaderImbalanceCheckIntervalMs: 2_000 }
+  const cluster = await TestCluster.of([1, 2], { config: { ...rebalance, prepareHandover } })
+  const indexes = [...Array(1_100).keys()]
+  await cluster.topic(
+    'orders',
+    indexes.map(() => [2, 1]),
+  )
+  await cluster.request('alterPartitionReassignments', {
+    partitions: indexes.map(partition => ({ topic: 'orders', partition, replicas: [1, 2] })),
+  })
+  await cluster.beat(2, { handoverReports: [] })
+  for (let round = 0; round < 2; round++) {
+    cluster.clock.advance(2_000)
+    await new Promise(resolve => setImmediate(resolve))
+    cluster.clock.advance(0)
+    cluster.commit()
+  }
+  const { partitions } = cluster.image.topicsByName.get('orders')
+  const moved = partitions.filter(({ leader }) => leader === 1).map(each => each.partition)
+  expect(moved).toEqual(indexes.slice(1_000))
+})
