@@ -168,7 +168,7 @@ export class Controller {
     this.#index.updateTo(image)
     const term: Term = {
       ...initialTermState(epoch, image, this.#config, this.#clock.monotonicMs()),
-      operations: new OperationQueue(this.#clock, () => term.pendingEnd),
+      operations: new OperationQueue(this.#clock, () => term.pendingEnd, this.#unfinished),
       auditHeaders: new AuditHeaderBuilder(this.#clock, this.#log, this.#observations, epoch),
       reassignmentHandovers: new ReassignmentHandovers(
         this.#clock,
@@ -514,11 +514,9 @@ export class Controller {
   #writeNextStep(change: UnfinishedChange): void {
     const term = this.#term
     if (term === null) return
-    this.#write(
-      term,
-      { kind: 'nextStep', change },
-      nextStep(this.#cluster(term), term.sessions, change),
-    )
+    const step = nextStep(this.#cluster(term), term.sessions, change)
+    this.#write(term, { kind: 'nextStep', change }, step)
+    term.operations.admitClientRequest()
   }
 
   #write(term: Term, trigger: WriteTrigger, step: ChangeStep, entryMax?: number): void {

@@ -2,6 +2,7 @@ import { type Clock, ClusterError, type Offset, SerialJob, type Steps } from '@t
 import { handoverTimeouts } from '@trimaran/metadata'
 import { HandoverReports } from './handover-reports.ts'
 import { leadershipLost, notController } from './term.ts'
+import type { UnfinishedChanges } from './unfinished-changes.ts'
 
 interface QueuedRequest {
   readonly reject: (error: ClusterError) => void
@@ -19,17 +20,25 @@ const asOneStep = (operation: () => void): Iterator<void> => ({
  * can choose a replica that a later entry of that change marks as unclean.
  *
  * Clients' requests enter the queue one at a time, so their backlog does not delay heartbeats, ISR
- * changes or fencing.
+ * changes or fencing. None starts while a change is being written in steps, because a failover
+ * would wait for one of them per step.
  */
 export class OperationQueue {
   readonly #clock: Clock
   readonly #job: SerialJob
   readonly #pendingEnd: () => Offset
   readonly #requests = new Set<QueuedRequest>()
-  /** Only the first is in the job. */
+  readonly #unfinished: Pick<UnfinishedChanges, 'isEmpty'>
   readonly #clientRequests: Steps[] = []
+  /** True while the first of `#clientRequests` is in the job. */
+  #hasAdmitted = false
 
-  constructor(clock: Clock, pendingEnd: () => Offset) {
+  constructor(
+    clock: Clock,
+    pendingEnd: () => Offset,
+    unfinished: Pick<UnfinishedChanges, 'isEmpty'>,
+  ) {
+    this.#unfinished = unfinished
     this.#clock = clock
     this.#pendingEnd = pendingEnd
     // A step can be as long as a whole entry. A request for one topic takes at most three.
@@ -51,9 +60,18 @@ export class OperationQueue {
   runRequest(steps: Steps, reject: QueuedRequest['reject'], isFromClient = false): void {
     const request = { reject, startOffset: null }
     this.#requests.add(request)
-    const task = this.#serve(request, steps, isFromClient)
-    if (isFromClient) this.#clientRequests.push(task)
-    if (!isFromClient || this.#clientRequests.length === 1) this.#job.run(task)
+    const task = this.#serve(request, steps)
+    if (!isFromClient) return this.#job.run(task)
+    this.#clientRequests.push(task)
+    this.admitClientRequest()
+  }
+
+  /** Must be called after each step of an unfinished change. */
+  admitClientRequest(): void {
+    const [next] = this.#clientRequests
+    if (next === undefined || this.#hasAdmitted || !this.#unfinished.isEmpty) return
+    this.#hasAdmitted = true
+    this.#job.run(this.#serveClient(next))
   }
 
   /**
@@ -86,7 +104,7 @@ export class OperationQueue {
     this.#clientRequests.length = 0
   }
 
-  *#serve(request: QueuedRequest, steps: Steps, isFromClient: boolean): Steps {
+  *#serve(request: QueuedRequest, steps: Steps): Steps {
     request.startOffset = this.#pendingEnd()
     try {
       yield* steps
@@ -95,13 +113,18 @@ export class OperationQueue {
       request.reject(error)
     } finally {
       this.#requests.delete(request)
-      if (isFromClient) this.#admitNextClientRequest()
     }
   }
 
-  #admitNextClientRequest(): void {
-    this.#clientRequests.shift()
-    const [next] = this.#clientRequests
-    if (next !== undefined) this.#job.run(next)
+  *#serveClient(task: Steps): Steps {
+    // An operation that was ahead in the job may have started a change.
+    const mayStart = this.#unfinished.isEmpty
+    try {
+      if (mayStart) yield* task
+    } finally {
+      if (mayStart) this.#clientRequests.shift()
+      this.#hasAdmitted = false
+      this.admitClientRequest()
+    }
   }
 }

@@ -24,6 +24,10 @@ export class UnfinishedChanges {
     this.#writeNextStep = writeNextStep
   }
 
+  get isEmpty(): boolean {
+    return this.#queue.size === 0
+  }
+
   add(change: UnfinishedChange): void {
     if (change.kind === 'elect') {
       const queued = this.#queue.get(change.kind)

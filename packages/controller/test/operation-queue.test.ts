@@ -218,3 +218,13 @@ test('a duplicate broker ID cannot replace a broker whose heartbeats are queued'
   run(cluster)
   expect(await duplicate).toMatchObject({ brokerEpoch: -1 })
 })
+
+test('no admin request runs between the steps of a failover', async () => {
+  const cluster = await slicedCluster()
+  const backlog = [1, 2, 3].map(() => sendAdminRequest(cluster, 100))
+  cluster.kill(1)
+  runFor(cluster, 1_200, [])
+  expect(statesOf(cluster)).toEqual(['2/2 elr 1'])
+  run(cluster)
+  expect(await Promise.all(backlog)).toHaveLength(3)
+})
