@@ -70,6 +70,44 @@ test('a node that is back waits for its ISRs, and then leads again', async () =>
   expect(nodes.status(1).partitions[0].leader).toBe(3)
 })
 
+test('a node that is ready before the last leader returns regains its leadership', async () => {
+  const nodes = await withoutNode3()
+  const fourth = { roles: { broker: true, controller: false } }
+  nodes.start(3, voters)
+  nodes.start(4, voters, fourth)
+  await nodes.run(2000)
+  const assignments = [{ partition: 0, brokerIds: [3, 4] }]
+  const topic = { name: 'pair', partitionCount: -1, replicationFactor: -1, configs: [] }
+  await nodes.callController(1, 'createTopics', {
+    validateOnly: false,
+    topics: [{ ...topic, assignments }],
+  })
+  for (const id of [3, 4]) {
+    await nodes.run(2000)
+    nodes.kill(id)
+  }
+  await nodes.run(2000)
+  const leader = () => nodes.running.get(1).image.topicsByName.get('pair').partitions[0].leader
+  const waits = watch(nodes, 3, { reclaimsLeadership: true })
+  await nodes.run(8000)
+  expect([waits(), leader()]).toEqual([[], -1])
+  nodes.start(4, voters, fourth)
+  await nodes.run(5000)
+  expect(leader()).toBe(3)
+})
+
+test('a node repeats a preferred leader election whose request is lost', async () => {
+  const nodes = await withoutNode3()
+  nodes.onTheWay = dropping('electLeaders')
+  const waits = watch(nodes, 3, { reclaimsLeadership: true })
+  await nodes.run(8000)
+  expect(waits()).toEqual([])
+  expect(nodes.status(1).partitions[0].leader).not.toBe(3)
+  nodes.onTheWay = (_from, _to, frame) => frame
+  await nodes.run(10_000)
+  expect(nodes.status(1).partitions[0].leader).toBe(3)
+})
+
 test('a node waits for a link to a live broker, and not to one that is fenced', async () => {
   const nodes = await withoutNode3()
   const waits = watch(nodes, 3, { ensureLink: id => id !== 2 })

@@ -12,6 +12,7 @@ import { formatCount } from '@trimaran/common/tool'
 import type { Broker } from '@trimaran/broker'
 import { isBrokerActive, isInOfflineLogDir, type PartitionImage } from '@trimaran/metadata'
 import type { ClusterNode } from '../node.ts'
+import { LeadershipReclaimer } from './leadership-reclaimer.ts'
 import {
   mustRejoinIsr,
   unmetQuorumCondition,
@@ -49,11 +50,6 @@ const electionsMaxMs = 5_000
 /** A voter that has not fetched for this long counts as down. A live one fetches twice a second. */
 const voterFetchTimeoutMs = 3_000
 const requestTimeoutMs = 5_000
-/**
- * The partitions per preferred leader election request, as in the controller's own rebalance. Each
- * leader change makes clients refresh their metadata.
- */
-const electionsPerRequest = 1_000
 
 /**
  * Determines when, after a start, it is safe to stop another node: this node is in the quorum, has
@@ -63,18 +59,19 @@ const electionsPerRequest = 1_000
 export class Readiness {
   readonly #options: ReadinessOptions
   readonly #startedMs: number
+  readonly #reclaimer: LeadershipReclaimer | null
   /** A `Wait` is an unmet condition. Its `what` completes the phrase "waits for". */
   #unmetConditions: readonly Wait[] = [{ what: 'a leader of the quorum' }]
   #reportedMs: number
   #unfencedMs: number | null = null
   #outOfSync: readonly Replica[] = []
   #outOfSyncCountMax = 0
-  #hasRequestedLeadership = false
   #isStopped = false
   #cancelCheck: () => void = () => {}
 
   constructor(options: ReadinessOptions) {
     this.#options = options
+    this.#reclaimer = options.reclaimsLeadership ? new LeadershipReclaimer(options) : null
     this.#startedMs = options.clock.monotonicMs()
     this.#reportedMs = this.#startedMs
     this.#scheduleCheck()
@@ -90,6 +87,7 @@ export class Readiness {
   stop(): void {
     this.#isStopped = true
     this.#cancelCheck()
+    this.#reclaimer?.stop()
   }
 
   #scheduleCheck(): void {
@@ -134,7 +132,9 @@ export class Readiness {
     const isrCondition = broker && (await this.#scan(this.#unmetIsrCondition(broker)))
     const waits = [linksCondition, isrCondition].filter(wait => wait !== null)
     if (waits.length > 0 || broker === null) return waits
-    await this.#reclaimLeadership()
+    await this.#reclaimer?.start(count => {
+      this.#unmetConditions = [{ what: `the leadership of ${formatCount(count, 'partition')}` }]
+    })
     return []
   }
 
@@ -208,31 +208,5 @@ export class Readiness {
       isDiskFull ||= node.isOnFullDisk(topicId, partition)
     })
     return unmetIsrCondition(this.#outOfSync, { total: this.#outOfSyncCountMax, lag, isDiskFull })
-  }
-
-  /** Makes one attempt. Remaining partitions are left to the controller's periodic rebalance. */
-  async #reclaimLeadership(): Promise<void> {
-    const { node, nodeId, reclaimsLeadership } = this.#options
-    if (!reclaimsLeadership || this.#hasRequestedLeadership) return
-    this.#hasRequestedLeadership = true
-    const needsElection = (
-      { replicas, leader, isr, partition }: PartitionImage,
-      topicId: TopicId,
-    ) =>
-      replicas[0] === nodeId &&
-      leader !== nodeId &&
-      isr.includes(nodeId) &&
-      !node.isOnFullDisk(topicId, partition)
-    const pending = await this.#scan(replicasWhere(node.image, nodeId, needsElection))
-    for (let index = 0; index < pending.length && !this.#isStopped; index += electionsPerRequest) {
-      this.#unmetConditions = [
-        { what: `the leadership of ${formatCount(pending.length - index, 'partition')}` },
-      ]
-      const partitions = pending
-        .slice(index, index + electionsPerRequest)
-        .map(({ topic, partition }) => ({ topic, partition }))
-      const request = { kind: 'preferred', partitions } as const
-      await node.controllerChannel.request('electLeaders', request, requestTimeoutMs)
-    }
   }
 }

@@ -35,7 +35,8 @@ export function unmetConditionText({ what, names = [] }: Wait, maySeeNames = tru
   return `${what}: ${names.slice(0, namesMax).join(', ')}${names.length > namesMax ? ', …' : ''}`
 }
 
-const toPartitionName = ({ topic, partition }: Replica): string => `${topic}-${partition}`
+export const toPartitionName = ({ topic, partition }: Omit<Replica, 'topicId'>): string =>
+  `${topic}-${partition}`
 
 export function unmetQuorumCondition(
   status: RaftStatus,
