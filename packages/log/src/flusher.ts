@@ -14,6 +14,12 @@ export interface Durability {
   readonly isNew: boolean
 }
 
+/**
+ * A busy log appends another batch within this time, which makes the sync of its header journal
+ * unnecessary. A failover therefore costs no fsync for such a log.
+ */
+const journalSyncDelayMs = 100
+
 const noInFlightFlushes: readonly { end: Offset }[] = []
 
 /**
@@ -35,6 +41,7 @@ export class Flusher {
   #isNew: boolean
   #isDirectoryDirty: boolean
   #isAbandoned = false
+  #isJournalSyncScheduled = false
   #unflushedSinceMs: number | null = null
   /**
    * The offset that each in-flight flush will make durable: its target, lowered by any truncation
@@ -68,6 +75,30 @@ export class Flusher {
     this.#unflushedSinceMs ??= this.#context.clock.monotonicMs()
     this.#context.events.appended(this.#segments.log)
     this.#scheduleFlush()
+    if (this.#segments.active.journal.dependsOnLastEntry) this.#scheduleJournalSync()
+  }
+
+  #scheduleJournalSync(): void {
+    if (this.#isJournalSyncScheduled) return
+    this.#isJournalSyncScheduled = true
+    const context = this.#context
+    context.schedule(
+      journalSyncDelayMs,
+      () => void context.journalSyncs.run(() => this.#syncLastEntry()),
+    )
+  }
+
+  /** Keeps recovery from quarantining an intact last batch after a power loss. */
+  async #syncLastEntry(): Promise<void> {
+    this.#isJournalSyncScheduled = false
+    const context = this.#context
+    if (this.#isAbandoned || context.isStopped || context.failed !== null) return
+    const { active, directory } = this.#segments
+    try {
+      if (active.journal.dependsOnLastEntry) await this.#syncJournal(active)
+    } catch (error) {
+      if (!this.#isAbandoned) context.fail(error, directory)
+    }
   }
 
   #scheduleFlush(): void {

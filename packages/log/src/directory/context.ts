@@ -181,6 +181,8 @@ export class LogContext {
   readonly activeIndexes: LoadedIndexes<Segments>
   /** Limits concurrent directory fsyncs, each of which holds two descriptors and a pool thread. */
   readonly directorySyncs = new Semaphore(concurrentDirectorySyncsMax)
+  /** Background fsyncs of header journals run one at a time, so that they delay no flush. */
+  readonly journalSyncs = new Semaphore(1)
   /**
    * Fsyncs the data directory off the event loop, making new partition directories durable.
    * Concurrent callers share one fsync.

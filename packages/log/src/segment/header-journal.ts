@@ -4,7 +4,8 @@
  * header journal therefore records each batch whose offset or epoch does not follow from the
  * previous batch. An entry is written before its batch, and a flush syncs it first. The operating
  * system may write back unflushed pages in any order, so a power loss can keep a batch without its
- * entry (journal-check.ts).
+ * entry. Only a successor distinguishes that from corruption (journal-check.ts), so the entry of a
+ * batch that stays the last one is synced without waiting for a flush (flusher.ts).
  *
  *     position int32, batch CRC int32, base offset int64, leader epoch int32, entry CRC int32
  *
@@ -54,6 +55,7 @@ export class HeaderJournal {
   #nextOffset: Offset = -1
   /** The leader epoch of the last batch, if `#nextOffset` is known. */
   #lastEpoch = -1
+  #dependsOnLastEntry = false
   #fileBytes = 0
   #writeCount = 0
   #syncedWriteCount = 0
@@ -79,6 +81,11 @@ export class HeaderJournal {
     return this.#entries.count >= gapEntriesMax / 2
   }
 
+  /** True if recovery would reject the last batch without its entry. A first batch needs none. */
+  get dependsOnLastEntry(): boolean {
+    return this.#dependsOnLastEntry
+  }
+
   /** Receives consecutive batches, and changes only memory. */
   add(header: BatchHeader, position: number): void {
     const entries = this.#entries
@@ -90,6 +97,7 @@ export class HeaderJournal {
           epoch === int32At(entries.bytes, (entries.count - 1) * entryBytes + 16)
     this.#lastEpoch = epoch
     this.#nextOffset = header.lastOffset + 1
+    this.#dependsOnLastEntry = !isImplied && position > 0
     if (isImplied) return
     const at = entries.push()
     const { bytes } = entries
