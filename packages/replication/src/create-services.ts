@@ -10,6 +10,7 @@ import type { UnverifiedLogs } from './follower/unverified-logs.ts'
 import { FullDisks } from './full-disks.ts'
 import { directoriesOf, jbodOf } from './log-dirs.ts'
 import { PartitionEventLogger } from './partition-event-logger.ts'
+import { RebuildSpace } from './repair/rebuild-space.ts'
 import { StalledDirs } from './jbod.lazy.ts'
 import { StorageErrors } from './storage-errors.ts'
 import type { TierHooks } from './tier/tiering.ts'
@@ -42,6 +43,7 @@ export function createServices(
     storageErrors,
     hungDisk: options.hungDisk,
     fullDisks: new FullDisks(brokerId, directoriesOf(logs), storageErrors),
+    rebuildSpace: new RebuildSpace({ brokerId, table: parts.table }),
     jbod,
     tiering: null,
     unverifiedLogs: null,

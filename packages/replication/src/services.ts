@@ -20,6 +20,7 @@ import type { PartitionEventLogger } from './partition-event-logger.ts'
 import type { PartitionTable } from './partition-table.ts'
 import type { Partition } from './partition.ts'
 import type { PeerReachability } from './peer-reachability.ts'
+import type { RebuildSpace } from './repair/rebuild-space.ts'
 import type { StalledDirs } from './stalled-dirs.ts'
 import type { StorageErrors } from './storage-errors.ts'
 import type { HungDiskEffects, ReplicaConfig } from './types.ts'
@@ -40,6 +41,7 @@ export interface AllServices {
   readonly table: PartitionTable
   /** Tracks which of the local and follower disks are full. */
   readonly fullDisks: FullDisks
+  readonly rebuildSpace: RebuildSpace
   /** The offset ranges that logs lack because their oldest segment files were deleted manually. */
   readonly missingPrefixes: BrokerLogs['missingPrefixes']
   /** The log directories. This and `stalledDirs` are null if the broker has only one. */

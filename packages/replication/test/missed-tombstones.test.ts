@@ -1,3 +1,4 @@
+import { unlimitedCapacity } from '@trimaran/common'
 import { defaultLogConfig } from '@trimaran/log/testing'
 import { encodeBatch, readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
@@ -5,6 +6,7 @@ import { compactAndLead } from './support/compacted-leader.ts'
 import { Cluster, replicaConfig, topicId } from '@trimaran/test-support/replication/replica-cluster'
 
 const dayMs = 86_400_000
+const noSpaceMessage = 'not enough disk space to quarantine records'
 const rebuildMessage = 'follower is rebuilding its log'
 
 function keyed(key: string, value: string | null, timestampMs: number): Uint8Array {
@@ -67,6 +69,34 @@ test.each([0, 1])('the last copy of a prefix does not expire (high watermark %i)
   const { phrases, logs } = cluster.node(3)
   expect(phrases).toContain(rebuildMessage)
   expect([...logs.strayDirectories()]).toMatchObject([{ reason: 'cut', firstOffset: 0 }])
+})
+
+/** Gives broker 3 no space for a second copy of its log, for the given time. */
+function fillDisk(cluster: Cluster, durationMs: number): void {
+  const untilMs = cluster.clock.monotonicMs() + durationMs
+  const availableBytesFor = use =>
+    use === 'compaction' && cluster.clock.monotonicMs() < untilMs ? 10 : Infinity
+  const value = { ...unlimitedCapacity, availableBytesFor }
+  Object.defineProperty(cluster.log(3), 'diskCapacity', { value })
+}
+
+test('a rebuild whose quarantined log does not expire waits for free space', async () => {
+  const options = { ageMs: 2 * dayMs, wasInSyncBefore: false }
+  const cluster = await returnAfterCompaction(options, each => {
+    fillDisk(each, 50)
+    for (const id of [1, 2]) {
+      each.log(id).incrementLogStartOffset(1)
+      each.node(id).logs.missingPrefixes.setIntentionallyDeletedBelow(each.log(id), 0)
+    }
+  })
+  const phrases = [noSpaceMessage, rebuildMessage]
+  expect(cluster.node(3).phrases.filter(each => phrases.includes(each))).toEqual(phrases)
+})
+
+test('an outdated log is rebuilt without free space, because a full disk deletes its copy', async () => {
+  const options = { ageMs: 2 * dayMs, wasInSyncBefore: false }
+  const cluster = await returnAfterCompaction(options, each => fillDisk(each, Infinity))
+  expect([...cluster.node(3).logs.strayDirectories()]).toMatchObject([{ reason: 'outdated' }])
 })
 
 test.each([

@@ -2,6 +2,7 @@ import { unlimitedCapacity } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import { decide } from '../src/repair/decision-table.ts'
+import { RebuildSpace } from '../src/repair/rebuild-space.ts'
 import { Rebuilds } from '../src/repair/rebuilds.ts'
 
 const log = { topicId: 'id', partition: 0, sizeBytes: 1, diskCapacity: unlimitedCapacity }
@@ -9,7 +10,7 @@ const log = { topicId: 'id', partition: 0, sizeBytes: 1, diskCapacity: unlimited
 /** A replica that `min.insync.replicas` needs, and that fails again right after each rebuild. */
 function failingReplica() {
   const clock = new SimClock()
-  const rebuilds = new Rebuilds({ clock, table: new Map() })
+  const rebuilds = new Rebuilds({ clock, rebuildSpace: new RebuildSpace({ table: new Map() }) })
   const situation = {
     fault: 'unusable',
     role: 'follower',

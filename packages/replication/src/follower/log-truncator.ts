@@ -5,7 +5,7 @@ import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
 import type { FollowerState } from './follower-state.ts'
 
-export type LogTruncatorServices = Services<'brokerId' | 'clock' | 'emit' | 'logEvent'>
+export type LogTruncatorServices = Services<'brokerId' | 'clock' | 'emit' | 'logEvent' | 'rebuildSpace'>
 
 /** A truncation that the leader's response requires of a follower's log. */
 export interface TruncationRequest {
@@ -31,6 +31,10 @@ const eventReasons = { truncate: 'diverged', restart: 'behind', rebuild: 'compac
 
 /** A follower without free space retries every second, but logs only once a minute. */
 const noSpaceReportIntervalMs = 60_000
+const noSpaceHints = {
+  tail: 'the leader does not have these records; this replica cannot catch up until its disk has space for a copy of up to one segment',
+  log: 'this log must be replicated again; the replica cannot catch up until its disk has space for a second copy',
+}
 
 /**
  * Performs all follower truncations. None destroys records: they are quarantined in a `…-stray`
@@ -61,12 +65,21 @@ export class LogTruncator {
     const isPartial = truncation.kind === 'truncate'
     if (isPartial && !this.#isReadyToTruncate(partition, follower, truncation.offset)) return 'idle'
     const options = truncationOptions(partition, follower, truncation)
+    const { rebuildSpace } = this.#context
+    const { topicName: topic, sizeBytes } = partition
+    // A full disk deletes the copy of an outdated log, but keeps that of any other rebuild.
+    const needsSecondCopy = truncation.kind === 'rebuild' && options.reason !== 'outdated'
+    if (needsSecondCopy && sizeBytes > 0 && !rebuildSpace.isAvailableFor(partition.log)) {
+      const log = { topic, partition: partition.partition, reason: options.reason, sizeBytes }
+      return this.#waitForSpace(partition, log, noSpaceHints.log)
+    }
     const quarantine = this.#quarantineTail(partition, options)
     const status = quarantine?.statusFor(options) ?? 'durable'
     if (quarantine !== null && status === 'noSpace')
-      return this.#waitForSpace(partition, quarantine)
+      return this.#waitForSpace(partition, quarantine.metadata, noSpaceHints.tail)
     if (status !== 'durable') return 'idle'
     this.#quarantines.delete(partition)
+    if (needsSecondCopy) rebuildSpace.reserve(partition, sizeBytes)
     const from = partition.logEndOffset
     if (isPartial) partition.log.truncateTo(truncation.offset, quarantine)
     else partition.log.truncateFullyAndStartAt(truncation.offset, quarantine, truncation.producers)
@@ -119,14 +132,14 @@ export class LogTruncator {
     return quarantine
   }
 
-  #waitForSpace(partition: Partition, { metadata }: QuarantinedTail): 'backOff' {
+  #waitForSpace(partition: Partition, fields: object, hint: string): 'backOff' {
     this.cancel(partition)
     const nowMs = this.#context.clock.monotonicMs()
     if (nowMs - this.#noSpaceReportedMs < noSpaceReportIntervalMs) return 'backOff'
     this.#noSpaceReportedMs = nowMs
     this.#context.logEvent('error', 'not enough disk space to quarantine records', {
-      ...metadata,
-      hint: 'the leader does not have these records; this replica cannot catch up until its disk has space for a copy of up to one segment',
+      ...fields,
+      hint,
     })
     return 'backOff'
   }

@@ -31,7 +31,7 @@ import { UnreadableLogs } from './unreadable-logs.ts'
 const reviewIntervalMs = 2_000
 
 type Context = FaultTrackerContext &
-  Services<'table' | 'emit' | 'jbod' | 'storageErrors' | 'config' | 'bulkReads'> &
+  Services<'table' | 'emit' | 'jbod' | 'storageErrors' | 'config' | 'bulkReads' | 'rebuildSpace'> &
   Pick<ManagerServices, 'unverifiedLogs'>
 
 /** What the state machine needs from the replica manager. */

@@ -1,9 +1,10 @@
 import { backoffMs, partitionKey, unlimitedCapacity } from '@trimaran/common'
-import type { CorruptLog, LogDirectory, LogDirs, PartitionLog } from '@trimaran/log'
+import type { CorruptLog, LogDirectory, LogDirs } from '@trimaran/log'
 import { directoriesOf } from '../log-dirs.ts'
 import type { Services } from '../services.ts'
 import type { PartitionName } from '../types.ts'
 import type { RebuildConditions } from './decision-table.ts'
+import type { RebuiltLog } from './rebuild-space.ts'
 
 const rebuildIntervalMinMs = 3_600_000
 /**
@@ -13,11 +14,7 @@ const rebuildIntervalMinMs = 3_600_000
 const urgentBackoffMinMs = 5_000
 const urgentBackoffMaxMs = 900_000
 
-type Context = Services<'brokerId' | 'clock' | 'table'>
-
-/** The log that a rebuild would replace. Its size is the estimate for the new copy. */
-export type RebuiltLog = PartitionName &
-  Pick<PartitionLog, 'diskCapacity' | 'logDirectory' | 'sizeBytes'>
+type Context = Services<'clock' | 'rebuildSpace'>
 
 interface History {
   readonly startedMs: number
@@ -32,8 +29,6 @@ export class Rebuilds {
   readonly #context: Context
   readonly #logs: LogDirectory | LogDirs
   readonly #histories = new Map<string, History>()
-  /** The final sizes of the rebuilds in progress, which compete for free space. */
-  readonly #inProgress = new Map<string, PartitionName & { readonly sizeBytes: number }>()
 
   constructor(context: Context, logs: LogDirectory | LogDirs) {
     this.#context = context
@@ -59,12 +54,12 @@ export class Rebuilds {
   onStarted(name: PartitionName, sizeBytes: number): void {
     const count = (this.#recentHistory(name)?.count ?? 0) + 1
     this.#histories.set(keyOf(name), { startedMs: this.#context.clock.monotonicMs(), count })
-    this.#inProgress.set(keyOf(name), { ...name, sizeBytes })
+    this.#context.rebuildSpace.reserve(name, sizeBytes)
   }
 
   forget(name: PartitionName): void {
     this.#histories.delete(keyOf(name))
-    this.#inProgress.delete(keyOf(name))
+    this.#context.rebuildSpace.release(name)
   }
 
   wasRecent(name: PartitionName): boolean {
@@ -75,7 +70,7 @@ export class Rebuilds {
     return {
       wasRebuiltRecently: this.wasRecent(log),
       isBackingOff: this.#isBackingOff(log),
-      lacksSpace: !this.#hasSpaceFor(log),
+      lacksSpace: !this.#context.rebuildSpace.isAvailableFor(log),
     }
   }
 
@@ -90,24 +85,5 @@ export class Rebuilds {
     if (history === null || history.count < 2) return false
     const delayMs = backoffMs(urgentBackoffMinMs, history.count - 2, urgentBackoffMaxMs)
     return this.#context.clock.monotonicMs() < history.startedMs + delayMs
-  }
-
-  /** Uses the limit of compaction, so that the copy cannot make the node reject producers. */
-  #hasSpaceFor({ diskCapacity, logDirectory, sizeBytes }: RebuiltLog): boolean {
-    const spareBytes =
-      diskCapacity.availableBytesFor('compaction') - this.#bytesLeftToCopy(logDirectory)
-    return diskCapacity.state === 'hasRoom' && sizeBytes <= spareBytes
-  }
-
-  #bytesLeftToCopy(logDirectory: string): number {
-    const { table, brokerId } = this.#context
-    let bytes = 0
-    for (const [key, { topicId, partition, sizeBytes }] of this.#inProgress) {
-      const replica = table.get(topicId, partition)
-      if (replica === undefined || replica.isr.includes(brokerId)) this.#inProgress.delete(key)
-      else if (replica.log.logDirectory === logDirectory)
-        bytes += Math.max(0, sizeBytes - replica.sizeBytes)
-    }
-    return bytes
   }
 }

@@ -11,7 +11,8 @@ import { isInIsrOrElr, roleIn } from '../isr.ts'
 import type { Partition } from '../partition.ts'
 import type { RebuildConditions, Situation } from './decision-table.ts'
 import type { FaultTracker } from './fault-tracker.ts'
-import type { Rebuilds, RebuiltLog } from './rebuilds.ts'
+import type { RebuiltLog } from './rebuild-space.ts'
+import type { Rebuilds } from './rebuilds.ts'
 import type { ClosedHealth } from './replica-health.ts'
 
 /** True if another replica has every committed record and could lead immediately. */

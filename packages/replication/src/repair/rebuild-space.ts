@@ -1,0 +1,46 @@
+import { partitionKey } from '@trimaran/common'
+import type { PartitionLog } from '@trimaran/log'
+import type { Services } from '../services.ts'
+import type { PartitionName } from '../types.ts'
+
+/** The log that a rebuild would replace. Its size is the estimate for the new copy. */
+export type RebuiltLog = PartitionName &
+  Pick<PartitionLog, 'diskCapacity' | 'logDirectory' | 'sizeBytes'>
+
+/** Tracks the final sizes of the rebuilds in progress, which compete for free space. */
+export class RebuildSpace {
+  readonly #context: Services<'brokerId' | 'table'>
+  readonly #inProgress = new Map<string, PartitionName & { readonly sizeBytes: number }>()
+
+  constructor(context: Services<'brokerId' | 'table'>) {
+    this.#context = context
+  }
+
+  /** The reservation ends when the replica joins the ISR or is removed. */
+  reserve({ topicId, partition }: PartitionName, sizeBytes: number): void {
+    this.#inProgress.set(partitionKey(topicId, partition), { topicId, partition, sizeBytes })
+  }
+
+  release({ topicId, partition }: PartitionName): void {
+    this.#inProgress.delete(partitionKey(topicId, partition))
+  }
+
+  /** Uses the limit of compaction, so that the copy cannot make the node reject producers. */
+  isAvailableFor({ diskCapacity, logDirectory, sizeBytes }: RebuiltLog): boolean {
+    const spareBytes =
+      diskCapacity.availableBytesFor('compaction') - this.#bytesLeftToCopy(logDirectory)
+    return diskCapacity.state === 'hasRoom' && sizeBytes <= spareBytes
+  }
+
+  #bytesLeftToCopy(logDirectory: string): number {
+    const { table, brokerId } = this.#context
+    let bytes = 0
+    for (const [key, { topicId, partition, sizeBytes }] of this.#inProgress) {
+      const replica = table.get(topicId, partition)
+      if (replica === undefined || replica.isr.includes(brokerId)) this.#inProgress.delete(key)
+      else if (replica.log.logDirectory === logDirectory)
+        bytes += Math.max(0, sizeBytes - replica.sizeBytes)
+    }
+    return bytes
+  }
+}
