@@ -172,6 +172,8 @@ export interface ReplicaFetchResult {
    * committed records.
    */
   readonly wasElectedUncleanly: boolean
+  /** `wasElectedUncleanly` is set only to request a comparison, because the log was unverified. */
+  readonly wasOnlyUnverified: boolean
   /** Complete batches in their on-disk format, unless `fragment` is set. */
   readonly records: Uint8Array
   /** The log end offset that the follower must have. Valid if the response has `pipeline`. */

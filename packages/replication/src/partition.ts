@@ -75,8 +75,12 @@ export class Partition implements HostedPartition {
    * can precede the replica's removal.
    */
   mayHaveLastCopyOfPrefix = false
-  /** The latest epoch in which this replica won an unclean election or led an unverified log. */
+  /** The latest epoch in which this replica won an unclean election. */
   uncleanEpoch: LeaderEpoch = -1
+  /** The latest epoch in which this replica led an unverified log. */
+  unverifiedEpoch: LeaderEpoch = -1
+  /** True until the high watermark first rises. A kill leaves a checkpoint that is seconds old. */
+  isHighWatermarkFromCheckpoint: boolean
   /**
    * True until a log from a previous process has caught up with a leader, because it may have lost
    * its tail in between.
@@ -96,7 +100,7 @@ export class Partition implements HostedPartition {
     this.#awaitingCheckpoint = awaitingCheckpoint
     this.image = options.image
     this.config = options.config
-    this.mayHaveLostRecords = log.sizeBytes > 0
+    this.mayHaveLostRecords = this.isHighWatermarkFromCheckpoint = log.sizeBytes > 0
     // The log does not record `acks`, so any stored record may have been acknowledged.
     this.acksOneEndOffset = log.logEndOffset
     // A checkpoint may be ahead of a log that lost its tail, or behind one whose oldest records
@@ -246,6 +250,7 @@ export class Partition implements HostedPartition {
     if (offset === this.#highWatermark) return false
     assert(offset > this.#highWatermark, 'the high watermark must not decrease within an epoch')
     this.#highWatermark = offset
+    this.isHighWatermarkFromCheckpoint = false
     this.#awaitingCheckpoint.add(this)
     this.assertOffsetOrder()
     return true

@@ -3,10 +3,12 @@
  * destroyed.
  */
 import type { BrokerId } from '@trimaran/common'
+import { defaultLogConfig } from '@trimaran/log/testing'
 import { deltaBetween, emptyImage } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import {
-  type Cluster,
+  batchOf,
+  Cluster,
   startedCluster,
   topicId,
 } from '@trimaran/test-support/replication/replica-cluster'
@@ -73,6 +75,42 @@ test('the tail truncated after a failover is kept, and is not a loss', async () 
   expect(straysOf(cluster, 1)).toMatchObject([{ reason: 'tail', firstOffset: 3, endOffset: 4 }])
   expect(cluster.node(1).phrases).not.toContain('committed records are lost')
   expect(cluster.node(1).emitted.map(({ facts, cost }) => [facts.records, cost])).toEqual([[1, {}]])
+})
+
+/** Broker 1 was killed before it had checkpointed the commit of a record that broker 2 lacks. */
+async function returnAfterElection(isUnclean: boolean, prepareLeader = (_: Cluster) => {}) {
+  const cluster = new Cluster()
+  for (const node of cluster.nodes) node.brokerEpoch = cluster.controller.register(node.id)
+  const killed = cluster.node(1)
+  const log = { topicId, topicName: 'orders', partition: 0, config: defaultLogConfig }
+  killed.logs.create(log).appendAsLeader(batchOf(1), 0)
+  const before = cluster.controller.image
+  killed.held = []
+  cluster.controller.createTopic(topicId, 'orders', [[2, 1]])
+  const change = { kind: 'partitionChange', topicId, partition: 0 } as const
+  cluster.commit({ ...change, leader: 2, isr: [2], recovering: isUnclean })
+  cluster.commit({ ...change, recovering: false })
+  prepareLeader(cluster)
+  const { image } = cluster.controller
+  killed.held = null
+  killed.manager.onMetadata(deltaBetween(before, image), image)
+  await cluster.clock.run(1_000)
+  return cluster
+}
+
+test('after an unclean election, records above a checkpointed high watermark do not expire', async () => {
+  const cluster = await returnAfterElection(true)
+  const stray = { reason: 'uncleanElection', firstOffset: 0, endOffset: 1, highWatermark: 0 }
+  expect(straysOf(cluster, 1)).toMatchObject([stray])
+  expect(cluster.node(1).phrases).toContain('records that may have been committed are lost')
+})
+
+test.each([
+  ['a failover', () => {}],
+  ['the election of an unverified log', cluster => (cluster.replica(2).unverifiedEpoch = 1)],
+])('after %s, records above a checkpointed high watermark are a tail', async (_, prepare) => {
+  const cluster = await returnAfterElection(false, prepare)
+  expect(straysOf(cluster, 1)).toMatchObject([{ reason: 'tail', firstOffset: 0, endOffset: 1 }])
 })
 
 test('a follower does not truncate until it has space for the quarantine copy', async () => {

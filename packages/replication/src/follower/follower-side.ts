@@ -188,6 +188,7 @@ export class FollowerSide {
     if (result.wasElectedUncleanly && !follower.isLeaderUnclean)
       this.#compare(partition, follower, false)
     if (result.wasElectedUncleanly) follower.isLeaderUnclean = true
+    follower.hasMissedUncleanElection ||= result.wasElectedUncleanly && !result.wasOnlyUnverified
     const compared =
       follower.comparison?.isDone === false && follower.comparison.onResponse(requested, result)
     if (typeof compared === 'string') return compared

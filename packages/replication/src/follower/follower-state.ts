@@ -81,6 +81,8 @@ export class FollowerState {
   matchesLeaderLog: boolean | null = null
   /** Set once the leader reports that it won an unclean election. */
   isLeaderUnclean = false
+  /** Like `isLeaderUnclean`, but false for a leader whose log was only unverified. */
+  hasMissedUncleanElection = false
   /** True if the last records from the leader were dropped, because the disk is full. */
   isDiskFull = false
   /** The log's size for the leader, with the log version and start offset that it applies to. */

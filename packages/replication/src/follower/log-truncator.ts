@@ -5,7 +5,9 @@ import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
 import type { FollowerState } from './follower-state.ts'
 
-export type LogTruncatorServices = Services<'brokerId' | 'clock' | 'emit' | 'logEvent' | 'rebuildSpace'>
+export type LogTruncatorServices = Services<
+  'brokerId' | 'clock' | 'emit' | 'logEvent' | 'rebuildSpace'
+>
 
 /** A truncation that the leader's response requires of a follower's log. */
 export interface TruncationRequest {
@@ -168,7 +170,7 @@ export class LogTruncator {
         records,
         ...(acknowledgedRecords > 0 && { acknowledgedRecords }),
       },
-      cost: isLoss ? { lostRecords } : {},
+      cost: isLoss && lostRecords > 0 ? { lostRecords } : {},
     })
   }
 
@@ -205,15 +207,15 @@ export class LogTruncator {
         ...fields,
         hint: 'unless voters were restored with their quorum folders, the leader has these records; remove the copy with trimaran strays delete',
       })
-    logEvent(reason === 'cut' ? 'error' : 'warn', 'committed records are lost', {
-      ...fields,
-      hint: 'the leader does not have them; recover them with trimaran strays restore',
-    })
+    const hint = 'the leader does not have them; recover them with trimaran strays restore'
+    if (reason === 'uncleanElection' && (highWatermark ?? 0) <= (firstOffset ?? 0))
+      return logEvent('warn', 'records that may have been committed are lost', { ...fields, hint })
+    logEvent(reason === 'cut' ? 'error' : 'warn', 'committed records are lost', { ...fields, hint })
   }
 }
 
 function truncationOptions(
-  { highWatermark, logEndOffset, image, config }: Partition,
+  { highWatermark, logEndOffset, image, config, isHighWatermarkFromCheckpoint }: Partition,
   follower: FollowerState,
   truncation: TruncationRequest,
 ): TruncationOptions {
@@ -237,6 +239,9 @@ function truncationOptions(
     !truncation.isForked &&
     follower.wasLeaderPrefixTiered &&
     highWatermark <= truncation.offset
+  // After a clean election, the leader has whatever was committed since the checkpoint.
+  const mayBeCommitted =
+    isHighWatermarkFromCheckpoint && (image.recovering || follower.hasMissedUncleanElection)
   const lossReason = isUncleanElection ? 'uncleanElection' : 'cut'
   const reason = isOutdated || wasDeletedByDisabling ? 'outdated' : lossReason
   return {
@@ -244,6 +249,6 @@ function truncationOptions(
     leaderLogStartOffset: truncation.leaderLogStartOffset,
     highWatermark: truncation.isForked ? logEndOffset : highWatermark,
     reason: truncation.isUnverified ? 'unverified' : reason,
-    mayBeLastCopy: truncation.kind === 'rebuild' && !isOutdated,
+    mayBeLastCopy: mayBeCommitted || (truncation.kind === 'rebuild' && !isOutdated),
   }
 }

@@ -39,7 +39,7 @@ export class UnverifiedLogs {
   /** A leader has nothing to compare with. Its followers do so, as after an unclean election. */
   onLeading(partition: Partition, { leaderEpoch, isr, replicas }: PartitionImage): void {
     if (!this.has(partition)) return
-    partition.uncleanEpoch = leaderEpoch
+    partition.unverifiedEpoch = leaderEpoch
     if (isr.length === replicas.length) this.onVerified(partition)
   }
 

@@ -358,6 +358,8 @@ function buildResult(
     >
   >,
 ): ReplicaFetchResult {
+  const wasUnclean = (partition?.uncleanEpoch ?? -1) > position.lastFetchedEpoch
+  const wasUnverified = (partition?.unverifiedEpoch ?? -1) > position.lastFetchedEpoch
   return {
     topicId: position.topicId,
     partition: position.partition,
@@ -372,7 +374,8 @@ function buildResult(
     missingFromOffset: fields.missingFromOffset ?? null,
     wasPrefixTiered: fields.wasPrefixTiered ?? false,
     diverging: fields.diverging ?? null,
-    wasElectedUncleanly: (partition?.uncleanEpoch ?? -1) > position.lastFetchedEpoch,
+    wasElectedUncleanly: wasUnclean || wasUnverified,
+    wasOnlyUnverified: wasUnverified && !wasUnclean,
     records: fields.records ?? emptyBytes,
     // Errors and divergences are about the acknowledged offset, which the follower may have passed.
     fetchOffset: fields.records ? position.sendOffset : position.fetchOffset,

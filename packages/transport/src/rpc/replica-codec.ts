@@ -54,6 +54,7 @@ const fetchResult: FieldsOf<ReplicaFetchResult> = {
   fetchOffset: int(17),
   fragment: nullable(message(18, { startByte: int(1), totalBytes: int(2) })),
   acksOneEndOffset: int(19),
+  wasOnlyUnverified: bool(20),
 }
 
 const request: FieldsOf<ReplicaFetchRequest> = {
