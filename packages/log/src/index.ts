@@ -29,6 +29,7 @@ export {
 export {
   deletedSuffix,
   incarnationFileName,
+  inventoryFileName,
   isHeaderJournalPath,
   isMarkerPath,
   placementFileName,

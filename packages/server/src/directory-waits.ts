@@ -2,12 +2,17 @@
  * Reports a first log directory or metadata directory that does not respond at startup. The node
  * cannot run without them, and a restart would only wait again, so there is no timeout.
  */
+import { existsSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LogEvent } from '@trimaran/common'
 import { identityFile } from '@trimaran/config/data-directory'
+import { inventoryFileName } from '@trimaran/log'
+import { reportBlockedCalls } from '@trimaran/storage/watched-fs'
 
 const reportIntervalMaxMs = 10_000
+const message = 'startup is waiting for a directory'
+const hint = 'its volume is hung or very slow; check the mount. Startup continues when it responds'
 
 interface WaitOptions {
   readonly logEvent?: LogEvent | undefined
@@ -23,10 +28,10 @@ export function reportWhileWaiting<T>(
 ): Promise<T> {
   const startMs = performance.now()
   const report = (): void =>
-    logEvent?.('warn', 'startup is waiting for a directory', {
+    logEvent?.('warn', message, {
       path,
       waitedMs: Math.round(performance.now() - startMs),
-      hint: 'its volume is hung or very slow; check the mount. Startup continues when it responds',
+      hint,
     })
   const timer = setInterval(report, Math.min(reportIntervalMaxMs, logDirTimeoutMs))
   return work.finally(() => clearInterval(timer))
@@ -43,4 +48,15 @@ export async function waitForDirectories(
   const read = (path: string): Promise<unknown> =>
     Promise.allSettled([readdir(path), readFile(join(path, identityFile))])
   await Promise.all(paths.map(path => reportWhileWaiting(path, read(path), options)))
+}
+
+/** Runs `recover`, which opens the logs synchronously, and warns while the disk blocks it. */
+export function reportBlockedRecovery<T>(
+  { dataDirectory, logDirTimeoutMs = Infinity }: WaitOptions & { readonly dataDirectory: string },
+  recover: () => T,
+): T {
+  // A new node has nothing to recover, and starts faster without another thread.
+  if (!existsSync(join(dataDirectory, inventoryFileName))) return recover()
+  const intervalMs = Math.min(reportIntervalMaxMs, logDirTimeoutMs)
+  return reportBlockedCalls(recover, `${message}: ${dataDirectory} (${hint})\n`, intervalMs)
 }

@@ -24,6 +24,7 @@ import { MemoryDisk } from '@trimaran/storage/memory-disk'
 import { MemoryQuorumStore } from '@trimaran/storage/quorum-store/memory-quorum-store'
 import { NodeDisk } from '@trimaran/storage/node-disk'
 import { SmallWrites } from '@trimaran/storage/small-writes/small-writes'
+import { watchedFs } from '@trimaran/storage/watched-fs'
 import { currentBoot } from '@trimaran/runtime/platform/boot-id'
 
 export interface StorageOnDisk extends NodeStorage {
@@ -90,7 +91,7 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
           journal.recordCrash(crashEvent(options.nodeId, error, phase))
           files.flushOnFatalError()
         },
-        disk: createDisk(dataDirectory, options),
+        disk: createDisk(dataDirectory, options, watchedFs),
         secondaryLogDirs,
         logDirectory: dataDirectory,
         metadataDirectory,

@@ -23,7 +23,7 @@ import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import type { HostPort, LogEvent, Random } from '@trimaran/common'
 import { ensureConsoleKey } from './console/key-file.ts'
 import { LazyConsole, type ConsoleNode } from './console/lazy-console.ts'
-import { waitForDirectories } from './directory-waits.ts'
+import { reportBlockedRecovery, waitForDirectories } from './directory-waits.ts'
 import type { FaultInjector } from './fault-injector.ts'
 import { storedDiscoveryState, type StoredDiscoveryState } from '@trimaran/config/zookeeper'
 import type { DiscoveryPorts } from './zookeeper-discovery/discovery.ts'
@@ -326,7 +326,7 @@ async function open(
     if (http !== null) host.warningSources.add(http)
     // Write the console key before the node serves, because `cluster up` reads it at that point.
     const openConsole = await prepareConsole(config, logEvent, options.startedBy)
-    const started = host.start(config.voters)
+    const started = reportBlockedRecovery(config, host.start.bind(host, config.voters))
     lazyConsole = openConsole(host, http?.port ?? null)
     await host.listener.openDeferredPorts()
     return [host, started]

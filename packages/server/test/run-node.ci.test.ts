@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
 import { allowInternalErrors } from '@trimaran/test-support/internal-errors'
@@ -239,6 +239,26 @@ test.skipIf(process.platform === 'win32')('a node keeps reporting its hung direc
   expect(reports().map(({ path }) => path)).toContain(directory)
   node.child.kill('SIGTERM')
   await node.exited
+})
+
+test('a node reports a hang during log recovery', { tags: 'needs-posix' }, async () => {
+  const directory = join(scratch, 'hung-recovery')
+  const settings = { ...anyPorts, 'log.dirs': directory, 'replica.lag.time.max.ms': '600' }
+  const killed = new NodeProcess(settings)
+  await killed.logged('node is ready')
+  killed.child.kill('SIGKILL')
+  await killed.exited
+  const checkpoint = join(directory, 'recovery-point-offset-checkpoint')
+  rmSync(checkpoint, { force: true })
+  execFileSync('mkfifo', [checkpoint])
+  const node = new NodeProcess(settings)
+  const warning = `startup is waiting for a directory: ${directory}`
+  await expect.poll(() => node.stderr, { timeout: 20_000 }).toContain(warning)
+  const writer = openSync(checkpoint, 'w')
+  rmSync(checkpoint)
+  writeFileSync(writer, '0\n0\n')
+  closeSync(writer)
+  await node.logged('node is ready')
 })
 
 test('a node measures why its event loop stalled', async () => {
