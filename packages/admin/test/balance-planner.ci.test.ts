@@ -146,6 +146,62 @@ test('100 brokers with 100,000 partitions are balanced with little extra copying
   expect(added.filter(id => id < 90).length).toBeLessThan(added.length / 10)
 }, 60_000)
 
+const varied = { variesFollowers: true }
+
+/** Returns how often each broker of another rack follows the leader. */
+function followerCounts({ targets, partitions }: PlanInput, leader: number, hasRacks: boolean) {
+  const led = partitions.filter(({ replicas }) => replicas[0] === leader)
+  return targets
+    .filter(({ id, rack }) => id !== leader && !(hasRacks && rack === targets[leader].rack))
+    .map(({ id }) => led.filter(({ replicas }) => replicas.includes(id)).length)
+}
+
+test.each([
+  [4, 2, 1],
+  [6, 3, 1],
+  [6, 3, 3],
+  [12, 3, 3],
+])('%i brokers with %i replicas in %i racks can vary their followers', (brokers, factor, racks) => {
+  const random = new Prng(1)
+  const sizes = upTo(brokers * 200).map(() => random.between(0, 1000) ** 3)
+  const striped = layout(brokers, brokers, sizes, { factor, racks })
+  const input = after(striped, planRebalance(striped))
+  const result = after(input, planRebalance(input, varied))
+  for (const leader of upTo(brokers)) {
+    expect(ratio(followerCounts(input, leader, racks > 1))).toBeGreaterThan(2)
+    expect(ratio(followerCounts(result, leader, racks > 1))).toBeLessThan(1.25)
+  }
+  for (const loads of [loadsOf(result), leadersOf(result)]) expect(ratio(loads)).toBeLessThan(1.03)
+  expect(ratio(loadsOf(result, size => size))).toBeLessThan(1.15)
+  expect(planRebalance(result, varied)).toEqual([])
+})
+
+test('varying followers keeps the replica counts and the racks, and respects free space', () => {
+  fc.assert(
+    fc.property(layouts, fc.integer({ min: -1, max: 2e10 }), (few, availableBytes) => {
+      const partitions = upTo(6).flatMap(copy =>
+        few.partitions.map(each => ({ ...each, topic: `${each.topic}-${copy}` })),
+      )
+      const targets = few.targets.map(each => ({ ...each, availableBytes }))
+      const input = { ...few, partitions, targets }
+      const moves = planRebalance(input, varied)
+      const [plain, result] = [after(input, planRebalance(input)), after(input, moves)]
+      const rackCount = (ids: readonly number[]) => new Set(ids.map(id => targets[id].rack)).size
+      for (const [at, { replicas }] of result.partitions.entries()) {
+        const before = plain.partitions[at].replicas
+        expect(new Set(replicas).size).toBe(before.length)
+        expect(rackCount(replicas)).toBeGreaterThanOrEqual(rackCount(before))
+      }
+      for (const { id } of targets) {
+        const coming = moves.filter(move => addedReplicas(move).includes(id))
+        const bytes = coming.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+        expect(coming.length === 0 || bytes <= availableBytes).toBe(true)
+      }
+    }),
+    { numRuns: 40 },
+  )
+})
+
 test('progress shows the remaining time, the nodes it is waiting for, and when it is not catching up', () => {
   const text = progressFormatter(0)
   const at = { doneCount: 1, totalCount: 4, copiedBytes: 0, totalBytes: 4e9, down: [] }

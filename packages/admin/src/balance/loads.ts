@@ -65,6 +65,7 @@ const stride = 1_000_003
  */
 export class BrokerLoads<T extends Item> {
   readonly #loads: ReadonlyMap<number, BrokerLoad<T>>
+  readonly #meanBytes: number
   readonly #toleranceBytes: number
   /** The weight of one item, in bytes. */
   readonly #itemBytes: number
@@ -72,7 +73,8 @@ export class BrokerLoads<T extends Item> {
   /** `total` is the combined load of all brokers after the plan. */
   constructor(ids: readonly number[], total: { readonly bytes: number; readonly count: number }) {
     this.#loads = new Map(ids.map(id => [id, { id, bytes: 0, items: [], countByTopic: new Map() }]))
-    const meanBytes = Math.max(meanBytesMin, total.bytes / ids.length)
+    this.#meanBytes = total.bytes / ids.length
+    const meanBytes = Math.max(meanBytesMin, this.#meanBytes)
     this.#toleranceBytes = tolerance * meanBytes
     this.#itemBytes = (meanBytes * ids.length) / Math.max(1, total.count)
   }
@@ -97,6 +99,16 @@ export class BrokerLoads<T extends Item> {
     const load = this.#loads.get(id) as BrokerLoad<T>
     const topicItemCount = load.countByTopic.get(item.topic) ?? 0
     return item.sizeBytes * load.bytes + (load.items.length + topicItemCount) * this.#itemBytes ** 2
+  }
+
+  /** True if moving these bytes takes neither broker beyond the tolerance, or further beyond it. */
+  keepsBalance(from: number, to: number, sizeBytes: number): boolean {
+    const stays = (id: number, addedBytes: number): boolean => {
+      const excessBytes = (this.#loads.get(id) as BrokerLoad<T>).bytes - this.#meanBytes
+      const limitBytes = Math.max(Math.abs(excessBytes), this.#toleranceBytes / 2)
+      return Math.abs(excessBytes + addedBytes) <= limitBytes
+    }
+    return stays(from, -sizeBytes) && stays(to, sizeBytes)
   }
 
   balance(rules: TransferRules<T>): void {

@@ -4,6 +4,7 @@ import { CliError, formatCount } from '@trimaran/common/tool'
 import { comparePartitions } from '../partitions.ts'
 import type { PartitionAssignment } from '../reassign-plan.ts'
 import { FollowerPairs } from './follower-pairs.ts'
+import { FollowerSwaps } from './follower-swaps.ts'
 import { BrokerLoads, type Item } from './loads.ts'
 
 /** A broker that can receive replicas. */
@@ -39,14 +40,21 @@ interface PlanEntry extends Item, PlannedMove {
 
 /** The fraction by which a target's load may be higher if it gives a leader a rarer follower. */
 const pairWeight = 0.1
+/** New followers allow further transfers, and those allow further swaps. Few rounds find any. */
+const roundsMax = 8
 
-/** Spreads each partition across racks, then balances replicas, then balances leaders. */
-export function planRebalance(input: PlanInput): PlannedMove[] {
+/**
+ * Spreads each partition across racks, then balances replicas, then balances leaders. Varying the
+ * followers is optional, because it can copy most replicas of a cluster that is already balanced.
+ */
+export function planRebalance(input: PlanInput, { variesFollowers = false } = {}): PlannedMove[] {
   const plan = new Plan(input, [])
   plan.spreadOverRacks()
-  plan.balanceReplicas()
-  plan.balanceLeaders(() => true)
-  return plan.moves()
+  for (let round = 1; ; round++) {
+    plan.balanceReplicas()
+    plan.balanceLeaders(() => true)
+    if (!variesFollowers || round === roundsMax || !plan.varyFollowers()) return plan.moves()
+  }
 }
 
 /**
@@ -183,13 +191,24 @@ class Plan {
 
   balanceReplicas(): void {
     this.#loads.balance({
-      allows: (entry, from, to) =>
-        this.#rackOverlapChange(entry, from, to) <= 0 && this.#fits(entry, to),
+      allows: (entry, from, to) => this.#mayMove(entry, from, to),
       isFree: (entry, from, to) => !entry.from.includes(from) || entry.from.includes(to),
       transfer: (entry, from, to) => this.#replace(entry, from, to),
       preference: ({ replicas }, from, to) =>
         this.#pairs.gain(replicas, replaced(replicas, from, to)),
     })
+  }
+
+  varyFollowers(): boolean {
+    return new FollowerSwaps(this.#targets, this.#entries, {
+      allows: (entry, from, to) => this.#mayMove(entry, from, to),
+      keepsBalance: (from, to, sizeBytes) => this.#loads.keepsBalance(from, to, sizeBytes),
+      move: (entry, from, to) => this.#moveReplica(entry, from, to),
+    }).run()
+  }
+
+  #mayMove(entry: PlanEntry, from: number, to: number): boolean {
+    return this.#rackOverlapChange(entry, from, to) <= 0 && this.#fits(entry, to)
   }
 
   /** Only reorders replicas, which copies no data. */

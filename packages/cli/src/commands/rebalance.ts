@@ -39,6 +39,7 @@ interface RebalanceOptions extends ClientCommandOptions, ThrottleOptions {
   readonly cancel?: boolean
   readonly logDirsOnly?: boolean
   readonly drain?: string
+  readonly varyFollowers?: boolean
 }
 
 export async function rebalance(options: RebalanceOptions): Promise<void> {
@@ -82,7 +83,8 @@ async function runRebalance(client: ClusterClient, options: RebalanceOptions): P
   const print = options.json === true ? () => {} : printLine
   const layout = await readLayout(client)
   checkBrokers(layout)
-  const moves = withActiveReassignments(layout, planRebalance(toPlanInput(layout)))
+  const planned = planRebalance(toPlanInput(layout), { variesFollowers: options.varyFollowers })
+  const moves = withActiveReassignments(layout, planned)
   requireOnlineReplicas(layout, moves)
   print(planText(planReport(layout, moves), options))
   let elected = 0

@@ -7,6 +7,8 @@ export const rebalance = defineCommand('rebalance', {
   summary: 'balance replicas and leaders across brokers and disks',
   options: {
     '--dry-run': 'show the plan without changing anything',
+    '--vary-followers':
+      'also exchange followers, so that a failover loads all other brokers evenly; can copy most replicas',
     '--log-dirs-only': 'only move replicas between the log directories of each broker',
     '--drain <node:path>': "cordon one log directory and move its replicas to the node's others",
     ...throttleOptions,
@@ -14,7 +16,12 @@ export const rebalance = defineCommand('rebalance', {
       'cancel reassignments and moves in progress and remove their throttle; with --drain, also uncordon the directory',
     ...clientOptions,
   },
-  ignoredOptions: ({ cancel, unthrottled, drain }) => ({
+  ignoredOptions: ({ cancel, unthrottled, drain, logDirsOnly }) => ({
+    varyFollowers: cancel
+      ? 'with --cancel'
+      : logDirsOnly
+        ? 'with --log-dirs-only'
+        : drain !== undefined && 'with --drain',
     logDirsOnly: drain !== undefined && 'with --drain',
     throttle: cancel ? 'with --cancel' : unthrottled === true && 'with --unthrottled',
     unthrottled: cancel === true && 'with --cancel',
