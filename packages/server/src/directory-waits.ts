@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import type { LogEvent } from '@trimaran/common'
 import { identityFile } from '@trimaran/config/data-directory'
 import { inventoryFileName } from '@trimaran/log'
-import { reportBlockedCalls } from '@trimaran/storage/watched-fs'
+import { reportBlockedCalls } from './restarted-node.lazy.ts'
 
 const reportIntervalMaxMs = 10_000
 const message = 'startup is waiting for a directory'

@@ -1,27 +1,5 @@
-/**
- * Reports a synchronous file system call that does not return. The blocked thread cannot log, so a
- * worker counts the time and writes to standard error. Unlike `TimedFs`, this interrupts no call,
- * and adds no thread switch to the thousands that log recovery makes.
- */
 import * as fs from 'node:fs'
-import { Worker } from 'node:worker_threads'
 import type { BlockingFs } from './blocking-fs.ts'
-
-/** The timeout counts whole waits of this length, so that a process pause is not disk time. */
-const waitSliceMs = 100
-
-/** Inline, because loading a module file can need the main thread, which is blocked. */
-const workerSource = `
-const { writeSync } = require('node:fs')
-const { workerData: { counter, intervalMs, message } } = require('node:worker_threads')
-for (let blockedMs = 0; ; ) {
-  const before = Atomics.load(counter, 0)
-  Atomics.wait(counter, 0, before, ${waitSliceMs})
-  blockedMs = before % 2 !== 0 && Atomics.load(counter, 0) === before ? blockedMs + ${waitSliceMs} : 0
-  if (blockedMs < intervalMs) continue
-  blockedMs = 0
-  writeSync(2, message)
-}`
 
 /** Incremented before and after each call, so it is odd during one. Null unless it is watched. */
 let counter: Int32Array | null = null
@@ -35,7 +13,7 @@ function countedCall(shared: Int32Array, name: keyof BlockingFs, args: unknown[]
   }
 }
 
-/** The calls of `node:fs`, which `reportBlockedCalls` can watch. */
+/** The calls of `node:fs`, which blocked-calls.ts can watch. */
 export const watchedFs = new Proxy({} as BlockingFs, {
   get: (_, name: keyof BlockingFs) => {
     const shared = counter
@@ -43,29 +21,6 @@ export const watchedFs = new Proxy({} as BlockingFs, {
   },
 })
 
-/** Runs `work`, and prints `message` at the interval while one of its `watchedFs` calls blocks. */
-export function reportBlockedCalls<T>(work: () => T, message: string, intervalMs: number): T {
-  const shared = new Int32Array(new SharedArrayBuffer(4))
-  const worker = startWorker({ counter: shared, intervalMs, message })
-  counter = shared
-  try {
-    return work()
-  } finally {
-    counter = null
-    void worker?.terminate()
-  }
-}
-
-function startWorker(workerData: object): Worker | null {
-  const warn = (error: unknown): void =>
-    process.emitWarning(`a hung disk would not be reported: ${(error as Error).message}`)
-  try {
-    const options = { eval: true, name: 'startup watchdog', execArgv: [], env: {}, workerData }
-    const worker = new Worker(workerSource, options).on('error', warn)
-    worker.unref()
-    return worker
-  } catch (error) {
-    warn(error)
-    return null
-  }
+export function countWatchedCalls(into: Int32Array | null): void {
+  counter = into
 }

@@ -12,7 +12,7 @@ import { formatCount } from '@trimaran/common/tool'
 import type { Broker } from '@trimaran/broker'
 import { isBrokerActive, isInOfflineLogDir, type PartitionImage } from '@trimaran/metadata'
 import type { ClusterNode } from '../node.ts'
-import { LeadershipReclaimer } from './leadership-reclaimer.ts'
+import { LeadershipReclaimer } from '../restarted-node.lazy.ts'
 import {
   mustRejoinIsr,
   unmetQuorumCondition,
