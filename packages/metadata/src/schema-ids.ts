@@ -4,7 +4,7 @@
  * backups without interpreting them, so the state survives a rollback and needs no new format.
  */
 import { Delta } from './delta.ts'
-import { formatVersionOf } from './format-version.ts'
+import { defaultFormatVersion, formatVersionOf } from './format-version.ts'
 import type { Image } from './image-types.ts'
 import type { MetadataRecord } from './records.ts'
 import { recoverySchemaIdMargin } from './recovery-margins.ts'
@@ -56,6 +56,10 @@ export function withSchemaIdMargin(image: Image): Image {
   const gap = schemaIdsOf(image).gap + recoverySchemaIdMargin
   // Format 1 predates the registry, but metadata that was rebuilt from log directories has it too.
   const isRebuilt = image.brokers.size === 0
+  // A node that can read the gap supports this format, so the upgrade need not wait for those that
+  // are down. Metadata without configs counts as a new cluster's, whose controller does not wait.
+  if (isRebuilt && image.configs.size > 0 && image.formatVersion < defaultFormatVersion)
+    delta.replay({ kind: 'formatVersion', version: defaultFormatVersion })
   for (const record of schemaIdRecords(image, { gap }))
     if (isRebuilt || formatVersionOf(record) <= image.formatVersion) delta.replay(record)
   return delta.apply(image.endOffset)
