@@ -160,7 +160,9 @@ export function addEarlierProducers(log: PartitionLog, earlier: ProducerStates):
 }
 
 function mergeEarlierProducers(log: PartitionLog, producers: ProducerStates): void {
-  for (const entry of earlierProducers.get(log)?.entries() ?? []) {
+  const earlier = earlierProducers.get(log)
+  earlier?.expire(stateOf(log).context.clock.wallMs(), log.config.producerIdExpirationMs)
+  for (const entry of earlier?.entries() ?? []) {
     const isEarlier = (entry.batches.at(-1)?.lastOffset ?? Infinity) < log.logStartOffset
     if (isEarlier && entry.currentTransactionFirstOffset < 0) producers.addIfUnknown(entry)
   }

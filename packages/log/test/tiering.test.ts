@@ -1,5 +1,11 @@
 import { expect, test } from 'vitest'
-import { currentProducerSnapshot, deleteSegmentsBelow, restoreProducers } from '../src/tiering.ts'
+import {
+  addEarlierProducers,
+  currentProducerSnapshot,
+  deleteSegmentsBelow,
+  producerSnapshotAt,
+  restoreProducers,
+} from '../src/tiering.ts'
 import { Bench, crashAt, tenBatches } from '@trimaran/test-support/log/fixtures'
 
 const producer = { producerId: 9, producerEpoch: 0, baseSequence: 0 }
@@ -66,4 +72,16 @@ test.each(modes)('a log never restarts without its producers after a %s crash', 
   for (const create of [() => new Bench(), tenBatches])
     for (const log of await logsAfterCrashes(mode, 50, create, work))
       expect(log.producer(9)).toBeDefined()
+})
+
+test('producers that were restored from the bucket leave the uploads when they expire', async () => {
+  const snapshot = currentProducerSnapshot((await sealedProducer()).log)
+  const { log, clock, config } = new Bench()
+  log.truncateFullyAndStartAt(50, null)
+  addEarlierProducers(log, restoreProducers(snapshot, 50))
+  const uploaded = async () => restoreProducers(await producerSnapshotAt(log, 50), 50).get(9)
+  clock.nowMs += config.producerIdExpirationMs / 2
+  expect(await uploaded()).toBeDefined()
+  clock.nowMs += config.producerIdExpirationMs
+  expect(await uploaded()).toBeUndefined()
 })
