@@ -1,12 +1,14 @@
 /** A FIFO semaphore that limits the number of concurrent tasks. */
 export class Semaphore {
-  #availablePermits: number
+  readonly #limit: () => number
+  #heldCount = 0
   /** A queue built from two stacks, because `shift` is O(n) on a long array. */
   #newWaiters: (() => void)[] = []
   #oldestWaiters: (() => void)[] = []
 
-  constructor(count: number) {
-    this.#availablePermits = count
+  /** A limit that changes takes effect at the next `acquire` or `release`. */
+  constructor(limit: number | (() => number)) {
+    this.#limit = typeof limit === 'number' ? () => limit : limit
   }
 
   async run<T>(work: () => Promise<T>): Promise<T> {
@@ -21,18 +23,27 @@ export class Semaphore {
 
   /** Acquires a permit. Returns null if one was free, and otherwise a promise to wait on. */
   acquire(): Promise<void> | null {
-    if (this.#availablePermits === 0) return new Promise(resolve => this.#newWaiters.push(resolve))
-    this.#availablePermits--
+    if (!this.#admitWaiters()) return new Promise(resolve => this.#newWaiters.push(resolve))
+    this.#heldCount++
     return null
   }
 
   release(): void {
-    if (this.#oldestWaiters.length === 0 && this.#newWaiters.length > 0) {
-      this.#oldestWaiters = this.#newWaiters.reverse()
-      this.#newWaiters = []
+    this.#heldCount--
+    this.#admitWaiters()
+  }
+
+  /** Returns true if a permit is left. */
+  #admitWaiters(): boolean {
+    for (const limit = this.#limit(); this.#heldCount < limit; this.#heldCount++) {
+      if (this.#oldestWaiters.length === 0 && this.#newWaiters.length > 0) {
+        this.#oldestWaiters = this.#newWaiters.reverse()
+        this.#newWaiters = []
+      }
+      const next = this.#oldestWaiters.pop()
+      if (next === undefined) return true
+      next()
     }
-    const next = this.#oldestWaiters.pop()
-    if (next === undefined) this.#availablePermits++
-    else next()
+    return false
   }
 }

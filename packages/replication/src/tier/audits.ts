@@ -50,7 +50,7 @@ export class Audits {
     this.#table = table
     this.#uploads = uploads
     this.#backups = backups
-    this.#slots = new Semaphore(Math.ceil(ports.context.config().uploadsMax / 3))
+    this.#slots = new Semaphore(() => Math.ceil(ports.context.config().uploadsMax / 3))
     this.#startedMs = ports.context.clock.monotonicMs()
   }
 

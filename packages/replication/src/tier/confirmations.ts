@@ -38,7 +38,7 @@ export class Confirmations {
     this.#context = context
     this.verifyOwnership = verifyOwnership
     // A confirmation holds as many chunks as an upload, whose limit follows the memory limit.
-    this.#slots = new Semaphore(Math.ceil(context.config().uploadsMax / 2))
+    this.#slots = new Semaphore(() => Math.ceil(context.config().uploadsMax / 2))
   }
 
   /**
