@@ -3,6 +3,7 @@ import { newTier } from '@trimaran/metadata'
 import { describe, expect, test } from 'vitest'
 import { readJson } from '../src/format/document.ts'
 import { findNewestManifest } from '../src/format/discovery.ts'
+import { writeConflictMarker } from '../src/ownership/conflict-markers.ts'
 import { confirmMove, isMoveUnconfirmed } from '../src/ownership/moves.ts'
 import { forkTier, planTakeover, takeOverTiers } from '../src/ownership/takeover.ts'
 import { chooseSource } from '../src/restore/source.ts'
@@ -214,9 +215,11 @@ test('a moved cluster keeps its tier, and deletes once the move is confirmed', a
 
   await expect(confirmMove(moved.context, ownership, 'other')).rejects.toThrow('tier ID is now')
   await confirmMove(moved.context, ownership, production.tier.id)
+  expect(await isMoveUnconfirmed(moved.context, ownership)).toBe(false)
   await world.run(2 * twoRoundsMs)
   expect([world.keys(), moved.problems]).toEqual([await moved.liveKeys(), ''])
   expect(moved.tier).toMatchObject({ id: production.tier.id, inherited: [] })
+  expect(world.keys('/conflict')).toEqual([])
 })
 
 test('a copy deletes nothing after its original has returned and stopped again', async () => {
@@ -234,6 +237,23 @@ test('a copy deletes nothing after its original has returned and stopped again',
   await expect(confirmation).rejects.toThrow(/another cluster has also used.*take-over/)
   await world.run(120 * intervalMs + twoRoundsMs)
   expect(world.keys()).toEqual(expect.arrayContaining(needed))
+})
+
+test('a move is not confirmed if the original returns during the confirmation', async () => {
+  const { world, production } = await start()
+  const copy = production.restart()
+  for (const { context } of copy.brokers) context.mayBeClone = context.isCopied = true
+  await copy.start().world.run(6 * intervalMs)
+  const { id } = copy.tier
+  copy.interceptStore(async (call, method, key) => {
+    if (method !== 'get' && key.endsWith('/conflict'))
+      await writeConflictMarker(production.context, id)
+    return call()
+  })
+  const confirmation = confirmMove(copy.context, copy.brokers[0].ownership, id)
+  await expect(confirmation).rejects.toThrow('another cluster has also used')
+  await world.run(2 * intervalMs)
+  expect(copy.problems).toContain('another cluster has also used')
 })
 
 test('one copied node does not suspend the deletions of its running cluster', async () => {

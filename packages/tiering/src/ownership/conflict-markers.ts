@@ -46,7 +46,7 @@ export async function writeConflictMarker(
   tierId: string,
   lifetimeMs = lifetimeIntervals * context.config().taskIntervalMs,
 ): Promise<void> {
-  const previous = await readConflictMarker(context.store, tierId)
+  const previous = (await readConflictMarker(context.store, tierId))?.marker ?? null
   let marker: Marker = { nonce: randomUuid(context.random), lifetimeMs }
   // An original that returns must not shorten a copy's marker, because it may stop again.
   if (previous?.lifetimeMs === untilTakeoverMs) {
@@ -57,13 +57,39 @@ export async function writeConflictMarker(
   return context.store.put(conflictKey(tierId), [encodeJson('conflict', marker)])
 }
 
+export interface StoredMarker {
+  readonly marker: Marker
+  readonly version: string
+}
+
+async function readStoredMarker(store: ObjectStore, tierId: string): Promise<StoredMarker | null> {
+  const key = conflictKey(tierId)
+  const object = await store.get(key)
+  if (object === null) return null
+  const marker = decodeJson('conflict', object.bytes, store.location + key) as Marker
+  return { marker, version: object.version }
+}
+
+/** Returns null for a marker that `expireConflictMarker` has replaced. */
 export async function readConflictMarker(
   store: ObjectStore,
   tierId: string,
-): Promise<Marker | null> {
-  const key = conflictKey(tierId)
-  const object = await store.get(key)
-  return object && (decodeJson('conflict', object.bytes, store.location + key) as Marker)
+): Promise<StoredMarker | null> {
+  const stored = await readStoredMarker(store, tierId)
+  return stored?.marker.lifetimeMs === 0 ? null : stored
+}
+
+/**
+ * Returns false if the marker has changed since it was read. Stores have no conditional DELETE, so
+ * this writes an expired marker, which the lease holder deletes.
+ */
+export function expireConflictMarker(
+  { store, random }: TierContext,
+  tierId: string,
+  { version }: StoredMarker,
+): Promise<boolean> {
+  const marker: Marker = { nonce: randomUuid(random), lifetimeMs: 0 }
+  return store.putIf(conflictKey(tierId), encodeJson('conflict', marker), version)
 }
 
 export function deletionsSuspendedError(
@@ -120,8 +146,8 @@ export class ConflictMarkers {
 
   async #liveMarker(tierId: string): Promise<Marker | null> {
     const { store, clock } = this.#context
-    const marker = await readConflictMarker(store, tierId)
-    if (marker === null) return null
+    const marker = (await readStoredMarker(store, tierId))?.marker
+    if (marker === undefined) return null
     const { nonce, lifetimeMs } = marker
     const seen = this.#seen.get(tierId)
     const sinceMs = seen?.nonce === nonce ? seen.sinceMs : clock.monotonicMs()

@@ -67,8 +67,8 @@ export class DeletionPermit {
     await this.#lease.check()
     // A clone of this cluster also refers to the tiers that this cluster has taken over.
     for (const id of this.tierIds.slice(this.tierIds.indexOf(tierId))) {
-      const marker = await readConflictMarker(store, id)
-      if (marker !== null) throw deletionsSuspendedError(store, id, marker)
+      const conflict = await readConflictMarker(store, id)
+      if (conflict !== null) throw deletionsSuspendedError(store, id, conflict.marker)
     }
     if (tierId === this.tier.id) return
     if ((await readOwner(store, tierId))?.tierId === this.tier.id)

@@ -4,14 +4,31 @@
  * says which.
  */
 import type { TierContext } from '../context.ts'
-import { deleteObject } from '../deletion/rule.ts'
-import { deletionsSuspendedError, readConflictMarker } from './conflict-markers.ts'
-import { conflictKey } from './owner-object.ts'
+import {
+  deletionsSuspendedError,
+  expireConflictMarker,
+  readConflictMarker,
+  type StoredMarker,
+} from './conflict-markers.ts'
 import type { Ownership } from './ownership.ts'
 import { requireTier } from './takeover.ts'
-import { activeTier } from './tier-updates.ts'
+import { activeTier, tierContentionError, updateAttemptsMax } from './tier-updates.ts'
 
 type Verifier = Pick<Ownership, 'verify'>
+
+async function readCopyMarker(
+  context: TierContext,
+  ownership: Verifier,
+): Promise<StoredMarker | null> {
+  // A copy writes its marker only after it has waited for a running original.
+  await ownership.verify()
+  const { id } = activeTier(context)
+  const stored = await readConflictMarker(context.store, id)
+  if (stored === null) return null
+  const error = deletionsSuspendedError(context.store, id, stored.marker)
+  if (error.reason !== 'copied') throw error
+  return stored
+}
 
 /**
  * Returns true if only the confirmation of a move is missing for deletions. Throws if another
@@ -21,14 +38,7 @@ export async function isMoveUnconfirmed(
   context: TierContext,
   ownership: Verifier,
 ): Promise<boolean> {
-  // A copy writes its marker only after it has waited for a running original.
-  await ownership.verify()
-  const { id } = activeTier(context)
-  const marker = await readConflictMarker(context.store, id)
-  if (marker === null) return false
-  const error = deletionsSuspendedError(context.store, id, marker)
-  if (error.reason !== 'copied') throw error
-  return true
+  return (await readCopyMarker(context, ownership)) !== null
 }
 
 /** Resumes deletions. An original that starts later suspends them again, like any other clone. */
@@ -37,9 +47,13 @@ export async function confirmMove(
   ownership: Verifier,
   expectedId: string,
 ): Promise<void> {
-  const isUnconfirmed = await isMoveUnconfirmed(context, ownership)
-  requireTier(activeTier(context), expectedId)
-  if (!isUnconfirmed) return
-  await deleteObject(context, conflictKey(expectedId), { kind: 'control' })
-  context.monitor.clear('ownership', null)
+  for (let attempt = 0; attempt < updateAttemptsMax; attempt++) {
+    const stored = await readCopyMarker(context, ownership)
+    requireTier(activeTier(context), expectedId)
+    if (stored === null) return
+    // An original that has just returned changes the marker, which the next attempt reports.
+    if (await expireConflictMarker(context, expectedId, stored))
+      return context.monitor.clear('ownership', null)
+  }
+  throw tierContentionError()
 }
