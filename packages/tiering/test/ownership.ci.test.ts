@@ -224,7 +224,8 @@ describe('a cloned cluster', () => {
     await clone.deleteTopic()
     await world.run(2 * twoRoundsMs)
     expect(world.keys()).toEqual(keys)
-    expect(world.requests.filter(each => each.includes(id) && !each.startsWith('list'))).toEqual([])
+    const requests = world.requests.filter(each => each.includes(id) && !each.startsWith('list'))
+    expect(new Set(requests)).toEqual(new Set([`get ${id}/owner`]))
     expect(clone.problems).toBe('')
   })
 

@@ -6,7 +6,7 @@ import { isMissingOrCorrupt, type ObjectStore } from '@trimaran/common/object-st
 import type { Tier } from '@trimaran/metadata'
 import { listDirectories } from '../format/discovery.ts'
 import { TierError } from '../monitor.ts'
-import { readIntactOwner, readOwner } from './owner-object.ts'
+import { type Owner, readIntactOwner, readOwner } from './owner-object.ts'
 
 export const lineageOf = ({ inherited, id }: Tier): string[] => [
   ...inherited.map(each => each.id),
@@ -16,7 +16,11 @@ export const lineageOf = ({ inherited, id }: Tier): string[] => [
 /** Returns the IDs of the tiers whose data a takeover of `tierId` by `tier` could delete. */
 export async function findForks(store: ObjectStore, tier: Tier, tierId: string): Promise<string[]> {
   const fence = await readIntactOwner(store, tierId)
-  const takenOverWallMs = fence?.tierId === tier.id ? fence.writtenWallMs : Infinity
+  const followsTakeover = ({ origin, createdWallMs }: Owner): boolean => {
+    if (fence?.tierId !== tier.id) return false
+    const token = origin?.inheritedTokens[tierId]
+    return token === undefined ? createdWallMs > fence.writtenWallMs : token === fence.token
+  }
   const forkIds: string[] = []
   for await (const id of listDirectories(store, '')) {
     if (lineageOf(tier).includes(id)) continue
@@ -24,7 +28,7 @@ export async function findForks(store: ObjectStore, tier: Tier, tierId: string):
       const owner = await readOwner(store, id)
       if (owner?.inheritedIds.includes(tierId) !== true) continue
       // A later drill of this cluster must not suspend its retention.
-      if (owner.inheritedIds.includes(tier.id) && owner.createdWallMs > takenOverWallMs) continue
+      if (owner.inheritedIds.includes(tier.id) && followsTakeover(owner)) continue
     } catch (error) {
       // A tier with a corrupt owner object may be a fork.
       if (!isMissingOrCorrupt(error)) throw error

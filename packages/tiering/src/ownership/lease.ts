@@ -21,6 +21,7 @@ import {
   readOwner,
   type StoredOwner,
 } from './owner-object.ts'
+import { observeOrigin } from './tier-ancestry.ts'
 import {
   activeTier,
   changeTier,
@@ -223,7 +224,8 @@ export class Lease {
     this.#isProbed = true
     const token = tier.lease.nextToken
     if (token !== null && owner?.token !== token) {
-      const bytes = encodeOwner(context, tier, token, owner)
+      const origin = owner === null ? await observeOrigin(context, tier) : owner.origin
+      const bytes = encodeOwner(context, tier, token, owner, origin)
       if (!(await context.store.putIf(ownerKey(tier.id), bytes, owner?.version ?? null)))
         return false
     }

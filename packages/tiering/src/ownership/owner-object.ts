@@ -13,12 +13,25 @@ import { nullIfLost } from '../operational-error.ts'
 export const ownerKey = (tierId: string): string => `${tierId}/owner`
 export const conflictKey = (tierId: string): string => `${tierId}/conflict`
 
+/**
+ * What the bucket had when a tier's owner object was created. It orders tiers without comparing the
+ * clocks of different clusters.
+ */
+export interface TierOrigin {
+  /** By tier ID: the token in each inherited tier's owner object, if that was readable. */
+  readonly inheritedTokens: Readonly<Record<string, string>>
+  /** The other tiers with a common ancestor that a copy of some disks had created. */
+  readonly copyIds: readonly string[]
+}
+
 export interface Owner {
   /**
    * The lease token. It never repeats, so neither does the object's version, and a delayed
    * conditional PUT always fails.
    */
   readonly token: string
+  /** The token that this version replaced. Earlier releases omit it. */
+  readonly previousToken?: string | undefined
   /** The writer's tier. It differs from the tier in the key after `trimaran tier take-over`. */
   readonly tierId: string
   /** The earlier tiers that the writer still reads, after a restore, fork or quorum recovery. */
@@ -32,6 +45,8 @@ export interface Owner {
   readonly taskIntervalMs?: number
   /** The tier was created by a node that had started from copied files. */
   readonly isCreatedByCopy?: boolean | undefined
+  /** Absent if the tier inherits none, or if an earlier release has written this object. */
+  readonly origin?: TierOrigin | undefined
 }
 
 export const directoryIdsOf = ({ brokers }: Image): string[] =>
@@ -42,10 +57,12 @@ export function encodeOwner(
   tier: Tier,
   token: string,
   previous: Owner | null = null,
+  origin = previous?.origin,
 ): Uint8Array {
   const writtenWallMs = context.clock.wallMs()
   const owner: Owner = {
     token,
+    previousToken: previous?.token,
     tierId: tier.id,
     inheritedIds: tier.inherited.map(({ id }) => id),
     directoryIds: directoryIdsOf(context.image()),
@@ -53,6 +70,7 @@ export function encodeOwner(
     writtenWallMs,
     taskIntervalMs: context.config().taskIntervalMs,
     isCreatedByCopy: previous === null ? context.mayBeClone : previous.isCreatedByCopy,
+    origin,
   }
   return encodeJson('owner', owner)
 }

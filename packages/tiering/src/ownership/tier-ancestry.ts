@@ -11,7 +11,13 @@ import { findLastWrittenTier, hasObjects, listDirectories } from '../format/disc
 import { topicsPrefix } from '../format/keys.ts'
 import { TierError } from '../monitor.ts'
 import { isTransientError } from '../operational-error.ts'
-import { directoryIdsOf, type Owner, readIntactOwner, readOwner } from './owner-object.ts'
+import {
+  directoryIdsOf,
+  type Owner,
+  readIntactOwner,
+  readOwner,
+  type TierOrigin,
+} from './owner-object.ts'
 import { changeTier } from './tier-updates.ts'
 
 interface Candidate {
@@ -137,7 +143,31 @@ function ancestorsOf({ id, owner }: Candidate): readonly string[] {
  */
 function isSuccessor(later: Candidate, { id, owner }: Candidate, clockSkewMs: number): boolean {
   if (later.owner === null || !ancestorsOf(later).includes(id)) return false
-  return owner?.tierId !== id || owner.writtenWallMs <= later.owner.createdWallMs + clockSkewMs
+  if (owner?.tierId !== id) return true
+  const token = later.owner.origin?.inheritedTokens[id]
+  if (token === owner.token) return true
+  // One renewal may have been in flight when the cluster left the tier. A second needs a commit.
+  if (token !== undefined && owner.previousToken !== undefined) return token === owner.previousToken
+  // Earlier releases recorded only times.
+  return owner.writtenWallMs <= later.owner.createdWallMs + clockSkewMs
+}
+
+/** Reads only the cluster's own store, so that its lease never depends on a source store. */
+export async function observeOrigin(
+  context: TierContext,
+  { inherited }: Tier,
+): Promise<TierOrigin | undefined> {
+  if (inherited.length === 0) return undefined
+  const store = context.stores?.own ?? context.store
+  const inheritedIds = inherited.map(({ id }) => id)
+  const inheritedTokens: Record<string, string> = {}
+  for (const id of inheritedIds) {
+    const owner = await readIntactOwner(store, id)
+    if (owner !== null) inheritedTokens[id] = owner.token
+  }
+  const copies = await listCopies({ ...context, store }, inheritedIds)
+  const copyIds = copies.flatMap(({ id, owner }) => (owner?.isCreatedByCopy === true ? id : []))
+  return { inheritedTokens, copyIds }
 }
 
 /** Lists the tiers that inherit one of `sourceIds`, except this cluster's current tier. */
@@ -180,7 +210,9 @@ export async function findSkippedCopies(context: TierContext, tier: Tier): Promi
     const { id, owner } = copy
     if (owner?.isCreatedByCopy !== true || inheritedIds.includes(id)) continue
     if (!owner.directoryIds.some(each => directoryIds.has(each))) continue
-    if (owner.createdWallMs > own.createdWallMs + taskIntervalMs) continue
+    const isEarlier =
+      own.origin?.copyIds.includes(id) ?? owner.createdWallMs <= own.createdWallMs + taskIntervalMs
+    if (!isEarlier) continue
     const sourceId = ancestorsOf(copy).findLast(each => inheritedIds.includes(each)) as string
     if (!sourceIds.includes(sourceId)) continue
     const source = { id: sourceId, owner: await readIntactOwner(store, sourceId) }
