@@ -20,7 +20,7 @@ import {
   recoveryPointMs,
   replace,
 } from './support/backed-up-cluster.ts'
-import { outage, World } from './support/owning-cluster.ts'
+import { intervalMs, outage, twoRoundsMs, World } from './support/owning-cluster.ts'
 
 const [offsets, shareState] = ['__consumer_offsets', '__share_group_state']
 
@@ -140,6 +140,71 @@ describe('restored groups', () => {
     for (const each of lost.backups[0].written()) each.rewrite()
     await backUp()
     expect(progressOf(await replace(lost))).toEqual([3, 3])
+  })
+
+  describe('after uploads were stuck for several full copies', () => {
+    /** The groups commit 1 to 3, then the output gets stuck, and they commit up to 9. */
+    async function startStuck(stick) {
+      const world = new World()
+      const lost = await BackedUpCluster.start(world)
+      for (const topic of ['orders', 'output']) {
+        await lost.base.createTopic(topic)
+        await lost.base.upload({ topic })
+      }
+      for (const topic of [offsets, shareState, 'state']) await lost.createState(topic)
+      async function commitAndCompact(offset: number, count = 1) {
+        for (let done = 0; done < count; done++) {
+          commit(lost, offset, 'snapshot')
+          await world.run(intervalMs)
+        }
+        await lost.compact(offsets)
+        const log = lost.replica(1, shareState)
+        log.incrementLogStartOffset(log.logEndOffset - 1)
+        for (const each of lost.backups[0].written()) each.rewrite()
+        await world.run(twoRoundsMs)
+      }
+      for (const offset of [1, 2, 3]) await commitAndCompact(offset)
+      await stick(lost)
+      // So many checkpoints displace the last one that the uploads cover.
+      for (let offset = 4; offset <= 9; offset++) await commitAndCompact(offset, 30)
+      await world.run(twoRoundsMs)
+      const backups = () =>
+        world.keys(`/${lost.replica(1, offsets).topicId}/`).filter(key => key.endsWith('.backup'))
+      return { world, lost, backups }
+    }
+
+    const stickOutput = lost => (lost.highWatermarks.output = 20)
+
+    test.each([
+      ['a tiered partition', stickOutput],
+      ['a compacted partition', lost => (lost.highWatermarks.state = 20)],
+      [
+        'a transaction',
+        lost => lost.base.upload({ topic: 'output', producers: openTransaction(15) }),
+      ],
+    ])('resume where %s got stuck', async (_name, stick) => {
+      const { lost, backups } = await startStuck(stick)
+      expect(backups()).toHaveLength(3)
+      expect(progressOf(await replace(lost))).toEqual([3, 3])
+    })
+
+    test('need no earlier backup once the uploads have caught up', async () => {
+      const { world, lost, backups } = await startStuck(stickOutput)
+      await lost.base.upload({ topic: 'output' })
+      await world.run(twoRoundsMs)
+      expect(backups()).toHaveLength(1)
+      expect(progressOf(await replace(lost))).toEqual([9, 9])
+    })
+
+    test('find their backup behind many later ones', async () => {
+      const { world, lost, backups } = await startStuck(stickOutput)
+      lost.base.deleteDelayMs = 3_600_000
+      while (backups().length < 20) {
+        commit(lost, 9, 'snapshot')
+        await world.run(recoveryPointMs)
+      }
+      expect(progressOf(await replace(lost))).toEqual([3, 3])
+    })
   })
 
   test.each([

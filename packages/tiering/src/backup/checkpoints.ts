@@ -5,13 +5,16 @@
  * therefore below those high watermarks.
  */
 import type { LeaderEpoch, Offset, TopicId } from '@trimaran/common'
-import { decodeJson, encodeJson } from '../format/document.ts'
+import { isMissingOrCorrupt, type ObjectStore } from '@trimaran/common/object-store'
+import { decodeJson, encodeJson, listKeys, objectLocation, readObject } from '../format/document.ts'
 
 /** A record follows this position if its offset is not lower, or its leader epoch is higher. */
 export interface GroupPosition {
   readonly leaderEpoch: LeaderEpoch
   readonly offset: Offset
 }
+
+export const logStart: GroupPosition = { leaderEpoch: -1, offset: 0 }
 
 export interface Checkpoint {
   readonly wallMs: number
@@ -42,6 +45,37 @@ export const encodeCheckpoints = (file: CheckpointFile): Uint8Array =>
 
 export const decodeCheckpoints = (bytes: Uint8Array, location: string): CheckpointFile =>
   decodeJson('checkpoints', bytes, location) as CheckpointFile
+
+/** Returns the tier's intact files by key. */
+export async function readCheckpointFiles(
+  store: ObjectStore,
+  tierId: string,
+  onLoss: (error: Error) => void,
+): Promise<Map<string, CheckpointFile>> {
+  const files = new Map<string, CheckpointFile>()
+  for await (const key of listKeys(store, checkpointsPrefix(tierId))) {
+    try {
+      files.set(key, decodeCheckpoints(await readObject(store, key), objectLocation(store, key)))
+    } catch (error) {
+      if (!isMissingOrCorrupt(error)) throw error
+      onLoss(error)
+    }
+  }
+  return files
+}
+
+/** Returns the newest position of each group state partition, by partition key. */
+export function newestPositions(checkpoints: readonly Checkpoint[]) {
+  const newest = new Map<string, { position: GroupPosition; checkpoint: Checkpoint }>()
+  for (const checkpoint of checkpoints) {
+    for (const [key, position] of Object.entries(checkpoint.positions)) {
+      const { leaderEpoch, offset } = newest.get(key)?.position ?? logStart
+      if ((position.leaderEpoch - leaderEpoch || position.offset - offset) >= 0)
+        newest.set(key, { position, checkpoint })
+    }
+  }
+  return newest
+}
 
 /** With 10,000 partitions, this many checkpoints take about 3 MB. */
 const checkpointsMax = 32

@@ -9,6 +9,7 @@ import { isMissingOrCorrupt, type ObjectStore } from '@trimaran/common/object-st
 import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
 import { listKeys, readJson } from '../format/document.ts'
 import type { ChunkEntry } from '../format/manifest.ts'
+import type { GroupPosition } from './checkpoints.ts'
 import { collect } from './promises.ts'
 
 const groupOffsetsTopic = '__consumer_offsets'
@@ -134,6 +135,11 @@ export interface PartitionBackup {
   readonly tail?: readonly BackupChunk[]
   /** Set for group state whose leader also writes checkpoints. Earlier releases wrote none. */
   readonly hasCheckpoints?: true
+  /**
+   * For group state, where this generation's first backup ended (generations.ts). The state at any
+   * later position can be restored from it. Earlier releases omit it.
+   */
+  readonly completeFrom?: GroupPosition | undefined
   /**
    * Suspends pruning of the backups up to `key`, which have the last copy of records that the log
    * has lost. The key may belong to an inherited tier. Only earlier releases let a hold expire.

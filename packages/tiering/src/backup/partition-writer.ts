@@ -45,7 +45,8 @@ export interface BackupSource {
 
 type Position = Pick<PartitionBackup, 'startOffset' | 'nextOffset' | 'lastEpoch' | 'writtenWallMs'>
 /** A backup, or the part of one that was uploaded before a failure. */
-type BaseBackup = Omit<Position, 'lastEpoch'> & Pick<PartitionBackup, 'chunks' | 'fullCopyWallMs'>
+type BaseBackup = Omit<Position, 'lastEpoch'> &
+  Pick<PartitionBackup, 'chunks' | 'fullCopyWallMs' | 'completeFrom'>
 
 type Part = Fetched & { readonly offset: Offset; readonly nextOffset: Offset }
 /** Reads a range of the log. It ends with null if the log was compacted or the leadership ended. */
@@ -151,6 +152,10 @@ export class PartitionBackupWriter {
     const image = this.#context.image()
     const topic = image.topicsById.get(log.topicId)
     if (copied === null || topic === undefined || this.#position() === null) return
+    const completeFrom = this.#completeFromAt(copied.startOffset) ?? {
+      leaderEpoch: copied.lastEpoch,
+      offset: copied.nextOffset,
+    }
     const backup: PartitionBackup = {
       ...copied,
       topicName: topic.name,
@@ -158,7 +163,7 @@ export class PartitionBackupWriter {
       metadataOffset: image.endOffset,
       leaderEpoch,
       hold: this.#pruneHold,
-      ...(isGroupStateTopic(topic.name) && { hasCheckpoints: true }),
+      ...(isGroupStateTopic(topic.name) && { hasCheckpoints: true, completeFrom }),
       fullCopyWallMs: this.#base?.fullCopyWallMs ?? copied.writtenWallMs,
     }
     await store.put(name + backupSuffix, [encodeJson('partition-backup', backup)])
@@ -166,6 +171,11 @@ export class PartitionBackupWriter {
     this.#written = backup
     this.#writtenKey = name + backupSuffix
     this.#upToDateAtMs = startedMs
+  }
+
+  /** Returns undefined if the next backup begins a generation. */
+  #completeFromAt(startOffset: Offset): PartitionBackup['completeFrom'] {
+    return this.#base?.startOffset === startOffset ? this.#base.completeFrom : undefined
   }
 
   async #findBase(): Promise<BaseBackup | null> {
@@ -287,6 +297,7 @@ export class PartitionBackupWriter {
     const base = this.#base
     const chunks = [...(base?.chunks ?? [])]
     const { writtenWallMs = nowWallMs, fullCopyWallMs = nowWallMs } = base ?? {}
+    const completeFrom = this.#completeFromAt(startOffset)
     for await (const part of read(
       Math.max(base?.nextOffset ?? 0, startOffset),
       target.nextOffset,
@@ -295,7 +306,7 @@ export class PartitionBackupWriter {
       if (part === null || uploaded === null) return null
       chunks.push(...uploaded)
       const { nextOffset } = part
-      this.#base = { startOffset, nextOffset, chunks, writtenWallMs, fullCopyWallMs }
+      this.#base = { startOffset, nextOffset, chunks, writtenWallMs, fullCopyWallMs, completeFrom }
     }
     return chunks.filter(({ endOffset }) => endOffset > startOffset)
   }

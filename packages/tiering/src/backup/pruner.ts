@@ -3,7 +3,7 @@
  * an earlier one that it still reads after a restore, fork or quorum recovery. The cluster may
  * delete from an inherited tier only after `trimaran tier take-over`.
  */
-import type { TopicId } from '@trimaran/common'
+import { partitionKey, type TopicId } from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
 import { type Image, partitionOf, type Tier } from '@trimaran/metadata'
 import { checkMetadataBackup, checkPartitionBackup } from '../audit/backup-check.ts'
@@ -15,11 +15,13 @@ import { listKeys } from '../format/document.ts'
 import { isInTier, topicsPrefix } from '../format/keys.ts'
 import type { Ownership } from '../ownership/ownership.ts'
 import { activeTier } from '../ownership/tier-updates.ts'
-import { checkpointsPrefix } from './checkpoints.ts'
+import { checkpointsPrefix, type GroupPosition, logStart } from './checkpoints.ts'
 import {
   backupSuffix,
+  chunksOf,
   findNewestBackup,
   isBackupKey,
+  isGroupStateTopic,
   metadataPrefix,
   parseBackupKey,
   partitionBackupsPrefix,
@@ -28,7 +30,9 @@ import {
   restorePrefix,
   topicBackupsPrefix,
 } from './format.ts'
+import { findEarlierGenerations, keptGenerationsMax, type StoredBackup } from './generations.ts'
 import { collect } from './promises.ts'
+import { RestorePoint, type RestorePositions } from './restore-point.ts'
 
 /** The second newest metadata backup is kept as a fallback in case the newest is corrupt. */
 const metadataBackupsKept = 2
@@ -97,6 +101,7 @@ const olderThan = (keys: readonly string[], backupKey = ''): string[] =>
 export class BackupPruner {
   readonly #context: TierContext
   readonly #ownership: Pick<Ownership, 'waitForDeletionPermit'>
+  readonly #restorePoint: RestorePoint
   /**
    * The partitions with nothing to prune: maps the key of the newest backup to the number of older
    * keys, all of which it references. While that number is unchanged, the backup is not downloaded
@@ -104,9 +109,13 @@ export class BackupPruner {
    */
   #pruned = new Map<string, number>()
 
-  constructor(context: TierContext, ownership: Pick<Ownership, 'waitForDeletionPermit'>) {
+  constructor(
+    context: TierContext,
+    ownership: Pick<Ownership, 'verify' | 'waitForDeletionPermit'>,
+  ) {
     this.#context = context
     this.#ownership = ownership
+    this.#restorePoint = new RestorePoint(context, () => ownership.verify())
   }
 
   /** Finds the obsolete backups and deletes them after `remote.log.delete.delay.ms`. */
@@ -163,18 +172,63 @@ export class BackupPruner {
       keys: await collect(listKeys(store, restorePrefix(tier.id))),
       grounds: async () => ({ kind: 'control' }),
     }
-    const pruned = new Map<string, number>()
-    for await (const stored of listPartitions(store, tier.id))
-      yield await this.#replacedKeys(tier.id, stored, pruned).catch(skipIfCorrupt)
-    this.#pruned = pruned
+    yield* this.#partitionGarbage(tier.id)
     for (const { id, isTakenOver } of tier.inherited)
       if (isTakenOver) yield* this.#takenOverKeys(id, tier, grounds)
+  }
+
+  /** Group state comes last, because what it needs depends on the backups of the other topics. */
+  async *#partitionGarbage(tierId: string): AsyncGenerator<Garbage> {
+    const { store, image } = this.#context
+    const pruned = new Map<string, number>()
+    const backupKeys = new Map<string, string>()
+    const groupState: StoredPartition[] = []
+    for await (const stored of listPartitions(store, tierId)) {
+      const { topicId, partition, keys } = stored
+      const newest = keys.findLast(isBackupKey)
+      if (isGroupStateTopic(image().topicsById.get(topicId)?.name ?? '')) groupState.push(stored)
+      else {
+        if (newest !== undefined) backupKeys.set(partitionKey(topicId, partition), newest)
+        yield await this.#replacedKeys(tierId, stored, pruned).catch(skipIfCorrupt)
+      }
+    }
+    let positions: RestorePositions | undefined
+    for (const stored of groupState) {
+      const findPosition = async (): Promise<GroupPosition> => {
+        positions ??= await this.#restorePoint.pin(tierId, backupKeys)
+        return positions.get(partitionKey(stored.topicId, stored.partition))?.position ?? logStart
+      }
+      yield await this.#replacedKeys(tierId, stored, pruned, findPosition).catch(skipIfCorrupt)
+    }
+    this.#pruned = pruned
+  }
+
+  /** Returns the keys of the earlier backups that a rewind to `position` needs. */
+  async #keysForRewind(
+    newest: StoredBackup,
+    olderKeys: readonly string[],
+    position: GroupPosition,
+  ): Promise<Set<string>> {
+    const { store } = this.#context
+    async function* earlierBackups(): AsyncGenerator<StoredBackup> {
+      for (const key of olderKeys.filter(isBackupKey).toReversed()) {
+        const backup = await orLoss(() => readPartitionBackup(store, key))
+        if (!(backup instanceof ObjectStoreError)) yield { key, backup }
+      }
+    }
+    const generations = await findEarlierGenerations(newest, earlierBackups(), position)
+    return new Set(
+      generations
+        .slice(-keptGenerationsMax)
+        .flatMap(({ key, backup }) => [key, ...chunksOf(backup).map(chunk => chunk.key)]),
+    )
   }
 
   async #replacedKeys(
     tierId: string,
     { topicId, partition, keys }: StoredPartition,
     pruned: Map<string, number>,
+    findRewindPosition?: () => Promise<GroupPosition>,
   ): Promise<Garbage> {
     const isDeleted = (image: Image): boolean => !image.topicsById.has(topicId)
     if (isDeleted(this.#context.image()))
@@ -192,11 +246,15 @@ export class BackupPruner {
     if (unreferenced.length === 0) pruned.set(newest, older.length)
     const heldKey = backup.hold?.key ?? null
     const isHeld = heldKey !== null && isInTier(heldKey, tierId)
+    let obsolete = isHeld ? unreferenced.filter(key => key > heldKey) : unreferenced
+    // Without `completeFrom`, it is unknown when the earlier generations can be released.
+    if (findRewindPosition && backup.completeFrom && !obsolete.every(isBackupKey)) {
+      const position = await findRewindPosition()
+      const needed = await this.#keysForRewind({ key: newest, backup }, older, position)
+      obsolete = obsolete.filter(key => !needed.has(key))
+    }
     return {
-      ...this.#replacedBy(
-        newest,
-        isHeld ? unreferenced.filter(key => key > heldKey) : unreferenced,
-      ),
+      ...this.#replacedBy(newest, obsolete),
       // If its writer was already deposed, the next leader may be extending an older backup.
       isConfirmedBy: image =>
         partitionOf(image, topicId, partition)?.leaderEpoch === parseBackupKey(newest)?.epoch,

@@ -34,17 +34,22 @@ interface IncompleteBackup {
 
 /**
  * Yields a partition's backups, newest first. A missing chunk would block the whole restore, so it
- * must be found before that starts.
+ * must be found before that starts. Of a long list, it yields only the newest, and `oldestCount`
+ * from the other end.
  */
 export async function* readBackups(
   { store, verifyChunks }: PlanContext,
   prefix: string,
+  oldestCount = 0,
 ): AsyncGenerator<CompleteBackup | IncompleteBackup> {
   const listed = await collect(listKeys(store, prefix))
   let keys = new Set(listed)
   const findMissing = (backup: PartitionBackup) =>
     chunksOf(backup).find(({ key }) => !keys.has(key))
-  for (const key of listed.filter(isBackupKey).slice(-earlierUploadsMax).toReversed()) {
+  const chosen = listed
+    .filter(isBackupKey)
+    .filter((_, index, { length }) => index < oldestCount || index >= length - earlierUploadsMax)
+  for (const key of chosen.toReversed()) {
     const backup = await orDamage(readPartitionBackup(store, key))
     if (backup instanceof Error) {
       yield { key, backup: null, error: backup }

@@ -4,22 +4,21 @@ import type { ObjectStore } from '@trimaran/common/object-store'
 import {
   type Checkpoint,
   type CheckpointFile,
-  checkpointsPrefix,
-  decodeCheckpoints,
   type GroupPosition,
+  logStart,
+  newestPositions,
+  readCheckpointFiles,
 } from '../backup/checkpoints.ts'
-import { isGroupStateTopic, type PartitionBackup, readPartitionBackup } from '../backup/format.ts'
-import { listKeys, objectLocation, readObject } from '../format/document.ts'
+import { isGroupStateTopic, readPartitionBackup } from '../backup/format.ts'
+import {
+  findEarlierGenerations,
+  hasRecordsAfter,
+  keptGenerationsMax,
+  type StoredBackup,
+} from '../backup/generations.ts'
 import { isInTier } from '../format/keys.ts'
 import { planBackup, readBackups } from './find-backup.ts'
-import {
-  orDamage,
-  type PlanContext,
-  type PlannedPartition,
-  type PlannedTopic,
-} from './partition-source.ts'
-
-const logStart: GroupPosition = { leaderEpoch: -1, offset: 0 }
+import type { PlanContext, PlannedPartition, PlannedTopic } from './partition-source.ts'
 
 /** Merges the files of all brokers. Without one, groups are only rewound further. */
 export async function readCheckpoints(
@@ -27,17 +26,10 @@ export async function readCheckpoints(
   tierId: string,
   warnings: string[],
 ): Promise<Pick<PlanContext, 'checkpoints' | 'backedUp'>> {
-  const files: CheckpointFile[] = []
-  for await (const key of listKeys(store, checkpointsPrefix(tierId))) {
-    const file = await orDamage(
-      readObject(store, key).then(bytes => decodeCheckpoints(bytes, objectLocation(store, key))),
-    )
-    if (file instanceof Error) warnings.push(file.message)
-    else files.push(file)
-  }
+  const files = await readCheckpointFiles(store, tierId, ({ message }) => warnings.push(message))
   return {
-    checkpoints: files.flatMap(file => file.checkpoints),
-    backedUp: new Set(files.flatMap(file => file.backedUp)),
+    checkpoints: [...files.values()].flatMap(file => file.checkpoints),
+    backedUp: new Set([...files.values()].flatMap(file => file.backedUp)),
   }
 }
 
@@ -63,44 +55,18 @@ function* laggingPartitions(
   }
 }
 
-function newestPositions(checkpoints: readonly Checkpoint[]) {
-  const newest = new Map<string, { position: GroupPosition; wallMs: number }>()
-  for (const { positions, wallMs } of checkpoints) {
-    for (const [key, position] of Object.entries(positions)) {
-      const { leaderEpoch, offset } = newest.get(key)?.position ?? logStart
-      if ((position.leaderEpoch - leaderEpoch || position.offset - offset) >= 0)
-        newest.set(key, { position, wallMs })
-    }
-  }
-  return newest
-}
-
-const hasRecordsAfter = (backup: PartitionBackup, position: GroupPosition): boolean =>
-  backup.nextOffset > position.offset ||
-  backup.lastEpoch > position.leaderEpoch ||
-  backup.tail !== undefined
-
-/**
- * Compaction may have removed the commits at the position from a later full copy, and those groups
- * would restart at the log start offsets. This returns the backup before that copy, if it exists.
- */
+/** Returns the backup that still has the commits at the position, or else the closest one. */
 async function findBackupAt(
   search: PlanContext,
-  newest: { key: string; backup: PartitionBackup },
+  newest: StoredBackup,
   position: GroupPosition,
-) {
-  let chosen = newest
-  let later = newest.backup
+): Promise<StoredBackup> {
   const prefix = newest.key.slice(0, newest.key.lastIndexOf('/') + 1)
-  for await (const earlier of readBackups(search, prefix)) {
-    if (!hasRecordsAfter(later, position)) break
-    if (earlier.error !== null || earlier.key >= newest.key) continue
-    const { fullCopyWallMs, startOffset } = earlier.backup
-    if (fullCopyWallMs !== later.fullCopyWallMs || startOffset !== later.startOffset)
-      chosen = earlier
-    later = earlier.backup
+  async function* completeBackups(): AsyncGenerator<StoredBackup> {
+    for await (const each of readBackups(search, prefix, keptGenerationsMax))
+      if (each.error === null) yield each
   }
-  return chosen
+  return (await findEarlierGenerations(newest, completeBackups(), position)).at(-1) ?? newest
 }
 
 export async function planGroups(
@@ -127,14 +93,14 @@ export async function planGroups(
     lacksCheckpoints ||= !backup.hasCheckpoints
     // A restored cluster's later checkpoints describe its rewound log, not the inherited backup.
     const applicable = isInTier(key, search.tierId) || initial.size === 0 ? positions : initial
-    const { position = logStart, wallMs = -Infinity } =
+    const { position = logStart, checkpoint } =
       applicable.get(partitionKey(topicId, partition)) ?? {}
     if (!backup.hasCheckpoints || !hasRecordsAfter(backup, position)) return planned
     const chosen =
       position.offset === 0
         ? { key, backup }
         : await findBackupAt(search, { key, backup }, position)
-    oldestMs = Math.min(oldestMs, wallMs, chosen.backup.writtenWallMs)
+    oldestMs = Math.min(oldestMs, checkpoint?.wallMs ?? -Infinity, chosen.backup.writtenWallMs)
     return { ...planBackup(partition, chosen.key, chosen.backup), rewindTo: position }
   }
   for (const topic of topics.filter(({ name }) => isGroupStateTopic(name))) {
