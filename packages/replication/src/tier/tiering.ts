@@ -15,12 +15,13 @@ import {
   type PartitionImage,
   partitionOf,
 } from '@trimaran/metadata'
-import { AbandonedUploads } from '@trimaran/tiering/audit/abandoned-uploads'
+import { AbandonedUploads, type AuditedLeader } from '@trimaran/tiering/audit/abandoned-uploads'
 import { BackupAudit } from '@trimaran/tiering/audit/backup-audit'
 import { Sweeper } from '@trimaran/tiering/cleanup/sweeper'
 import type { Backups } from '@trimaran/tiering/backup/backups'
 import type { TierContext } from '@trimaran/tiering/context'
 import { isOperationalError } from '@trimaran/tiering/operational-error'
+import { contradictsLog } from '@trimaran/tiering/ownership/compare-records'
 import { Ownership } from '@trimaran/tiering/ownership/ownership'
 import { RemoteReader } from '@trimaran/tiering/read/remote-reader'
 import type { Restores } from '@trimaran/tiering/restore/restores'
@@ -140,11 +141,7 @@ export class Tiering {
     this.ownership = new Ownership(context)
     this.#sweeper = new Sweeper(context, this.ownership)
     this.#abandonedUploads = new AbandonedUploads(context, this.ownership, () =>
-      [...replication.table].flatMap(({ topicId, partition, log, leading, config }) =>
-        leading && config.tiering
-          ? { topicId, partition, log, leaderEpoch: leading.leaderEpoch }
-          : [],
-      ),
+      this.#auditedLeaders(),
     )
     this.backups = createBackups(context, options, replication.table, this.ownership)
     this.restores = createRestores(context, options, replication.table, hooks.refetch)
@@ -172,6 +169,17 @@ export class Tiering {
     this.bootstrap = new ReplicaBootstrap(replication, context, confirmations, partition =>
       this.#resume(partition),
     )
+  }
+
+  #auditedLeaders(): AuditedLeader[] {
+    const { table, stalledDirs } = this.#replication
+    return [...table].flatMap(({ topicId, partition, log, leading, config }) => {
+      if (!leading || !config.tiering) return []
+      // A read from a hung directory would hold up the audits of all other partitions.
+      const contradicts: AuditedLeader['contradicts'] = async (uploaded, range) =>
+        stalledDirs?.isHung(log) !== true && contradictsLog(log, uploaded, range)
+      return { topicId, partition, log, leaderEpoch: leading.leaderEpoch, contradicts }
+    })
   }
 
   start(): void {
@@ -318,6 +326,7 @@ export class Tiering {
     const startOffset = this.bootstrap.discards.limit(partition, wantedStart)
     if (startOffset === null) return false
     this.#stopWaiting(partition)
+    this.#abandonedUploads.onElected()
     if (remote === null) return true
     this.#salvaged.delete(key)
     // Consumers cannot read a part of the compacted offsets locally, and no repair can use it.
@@ -413,6 +422,7 @@ export class Tiering {
       this.#uploads.forgetResigned()
       this.audits.forgetResigned()
       this.bootstrap.forgetFinished()
+      void this.#abandonedUploads.auditNewLeaders()
       for (const partition of Array.from(this.#waitingToLead)) this.#resume(partition)
       await schedulerOf(clock).run(
         { name: 'tiering check' },

@@ -8,6 +8,7 @@ import {
   nextRunMs,
   type Offset,
   partitionKey,
+  Semaphore,
   sleepFor,
   type TopicId,
 } from '@trimaran/common'
@@ -23,13 +24,22 @@ import {
 import { isDiscarded, LiveSegments, readListedManifest } from '../cleanup/live-segments.ts'
 import type { Sweeper } from '../cleanup/sweeper.ts'
 import type { TierContext } from '../context.ts'
+import type { OffsetRange } from '../deletion/rule.ts'
+import { readChunk } from '../format/chunk.ts'
 import { listKeys } from '../format/document.ts'
-import { type ParsedKey, parseKey, partitionPrefix, segmentsPrefix } from '../format/keys.ts'
-import type { Manifest } from '../format/manifest.ts'
+import {
+  chunkKey,
+  type ParsedKey,
+  parseKey,
+  partitionPrefix,
+  segmentsPrefix,
+} from '../format/keys.ts'
+import { type Manifest, readIndex, type SegmentEntry } from '../format/manifest.ts'
 import { isOperationalError, isTransientError } from '../operational-error.ts'
 import { compareSegment } from '../ownership/compare-records.ts'
 import type { Ownership } from '../ownership/ownership.ts'
 import { findSkippedCopies } from '../ownership/tier-ancestry.ts'
+import { activeTier } from '../ownership/tier-updates.ts'
 import { orLoss } from './check.ts'
 import { describeSegment } from './surviving-segments.ts'
 
@@ -39,6 +49,8 @@ export interface AuditedLeader {
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch
   readonly log: { readonly logEndOffset: Offset }
+  /** True if the local log has other batches than `uploaded` at the same offsets of the range. */
+  readonly contradicts: (uploaded: Uint8Array, range: OffsetRange) => Promise<boolean>
 }
 
 interface Result {
@@ -61,6 +73,10 @@ export class AbandonedUploads {
   #copies: { readonly ids: readonly string[]; readonly atMs: number } | null = null
   #tierId: string | null = null
   #failureLoggedMs = -Infinity
+  #hasNewLeader = false
+  /** Passes run one at a time. */
+  readonly #passes = new Semaphore(1)
+  #isPassQueued = false
 
   constructor(context: TierContext, ownership: Ownership, leaders: () => AuditedLeader[]) {
     this.#context = context
@@ -92,10 +108,31 @@ export class AbandonedUploads {
       // Without renewals, the store is down or another cluster owns the tier.
       if (tier?.state === 'active' && ![token, null].includes(tier.lease.token)) {
         token = tier.lease.token
-        await this.#auditTier(tier)
+        await this.#passes.run(() => this.#auditTier(tier))
       }
       const nowMs = clock.monotonicMs()
       await sleepFor(clock, nextRunMs(nowMs, config().taskIntervalMs) - nowMs)
+    }
+  }
+
+  onElected(): void {
+    this.#hasNewLeader = true
+  }
+
+  /** Audits the replicas that were elected since the last call, without waiting for a renewal. */
+  async auditNewLeaders(): Promise<void> {
+    const { image } = this.#context
+    if (!this.#hasNewLeader || this.#isPassQueued || image().tier?.state !== 'active') return
+    this.#hasNewLeader = false
+    this.#isPassQueued = true
+    try {
+      await this.#ownership.verify()
+      await this.#passes.run(() => this.#auditTier(activeTier(this.#context)))
+    } catch (error) {
+      // The ownership check reports the cause, and the pass after the next renewal catches up.
+      if (!isOperationalError(error)) throw error
+    } finally {
+      this.#isPassQueued = false
     }
   }
 
@@ -236,6 +273,20 @@ export class AbandonedUploads {
     if (known || endOffset > leader.log.logEndOffset) return different
     const result = await compareSegment(store, manifest, segment, [log.startOffset, log.endOffset])
     if (result === 'different') return different
-    return result !== 'unknown' && endOffset <= log.endOffset ? 'harmless' : null
+    if (endOffset <= log.endOffset) return result === 'unknown' ? null : 'harmless'
+    return (await this.#contradictsLocalLog(segment, leader)) ? different : null
+  }
+
+  /** Histories do not converge again, so the segment's last chunk is enough. */
+  async #contradictsLocalLog(segment: SegmentEntry, leader: AuditedLeader): Promise<boolean> {
+    const { store } = this.#context
+    const result = await orLoss(async () => {
+      const index = await readIndex(store, segment)
+      const last = index.at(-1)
+      if (last === undefined) return false
+      const { records } = await readChunk(store, chunkKey(segment.key, index.length - 1), last)
+      return leader.contradicts(records, last)
+    })
+    return result === true
   }
 }

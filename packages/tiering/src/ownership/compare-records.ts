@@ -155,6 +155,17 @@ export async function findUniqueRecords(
   return unique
 }
 
+/** True if the log has other batches than `uploaded` at the same offsets of the range. */
+export async function contradictsLog(
+  log: PartitionLog,
+  uploaded: Uint8Array,
+  { baseOffset, endOffset }: OffsetRange,
+): Promise<boolean> {
+  const from = Math.max(baseOffset, log.logStartOffset)
+  const to = Math.min(endOffset, log.logEndOffset)
+  return (await compareChunk(log, uploaded, from, to)).isDifferent
+}
+
 /** Returns the smallest range that covers both. */
 export const spanOf = (a: OffsetRange | null, b: OffsetRange | null): OffsetRange | null =>
   a && b

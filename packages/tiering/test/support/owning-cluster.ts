@@ -155,7 +155,13 @@ class Broker {
         partitions.flatMap(({ partition, leader, leaderEpoch }) => {
           const logEndOffset = cluster.log(name, partition).endOffset + cluster.pendingRecords
           return leader === brokerId
-            ? { topicId, partition, leaderEpoch, log: { logEndOffset } }
+            ? {
+                topicId,
+                partition,
+                leaderEpoch,
+                log: { logEndOffset },
+                contradicts: async () => false,
+              }
             : []
         }),
       ),
