@@ -301,6 +301,13 @@ export interface ReplicatedFacts {
     readonly changes: readonly ConfigChangeFacts[] | null
   }
 
+  /** The mirror state of topics changed, for example from `mirroring` to `promoted`. */
+  'mirror.changed': ClientOrigin & {
+    readonly from: string
+    readonly to: string
+    readonly sourceClusterId: string
+  }
+
   /** A reassignment started. It completes immediately if no data has to be copied. */
   'reassign.started': ClientOrigin & {
     readonly adding: readonly NodeId[]

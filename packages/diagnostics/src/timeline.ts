@@ -154,7 +154,7 @@ const markLanes: readonly (readonly [RegExp, string | null])[] = [
   [/^quorum\.voters$/, 'quorum'],
   [/^(partition\.leader|records\.lost)$/, 'leaders'],
   [/^(group\.(rebalanc.*|moved)|transaction\.(aborted|slow))$/, 'groups'],
-  [/^(topic|config|acl|user|quota|token|election)\.|^broker\.unregistered$/, 'changes'],
+  [/^(topic|config|mirror|acl|user|quota|token|election)\.|^broker\.unregistered$/, 'changes'],
 ]
 
 function toLaneMarks(event: HistoryEvent): LaneItem<TimelineMarker>[] {

@@ -1,4 +1,4 @@
-/** Derives events for created, expanded and deleted topics, and for config changes. */
+/** Derives events for created, expanded and deleted topics, mirror states and config changes. */
 import type { ConfigChangeFacts, ReplicatedFacts } from '@trimaran/common'
 import {
   configDefOf,
@@ -14,6 +14,7 @@ import {
   type ReplicaDeletionRecord,
   replicaPath,
   replicaStateOfDeletion,
+  type TopicMirror,
 } from '@trimaran/metadata'
 import { truncateText, type EventDraft, type EventDrafts } from './derive-drafts.ts'
 
@@ -40,6 +41,7 @@ export class TopicChanges {
   readonly #created = new Set<string>()
   readonly #configChanges = new Map<string, ResourceConfigChanges>()
   readonly #deleted = new Map<string, EventDraft>()
+  readonly #mirrorChanges = new Map<string, ReplicatedFacts['mirror.changed']>()
 
   constructor(drafts: EventDrafts) {
     this.#drafts = drafts
@@ -50,6 +52,7 @@ export class TopicChanges {
     else if (record.kind === 'partition') this.#addPartition(record, before)
     else if (record.kind === 'removeTopic') this.#remove(record.topicId, before)
     else if (record.kind === 'replicaDeletion') this.#addDeletion(record, before, recordedCause)
+    else if (record.kind === 'mirror') this.#addMirror(record.topicId, record.mirror, before)
     else if (record.kind === 'config') {
       // Ignore the records in which a new controller only repeats its static configuration.
       const isOfNewTopic = record.resourceType === 'topic' && this.#created.has(record.resourceName)
@@ -96,6 +99,20 @@ export class TopicChanges {
       else if (resource === 'group') draft.group = name
       else if (resource === 'broker') draft.addNodes([], [Number(name)])
     }
+    // These come last, so that the other events have the same ids as on nodes of earlier releases.
+    for (const [name, facts] of this.#mirrorChanges) {
+      const allFacts = () => ({ ...drafts.clientFacts, ...facts })
+      drafts.getOrCreate('mirror.changed', {}, JSON.stringify(facts), allFacts).addPartition(name)
+    }
+  }
+
+  #addMirror(topicId: string, { state: to, sourceClusterId }: TopicMirror, before: Image): void {
+    const topic = before.topicsById.get(topicId)
+    const from = topic?.mirror?.state ?? 'none'
+    // A mirror has not started while it is being prepared.
+    const isPreparation = to === 'preparing' || (from === 'preparing' && to === 'none')
+    if (topic === undefined || from === to || isPreparation) return
+    this.#mirrorChanges.set(topic.name, { from, to, sourceClusterId })
   }
 
   #addPartition({ topicId, partition, replicas }: PartitionRecord, before: Image): void {

@@ -1,4 +1,4 @@
-/** Describes administrative changes: topics, configs, reassignments and security. */
+/** Describes administrative changes: topics, configs, mirrors, reassignments and security. */
 import type { ConfigChangeFacts } from '@trimaran/common'
 import { affectedNodeOf, type HistoryEvent } from '../node-outages.ts'
 import {
@@ -68,11 +68,33 @@ function describeAclChange(
   }
 }
 
+function describeMirrorChange(event: EventOfKind<'mirror.changed'>): DescriptionDraft {
+  const { from, to, sourceClusterId } = event.facts
+  const source = `cluster ${displayName(sourceClusterId)}`
+  const predicates: Readonly<Record<string, string>> = {
+    mirroring: `made a read-only mirror of ${source}`,
+    promoted:
+      from === 'frozen' || from === 'suspended'
+        ? `made writable again, instead of moving back to ${source}`
+        : `promoted from a mirror of ${source}`,
+    frozen: `made read-only, in order to move back to ${source}`,
+    returned: `moved back to ${source}`,
+    none: `detached from ${source}`,
+  }
+  const predicate = predicates[to] ?? `put in the mirror state ${displayName(to)}`
+  return {
+    sentence: `${topicsSubject(event, 'was', 'were')} ${predicate}`,
+    detail: requesterText(event),
+  }
+}
+
 /** A broker passes its own values of these to the controller when it creates a topic. */
 const autoCreationKeys = new Set(['num.partitions', 'default.replication.factor'])
 
 export const changeDescribers: Describers<
-  KindsOf<'topic' | 'config' | 'feature' | 'reassign' | 'acl' | 'user' | 'quota' | 'token'>
+  KindsOf<
+    'topic' | 'config' | 'feature' | 'mirror' | 'reassign' | 'acl' | 'user' | 'quota' | 'token'
+  >
 > = {
   'topic.created': event => ({
     sentence: `${topicsSubject(event, 'was', 'were')} created with ${pluralize(event.facts.partitions, 'partition')}`,
@@ -107,6 +129,7 @@ export const changeDescribers: Describers<
       next: 'Its clients get UNSUPPORTED_VERSION. Groups and their offsets are kept.',
     }),
   }),
+  'mirror.changed': describeMirrorChange,
   'reassign.started': event => {
     const { adding, removing } = event.facts
     const direction = [
