@@ -123,8 +123,19 @@ async function takeSample(context: MirrorContext, patterns: readonly string[]) {
     observations.set(name, { ...observations.get(name), problem: fences.get(topic)! })
   const statuses = [...observations.values()]
   const lag = statuses.reduce((sum, each) => sum + (each.lag ?? 0), 0)
+  const blockedLag = statuses
+    .filter(each => each.blockedOffset !== undefined)
+    .reduce((sum, each) => sum + (each.lag ?? 0), 0)
   const isHealthy = statuses.every(each => !each.stop && !each.problem && !each.divergence)
-  return { mirrors, routes, observations, lag, isHealthy, atMs: context.clock.monotonicMs() }
+  return {
+    mirrors,
+    routes,
+    observations,
+    lag,
+    blockedLag,
+    isHealthy,
+    atMs: context.clock.monotonicMs(),
+  }
 }
 
 type Sample = Awaited<ReturnType<typeof takeSample>>

@@ -17,12 +17,18 @@ export const isBlocked = ({ source, offset }: Position): boolean =>
 interface LagSample {
   readonly atMs: number
   readonly lag: number
+  /** The part of the lag in partitions that wait for an open transaction. */
+  readonly blockedLag?: number
 }
+
+/** The lag then ends with a commit, however fast the rest is copied. */
+export const isMostlyBlocked = ({ lag, blockedLag = 0 }: Omit<LagSample, 'atMs'>): boolean =>
+  blockedLag > lag / 2
 
 /** Uses the net decrease of the lag, which accounts for new writes. Null if there is none. */
 export function estimateRemainingMs(first: LagSample, last: LagSample): number | null {
   if (last.lag === 0) return 0
-  if (last.lag >= first.lag) return null
+  if (last.lag >= first.lag || isMostlyBlocked(last)) return null
   return Math.ceil((last.lag * (last.atMs - first.atMs)) / (first.lag - last.lag))
 }
 
@@ -61,7 +67,9 @@ export function progressReporter({ clock, onEvent }: MirrorContext, copier: Copi
     const positions = active.flatMap(each => each.position ?? [])
     if (positions.length === 0) return
     const lag = positions.reduce((sum, each) => sum + lagOf(each), 0)
-    const last = { atMs, lag, bytes: copier.copiedBytes, count: positions.length }
+    const blocked = positions.filter(isBlocked)
+    const blockedLag = blocked.reduce((sum, each) => sum + lagOf(each), 0)
+    const last = { atMs, lag, blockedLag, bytes: copier.copiedBytes, count: positions.length }
     // Lags are comparable only if they cover the same partitions.
     samples = [...samples, last].filter(each => each.count === last.count).slice(-samplesMax)
     const [first = last] = samples
@@ -70,11 +78,13 @@ export function progressReporter({ clock, onEvent }: MirrorContext, copier: Copi
     let message = `Copied ${formatBytes(last.bytes, 'prose')}${rate}. `
     // The other partitions say nothing about when a stopped or unavailable one will catch up.
     const isHealthy = failing.length === 0 && active.length === copier.partitions.length
-    message += formatLag(lag, isHealthy ? estimateRemainingMs(first, last) : null)
+    // The time spent waiting for a transaction says nothing about the rate afterwards.
+    const firstAfterWait = samples[samples.findLastIndex(isMostlyBlocked) + 1] ?? last
+    message += formatLag(lag, isHealthy ? estimateRemainingMs(firstAfterWait, last) : null)
     for (const [{ length }, state] of [
       [failing, 'unavailable'],
       [copier.stopped, 'stopped'],
-      [positions.filter(isBlocked), 'waiting for a transaction'],
+      [blocked, 'waiting for a transaction'],
     ] as const)
       if (length > 0) message += ` ${formatCount(length, 'partition')} ${state}.`
     if (missed.length > 0)

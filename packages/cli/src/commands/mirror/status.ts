@@ -1,7 +1,7 @@
 import { printable } from '@trimaran/common/printable'
 import { exitCodes, formatCount, formatNumber } from '@trimaran/common/tool'
 import { describeMissed } from '@trimaran/mirror/copy/missed-offsets'
-import { formatLag } from '@trimaran/mirror/copy/progress'
+import { formatLag, isMostlyBlocked } from '@trimaran/mirror/copy/progress'
 import { listNames, namesOf } from '@trimaran/mirror/rejection'
 import {
   type MirrorStatus,
@@ -92,7 +92,10 @@ function describeLag({ topics, remainingMs = null }: MirrorStatus, lag: number):
   const hint =
     ' It did not decrease in the last second. If it keeps growing, check that trimaran mirror run is running.'
   const partitions = topics.flatMap(each => each.partitions)
-  const hasBacklog = partitions.some(each => each.lag && each.blockedOffset === undefined)
+  const blockedLag = partitions
+    .filter(each => each.blockedOffset !== undefined)
+    .reduce((sum, each) => sum + (each.lag ?? 0), 0)
+  const hasBacklog = lag > 0 && !isMostlyBlocked({ lag, blockedLag })
   return formatLag(lag, remainingMs) + (hasBacklog && remainingMs === null ? hint : '')
 }
 
