@@ -105,6 +105,8 @@ export interface ServerConfig extends NodeAddresses {
    * The known keys that are set, plus the defaults that differ from Kafka's. `Settings` reads them.
    */
   readonly properties: ReadonlyMap<string, string>
+  /** The keys that the user has set. The other keys of `properties` are defaults or derived. */
+  readonly configuredKeys?: ReadonlySet<string>
   /** Whether the node sets V8 flags and triggers garbage collections (heap-memory.ts). */
   readonly tunesV8: boolean
   /** Whether fault injection is enabled (faults/). */
@@ -149,7 +151,8 @@ const defaultDataDirectory = 'data'
 export function loadConfig(sources: ConfigSources): ServerConfig {
   const merged = mergeSources(sources)
   try {
-    const config = buildConfig(sources, merged)
+    const configuredKeys = new Set(merged.resolved.keys())
+    const config = { ...buildConfig(sources, merged), configuredKeys }
     const notices = [...config.notices, ...initialAclNotices(config.properties)]
     const registryListener = parseRegistryListener(config.properties, config.roles.broker, notices)
     const { variables } = merged.fromEnvironment

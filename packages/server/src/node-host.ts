@@ -398,8 +398,7 @@ export class NodeHost {
         nodeHost: host,
         nodePort: port,
         logDirectory,
-        properties: config.properties,
-        initialSecurity: config.initialSecurity,
+        ...settingsOf(config),
       },
       clock: faults?.clock ?? clock,
       random,
@@ -519,6 +518,12 @@ export class NodeHost {
     })
   }
 }
+
+const settingsOf = ({ properties, configuredKeys, initialSecurity }: ServerConfig) => ({
+  properties,
+  configuredKeys,
+  initialSecurity,
+})
 
 const responseGraceMs = 250
 

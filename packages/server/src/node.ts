@@ -236,7 +236,8 @@ export class ClusterNode {
 
   start(): void {
     const failStop = this.#failStop
-    this.#events.started(this.#options.config.properties, () => this.raft.status)
+    const { properties, configuredKeys } = this.#options.config
+    this.#events.started(properties, () => this.raft.status, configuredKeys)
     this.#disks.start()
     this.#overrides = new OverrideMonitor(this.#options, this.#ports, this, this.#disks)
     this.#overrides.start()

@@ -1,5 +1,6 @@
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { expect, test } from 'vitest'
+import { loadConfig } from '../../config/src/server-config.ts'
 import { DiskEvents } from '../src/journal/disk-events.ts'
 import { crashEvent, NodeEvents } from '../src/journal/node-events.ts'
 import { SlowDiskDetector } from '../../storage/src/write-behind/slow-disk-detector.ts'
@@ -197,6 +198,23 @@ test('a start reports how the previous process ended and which numeric settings 
   expect(death.facts).toEqual({ code: 'TypeError', error: 'broken', internalError: true })
   expect(second).toMatchObject({ cause: death.id, facts: { previous: 'died' } })
   expect(second.facts.changedSettings).toEqual([{ key: 'num.partitions', from: '3', to: '6' }])
+})
+
+test.each([true, false])('derived settings are not changes (recorded before: %s)', isRecorded => {
+  const { journal } = life()
+  const start = (constrainedBytes, overrides) => {
+    const { properties, configuredKeys } = loadConfig({ constrainedBytes, overrides })
+    life(journal).events.started(properties, following, configuredKeys)
+    return journal.events().at(-1).facts.changedSettings
+  }
+  start(2 ** 28, {})
+  if (!isRecorded) {
+    const { version, settings } = journal.replaceStartRecord({ version: '', settings: {} })
+    journal.replaceStartRecord({ version, settings })
+  }
+  expect(start(2 ** 29, { 'num.partitions': '6' })).toEqual([
+    { key: 'num.partitions', from: null, to: '6' },
+  ])
 })
 
 test('an unreachable peer is reported once, and its return reports the duration', async () => {

@@ -30,9 +30,11 @@ export async function claimJournalDirectory(
   const stored = await readOwner(journalDirectory)
   if (stored === null) return null
   if (stored.clusterId === clusterId && stored.directoryId === directoryId) {
-    const { version, settings } = stored.start ?? {}
+    const { version, settings, derivedKeys } = stored.start ?? {}
     const isValid = typeof version === 'string' && typeof settings === 'object' && settings !== null
-    return isValid ? { version, settings } : null
+    return isValid
+      ? { version, settings, ...(Array.isArray(derivedKeys) && { derivedKeys }) }
+      : null
   }
   const isJournalFile = (name: string): boolean =>
     name === reserveFileName || parseFileName(name) !== null

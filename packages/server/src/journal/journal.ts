@@ -30,6 +30,8 @@ import { toClusterEvent, RecentEvents } from './recent-events.ts'
 export interface StartRecord {
   readonly version: string
   readonly settings: Readonly<Record<string, string>>
+  /** The keys of `settings` that the node derived. Releases up to 0.7.0 do not record them. */
+  readonly derivedKeys?: readonly string[]
 }
 
 /** Persists events across restarts. No method throws, and only `read` is asynchronous. */

@@ -58,8 +58,14 @@ export class NodeEvents {
     this.#emit = ports.emit
   }
 
-  started(properties: ReadonlyMap<string, string>, quorum: () => QuorumState): void {
-    const start = { version: productVersion, settings: nonSecretSettings(properties) }
+  started(
+    properties: ReadonlyMap<string, string>,
+    quorum: () => QuorumState,
+    configuredKeys?: ReadonlySet<string>,
+  ): void {
+    const settings = nonSecretSettings(properties)
+    const derivedKeys = Object.keys(settings).filter(key => configuredKeys?.has(key) === false)
+    const start = { version: productVersion, settings, derivedKeys }
     const previousStart = this.#journal.replaceStartRecord(start)
     const last = this.#journal.find('node', ({ kind }) => Object.hasOwn(exitKinds, kind))
     const hasRunBefore = last !== undefined || previousStart !== null
@@ -220,9 +226,12 @@ const nonSecretSettings = (properties: ReadonlyMap<string, string>): StartRecord
     ),
   )
 
+/** Omits derived values, such as budgets that follow the memory limit, since nobody set them. */
 function changesBetween(previousStart: StartRecord, now: StartRecord): ChangedSetting[] {
+  const configuredValue = ({ settings, derivedKeys = now.derivedKeys }: StartRecord, key: string) =>
+    derivedKeys?.includes(key) === true ? null : (settings[key] ?? null)
   return Object.keys({ ...previousStart.settings, ...now.settings })
     .sort()
-    .map(key => ({ key, from: previousStart.settings[key] ?? null, to: now.settings[key] ?? null }))
+    .map(key => ({ key, from: configuredValue(previousStart, key), to: configuredValue(now, key) }))
     .filter(({ from, to }) => from !== to)
 }

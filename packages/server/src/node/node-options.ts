@@ -58,6 +58,8 @@ export interface NodeConfig {
   readonly logDirectory: string
   /** The explicitly configured settings. Missing keys have their defaults. */
   readonly properties: ReadonlyMap<string, string>
+  /** The keys of `properties` that are not derived defaults. If absent, none is derived. */
+  readonly configuredKeys?: ReadonlySet<string> | undefined
   /** The users and ACLs that this node records if it is the first controller of its cluster. */
   readonly initialSecurity?: InitialSecurity
 }
