@@ -14,6 +14,8 @@ export type NodeDetails = NonNullable<ResponseOf<typeof privateApis.describeNode
 export interface Inspection {
   nodeDetails(): NodeDetails
   nodeDetailsInSteps?(): Steps<NodeDetails & { readonly tier: TierStatus | null }>
+  /** See `isIsolated` in the DescribeNode response. */
+  isIsolated?(): boolean
   connections(): Iterable<OpenConnection>
   replica(topicId: TopicId, partition: number): HostedPartition | undefined
   /** Returns why the controller has not elected a leader for the partition, if that is known. */

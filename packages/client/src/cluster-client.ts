@@ -27,6 +27,7 @@ import {
   ClosedOnConnectError,
 } from './errors.ts'
 import { softwareOf } from './handshake.ts'
+import { isForwardedApi, isIsolated } from './isolated-brokers.ts'
 import { formatKafkaError } from './outcome.ts'
 import type { ClientSecurity } from './security.ts'
 
@@ -51,6 +52,8 @@ export interface ClientOptions {
    * discovered brokers.
    */
   readonly prefersBootstrap?: boolean
+  /** Sends a request for the controller to another broker if the first reports being isolated. */
+  readonly avoidsIsolatedBrokers?: boolean
   /** Lists all topics on a separate connection, so that concurrent requests do not wait for it. */
   readonly separatesListings?: boolean
   /** How long an operation is retried, for example during a leader change. */
@@ -321,7 +324,19 @@ export class ClusterClient {
     body: Encodable<Q>,
     timeoutMs?: number,
   ): Promise<Decoded<R>> {
-    return this.#send(definition, broker => broker.request(definition, body, timeoutMs))
+    const isChecked = this.#options.avoidsIsolatedBrokers === true && isForwardedApi(definition)
+    // If all brokers are isolated, the first gets the request, since the quorum may soon be back.
+    const skipped = new Set<string>()
+    return this.#send(definition, async broker => {
+      const address = `${broker.host}:${broker.port}`
+      if (isChecked && !skipped.has(address) && (await isIsolated(broker, timeoutMs))) {
+        skipped.add(address)
+        this.learn((await broker.request(apis.metadata, { topics: [] }, timeoutMs)).brokers)
+        this.#markSuspect(address)
+        throw new RetriableError(`The broker at ${address} cannot reach the controller.`, true)
+      }
+      return broker.request(definition, body, timeoutMs)
+    })
   }
 
   async #send<T>({ name }: Api, send: (broker: KafkaConnection) => Promise<T>): Promise<T> {
@@ -539,7 +554,7 @@ export class ClusterClient {
 export async function withClient<T>(
   options: { readonly bootstrapServer: string } & Pick<
     ClientOptions,
-    'security' | 'retryTimeoutMs' | 'onSilence'
+    'security' | 'retryTimeoutMs' | 'onSilence' | 'avoidsIsolatedBrokers'
   >,
   work: (client: ClusterClient) => Promise<T>,
 ): Promise<T> {
@@ -547,6 +562,7 @@ export async function withClient<T>(
   const client = new ClusterClient({
     bootstrapServers: bootstrapServer,
     security,
+    avoidsIsolatedBrokers: options.avoidsIsolatedBrokers === true,
     ...(onSilence === undefined ? {} : { onSilence }),
     ...(timeoutMs === undefined ? {} : { retryTimeoutMs: timeoutMs }),
   })

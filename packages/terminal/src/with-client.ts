@@ -10,4 +10,4 @@ const warnOfSlowRequest = (request: string): void => {
 
 /** Runs `work` with a client that warns about slow requests, then closes the client. */
 export const withClient: typeof withQuietClient = (options, work) =>
-  withQuietClient({ ...options, onSilence: warnOfSlowRequest }, work)
+  withQuietClient({ ...options, onSilence: warnOfSlowRequest, avoidsIsolatedBrokers: true }, work)

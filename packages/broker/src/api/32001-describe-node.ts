@@ -58,6 +58,7 @@ export const describeNode = handler({
     return {
       ...failed(request, errorCodes.NONE),
       nodeId: context.nodeId,
+      isIsolated: context.inspection.isIsolated?.() ?? false,
       ...(includesNodeDetails && {
         node: yield* visibleNodeDetails(request, context),
         traffic: context.metrics.trafficOf(null, request.includeRates),

@@ -325,5 +325,10 @@ export const describeNode = api({
      */
     topics: array(topic),
     nextCursor: cursor,
+    /**
+     * True if the broker is fenced or knows no quorum leader, so that it probably cannot forward a
+     * request to the controller. It needs no permission, and is false up to release 0.7.0.
+     */
+    isIsolated: tagged(0, '0+', boolean),
   },
 })

@@ -41,6 +41,9 @@ export function createInspection(
   return {
     nodeDetails: () => runToCompletion(nodeDetailsInSteps()),
     nodeDetailsInSteps,
+    isIsolated: () =>
+      node.broker?.isRegisteredAndUnfenced === false ||
+      !['leader', 'follower'].includes(node.raft.status.role),
     connections: () => clients?.connections() ?? [],
     replica: (topicId, partition) => node.broker?.replicas.partition(topicId, partition),
     electionBlocker: (id, partition) => node.broker?.replicas.electionBlocker(id, partition),

@@ -170,7 +170,12 @@ async function withContext<T>(
   work: (context: MirrorContext) => Promise<T>,
 ): Promise<T> {
   const { bootstrapServer: bootstrapServers, security } = options
-  const target = new ClusterClient({ bootstrapServers, clientId, security })
+  const target = new ClusterClient({
+    bootstrapServers,
+    clientId,
+    security,
+    avoidsIsolatedBrokers: true,
+  })
   const controller = new AbortController()
   const { signal } = controller
   const line = new ProgressLine()

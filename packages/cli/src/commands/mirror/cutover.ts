@@ -54,7 +54,12 @@ function printCancelled(options: Options, cancelled: readonly string[], isBack: 
 }
 
 const heartbeatClient = ({ bootstrapServer, security }: ClientCommandOptions): ClusterClient =>
-  new ClusterClient({ bootstrapServers: bootstrapServer, clientId: 'trimaran-mirror', security })
+  new ClusterClient({
+    bootstrapServers: bootstrapServer,
+    clientId: 'trimaran-mirror',
+    security,
+    avoidsIsolatedBrokers: true,
+  })
 
 const withCutover = <T>(
   options: Options,
