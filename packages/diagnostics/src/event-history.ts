@@ -19,6 +19,7 @@ import { CauseInference } from './causes.ts'
 import { Conditions } from './conditions.ts'
 import { diskOf } from './disk-names.ts'
 import { causesFirst, mergeJournals } from './merge.ts'
+import { PlannedTruncations } from './planned-truncations.ts'
 
 export type { HistoryEvent } from './node-outages.ts'
 
@@ -75,7 +76,9 @@ export class EventHistory {
     const ids = new Set(events.map(({ id }) => id))
     yield* this.conditions.apply(events)
     const causes = new CauseInference(events, this.conditions.all)
+    const planned = new PlannedTruncations(events)
     const linked = yield* mapInSteps(events, (event): HistoryEvent => {
+      if (planned.includes(event)) return { ...event, isAfterHandover: true }
       // A completed rebalance inherits the cause of the event that started it.
       const first = replacedBy.get(event.cause ?? '') === event.id && byId.get(event.cause ?? '')
       const { cause: recordedCause, certainty } = first || event
@@ -135,7 +138,8 @@ const reportedWithinMs = 30_000
 
 /**
  * Maps redundant events to the ones that replace them: the start of a rebalance, the configs of a
- * new topic, and the controller's copy of a disk report.
+ * new topic, the end of a deletion that every node has reported, and the controller's copy of a
+ * disk report.
  */
 function redundantEvents(events: readonly ClusterEvent[]): Map<EventId, EventId> {
   const replacements = new Map<EventId, EventId>()
@@ -151,6 +155,8 @@ function redundantEvents(events: readonly ClusterEvent[]): Map<EventId, EventId>
       if (kind === 'group.rebalanced') replacements.set(cause, id)
       if (kind === 'config.changed') replacements.set(id, cause)
     }
+    if (event.kind === 'replica.deletion' && event.facts.replicaStates?.at(-1) === 'nonExistent')
+      replacements.set(id, cause ?? id)
     if (event.kind !== 'disk.reported') continue
     const { path } = diskOf(event)
     const earlier = (diskEventsByNode.get(affectedNodeOf(event)) ?? []).filter(

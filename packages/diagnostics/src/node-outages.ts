@@ -40,7 +40,10 @@ export interface NodeOutage extends Omit<EventOf<'node.paused'>, 'kind' | 'facts
   readonly facts: NodeOutageFacts
 }
 
-export type HistoryEvent = ClusterEvent | NodeOutage
+export type HistoryEvent = (ClusterEvent | NodeOutage) & {
+  /** Set on a `log.truncated` event that only planned leader changes can have caused. */
+  readonly isAfterHandover?: true
+}
 
 export interface NodeOutages {
   readonly outages: readonly NodeOutage[]

@@ -1,4 +1,4 @@
-/** Tests the health status after a former leader truncates its tail in a restart of all nodes. */
+/** Tests the health status after a replica truncates its tail in a restart of all nodes. */
 import { expect, test } from 'vitest'
 import { dataLossEventFilter } from '../src/findings/unchecked.ts'
 import { evaluateRunningCluster } from '../src/verdict.ts'
@@ -13,11 +13,14 @@ function restartOfAllNodes({
   restarts = [cleanRestart],
   rule = 'isr',
   truncated = of('orders'),
+  node = 3,
+  earlier = () => [],
 }) {
   const emit = journal()
   const orders = of('orders', 0, 1)
   const planned = { from: [3], to: [2], reason: 'controlledShutdown', rule: 'isr', ...handover }
   const events = [
+    ...earlier(emit),
     emit('m', 0, 'partition.leader', of('orders'), planned),
     emit('m', 1, 'partition.offline', orders, { from: [2], waitsFor: [2] }),
     ...restarts.flatMap(([started, registered], index) => [
@@ -29,8 +32,12 @@ function restartOfAllNodes({
   ]
   const election = emit('m', 20, 'partition.leader', orders, { from: [], to: [2], rule })
   const facts = { reason: 'diverged', leader: 2, records: 5 }
-  const about = { nodes: [3], ...truncated }
-  return [...events, election, emit(3, 21, 'log.truncated', about, facts, { cause: election.id })]
+  const about = { nodes: [node], ...truncated }
+  return [
+    ...events,
+    election,
+    emit(node, 21, 'log.truncated', about, facts, { cause: election.id }),
+  ]
 }
 
 function verdictsOf(scenario) {
@@ -45,7 +52,37 @@ test.each(['isr', 'elr'])('a clean restart of the successor (%s) is healthy', ru
   for (const verdict of verdictsOf({ rule })) expect(verdict.status).toBe('healthy')
 })
 
+/** Node 1 had replicated the tail of node 3, and left the ISR at this time. */
+const follower = (time, facts = {}, between = () => []) => ({
+  node: 1,
+  earlier: emit => [
+    emit('m', time, 'isr.shrunk', of('orders'), { removed: [1], reason: 'fenced', ...facts }),
+    ...between(emit),
+  ],
+})
+
+test.each([-5, 1])('a follower that left the ISR at %i ms may truncate too', time => {
+  for (const verdict of verdictsOf(follower(time))) expect(verdict.status).toBe('healthy')
+})
+
+test('one truncation may follow the handovers of several leaders', () => {
+  const handover = { from: [1], to: [2], reason: 'controlledShutdown', rule: 'isr' }
+  const earlier = emit => [
+    emit('m', -2, 'partition.leader', of('orders', 1), handover),
+    emit('m', -1, 'isr.shrunk', of('orders', 1), { removed: [3], reason: 'controlledShutdown' }),
+  ]
+  for (const verdict of verdictsOf({ earlier, truncated: of('orders', 0, 1) }))
+    expect(verdict.status).toBe('healthy')
+})
+
+const earlierPowerLoss = emit => [emit(3, -2, 'node.started', 3, { previous: 'killed' })]
+
 test.each([
+  ['a follower is not known to have been in sync', { node: 1 }],
+  ['only another follower was in sync', follower(1, { removed: [4] })],
+  ['a leader lost power while the follower was down', follower(-5, {}, earlierPowerLoss)],
+  ["the follower's new leader lost power", { ...follower(1), restarts: [powerLoss] }],
+  ['the follower saw no handover', { ...follower(1), handover: { reason: 'fenced' } }],
   ['the successor lost power', { restarts: [powerLoss] }],
   ['the successor lost power before a clean restart', { restarts: [powerLoss, cleanRestart] }],
   ['the successor was killed', { restarts: [['killed', 'clean']] }],

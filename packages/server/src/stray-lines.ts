@@ -13,7 +13,7 @@ export const strayReasonTexts: Readonly<Record<StrayReason, string>> = {
   cut: 'a leader was missing committed records',
   uncleanElection: 'lost in an unclean election',
   unknownTopic: 'the topic was not in the metadata',
-  tail: 'truncated in a failover, not known to be committed',
+  tail: 'truncated after a leader change, not known to be committed',
   outdated: 'the replica was rebuilt after compaction',
   unverified:
     "the log could not be compared with the leader's after a restore, or compaction or data loss made its upload differ",

@@ -73,9 +73,10 @@ export async function remove(
     printLine(`Deleted ${formatCount(directories.length, 'directory', 'directories')}.`)
 }
 
-const toStrayJson = ({ path, metadata }: StrayDirectory) => ({
+const toStrayJson = ({ path, metadata, isAfterHandover }: StrayDirectory) => ({
   path,
   ...metadata,
+  ...(isAfterHandover && { isAfterHandover }),
   ...(hasUnknownOrigin(metadata) && { firstOffset: null, endOffset: null }),
   isLoss: containsLostRecords(metadata),
   expires: isExpirable(metadata),
@@ -95,14 +96,16 @@ export function straysTable(directories: readonly StrayDirectory[]): string {
   const nowMs = Date.now()
   return table(
     ['TOPIC', 'PARTITION', 'OFFSETS', 'SIZE', 'QUARANTINED', 'STATE', 'REASON', 'DIRECTORY'],
-    directories.map(({ path, metadata }) => [
+    directories.map(({ path, metadata, isAfterHandover }) => [
       metadata.topic,
       metadata.partition,
       metadata.endOffset === metadata.firstOffset ? '-' : (offsetsText(metadata) ?? '-'),
       sizeText(metadata.sizeBytes ?? 0),
       formatTimeAgo(metadata.setAsideAtMs ?? -1, nowMs),
       formatStrayState(metadata),
-      strayReasonTexts[metadata.reason],
+      isAfterHandover
+        ? 'truncated after a planned leader change, unacknowledged'
+        : strayReasonTexts[metadata.reason],
       path,
     ]),
   )

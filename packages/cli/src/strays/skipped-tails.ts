@@ -1,7 +1,7 @@
 /**
  * Warns about the directories that `strays restore` skips although they may hold acknowledged
- * records. When a replica truncates its log after a failover, it keeps the removed records in a
- * `*-stray` directory with the reason `tail`.
+ * records. When a replica truncates its log after a leader change, it keeps the removed records in
+ * a `*-stray` directory with the reason `tail`.
  */
 import { formatCount } from '@trimaran/common/tool'
 import { QuarantinedLog } from './quarantined-log.ts'
@@ -14,11 +14,13 @@ const retentionMs = 7 * 24 * 3_600_000
  * Returns a warning about the skipped `tail` directories, or null if there are none. These hold
  * records that a replica truncated above its own high watermark, so they are not marked as data
  * loss. They can still hold acknowledged records, because a follower's high watermark lags the
- * leader's, and after a crash it comes from an older checkpoint.
+ * leader's, and after a crash it comes from an older checkpoint. A planned leader change leaves
+ * none.
  */
 export function skippedTailsWarning(skipped: readonly StrayDirectory[]): string | null {
   const tails = skipped
     .filter(({ metadata }) => metadata.reason === 'tail' && metadata.restoredAtMs === null)
+    .filter(({ isAfterHandover }) => isAfterHandover !== true)
     .map(directory => ({
       directory,
       recordCount: new QuarantinedLog([directory]).summary.recordCount,

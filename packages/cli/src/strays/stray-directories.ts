@@ -26,6 +26,7 @@ import { renamePathSync } from '@trimaran/runtime/platform/busy-files'
 import { quoteArgument } from '@trimaran/runtime/platform/quote-argument'
 import { requireLocalNodes } from '../find-cluster.ts'
 import type { ClusterCommandOptions } from '../program/options.ts'
+import { markPlannedTails } from './planned-tails.ts'
 
 export interface StrayDirectory {
   readonly path: string
@@ -35,6 +36,8 @@ export interface StrayDirectory {
   readonly segments: readonly string[]
   /** True if the user specified this directory itself rather than its data directory. */
   readonly isExplicitPath: boolean
+  /** Set if a planned leader change truncated the records, which were not acknowledged. */
+  readonly isAfterHandover?: true
 }
 
 /**
@@ -74,7 +77,7 @@ export async function findStrays(
   const directories = [...byPath.values()].filter(
     ({ metadata }) => (topic ?? metadata.topic) === metadata.topic,
   )
-  return { directories, cluster }
+  return { directories: await markPlannedTails(directories), cluster }
 }
 
 /**

@@ -122,6 +122,7 @@ function describeTruncation({
   about,
   facts,
   cost,
+  isAfterHandover,
 }: EventOfKind<'log.truncated'>): DescriptionDraft {
   const lost = cost.lostRecords ?? 0
   const acknowledged = facts.acknowledgedRecords ?? 0
@@ -142,17 +143,42 @@ function describeTruncation({
           : 'It was offline for so long that compaction may have removed tombstones it never replicated.',
     }
   }
+  const sentence = `Node ${node} truncated ${pluralize(facts.records, 'record')} from its replica ${where}`
+  const rule = `A follower truncates records that its leader, node ${facts.leader}, does not have. The logs diverged at offset ${formatNumber(facts.to)}.`
+  if (isAfterHandover === true && lost + acknowledged === 0) {
+    return {
+      sentence,
+      detail: 'unacknowledged, after a planned leader change',
+      rule,
+      loss: 'Nothing acknowledged. A planned leader change waits until the successor has every acknowledged record, unless a node runs 0.6.0 or earlier.',
+    }
+  }
   return {
-    sentence: `Node ${node} truncated ${pluralize(facts.records, 'record')} from its replica ${where}`,
+    sentence,
     detail: lost > 0 ? `${formatNumber(lost)} committed` : null,
     severity: lost + acknowledged > 0 ? 'bad' : 'plain',
-    rule: `A follower truncates records that its leader, node ${facts.leader}, does not have. The logs diverged at offset ${formatNumber(facts.to)}.`,
+    rule,
     loss:
       lost > 0
         ? `${pluralize(lost, 'committed record')}.`
         : acknowledged > 0
           ? `Up to ${pluralize(acknowledged, 'record')} acknowledged with acks=1.`
           : 'No records that this replica knew to be committed. They may have been acknowledged to a producer with acks=1.',
+  }
+}
+
+function describeDeletion({ about, facts }: EventOfKind<'replica.deletion'>): DescriptionDraft {
+  const { nodes = [], topics } = about
+  const [is, has, its] = nodes.length > 1 ? ['are', 'have', 'their'] : ['is', 'has', 'its']
+  const state = facts.replicaStates.at(-1)
+  const predicate =
+    state === 'deletionIneligible'
+      ? `${is} down and ${has} yet to delete`
+      : state === 'deletionStarted'
+        ? `${is} deleting`
+        : `${has} deleted`
+  return {
+    sentence: `${capitalizeFirst(formatNodeList(nodes))} ${predicate} ${its} replicas of ${formatTopicNames(topics)}`,
   }
 }
 
@@ -198,18 +224,7 @@ export const partitionDescribers: Describers<
     detail: `after ${formatDuration(event.facts.slowMs)}`,
     severity: 'good',
   }),
-  'replica.deletion': event => {
-    const state = event.facts.replicaStates.at(-1)
-    const predicate =
-      state === 'deletionIneligible'
-        ? 'is down and has yet to delete'
-        : state === 'deletionStarted'
-          ? 'is deleting'
-          : 'has deleted'
-    return {
-      sentence: `Node ${affectedNodeOf(event)} ${predicate} its replicas of ${formatTopicNames(event.about.topics)}`,
-    }
-  },
+  'replica.deletion': describeDeletion,
   'replica.damaged': ({ node, about, facts }) => ({
     sentence: `The replica of ${formatPartitions(about.topics)} on node ${node} ${
       {

@@ -1,11 +1,13 @@
 /**
  * Recognizes the harmless truncation that follows a clean restart of all nodes under writes: a
- * leader hands over during its shutdown, and truncates its uncommitted tail when it returns.
+ * leader hands over during its shutdown. When it returns, it truncates its uncommitted tail, and so
+ * does a follower that had replicated that tail.
  */
-import type { About, NodeId } from '@trimaran/common'
+import type { NodeId } from '@trimaran/common'
 import { sharesPartition } from '../causes.ts'
 import type { HistoryEvent } from '../event-history.ts'
 import { affectedNodeOf } from '../node-outages.ts'
+import { lastEventsCovering } from '../partition-cover.ts'
 
 const isHandover = ({ kind, facts }: HistoryEvent): boolean =>
   kind === 'partition.leader' && facts.reason === 'controlledShutdown' && facts.rule === 'isr'
@@ -18,26 +20,34 @@ const isUncleanRestart = ({ kind, facts }: HistoryEvent): boolean =>
   (kind === 'node.started' && facts.previous !== 'stopped') ||
   (kind === 'broker.registered' && facts.previous !== 'clean')
 
+/** The replicas left the ISR because their node stopped, so they were in sync until then. */
+const isRemovalByStop = ({ kind, facts }: HistoryEvent): boolean =>
+  kind === 'isr.shrunk' && ['controlledShutdown', 'fenced', 'restarted'].includes(facts.reason)
+
+function wasInSyncUntil(event: HistoryEvent, node: NodeId): boolean {
+  if (event.kind === 'isr.shrunk')
+    return isRemovalByStop(event) && event.facts.removed.includes(node)
+  return (
+    event.kind === 'partition.leader' && isHandover(event) && event.facts.from.join() === `${node}`
+  )
+}
+
 /** A start shows that the shutdown flushed the logs, and a registration that no file is missing. */
 const restartKinds: readonly HistoryEvent['kind'][] = ['node.started', 'broker.registered']
 
 /** The events that `keptRecordsSinceHandover` needs. */
 export const isHandoverEvidence = (event: HistoryEvent): boolean =>
-  isHandover(event) || isUnsafeElection(event) || restartKinds.includes(event.kind)
-
-const includesAllPartitions = (outer: About, inner: About): boolean =>
-  inner.topics?.every(({ name, partitions }) => {
-    const ranges = outer.topics?.find(each => each.name === name)?.partitions ?? []
-    return partitions?.every(([first, last]) =>
-      ranges.some(([from, to]) => from <= first && last <= to),
-    )
-  }) === true
+  isHandover(event) ||
+  isRemovalByStop(event) ||
+  isUnsafeElection(event) ||
+  restartKinds.includes(event.kind)
 
 /**
  * True if the events prove that `leader` has every committed record of the node that truncated.
- * That node handed over to an in-sync replica, and no log can have lost records since. The restarts
- * of all nodes count, because any of them may have led in between. Missing events prove nothing, so
- * the leader's own restart must be recorded.
+ * The former leader handed over to an in-sync replica, and no log can have lost records since then,
+ * or since the truncating node was last in sync. The restarts of all nodes count, because any of
+ * them may have led in between. Missing events prove nothing, so the leader's own restart must be
+ * recorded.
  */
 export function keptRecordsSinceHandover(
   leader: NodeId,
@@ -45,18 +55,15 @@ export function keptRecordsSinceHandover(
   election: HistoryEvent,
   evidence: readonly HistoryEvent[],
 ): boolean {
-  const handover = evidence.findLast(
-    each =>
-      each.kind === 'partition.leader' &&
-      isHandover(each) &&
-      each.time < election.time &&
-      each.facts.from.length === 1 &&
-      each.facts.from[0] === affectedNodeOf(truncation) &&
-      includesAllPartitions(each.about, truncation.about),
+  const earlier = evidence.filter(({ time }) => time < election.time)
+  const handovers = lastEventsCovering(earlier, truncation.about, isHandover)
+  const lastInSync = lastEventsCovering(earlier, truncation.about, each =>
+    wasInSyncUntil(each, affectedNodeOf(truncation)),
   )
-  if (handover === undefined) return false
+  if (handovers === null || lastInSync === null) return false
+  const sinceMs = Math.min(...[...handovers, ...lastInSync].map(({ time }) => time))
   const untilMs = Math.max(election.time, truncation.lastTime ?? truncation.time)
-  const since = evidence.filter(({ time }) => time >= handover.time && time <= untilMs)
+  const since = evidence.filter(({ time }) => time >= sinceMs && time <= untilMs)
   return (
     !since.some(isUncleanRestart) &&
     !since.some(each => isUnsafeElection(each) && sharesPartition(each.about, truncation.about)) &&

@@ -9,18 +9,13 @@ import { mergeEvents } from '../incidents.ts'
 import { isAboutPartition } from '@trimaran/journal/partition-ranges'
 import type { HistoryEvent } from '../event-history.ts'
 import { partitionsWhere, type ClusterState } from '../cluster-state.ts'
-import { pluralize, partitionCount, formatPartitions } from '../format.ts'
+import { pluralize, partitionCount, formatPartitions, userTopicsFirst } from '../format.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
 import type { HealthRule } from './finding.ts'
-import { collectReplicaProblems, groupProblemsByTopic } from './replicas.ts'
+import { clockSlackMs, isFullyRestored, isRestored, lastTimeOf } from './restored-records.ts'
 
-/**
- * The tolerance when matching a quarantined directory with its loss event. The directory is created
- * just before the event, and the clocks of nodes differ.
- */
-const clockSlackMs = 2000
-
-const lastTimeOf = ({ time, lastTime }: HistoryEvent): number => lastTime ?? time
+/** A longer command is not readable. */
+const restoredTopicsMax = 5
 
 /** Records that a deposed leader had acknowledged with `acks=1`, and has truncated. */
 const uncommittedCountOf = (event: HistoryEvent): number =>
@@ -30,6 +25,9 @@ const isCommittedLoss = ({ kind, cost }: HistoryEvent): boolean =>
   kind === 'records.lost' ||
   kind === 'replica.salvaged' ||
   (kind !== 'segments.deleted' && (cost.lostRecords ?? 0) > 0)
+
+const isUncleanElection = ({ kind, facts }: HistoryEvent): boolean =>
+  kind === 'records.lost' && facts.reason === 'uncleanElection'
 
 export const isLossEvent = (event: HistoryEvent): boolean =>
   isCommittedLoss(event) || uncommittedCountOf(event) > 0
@@ -75,29 +73,32 @@ export function isAboutDeletedTopics(
 
 /** Returns the recent losses, except those of deleted topics and those that were restored. */
 function recentLosses(cluster: ClusterState): HistoryEvent[] {
-  const restored = collectReplicaProblems(cluster, 'restored')
-  const outstanding = {
-    topics: groupProblemsByTopic(collectReplicaProblems(cluster, 'quarantined')),
-  }
-  const isRestored = (loss: HistoryEvent): boolean => {
-    // Corrupt and missing records are not quarantined, so they cannot have been restored.
-    if (loss.kind === 'replica.salvaged' || sharesPartition(loss.about, outstanding)) return false
-    const folders = restored.filter(
-      ({ topic, partition, timeMs }) =>
-        timeMs >= loss.time - clockSlackMs && isAboutPartition(loss.about, topic, partition),
-    )
-    return (
-      folders.some(({ timeMs }) => timeMs >= lastTimeOf(loss) - clockSlackMs) &&
-      partitionCount(groupProblemsByTopic(folders)) >= partitionCount(loss.about.topics)
-    )
-  }
   return cluster.history.events.filter(
     each =>
       isLossEvent(each) &&
       cluster.nowMs - lastTimeOf(each) < dataLossReportWindowMs &&
-      !isRestored(each) &&
+      !isRestored(each, cluster) &&
       !isAboutDeletedTopics(each, cluster),
   )
+}
+
+/**
+ * A killed leader does not know which of its last records were committed, so it quarantines them as
+ * a tail, which only `--all` selects. `--topic` keeps the tails of other topics out of the restore.
+ */
+function restoreRemedy(remedies: Remedies, losses: readonly HistoryEvent[]): Remedy {
+  const text = 'A replica that had them quarantines them when it returns. Restore them from there'
+  if (!losses.some(isUncleanElection))
+    return { text: `${text}.`, command: remedies.restoreStrays() }
+  const topics = userTopicsFirst(mergeEvents(losses).about.topics ?? [])
+  const rest = topics.length - restoredTopicsMax
+  return {
+    text: `${text}${rest > 0 ? `, also for ${pluralize(rest, 'more topic')}` : ''}.`,
+    command: topics
+      .slice(0, restoredTopicsMax)
+      .map(({ name }) => remedies.restoreStrays('--all', '--topic', name))
+      .join(' && '),
+  }
 }
 
 function restoreRemedies(
@@ -105,8 +106,7 @@ function restoreRemedies(
   remedies: Remedies,
   losses: readonly HistoryEvent[],
 ): Remedy[] {
-  const text = 'A replica that had them quarantines them when it returns. Restore them from there.'
-  const restore = { text, command: remedies.restoreStrays() }
+  const restore = restoreRemedy(remedies, losses)
   const salvages = losses.filter(
     each => each.kind === 'replica.salvaged' && each.facts.reason === 'corrupt',
   )
@@ -166,6 +166,18 @@ export const recordsLost: HealthRule = (cluster, remedies) => {
       ? ' in a disk failure'
       : ''
   const partitionsText = formatPartitions(mergeEvents(losses).about.topics)
+  const restorable = losses.filter(
+    each => !(isUncleanElection(each) && isFullyRestored(each, cluster)),
+  )
+  if (restorable.length === 0) {
+    return {
+      ...heading,
+      sentence: `${partitionsText} may have lost committed records${causeText}.`,
+      symptoms: losses.toReversed(),
+      note: 'All replicas are back in sync, and none has records left to restore.',
+      remedies: [],
+    }
+  }
   return {
     ...heading,
     sentence:
@@ -178,7 +190,7 @@ export const recordsLost: HealthRule = (cluster, remedies) => {
         ? cluster.downNodes.flatMap(node => remedies.forDownNode(node))
         : []),
       ...(isUnclean || reasons.has('log.truncated')
-        ? restoreRemedies(cluster, remedies, losses)
+        ? restoreRemedies(cluster, remedies, restorable)
         : []),
     ],
   }

@@ -12,6 +12,7 @@ import type { ClusterState } from '../cluster-state.ts'
 import { formatNodeList, formatPartitions } from '../format.ts'
 import { isHandoverEvidence, keptRecordsSinceHandover } from './clean-handover.ts'
 import { isAboutDeletedTopics, isLossEvent } from './data-loss.ts'
+import { isTruncationRestored } from './restored-records.ts'
 
 const uncheckedReason = ({ isResponsive, hasController, unchecked }: NodeSnapshot) =>
   isResponsive === false ? 'unreachable' : hasController ? unchecked : 'stale'
@@ -217,6 +218,7 @@ function unverifiedTruncations(cluster: ClusterState): string[] {
     const election = history.find(each.cause) ?? nearestElection(elections, each, leader)
     if (election?.kind !== 'partition.leader' || election.facts.from.length > 0) return false
     if (keptRecordsSinceHandover(leader, each, election, handoverEvidence)) return false
+    if (isTruncationRestored(each, cluster)) return false
     return outages.some(
       outage =>
         sharesPartition(outage.about, each.about) &&
