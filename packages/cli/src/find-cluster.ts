@@ -4,7 +4,7 @@
 import { basename, relative, resolve } from 'node:path'
 import type { ClientSecurity } from '@trimaran/client'
 import { ComposeCluster } from '@trimaran/local-cluster/containers/compose-cluster'
-import { composeDirectory } from '@trimaran/local-cluster/containers/compose-file'
+import { composeDirectory, composeProgram } from '@trimaran/local-cluster/containers/compose-file'
 import { findNodeContainers } from '@trimaran/local-cluster/containers/compose-project'
 import { DockerError } from '@trimaran/local-cluster/containers/docker'
 import { findClientPropertiesFile } from '@trimaran/local-cluster/processes/local-bootstrap'
@@ -145,7 +145,7 @@ export async function requireAnyCluster(
 }
 
 export const startClusterHint = (): string =>
-  `Start one with: trimaran cluster up${composeDirectory() === null ? '' : ', or docker-compose up --build'}`
+  `Start one with: trimaran cluster up${composeDirectory() === null ? '' : `, or ${composeProgram().join(' ')} up --build`}`
 
 /**
  * Returns the `cluster up` cluster, for commands that do not support containers. For a Compose
@@ -160,20 +160,21 @@ export async function requireLocalNodes(
   throw new UsageError(`This cluster runs in containers. ${alternative(composeCommand(cluster))}`)
 }
 
-/** Returns the docker-compose invocation for this cluster, without the subcommand. */
-export function composeCommand({ project, nodes }: ComposeCluster): string {
+/** Returns the Compose invocation for this cluster, without the subcommand. */
+export const composeCommand = (cluster: ComposeCluster): string =>
+  composeArgs(cluster).map(quoteArgument).join(' ')
+
+export function composeArgs({ project, nodes }: ComposeCluster): string[] {
   const directory = nodes[0]?.directory ?? ''
   const isDefaultComposeFile = basename(directory) === basename(composeDirectory() ?? '')
-  const file = isDefaultComposeFile
-    ? ''
-    : ` -f ${quoteArgument(relative('.', `${directory}/docker-compose.yml`))}`
+  const file = isDefaultComposeFile ? [] : ['-f', relative('.', `${directory}/docker-compose.yml`)]
   // By default, Compose names a project after its directory.
   const hasCustomProjectName =
     project !==
     basename(directory)
       .toLowerCase()
       .replaceAll(/[^\w-]/g, '')
-  return `docker-compose${file}${hasCustomProjectName ? ` -p ${project}` : ''}`
+  return [...composeProgram(), ...file, ...(hasCustomProjectName ? ['-p', project] : [])]
 }
 
 /** Returns the `--dir` option for a suggested command, with a leading space. */

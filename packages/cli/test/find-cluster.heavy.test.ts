@@ -41,7 +41,7 @@ test.each(['cluster kill 1', 'chaos run --here'])(
     const docker = dockerWith(...strangers)
     const { code, stderr } = await docker.trimaran(line)
     expect(code).toBe(2)
-    expect(stderr).toContain('Start one with: trimaran cluster up, or docker-compose up --build')
+    expect(stderr).toContain('Start one with: trimaran cluster up, or docker compose up --build')
     expect(docker.calls.map(call => call.split(' ')[0])).toEqual(['ps', 'inspect'])
   },
 )
@@ -98,7 +98,7 @@ test.each([
   ],
   ['chaos run --here -s slow-links', { name: 'own' }, 'A temporary cluster'],
 ])('%s says what to do instead for containers', async (line, container, advice) => {
-  const { code, stderr } = await dockerWith(container).trimaran(line)
+  const { code, stderr } = await dockerWith(container).hasStandaloneCompose().trimaran(line)
   expect([code, stderr]).toEqual([2, expect.stringContaining(advice)])
 })
 

@@ -68,7 +68,10 @@ test('a remote status marks unknown end offsets, and suggests a restore', async 
   status.topics[0].partitions[0].highWatermark = null
   const replicaProblems = [{ topic: 'wide', partition: 0, kind: 'quarantined', timeMs: 0 }]
   const health = evaluateRunningCluster(snapshotOf({ replicaProblems }, {}, {}), [])
-  const stdout = formatStatus({ ...status, health }, { bootstrapServer: 'kafka:9092' }).join('\n')
+  const stdout = formatStatus(
+    { ...status, health },
+    { connectionArgs: ['-b', 'kafka:9092'], bootstrapServer: 'kafka:9092' },
+  ).join('\n')
   expect(stdout).toMatch(/wide +41 +0 +0 +-$/)
   expect(stdout).toMatch(/quarantined on node 1\.\n.*trimaran strays restore DATA_DIRECTORY -b /)
 })

@@ -80,10 +80,15 @@ const withoutElection = (report: LeaderlessReport): LeaderlessReport =>
     ? report
     : { ...report, why: `${report.why} ${uncleanElectionAlternatives}`, choice: null }
 
-/** `bootstrapServers` goes into the suggested command. Null if the command does not need it. */
+/**
+ * How a suggested command selects the cluster: by its bootstrap servers, by these arguments, or, if
+ * null, by default.
+ */
+export type ClusterSelector = string | readonly string[] | null
+
 export function explainLeaderless(
   partition: LeaderlessPartition,
-  bootstrapServers: string | null,
+  selector: ClusterSelector,
 ): LeaderlessReport {
   const { topic, partition: partitionIndex, offlineReplicas = [] } = partition
   const offlineText =
@@ -98,9 +103,7 @@ export function explainLeaderless(
     state,
     why: `${topic}-${partitionIndex} has no leader${why}${offlineText}`,
     choice:
-      means === null
-        ? null
-        : { means, command: electCommand(topic, partitionIndex, bootstrapServers) },
+      means === null ? null : { means, command: electCommand(topic, partitionIndex, selector) },
   }
   return partition.isMigrating ? withoutElection(report) : report
 }
@@ -116,7 +119,7 @@ export function explainCorruptLeader(
   }: Pick<LeaderlessPartition, 'topic' | 'partition' | 'isr' | 'isMigrating'> & {
     readonly leader: BrokerId
   },
-  bootstrapServers: string | null,
+  selector: ClusterSelector,
 ): LeaderlessReport {
   const otherCopies =
     isr.length > 1
@@ -129,7 +132,7 @@ export function explainCorruptLeader(
     why: `${topic}-${partition} has corrupt records on ${formatNodes([leader])}${otherCopies}`,
     choice: {
       means: `To keep the intact records on ${formatNodes([leader])} and lose the corrupt ones`,
-      command: electCommand(topic, partition, bootstrapServers),
+      command: electCommand(topic, partition, selector),
     },
   }
   return isMigrating ? withoutElection(report) : report
@@ -147,7 +150,7 @@ export function explainLeaderlessFromStatus(options: {
   }[]
   readonly hasController: boolean
   readonly replicaReports: readonly ReportedReplica[]
-  readonly bootstrapServers: string
+  readonly bootstrapServers: ClusterSelector
 }): LeaderlessReport | null {
   const { partition, brokers, bootstrapServers, ...known } = options
   if (partition.leader >= 0) return null
@@ -173,7 +176,7 @@ const needsOnlyRestart = ({ state, choice }: LeaderlessReport): boolean =>
 /** Returns the explanatory lines to print below a table of partitions. */
 export function leaderlessLines(
   reports: readonly LeaderlessReport[],
-  bootstrapServers: string | null,
+  selector: ClusterSelector,
 ): string[] {
   if (reports.length <= explainedMax) {
     return reports.flatMap(report => {
@@ -192,13 +195,13 @@ export function leaderlessLines(
     ...explained.map(({ why }) => why),
     `${more} more ${more === 1 ? 'partition has' : 'partitions have'} no leader.`,
     ...(reports.some(needsOnlyRestart) ? [restartAdvice] : []),
-    ...commandsByTopic(reports, bootstrapServers),
+    ...commandsByTopic(reports, selector),
   ]
 }
 
 function commandsByTopic(
   reports: readonly LeaderlessReport[],
-  bootstrapServers: string | null,
+  selector: ClusterSelector,
 ): string[] {
   const electableReports = reports.filter(({ choice }) => choice !== null)
   const topics = [...new Set(electableReports.map(({ topic }) => topic))]
@@ -206,9 +209,7 @@ function commandsByTopic(
   const more = topics.length - explainedMax
   return [
     'To elect the most complete running replicas and lose the records that they lack:',
-    ...topics
-      .slice(0, explainedMax)
-      .map(topic => `  ${electCommand(topic, null, bootstrapServers)}`),
+    ...topics.slice(0, explainedMax).map(topic => `  ${electCommand(topic, null, selector)}`),
     ...(more > 0 ? [`  and the same for ${more} more ${more === 1 ? 'topic' : 'topics'}`] : []),
   ]
 }
@@ -219,16 +220,14 @@ const urgencyRank = ({ state }: LeaderlessReport): number => (state === 'needsCh
  * Returns the command for an unclean election of one partition, or of all leaderless ones of a
  * topic.
  */
-function electCommand(
-  topic: string,
-  partition: number | null,
-  bootstrapServers: string | null,
-): string {
+function electCommand(topic: string, partition: number | null, selector: ClusterSelector): string {
   return [
     'trimaran elect --type unclean --topic',
     shellQuote(topic),
     ...(partition === null ? [] : [`--partition ${partition}`]),
-    ...(bootstrapServers === null ? [] : [`-b ${shellQuote(bootstrapServers)}`]),
+    ...(typeof selector === 'string' ? ['-b', selector] : (selector ?? [])).map(each =>
+      shellQuote(each),
+    ),
   ].join(' ')
 }
 

@@ -36,6 +36,8 @@ export interface RemedyContext {
   readonly directory?: string | undefined
   /** The arguments that select the cluster in a client command, such as `-b` and an address. */
   readonly connectionArgs?: readonly string[] | undefined
+  /** The Compose program, and the options that select the project. A console cannot know them. */
+  readonly composeArgs?: readonly string[] | undefined
 }
 
 /** One config change can cover thousands of topics. */
@@ -45,6 +47,12 @@ const linkSettingsText = 'cluster id, node.link.secret, certificates and credent
 
 const formatCommand = (words: readonly (string | number)[]): string =>
   words.map(word => printableShellQuote(String(word))).join(' ')
+
+/** Names the other Compose program if it is unknown which one is installed. */
+export const withComposeHint = (remedy: Remedy, { composeArgs }: RemedyContext): Remedy =>
+  composeArgs === undefined && remedy.command?.startsWith('docker compose ') === true
+    ? { ...remedy, text: `${remedy.text} Without the Compose plugin, use docker-compose.` }
+    : remedy
 
 export class Remedies {
   readonly #cluster: ClusterState
@@ -94,8 +102,7 @@ export class Remedies {
     const host = this.#cluster.snapshot?.nodes.find(({ id }) => id === node)?.host ?? ''
     if (!/^[a-z][\w-]*$/i.test(host) || host === 'localhost') return null
     return formatCommand([
-      'docker',
-      'compose',
+      ...(this.#context.composeArgs ?? ['docker', 'compose']),
       subcommand === 'resume' ? 'unpause' : subcommand,
       host,
     ])

@@ -21,7 +21,7 @@ import { diskOf, includesDisk } from './disk-names.ts'
 import { listPossibleLosses, listUnchecked } from './findings/unchecked.ts'
 import type { HealthSnapshot } from './health-snapshot.ts'
 import { buildStep, mergeEvents, type IncidentStep } from './incidents.ts'
-import { Remedies, type Remedy, type RemedyContext } from './remedies.ts'
+import { Remedies, type Remedy, type RemedyContext, withComposeHint } from './remedies.ts'
 import { describeEvent, type Severity } from './describe-event.ts'
 import { EventHistory, toEventHistory, type HistoryEvent } from './event-history.ts'
 import {
@@ -221,7 +221,8 @@ function evaluate(cluster: ClusterState, context: RemedyContext): HealthVerdict 
     incidentId: chain[0]?.event.id ?? null,
     remedies: [...(urgent?.remedies ?? []), ...finding.remedies]
       .filter(({ text }) => !seen.has(text) && seen.add(text))
-      .slice(0, remediesMax),
+      .slice(0, remediesMax)
+      .map(each => withComposeHint(each, context)),
     others: others
       .filter(each => isViewCurrent && !isImplied(each, finding, chain, cluster))
       .map(({ rule, severity, sentence, why }) => ({
@@ -441,7 +442,7 @@ function rootCauseText(
       )
     }
   }
-  return [...causes.values()].join(' ') || (finding.why ?? null)
+  return [...new Set(causes.values())].join(' ') || (finding.why ?? null)
 }
 
 /** Returns true if stating the root cause would only repeat the finding. */

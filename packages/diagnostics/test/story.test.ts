@@ -229,6 +229,17 @@ describe('the verdict', () => {
     expect(commandWith({})).toBe(null)
   })
 
+  test('its Compose command names the installed program, or else mentions both', () => {
+    const remedyWith = composeArgs =>
+      evaluateRunningCluster(viewOf({ down: [2] }), [], { startedBy: 'container', composeArgs })
+        .remedies[0]
+    expect(remedyWith(['docker-compose', '-p', 'shop'])).toEqual({
+      text: 'Start node 2.',
+      command: 'docker-compose -p shop restart kafka-2',
+    })
+    expect(remedyWith(undefined).text).toContain('use docker-compose')
+  })
+
   test('a name in a command stays one word, and is no option', () => {
     const facts = { members: 1, lag: 5, idleMs: 1 }
     const stalled = journal()(

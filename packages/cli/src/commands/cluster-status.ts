@@ -1,5 +1,6 @@
 /** `trimaran cluster status`: prints a cluster's health, nodes and partitions. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { Command } from 'commander'
 import { leaderlessLines } from '@trimaran/diagnostics/leaderless'
 import { printableJson } from '@trimaran/common/printable'
 import type { Cell } from '@trimaran/common/text-table'
@@ -37,6 +38,7 @@ import {
   yellow,
 } from '@trimaran/terminal/output'
 import { quoteArgument } from '@trimaran/runtime/platform/quote-argument'
+import { connectionArgsOf } from '../program/connection-args.ts'
 import type { AnyClusterOptions } from '../program/options.ts'
 import { healthLines } from './health-lines.ts'
 
@@ -51,8 +53,12 @@ interface StatusOptions extends AnyClusterOptions {
  */
 const partitionRowsMax = 40
 
-export async function status(options: StatusOptions): Promise<void> {
-  const cluster = await requireAnyCluster(options)
+export async function status(options: StatusOptions, command: Command): Promise<void> {
+  const found = await requireAnyCluster(options)
+  const cluster: AnyCluster =
+    'bootstrapServer' in found
+      ? { ...found, connectionArgs: connectionArgsOf(command, found.bootstrapServer) }
+      : found
   const includesTopic = (topic: string): boolean =>
     options.excludeInternal !== true || !isInternalTopicName(topic)
   if (!isRemote(cluster)) {
@@ -64,16 +70,17 @@ export async function status(options: StatusOptions): Promise<void> {
   const { describeRemoteCluster } = await import('./remote-cluster-view.ts')
   await withClient(cluster, client =>
     printStatus(
-      () => describeRemoteCluster(client, cluster.bootstrapServer, includesTopic),
+      () => describeRemoteCluster(client, cluster.connectionArgs, includesTopic),
       cluster,
       options,
     ),
   )
 }
 
-type AnyCluster = DevelopmentCluster | RemoteCluster
+type SelectedRemote = RemoteCluster & { readonly connectionArgs: readonly string[] }
+type AnyCluster = DevelopmentCluster | SelectedRemote
 
-const isRemote = (cluster: AnyCluster): cluster is RemoteCluster => 'bootstrapServer' in cluster
+const isRemote = (cluster: AnyCluster): cluster is SelectedRemote => 'bootstrapServer' in cluster
 
 async function printStatus(
   fetchStatus: () => Promise<ViewWithHealth>,
@@ -128,7 +135,11 @@ function fitToWindow(lines: readonly string[]): readonly string[] {
  */
 function restoreCommands({ nodes }: ClusterView, cluster: AnyCluster): readonly string[] {
   if (isRemote(cluster))
-    return [`trimaran strays restore DATA_DIRECTORY -b ${quoteArgument(cluster.bootstrapServer)}`]
+    return [
+      ['trimaran strays restore DATA_DIRECTORY', ...cluster.connectionArgs.map(quoteArgument)].join(
+        ' ',
+      ),
+    ]
   if (!(cluster instanceof ComposeCluster))
     return [`trimaran strays restore${formatDirFlag(cluster.directory)}`]
   return nodes.flatMap(node => {
@@ -193,7 +204,7 @@ export function formatStatus(view: ViewWithHealth, cluster: AnyCluster): readonl
       : formatPartitionTable(partitions)
   const leaderless = leaderlessLines(
     partitions.flatMap(partition => partition.leaderless ?? []),
-    isRemote(cluster) ? cluster.bootstrapServer : cluster.bootstrapServers,
+    cluster.connectionArgs,
   )
   return [
     ...healthLines(view, restoreCommands(view, cluster)),

@@ -4,6 +4,7 @@
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import {
+  type ClusterSelector,
   explainCorruptLeader,
   explainLeaderless,
   type ReportedReplica,
@@ -38,7 +39,7 @@ const timeoutMs = 3000
 export async function findLeaderless(
   client: ClusterClient,
   topics: readonly TopicMetadata[],
-  bootstrapServers: string | null,
+  selector: ClusterSelector,
 ): Promise<LeaderlessReport[]> {
   const leaderless = topics.flatMap(({ name, partitions }) =>
     partitions
@@ -92,7 +93,7 @@ export async function findLeaderless(
         replicaReports: replicaDetails,
         isMigrating: migrating.has(each.topic),
       },
-      bootstrapServers,
+      selector,
     )
   })
 }
@@ -104,7 +105,7 @@ export async function findLeaderless(
 export async function findCorruptLeaders(
   client: ClusterClient,
   topics: readonly TopicMetadata[],
-  bootstrapServers: string | null,
+  selector: ClusterSelector,
   { includesReplicated = true, waitMs = timeoutMs } = {},
 ): Promise<LeaderlessReport[]> {
   const candidates = topics.flatMap(({ name, partitions }) =>
@@ -134,7 +135,7 @@ export async function findCorruptLeaders(
       const names = corrupt.map(({ topic }) => topic)
       const migrating = await findMigrating(() => client.broker(leader), names)
       return corrupt.map(each =>
-        explainCorruptLeader({ ...each, isMigrating: migrating.has(each.topic) }, bootstrapServers),
+        explainCorruptLeader({ ...each, isMigrating: migrating.has(each.topic) }, selector),
       )
     }),
   )

@@ -23,7 +23,7 @@ import { findLeaderless } from './leaderless.ts'
 
 export async function describeRemoteCluster(
   client: ClusterClient,
-  bootstrapServers: string,
+  connectionArgs: readonly string[],
   includesTopic: (topic: string) => boolean,
 ): Promise<ViewWithHealth> {
   const { responses, snapshot, history } = await diagnoseAndConfirm(client, {
@@ -38,7 +38,7 @@ export async function describeRemoteCluster(
       nodes: brokers.filter(({ nodeId }) => descriptions.has(nodeId) && mayDescribeCluster),
       timeoutMs: logDirsTimeoutMs,
     }),
-    topicViews(client, responses, snapshot, bootstrapServers),
+    topicViews(client, responses, snapshot, connectionArgs),
   ])
   const partitions = topics.flatMap(topic => topic.partitions)
   const nodes = snapshot.nodes.map(({ id, warnings }) => ({
@@ -119,7 +119,7 @@ async function topicViews(
   client: ClusterClient,
   { descriptions, metadata: { topics } }: DiagnosisResponses,
   snapshot: HealthSnapshot,
-  bootstrapServers: string,
+  connectionArgs: readonly string[],
 ): Promise<ClusterView['topics']> {
   const replicasByPartition = Map.groupBy(
     [...descriptions].flatMap(([nodeId, node]) =>
@@ -129,7 +129,7 @@ async function topicViews(
     ),
     ({ name, partition }) => partitionName(name, partition),
   )
-  const reports = Map.groupBy(await findLeaderless(client, topics, bootstrapServers), each =>
+  const reports = Map.groupBy(await findLeaderless(client, topics, connectionArgs), each =>
     partitionName(each.topic, each.partition),
   )
   const minIsrs = new Map(

@@ -18,6 +18,7 @@ import { describeNode } from '@trimaran/admin/nodes'
 import { nodeTimeoutMs } from '@trimaran/admin/query-all-nodes'
 import { findCorruptLeaders, findLeaderless } from './leaderless.ts'
 import { withClient } from '@trimaran/terminal/with-client'
+import { connectionArgsOf } from '../program/connection-args.ts'
 import type { ClientCommandOptions } from '../program/options.ts'
 import { createTopics, createPartitions, parseAssignment } from '@trimaran/admin/topics'
 import { reportOutcomes } from './outcomes.ts'
@@ -117,10 +118,8 @@ export async function describe(
 ): Promise<void> {
   await withClient(options, async client => {
     const topics = await fetchTopicMetadata(client, names)
-    // Suggested commands include -b only if the user passed it.
-    const isExplicit = command.getOptionValueSource('bootstrapServer') === 'cli'
-    const explicitBootstrapServer = isExplicit ? options.bootstrapServer : null
-    const reports = await findLeaderless(client, topics, explicitBootstrapServer)
+    const connectionArgs = connectionArgsOf(command, options.bootstrapServer)
+    const reports = await findLeaderless(client, topics, connectionArgs)
     const leaderless = new Map(reports.map(each => [`${each.topic}/${each.partition}`, each]))
     const mirrors = await fetchMirrors(client, names)
     const rows = topics.flatMap(topic =>
@@ -174,9 +173,9 @@ export async function describe(
       ),
     )
     const shown = rows.flatMap(row => row.leaderless ?? [])
-    const corrupt = await findCorruptLeaders(client, topics, explicitBootstrapServer, briefWait)
+    const corrupt = await findCorruptLeaders(client, topics, connectionArgs, briefWait)
     const lines = [shown, ...corrupt.map(each => [each])].flatMap(each =>
-      leaderlessLines(each, explicitBootstrapServer),
+      leaderlessLines(each, connectionArgs),
     )
     if (lines.length > 0) printLine(`\n${lines.join('\n')}`)
   })

@@ -6,7 +6,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { ClientError, ConnectionError, RetriableError, type ClusterClient } from '@trimaran/client'
-import { composeDirectory } from '@trimaran/local-cluster/containers/compose-file'
+import { composeDirectory, composeProgram } from '@trimaran/local-cluster/containers/compose-file'
 import { settingsInFile } from '@trimaran/local-cluster/processes/node-config'
 import {
   formatBootstrapServers,
@@ -26,6 +26,7 @@ import {
 } from '@trimaran/diagnostics/verdict'
 import type { HealthSnapshot } from '@trimaran/diagnostics/health-snapshot'
 import { journalDirectoryName, readJournal } from '@trimaran/server/journal/read-files'
+import { composeArgs, searchContainers } from '../find-cluster.ts'
 import { clusterDirEnvVar } from '../program/cluster-selection.ts'
 
 export interface ClusterReport {
@@ -56,6 +57,7 @@ export class DiagnosisSource {
   readonly directory: string | null
   readonly #options: SourceOptions
   #previous: Diagnosis | undefined
+  #composeArgs: Promise<readonly string[]> | undefined
   /** The processes of a `cluster up` cluster, as of the last `read`. */
   #processes: readonly { readonly id: NodeId; readonly state: string }[] = []
 
@@ -100,7 +102,7 @@ export class DiagnosisSource {
    * Returns how the cluster was started and which connection flags select it, so that suggested
    * commands can be run as printed.
    */
-  #remedyContext(isLocalCluster: boolean): RemedyContext {
+  async #remedyContext(isLocalCluster: boolean): Promise<RemedyContext> {
     const { hasExplicitBootstrap, bootstrapServer, context, commandConfig, dir } = this.#options
     const cluster = hasExplicitBootstrap
       ? ['-b', bootstrapServer]
@@ -113,7 +115,9 @@ export class DiagnosisSource {
       cluster.length === 0 &&
       composeDirectory() !== null &&
       /^(localhost|127\.)/.test(bootstrapServer)
+    if (isCompose && !isLocalCluster) this.#composeArgs ??= findComposeArgs()
     return {
+      composeArgs: await this.#composeArgs,
       startedBy: isLocalCluster ? 'cluster up' : isCompose ? 'container' : 'unknown',
       directory: dir,
       connectionArgs: [
@@ -148,7 +152,7 @@ export class DiagnosisSource {
       nodeIdsInState('down').map(async id => readJournal(await this.#dataDirectory(id))),
     )
     const found = await diagnoseAndConfirm(client, {
-      ...this.#remedyContext(processes.length > 0),
+      ...(await this.#remedyContext(processes.length > 0)),
       paused: this.paused,
       extraEvents: stoppedJournals.flat(),
       eventsMax,
@@ -203,8 +207,9 @@ export class DiagnosisSource {
     )
     const unregistered = nodesWithEvent(({ kind }) => kind === 'broker.unregistered')
     const { paused } = this
+    const context = await this.#remedyContext(processes.length > 0)
     return {
-      verdict: evaluateStoppedCluster(events, this.#remedyContext(processes.length > 0), paused),
+      verdict: evaluateStoppedCluster(events, context, paused),
       history: new EventHistory(events, { paused }),
       snapshot: null,
       reportingNodes: [...reportingNodes],
@@ -214,6 +219,16 @@ export class DiagnosisSource {
       isTruncated: false,
     }
   }
+}
+
+/** Without its containers, the project is assumed to be that of the default compose file. */
+export async function findComposeArgs(): Promise<readonly string[]> {
+  const found = await searchContainers().catch((error: unknown) => {
+    // Several projects are running. The cluster was selected otherwise, so it can be diagnosed.
+    if (error instanceof CliError) return null
+    throw error
+  })
+  return found?.cluster ? composeArgs(found.cluster) : composeProgram()
 }
 
 /**

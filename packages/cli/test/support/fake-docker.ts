@@ -62,6 +62,11 @@ export class FakeDocker {
     return this.#install(`#!${process.execPath}\n${code}\n`)
   }
 
+  hasStandaloneCompose(): this {
+    writeFileSync(join(this.#home, 'docker-compose'), '', { mode: 0o755 })
+    return this
+  }
+
   trimaran(
     line: string,
     environment: NodeJS.ProcessEnv = {},

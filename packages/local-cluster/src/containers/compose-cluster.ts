@@ -49,6 +49,11 @@ export class ComposeCluster implements ManagedCluster {
     return formatAddresses(this.nodes)
   }
 
+  get connectionArgs(): readonly string[] {
+    const file = this.nodes[0]?.clientProperties ?? null
+    return ['-b', this.bootstrapServers, ...(file === null ? [] : ['--command-config', file])]
+  }
+
   /** True if every node serves the fault injection routes. */
   get hasFaultRoutes(): boolean {
     return this.nodes.every(({ environment }) => environment.get('KAFKA_TEST_FAULTS') === 'true')

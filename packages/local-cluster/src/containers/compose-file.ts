@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { delimiter, dirname, join, resolve } from 'node:path'
 import { decodeTextFile } from '@trimaran/common/text-file'
 
 const fileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml']
@@ -24,4 +24,15 @@ function mentionsTrimaran(file: string): boolean {
     // Compose cannot have started anything from an unreadable file.
     return false
   }
+}
+
+/**
+ * Returns the words that run Compose. A machine may have only the standalone program, or only
+ * Docker's plugin.
+ */
+export function composeProgram(): readonly string[] {
+  const name = process.platform === 'win32' ? 'docker-compose.exe' : 'docker-compose'
+  const directories = (process.env['PATH'] ?? '').split(delimiter).filter(each => each !== '')
+  const isStandalone = directories.some(each => existsSync(join(each, name)))
+  return isStandalone ? ['docker-compose'] : ['docker', 'compose']
 }

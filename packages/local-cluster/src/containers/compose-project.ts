@@ -7,6 +7,7 @@ import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CliError } from '@trimaran/common/tool'
 import type { NodeProcessState } from '../processes/managed-cluster.ts'
+import { composeProgram } from './compose-file.ts'
 import { docker, DockerError } from './docker.ts'
 import { outdatedImageWarning } from './outdated-image.ts'
 
@@ -109,7 +110,7 @@ export async function findNodeContainers(
   if (alive.length > 1) {
     const names = alive.map(([first]) => first?.project).join(', ')
     throw new CliError(
-      `Several compose projects are running in ${directory} (${names}). Stop all but one with: docker-compose -p NAME down`,
+      `Several compose projects are running in ${directory} (${names}). Stop all but one with: ${composeProgram().join(' ')} -p NAME down`,
     )
   }
   await warnOfOutdatedImage(directory, alive[0] ?? [], timeoutMs)

@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { composeProgram } from './compose-file.ts'
 import { docker, DockerError } from './docker.ts'
 
 const commitFile = '/opt/trimaran/generated/commit.txt'
@@ -33,5 +34,5 @@ export async function outdatedImageWarning(
   ])
   if (checkedOut === '' || built === '' || built === checkedOut) return null
   const running = built === null ? 'an earlier release' : `commit ${built.slice(0, 8)}`
-  return `The containers run ${running}, but this clone is at ${checkedOut.slice(0, 8)}. To update them, repeat docker-compose up with --build.`
+  return `The containers run ${running}, but this clone is at ${checkedOut.slice(0, 8)}. To update them, repeat ${composeProgram().join(' ')} up with --build.`
 }

@@ -127,7 +127,7 @@ function buildView(
 ): ClusterView {
   const statuses = observations.flatMap(({ status }) => (status === null ? [] : [status]))
   const newest = mostCurrentReport(statuses) ?? null
-  const allTopics = newest === null ? [] : topicViews(newest, statuses, cluster.bootstrapServers)
+  const allTopics = newest === null ? [] : topicViews(newest, statuses, cluster.connectionArgs)
   const topics = allTopics.filter(({ name }) => includesTopic(name))
   const nodes = observations.map(node => nodeView(node, newest))
   const quorum = quorumView(nodes, statuses)
@@ -206,7 +206,7 @@ function liveState(nodeStatus: NodeStatus | null, fenced: boolean): NodeView['st
 function topicViews(
   newest: NodeStatus,
   statuses: readonly NodeStatus[],
-  bootstrapServers: string,
+  connectionArgs: readonly string[],
 ): ClusterView['topics'] {
   const replicasByPartition = new Map<
     string,
@@ -249,7 +249,7 @@ function topicViews(
         brokers: newest.brokers,
         hasController: newest.controllerId >= 0,
         replicaReports: localReplicas,
-        bootstrapServers,
+        bootstrapServers: connectionArgs,
       }),
     }
   })

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CliError } from '@trimaran/common/tool'
 import { sendSignal } from '@trimaran/runtime/platform/process-control'
+import { findClientPropertiesFile } from './local-bootstrap.ts'
 import type {
   ManagedCluster,
   NodeAction,
@@ -49,6 +50,12 @@ export class LocalNodes implements ManagedCluster {
 
   get bootstrapServers(): string {
     return formatBootstrapServers(this.nodes)
+  }
+
+  /** `-b` turns off the automatic credentials. Without any argument, a context would be used. */
+  get connectionArgs(): readonly string[] {
+    const isSecured = findClientPropertiesFile(this.directory) !== null
+    return isSecured ? ['--dir', this.directory] : ['-b', this.bootstrapServers]
   }
 
   stateOf(id: number): Promise<NodeProcessState> {

@@ -25,6 +25,8 @@ export interface ManagedCluster {
   readonly clusterId: string
   readonly nodes: readonly Pick<LocalNode, 'id' | 'port'>[]
   readonly bootstrapServers: string
+  /** The arguments with which a client command connects to this cluster, with its credentials. */
+  readonly connectionArgs: readonly string[]
   stateOf(id: number): Promise<NodeProcessState>
   observe(path?: StatusPath): Promise<readonly NodeObservation[]>
   /** Resolves when the action has taken effect, for example when a killed node has exited. */
