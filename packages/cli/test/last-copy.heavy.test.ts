@@ -32,7 +32,7 @@ async function startWaitingRestart(leader: number) {
   onTestFinished(() => void rolling.child.kill())
   await expect
     .poll(rolling.errors, polling)
-    .toContain(`Node ${leader} is running and waiting for the followers of 1 partition`)
+    .toContain(`Node ${leader} is running and waiting for the followers of 1 partition (orders-0)`)
   return rolling
 }
 
@@ -55,8 +55,14 @@ test('stop warns of the only complete copy, and a rolling restart waits for anot
   await restartUntilLastCopy(follower)
 
   const stopped = await run(`cluster stop ${leader}`)
-  expect(stopped.stderr).toMatch(/can take 1 partition offline.* it has the only complete copy/)
+  expect(stopped.stderr).toMatch(
+    /can take 1 partition \(orders-0\) offline.* it has the only complete copy/,
+  )
   await restartUntilLastCopy(leader)
+  expect((await run(`cluster restart ${leader} --no-wait`)).stderr).toMatch(
+    /^Restarting node \d can take 1 partition \(orders-0\) offline.* only complete copy/,
+  )
+  await expect.poll(() => nodeStatus(leader), polling).toMatchObject({ lastCopyCount: 1 })
 
   // A leader without a running follower reports no last copy, which must not end the wait.
   const { pid } = await nodeStatus(leader)

@@ -346,8 +346,8 @@ test('the node warns while a clean stop would take a partition offline', async (
   expect(cluster.nodes.status(1)).toMatchObject({ warnings: [], broker: { lastCopyCount: 0 } })
   await cluster.load(1500)
   expect(cluster.nodes.status(1)).toMatchObject({
-    warnings: [expect.stringContaining('the only complete copy of 1 of its partitions')],
-    broker: { lastCopyCount: 1 },
+    warnings: [expect.stringMatching(/the only complete copy of 1 of its partitions.*: orders-0/)],
+    broker: { lastCopyCount: 1, lastCopyPartitions: ['orders-0'] },
   })
   cluster.resume(2)
   await cluster.load(500)
@@ -364,6 +364,21 @@ test('a follower that is removed for lag leaves the leader with the last copy', 
   await cluster.load(2500)
   expect(cluster.partition.isr).toEqual([1])
   expect(cluster.nodes.status(1).broker.lastCopyCount).toBe(1)
+})
+
+test('the node warns of the last copy of records that it has committed alone', async () => {
+  const options = {
+    overrides: { 'replica.lag.time.max.ms': '1000' },
+    configs: { 'min.insync.replicas': '1' },
+  }
+  const cluster = await HandoverCluster.start([1, 2], options)
+  cluster.withholdRecords(2)
+  await cluster.load(2500, { acks: -1 })
+  expect(cluster.nodes.status(1).warnings).toEqual([
+    expect.stringMatching(/only complete copy .* are out of sync .*: orders-0/),
+  ])
+  expect(await cluster.stop(1, { acks: -1 })).toBeLessThan(500)
+  expect(warnings(cluster)).toMatchObject([{ nodeId: 1, partitions: ['orders-0'] }])
 })
 
 test('a reassignment does not drop a leader that a new controller waits for', async () => {

@@ -12,7 +12,7 @@ test('probes of a withdrawn node share one job, which reads the warnings in its 
   let warnings = ['old']
   function* countLastCopies() {
     for (let count = 0; count < 10; count++) yield void steps++
-    return { total: 0 }
+    return { total: 0, namesByAdvice: new Map() }
   }
   const node = {
     monitoringScheduler: schedulerOf(clock),

@@ -16,6 +16,7 @@ import { requireCluster } from '../find-cluster.ts'
 import { printJson, printLine } from '@trimaran/terminal/output'
 import type { ClusterCommandOptions } from '../program/options.ts'
 import { killLeader } from './cluster-leader.ts'
+import { laggingPartitionsText, lastCopyImpacts } from './last-copies.ts'
 
 interface RestartOptions extends ClusterCommandOptions {
   readonly rolling?: boolean
@@ -54,6 +55,7 @@ export async function restartNodes(id: number | undefined, options: RestartOptio
   const cluster: ManagedCluster = await requireCluster(options.dir)
   if (id === undefined) return rollingRestart(cluster, options)
   requireNode(cluster, id)
+  if ((await cluster.stateOf(id)).state !== 'down') await warnAboutLastCopies(cluster, id)
   await cluster.restart(id)
   if (options.wait !== false) await waitForNode(cluster, id, pendingConditions)
   await printState(cluster, id, options)
@@ -126,16 +128,15 @@ async function waitForNode(
  * Empty if the node can stop without taking its only complete copies offline. Throws if a node is
  * in a state from which it does not recover by itself.
  */
-function pendingSuccessors({ nodes }: ClusterView, id: number): readonly string[] {
+function pendingSuccessors(view: ClusterView, id: number): readonly string[] {
   // The count omits partitions without a running follower, and an unresponsive node reports none.
-  const unavailable = nodes.filter(({ state }) => state !== 'running')
+  const unavailable = view.nodes.filter(({ state }) => state !== 'running')
   const stopped = unavailable.find(({ state }) => state === 'down' || state === 'paused')
   if (stopped !== undefined) throw unavailableNodeError(stopped)
   if (unavailable.length > 0)
     return unavailable.map(node => `node ${node.id}, which is ${node.state}`)
-  const count = nodes.find(each => each.id === id)?.lastCopyCount ?? 0
-  if (count === 0) return []
-  return [`the followers of ${formatCount(count, 'partition')} to catch up before it stops`]
+  const lagging = laggingPartitionsText(view, id)
+  return lagging === null ? [] : [`the followers of ${lagging} to catch up before it stops`]
 }
 
 /**
@@ -156,11 +157,18 @@ const outOfSyncCount = (view: ClusterView, id: number): number =>
     .filter(partition => partition.replicas.includes(id) && !partition.isr.includes(id))
     .filter(partition => hasLiveLeader(partition, view.nodes)).length
 
+async function warnAboutLastCopies(cluster: ManagedCluster, id: number): Promise<void> {
+  if (cluster.nodes.length === 1) return
+  const impacts = lastCopyImpacts(await fetchView(cluster), id)
+  if (impacts.length > 0) process.stderr.write(`Restarting node ${id} ${impacts.join(', and ')}.\n`)
+}
+
 /** Warns if stopping this node loses the quorum or makes partitions unavailable. */
 async function warnAboutImpact(cluster: ManagedCluster, id: number): Promise<void> {
   // Stopping the only node obviously stops the cluster, so no warning is needed.
   if (cluster.nodes.length === 1) return
-  const { quorum, topics, nodes } = await fetchView(cluster)
+  const view = await fetchView(cluster)
+  const { quorum, topics } = view
   // `answering` lists the voters that respond, and `canDecide` is true if the quorum is available.
   const remaining = quorum.answering.filter(voter => voter !== id)
   const impacts: string[] = []
@@ -169,12 +177,7 @@ async function warnAboutImpact(cluster: ManagedCluster, id: number): Promise<voi
       `leaves ${remaining.length} of ${formatCount(quorum.voters.length, 'voter')}: no topic, config or leader can change`,
     )
   }
-  const lastCopyCount = nodes.find(each => each.id === id)?.lastCopyCount ?? 0
-  if (lastCopyCount > 0) {
-    impacts.push(
-      `can take ${formatCount(lastCopyCount, 'partition')} offline (or lose records, if unclean elections are enabled), because it has the only complete copy`,
-    )
-  }
+  impacts.push(...lastCopyImpacts(view, id))
   const atMinIsr = topics
     .flatMap(topic => topic.partitions)
     .filter(({ isr, minInSyncReplicas }) => isr.includes(id) && isr.length <= minInSyncReplicas)

@@ -111,6 +111,7 @@ function nodeView(
     isReady: nodeState === null ? null : nodeState.waitsFor.length === 0,
     waitsFor: nodeState?.waitsFor ?? [],
     lastCopyCount: null,
+    lastCopyPartitions: [],
     strays: [],
   }
 }

@@ -46,6 +46,8 @@ export interface NodeView {
   readonly waitsFor: readonly string[]
   /** The partitions that would go offline if the node stopped cleanly. Null if unknown. */
   readonly lastCopyCount: number | null
+  /** The names of the first ten, if the node reports them. */
+  readonly lastCopyPartitions: readonly string[]
   /** Stray logs: replica directories that the node quarantined instead of deleting them. */
   readonly strays: NodeStatus['strays']
 }
@@ -186,6 +188,7 @@ function nodeView(node: NodeObservation, newest: NodeStatus | null): NodeView {
     isReady: nodeStatus?.readiness?.isReady ?? null,
     waitsFor: nodeStatus?.readiness?.waitsFor ?? [],
     lastCopyCount: nodeStatus?.broker?.lastCopyCount ?? null,
+    lastCopyPartitions: nodeStatus?.broker?.lastCopyPartitions ?? [],
     strays: nodeStatus?.strays ?? [],
   }
 }

@@ -1,4 +1,4 @@
-import { type BrokerId, scanInSteps, type Steps } from '@trimaran/common'
+import { type BrokerId, scanInSteps, type Steps, warningWithPartitions } from '@trimaran/common'
 import {
   type HandoverReport,
   handoverTimeouts,
@@ -14,8 +14,8 @@ import type { LeaderState } from './leader-state.ts'
 
 export interface LastCopyCounts {
   total: number
-  /** Those with a follower that lacks acknowledged acks=1 records, by the impact of a stop. */
-  readonly withIncompleteFollowers: Map<string, number>
+  /** The names of the partitions, by the end of their warning. */
+  readonly namesByAdvice: Map<string, string[]>
 }
 
 type Context = Services<'brokerId' | 'clock' | 'logEvent' | 'table' | 'timers'>
@@ -98,7 +98,7 @@ export class Handovers {
     const expiresAtMs = Math.max(remainingMs - intervalMs, held === table ? -Infinity : finalHoldMs)
     this.#lastScan = { waiting, expiresAtMs }
     if (mustWait) return null
-    if (lastCopies.length > 0) this.#warnOfLastCopies(lastCopies)
+    this.#warnOfLastCopies(lastCopies)
     return atRisk.filter(hasIncompleteFollower).map(report)
   }
 
@@ -108,35 +108,43 @@ export class Handovers {
    */
   *countLastCopies(): Steps<LastCopyCounts> {
     const { table, clock } = this.#context
-    const counts = { total: 0, withIncompleteFollowers: new Map<string, number>() }
+    const counts = { total: 0, namesByAdvice: new Map<string, string[]>() }
     yield* scanInSteps(table, partition => {
-      const { leading, image } = partition
+      const { leading } = partition
       if (!leading || (!leading.isUnderReplicated && leading.incompleteFollowers.length === 0))
         return
-      // A reassignment may be throttled for days, and the partition does not depend on it.
-      const awaited = this.#runningFollowers(partition).filter(
-        id => !image.addingReplicas.includes(id),
-      )
       const electable = this.#electableFollowers(partition)
-      if (awaited.length === 0 || hasCloseReplica(leading, electable, clock.monotonicMs())) return
+      if (
+        !this.#awaitsFollower(partition) ||
+        hasCloseReplica(leading, electable, clock.monotonicMs())
+      )
+        return
       counts.total++
-      if (leading.incompleteFollowers.length === 0) return
-      const impact = describeStopImpact(partition)
-      const byImpact = counts.withIncompleteFollowers
-      byImpact.set(impact, (byImpact.get(impact) ?? 0) + 1)
+      const reason = hasIncompleteFollower(partition)
+        ? 'lag behind records that were acknowledged with acks=1'
+        : 'are out of sync and may lack committed records'
+      const advice = `${reason}. Let them catch up before you stop it, or ${describeStopImpact(partition)}.`
+      const names = counts.namesByAdvice.get(advice) ?? []
+      names.push(nameOf(partition))
+      counts.namesByAdvice.set(advice, names)
     })
     return counts
   }
 
-  /** Health reports the other last copies as under-replicated. */
-  warnings({ withIncompleteFollowers }: LastCopyCounts): string[] {
-    return Array.from(
-      withIncompleteFollowers,
-      ([impact, count]) =>
-        `Node ${this.#context.brokerId} has the only complete copy of ${count} of its partitions, ` +
-        'because their followers lag behind records that were acknowledged with acks=1. Let them ' +
-        `catch up before you stop it, or ${impact}.`,
+  warnings({ namesByAdvice }: LastCopyCounts): string[] {
+    return Array.from(namesByAdvice, ([advice, names]) =>
+      warningWithPartitions(
+        `Node ${this.#context.brokerId} has the only complete copy of ${names.length} of its ` +
+          `partitions, because their followers ${advice}`,
+        names,
+      ),
     )
+  }
+
+  /** A reassignment may be throttled for days, and the partition does not depend on it. */
+  #awaitsFollower(partition: Partition): boolean {
+    const { addingReplicas } = partition.image
+    return this.#runningFollowers(partition).some(id => !addingReplicas.includes(id))
   }
 
   /** One partition that still waits is enough to skip a scan. Only a scan can end the wait. */
@@ -151,13 +159,21 @@ export class Handovers {
     return waiting.length > 0
   }
 
-  #warnOfLastCopies(lastCopies: readonly Partition[]): void {
+  /** Adds the partitions that a shutdown does not wait for, since no follower can be elected. */
+  #warnOfLastCopies(atRisk: readonly Partition[]): void {
     if (this.#hasWarned) return
-    this.#hasWarned = true
+    const withoutSuccessor = [...this.#context.table].filter(
+      each =>
+        each.leading?.isUnderReplicated === true &&
+        this.#awaitsFollower(each) &&
+        this.#electableFollowers(each).length === 0,
+    )
+    const lastCopies = new Set([...atRisk, ...withoutSuccessor])
+    this.#hasWarned = lastCopies.size > 0
     for (const [impact, partitions] of Map.groupBy(lastCopies, describeStopImpact)) {
       this.#context.logEvent('warn', 'stopping with the only complete copy', {
         count: partitions.length,
-        partitions: partitions.slice(0, 10).map(each => `${each.topicName}-${each.partition}`),
+        partitions: partitions.slice(0, 10).map(nameOf),
         hint: `no running replica has every acknowledged record, so ${impact}`,
       })
     }
@@ -209,6 +225,8 @@ export class Handovers {
     return [report(replica)]
   }
 }
+
+const nameOf = ({ topicName, partition }: Partition): string => `${topicName}-${partition}`
 
 const describeStopImpact = ({ config }: Partition): string =>
   config.allowsUncleanElection === true

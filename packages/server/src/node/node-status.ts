@@ -89,6 +89,8 @@ export interface NodeStatus {
     readonly replication: ReplicationStatus
     /** The partitions that would go offline in a clean stop. Absent before release 0.7.0. */
     readonly lastCopyCount?: number
+    /** The names of the first ten. Absent up to release 0.7.0. */
+    readonly lastCopyPartitions?: readonly string[]
   } | null
   readonly brokers: readonly {
     readonly id: BrokerId
@@ -306,6 +308,7 @@ function summarize(
         fenced: broker.isFenced,
         replication,
         lastCopyCount: sources.lastCopyCount,
+        lastCopyPartitions: sources.lastCopyPartitions,
       },
     brokers: [...image.brokers.values()]
       .toSorted((a, b) => a.id - b.id)

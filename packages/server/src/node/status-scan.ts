@@ -4,8 +4,12 @@ import type { ClusterNode } from '../node.ts'
 import type { LogDirStatus } from './log-dir-monitor.ts'
 import type { StatusSources } from './node-status.ts'
 
+/** As many as a warning names. */
+const lastCopyNamesMax = 10
+
 export interface ScannedSources extends StatusSources {
   readonly lastCopyCount: number
+  readonly lastCopyPartitions: readonly string[]
   /** Null on a node with one log directory. */
   readonly logDirStatuses: readonly LogDirStatus[] | null
   readonly tier: TierStatus | null
@@ -24,6 +28,9 @@ export function* scanStatusSources(node: ClusterNode): Steps<ScannedSources> {
   return {
     ...node.statusSourcesWith(lastCopies ? replicas.warningsWith(lastCopies) : []),
     lastCopyCount: lastCopies?.total ?? 0,
+    lastCopyPartitions: [...(lastCopies?.namesByAdvice.values() ?? [])]
+      .flatMap(names => names.slice(0, lastCopyNamesMax))
+      .slice(0, lastCopyNamesMax),
     logDirStatuses: logDirs && sizes && logDirs.describeWith(sizes),
     tier,
   }
