@@ -19,5 +19,7 @@ process.stdout.once('error', (error: NodeJS.ErrnoException) => {
   process.stdout.on('error', () => {})
   raiseSigterm()
 })
-const { run } = await import('./program.ts')
+const { run } = await (process.argv[2] === 'start'
+  ? import('./start-program.ts')
+  : import('./program.ts'))
 process.exitCode = await run(process.argv)

@@ -1,13 +1,12 @@
-import { Command, CommanderError } from 'commander'
-import { CliError, exitCodes } from '@trimaran/common/tool'
+import type { Command } from 'commander'
 import { brokers, configs, elect, quorum } from './program/admin.ts'
-import { buildVersion } from './program/build-version.ts'
 import { chaos } from './program/chaos.ts'
-import { cluster, start } from './program/cluster.ts'
+import { cluster } from './program/cluster.ts'
 import { consoleCommand } from './program/console.ts'
 import { contexts } from './program/contexts.ts'
 import { consume, produce } from './program/data.ts'
 import { dumpLog } from './program/dump-log.ts'
+import { emptyProgram, execute } from './program/execute.ts'
 import { type HelpSection, topLevelHelp } from './program/top-level-help.ts'
 import { groups } from './program/groups.ts'
 import { importCommand } from './program/import.ts'
@@ -19,6 +18,7 @@ import { restore } from './program/restore.ts'
 import { schemas } from './program/schemas.ts'
 import { completion, script, scripts } from './program/scripts.ts'
 import { acls, quotas, security, users } from './program/security.ts'
+import { start } from './program/start.ts'
 import { strays } from './program/strays.ts'
 import { test } from './program/test.ts'
 import { testServer } from './program/test-server.ts'
@@ -58,10 +58,7 @@ const commands = sections.flatMap(section => section.commands)
  * because registering all of them takes longer than some commands take to run.
  */
 export function buildProgram(commandName = ''): Command {
-  const program = new Command('trimaran')
-    .version(buildVersion())
-    .showHelpAfterError('(add --help for usage)')
-    .exitOverride()
+  const program = emptyProgram()
   program.helpInformation = () => topLevelHelp(program, sections)
   if (commandName === '--version') return program
   const definition = commands.find(({ names }) => names.includes(commandName))
@@ -86,25 +83,17 @@ export async function run(argv: readonly string[]): Promise<number> {
     const { runScript } = await import('@trimaran/kafka-scripts/run')
     return runScript(argv[3] ?? '', argv.slice(4))
   }
-  try {
+  return execute(async () => {
     if (argv[2] === 'container') {
       const { runContainer } = await import('@trimaran/container/image/container')
-      return await runContainer(argv.slice(3), process.env, commandLine)
+      return runContainer(argv.slice(3), process.env, commandLine)
     }
     if (argv[2] === '__complete') {
       const { complete } = await import('./completion/complete.ts')
-      return await complete(buildProgram(), argv.slice(3))
+      return complete(buildProgram(), argv.slice(3))
     }
     const words = argv.slice(2)
     const program = buildProgram(firstCommand(words))
-    await program.parseAsync(moveCommandFirst(program, words), { from: 'user' })
-    return typeof process.exitCode === 'number' ? process.exitCode : exitCodes.done
-  } catch (error) {
-    if (error instanceof CommanderError)
-      return error.exitCode === 0 ? exitCodes.done : exitCodes.usage
-    const { formatErrorMessage, printStack, red } = await import('@trimaran/terminal/output')
-    process.stderr.write(`${red('error:')} ${formatErrorMessage(error)}\n`)
-    printStack(error)
-    return error instanceof CliError ? error.exitCode : exitCodes.failed
-  }
+    return program.parseAsync(moveCommandFirst(program, words), { from: 'user' })
+  })
 }

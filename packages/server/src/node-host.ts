@@ -1,35 +1,20 @@
 import type { Socket } from 'node:net'
 import { availableParallelism } from 'node:os'
-import {
-  must,
-  randomUuid,
-  AssertionError,
-  unexpectedErrorFields,
-  namedLogger,
-} from '@trimaran/common'
+import { AssertionError, unexpectedErrorFields, namedLogger } from '@trimaran/common'
 import type { Clock, Disk, HostPort, LogEvent, Random, ResponsePart } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import type { ObjectStore } from '@trimaran/common/object-store'
-import type { ObjectStoreConfig } from '@trimaran/config/object-store-config'
 import { emptyImage, type Endpoint, Settings } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
-import { authorizerDigest } from '@trimaran/transport/authorizer-digest'
 import { connectionRules } from '@trimaran/config/connection-rules'
 import type { DirectoryIdentity } from '@trimaran/config/data-directory'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import type { NamedAddress, VoterAddress } from '@trimaran/config/listeners'
 import { threadCountMax } from '@trimaran/config/thread-count'
 import { InProcessRequests } from './in-process-requests.lazy.ts'
-import { type ExposedSocket, assessExposure, logExposure } from './exposure/exposure.ts'
-import { LinkTiming } from '@trimaran/transport/link-state/link-timing'
 import { GrpcLinks } from '@trimaran/transport/grpc-links'
-import type { LinkAuthenticator } from '@trimaran/transport/link-security/link-authenticator'
 import { InternalErrors } from './internal-errors.ts'
 import type { Journal } from './journal/journal.ts'
-import {
-  loadLinkSecurity,
-  openLinkAuthenticator,
-} from '@trimaran/transport/link-security/open-authenticator'
 import { metadataForLinks } from './node/stored-metadata.ts'
 import { KafkaListener } from '@trimaran/listener/kafka-listener'
 import { watchDynamicTlsConfig, openTlsListeners } from '@trimaran/listener/open-tls-listeners'
@@ -37,13 +22,11 @@ import {
   validatorWithProviders,
   configTargetWithProviders,
 } from '@trimaran/listener/tls-config-providers'
-import type { SaslListeners } from '@trimaran/listener/sasl-listeners'
 import type { ConnectionContext } from '@trimaran/protocol/connection'
 import { startRateUpdates, registerProcessGauges, startListenerMetrics } from './metrics.ts'
 import { configuredCredentials } from './node/configured-credentials.ts'
 import { offerInitialSecurity } from './node/initial-security.ts'
 import { ClusterNode, type ClusterNodeOptions } from './node.ts'
-import { readControllerSettings } from '@trimaran/transport/controller-settings'
 import type { Ballast } from '@trimaran/storage/ballast'
 import { openFileLimit, openSegmentFileLimit } from '@trimaran/runtime/open-file-limit'
 import { Readiness } from './readiness/readiness.ts'
@@ -54,6 +37,13 @@ import { ThreadPool } from '@trimaran/runtime/threads/thread-pool'
 import { monitorStalls, type StallMonitor } from './stalls/monitor-stalls.ts'
 import { createAcceptQueued } from './queued-connections.ts'
 import { ZeroCopyFetch } from './zero-copy-fetch.ts'
+import {
+  openConfiguredObjectStore,
+  openExposure,
+  openLinks,
+  openSasl,
+  openStore,
+} from './open-host-parts.ts'
 
 /**
  * The open storage of a node. `close` makes everything durable; `abandon` leaves it as a killed
@@ -526,80 +516,6 @@ const settingsOf = ({ properties, configuredKeys, initialSecurity }: ServerConfi
 })
 
 const responseGraceMs = 250
-
-async function openStore(
-  store: ObjectStoreConfig,
-  { config: { memory }, logEvent }: NodeHostOptions,
-): Promise<ObjectStore> {
-  const shareBytes = memory.limitBytes === Infinity ? Infinity : memory.workerBytes.objectStore
-  const { openObjectStore } = await import('@trimaran/object-store/open-store')
-  return openObjectStore(store, shareBytes, namedLogger(logEvent, 'tiering'))
-}
-
-async function openConfiguredObjectStore(
-  options: NodeHostOptions,
-): Promise<ObjectStore | undefined> {
-  const { config, logEvent } = options
-  if (!config.objectStore) return undefined
-  const store = options.objectStore ?? (await openStore(config.objectStore, options))
-  logEvent('info', 'tiered storage enabled', { location: store.location })
-  return store
-}
-
-async function openSasl(options: NodeHostOptions): Promise<SaslListeners | null> {
-  const { config, clock, faults } = options
-  if (config.sasl.size === 0) return null
-  const logEvent = namedLogger(options.logEvent, 'network')
-  const loaded = await import('@trimaran/listener/sasl-listeners')
-  return loaded.SaslListeners.open({ config, clock: faults?.clock ?? clock, logEvent })
-}
-
-interface OpenExposure {
-  readonly authenticator: LinkAuthenticator | null
-  readonly sockets: readonly ExposedSocket[]
-}
-
-async function openExposure({ config, logEvent }: NodeHostOptions): Promise<OpenExposure> {
-  const security = await loadLinkSecurity(config)
-  const exposure = assessExposure(config, security)
-  logExposure(exposure, logEvent)
-  return {
-    authenticator: await openLinkAuthenticator(config, namedLogger(logEvent, 'links'), security),
-    sockets: exposure.sockets,
-  }
-}
-
-function openLinks(
-  { config, clusterId, clock, random, logEvent }: NodeHostOptions,
-  listener: KafkaListener,
-  { authenticator, sockets }: OpenExposure,
-  copyGuard: Promise<CopyGuardHandle | null>,
-): Promise<GrpcLinks> {
-  const listen = must(
-    sockets.find(({ role }) => role === 'inter-node'),
-    'the inter-node socket is missing',
-  )
-  const servesKafka = listen.services.some(({ service }) => service === 'kafka')
-  return GrpcLinks.open({
-    clock,
-    timing: new LinkTiming(new Settings(config.properties)),
-    clusterId,
-    nodeId: config.nodeId,
-    incarnationId: randomUuid(random),
-    listen,
-    expectsPeers:
-      config.bootstrapServers.length > 0 ||
-      config.voters.some(({ nodeId }) => nodeId !== config.nodeId),
-    clients: socket => listener.accept(socket, servesKafka ? listen.name : null),
-    advertised: config.nodeAdvertised,
-    addressOverrides: config.testPeerAddresses,
-    authenticator,
-    copyGuard: copyGuard.then(opened => opened?.guard ?? null),
-    authorizerDigest: authorizerDigest(config.properties),
-    controllerSettings: readControllerSettings(config.properties),
-    logEvent: namedLogger(logEvent, 'links'),
-  })
-}
 
 const tierLeaseToken = (node: ClusterNode): string | null | undefined =>
   node.hasBeenAdmitted ? (node.image.tier?.lease.token ?? null) : undefined
