@@ -157,9 +157,9 @@ const each = (what: string, cases: readonly string[]): string[] =>
 const ofNewGroups: readonly string[] = [
   ...groupPhrases,
   ...each('member fenced', ['session', 'revocation', 'join', 'sync']),
-  ...each('target computed', ['uniform', 'range', 'simple']),
+  ...each('target computed', ['uniform', 'range', 'simple', 'sticky']),
   ...each('group converted', ['up', 'down', 'empty']),
-  ...['consumer', 'share'].flatMap(type =>
+  ...['consumer', 'share', 'streams'].flatMap(type =>
     each(`${type} heartbeat`, [
       'UNKNOWN_MEMBER_ID',
       'FENCED_MEMBER_EPOCH',
@@ -167,6 +167,13 @@ const ofNewGroups: readonly string[] = [
     ]),
   ),
   ...each('consumer heartbeat', ['FENCED_INSTANCE_ID', 'UNRELEASED_INSTANCE_ID']),
+  ...each('streams heartbeat', ['UNRELEASED_INSTANCE_ID']),
+  ...each('streams', [
+    'format upgrade delayed',
+    'missing internal topics',
+    'topic creation failed',
+    'assignment delayed',
+  ]),
   ...each('commit', ['STALE_MEMBER_EPOCH', 'UNKNOWN_MEMBER_ID']),
   ...each('share', [
     'INVALID_RECORD_STATE',
@@ -181,6 +188,7 @@ const ofNewGroups: readonly string[] = [
     'group deleted',
   ]),
   'group coordinator loaded: a member revokes',
+  'group coordinator loaded: a stream thread revokes',
   ...['grown', 'deleted', 'remade'].map(what => `topic ${what} under a group`),
 ]
 

@@ -1,7 +1,16 @@
-/** Generates a seed's consumer group (KIP-848) and share group (KIP-932) configuration. */
+/** Generates the configuration of a seed's consumer, share and streams groups. */
 import type { Prng } from '@trimaran/common'
 import type { ShareRules } from '../checkers/groups/deliveries.ts'
 import { type Swarm, withFaults } from './swarm.ts'
+
+export interface StreamsProfile {
+  /** The number of members. They are dealt out to the processes in turn. */
+  readonly threads: number
+  readonly processes: number
+  readonly standbyReplicas: number
+  /** A late start raises the metadata format and creates the internal topics during faults. */
+  readonly startMs: number
+}
 
 export interface GroupProfile extends ShareRules {
   /** The number of processes in the consumer group, and in the share group. */
@@ -17,6 +26,8 @@ export interface GroupProfile extends ShareRules {
   readonly migrates: boolean
   /** The share group's members occasionally leave, and an administrator resets its offsets. */
   readonly resets: boolean
+  /** This is null if there is no streams group. */
+  readonly streams: StreamsProfile | null
 }
 
 export const isGroupFocus = (focus: string | undefined): boolean =>
@@ -37,6 +48,7 @@ export function withGroups(swarm: Swarm, random: Prng, focus: string | undefined
     hasPatterns: random.chance(1, 2),
     migrates: random.chance(1, 2),
     resets: random.chance(1, 4),
+    streams: null,
     lockMs: random.pick([1_000, 2_000]),
     deliveryLimit: random.pick([2, 3, 5, 10]),
     readsCommitted: random.chance(1, 2),
@@ -52,6 +64,37 @@ export function withGroups(swarm: Swarm, random: Prng, focus: string | undefined
     ...(isFocus ? {} : { members: 0, consumers: 1, producers: Math.min(swarm.producers, 2) }),
     plainProducers: Math.min(swarm.plainProducers, 1),
     groups,
+  }
+}
+
+/**
+ * Adds a streams group to the focus `groups`. In a third of the other seeds with a consumer group
+ * it replaces that group, to keep their CPU time about the same.
+ */
+export function withStreamsGroup(swarm: Swarm, random: Prng, focus: string | undefined): Swarm {
+  const { groups } = swarm
+  if (groups === null || groups.consumers === 0) return swarm
+  const isFocus = focus === 'groups'
+  if (!isFocus && (isGroupFocus(focus) || !random.chance(1, 3))) return swarm
+  const processes = random.between(2, 3)
+  const streams: StreamsProfile = {
+    threads: isFocus ? 4 : processes + 1,
+    processes,
+    standbyReplicas: random.pick([1, 1, 2]),
+    startMs: random.chance(1, 2) ? 0 : random.between(500, 3_000),
+  }
+  const settings = Object.entries({
+    'group.streams.session.timeout.ms': groups.sessionTimeoutMs,
+    'group.streams.heartbeat.interval.ms': random.pick([150, 300]),
+    'group.streams.assignment.interval.ms': random.pick([0, 0, 400]),
+    'group.streams.initial.rebalance.delay.ms': random.pick([0, 300]),
+    'group.streams.num.standby.replicas': streams.standbyReplicas,
+    'group.streams.max.size': random.chance(1, 4) ? streams.threads : 200,
+  }).map(([name, value]) => [name, String(value)] as const)
+  return {
+    ...swarm,
+    properties: new Map([...swarm.properties, ...settings]),
+    groups: { ...groups, consumers: isFocus ? groups.consumers : 0, streams },
   }
 }
 

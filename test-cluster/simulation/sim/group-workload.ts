@@ -4,8 +4,9 @@ import { GroupMember } from './clients/group-member.ts'
 import { ConsumerMember } from './clients/groups/consumer-member.ts'
 import { GroupAdmin } from './clients/groups/group-admin.ts'
 import { OffsetKeeper } from './clients/groups/offset-keeper.ts'
-import type { GroupContext, MemberProcess } from './clients/groups/context.ts'
+import { type GroupContext, type MemberProcess, misbehaves } from './clients/groups/context.ts'
 import { shareGroup, ShareMember } from './clients/groups/share-member.ts'
+import { streamsGroup, StreamsMember } from './clients/groups/streams-member.ts'
 import { type ClientWorld, KafkaClient } from './clients/kafka-client.ts'
 import type { GroupProfile } from './group-profile.ts'
 
@@ -16,11 +17,16 @@ export interface GroupSetting {
 }
 
 const consumerGroup = 'consumers'
+const clientNames: Readonly<Record<string, string>> = {
+  [consumerGroup]: 'reader',
+  [shareGroup]: 'worker',
+  [streamsGroup]: 'thread',
+}
 
 /**
- * Runs the members of a consumer group and a share group. Each group has a fixed number of slots
- * (seats), and a member that exits is replaced in its slot. Members keep running after all other
- * clients finish, until both groups have processed every record.
+ * Runs the members of a consumer group, a share group and a streams group. Each group has a fixed
+ * number of slots (seats), and a member that exits is replaced in its slot. Members keep running
+ * after all other clients finish, until all groups have processed every record.
  */
 export class GroupWorkload {
   readonly scene: GroupContext
@@ -48,9 +54,11 @@ export class GroupWorkload {
   }
 
   start(): void {
-    const { consumers, workers } = this.scene.profile
+    const { consumers, workers, streams } = this.scene.profile
     for (let at = 0; at < consumers; at++) this.#spawn(this.#sit(consumerGroup, at))
     for (let at = 0; at < workers; at++) this.#spawn(this.#sit(shareGroup, at))
+    for (let at = 0; at < (streams?.threads ?? 0); at++)
+      this.#spawn(this.#sit(streamsGroup, at, streams?.startMs))
     if (this.#seats.size > 0) this.#spawn(this.#administer())
   }
 
@@ -75,19 +83,23 @@ export class GroupWorkload {
     return null
   }
 
-  async #sit(group: string, at: number): Promise<void> {
+  async #sit(group: string, at: number, startMs = 0): Promise<void> {
     const shared = this.#shared
     const { lifeMs } = this.scene.profile
     const seats = this.#seats.get(group) ?? []
     this.#seats.set(group, seats)
     const isShare = group === shareGroup
     const isClosed = (): boolean => this.#isOver || (isShare && this.#isQueueClosed)
+    seats[at] = null
+    if (startMs > 0) await this.#client('starter').sleep(startMs)
     while (!this.#isOver) {
-      const client = this.#client(`${isShare ? 'worker' : 'reader'}-${at}.${this.#streams}`)
-      const isClassic = !isShare && this.#isClassicTurn(at)
+      const client = this.#client(`${clientNames[group]}-${at}.${this.#streams}`)
+      const isClassic = group === consumerGroup && this.#isClassicTurn(at)
       const life = isShare
         ? new ShareMember(client, this.scene)
-        : this.#consumer(client, at, isClassic)
+        : group === streamsGroup
+          ? this.#streamThread(client, at)
+          : this.#consumer(client, at, isClassic)
       const endUs =
         client.nowUs + (lifeMs === 0 ? Infinity : client.random.between(500, 1_500) * lifeMs)
       // While draining, the first slot uses KIP-848, because a classic leader would miss new
@@ -143,6 +155,15 @@ export class GroupWorkload {
         client.close()
       },
     }
+  }
+
+  #streamThread(client: KafkaClient, at: number): MemberProcess {
+    const { streams, hasStaticMembers } = this.scene.profile
+    const instanceId = hasStaticMembers && at !== 1 ? `instance-${at}` : null
+    // A static member may return in another process, which may have its tasks in another role.
+    const moved = instanceId !== null && misbehaves(client, 3) ? 1 : 0
+    const process = (at + moved) % (streams?.processes ?? 1)
+    return new StreamsMember(client, this.scene, { instanceId, process })
   }
 
   async #administer(): Promise<void> {

@@ -14,7 +14,7 @@ export interface RunOptions {
   readonly transactions: boolean | undefined
   /** Like `transactions`, for operator actions. */
   readonly operators: boolean | undefined
-  /** Like `transactions`, for consumer groups and share groups. */
+  /** Like `transactions`, for consumer, share and streams groups. */
   readonly groups: boolean | undefined
   /** The requested focus, or the mutation's own. */
   readonly focus: FocusName | undefined
@@ -49,7 +49,8 @@ Usage: node test-cluster/simulation/sim/main.ts OPTIONS
   --workers N              worker processes (default 2)
   --[no-]transactions      transactions in all seeds or none (default: a third of the seeds)
   --[no-]operators         operator actions in all seeds or none (default: half)
-  --[no-]groups            consumer and share groups in all seeds or none (default: a quarter)
+  --[no-]groups            consumer, share and streams groups in all seeds or none
+                           (default: a quarter)
   --focus NAME             bias every seed toward one failure scenario:
                            ${focusNames.join(', ')}
   --bug NAME               apply a mutation and stop at the first seed that detects it:

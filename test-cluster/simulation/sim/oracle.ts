@@ -45,7 +45,7 @@ export class Oracle {
   readonly clients: ClientResponseChecker
   /** This is null in a cluster without transactions. */
   readonly transactions: TransactionChecker | null
-  /** This is null in a cluster without consumer groups and share groups. */
+  /** This is null in a cluster without consumer, share and streams groups. */
   readonly groups: GroupChecker | null
   /** This is null if every node has one log directory. */
   readonly logDirs: LogDirChecker | null

@@ -47,7 +47,7 @@ export interface SimulationOptions {
   readonly transactions?: boolean | undefined
   /** Like `transactions`, for operator actions. */
   readonly operators?: boolean | undefined
-  /** Like `transactions`, for consumer groups and share groups. */
+  /** Like `transactions`, for consumer, share and streams groups. */
   readonly groups?: boolean | undefined
   /** Biases the seed toward one failure scenario. */
   readonly focus?: FocusName | undefined

@@ -1,7 +1,7 @@
 /** Selects the optional features of a seed, and applies the run's focus and trims. */
 import type { Prng } from '@trimaran/common'
 import { drawFocus, focused, type FocusName } from './focus.ts'
-import { isGroupFocus, withGroups } from './group-profile.ts'
+import { isGroupFocus, withGroups, withStreamsGroup } from './group-profile.ts'
 import { withLogDirs, withLogDirStress } from './log-dirs/profile.ts'
 import { withMaintenance } from './maintenance.ts'
 import { withLinkScenario, withWideAreaLinks } from './network-profiles.ts'
@@ -89,6 +89,7 @@ export function selectSwarm(streams: Streams, options: SwarmOptions): Swarm {
   if (has.threads) swarm = withThreads(swarm, streams.threads)
   if (has.adaptiveTimeouts) swarm = withoutTimeouts(swarm)
   if (has.groups) swarm = withGroups(swarm, streams.groups, focus)
+  if (has.groups) swarm = withStreamsGroup(swarm, streams.streamsGroup, focus)
   if (has.smallBudgets) swarm = withSmallBudgets(swarm, streams.budgets)
   if (focus === 'logDirs') swarm = withLogDirStress(swarm, streams.logDirs, has.operators)
   else if (has.logDirs) swarm = withLogDirs(swarm, streams.logDirs)

@@ -47,6 +47,7 @@ export function createRandomStreams(seed: number) {
     volumeFaults: new Prng(seed, 500_015),
     groups: new Prng(seed, 600_848),
     groupClients: new Prng(seed, 600_932),
+    streamsGroup: new Prng(seed, 601_071),
     timeouts: new Prng(seed, 700_040),
     threads: new Prng(seed, 800_041),
     snapshotLoads: new Prng(seed, 900_055),
@@ -197,7 +198,7 @@ export interface Swarm {
   readonly compaction: CompactionProfile | null
   /** This is null if no client uses transactions. */
   readonly transactions: TransactionProfile | null
-  /** Null if no client uses the consumer group or share group protocol. */
+  /** Null if no client uses the consumer, share or streams group protocol. */
   readonly groups: GroupProfile | null
   /** Null if there are no operator actions. */
   readonly operators: OperatorProfile | null

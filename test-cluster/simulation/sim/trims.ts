@@ -81,6 +81,7 @@ const trims = {
   allButOneWriter: ofTransactions({ writers: 1 }),
   consumerGroup: ofGroups({ consumers: 0 }),
   shareGroup: ofGroups({ workers: 0 }),
+  streamsGroup: ofGroups({ streams: null }),
   restartsOfMembers: ofGroups({ lifeMs: 0 }),
   staticMembers: ofGroups({ hasStaticMembers: false }),
   patterns: ofGroups({ hasPatterns: false }),

@@ -16,9 +16,13 @@ import {
 } from './records.ts'
 import { MemberResponseChecker } from './member-responses.ts'
 import { RebalanceEventChecker } from './rebalance-events.ts'
+import { checkFormat, type EndpointEntry, endpointProblem, taskProblem } from './streams-tasks.ts'
 
 export interface GroupWatch {
-  readonly rules: ShareRules & { readonly sessionTimeoutMs: number }
+  readonly rules: ShareRules & {
+    readonly sessionTimeoutMs: number
+    readonly streams: { readonly standbyReplicas: number } | null
+  }
   nowMs(): number
   mark(name: string): void
   /** Called when the current node appends a membership or share state change. */
@@ -31,14 +35,16 @@ export interface GroupWatch {
 export interface Subscriber {
   readonly memberId: string
   subscribes(topic: string): boolean
+  /** The endpoint information that a streams group member last received. */
+  readonly endpoints?: readonly EndpointEntry[]
 }
 
 /** Share state is written far more often than group state, so sample it to spread the faults. */
 const shareWritesPerDecision = 8
 
 /**
- * Checks consumer groups and share groups: each record when it is committed, and each response when
- * it arrives.
+ * Checks consumer, share and streams groups: each record when it is committed, and each response
+ * when it arrives.
  */
 export class GroupChecker implements LogWatch {
   readonly members: MemberResponseChecker
@@ -86,9 +92,10 @@ export class GroupChecker implements LogWatch {
   logged(nodeId: NodeId, phrase: string, fields: Readonly<Record<string, unknown>>): void {
     if (phrase === 'share partition loaded') this.deliveries.loaded(nodeId)
     if (phrase !== 'group coordinator loaded') return
-    for (const { members } of this.members.stored.all(Number(fields['partition']))) {
+    for (const { type, members } of this.members.stored.all(Number(fields['partition']))) {
+      const who = type === 'streams' ? 'stream thread' : 'member'
       if ([...members.values()].some(({ revoking }) => revoking.length > 0))
-        this.#watch.mark('group coordinator loaded: a member revokes')
+        this.#watch.mark(`group coordinator loaded: a ${who} revokes`)
     }
   }
 
@@ -125,6 +132,7 @@ export class GroupChecker implements LogWatch {
         stored.offset(read, batch.isTransactional)
         continue
       }
+      if (read.type === 'streams') checkFormat(read.group, this.#image)
       stored.commit(log, { offset: record.offset, leaderEpoch: batch.leaderEpoch }, read)
       changed.add(read.group)
       if (read.kind === 'targetEpoch') this.#counts.targetsComputed++
@@ -134,9 +142,9 @@ export class GroupChecker implements LogWatch {
   }
 
   /**
-   * G6, G7, Q5: a group must eventually be stable and contain exactly its live members, which are
-   * assigned exactly the subscribed partitions and have processed all records. Returns a
-   * description of the first unmet condition, or null.
+   * G6, G7, G18, G19, Q5: a group must eventually be stable and contain exactly its live members,
+   * which are assigned exactly the subscribed partitions or the topology's tasks, and have
+   * processed all records. Returns a description of the first unmet condition, or null.
    */
   unsettled(name: string, subscribers: readonly Subscriber[]): string | null {
     const { type, epoch, targetEpoch, members } = this.members.stored.get(name)
@@ -144,12 +152,30 @@ export class GroupChecker implements LogWatch {
     if (members.size !== ids.length || !ids.every(id => members.has(id)))
       return `${name} has the members ${[...members.keys()].join(' ')}, not ${ids.join(' ')}`
     if (targetEpoch < epoch) return `${name} has no target assignment for epoch ${epoch}`
+    for (const [memberId, member] of members)
+      if (member.epoch !== epoch || !member.isStable) return `${memberId} is not reconciled`
+    return type === 'streams'
+      ? this.#unsettledTasks(name, subscribers)
+      : this.#unsettledPartitions(name, subscribers)
+  }
+
+  #unsettledTasks(name: string, subscribers: readonly Subscriber[]): string | null {
+    const group = this.members.stored.get(name)
+    let problem = taskProblem(group, this.#image, this.#watch.rules.streams?.standbyReplicas ?? 0)
+    for (const { memberId, endpoints = [] } of subscribers)
+      problem ??= endpointProblem(group, memberId, endpoints)
+    const inputs = group.topology.flatMap(each => each.inputs)
+    for (const log of this.#partitionsOf(topic => inputs.includes(topic)).values())
+      if (log !== undefined) problem ??= this.#unread(name, log)
+    return problem
+  }
+
+  #unsettledPartitions(name: string, subscribers: readonly Subscriber[]): string | null {
+    const { type, members } = this.members.stored.get(name)
     const due = new Map<PartitionName, CommittedLog | undefined>()
     for (const { memberId, subscribes } of subscribers) {
-      const member = members.get(memberId)
-      if (member?.epoch !== epoch || !member.isStable) return `${memberId} is not reconciled`
       const subscribedPartitions = this.#partitionsOf(subscribes)
-      const foreign = member.assigned.find(one => !subscribedPartitions.has(one))
+      const foreign = members.get(memberId)?.assigned.find(one => !subscribedPartitions.has(one))
       if (foreign !== undefined)
         return `${memberId} is assigned ${foreign} without subscribing to it`
       for (const [partition, log] of subscribedPartitions) due.set(partition, log)

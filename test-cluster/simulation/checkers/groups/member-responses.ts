@@ -5,7 +5,7 @@ import type { GroupType, PartitionName, Signature } from './records.ts'
 import type { Group, Member, MemberWatch } from './stored-groups.ts'
 import { mayCommit, memberText, StoredGroups } from './stored-groups.ts'
 
-/** The client-side state of a KIP-848 or KIP-932 group member. */
+/** The client-side state of a consumer, share or streams group member. */
 export interface Participant {
   readonly type: GroupType
   readonly group: string
@@ -44,7 +44,7 @@ const retriableErrors: ReadonlySet<number> = new Set([
 const isSame = (a: readonly string[], b: readonly string[]): boolean => a.join() === b.join()
 
 /**
- * Checks the responses to consumer group and share group members against the committed log.
+ * Checks the responses to consumer, share and streams group members against the committed log.
  *
  * - G9: each response matches a committed state.
  * - G11: each error is justified by a committed state.
@@ -125,13 +125,16 @@ export class MemberResponseChecker implements MemberWatch {
     nodeId: NodeId,
     group: string,
     by: Signature,
+    topic: string,
     partitions: readonly number[],
   ): (errorCode: number) => void {
     const validStates = this.stored.beginRequest(nodeId, group)
     return errorCode => {
       if (errorCode !== errorCodes.STALE_MEMBER_EPOCH && errorCode !== errorCodes.UNKNOWN_MEMBER_ID)
         return
-      if (validStates.known().some(state => partitions.some(one => !mayCommit(state, by, one))))
+      if (
+        validStates.known().some(state => partitions.some(one => !mayCommit(state, by, topic, one)))
+      )
         return
       violated(
         'G11',
@@ -206,5 +209,5 @@ function isExplained(
 function isFenced(member: Member, { epoch, owned }: HeartbeatSent, type: GroupType): boolean {
   if (epoch <= 0 || epoch === member.epoch) return false
   if (epoch > member.epoch || epoch !== member.previousEpoch) return true
-  return type === 'consumer' && owned?.every(one => member.assigned.includes(one)) !== true
+  return type !== 'share' && owned?.every(one => member.assigned.includes(one)) !== true
 }

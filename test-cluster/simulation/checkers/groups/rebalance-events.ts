@@ -5,7 +5,7 @@ import type { StoredGroups } from './stored-groups.ts'
 type Rebalanced = Extract<ClusterEvent, { kind: 'group.rebalanced' }>
 
 /**
- * Checks J1 for consumer groups and share groups, whose rebalances may span many epochs. Every
+ * Checks J1 for consumer, share and streams groups, whose rebalances may span many epochs. Every
  * rebalance event must match a committed state, and the final stable state must have an event.
  */
 export class RebalanceEventChecker {

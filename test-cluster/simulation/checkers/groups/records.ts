@@ -1,16 +1,24 @@
 /**
- * Decodes consumer group, share group and share partition records using Kafka's schemas,
- * independently of the broker's decoders.
+ * Decodes the records of consumer, share and streams groups and of share partitions using Kafka's
+ * schemas, independently of the broker's decoders.
  */
 import type { Offset, TopicId } from '@trimaran/common'
 import { type DecodedRecord, Reader } from '@trimaran/protocol'
+import {
+  type Process,
+  readArray,
+  readStreamsMember,
+  readTasks,
+  readTopology,
+  type Topology,
+} from './streams-records.ts'
 
 export const shareStateTopic = '__share_group_state'
 export const deadLetterTopic = 'dlq.queue'
 
-export type GroupType = 'consumer' | 'share'
+export type GroupType = 'consumer' | 'share' | 'streams'
 
-/** `topicId/partition` */
+/** `topicId/partition`. In a streams group, the name of a task takes its place. */
 export type PartitionName = string
 
 export const partitionName = (of: { topicId: TopicId; partition: number }): PartitionName =>
@@ -55,6 +63,12 @@ export interface Current {
   readonly revoking: readonly PartitionName[]
 }
 
+export interface MemberMetadata {
+  readonly instanceId: string | null
+  /** This is null except in a streams group. */
+  readonly process: Process | null
+}
+
 export interface Commit {
   readonly offset: Offset
   readonly signature: Signature | null
@@ -79,7 +93,8 @@ export type OffsetRecord = Keyed<'offset', Commit> & {
 export type MembershipRecord = { readonly type: GroupType } & (
   | Keyed<'epoch', number>
   | Keyed<'targetEpoch', number>
-  | (Keyed<'member', { readonly instanceId: string | null }> & OfMember)
+  | Keyed<'topology', Topology>
+  | (Keyed<'member', MemberMetadata> & OfMember)
   | (Keyed<'target', readonly PartitionName[]> & OfMember)
   | (Keyed<'current', Current> & OfMember)
 )
@@ -95,6 +110,12 @@ const membershipKeys = new Map<number, readonly [GroupType, MembershipRecord['ki
   [12, ['share', 'targetEpoch']],
   [13, ['share', 'target']],
   [14, ['share', 'current']],
+  [17, ['streams', 'epoch']],
+  [19, ['streams', 'member']],
+  [20, ['streams', 'targetEpoch']],
+  [21, ['streams', 'target']],
+  [22, ['streams', 'current']],
+  [23, ['streams', 'topology']],
 ])
 
 /** Returns null for record types that the group checkers do not use. */
@@ -112,12 +133,17 @@ export function readGroupRecord(record: DecodedRecord): OffsetRecord | Membershi
   if (type === undefined || kind === undefined) return null
   if (kind === 'epoch' || kind === 'targetEpoch')
     return { type, kind, group, value: reader && reader.int32() }
+  if (kind === 'topology') return { type, kind, group, value: reader && readTopology(reader) }
   const of = { type, group, memberId: key.string() }
-  if (kind === 'target') return { ...of, kind, value: reader && readPartitions(reader) }
+  if (kind === 'target') return { ...of, kind, value: reader && readAssignment(reader, type) }
   if (kind === 'current') return { ...of, kind, value: reader && readCurrent(reader, type) }
-  const value = reader && { instanceId: type === 'share' ? null : reader.compactNullableString() }
-  return { ...of, kind, value }
+  return { ...of, kind, value: reader && readMember(reader, type) }
 }
+
+const readMember = (reader: Reader, type: GroupType): MemberMetadata =>
+  type === 'streams'
+    ? readStreamsMember(reader)
+    : { instanceId: type === 'share' ? null : reader.compactNullableString(), process: null }
 
 function readCommit(reader: Reader, version: number): Commit {
   const offset = reader.int64()
@@ -129,13 +155,13 @@ function readCommit(reader: Reader, version: number): Commit {
 const readCurrent = (reader: Reader, type: GroupType): Current => ({
   epoch: reader.int32(),
   previousEpoch: reader.int32(),
-  isStable: reader.int8() === 0,
-  assigned: readPartitions(reader),
-  revoking: type === 'share' ? [] : readPartitions(reader),
+  isStable: reader.int8() === (type === 'streams' ? 1 : 0),
+  assigned: readAssignment(reader, type),
+  revoking: type === 'share' ? [] : readAssignment(reader, type),
 })
 
-const readArray = <T>(reader: Reader, read: () => T): T[] =>
-  Array.from({ length: reader.uvarint() - 1 }, read)
+const readAssignment = (reader: Reader, type: GroupType): PartitionName[] =>
+  type === 'streams' ? readTasks(reader) : readPartitions(reader)
 
 const readPartitions = (reader: Reader): PartitionName[] =>
   partitionNames(

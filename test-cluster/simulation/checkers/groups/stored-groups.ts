@@ -6,15 +6,17 @@ import type {
   Commit,
   Current,
   GroupType,
+  MemberMetadata,
   MembershipRecord,
   OffsetRecord,
   PartitionName,
   Signature,
 } from './records.ts'
 import { partitionName } from './records.ts'
+import type { Topology } from './streams-records.ts'
+import { checkProcesses, isActive, readerOf } from './streams-tasks.ts'
 
-export interface Member extends Current {
-  readonly instanceId: string | null
+export interface Member extends Current, MemberMetadata {
   readonly target: readonly PartitionName[]
   /** Assigned and revoking partitions, each with the first member epoch that may commit to it. */
   readonly owned: ReadonlyMap<PartitionName, number>
@@ -26,6 +28,8 @@ export interface Group {
   readonly epoch: number
   readonly targetEpoch: number
   readonly members: ReadonlyMap<string, Member>
+  /** This is empty except in a streams group. */
+  readonly topology: Topology
 }
 
 /** The states that may explain the response to one request. */
@@ -50,10 +54,11 @@ export interface MemberWatch {
 }
 
 /** A consumer group starts at epoch 1, although no record stores that. */
-const noGroup: Group = { type: null, epoch: 0, targetEpoch: 1, members: new Map() }
+const noGroup: Group = { type: null, epoch: 0, targetEpoch: 1, members: new Map(), topology: [] }
 
 const newMember: Member = {
   instanceId: null,
+  process: null,
   epoch: 0,
   previousEpoch: -1,
   isStable: true,
@@ -63,14 +68,30 @@ const newMember: Member = {
   owned: new Map(),
 }
 
+/** Only one member at a time may own a partition of a consumer group, or an active task. */
+const isExclusive = (type: GroupType, name: PartitionName): boolean =>
+  type === 'streams' ? isActive(name) : type === 'consumer'
+
+const ownershipRule = (type: GroupType): string => (type === 'streams' ? 'G15' : 'G1')
+
+/** True if the member has owned the partition, or the task that reads it, since the given epoch. */
+function hasOwned(group: Group, by: Signature, topic: string, partition: number): boolean {
+  const name =
+    group.type === 'streams'
+      ? readerOf(group.topology, topic, partition)
+      : partitionName({ topicId: by.topicId, partition })
+  return (group.members.get(by.memberId)?.owned.get(name) ?? Infinity) <= by.epoch
+}
+
 /**
  * KIP-1251: a member may commit with an older epoch for partitions it has owned since that epoch.
  */
-export function mayCommit(group: Group, by: Signature, partition: number): boolean {
+export function mayCommit(group: Group, by: Signature, topic: string, partition: number): boolean {
   const member = group.members.get(by.memberId)
   if (member === undefined) return false
-  const since = member.owned.get(partitionName({ topicId: by.topicId, partition })) ?? Infinity
-  return by.epoch === member.epoch || (since <= by.epoch && by.epoch < member.epoch)
+  return (
+    by.epoch === member.epoch || (by.epoch < member.epoch && hasOwned(group, by, topic, partition))
+  )
 }
 
 export const memberText = (member: Member | undefined): string =>
@@ -88,13 +109,15 @@ interface Grant {
 }
 
 /**
- * Replays the committed records of consumer groups and share groups.
+ * Replays the committed records of consumer, share and streams groups.
  *
  * - G1: a partition has one owner at a time, and each new owner receives it in a later epoch.
  * - G2: member epoch ≤ assignment epoch ≤ group epoch, and none decreases.
  * - G3: an offset is stored only for a member epoch that may commit it.
  * - G4: a committed offset never decreases.
  * - G7: a target assignment contains each partition at most once.
+ * - G15: G1 holds for active tasks.
+ * - G17: an offset of a streams group is stored only for the owner of the active task.
  */
 export class StoredGroups {
   readonly #groups = new Map<string, Timeline<Group>>()
@@ -158,8 +181,10 @@ export class StoredGroups {
    * batch boundaries.
    */
   checkWhole(name: string): void {
-    const { type, epoch, targetEpoch, members } = this.get(name)
+    const group = this.get(name)
+    const { type, epoch, targetEpoch, members } = group
     if (type === null) return
+    if (type === 'streams') checkProcesses(group)
     if (targetEpoch > Math.max(1, epoch))
       violated('G2', `${name} is at epoch ${epoch}, but its target assignment is at ${targetEpoch}`)
     const targeted = new Set<PartitionName>()
@@ -169,7 +194,7 @@ export class StoredGroups {
           'G2',
           `${memberId} is at epoch ${member.epoch}, but the target assignment is at ${targetEpoch}`,
         )
-      for (const partition of type === 'consumer' ? member.target : []) {
+      for (const partition of member.target.filter(one => isExclusive(type, one))) {
         if (targeted.has(partition)) violated('G7', `the target of ${name} has ${partition} twice`)
         targeted.add(partition)
       }
@@ -180,11 +205,20 @@ export class StoredGroups {
     const place = `${group}'s offset of ${topic}-${partition}`
     const by = value?.signature ?? null
     const state = this.get(group)
+    const isStreams = state.type === 'streams'
     // The log does not have every generation of a classic group.
-    if (by !== null && state.type === 'consumer' && !mayCommit(state, by, partition)) {
+    const isChecked = by !== null && (isStreams || state.type === 'consumer')
+    // The current epoch may commit any partition, but a stream thread uses it only for its tasks.
+    if (
+      isChecked &&
+      !(
+        mayCommit(state, by, topic, partition) &&
+        (!isStreams || hasOwned(state, by, topic, partition))
+      )
+    ) {
       const member = memberText(state.members.get(by.memberId))
       violated(
-        'G3',
+        isStreams ? 'G17' : 'G3',
         `${by.memberId} committed ${place} in epoch ${by.epoch}, but its state is: ${member}`,
       )
     }
@@ -208,6 +242,7 @@ export class StoredGroups {
         violated('G2', `the ${kind} of ${record.group} decreased from ${group[kind]} to ${value}`)
       return value === null ? group : { ...group, [kind]: value }
     }
+    if (record.kind === 'topology') return { ...group, topology: record.value ?? [] }
     const members = new Map(group.members)
     const known = members.get(record.memberId)
     if (record.value === null && known === undefined) return group
@@ -235,17 +270,23 @@ export class StoredGroups {
     if (epoch > 0 && epoch < before.epoch)
       violated('G2', `the epoch of ${memberId} decreased from ${before.epoch} to ${epoch}`)
     if (type === 'share') return { ...before, ...current }
+    const rule = ownershipRule(type)
     if (revoking.length > 0 && before.epoch > 0 && epoch !== before.epoch)
-      violated('G1', `${memberId} gets epoch ${epoch} before it has revoked ${revoking.join(' ')}`)
+      violated(rule, `${memberId} gets epoch ${epoch} before it has revoked ${revoking.join(' ')}`)
     const owned = new Map<PartitionName, number>()
     for (const partition of [...assigned, ...revoking]) {
+      if (!isExclusive(type, partition)) {
+        owned.set(partition, epoch)
+        continue
+      }
       for (const [other, member] of group.members) {
         if (other !== memberId && member.owned.has(partition))
-          violated('G1', `${partition} was assigned to ${memberId} while ${other} owned it`)
+          violated(rule, `${partition} was assigned to ${memberId} while ${other} owned it`)
       }
       // A partition that is reassigned to the member revoking it has had no other owner.
       const since =
-        before.owned.get(partition) ?? this.#grant(name, partition, before, memberId, epoch)
+        before.owned.get(partition) ??
+        this.#grant({ type, name }, partition, before, memberId, epoch)
       owned.set(partition, epoch < 0 ? 0 : since)
     }
     return { ...before, ...current, owned }
@@ -253,7 +294,7 @@ export class StoredGroups {
 
   /** Returns the first epoch in which the new owner may commit. */
   #grant(
-    name: string,
+    { type, name }: { type: GroupType; name: string },
     partition: PartitionName,
     member: Member,
     memberId: string,
@@ -265,7 +306,7 @@ export class StoredGroups {
     const former = grants.get(partition)
     if (former !== undefined && former.owner !== owner && former.epoch >= epoch)
       violated(
-        'G1',
+        ownershipRule(type),
         `${partition} was assigned to ${owner} in epoch ${epoch}, but to ${former.owner} in epoch ${former.epoch}`,
       )
     grants.set(partition, { owner, epoch: Math.max(epoch, former?.epoch ?? 0) })

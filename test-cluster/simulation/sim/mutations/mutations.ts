@@ -19,6 +19,7 @@ import { raftMutations } from './raft-mutations.ts'
 import { registryMutations } from './registry-mutations.ts'
 import { regressionMutations } from './regression-mutations.ts'
 import { replicationMutations } from './replication-mutations.ts'
+import { streamsMutations } from './streams-mutations.ts'
 import { tierRecoveryMutations } from './tier-recovery-mutations.ts'
 import { tieringMutations } from './tiering-mutations.ts'
 import { transactionMutations } from './transaction-mutations.ts'
@@ -41,6 +42,7 @@ const all = {
   ...controlMutations,
   ...groupMutations,
   ...newGroupMutations,
+  ...streamsMutations,
   ...transactionMutations,
   ...operatorMutations,
   ...accessMutations,
@@ -63,7 +65,7 @@ export const isRaftBug = (bug: BugName): boolean => Object.hasOwn(raftMutations,
 export const enablesTransactions = (bug: BugName | null): boolean | undefined =>
   bug === null ? undefined : Object.hasOwn(transactionMutations, bug)
 
-/** Enables consumer groups and share groups only for mutations with a focus on them. */
+/** Enables consumer, share and streams groups only for mutations with a focus on them. */
 export const enablesGroups = (bug: BugName | null): boolean | undefined =>
   bug === null ? undefined : ['groups', 'deadLetters'].includes(mutations[bug].focus ?? '')
 

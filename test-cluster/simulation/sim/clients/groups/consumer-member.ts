@@ -7,7 +7,8 @@ import {
 } from '../../../checkers/groups/records.ts'
 import type { Processor } from '../group-member.ts'
 import { KafkaClient } from '../kafka-client.ts'
-import { type Position, Reader } from '../reader.ts'
+import type { Position } from '../reader.ts'
+import { Application } from './application.ts'
 import {
   type Heartbeat,
   type Heartbeater,
@@ -54,34 +55,21 @@ const byTopic = (partitions: readonly PartitionName[]) =>
     }),
   )
 
-/**
- * A consumer group member (KIP-848). As in the Java client, heartbeats run concurrently with the
- * application, which reads, commits and revokes. It occasionally changes its subscription, fails to
- * revoke, or commits with a stale epoch.
- */
+/** A consumer group member (KIP-848). It occasionally changes its subscription. */
 export class ConsumerMember implements MemberProcess, Heartbeater {
   readonly type = 'consumer'
   readonly group: string
   readonly memberId: string
   readonly instanceId: string | null
-  held: readonly PartitionName[] = []
   readonly #client: KafkaClient
   readonly #scene: GroupContext
   readonly #spec: ConsumerMemberSpec
   readonly #heartbeats: Heartbeats
   readonly #processor: Processor
-  readonly #reader: Reader
+  readonly #application: Application
   readonly #assignor: string | null
   #names: readonly string[] = []
   #pattern = ''
-  /**
-   * The partitions that the reader has positions for, or null if it must rewind to the committed
-   * offsets.
-   */
-  #read: readonly PartitionName[] | null = null
-  readonly #committed = new Map<Position, number>()
-  /** The epoch in which the reader got its positions. */
-  #readEpoch = 0
 
   constructor(client: KafkaClient, scene: GroupContext, spec: ConsumerMemberSpec) {
     const { random } = client
@@ -99,12 +87,15 @@ export class ConsumerMember implements MemberProcess, Heartbeater {
     this.#heartbeats = new Heartbeats(background, scene, this)
     const identify = () => ({ memberId: this.memberId, memberEpoch: this.#heartbeats.epoch })
     this.#processor = spec.processor ?? new OffsetKeeper(client, scene, spec.group, identify)
-    const { shown } = this.#processor
-    this.#reader = new Reader(client, {
-      maxWaitMs: 100,
-      maxBytes: 20_000,
-      fromFollowers: false,
-      shown,
+    this.#application = new Application(client, this.#heartbeats, this.#processor, {
+      memberId: this.memberId,
+      instanceId: this.instanceId,
+      commitsLate: spec.processor === undefined,
+      positionsOf: held => this.#positionsOf(held),
+      nameOf: partitionName,
+      beforePoll: () => {
+        if (misbehaves(client, 60)) this.#subscribe()
+      },
     })
     this.#subscribe()
   }
@@ -112,23 +103,12 @@ export class ConsumerMember implements MemberProcess, Heartbeater {
   readonly subscribes = (topic: string): boolean =>
     this.#names.includes(topic) || new RegExp(`^(?:${this.#pattern})$`).test(topic)
 
-  async run(isOver: () => boolean): Promise<void> {
-    const client = this.#client
-    let isWorking = true
-    const work = this.#work(isOver).finally(() => (isWorking = false))
-    await Promise.all([work, this.#heartbeats.run(() => !isWorking)])
-    const { epoch } = this.#heartbeats
-    this.held = []
-    client.close()
-    if (epoch === 0 || misbehaves(client, 3)) return
-    const isAway = this.instanceId !== null && misbehaves(client, 2)
-    await this.#heartbeats.sendLast(isAway ? -2 : -1)
-    // A zombie heartbeat that arrives after a replacement has claimed the instance ID.
-    if (isAway)
-      client
-        .sleep(300)
-        .then(() => this.#heartbeats.sendLast(epoch))
-        .catch(client.shared.fail)
+  get held(): readonly PartitionName[] {
+    return this.#application.held
+  }
+
+  run(isOver: () => boolean): Promise<void> {
+    return this.#application.run(isOver)
   }
 
   send(client: KafkaClient, nodeId: NodeId, heartbeat: Heartbeat): Promise<HeartbeatResponse> {
@@ -150,12 +130,8 @@ export class ConsumerMember implements MemberProcess, Heartbeater {
     })
   }
 
-  /**
-   * A new partition is held immediately, so that heartbeats never omit one that the application is
-   * about to read.
-   */
   assignmentChanged(): void {
-    this.held = [...new Set([...this.held, ...this.#heartbeats.assigned])].toSorted()
+    this.#application.assignmentChanged()
   }
 
   #subscribe(): void {
@@ -167,96 +143,15 @@ export class ConsumerMember implements MemberProcess, Heartbeater {
     this.#heartbeats.sendAll()
   }
 
-  get #revoked(): PartitionName[] {
-    return this.held.filter(one => !this.#heartbeats.assigned.includes(one))
-  }
-
-  async #work(isOver: () => boolean): Promise<void> {
-    const client = this.#client
-    while (!isOver()) {
-      await client.sleep(client.random.between(20, 200))
-      if (client.nowUs < this.#heartbeats.pausedUntilUs) continue
-      if (misbehaves(client, 60)) this.#subscribe()
-      if (this.#heartbeats.epoch === 0) this.#drop(this.held)
-      else if (this.#revoked.length > 0) await this.#revoke()
-      else if (this.#read?.join() !== this.held.join()) await this.#seek()
-      else if (!(await this.#reader.poll()) || client.random.chance(1, 2)) await this.#commit()
-    }
-  }
-
-  #drop(partitions: readonly PartitionName[]): void {
-    this.held = this.held.filter(one => !partitions.includes(one))
-    this.#read = null
-    this.#reader.seek([])
-  }
-
-  async #revoke(): Promise<void> {
-    const client = this.#client
-    const heartbeats = this.#heartbeats
-    if (misbehaves(client, 5)) {
-      // The application hangs while heartbeats continue, so only the rebalance timeout can end
-      // this.
-      heartbeats.isSteady = true
-      while (heartbeats.epoch > 0 && this.#revoked.length > 0) await client.sleep(100)
-      heartbeats.isSteady = false
-      return
-    }
-    const { epoch } = heartbeats
-    await this.#commit()
-    const revoked = this.#revoked
-    const lost = [...this.#reader.positions.values()].find(one =>
-      revoked.includes(partitionName(one)),
-    )
-    this.#drop(revoked)
-    if (lost === undefined || lost.offset < 0 || this.#spec.processor || !misbehaves(client, 2))
-      return
-    // This commit was built before the revocation, and arrives after it.
-    await client.sleep(client.random.between(50, 300))
-    if (heartbeats.epoch > epoch) await this.#commitAs(epoch, [lost])
-  }
-
-  async #seek(): Promise<void> {
-    const { held } = this
-    const { epoch } = this.#heartbeats
+  async #positionsOf(held: readonly PartitionName[]): Promise<Position[] | null> {
     const positions: Position[] = []
-    // Commit the retained partitions first, because all positions are fetched again.
-    await this.#commit()
-    this.#drop([])
     for (const { topicId, partitions } of byTopic(held)) {
       const topic = await resolveTopicName(this.#client, topicId, this.#scene.topics)
       const result =
         topic === null ? null : await this.#processor.positions(topic, topicId, partitions)
-      if (result === null) return
+      if (result === null) return null
       positions.push(...result)
     }
-    this.#reader.seek(positions)
-    this.#committed.clear()
-    for (const position of positions) this.#committed.set(position, position.offset)
-    this.#read = held
-    this.#readEpoch = epoch
-  }
-
-  async #commit(): Promise<void> {
-    const all = [...this.#reader.positions.values()]
-    const moved = all.filter(one => one.offset > (this.#committed.get(one) ?? -1))
-    for (const positions of Map.groupBy(moved, ({ topicId }) => topicId).values()) {
-      // A commit may predate the last heartbeat response. It is still valid for retained
-      // partitions.
-      const epoch = misbehaves(this.#client, 4) ? this.#readEpoch : this.#heartbeats.epoch
-      if (this.#heartbeats.epoch === 0 || !(await this.#commitAs(epoch, positions)))
-        return this.#drop([])
-      for (const position of positions) this.#committed.set(position, position.offset)
-    }
-  }
-
-  #commitAs(generationId: number, positions: readonly Position[]): Promise<boolean> {
-    const { topic = '', topicId = '' } = positions[0] ?? {}
-    return this.#processor.commit({
-      generationId,
-      memberId: this.memberId,
-      topic,
-      topicId,
-      positions,
-    })
+    return positions
   }
 }

@@ -3,7 +3,7 @@ import type { GroupChecker, Subscriber } from '../../../checkers/groups/group-ch
 import type { GroupProfile } from '../../group-profile.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 
-/** State shared by all consumer group and share group members. */
+/** State shared by all consumer, share and streams group members. */
 export interface GroupContext {
   readonly checker: GroupChecker
   readonly profile: GroupProfile

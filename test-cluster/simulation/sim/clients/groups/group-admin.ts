@@ -6,6 +6,7 @@ import { responseOrNull, type KafkaClient } from '../kafka-client.ts'
 import { Coordinator, firstError, type Request } from '../transactions/coordinators.ts'
 import type { GroupContext } from './context.ts'
 import { shareGroup } from './share-member.ts'
+import { streamsGroup } from './streams-member.ts'
 
 const groupResourceType = 32
 
@@ -65,7 +66,12 @@ export class GroupAdmin {
       const { groups } =
         groupId === shareGroup
           ? await client.call(nodeId, apis.shareGroupDescribe, body)
-          : await client.call(nodeId, apis.consumerGroupDescribe, body)
+          : groupId === streamsGroup
+            ? await client.call(nodeId, apis.streamsGroupDescribe, {
+                ...body,
+                includeTopologyDescription: false,
+              })
+            : await client.call(nodeId, apis.consumerGroupDescribe, body)
       const result = groups[0] ?? violated('G9', `node ${nodeId} does not describe ${groupId}`)
       if (result.errorCode === errorCodes.NONE) check(result)
       // A group that is classic or was deleted is correctly reported as not found.

@@ -31,9 +31,7 @@ export interface Heartbeater extends Participant {
 const futureEpochs = 1_000
 const tickMs = 20
 
-/**
- * The heartbeat loop for consumer and share groups. Like real clients, it has its own connection.
- */
+/** The heartbeat loop of a member. Like real clients, it has its own connection. */
 export class Heartbeats {
   /** This is 0 while the member is not in the group. */
   epoch = 0

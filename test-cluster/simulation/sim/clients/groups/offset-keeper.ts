@@ -84,7 +84,7 @@ export class OffsetKeeper implements Processor {
     const body = { groupId, generationIdOrMemberEpoch: epoch, memberId, topics }
     const indexes = positions.map(({ partition }) => partition)
     const { errorCode } = await this.#group.request(async (client, nodeId) => {
-      const check = this.#scene.checker.members.commit(nodeId, groupId, by, indexes)
+      const check = this.#scene.checker.members.commit(nodeId, groupId, by, topic, indexes)
       const version = this.#version(topic)
       const response = await client.call(nodeId, apis.offsetCommit, body, { version })
       const result = firstError(response.topics[0]?.partitions.map(one => one.errorCode) ?? [])
