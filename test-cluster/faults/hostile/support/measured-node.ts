@@ -11,6 +11,31 @@ const password = 'password'
 /** Enough that describing a resource once per duplicate exceeds the allowed response size. */
 const partitionCount = 100
 
+const streamsHeartbeat = {
+  '.activeTasks': [],
+  '.standbyTasks': [],
+  '.warmupTasks': [],
+  '.clientTags': [],
+  shutdownApplication: false,
+}
+
+/** A group keeps its first topology. A source topic is missing, so that no topic is created. */
+const streamsJoin = (lists: readonly string[]) => ({
+  ...streamsHeartbeat,
+  groupId: lists.join(),
+  '.topology.subtopologies.sourceTopics': ['missing'],
+  '.topology.subtopologies.sourceTopicRegex': [],
+  '.topology.subtopologies.repartitionSinkTopics': [],
+  '.topology.subtopologies.repartitionSourceTopics': [],
+  '.topology.subtopologies.copartitionGroups': [],
+  '.topology.subtopologies.stateChangelogTopics': [],
+  '.topology.subtopologies.copartitionGroups.repartitionSourceTopics': [],
+  // The indexes in a copartition group.
+  sourceTopics: 0,
+  // A repartition topic without a writer needs a fixed count, and a changelog must have none.
+  partitions: lists.some(list => list.includes('repartitionSource')) ? 1 : 0,
+})
+
 /** A secured node in this process, with a topic, a transaction and a group of each type. */
 export class MeasuredNode {
   readonly #port: number
@@ -37,6 +62,7 @@ export class MeasuredNode {
       config: {
         'delegation.token.secret.key': 'secret',
         'group.initial.rebalance.delay.ms': 0,
+        'group.streams.initial.rebalance.delay.ms': 0,
         'offsets.topic.num.partitions': 1,
         'transaction.state.log.num.partitions': 1,
         'share.coordinator.state.topic.num.partitions': 1,
@@ -51,7 +77,7 @@ export class MeasuredNode {
   /** Returns the field values with which a request refers to this node's state. */
   valuesFor({ name }: Api, lists: readonly string[]): Record<string, unknown> {
     const grows = (field: string) => lists.some(list => list.includes(field))
-    const groupId = /Share|Consumer/.exec(name)?.[0] ?? existingName
+    const groupId = /Share|Consumer|Streams/.exec(name)?.[0] ?? existingName
     const configs = [{ name: 'retention.ms', configOperation: 0, value: '1000' }]
     // Only a broker accepts unknown keys.
     const configChange = grows('configs')
@@ -80,6 +106,9 @@ export class MeasuredNode {
       JoinGroup: { memberId: '' },
       LeaveGroup: this.#members.classic,
       OffsetCommit: { memberId: '' },
+      StreamsGroupHeartbeat: grows('topology')
+        ? streamsJoin(lists)
+        : { ...streamsHeartbeat, ...this.#members.streams },
       SyncGroup: { ...this.#members.classic, protocolType: 'other', protocolName: 'other' },
       TxnOffsetCommit: { memberId: '' },
     }
@@ -152,12 +181,26 @@ export class MeasuredNode {
     return this.#call(api, version, buildRequest(plan, partitionCount))
   }
 
+  async #joinStreamsGroup(): Promise<void> {
+    const api = apis.streamsGroupHeartbeat
+    const list = '.topology.subtopologies'
+    const values = {
+      ...this.valuesFor(api, [list]),
+      groupId: 'Streams',
+      [`${list}.sourceTopics`]: [existingName],
+    }
+    const request = buildRequest({ api, version: 1, lists: [list], shape: {}, values }, 4)
+    const { memberEpoch } = await this.#call(api, 1, request)
+    this.#members.streams = { memberEpoch }
+  }
+
   async #joinGroups(): Promise<void> {
     const join = (api, overrides) => this.#fill(api, 1, '.subscribedTopicNames', overrides)
     await join(apis.shareGroupHeartbeat)
     await join(apis.consumerGroupHeartbeat)
     const { memberEpoch } = await join(apis.consumerGroupHeartbeat, { groupId: 'joined' })
     this.#members.consumer = { groupId: 'joined', memberEpoch }
+    await this.#joinStreamsGroup()
     const { memberId, generationId } = await this.#call(apis.joinGroup, 3, {
       groupId: 'Classic',
       memberId: '',

@@ -127,9 +127,10 @@ function builderOf(plan, field: Field, path: string, isElement = false): Build {
   const { wire, facts } = field
   const { lists, shape, version, itemCount: length } = plan
   const isNullable = inVersions(facts.nullable ?? 'none', version)
+  const hasGrowingList = lists.some(list => list.startsWith(`${path}.`))
   if (typeof wire === 'string') return scalarBuilderOf(plan, field, path, isElement)
   if ('struct' in wire) {
-    if (isNullable) return () => null
+    if (isNullable && !hasGrowingList) return () => null
     const members = fieldsIn(wire.struct, version).map(([name, member]) => ({
       name,
       build: builderOf(plan, member, `${path}.${name}`),
@@ -143,7 +144,7 @@ function builderOf(plan, field: Field, path: string, isElement = false): Build {
   const item = builderOf(plan, wire.array, path, true)
   if (lists.includes(path))
     return () => Array.from({ length }, (_, index) => item(shape.isRepeated ? 0 : index))
-  if (lists.some(list => list.startsWith(`${path}.`))) return () => [item(0)]
+  if (hasGrowingList) return () => [item(0)]
   if (path in plan.values) return () => plan.values[path]
   return isNullable && shape.isRepeated ? () => null : index => [item(index)]
 }
