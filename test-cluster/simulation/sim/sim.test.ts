@@ -84,9 +84,14 @@ test('transactions commit, abort and fail over deterministically', slow, async (
   expect((await simulate(1, options)).hash).toBe((await firstOutcomeOf(1, options)).hash)
 })
 
-test('consumer groups and share groups stabilize deterministically', slow, async () => {
+test('consumer, share and streams groups stabilize deterministically', slow, async () => {
   const options = { focus: 'groups', transactions: false, seconds: 3 } as const
-  const wanted = { 'target computed: uniform': 1, shareConfirmed: 50, faults: 1 }
+  const wanted = {
+    'target computed: uniform': 1,
+    'target computed: sticky': 1,
+    shareConfirmed: 50,
+    faults: 1,
+  }
   expect(await unmet(options, wanted)).toEqual([])
   const short = { ...options, seconds: 1 }
   expect((await simulate(2, short)).hash).toBe((await simulate(2, short)).hash)

@@ -339,9 +339,10 @@ export class AccessSimulation {
       `${principal} at ${host} sent ${formatCallName(call)} v${targets.version}`,
     )
     const isAtController = listenerName === controllerListenerName
+    const haveAclsChanged = server.node?.image.acls !== exchange.image.acls
     const scene = (acls: readonly Acl[]): AuthorizationContext => {
       const oracle = new ReferenceAuthorizer(acls, this.#settings, { principal, host, ceiling })
-      return { ...targets, oracle, image: exchange.image, isAtController }
+      return { ...targets, oracle, image: exchange.image, isAtController, haveAclsChanged }
     }
     const at = this.#stateOf(exchange.image)
     const isDenied = judge(call, scene(this.#state(at).acls), known, exchange)

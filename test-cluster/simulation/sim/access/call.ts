@@ -1,6 +1,6 @@
 /**
- * Types and helpers for `data-calls.ts` and `admin-calls.ts`, which list the permissions that each
- * API requires in Kafka.
+ * Types and helpers for the `*-calls.ts` files, which list the permissions that each API requires
+ * in Kafka.
  */
 import type { Image } from '@trimaran/metadata'
 import { aclOperations, errorCodes } from '@trimaran/protocol'
@@ -28,6 +28,8 @@ export interface AuthorizationContext extends RequestTargets {
   readonly oracle: ReferenceAuthorizer
   readonly image: Pick<Image, 'topicsById' | 'topicsByName'>
   readonly isAtController: boolean
+  /** True if the node may have had other ACLs by the time it responded. */
+  readonly haveAclsChanged?: boolean
 }
 
 /**

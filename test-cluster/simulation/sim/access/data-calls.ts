@@ -17,6 +17,7 @@ import {
   type Call,
   type AuthorizationContext,
 } from './call.ts'
+import { streamsCalls } from './streams-calls.ts'
 
 const record = { key: null, value: Uint8Array.of(1), headers: [], timestampMs: 1_700_000_000_000 }
 const producer = { producerId: 0, producerEpoch: 0 }
@@ -536,5 +537,6 @@ export const dataCalls: readonly Call[] = [
   ...groups,
   ...consumerGroups,
   ...shareGroups,
+  ...streamsCalls,
   ...transactions,
 ]
