@@ -173,6 +173,8 @@ const ofNewGroups: readonly string[] = [
     'missing internal topics',
     'topic creation failed',
     'assignment delayed',
+    'task promoted',
+    'task demoted',
   ]),
   ...each('commit', ['STALE_MEMBER_EPOCH', 'UNKNOWN_MEMBER_ID']),
   ...each('share', [

@@ -6,7 +6,7 @@ import type { StoredBatch } from '../stored-batch.ts'
 import { GroupOffsets } from '../transactions/group-offsets.ts'
 import { offsetKey, offsetsTopic } from '../transactions/records.ts'
 import { Deliveries, type ShareRules } from './deliveries.ts'
-import type { PartitionName } from './records.ts'
+import type { MembershipRecord, PartitionName } from './records.ts'
 import {
   deadLetterTopic,
   partitionName,
@@ -16,7 +16,14 @@ import {
 } from './records.ts'
 import { MemberResponseChecker } from './member-responses.ts'
 import { RebalanceEventChecker } from './rebalance-events.ts'
-import { checkFormat, type EndpointEntry, endpointProblem, taskProblem } from './streams-tasks.ts'
+import {
+  changesRole,
+  checkFormat,
+  type EndpointEntry,
+  endpointProblem,
+  isActive,
+  taskProblem,
+} from './streams-tasks.ts'
 
 export interface GroupWatch {
   readonly rules: ShareRules & {
@@ -133,12 +140,20 @@ export class GroupChecker implements LogWatch {
         continue
       }
       if (read.type === 'streams') checkFormat(read.group, this.#image)
+      if (read.type === 'streams' && read.kind === 'current') this.#markRoleChanges(read)
       stored.commit(log, { offset: record.offset, leaderEpoch: batch.leaderEpoch }, read)
       changed.add(read.group)
       if (read.kind === 'targetEpoch') this.#counts.targetsComputed++
       if (read.kind === 'current') this.#counts.memberSteps++
     }
     for (const group of changed) stored.checkWhole(group)
+  }
+
+  #markRoleChanges({ group, memberId, value }: MembershipRecord & { kind: 'current' }): void {
+    const before = this.members.stored.get(group).members.get(memberId)
+    for (const name of value?.assigned ?? [])
+      if (before !== undefined && changesRole(before, name))
+        this.#watch.mark(`streams: task ${isActive(name) ? 'promoted' : 'demoted'}`)
   }
 
   /**

@@ -14,7 +14,7 @@ import type {
 } from './records.ts'
 import { partitionName } from './records.ts'
 import type { Topology } from './streams-records.ts'
-import { checkProcesses, isActive, readerOf } from './streams-tasks.ts'
+import { changesRole, checkProcesses, isActive, readerOf } from './streams-tasks.ts'
 
 export interface Member extends Current, MemberMetadata {
   readonly target: readonly PartitionName[]
@@ -116,7 +116,7 @@ interface Grant {
  * - G3: an offset is stored only for a member epoch that may commit it.
  * - G4: a committed offset never decreases.
  * - G7: a target assignment contains each partition at most once.
- * - G15: G1 holds for active tasks.
+ * - G15: G1 holds for active tasks, except that a standby is promoted in its member's epoch.
  * - G17: an offset of a streams group is stored only for the owner of the active task.
  */
 export class StoredGroups {
@@ -304,7 +304,8 @@ export class StoredGroups {
     this.#grants.set(name, grants)
     const owner = member.instanceId ?? memberId
     const former = grants.get(partition)
-    if (former !== undefined && former.owner !== owner && former.epoch >= epoch)
+    const isPromotion = type === 'streams' && changesRole(member, partition)
+    if (!isPromotion && former !== undefined && former.owner !== owner && former.epoch >= epoch)
       violated(
         ownershipRule(type),
         `${partition} was assigned to ${owner} in epoch ${epoch}, but to ${former.owner} in epoch ${former.epoch}`,

@@ -2,7 +2,7 @@
 import type { Image } from '@trimaran/metadata'
 import { violated } from '../violation.ts'
 import type { Group, Member } from './stored-groups.ts'
-import { parseTaskName, type TaskName, taskName, type Topology } from './streams-records.ts'
+import { parseTaskName, roles, type TaskName, taskName, type Topology } from './streams-records.ts'
 
 /** An entry of the endpoint information that a member has received. */
 export interface EndpointEntry {
@@ -24,16 +24,26 @@ export function readerOf(topology: Topology, topic: string, partition: number): 
   return taskName({ role: 'active', subtopologyId, partition })
 }
 
-/** G16: the threads of a process share a state directory, so only one of them may have a task. */
+/** True if the member has the task in another role, which it can change without a new epoch. */
+export function changesRole({ assigned }: Member, name: TaskName): boolean {
+  const task = parseTaskName(name)
+  return roles.some(role => role !== task.role && assigned.includes(taskName({ ...task, role })))
+}
+
+/**
+ * G16: the threads of a process share a state directory, so only one of them may have a task. That
+ * thread may be assigned one role while it revokes another.
+ */
 export function checkProcesses({ members }: Group): void {
-  const holders = new Map<string, string>()
-  for (const [memberId, { process, owned }] of members) {
-    for (const name of owned.keys()) {
+  const holders = new Map<string, { readonly memberId: string; readonly name: TaskName }>()
+  for (const [memberId, { process, assigned, revoking }] of members) {
+    for (const name of [...assigned, ...revoking]) {
       const { subtopologyId, partition } = parseTaskName(name)
       const key = `${process?.id} has the task ${subtopologyId}/${partition}`
-      const [holder, other] = [`${name} in ${memberId}`, holders.get(key)]
-      if (other !== undefined) violated('G16', `${key} twice: ${other}, and ${holder}`)
-      holders.set(key, holder)
+      const other = holders.get(key)
+      if (other !== undefined && (other.memberId !== memberId || assigned.includes(name)))
+        violated('G16', `${key} twice: ${other.name} in ${other.memberId}, ${name} in ${memberId}`)
+      holders.set(key, { memberId, name })
     }
   }
 }
