@@ -34,6 +34,7 @@ import {
 import { dataCalls, fetchInSession } from './data-calls.ts'
 import { judge } from './judge.ts'
 import { ReferenceAuthorizer, type ClientIdentity } from './reference-authorizer.ts'
+import { streamsJoin } from './streams-calls.ts'
 
 /** Many of these names are prefixes of others. */
 const topicNames = ['a', 'ab', 'aba', 'abc', 'b', 'ba']
@@ -193,6 +194,7 @@ export class AccessSimulation {
       this.#administer(),
       this.#restart(),
       this.#consume(),
+      this.#joinStreamsGroups(),
       ...Array.from({ length: clientCount }, () => this.#visit()),
     ]
     // These requests are cheap: an eighth of the run time is enough for hundreds.
@@ -321,6 +323,15 @@ export class AccessSimulation {
         targets = { ...targets, session: { sessionId, sessionEpoch } }
         this.#counts.fetchesInSessions++
       }
+    }
+  }
+
+  /** Few joins pass the other checks and reach their coordinator, where CREATE is checked. */
+  async #joinStreamsGroups(): Promise<void> {
+    while (!this.#isOver) {
+      const connection = this.#connect(this.#drawVisitor())
+      await this.#call(connection, streamsJoin, this.#drawTargets(connection, 1))
+      await this.#cluster.pause(10)
     }
   }
 

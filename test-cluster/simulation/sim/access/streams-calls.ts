@@ -45,32 +45,34 @@ function joinRequest(targets: RequestTargets) {
   return { ...heartbeat, groupId, memberEpoch: 0, topology }
 }
 
+export const streamsJoin: Call = call(apis.streamsGroupHeartbeat, {
+  variant: 'that joins',
+  request: joinRequest,
+  denials: scene => {
+    const { groupId, source, changelog } = applicationOf(scene)
+    return (
+      need(scene, 'read', 'group', groupId) ||
+      need(scene, 'describe', 'topic', source) ||
+      need(scene, 'describe', 'topic', changelog)
+    )
+  },
+  // A missing CREATE permission is reported in the status, once the join is committed.
+  also: (scene, { status }) => {
+    const missing = status?.find(({ statusCode }) => statusCode === missingInternalTopics)
+    if (missing === undefined || scene.haveAclsChanged) return [null, null]
+    const mayCreate =
+      scene.oracle.may('create', 'cluster') ||
+      scene.oracle.may('create', 'topic', applicationOf(scene).changelog)
+    return [missing.statusDetail.includes('Unauthorized to CREATE'), !mayCreate]
+  },
+})
+
 export const streamsCalls: readonly Call[] = [
   call(apis.streamsGroupHeartbeat, {
     request: ({ groups }) => ({ ...heartbeat, groupId: groups[0], memberEpoch: 1, topology: null }),
     denials: needsGroup('read'),
   }),
-  call(apis.streamsGroupHeartbeat, {
-    variant: 'that joins',
-    request: joinRequest,
-    denials: scene => {
-      const { groupId, source, changelog } = applicationOf(scene)
-      return (
-        need(scene, 'read', 'group', groupId) ||
-        need(scene, 'describe', 'topic', source) ||
-        need(scene, 'describe', 'topic', changelog)
-      )
-    },
-    // A missing CREATE permission is reported in the status, once the join is committed.
-    also: (scene, { status }) => {
-      const missing = status?.find(({ statusCode }) => statusCode === missingInternalTopics)
-      if (missing === undefined || scene.haveAclsChanged) return [null, null]
-      const mayCreate =
-        scene.oracle.may('create', 'cluster') ||
-        scene.oracle.may('create', 'topic', applicationOf(scene).changelog)
-      return [missing.statusDetail.includes('Unauthorized to CREATE'), !mayCreate]
-    },
-  }),
+  streamsJoin,
   call(apis.streamsGroupDescribe, {
     request: ({ groups }) => ({
       groupIds: groups,
