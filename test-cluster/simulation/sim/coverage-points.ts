@@ -171,7 +171,6 @@ const ofNewGroups: readonly string[] = [
   ...each('streams', [
     'format upgrade delayed',
     'missing internal topics',
-    'topic creation failed',
     'assignment delayed',
     'task promoted',
     'task demoted',

@@ -8,8 +8,11 @@ export interface StreamsProfile {
   readonly threads: number
   readonly processes: number
   readonly standbyReplicas: number
-  /** A late start raises the metadata format and creates the internal topics during faults. */
-  readonly startMs: number
+  /**
+   * The application waits up to this long for a node to go down, so that the metadata format is
+   * raised and the internal topics are created during faults.
+   */
+  readonly startDelayMaxMs: number
 }
 
 export interface GroupProfile extends ShareRules {
@@ -81,7 +84,7 @@ export function withStreamsGroup(swarm: Swarm, random: Prng, focus: string | und
     threads: isFocus ? 4 : processes + 1,
     processes,
     standbyReplicas: random.pick([1, 1, 2]),
-    startMs: random.chance(1, 2) ? 0 : random.between(500, 3_000),
+    startDelayMaxMs: random.pick([0, 4_000]),
   }
   const settings = Object.entries({
     'group.streams.session.timeout.ms': groups.sessionTimeoutMs,

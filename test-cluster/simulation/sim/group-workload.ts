@@ -58,7 +58,7 @@ export class GroupWorkload {
     for (let at = 0; at < consumers; at++) this.#spawn(this.#sit(consumerGroup, at))
     for (let at = 0; at < workers; at++) this.#spawn(this.#sit(shareGroup, at))
     for (let at = 0; at < (streams?.threads ?? 0); at++)
-      this.#spawn(this.#sit(streamsGroup, at, streams?.startMs))
+      this.#spawn(this.#sit(streamsGroup, at, streams?.startDelayMaxMs))
     if (this.#seats.size > 0) this.#spawn(this.#administer())
   }
 
@@ -83,7 +83,7 @@ export class GroupWorkload {
     return null
   }
 
-  async #sit(group: string, at: number, startMs = 0): Promise<void> {
+  async #sit(group: string, at: number, delayMaxMs = 0): Promise<void> {
     const shared = this.#shared
     const { lifeMs } = this.scene.profile
     const seats = this.#seats.get(group) ?? []
@@ -91,7 +91,7 @@ export class GroupWorkload {
     const isShare = group === shareGroup
     const isClosed = (): boolean => this.#isOver || (isShare && this.#isQueueClosed)
     seats[at] = null
-    if (startMs > 0) await this.#client('starter').sleep(startMs)
+    if (delayMaxMs > 0) await this.#awaitNodeFailure(delayMaxMs)
     while (!this.#isOver) {
       const client = this.#client(`${clientNames[group]}-${at}.${this.#streams}`)
       const isClassic = group === consumerGroup && this.#isClassicTurn(at)
@@ -113,6 +113,14 @@ export class GroupWorkload {
       do await client.sleep(client.random.pick([1, 50, 400]))
       while (isClosed() && !this.#isOver)
     }
+  }
+
+  async #awaitNodeFailure(timeoutMs: number): Promise<void> {
+    const client = this.#client('starter')
+    const { nodes, world } = this.#shared
+    const endMs = world.nowMs + timeoutMs
+    while (world.nowMs < endMs && [...nodes.values()].every(node => node.isUp))
+      await client.sleep(50)
   }
 
   /**

@@ -201,7 +201,6 @@ export class StreamsMember implements MemberProcess, Heartbeater {
         statusNames.get(statusCode) ??
         violated('G11', `node ${nodeId} sent ${this.memberId} the status: ${statusDetail}`)
       marks.hit(`streams: ${name}`)
-      if (statusDetail.includes('Creation failed')) marks.hit('streams: topic creation failed')
     }
   }
 
