@@ -159,7 +159,7 @@ const ofNewGroups: readonly string[] = [
   ...each('member fenced', ['session', 'revocation', 'join', 'sync']),
   ...each('target computed', ['uniform', 'range', 'simple', 'sticky']),
   ...each('group converted', ['up', 'down', 'empty']),
-  ...['consumer', 'share', 'streams'].flatMap(type =>
+  ...['consumer', 'share'].flatMap(type =>
     each(`${type} heartbeat`, [
       'UNKNOWN_MEMBER_ID',
       'FENCED_MEMBER_EPOCH',
@@ -167,7 +167,11 @@ const ofNewGroups: readonly string[] = [
     ]),
   ),
   ...each('consumer heartbeat', ['FENCED_INSTANCE_ID', 'UNRELEASED_INSTANCE_ID']),
-  ...each('streams heartbeat', ['UNRELEASED_INSTANCE_ID']),
+  ...each('streams heartbeat', [
+    'UNKNOWN_MEMBER_ID',
+    'FENCED_MEMBER_EPOCH',
+    'UNRELEASED_INSTANCE_ID',
+  ]),
   ...each('streams', [
     'format upgrade delayed',
     'missing internal topics',

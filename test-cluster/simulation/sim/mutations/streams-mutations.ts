@@ -39,7 +39,7 @@ export const streamsMutations = {
     assignor('problem.processCount - 1', 'problem.processCount - 2'),
   ),
   streamsBeforeFormat: bug(
-    'a streams group is stored although the metadata format could not be raised',
-    brokerHeartbeat('    if (failure !== null) return failure\n', ''),
+    'a streams group is stored without raising the metadata format',
+    brokerHeartbeat('context.image().formatVersion < streamsFormatVersion', 'false'),
   ),
 } as const satisfies Record<string, Mutation>
