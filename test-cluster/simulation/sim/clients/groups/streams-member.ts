@@ -39,7 +39,7 @@ const repartitionCount = 3
 /** The third process serves no interactive queries. */
 const endpointCount = 2
 
-/** The statuses that the topology can cause, by code. A broker may not know the source topic yet. */
+/** The statuses that the topology can cause, by code. A broker may lack the source topic. */
 const statusNames: ReadonlyMap<number, string> = new Map([
   [1, 'missing source topics'],
   [3, 'missing internal topics'],
@@ -89,7 +89,7 @@ function bySubtopology(names: readonly TaskName[], role: Role) {
   }))
 }
 
-/** Returns the tasks in the form of a consumer group's assignment, or null if there are no lists. */
+/** Returns the tasks in the form of a consumer group's assignment, or null if unchanged. */
 function assignmentOf(response: Response): HeartbeatResponse['assignment'] {
   if (response.activeTasks === null) return null
   const tasks = roles.flatMap(role => taskNames(role, response[`${role}Tasks`] ?? []))
