@@ -21,12 +21,7 @@ if (tool === '') {
  * Cases of requests that are not served, and one that ends early because it begins with such a
  * request.
  */
-const notServed = [
-  '^share/streams-',
-  '^admin/telemetry',
-  '^configs/list',
-  '^frames/cut/GetTelemetrySubscriptions',
-]
+const notServed = ['^admin/telemetry', '^configs/list', '^frames/cut/GetTelemetrySubscriptions']
 /** With fewer comparisons, most of the cases were missing or did not run. */
 const comparisonsMin = 8000
 const timeoutMs = 400_000
