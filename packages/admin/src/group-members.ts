@@ -41,7 +41,7 @@ export interface DescribedMember {
   readonly assignment: readonly AssignedPartition[]
   /** Null in a classic group. */
   readonly epoch: number | null
-  /** The target assignment. Only consumer and streams groups reconcile gradually; null otherwise. */
+  /** The target assignment. Null unless this is a consumer or streams group. */
   readonly target: readonly AssignedPartition[] | null
   /** True for a member of a consumer group that still uses the classic protocol. */
   readonly isMigrating: boolean

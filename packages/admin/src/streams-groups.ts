@@ -1,4 +1,4 @@
-/** The topology and the tasks of a streams group (KIP-1071), as StreamsGroupDescribe reports them. */
+/** The topology and tasks of a streams group (KIP-1071), as StreamsGroupDescribe reports them. */
 import type { AssignedPartition, Metadata } from '@trimaran/client'
 import { errorCodes, type apis, type IncomingResponseOf } from '@trimaran/protocol'
 import { comparePartitions } from './partitions.ts'

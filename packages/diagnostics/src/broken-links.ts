@@ -84,9 +84,9 @@ export function findBrokenLinksOf(cluster: ClusterState, node: NodeId): BrokenLi
 const reportDelayMs = 10_000
 
 /**
- * Returns the reported links to a node that has been down since `sinceMs`, if another peer that uses
- * a link to it has not lost it. The controller's console cannot query a broker that has lost only
- * the controller, so it has no other sign that the broker is running.
+ * Returns the link to a node that has been down since `sinceMs`, if only one voter has lost it and
+ * another peer still uses its own. The controller's console cannot query a broker that has lost
+ * only the controller, so it has no other sign that the broker is running.
  */
 export function findPartialLinkFaults(
   cluster: ClusterState,
@@ -96,8 +96,9 @@ export function findPartialLinkFaults(
   const { snapshot, nowMs } = cluster
   if (snapshot === null || nowMs - sinceMs < reportDelayMs) return []
   const links = reportedLinks(cluster).filter(({ to }) => to === node)
-  const isOnlyFromController = links.every(({ from }) => from === snapshot.quorum?.leaderId)
-  return isOnlyFromController && isReachedByPeer(snapshot, node) ? links : []
+  const voters = snapshot.quorum?.voters ?? []
+  const isFromOneVoter = links.length === 1 && links.every(({ from }) => voters.includes(from))
+  return isFromOneVoter && isReachedByPeer(snapshot, node) ? links : []
 }
 
 /** `links` lead to the same node. */

@@ -61,12 +61,14 @@ describe('a node that refuses connections', () => {
   })
 
   test('is advised to start only if it does not respond', () => {
-    const verdict = silent =>
+    const verdict = (silent, ...lost) =>
       evaluateRunningCluster(
-        withoutLinks(viewOf({ down: [2], silent }), [[1, 2]]),
+        withoutLinks(viewOf({ down: [2], silent }), [[1, 2], ...lost]),
         fencing(emit, 2, 0),
       )
-    expect(verdict([2]).remedies[0].text).toMatch(/^Start node 2\. If it is running.*host2:9093\.$/)
+    expect(verdict([2], [3, 2]).remedies[0].text).toMatch(
+      /^Start node 2\. If it is running.*host2:9093\.$/,
+    )
     expect(verdict([]).why).toContain(`Node 1 cannot reach node 2 at host2:9093: ${refused}.`)
     expect(verdict([]).remedies).toMatchObject([
       { text: expect.stringMatching(/^Check firewalls/) },
@@ -221,10 +223,7 @@ describe('a fenced node that is running', () => {
       const view = withoutLinks(viewOf({ down: [2], silent: [2] }), [[1, 2], ...lost])
       const events = [...fencing(emit, 2, 0), gone(1, 2, 0)]
       const nowMs = events[0].time + ageMs
-      return evaluateRunningCluster(
-        { ...view, quorum: { ...view.quorum, leaderId: 1 }, nowMs },
-        events,
-      ).remedies[0].text
+      return evaluateRunningCluster({ ...view, nowMs }, events).remedies[0].text
     }
     expect(advice(20 * second)).toMatch(/check firewalls.* from node 1 to node 2 /)
     expect(advice(20 * second, [3, 2])).toMatch(/^Start node 2\./)

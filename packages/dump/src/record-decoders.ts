@@ -1,6 +1,6 @@
 import type { RecordCursor } from '@trimaran/protocol'
 import { UsageError } from '@trimaran/common/tool'
-import { decodeJavaString } from '@trimaran/common/java-string'
+import { decodeJavaString } from '@trimaran/protocol/java-string'
 
 /** The text after `key:` and `payload:`. Null parts are omitted. */
 export interface RecordText {

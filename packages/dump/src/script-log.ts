@@ -16,7 +16,7 @@ import {
 } from '@trimaran/protocol'
 import { CliError } from '@trimaran/common/tool'
 import { formatControlRecord } from './control-records.ts'
-import { decodeJavaString } from '@trimaran/common/java-string'
+import { decodeJavaString } from '@trimaran/protocol/java-string'
 import { OffsetGaps } from './offset-gaps.ts'
 import { ReadOnlyFile } from './read-only-file.ts'
 import { bufferView, type RecordDecoder } from './record-decoders.ts'

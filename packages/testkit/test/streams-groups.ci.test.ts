@@ -68,7 +68,7 @@ async function startApplication(cluster, onEvicted: () => void) {
 }
 
 test('the eviction fault applies to the members of a streams group', async () => {
-  const onEvicted = vi.fn()
+  const onEvicted = vi.fn<() => void>()
   const result = await sweep('eviction', async ({ cluster, run }) => {
     await cluster.createTopic({ name: 'orders', partitions: 1, records: orders })
     await run({ start: () => startApplication(cluster, onEvicted), stop })

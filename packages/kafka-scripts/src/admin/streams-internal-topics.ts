@@ -1,4 +1,4 @@
-/** Decides which topics the scripts may delete as internal topics of a Kafka Streams application. */
+/** Decides which topics may be deleted as internal to a Kafka Streams application. */
 import type { ClusterClient } from '@trimaran/client'
 import { describeGroup, listGroups, type DescribedGroup } from '@trimaran/admin/groups'
 import { internalTopicsOf } from '@trimaran/admin/streams-groups'

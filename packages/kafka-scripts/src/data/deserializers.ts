@@ -1,6 +1,6 @@
 /** Equivalents of Kafka's built-in deserializers, for the console consumers. */
 import { formatJavaDouble } from '@trimaran/dump/java-decimal'
-import { decodeJavaString } from '@trimaran/common/java-string'
+import { decodeJavaString } from '@trimaran/protocol/java-string'
 
 /** Turns the bytes of a key, a value or a header into what is printed. */
 export type Deserializer = (bytes: Uint8Array) => Uint8Array

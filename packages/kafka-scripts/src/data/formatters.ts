@@ -1,6 +1,6 @@
 /** Resolves the `--formatter` class name of the console consumers. */
 import { UsageError } from '@trimaran/common/tool'
-import { decodeJavaString } from '@trimaran/common/java-string'
+import { decodeJavaString } from '@trimaran/protocol/java-string'
 import { logLine } from './log.ts'
 import { messageFormatter, timestampText, type Formatter } from './message-formatter.ts'
 

@@ -6,7 +6,7 @@ import {
   type ConsumedRecord,
 } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'
-import { decodeJavaString } from '@trimaran/common/java-string'
+import { decodeJavaString } from '@trimaran/protocol/java-string'
 import { resolveScriptCluster, clusterOptions, waitForBroker } from '../cluster.ts'
 import { flag, noEffect, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'

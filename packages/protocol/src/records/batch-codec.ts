@@ -2,9 +2,9 @@
  * Encodes and decodes whole batches for clients, coordinators and tools. The produce path never
  * needs this.
  */
-import { decodeJavaString } from '@trimaran/common/java-string'
 import { setInt16, setInt32, setInt64 } from '../big-endian.ts'
 import { ProtocolError } from '../errors.ts'
+import { decodeJavaString } from '../java-string.ts'
 import {
   ATTRIBUTES_OFFSET,
   BATCH_OVERHEAD,
