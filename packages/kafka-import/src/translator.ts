@@ -199,7 +199,6 @@ export class Translator {
       case 'RemoveDelegationTokenRecord':
         if (!this.image.delegationTokens.has(record.tokenId)) return
         return this.#emit({ kind: 'removeDelegationToken', tokenId: record.tokenId })
-      case 'FeatureLevelRecord':
       case 'FenceBrokerRecord':
       case 'UnfenceBrokerRecord':
       case 'RegisterControllerRecord':

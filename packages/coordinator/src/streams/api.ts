@@ -1,14 +1,9 @@
 /**
- * Entry points for streams protocol requests. The promises never reject; errors are returned in the
- * responses.
+ * Entry points for StreamsGroupHeartbeat. The promise never rejects; errors are in the response.
  */
-import { errorCodes } from '@trimaran/protocol'
 import type { GroupCoordinator } from '../group-coordinator.ts'
-import { describe } from './describe.ts'
 import { heartbeat } from './heartbeat.ts'
 import {
-  type DescribedStreamsGroup,
-  streamsGroupError,
   streamsHeartbeatError,
   type StreamsHeartbeatRequest,
   type StreamsHeartbeatResponse,
@@ -29,14 +24,3 @@ export const streamsHeartbeat = (
   request: StreamsHeartbeatRequest,
 ): Promise<StreamsHeartbeatResponse> =>
   coordinator.decide(request.groupId, streamsHeartbeatError, context => heartbeat(context, request))
-
-export function describeStreamsGroup(
-  coordinator: GroupCoordinator,
-  groupId: string,
-): Promise<DescribedStreamsGroup> {
-  const errorResponse = (errorCode: number) => streamsGroupError(groupId, errorCode)
-  if (groupId === '') return Promise.resolve(errorResponse(errorCodes.INVALID_GROUP_ID))
-  return coordinator.decide(groupId, errorResponse, context => ({
-    response: describe(context, groupId),
-  }))
-}

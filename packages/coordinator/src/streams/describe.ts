@@ -1,3 +1,4 @@
+import { must } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { compareStrings } from '../assignors/assignor.ts'
 import type { MemberAssignment } from '../member-assignments.ts'
@@ -6,7 +7,7 @@ import { noPartitions } from '../modern/target.ts'
 import { mergePartitions } from '../reconciliation/current-assignment.ts'
 import { inputPartitionsOf } from './endpoints.ts'
 import { findStreamsGroup, type StreamsGroup } from './group.ts'
-import { type DescribedStreamsGroup, streamsGroupError } from './requests.ts'
+import type { DescribedStreamsGroup } from './requests.ts'
 import { roleOf, type Tasks, toTaskLists } from './tasks.ts'
 import type { ResolvedTopology } from './topic-resolution.ts'
 import { type InternalTopic, sortedById } from './topology.ts'
@@ -14,12 +15,11 @@ import { type InternalTopic, sortedById } from './topology.ts'
 const ownedTasksOf = (group: StreamsGroup, memberId: string): Tasks =>
   mergePartitions(group.currentAssignmentOf(memberId).assigned)
 
-export function describe(context: ModernGroupContext, groupId: string): DescribedStreamsGroup {
-  const group = findStreamsGroup(context, groupId)
-  if (group === undefined) {
-    const problem = context.summaryOf(groupId) === null ? 'not found' : 'is not a streams group'
-    return streamsGroupError(groupId, errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} ${problem}.`)
-  }
+export function describeExisting(
+  context: ModernGroupContext,
+  groupId: string,
+): DescribedStreamsGroup {
+  const group = must(findStreamsGroup(context, groupId), 'the group is not a streams group')
   return {
     errorCode: errorCodes.NONE,
     errorMessage: null,

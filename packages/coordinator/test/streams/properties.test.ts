@@ -49,9 +49,10 @@ test('no task has two active owners, no process has a task twice, and all are as
         ...(name < 'b' && { instanceId: name }),
       })
     const members = threads.map(create)
+    const responseCodes = new Set([errorCodes.NONE])
     for (const [action, index] of script) {
       const member = members[index]
-      if (action === 'beat') expect((await member.beat()).errorCode).toBe(errorCodes.NONE)
+      if (action === 'beat') responseCodes.add((await member.beat()).errorCode)
       else if (action === 'loseResponse' && member.epoch > 0) await member.send(member.request())
       else if (action === 'restart' && member.epoch > 0) {
         await member.leave()
@@ -70,6 +71,7 @@ test('no task has two active owners, no process has a task twice, and all are as
     }
     await world.settle(...members)
     checkOwners(members)
+    expect([...responseCodes]).toEqual([errorCodes.NONE])
     expect(world.summary).toBe('streams Stable 5')
     expect(members.flatMap(each => each.active)).toHaveLength(2 * partitions)
     expect(members.flatMap(each => each.standby)).toHaveLength(
