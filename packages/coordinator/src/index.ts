@@ -21,9 +21,6 @@ export type * from './share/requests.ts'
 export { ShareGroups } from './share-groups.ts'
 export * from './consumer/api.ts'
 export * from './streams/requests.ts'
-export {
-  describeStreamsGroup,
-  streamsHeartbeat,
-  streamsRequestError,
-} from './streams-groups.lazy.ts'
+export { describeStreamsGroup } from './describe-streams-group.ts'
+export { streamsHeartbeat, streamsRequestError } from './streams-groups.lazy.ts'
 export type { CommittedOffset } from './group/records.ts'

@@ -180,6 +180,8 @@ test('a consumer group loads no other group type, and a streams group loads its 
   await expect
     .poll(() => client.request(apis.consumerGroupHeartbeat, 0, join), eventually)
     .toMatchObject(accepted)
+  const describe = { groupIds: ['g', 'unknown'], includeAuthorizedOperations: false }
+  await client.request(apis.streamsGroupDescribe, 1, describe)
   expect(await startupProblems(Infinity, others)).toBe('')
   const member = new StreamsMember(
     request => client.request(apis.streamsGroupHeartbeat, 1, request),

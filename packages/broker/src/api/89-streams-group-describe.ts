@@ -37,7 +37,7 @@ export const streamsGroupDescribe = handler({
       return { ...group, topologyDescriptionStatus }
     }
     return describeAuthorizedGroups(request, caller, describe, failed, ({ topology }) =>
-      topicNamesIn(topology?.subtopologies ?? []),
+      topology?.subtopologies ? topicNamesIn(topology.subtopologies) : [],
     )
   },
   errorResponse: ({ groupIds }, errorCode) => ({

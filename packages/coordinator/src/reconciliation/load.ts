@@ -7,7 +7,8 @@ import type { ReconcilingBuilder } from './reconciling-builder.ts'
 export function resumeAfterLoad(builder: ReconcilingBuilder): Decision<void> {
   const { context, group, nextBuilder } = builder
   const eventId = group.isEmpty ? undefined : emitCoordinatorMoved(context, group)
-  if (eventId !== undefined && group.state !== 'Stable')
+  // A group that is not ready has no rebalance to complete.
+  if (eventId !== undefined && group.state !== 'Stable' && group.state !== 'NotReady')
     builder.causes.push({ reason: 'coordinatorMoved', eventId })
   armAllDeadlines(builder)
   builder.deadlines.push({
