@@ -6,12 +6,15 @@ import type { PeerLinks, PeerReceiver } from '@trimaran/transport/rpc/peer-links
 
 /** Links two nodes with synchronous frame delivery. The test supplies the connection events. */
 function pair() {
-  const faults = new LinkFaults()
+  const clock = { nowMs: 0, monotonicMs: () => clock.nowMs, wakeAt: () => () => {} }
+  const faults = new LinkFaults(clock)
   const receivers = new Map<NodeId, PeerReceiver>()
   const heard: string[] = []
   const end = (nodeId: NodeId) => {
     const gate = new PauseGate()
+    const realStatus = { nodeId: 3 - nodeId, state: 'connected', outageMs: 0 }
     const plain: PeerLinks = {
+      statuses: () => [realStatus],
       send: (to, frame) => {
         receivers.get(to)?.frame(nodeId, Buffer.concat(frame))
         return true
@@ -25,10 +28,18 @@ function pair() {
       gone: peer => heard.push(`${nodeId}: ${peer} is gone`),
       reachable: peer => heard.push(`${nodeId}: ${peer} is reachable`),
     })
-    return { gate, say: (to: NodeId, text: string) => links.send(to, [Buffer.from(text)]) }
+    const say = (to: NodeId, text: string) => links.send(to, [Buffer.from(text)])
+    return { gate, say, realStatus, status: () => links.statuses()[0] }
   }
   const take = (): string[] => heard.splice(0)
-  return { faults, take, one: end(1), two: end(2), receiver: (at: NodeId) => receivers.get(at) }
+  return {
+    faults,
+    clock,
+    take,
+    one: end(1),
+    two: end(2),
+    receiver: (at: NodeId) => receivers.get(at),
+  }
 }
 
 test('a partition is directional, and frames sent across it are accepted and dropped', () => {
@@ -103,4 +114,38 @@ test('a write is in flight until it is durable, and a paused node gets the callb
   expect([gate.writesInFlight, heard]).toEqual([0, ['first']])
   gate.resume()
   expect(heard).toEqual(['first', 'second'])
+})
+
+test.for([
+  ['a partition', ({ faults }) => faults.block(2, 1), ({ faults }) => faults.heal()],
+  ['a one-way partition', ({ faults }) => faults.block(1, 2), ({ faults }) => faults.heal()],
+  ['a pause', ({ faults }) => faults.onPaused(2), ({ faults }) => faults.onResumed(2)],
+  [
+    'an undetected crash',
+    ({ faults }) => faults.hideCrash(2, 9000),
+    ({ faults }) => faults.revealCrash(2),
+  ],
+])('a link is unresponsive after two keepalive intervals of %s', ([, start, end]) => {
+  const links = pair()
+  const { clock, one } = links
+  start(links)
+  clock.nowMs += 1999
+  expect(one.status()).toMatchObject({ state: 'connected', outageMs: 0 })
+  // Repeating a fault does not restart its outage.
+  if (links.faults.blockedLinks.length > 0) start(links)
+  clock.nowMs += 501
+  expect(one.status()).toMatchObject({ state: 'unresponsive', outageMs: 2500 })
+  end(links)
+  expect(one.status()).toMatchObject({ state: 'connected', outageMs: 0 })
+})
+
+test('a broken link is reported as disconnected only once the node can observe that', () => {
+  const { faults, one, receiver } = pair()
+  faults.hideCrash(2, 9000)
+  Object.assign(one.realStatus, { state: 'disconnected', outageMs: 7 })
+  receiver(1)?.gone(2)
+  expect(one.status()).toMatchObject({ state: 'connected', outageMs: 0 })
+  faults.revealCrash(2)
+  faults.block(2, 1)
+  expect(one.status()).toMatchObject({ state: 'disconnected', outageMs: 7 })
 })

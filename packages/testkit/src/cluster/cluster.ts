@@ -58,7 +58,7 @@ export class Cluster implements AsyncDisposable {
   readonly #logEvent: LogEvent
   readonly #clusterId: string
   readonly #clock = new ClusterClock()
-  readonly #linkFaults = new LinkFaults()
+  readonly #linkFaults = new LinkFaults(this.#clock)
   readonly #requestFaults = new RequestFaults(this.#clock, nodeId => void this.#nodes.get(nodeId))
   readonly #context: NodeContext
   readonly #nodes = new NodeHandles(this.#linkFaults)

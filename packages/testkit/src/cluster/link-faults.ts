@@ -1,8 +1,10 @@
 import { type Clock, type HostPort, type NodeId, totalLength } from '@trimaran/common'
+import { unresponsiveAfterMs } from '@trimaran/transport/link-state/link-timing'
 import type {
   Direction,
   Lane,
   LinkQuality,
+  LinkStatus,
   PeerAddress,
   PeerLinks,
   PeerReceiver,
@@ -30,21 +32,28 @@ const toLinkKey = (from: NodeId, to: NodeId): string => `${from}→${to}`
  * the partition heals.
  */
 export class LinkFaults {
-  readonly #blockedLinks = new Map<string, Cut>()
+  readonly #clock: Clock
+  readonly #blockedLinks = new Map<string, Cut & { readonly sinceMs: number }>()
+  readonly #pausedSinceMs = new Map<NodeId, number>()
   readonly #nodeLinks = new Map<NodeId, FaultyLinks>()
   /** Frames sent and not received yet. */
   readonly #inFlight = new Map<string, number>()
   /** The killed nodes whose broken connections are hidden, each with its timer's cancellation. */
-  readonly #undetected = new Map<NodeId, () => void>()
+  readonly #undetected = new Map<NodeId, { readonly sinceMs: number; cancel(): void }>()
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
 
   /** Kafka detects a crash only through its timeouts, and ignores the broken connections. */
-  hideCrash(nodeId: NodeId, clock: Clock, forMs: number): void {
-    const reveal = (): void => this.revealCrash(nodeId)
-    this.#undetected.set(nodeId, clock.wakeAt(clock.monotonicMs() + forMs, reveal))
+  hideCrash(nodeId: NodeId, forMs: number): void {
+    const sinceMs = this.#clock.monotonicMs()
+    const cancel = this.#clock.wakeAt(sinceMs + forMs, () => this.revealCrash(nodeId))
+    this.#undetected.set(nodeId, { sinceMs, cancel })
   }
 
   revealCrash(nodeId: NodeId): void {
-    this.#undetected.get(nodeId)?.()
+    this.#undetected.get(nodeId)?.cancel()
     if (!this.#undetected.delete(nodeId)) return
     for (const nodeLinks of this.#nodeLinks.values()) nodeLinks.deliverPending(nodeId)
   }
@@ -60,7 +69,7 @@ export class LinkFaults {
   }
 
   get blockedLinks(): readonly Cut[] {
-    return [...this.#blockedLinks.values()]
+    return [...this.#blockedLinks.values()].map(({ from, to }) => ({ from, to }))
   }
 
   get framesInFlight(): number {
@@ -74,7 +83,22 @@ export class LinkFaults {
   }
 
   block(from: NodeId, to: NodeId): void {
-    if (from !== to) this.#blockedLinks.set(toLinkKey(from, to), { from, to })
+    if (from === to || this.isBlocked(from, to)) return
+    this.#blockedLinks.set(toLinkKey(from, to), { from, to, sinceMs: this.#clock.monotonicMs() })
+  }
+
+  /**
+   * How long a fault has kept the node from contact with its peer, or null without such a fault.
+   * TCP needs both directions, so a one-way partition counts for both nodes.
+   */
+  outageMs(nodeId: NodeId, peer: NodeId): number | null {
+    const sinceMs = Math.min(
+      this.#blockedLinks.get(toLinkKey(nodeId, peer))?.sinceMs ?? Infinity,
+      this.#blockedLinks.get(toLinkKey(peer, nodeId))?.sinceMs ?? Infinity,
+      this.#pausedSinceMs.get(peer) ?? Infinity,
+      this.#undetected.get(peer)?.sinceMs ?? Infinity,
+    )
+    return sinceMs === Infinity ? null : Math.round(this.#clock.monotonicMs() - sinceMs)
   }
 
   heal(): void {
@@ -88,14 +112,20 @@ export class LinkFaults {
     for (const { from, to } of pairs.values()) this.#nodeLinks.get(to)?.onLinkHealed(from)
   }
 
+  onPaused(nodeId: NodeId): void {
+    this.#pausedSinceMs.set(nodeId, this.#clock.monotonicMs())
+  }
+
   /** Notifies the nodes that connected to this node during its pause that it is now reachable. */
   onResumed(nodeId: NodeId): void {
+    this.#pausedSinceMs.delete(nodeId)
     for (const nodeLinks of this.#nodeLinks.values()) nodeLinks.deliverPending(nodeId)
   }
 
   /** Frames in flight from or to a killed node are lost. */
   onKilled(nodeId: NodeId): void {
     this.#nodeLinks.delete(nodeId)
+    this.#pausedSinceMs.delete(nodeId)
     for (const peer of this.#nodeLinks.keys()) this.clearInFlight(nodeId, peer)
   }
 
@@ -162,6 +192,18 @@ class FaultyLinks implements PeerLinks {
 
   qualityOf(peer: NodeId): LinkQuality | null {
     return this.#links.qualityOf?.(peer) ?? null
+  }
+
+  /** The real links keep exchanging keepalives during a fault, so their states are replaced. */
+  statuses(): readonly LinkStatus[] {
+    return (this.#links.statuses?.() ?? []).map(status => {
+      const outageMs = this.#faults.outageMs(this.#nodeId, status.nodeId)
+      const isKnownDown = status.state === 'disconnected' && !this.#pendingEvents.has(status.nodeId)
+      if (outageMs === null || isKnownDown) return status
+      return outageMs < unresponsiveAfterMs
+        ? { ...status, state: 'connected', outageMs: 0 }
+        : { ...status, state: 'unresponsive', outageMs }
+    })
   }
 
   send(to: NodeId, frame: readonly Uint8Array[], lane?: Lane): boolean {

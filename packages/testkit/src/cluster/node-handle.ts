@@ -253,8 +253,7 @@ export class NodeHandle {
     this.#draining = null
     if (host === undefined) return this.#track(Promise.resolve())
     this.#state = 'killed'
-    if (detectAfterMs > 0)
-      this.#context.links.hideCrash(this.nodeId, this.#context.clock, detectAfterMs)
+    if (detectAfterMs > 0) this.#context.links.hideCrash(this.nodeId, detectAfterMs)
     return this.#track(this.#kill(host))
   }
 
@@ -289,7 +288,9 @@ export class NodeHandle {
   }
 
   pause(): void {
-    if (this.#host !== null) this.#gate.pause()
+    if (this.#host === null || this.#gate.isPaused) return
+    this.#gate.pause()
+    this.#context.links.onPaused(this.nodeId)
   }
 
   resume(): void {

@@ -1,6 +1,6 @@
 import { type Clock, nextRunMs } from '@trimaran/common'
 import { encodeSignal, isSignal } from '../rpc/envelope.ts'
-import { type LinkTiming, pingIntervalMs } from './link-timing.ts'
+import { type LinkTiming, pingIntervalMs, unresponsiveAfterMs } from './link-timing.ts'
 
 interface KeepalivePorts {
   readonly clock: Clock
@@ -47,9 +47,8 @@ export class Keepalive {
     return this.#hasReceived ? 0 : this.#silentIntervals * pingIntervalMs
   }
 
-  /** A single silent interval can be due to a pause of this process. */
   get isUnresponsive(): boolean {
-    return this.silentMs >= 2 * pingIntervalMs
+    return this.silentMs >= unresponsiveAfterMs
   }
 
   /** True if either end may have timed out, also because this process was paused. */

@@ -13,6 +13,8 @@ const roundTrips = (count: number, roundTripMs: RoundTripMs): number =>
   Math.round(count * Math.min(roundTripMs ?? 0, roundTripMaxMs))
 
 export const pingIntervalMs = 1_000
+/** A single interval without a message can be due to a pause of this process. */
+export const unresponsiveAfterMs = 2 * pingIntervalMs
 export const redialBackoff = {
   minMs: 20,
   maxMs: 200,
