@@ -5,7 +5,7 @@ import type { InjectedFault } from '../injection/injected-fault.ts'
 import type { Fault } from '../plan/fault.ts'
 import { atDeliveries, atWrites } from '../plan/points.ts'
 import { works } from '../plan/preconditions.ts'
-import { baselineOf } from './rounds.ts'
+import { baselineOf, heartbeatMsMax } from './rounds.ts'
 
 const hiddenMs = 5000
 /** Added to the baseline's duration, for the first metadata request that includes a topic. */
@@ -54,6 +54,8 @@ async function hideInputs(fault: InjectedFault): Promise<void> {
   await hideTopics(fault, 'inputs')
   await fault.until(() => host.traffic.hasDelivered, discoveryMs)
   if (host.traffic.hasDelivered || fault.isDisarmed) return
+  // A rejoin would hide that a member never updates its empty assignment, so its heartbeats go on.
+  if (host.traffic.generationCount > 0) return host.closeIdleConnections(2 * heartbeatMsMax)
   fault.note('the connections close, so that the clients refresh their metadata')
   host.setOutage(true)
   await fault.sleep(disconnectMs)
