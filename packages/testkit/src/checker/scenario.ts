@@ -14,6 +14,8 @@ export interface Resource {
 export interface Usage {
   readonly outputs: readonly (Resource & {
     readonly awaitsReplication: boolean
+    /** In ascending order. */
+    readonly writtenPartitions: readonly number[]
     /** True if the application also reads the topic. */
     readonly isConsumed: boolean
   })[]
@@ -109,6 +111,8 @@ export interface Scenario {
   readonly label: string
   /** An index into the baseline's resources. Without it, any topic or group triggers the fault. */
   readonly target?: { readonly kind: 'outputs' | 'inputs' | 'groups'; readonly index: number }
+  /** The partitions of the target topic at which a write triggers the fault, if it comes early. */
+  readonly partitions?: readonly number[]
   readonly dependency?: UsedDependency
   readonly failure?: PartialFailure
   /** The dependency's responses that precede a `stalled response`. */

@@ -132,12 +132,29 @@ const outage = {
   failsHandler: true,
 }
 
-const ofPartition = (label: string, start: (fault: InjectedFault) => Promise<void>): Variant => ({
+/**
+ * A held write blocks its connection, so the first flush may show only one partition. Each scenario
+ * therefore starts at a write to its own half of the partitions.
+ */
+function halfOf(partitions: readonly number[], end: 'lowest' | 'highest'): readonly number[] {
+  const count = Math.max(1, Math.floor(partitions.length / 2))
+  return end === 'lowest' ? partitions.slice(0, count) : partitions.slice(-count)
+}
+
+const ofPartition = (
+  end: 'lowest' | 'highest',
+  start: (fault: InjectedFault) => Promise<void>,
+): Variant => ({
   ...outage,
   plan: facts =>
     forEach('outputs', facts, 'produce', ({ records }) => records > 1)
       .filter(isEarly)
-      .map(each => ({ ...each, label: `${each.label}, ${label}`, extraMs: 2 * defaultRetriesMs })),
+      .map(each => ({
+        ...each,
+        label: `${each.label}, ${end} partition`,
+        partitions: halfOf(facts.outputs[each.target?.index ?? 0]?.writtenPartitions ?? [], end),
+        extraMs: 2 * defaultRetriesMs,
+      })),
   start,
 })
 
@@ -150,8 +167,8 @@ export const produceOutage: Fault = {
   seconds: 100,
   requires: [writes],
   variants: [
-    ofPartition('lowest partition', fault => failPartition(fault, Math.min)),
-    ofPartition('highest partition', failPartitionAndRecur),
+    ofPartition('lowest', fault => failPartition(fault, Math.min)),
+    ofPartition('highest', failPartitionAndRecur),
     {
       ...outage,
       plan: facts =>

@@ -372,13 +372,19 @@ export class InjectedFault {
 
   /** Repeats the fault for each further input topic. A test may read the output in any way. */
   async #checkFetch(exchange: Exchange, delivered: readonly string[]): Promise<void> {
-    const { setup, traffic } = this.host
+    const { setup, traffic, isIdentified } = this.host
     const inputs = delivered.filter(
       topic => setup.scope.topics !== undefined || traffic.isInput(topic),
     )
     const added = inputs.filter(topic => !this.#triggerTopics.has(topic))
     if (added.length > 0 && !this.#isDisarmed) await this.#act(exchange, added)
-    const [problem] = inputs.flatMap(topic => this.#script.checkDelivery?.(exchange, topic) ?? [])
+    // The application's own topics get no copy, which a test's reader would see as a duplicate.
+    // They can have aborted records only if the application writes them in transactions.
+    const checked = delivered.filter(
+      topic =>
+        inputs.includes(topic) || (isIdentified && traffic.outputs.get(topic)?.isTransactional),
+    )
+    const [problem] = checked.flatMap(topic => this.#script.checkDelivery?.(exchange, topic) ?? [])
     if (problem === undefined || this.problem !== null) return
     this.problem = problem
     this.isMisconfigured = true

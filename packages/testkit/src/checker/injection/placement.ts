@@ -105,13 +105,19 @@ export class Placement {
 
   #matchesWrite(exchange: Exchange): boolean {
     const { setup, traffic } = this.#host
-    const { target, phase } = setup.scenario ?? {}
+    const { target, phase, partitions } = setup.scenario ?? {}
     if (target === undefined) return true
     const topic = this.targetTopicIn(exchange)
     if (topic === undefined) return false
     // Records are counted, because the batching differs from run to run.
-    const skipped = Math.round((setup.baseline?.outputs[target.index]?.records ?? 0) / 3)
-    return phase === 'early' || (traffic.outputs.get(topic)?.records ?? 0) > skipped
+    const total = setup.baseline?.outputs[target.index]?.records ?? 0
+    const written = traffic.outputs.get(topic)?.records ?? 0
+    if (partitions === undefined) return phase === 'early' || written > Math.round(total / 3)
+    const isPreferred = exchange.entry.topics.some(
+      each => each.topic === topic && each.partitions.some(index => partitions.includes(index)),
+    )
+    // Records without keys may never reach the partitions of the run without faults.
+    return isPreferred || written > total / 2
   }
 
   #isTargetGroup(id: string): boolean {

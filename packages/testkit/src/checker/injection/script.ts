@@ -32,8 +32,8 @@ export interface Script {
     topics: readonly string[],
   ) => Promise<void>
   /**
-   * Checks each fetch that delivers an input topic, and returns any problem. With it, `act` runs
-   * for every input topic.
+   * Checks each fetch that delivers an input topic or the application's own transactional output,
+   * and returns any problem. With it, `act` runs for every input topic.
    */
   readonly checkDelivery?: (exchange: Exchange, topic: string) => string | null
   /** Changes each fetch response that has records. */

@@ -35,13 +35,20 @@ interface CommittedOffset {
   readonly offset: number
 }
 
+interface ObservedOutput {
+  records: number
+  awaitsReplication: boolean
+  isTransactional: boolean
+  readonly partitions: Set<number>
+}
+
 export const isCommit = ({ entry: { api }, body }: Exchange): boolean =>
   api === 'offsetCommit' || (api === 'endTxn' && body['committed'] === true)
 
 /** Records what a set of clients writes, receives and commits. */
 export class Traffic {
   readonly groups = new Map<string, ObservedGroup>()
-  readonly outputs = new Map<string, { records: number; awaitsReplication: boolean }>()
+  readonly outputs = new Map<string, ObservedOutput>()
   /** The number of distinct delivered records, for each topic. */
   readonly fetched = new Map<string, number>()
   usesTransactions = false
@@ -223,7 +230,9 @@ export class Traffic {
       ...this.#delays,
       outputs: [...this.outputs].map(([name, output]) => ({
         name,
-        ...output,
+        records: output.records,
+        awaitsReplication: output.awaitsReplication,
+        writtenPartitions: [...output.partitions].toSorted((a, b) => a - b),
         isConsumed: this.fetched.has(name),
       })),
       inputs: this.inputNames.map(name => ({
@@ -268,8 +277,17 @@ export class Traffic {
   }
 
   #countRecords(exchange: Exchange, sign: 1 | -1): void {
-    for (const { topic, lastOffsetDelta } of producedBatches(exchange)) {
-      const output = this.outputs.get(topic) ?? { records: 0, awaitsReplication: true }
+    for (const { topic, partition, lastOffsetDelta, isTransactional } of producedBatches(
+      exchange,
+    )) {
+      const output = this.outputs.get(topic) ?? {
+        records: 0,
+        awaitsReplication: true,
+        isTransactional: false,
+        partitions: new Set(),
+      }
+      output.partitions.add(partition)
+      output.isTransactional ||= isTransactional
       output.records += sign * (lastOffsetDelta + 1)
       output.awaitsReplication &&= exchange.body['acks'] === -1
       this.outputs.set(topic, output)
