@@ -58,6 +58,16 @@ describe.concurrent('trimaran test', { timeout: 300_000 }, () => {
     expect(stdout).toContain(text)
   })
 
+  test.for([
+    ['drains-queue', 4, 'did not rejoin group sink within its rebalance timeout of 10000 ms'],
+    ['none', 0, 'Passed.'],
+  ] as const)('a long backlog with the bug %s exits with %i', async ([bug, code, text]) => {
+    const args = ['--all-faults', '--scenario', 'backlog/a rebalance with a full queue']
+    const result = await run('draining-sink.yaml', ...args, '--', 'node', 'draining-sink.ts', bug)
+    expect(result.stdout).toContain(text)
+    expect(result.code).toBe(code)
+  })
+
   test('--all-faults crashes a service after it has acknowledged calls', async () => {
     const args = ['--all-faults', '--fault', 'crash-in-flight', '--fault', 'tombstone']
     const { stdout } = await run('queueing-api.yaml', ...args, ...relay('acknowledges-early'))

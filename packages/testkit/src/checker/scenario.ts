@@ -30,6 +30,8 @@ export interface Usage {
     readonly protocol: GroupProtocol | null
     readonly commits: boolean
     readonly hasStandardAssignor: boolean
+    /** The time that a classic group's member has to rejoin, or -1. */
+    readonly rebalanceTimeoutMs: number
   })[]
   /** The most generations of one classic group in which the application got an assignment. */
   readonly generationCount: number

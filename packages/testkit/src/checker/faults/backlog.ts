@@ -10,7 +10,7 @@ import type { Scenario } from '../scenario.ts'
 import { crashInBurst, failWritesInBurst, firstWriteMsMax } from './burst-scripts.ts'
 import { failDependency } from './dependencies.ts'
 import { crashAfterCommit, restartGracefully } from './restarts.ts'
-import { awaitHeartbeat } from './rounds.ts'
+import { awaitHeartbeat, heartbeatMsMax } from './rounds.ts'
 
 /** Exceeds a commit timer, but not the 10 s after which kafka-go repeats a write. */
 const stallMs = 6000
@@ -21,6 +21,8 @@ const handoverMs = 100
 /** Within the busy timeout of 5 s that many SQLite drivers have, so that a write only blocks. */
 const blockedDependencyMs = 4000
 const slowDependencyMs = 8000
+/** Outlasting the 300 s of librdkafka and the Java client would take too long. */
+const rebalanceTimeoutMsMax = 120_000
 
 function holdWrites(fault: InjectedFault, until: () => Promise<void>): void {
   fault.onProduce = ({ exchange, execute }) => exchange.hold(until(), execute)
@@ -62,11 +64,33 @@ async function rebalanceInBacklog(fault: InjectedFault, call: Call): Promise<Res
   fault.onRequest = async ({ exchange, execute }) => {
     if (exchange.body['memberId'] !== call.exchange.body['memberId']) return execute()
     if (exchange.entry.api === 'joinGroup') fault.onRequest = null
+    // A failed heartbeat still extends the session.
+    const response = await execute()
     return exchange.entry.api === 'heartbeat'
       ? errorResponse(exchange, errorCodes.REBALANCE_IN_PROGRESS)
-      : execute()
+      : response
   }
   return errorResponse(call.exchange, errorCodes.REBALANCE_IN_PROGRESS)
+}
+
+/** The coordinator is unaware of the injected rebalance, so it does not enforce this timeout. */
+async function requireRejoin(fault: InjectedFault, group: string): Promise<void> {
+  const { traffic } = fault.host
+  const { membershipChangeCount } = traffic
+  const hasRejoined = (): boolean => traffic.membershipChangeCount > membershipChangeCount
+  const timeoutMs = traffic.groups.get(group)?.firstJoin?.rebalanceTimeoutMs ?? -1
+  if (timeoutMs < 0) return
+  // The time for which the script holds the member's writes does not count.
+  await fault.until(hasRejoined, timeoutMs + rejoinMs)
+  if (hasRejoined() || fault.isDisarmed) return
+  fault.problem = `The consumer did not rejoin group ${group} within its rebalance timeout of ${timeoutMs} ms, so it would stall the group and then be removed. When a rebalance starts, stop processing queued records, or limit the queue.`
+}
+
+/** The burst must still outlast the timeout after the first heartbeat, and if it runs faster. */
+function longBurstMs({ groups }: Facts): number | undefined {
+  const timeoutsMs = groups.map(each => each.rebalanceTimeoutMs)
+  const longestMs = Math.max(...timeoutsMs.filter(ms => ms <= rebalanceTimeoutMsMax))
+  return longestMs > 0 ? 1.5 * longestMs + heartbeatMsMax + rejoinMs : undefined
 }
 
 /** `place` returns false if the application gives the scenario nothing to disturb. */
@@ -75,15 +99,15 @@ const withBurst =
     timing: BurstTiming,
     label: string,
     place: (facts: Facts) => Omit<Scenario, 'label'> | false,
+    durationMsOf?: (facts: Facts) => number | undefined,
   ): Variant['plan'] =>
   facts => {
     const backlog = facts.inputPlans?.backlogOf(facts) ?? 'there is no spec'
     if (typeof backlog === 'string')
       return { reason: backlog, fix: 'It needs a single input with a count, and derived output' }
     const placed = place(facts)
-    return placed
-      ? [{ ...placed, label, input: backlog.input(timing), isCalibration: timing === 'growing' }]
-      : []
+    const input = backlog.input(timing, durationMsOf?.(facts))
+    return placed ? [{ ...placed, label, input, isCalibration: timing === 'growing' }] : []
   }
 
 const hasCalls = ({ spec }: Facts): boolean => spec?.inputs.some(each => 'target' in each) === true
@@ -117,6 +141,7 @@ export const backlog: Fault = {
   description: 'Up to thousands of records arrive at once.',
   finds: 'A batch outlasts the session, or a full queue drops records',
   only: 'spec',
+  isStricterIfRequested: true,
   seconds: 150,
   requires: [hasInput],
   variants: [
@@ -189,6 +214,25 @@ export const backlog: Fault = {
         facts => consumes(facts) && { trigger: 'delivery' },
       ),
       start: restartGracefully,
+    },
+    {
+      summary: 'If requested, a rebalance in a backlog that outlasts the rebalance timeout',
+      adds: ['rebalance'],
+      plan: withBurst(
+        'at startup',
+        'a rebalance with a full queue',
+        facts =>
+          facts.isRequested('backlog') &&
+          consumes(facts) &&
+          longBurstMs(facts) !== undefined && { trigger: 'heartbeat' },
+        longBurstMs,
+      ),
+      prepare: awaitHeartbeat,
+      respond: async (fault, call) => {
+        const response = await rebalanceInBacklog(fault, call)
+        void requireRejoin(fault, String(call.exchange.body['groupId']))
+        return response
+      },
     },
   ],
 }

@@ -251,6 +251,7 @@ export class Traffic {
         protocol,
         commits: offsets.size > 0,
         hasStandardAssignor: standardAssignor.test(firstJoin?.protocols[0]?.name ?? ''),
+        rebalanceTimeoutMs: firstJoin?.rebalanceTimeoutMs ?? -1,
       })),
       generationCount: this.generationCount,
       hasConnected: this.hasConnected,

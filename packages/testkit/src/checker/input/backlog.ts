@@ -75,22 +75,23 @@ class Backlog {
     this.#commitsAllInput = commitsAllInput
   }
 
-  input(timing: BurstTiming): InputChange {
+  /** `durationMs` replaces the usual time that the burst takes to process. */
+  input(timing: BurstTiming, durationMs?: number): InputChange {
     return {
       prepare: async context => {
         await this.#rejectStaleEffects(context)
-        return this.#initialSpec(timing)
+        return this.#initialSpec(timing, durationMs)
       },
       // A key must stay in the partition that the burst uses.
-      ...(timing !== 'at startup' && {
+      ...((timing !== 'at startup' || durationMs !== undefined) && {
         write: (cluster, topic, records) => writeRecords(cluster, topic, this.#skew(records)),
       }),
-      finish: run => this.#run(timing, run),
+      finish: run => this.#run(timing, run, durationMs),
     }
   }
 
-  #initialSpec(timing: BurstTiming): Spec {
-    return timing === 'at startup' ? this.#disruptedSpec() : this.#upTo(this.#ownCount)
+  #initialSpec(timing: BurstTiming, durationMs?: number): Spec {
+    return timing === 'at startup' ? this.#disruptedSpec(durationMs) : this.#upTo(this.#ownCount)
   }
 
   /** A `reset` may remove only the effects of the records that the spec lists. */
@@ -103,10 +104,10 @@ class Backlog {
   }
 
   /** Resolves with the spec of all input that was sent, once the output is complete or stalls. */
-  async #run(timing: BurstTiming, run: SpecRun): Promise<Spec> {
+  async #run(timing: BurstTiming, run: SpecRun, durationMs?: number): Promise<Spec> {
     const input = inputOf(this.#extended)
     const burstMs = 'topic' in input ? targetMs.records : targetMs.calls
-    let spec = this.#initialSpec(timing)
+    let spec = this.#initialSpec(timing, durationMs)
     let startMs = performance.now()
     let isDrained = await drain(spec, run)
     if (isDrained && timing.startsWith('during')) return this.#sendDuringStall(timing, run)
@@ -132,8 +133,8 @@ class Backlog {
     return spec
   }
 
-  #disruptedSpec(): Spec {
-    const count = Math.ceil(this.#recordsPerMs * targetMs.disrupted) || unmeasuredCount
+  #disruptedSpec(durationMs: number = targetMs.disrupted): Spec {
+    const count = Math.ceil(this.#recordsPerMs * durationMs) || unmeasuredCount
     // Calls are concurrent, so even a slow service needs enough of them to overlap.
     const countMin = 'topic' in inputOf(this.#extended) ? 0 : firstBurst
     return this.#upTo(this.#ownCount + Math.max(count, countMin))
