@@ -1,3 +1,4 @@
+import { ObjectStoreError } from '@trimaran/common/object-store'
 import { schemaIdsOf, tierFormatVersion } from '@trimaran/metadata'
 import { encodeBatch } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
@@ -142,6 +143,28 @@ describe('restored groups', () => {
     expect(progressOf(await replace(lost))).toEqual([3, 3])
   })
 
+  test('keep an earlier backup if the log start offset advances within a chunk', async () => {
+    const world = new World()
+    const lost = await BackedUpCluster.start(world)
+    for (const topic of ['orders', 'output']) {
+      await lost.base.createTopic(topic)
+      await lost.base.upload({ topic })
+    }
+    for (const topic of [offsets, shareState]) await lost.createState(topic)
+    for (const { context } of lost.base.brokers) {
+      const { config } = context
+      context.config = () => ({ ...config(), chunkBytes: 10_000 })
+    }
+    commit(lost, 2, 'snapshot')
+    commit(lost, 3)
+    await world.run(recoveryPointMs)
+    lost.highWatermarks.output = 20
+    commit(lost, 8, 'snapshot')
+    lost.replica(1, shareState).incrementLogStartOffset(1)
+    await world.run(recoveryPointMs + twoRoundsMs)
+    expect((await replace(lost)).replica(2, shareState).logStartOffset).toBe(0)
+  })
+
   describe('after uploads were stuck for several full copies', () => {
     /** The groups commit 1 to 3, then the output gets stuck, and they commit up to 9. */
     async function startStuck(stick) {
@@ -195,6 +218,28 @@ describe('restored groups', () => {
       expect(backups()).toHaveLength(1)
       expect(progressOf(await replace(lost))).toEqual([9, 9])
     })
+
+    test.each(['unavailable', 'denied'])(
+      'keep their backups, and others are pruned, while a manifest is %s',
+      async reason => {
+        const { world, lost } = await startStuck(stickOutput)
+        const { manifestKey } = await lost.base.upload({ topic: 'orders' })
+        lost.base.interceptStore((call, method, key) =>
+          method === 'get' && key === manifestKey
+            ? Promise.reject(new ObjectStoreError(reason, 'The source store has failed.'))
+            : call(),
+        )
+        for (const value of ['1', '2', '3']) {
+          lost.put('key', value)
+          await world.run(recoveryPointMs)
+        }
+        await world.run(twoRoundsMs)
+        const keys = world.keys(`/${lost.log.topicId}/`)
+        expect(keys.filter(key => key.endsWith('.backup'))).toHaveLength(1)
+        expect(lost.base.problems).toContain('The source store has failed.')
+        expect(progressOf(await replace(lost))).toEqual([3, 3])
+      },
+    )
 
     test('find their backup behind many later ones', async () => {
       const { world, lost, backups } = await startStuck(stickOutput)

@@ -17,6 +17,9 @@ export interface StoredBackup {
  */
 export const keptGenerationsMax = 2
 
+export const isSameGeneration = (a: PartitionBackup, b: PartitionBackup): boolean =>
+  a.fullCopyWallMs === b.fullCopyWallMs && a.startOffset === b.startOffset
+
 export const hasRecordsAfter = (backup: PartitionBackup, position: GroupPosition): boolean =>
   backup.nextOffset > position.offset ||
   backup.lastEpoch > position.leaderEpoch ||
@@ -42,9 +45,7 @@ export async function findEarlierGenerations(
   if (!mayLackCommitsAt(later, position)) return generations
   for await (const earlier of backups) {
     if (earlier.key >= newest.key) continue
-    const { fullCopyWallMs, startOffset } = earlier.backup
-    if (fullCopyWallMs !== later.fullCopyWallMs || startOffset !== later.startOffset)
-      generations.push(earlier)
+    if (!isSameGeneration(earlier.backup, later)) generations.push(earlier)
     later = earlier.backup
     if (!mayLackCommitsAt(later, position)) break
   }

@@ -13,6 +13,7 @@ import { deleteObject, type Deletion } from '../deletion/rule.ts'
 import { hasObjects, listDirectories } from '../format/discovery.ts'
 import { listKeys } from '../format/document.ts'
 import { isInTier, topicsPrefix } from '../format/keys.ts'
+import { isOperationalError, nullIfLost } from '../operational-error.ts'
 import type { Ownership } from '../ownership/ownership.ts'
 import { activeTier } from '../ownership/tier-updates.ts'
 import { checkpointsPrefix, type GroupPosition, logStart } from './checkpoints.ts'
@@ -24,13 +25,19 @@ import {
   isGroupStateTopic,
   metadataPrefix,
   parseBackupKey,
+  type PartitionBackup,
   partitionBackupsPrefix,
   readMetadataBackup,
   readPartitionBackup,
   restorePrefix,
   topicBackupsPrefix,
 } from './format.ts'
-import { findEarlierGenerations, keptGenerationsMax, type StoredBackup } from './generations.ts'
+import {
+  findEarlierGenerations,
+  isSameGeneration,
+  keptGenerationsMax,
+  type StoredBackup,
+} from './generations.ts'
 import { collect } from './promises.ts'
 import { RestorePoint, type RestorePositions } from './restore-point.ts'
 
@@ -49,11 +56,17 @@ interface Garbage {
    */
   readonly isConfirmedBy?: (image: Image) => boolean
   /** Why a partition was skipped. It is reported after the others have been pruned. */
-  readonly error?: ObjectStoreError
+  readonly error?: Error
 }
 
 function skipIfCorrupt(error: unknown): Garbage {
   if (error instanceof ObjectStoreError && error.reason === 'corrupt') return { keys: [], error }
+  throw error
+}
+
+/** The restore point depends on other partitions' objects, which may be in a source store. */
+function skipIfFailed(error: unknown): Garbage {
+  if (isOperationalError(error)) return { keys: [], error: error as Error }
   throw error
 }
 
@@ -123,7 +136,7 @@ export class BackupPruner {
     const tier = activeTier(this.#context)
     const found: Garbage[] = []
     let keyCount = 0
-    let error: ObjectStoreError | undefined
+    let error: Error | undefined
     for await (const garbage of this.#findGarbage(tier)) {
       error ??= garbage.error
       if (garbage.keys.length > 0) found.push(garbage)
@@ -192,15 +205,27 @@ export class BackupPruner {
         yield await this.#replacedKeys(tierId, stored, pruned).catch(skipIfCorrupt)
       }
     }
-    let positions: RestorePositions | undefined
+    let pinning: Promise<RestorePositions> | undefined
     for (const stored of groupState) {
       const findPosition = async (): Promise<GroupPosition> => {
-        positions ??= await this.#restorePoint.pin(tierId, backupKeys)
+        const positions = await (pinning ??= this.#restorePoint.pin(tierId, backupKeys))
         return positions.get(partitionKey(stored.topicId, stored.partition))?.position ?? logStart
       }
-      yield await this.#replacedKeys(tierId, stored, pruned, findPosition).catch(skipIfCorrupt)
+      yield await this.#replacedKeys(tierId, stored, pruned, findPosition).catch(skipIfFailed)
     }
     this.#pruned = pruned
+  }
+
+  /**
+   * False if `keys` are only earlier chunk lists of the newest generation, which saves the search
+   * for the restore point. A new log start offset begins a generation even if it drops no chunk.
+   */
+  async #mayBeNeeded(keys: readonly string[], newest: PartitionBackup): Promise<boolean> {
+    const [oldestKey] = keys
+    if (oldestKey === undefined) return false
+    if (!keys.every(isBackupKey)) return true
+    const oldest = await readPartitionBackup(this.#context.store, oldestKey).catch(nullIfLost)
+    return oldest === null || !isSameGeneration(oldest, newest)
   }
 
   /** Returns the keys of the earlier backups that a rewind to `position` needs. */
@@ -248,7 +273,7 @@ export class BackupPruner {
     const isHeld = heldKey !== null && isInTier(heldKey, tierId)
     let obsolete = isHeld ? unreferenced.filter(key => key > heldKey) : unreferenced
     // Without `completeFrom`, it is unknown when the earlier generations can be released.
-    if (findRewindPosition && backup.completeFrom && !obsolete.every(isBackupKey)) {
+    if (findRewindPosition && backup.completeFrom && (await this.#mayBeNeeded(obsolete, backup))) {
       const position = await findRewindPosition()
       const needed = await this.#keysForRewind({ key: newest, backup }, older, position)
       obsolete = obsolete.filter(key => !needed.has(key))
