@@ -1,3 +1,4 @@
+import { ObjectStoreError } from '@trimaran/common/object-store'
 import { describe, expect, test } from 'vitest'
 import { encodeJson } from '../src/format/document.ts'
 import { findForks } from '../src/ownership/forks.ts'
@@ -90,4 +91,19 @@ describe.each(['original', 'fork'])('if an earlier release wrote the %s', writer
     await world.bucket.put(ownerKey(tierId), [encodeJson('owner', old)])
     expect(await findSuccessors(stale.context, id)).toEqual(isStopped ? [tier.id] : [])
   })
+})
+
+test.each([
+  ["its original's owner object", (id, method, key) => method === 'get' && key === ownerKey(id)],
+  ['the listing of the tiers', (_, method, key) => method === 'list' && key === ''],
+])('a fork gets its lease although access to %s is denied', async (_, isDenied) => {
+  const { world, original, id } = await start()
+  const copy = original.clone()
+  copy.interceptStore((call, method, key) =>
+    isDenied(id, method, key) ? Promise.reject(new ObjectStoreError('denied', 'Denied.')) : call(),
+  )
+  const forkId = await forkTier(copy.context, id)
+  await copy.start().world.run(5 * intervalMs)
+  expect(await readOwner(world.bucket, forkId)).toMatchObject({ tierId: forkId })
+  expect(copy.problems).toBe('')
 })

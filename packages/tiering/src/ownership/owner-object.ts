@@ -45,7 +45,7 @@ export interface Owner {
   readonly taskIntervalMs?: number
   /** The tier was created by a node that had started from copied files. */
   readonly isCreatedByCopy?: boolean | undefined
-  /** Absent if the tier inherits none, or if an earlier release has written this object. */
+  /** Absent if the tier inherits none or could not read them. Earlier releases drop it. */
   readonly origin?: TierOrigin | undefined
 }
 

@@ -152,14 +152,28 @@ function isSuccessor(later: Candidate, { id, owner }: Candidate, clockSkewMs: nu
   return owner.writtenWallMs <= later.owner.createdWallMs + clockSkewMs
 }
 
-/** Reads only the cluster's own store, so that its lease never depends on a source store. */
+/** Uploads wait for the lease, so a permanent failure falls back to ordering by wall clocks. */
 export async function observeOrigin(
   context: TierContext,
   { inherited }: Tier,
 ): Promise<TierOrigin | undefined> {
   if (inherited.length === 0) return undefined
-  const store = context.stores?.own ?? context.store
   const inheritedIds = inherited.map(({ id }) => id)
+  try {
+    return await readOrigin(context, inheritedIds)
+  } catch (err) {
+    if (!(err instanceof ObjectStoreError) || isTransientError(err)) throw err
+    context.logEvent('warn', 'cannot read the owner objects of earlier tiers', {
+      err,
+      hint: 'a quorum recovery or takeover will order this tier by wall clocks',
+    })
+    return undefined
+  }
+}
+
+/** Reads only the cluster's own store, so that its lease never depends on a source store. */
+async function readOrigin(context: TierContext, inheritedIds: string[]): Promise<TierOrigin> {
+  const store = context.stores?.own ?? context.store
   const inheritedTokens: Record<string, string> = {}
   for (const id of inheritedIds) {
     const owner = await readIntactOwner(store, id)
