@@ -35,7 +35,7 @@ const eventReasons = { truncate: 'diverged', restart: 'behind', rebuild: 'compac
 const noSpaceReportIntervalMs = 60_000
 const noSpaceHints = {
   tail: 'the leader does not have these records; this replica cannot catch up until its disk has space for a copy of up to one segment',
-  log: 'this log must be replicated again; the replica cannot catch up until its disk has space for a second copy',
+  log: "this log must be replicated again; the replica cannot catch up until its disk has space for a second copy. Free up space, enlarge the volume, or stop the node and move the replica's folder to another disk",
 }
 
 /**
