@@ -172,8 +172,8 @@ export function* electLeaders(
 const rebalancedPerRoundMax = 1000
 
 /**
- * Moves leadership back to preferred leaders that are in sync. Each round starts further on,
- * because partitions whose handover keeps failing would otherwise use up every round.
+ * Moves leadership back to preferred leaders that are in sync. Each round starts at a later
+ * partition, because those whose handover keeps failing would otherwise starve the others.
  */
 export function* rebalanceLeaders(cluster: Cluster, round: number): Steps<MetadataRecord[]> {
   const records: MetadataRecord[] = []

@@ -91,7 +91,7 @@ test('a preferred replica that is not in sync is left alone', async () => {
   expect(cluster.describe('orders')).toBe('2/2')
 })
 
-test('preferred leaders that keep lagging do not keep the rebalance from the others', async () => {
+test('lagging preferred leaders do not starve the rebalance of other partitions', async () => {
   const isLagging = ({ partition }) => partition < 1_000
   const prepareHandover = async (_, { partitions }) => ({
     partitions: partitions
