@@ -1,13 +1,8 @@
-import { ObjectStoreError } from '@trimaran/common/object-store'
 import { schemaIdsOf, tierFormatVersion } from '@trimaran/metadata'
-import { encodeBatch } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
 import { ManifestCheck } from '../src/restore/manifest-check.ts'
 import { findPartialTransactions } from '../src/restore/partial-transactions.ts'
 import { parseCredentials } from '../../config/src/initial-users.ts'
-import { decodeGroupRecord, encodeGroupRecord } from '../../coordinator/src/group/records.ts'
-import { shareStateCodec } from '../../coordinator/src/share-state/records.ts'
-import { ProducerStates } from '../../log/src/producers/producer-state.ts'
 import { appendCheckpoint } from '../src/backup/checkpoints.ts'
 import { collect } from '../src/backup/promises.ts'
 import { encodeJson, readJson } from '../src/format/document.ts'
@@ -17,13 +12,18 @@ import {
   BackedUpCluster,
   contentOf,
   finish,
-  recordsIn,
   recoveryPointMs,
   replace,
 } from './support/backed-up-cluster.ts'
-import { intervalMs, outage, twoRoundsMs, World } from './support/owning-cluster.ts'
-
-const [offsets, shareState] = ['__consumer_offsets', '__share_group_state']
+import { outage, World } from './support/owning-cluster.ts'
+import {
+  append,
+  commit,
+  offsets,
+  openTransaction,
+  progressOf,
+  shareState,
+} from './support/group-commits.ts'
 
 async function start() {
   const world = new World()
@@ -41,55 +41,6 @@ async function start() {
   }
   await backUp()
   return { world, lost, backUp, lose }
-}
-
-const append = (cluster, topic, record) =>
-  cluster.append(encodeBatch({ records: [{ ...record, timestampMs: 1 }] }), topic)
-
-/** Advances a consumer group and a share group in `orders`. */
-function commit(cluster, offset: number, kind = 'update'): void {
-  const { topicId } = cluster.base.log()
-  const key = { groupId: 'g', topic: 'orders', topicId, partition: 0 }
-  const value = {
-    offset,
-    leaderEpoch: 0,
-    metadata: '',
-    commitTimestampMs: 1,
-    expireTimestampMs: -1,
-  }
-  append(cluster, offsets, encodeGroupRecord({ kind: 'offset', ...key, value }))
-  const state = {
-    snapshotEpoch: 0,
-    stateEpoch: 1,
-    leaderEpoch: 0,
-    deliveryCompleteCount: 0,
-    createTimestamp: 1,
-    writeTimestamp: 1,
-    startOffset: offset,
-    stateBatches: [],
-    checkpoint: null,
-  }
-  append(cluster, shareState, shareStateCodec.encode({ kind, key, value: state }))
-}
-
-function progressOf(cluster): number[] {
-  const last = (topic, decode) => {
-    const log = cluster.replica(2, topic)
-    const limits = { maxBytes: 1e6, endOffset: log.logEndOffset, minOneBatch: true }
-    const { key, value } = recordsIn(log.read(log.logEndOffset - 1, limits)).at(-1)
-    return decode(key, value).value
-  }
-  return [
-    last(offsets, decodeGroupRecord).offset,
-    last(shareState, shareStateCodec.decode).startOffset,
-  ]
-}
-
-function openTransaction(baseOffset: number): ProducerStates {
-  const states = new ProducerStates()
-  const producer = { producerId: 7, producerEpoch: 0, baseSequence: -1, isTransactional: true }
-  states.apply({ ...producer, baseOffset, lastOffset: baseOffset, maxTimestampMs: 0 }, null)
-  return states
 }
 
 describe('restored groups', () => {
@@ -141,115 +92,6 @@ describe('restored groups', () => {
     for (const each of lost.backups[0].written()) each.rewrite()
     await backUp()
     expect(progressOf(await replace(lost))).toEqual([3, 3])
-  })
-
-  test('keep an earlier backup if the log start offset advances within a chunk', async () => {
-    const world = new World()
-    const lost = await BackedUpCluster.start(world)
-    for (const topic of ['orders', 'output']) {
-      await lost.base.createTopic(topic)
-      await lost.base.upload({ topic })
-    }
-    for (const topic of [offsets, shareState]) await lost.createState(topic)
-    for (const { context } of lost.base.brokers) {
-      const { config } = context
-      context.config = () => ({ ...config(), chunkBytes: 10_000 })
-    }
-    commit(lost, 2, 'snapshot')
-    commit(lost, 3)
-    await world.run(recoveryPointMs)
-    lost.highWatermarks.output = 20
-    commit(lost, 8, 'snapshot')
-    lost.replica(1, shareState).incrementLogStartOffset(1)
-    await world.run(recoveryPointMs + twoRoundsMs)
-    expect((await replace(lost)).replica(2, shareState).logStartOffset).toBe(0)
-  })
-
-  describe('after uploads were stuck for several full copies', () => {
-    /** The groups commit 1 to 3, then the output gets stuck, and they commit up to 9. */
-    async function startStuck(stick) {
-      const world = new World()
-      const lost = await BackedUpCluster.start(world)
-      for (const topic of ['orders', 'output']) {
-        await lost.base.createTopic(topic)
-        await lost.base.upload({ topic })
-      }
-      for (const topic of [offsets, shareState, 'state']) await lost.createState(topic)
-      async function commitAndCompact(offset: number, count = 1) {
-        for (let done = 0; done < count; done++) {
-          commit(lost, offset, 'snapshot')
-          await world.run(intervalMs)
-        }
-        await lost.compact(offsets)
-        const log = lost.replica(1, shareState)
-        log.incrementLogStartOffset(log.logEndOffset - 1)
-        for (const each of lost.backups[0].written()) each.rewrite()
-        await world.run(twoRoundsMs)
-      }
-      for (const offset of [1, 2, 3]) await commitAndCompact(offset)
-      await stick(lost)
-      // So many checkpoints displace the last one that the uploads cover.
-      for (let offset = 4; offset <= 9; offset++) await commitAndCompact(offset, 30)
-      await world.run(twoRoundsMs)
-      const backups = () =>
-        world.keys(`/${lost.replica(1, offsets).topicId}/`).filter(key => key.endsWith('.backup'))
-      return { world, lost, backups }
-    }
-
-    const stickOutput = lost => (lost.highWatermarks.output = 20)
-
-    test.each([
-      ['a tiered partition', stickOutput],
-      ['a compacted partition', lost => (lost.highWatermarks.state = 20)],
-      [
-        'a transaction',
-        lost => lost.base.upload({ topic: 'output', producers: openTransaction(15) }),
-      ],
-    ])('resume where %s got stuck', async (_name, stick) => {
-      const { lost, backups } = await startStuck(stick)
-      expect(backups()).toHaveLength(3)
-      expect(progressOf(await replace(lost))).toEqual([3, 3])
-    })
-
-    test('need no earlier backup once the uploads have caught up', async () => {
-      const { world, lost, backups } = await startStuck(stickOutput)
-      await lost.base.upload({ topic: 'output' })
-      await world.run(twoRoundsMs)
-      expect(backups()).toHaveLength(1)
-      expect(progressOf(await replace(lost))).toEqual([9, 9])
-    })
-
-    test.each(['unavailable', 'denied'])(
-      'keep their backups, and others are pruned, while a manifest is %s',
-      async reason => {
-        const { world, lost } = await startStuck(stickOutput)
-        const { manifestKey } = await lost.base.upload({ topic: 'orders' })
-        lost.base.interceptStore((call, method, key) =>
-          method === 'get' && key === manifestKey
-            ? Promise.reject(new ObjectStoreError(reason, 'The source store has failed.'))
-            : call(),
-        )
-        for (const value of ['1', '2', '3']) {
-          lost.put('key', value)
-          await world.run(recoveryPointMs)
-        }
-        await world.run(twoRoundsMs)
-        const keys = world.keys(`/${lost.log.topicId}/`)
-        expect(keys.filter(key => key.endsWith('.backup'))).toHaveLength(1)
-        expect(lost.base.problems).toContain('The source store has failed.')
-        expect(progressOf(await replace(lost))).toEqual([3, 3])
-      },
-    )
-
-    test('find their backup behind many later ones', async () => {
-      const { world, lost, backups } = await startStuck(stickOutput)
-      lost.base.deleteDelayMs = 3_600_000
-      while (backups().length < 20) {
-        commit(lost, 9, 'snapshot')
-        await world.run(recoveryPointMs)
-      }
-      expect(progressOf(await replace(lost))).toEqual([3, 3])
-    })
   })
 
   test.each([
