@@ -42,8 +42,6 @@ type ProduceOptions = Omit<AppendRequest, 'partitions'>
 /** A produce between `begin` and `finish`. */
 export interface OpenProduce {
   readonly options: ProduceOptions
-  /** The timeout counts from here, because the appends of a wide produce can take seconds. */
-  readonly startedMs: number
   readonly parts: (AppendPartition | MirrorAppend)[]
   readonly results: AppendResult[]
   readonly delayed: DelayedProduce
@@ -118,7 +116,6 @@ export class Produces {
     const results: AppendResult[] = []
     return {
       options,
-      startedMs: this.#context.clock.monotonicMs(),
       parts: [],
       results,
       delayed: new DelayedProduce(this.#context, results),
@@ -169,7 +166,8 @@ export class Produces {
     // `timeoutMs` is.
     if (produce.awaitsFollowers && options.timeoutMs !== null) {
       const timeoutMs = Math.max(options.timeoutMs, options.acks === 1 ? leaderAckTimeoutMinMs : 0)
-      delayed.startTimer(produce.startedMs + timeoutMs, options.onWritten)
+      const leftMs = timeoutMs - (produce.window?.commitWaitMs ?? 0)
+      delayed.startTimer(this.#context.clock.monotonicMs() + leftMs, options.onWritten)
     }
     return response
   }

@@ -42,12 +42,13 @@ export class WriteWindow {
   #committedCount = 0
   #pipelineDepth = 1
   #hasWriteTimedOut = false
-  /** The request waits for no commit after half of its timeout. */
-  readonly #commitWaitEndMs: number
+  /** The time spent waiting for commits, which counts against the request's timeout. */
+  commitWaitMs = 0
+  readonly #commitWaitMaxMs: number
 
   constructor(clock: Clock, produces: WideProduces, waitMaxMs: number, timeoutMs: number) {
     // The other half is for the remaining appends, which a follower then gets in larger chunks.
-    this.#commitWaitEndMs = clock.monotonicMs() + timeoutMs / 2
+    this.#commitWaitMaxMs = timeoutMs / 2
     this.#clock = clock
     this.#produces = produces
     this.#waitMaxMs = waitMaxMs
@@ -92,7 +93,7 @@ export class WriteWindow {
 
   #nextCommit(): Promise<void> | null {
     const startMs = this.#clock.monotonicMs()
-    const leftMs = this.#commitWaitEndMs - startMs
+    const leftMs = this.#commitWaitMaxMs - this.commitWaitMs
     if (leftMs <= 0 || startMs - this.#produces.lastCommitTimeoutMs < commitWaitBackoffMs)
       return null
     const uncommittedMax = uncommittedChunksPerFetch * this.#chunkSize * this.#pipelineDepth
@@ -100,9 +101,10 @@ export class WriteWindow {
       const { partition, endOffset } = this.#replicated[this.#committedCount++] as Append
       if (!partition.leading || partition.highWatermark >= endOffset) continue
       const wait = this.#startWait(Math.min(this.#waitMaxMs, leftMs), isTimeout => {
+        const nowMs = this.#clock.monotonicMs()
+        this.commitWaitMs += nowMs - startMs
         // A short timeout of one client must not disable the waits of the others.
-        if (isTimeout && leftMs >= this.#waitMaxMs)
-          this.#produces.lastCommitTimeoutMs = this.#clock.monotonicMs()
+        if (isTimeout && leftMs >= this.#waitMaxMs) this.#produces.lastCommitTimeoutMs = nowMs
       })
       // The request's own wait for this partition reports any error.
       const part = { produce: { complete: wait.end }, index: 0 }
