@@ -29,6 +29,11 @@ export interface LoggerOptions {
   readonly descriptor?: number
   /** If `descriptor` refers to the file at this path, the file is rotated when it grows large. */
   readonly path?: string | undefined
+  /**
+   * Loads pino only for the first event. That is for a log that is usually off, because a fatal
+   * error that is flushed before pino has loaded has no stack trace.
+   */
+  readonly isLazy?: boolean
 }
 
 export const joinLoggers = (loggers: readonly Logger[]): Logger => ({
@@ -72,10 +77,10 @@ const reservedKeys = ['level', 'time', 'msg']
 /**
  * Creates a pino logger that writes one JSON line per event: a constant message and flat fields.
  * Secrets are redacted by field name. The logger is usable immediately, because events are buffered
- * until pino has loaded, which the first event causes. It never throws and never waits for its
- * reader.
+ * until pino has loaded. It never throws and never waits for its reader.
  */
-export function openLogger({ level, base, format, descriptor = 1, path }: LoggerOptions): Logger {
+export function openLogger(options: LoggerOptions): Logger {
+  const { level, base, format, descriptor = 1, path, isLazy = false } = options
   if (level === 'silent') return silentLogger
   const formatLine = (json: string): string =>
     format === 'text' ? formatTextLogLine(json, Object.keys(base)) : printableJson(json)
@@ -103,7 +108,7 @@ export function openLogger({ level, base, format, descriptor = 1, path }: Logger
   let buffered: Event[] = []
   /** Timestamp of the buffered event being written; null means the current time. */
   let eventTime: string | null = null
-  let opened: Promise<void> | undefined
+  let opened = isLazy ? undefined : open()
   let write: LogEvent = (eventLevel, message, fields) => {
     if (levels[eventLevel] < levels[level]) return
     buffered.push(createEvent(eventLevel, message, fields))
@@ -111,13 +116,13 @@ export function openLogger({ level, base, format, descriptor = 1, path }: Logger
   }
   async function open(): Promise<void> {
     const { default: pino } = await import('pino')
-    const options = {
+    const settings = {
       level,
       base,
       redact: { paths: ['password', 'token', 'saslAuthBytes', '*.password'], remove: true },
       timestamp: () => `,"time":"${eventTime ?? new Date().toISOString()}"`,
     }
-    const root = pino(options, { write: json => sink.write(formatLine(json)) })
+    const root = pino(settings, { write: json => sink.write(formatLine(json)) })
     write = (eventLevel, message, fields) =>
       root[eventLevel](omitReserved(reserved, fields), message)
     for (const { level: eventLevel, message, fields, time } of buffered) {

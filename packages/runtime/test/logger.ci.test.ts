@@ -57,6 +57,17 @@ test('lines logged before and after pino has loaded have the same shape, and no 
   }
 })
 
+test('a fatal error has its stack even if it is the first line', async () => {
+  const { lines } = await run(`
+    await import('pino')
+    await new Promise(setImmediate)
+    logger.logEvent('fatal', 'last words', { err: new Error('a bug') })
+    logger.flush()
+    process.exit(1)
+  `)
+  expect(lines.map(line => JSON.parse(line).err.stack)).toEqual([expect.stringContaining(' at ')])
+})
+
 test('JSON lines escape terminal and bidirectional controls, before and after pino has loaded', async () => {
   const group = 'a\u009b\u202e\u200f\u007f\u2028'
   const event = `logger.logEvent('info', 'seen', { group: ${JSON.stringify(group)} })`

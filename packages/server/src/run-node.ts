@@ -143,8 +143,9 @@ export async function runConfiguredNode(
     ...(nodeId !== null && { nodeId }),
     roles: roles.filter(role => role !== '').join(','),
   }
+  const isLazy = config.logLevel === 'silent'
   const loggerOn = (descriptor: number, path: string | undefined): Logger =>
-    openLogger({ level: 'trace', format: config.logFormat, base, descriptor, path })
+    openLogger({ level: 'trace', format: config.logFormat, base, descriptor, path, isLazy })
   const loggers = [loggerOn(1, options.outputFile)]
   const logLevels = new LogLevels(config.logLevel)
   const joined = joinLoggers(loggers)

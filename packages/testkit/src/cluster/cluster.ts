@@ -94,7 +94,7 @@ export class Cluster implements AsyncDisposable {
     const random = systemRandom()
     const stored = directory === undefined ? null : storedClusterId(dataDirectoryOf(directory, 1))
     this.#clusterId = stored ?? randomUuid(random)
-    const { logEvent } = openLogger({ level: 'trace', base: {} })
+    const { logEvent } = openLogger({ level: 'trace', base: {}, isLazy: true })
     const logLevel = options.logLevel ?? 'silent'
     this.#logEvent = new LogLevels(logLevel).filter(logEvent)
     internals.set(this, {
