@@ -18,7 +18,7 @@ import { sleepSync } from '@trimaran/runtime/platform/system'
 import { removePathSync } from '@trimaran/runtime/platform/busy-files'
 import { readProgress } from './progress-file.ts'
 import { ProgressWatch } from './progress-watch.ts'
-import { shellEnvironment } from './shell-environment.ts'
+import { localNodeEnvironment } from './shell-environment.ts'
 import {
   clearPid,
   logFile,
@@ -98,7 +98,7 @@ export function spawnNode(directory: string, state: LocalClusterState, id: numbe
       {
         detached: true,
         stdio: ['ignore', log, log, ...(lock === null ? [] : [lock])],
-        env: { ...nodeEnvironment, ...shellEnvironment(), CLUSTER_ID: state.clusterId },
+        env: { ...nodeEnvironment, ...localNodeEnvironment(), CLUSTER_ID: state.clusterId },
       },
     )
     if (child.pid === undefined) throw new CliError(`Node ${id} could not be started.`)

@@ -1,3 +1,5 @@
+import { allOptionVariables } from '@trimaran/security/jaas'
+
 const isKafkaVariable = (name: string): boolean => name.startsWith('KAFKA_')
 
 /**
@@ -7,6 +9,18 @@ const isKafkaVariable = (name: string): boolean => name.startsWith('KAFKA_')
  */
 export const shellEnvironment = (): NodeJS.ProcessEnv =>
   Object.fromEntries(Object.entries(process.env).filter(([name]) => !isKafkaVariable(name)))
+
+/**
+ * A Java agent in the shell's JAVA_TOOL_OPTIONS is meant for the user's programs. A node would open
+ * a JMX exporter's port on all interfaces, and those programs could then not start.
+ */
+export function localNodeEnvironment(): NodeJS.ProcessEnv {
+  const environment = shellEnvironment()
+  for (const name of allOptionVariables)
+    if (name in environment)
+      environment[name] = environment[name]?.replaceAll(/-javaagent:[^\s"']*/g, '')
+  return environment
+}
 
 /**
  * Returns the variables that map to broker configs. Others, such as `KAFKA_HOME`, have no effect on
