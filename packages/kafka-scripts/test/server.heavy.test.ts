@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { defaultInterNodePort, unusedRemoteZookeeperWarning } from '../src/server/zookeeper-mode.ts'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { trimaran, type Outcome } from '@trimaran/test-support/cli/local-cli'
@@ -115,6 +115,26 @@ describe('scripts for nodes', () => {
     expect(stderr).toContain(String(portOf(5)))
     expect(stderr).toContain('logs/kafkaServer.out')
   })
+
+  test("KAFKA_OPTS opens a JMX exporter agent's port, and its unread options are reported", async () => {
+    onTestFinished(async () => {
+      vi.unstubAllEnvs()
+      await script('kafka-server-stop.sh')
+    })
+    writeFileSync(join(home, 'my rules.yml'), 'rules: []')
+    const listeners = `PLAINTEXT://127.0.0.1:${portOf(6)},CONTROLLER://127.0.0.1:${portOf(7)}`
+    const settings = `listeners=${listeners}\nlog.dirs=${join(home, 'data-6')}\n`
+    writeFileSync(join(home, 'monitored.properties'), settings)
+    const agent = `-javaagent:jmx_prometheus.jar=127.0.0.1:${portOf(8)}:"my rules.yml"`
+    vi.stubEnv('KAFKA_OPTS', `${agent} -Djavax.net.ssl.trustStorePassword=hunter2`)
+    vi.stubEnv('KAFKA_HEAP_OPTS', '-Xmx1G')
+    const started = await script('kafka-server-start.sh', '-daemon', 'monitored.properties')
+    expect((await fetch(`http://127.0.0.1:${portOf(8)}/metrics`)).status).toBe(200)
+    const output = readFileSync(join(home, 'logs/kafkaServer.out'), 'utf8')
+    expect(output).toContain('JVM heap options without effect')
+    expect(started.stderr).toContain('-Djavax.net.ssl.trustStorePassword')
+    expect(started.stderr + output).not.toContain('hunter2')
+  }, 30_000)
 
   test.each([
     [[], 'USAGE: kafka-server-start.sh'],

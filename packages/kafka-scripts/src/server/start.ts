@@ -3,6 +3,7 @@ import { closeSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isWildcardHost } from '@trimaran/common'
+import { selectScriptVariables } from '@trimaran/config/jvm'
 import { parseProperties } from '@trimaran/config/properties-file'
 import { StaticConfigResolver } from '@trimaran/config/provider-references'
 import type { StartedNode } from '@trimaran/server/run-node'
@@ -27,6 +28,8 @@ import {
   unusedRemoteZookeeperWarning,
   localPeerSettings,
 } from './zookeeper-mode.ts'
+import { printable } from '@trimaran/common/printable'
+import { printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 
 /**
@@ -67,9 +70,14 @@ export const serverStart: Script = {
     const usesDiscovery = await usesZookeeperDiscovery(properties)
     const notice = usesDiscovery ? null : unusedRemoteZookeeperWarning(properties)
     if (notice !== null) process.stderr.write(`${notice}\n`)
+    const { variables, withheld } = selectScriptVariables(process.env)
+    if (withheld.length > 0)
+      printWarning(
+        `The node ignores ${printable(withheld.join(', '))}. It reads such options from EXTRA_ARGS.`,
+      )
     const logs = logDirectory(context)
     if (options.has('daemon')) return startDaemon(context, logs)
-    await runInForeground({ file, overrides, properties, logs, usesDiscovery })
+    await runInForeground({ file, overrides, properties, logs, usesDiscovery, variables })
     return 0
   },
 }
@@ -141,6 +149,8 @@ interface ForegroundOptions {
   readonly logs: string
   /** True if the node discovers its peers through a real ZooKeeper. */
   readonly usesDiscovery: boolean
+  /** The JVM options for the node. */
+  readonly variables: NodeJS.ProcessEnv
 }
 
 async function runInForeground({
@@ -149,6 +159,7 @@ async function runInForeground({
   properties,
   logs,
   usesDiscovery,
+  variables,
 }: ForegroundOptions): Promise<void> {
   const peerSettings = usesDiscovery ? {} : await localPeerSettings(properties)
   const { runNode } = await import('@trimaran/server/run-node')
@@ -161,7 +172,11 @@ async function runInForeground({
       ...(!usesDiscovery && { 'zookeeper.connect': '' }),
     },
     // Kafka itself does not take settings from the environment; only its images do.
-    environment: { ...shellEnvironment(), STORAGE_FORMAT_ARGS: readFormatArguments(properties) },
+    environment: {
+      ...shellEnvironment(),
+      ...variables,
+      STORAGE_FORMAT_ARGS: readFormatArguments(properties),
+    },
     logFile: join(logs, 'server.log'),
     outputFile: join(logs, outFileName),
     onProgress: recordProgress,
