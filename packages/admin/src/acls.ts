@@ -1,5 +1,6 @@
 /** Describes, creates and deletes ACLs. */
 import type { ClusterClient } from '@trimaran/client'
+import { CliError } from '@trimaran/common/tool'
 import {
   type Acl,
   aclOperations,
@@ -127,6 +128,18 @@ export async function findInactiveSubnets(
 ): Promise<Acl[]> {
   const subnets = acls.filter(hasValidSubnet)
   return subnets.length === 0 || (await fetchEnforcesSubnets(client)) ? [] : subnets
+}
+
+/** Earlier releases of Trimaran and Kafka accept a subnet, although it matches no client. */
+export async function createEnforcedAcls(
+  client: ClusterClient,
+  acls: readonly Acl[],
+): Promise<void> {
+  await createAcls(client, acls)
+  if ((await findInactiveSubnets(client, acls)).length > 0)
+    throw new CliError(
+      'The ACLs are stored, but have no effect, because this cluster does not enforce subnets. Upgrade all of its nodes, or replace the subnets with single IP addresses.',
+    )
 }
 
 /**

@@ -1,8 +1,9 @@
 import { groupLags } from '@trimaran/admin/lag'
 import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { alterShareOffsets } from '@trimaran/admin/share-offsets'
+import { ClusterClient } from '@trimaran/client'
 import { apis } from '@trimaran/protocol'
-import { beforeEach, describe, expect, test } from 'vitest'
+import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { handOver, joinShareGroup } from '@trimaran/test-support/cli/modern-groups'
 import { storing, streamsMember } from '@trimaran/test-support/cli/streams-groups'
 import { begin, hang, hangingProducerId } from '@trimaran/test-support/testkit/transactions'
@@ -263,6 +264,22 @@ describe('with a topic', { timeout: 30_000 }, () => {
     expect(await api.preview('spread-topics', { topics: ['orders'], nodes: [1] })).toEqual(
       rejection(400, 'Cannot place 2 replicas on node 1'),
     )
+  })
+
+  test('a subnet that the cluster stores without enforcing it is not reported as added', async () => {
+    const { request } = ClusterClient.prototype
+    // Releases up to 0.6.0 and Kafka before 4.4 do not report the feature.
+    const spy = vi.spyOn(ClusterClient.prototype, 'request').mockImplementation(async function (
+      ...args
+    ) {
+      return { ...(await request.apply(this, args)), finalizedFeatures: [] }
+    })
+    onTestFinished(() => spy.mockRestore())
+    const acl = { permission: 'deny', principal: 'ann', host: '10.0.0.0/8', operations: ['read'] }
+    const resource = { resourceType: 'topic', resourceName: 'net', patternType: 'literal' }
+    expect(await api.run('create-acl', { ...acl, ...resource })).toMatchObject({
+      error: expect.stringContaining('have no effect'),
+    })
   })
 
   test('the first ACL of a resource warns, and the check names the rule of each operation', async () => {

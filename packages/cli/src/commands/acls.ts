@@ -1,6 +1,6 @@
 import {
   type AclFilter,
-  createAcls,
+  createEnforcedAcls,
   deleteAcls,
   describeAcls,
   describeAuthorizer,
@@ -86,15 +86,6 @@ export const warnAboutInactiveSubnets = (command: RunningCommand): void =>
   printWarning(
     `The ACLs with subnets are not enforced. To review them: ${suggestedCommand(['acls', 'enforce-subnets'], command)}`,
   )
-
-/** Earlier releases of Trimaran and Kafka accept a subnet, although it matches no client. */
-async function createEnforcedAcls(client: ClusterClient, acls: readonly Acl[]): Promise<void> {
-  await createAcls(client, acls)
-  if ((await findInactiveSubnets(client, acls)).length > 0)
-    throw new CliError(
-      'The ACLs are stored, but have no effect, because this cluster does not enforce subnets. Upgrade all of its nodes, or replace the subnets with single IP addresses.',
-    )
-}
 
 /** The controller begins to enforce subnets when one request repeats all of the stored ones. */
 export async function enforceSubnets(

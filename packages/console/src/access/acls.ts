@@ -13,7 +13,7 @@ import {
 import {
   aclKey,
   type AclFilter,
-  createAcls,
+  createEnforcedAcls,
   deleteAcls,
   describeAcls,
   describeAuthorizer,
@@ -205,7 +205,7 @@ const createAcl = action({
   },
   async run({ client }, input) {
     const acls = buildNewAcls(input)
-    await createAcls(client, acls)
+    await createEnforcedAcls(client, acls)
     return { sentence: `Added ${pluralize(acls.length, 'ACL')}.` }
   },
 })
