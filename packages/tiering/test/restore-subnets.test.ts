@@ -1,5 +1,6 @@
 import { Delta, emptyImage, enforceSubnetsRecord } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
+import { MetadataBackupWriter } from '../src/backup/metadata-writer.ts'
 import { accessWarnings, subnetBlockers } from '../src/restore/access.ts'
 
 const resource = { resourceType: 2, resourceName: 'orders', patternType: 3 }
@@ -38,4 +39,15 @@ test.each([
 test('the plan names the subnet ACLs that stay without effect', () => {
   expect(accessWarnings(plan('inactive', 'new')).join()).toContain('effect: User:a on orders')
   expect(accessWarnings(plan('enforcing', 'new'))).toEqual([])
+})
+
+test('enforcing the stored subnets is an access change, whose backup is urgent', async () => {
+  let image = { ...images.inactive, tier: { id: 'tier', state: 'active' } }
+  const clock = { monotonicMs: () => 0, wallMs: () => 0 }
+  const store = { list: async () => ({ keys: [], nextPage: null }) }
+  const writer = new MetadataBackupWriter({ clock, store, image: () => image }, {})
+  await writer.write(async () => {})
+  expect(writer.hasAccessChange).toBe(false)
+  image = { ...image, featureLevels: images.enforcing.featureLevels }
+  expect(writer.hasAccessChange).toBe(true)
 })

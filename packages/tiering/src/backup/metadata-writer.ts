@@ -5,7 +5,7 @@
  */
 import { schedulerOf } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
-import { encodeSnapshotInSlices, type Image, type Tier } from '@trimaran/metadata'
+import { encodeSnapshotInSlices, enforcesSubnets, type Image, type Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { encodeDocument, encodeJson } from '../format/document.ts'
 import { readOwner } from '../ownership/owner-object.ts'
@@ -71,8 +71,10 @@ export class MetadataBackupWriter {
   }
 
   get hasAccessChange(): boolean {
-    const image = this.#context.image()
-    return accessFields.some(field => this.#backedUpImage?.[field] !== image[field])
+    const [backedUp, image] = [this.#backedUpImage, this.#context.image()]
+    // Enforcing subnets gives a stored DENY its effect without a change to the ACLs.
+    if (backedUp === null || enforcesSubnets(backedUp) !== enforcesSubnets(image)) return true
+    return accessFields.some(field => backedUp[field] !== image[field])
   }
 
   pendingAgeMs(): number {
