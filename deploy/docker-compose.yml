@@ -43,6 +43,7 @@ x-environment: &environment
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
   KAFKA_MIN_INSYNC_REPLICAS: 2
   KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
+  KAFKA_GROUP_STREAMS_INITIAL_REBALANCE_DELAY_MS: 0
   # The console needs no login, because anyone who can reach it can also reach the unauthenticated
   # Kafka ports.
   KAFKA_CONSOLE_ANONYMOUS_WRITE: 'true'

@@ -72,6 +72,7 @@ x-environment: &environment
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
   KAFKA_MIN_INSYNC_REPLICAS: 2
   KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
+  KAFKA_GROUP_STREAMS_INITIAL_REBALANCE_DELAY_MS: 0
   # If true, data-loss faults can be injected from inside the container (docs/testing/chaos.md). For
   # tests only.
   KAFKA_TEST_FAULTS: ${TRIMARAN_TEST_FAULTS:-false}

@@ -151,8 +151,12 @@ const defaultDataDirectory = 'data'
 export function loadConfig(sources: ConfigSources): ServerConfig {
   const merged = mergeSources(sources)
   try {
-    const configuredKeys = new Set(merged.resolved.keys())
-    const config = { ...buildConfig(sources, merged), configuredKeys }
+    const built = buildConfig(sources, merged)
+    // An empty value usually leaves a key unset, and then the node may derive it.
+    const isSet = ([key, value]: [string, string]) =>
+      value.trim() !== '' || built.properties.get(key) === ''
+    const configuredKeys = new Set([...merged.resolved].filter(isSet).map(([key]) => key))
+    const config = { ...built, configuredKeys }
     const notices = [...config.notices, ...initialAclNotices(config.properties)]
     const registryListener = parseRegistryListener(config.properties, config.roles.broker, notices)
     const { variables } = merged.fromEnvironment

@@ -3,14 +3,13 @@ import {
   aclFilterProblem,
   aclKey,
   aclProblem,
-  enforcesSubnets,
+  beginsEnforcingSubnets,
   enforceSubnetsRecord,
   matchesAcl,
   exactResourceNameOf,
   subnetProblem,
 } from '@trimaran/metadata'
 import type { Acl, ControllerRequests, MetadataRecord } from '@trimaran/metadata'
-import { hasValidSubnet } from '@trimaran/protocol'
 import {
   type Cluster,
   type Decision,
@@ -46,7 +45,7 @@ export function createAcls(
   const accepted = acls.filter(
     (_acl, index) => response.results[index]?.errorCode === success.errorCode,
   )
-  if (enforcesSubnets(image) || !accepted.some(hasValidSubnet)) return { records, response }
+  if (!beginsEnforcingSubnets(image, accepted)) return { records, response }
   const blocker = subnetBlocker(cluster, accepted)
   if (blocker !== null) return rejectRequest(blocker)
   const all = withFormatUpgrade(image, [enforceSubnetsRecord, ...records])

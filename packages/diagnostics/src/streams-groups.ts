@@ -8,7 +8,7 @@ const reasons: ReadonlyMap<string, readonly [cause: string, advice: string]> = n
     'missingSourceTopics',
     [
       'source topics are missing',
-      'Create them, or correct their names in the application. The group then starts by itself.',
+      'Create them, or correct their names in the application. Then restart the application, which fails after two heartbeat intervals without them.',
     ],
   ],
   [

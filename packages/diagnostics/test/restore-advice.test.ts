@@ -15,7 +15,7 @@ function verdictOf({
   const tail = { reason: 'diverged', leader: 1, records: 5 }
   const events = [
     emit('m', 0, 'records.lost', about, { reason: 'uncleanElection' }),
-    ...truncatedBy.map(node => emit(node, second, 'log.truncated', of('orders'), tail)),
+    ...truncatedBy.map(node => emit(node, second, 'log.truncated', of(topics.at(-1)), tail)),
     ...later.map(kind => emit('m', second, kind, about, { removed: [4] })),
   ]
   const snapshot = viewOf({ nowMs: 10 * second, ...view })

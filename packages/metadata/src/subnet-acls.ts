@@ -19,3 +19,9 @@ export const enforcesSubnets = ({ featureLevels }: Pick<Image, 'featureLevels'>)
 /** Returns the ACLs that would take effect if the cluster began to enforce subnets. */
 export const inactiveSubnetAcls = (image: Pick<Image, 'acls' | 'featureLevels'>): Acl[] =>
   enforcesSubnets(image) ? [] : [...image.acls.values()].filter(hasValidSubnet)
+
+/** True if these ACLs have the cluster's first subnet to enforce. */
+export const beginsEnforcingSubnets = (
+  image: Pick<Image, 'featureLevels'>,
+  acls: readonly Acl[],
+): boolean => !enforcesSubnets(image) && acls.some(hasValidSubnet)

@@ -3,11 +3,18 @@
  * levels, in memory, so these requests need no controller. The error messages match Kafka's.
  */
 import type { LoggerName, LogLevel, LogLevels } from '@trimaran/common'
-import { configSources, type CallOutcome, type DescribedConfig } from '@trimaran/metadata'
+import {
+  configSources,
+  type CallOutcome,
+  type ControllerRequests,
+  type DescribedConfig,
+} from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import type { ConfigChange } from './alter-configs.ts'
 import { logChange } from './audit-log.ts'
 import type { AdminContext } from './context.ts'
+
+type ConfigChange =
+  ControllerRequests['alterConfigs']['request']['resources'][number]['changes'][number]
 
 /** Kafka's names for each logger. A name is listed only if our logger covers the same subject. */
 const kafkaNames: Readonly<Record<Exclude<LoggerName, 'root'>, readonly string[]>> = {

@@ -13,6 +13,10 @@ import type { StreamsHeartbeatRequest as Request } from './requests.ts'
 import { entriesOf, roles, taskKey } from './tasks.ts'
 import { sameTopology } from './topology.ts'
 
+/** The first sentence is Kafka's. Deleting the group would work too, but loses its offsets. */
+const topologyUpdateMessage =
+  'Topology updates are not supported yet. To keep the offsets, stop all instances, run the application once with group.protocol=classic, and then switch back.'
+
 const invalid = (message: string): MemberRejection => ({
   errorCode: errorCodes.INVALID_REQUEST,
   message,
@@ -55,7 +59,7 @@ export function heartbeatRejection(
   if (topology !== null) {
     const isUpdate =
       stored !== undefined && topology.epoch >= stored.epoch && !sameTopology(stored, topology)
-    return isUpdate ? invalid('Topology updates are not supported yet.') : null
+    return isUpdate ? invalid(topologyUpdateMessage) : null
   }
   if (stored === undefined) return fenced('The group has no topology.')
   // The member's tasks could conflict with those that the other process already has.

@@ -235,7 +235,9 @@ describe('topics', () => {
     const other = { epoch: 1, subtopologies: [subtopology('0', { sourceTopics: ['orders'] })] }
     expect(await world.member('b', { topology: other }).beat()).toMatchObject({
       errorCode: INVALID_REQUEST,
-      errorMessage: 'Topology updates are not supported yet.',
+      errorMessage: expect.stringMatching(
+        /^Topology updates are not supported yet.*protocol=classic/,
+      ),
     })
     expect(statusCodes(await world.member('b').beat())).toEqual([codes.staleTopology])
     const reordered = { epoch: 1, subtopologies: topology.subtopologies.toReversed() }

@@ -53,6 +53,7 @@ export function nodeSettings(state: LocalClusterState, node: LocalNode): Map<str
     // The cluster stores this value at its first start, so nodes that join later cannot change it.
     ...(initialVoters.length >= 3 ? [['min.insync.replicas', '2'] as const] : []),
     ['group.initial.rebalance.delay.ms', '0'],
+    ['group.streams.initial.rebalance.delay.ms', '0'],
   ])
 }
 

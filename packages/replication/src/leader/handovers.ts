@@ -83,7 +83,8 @@ export class Handovers {
   prepareShutdown(remainingMs: number): HandoverReport[] | null {
     if (this.#isStillWaiting(remainingMs)) return null
     const { table } = this.#context
-    const atRisk = [...table].filter(
+    const all = [...table]
+    const atRisk = all.filter(
       each => hasIncompleteFollower(each) || this.#needsUncleanElection(each),
     )
     const lastCopies = atRisk.filter(each => !this.#hasCompleteSuccessor(each))
@@ -98,7 +99,7 @@ export class Handovers {
     const expiresAtMs = Math.max(remainingMs - intervalMs, held === table ? -Infinity : finalHoldMs)
     this.#lastScan = { waiting, expiresAtMs }
     if (mustWait) return null
-    this.#warnOfLastCopies(lastCopies)
+    this.#warnOfLastCopies(all, lastCopies)
     return atRisk.filter(hasIncompleteFollower).map(report)
   }
 
@@ -160,9 +161,9 @@ export class Handovers {
   }
 
   /** Adds the partitions that a shutdown does not wait for, since no follower can be elected. */
-  #warnOfLastCopies(atRisk: readonly Partition[]): void {
+  #warnOfLastCopies(all: readonly Partition[], atRisk: readonly Partition[]): void {
     if (this.#hasWarned) return
-    const withoutSuccessor = [...this.#context.table].filter(
+    const withoutSuccessor = all.filter(
       each =>
         each.leading?.isUnderReplicated === true &&
         this.#awaitsFollower(each) &&

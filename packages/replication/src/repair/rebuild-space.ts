@@ -1,18 +1,23 @@
-import { partitionKey } from '@trimaran/common'
+import { type BrokerId, partitionKey } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
-import type { Services } from '../services.ts'
+import type { PartitionTable } from '../partition-table.ts'
 import type { PartitionName } from '../types.ts'
 
 /** The log that a rebuild would replace. Its size is the estimate for the new copy. */
 export type RebuiltLog = PartitionName &
   Pick<PartitionLog, 'diskCapacity' | 'logDirectory' | 'sizeBytes'>
 
+interface Context {
+  readonly brokerId: BrokerId
+  readonly table: PartitionTable
+}
+
 /** Tracks the final sizes of the rebuilds in progress, which compete for free space. */
 export class RebuildSpace {
-  readonly #context: Services<'brokerId' | 'table'>
+  readonly #context: Context
   readonly #inProgress = new Map<string, PartitionName & { readonly sizeBytes: number }>()
 
-  constructor(context: Services<'brokerId' | 'table'>) {
+  constructor(context: Context) {
     this.#context = context
   }
 
