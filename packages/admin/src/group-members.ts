@@ -200,7 +200,7 @@ function streamsMembership(group: StreamsGroupResult): Membership {
     authorizedOperations: group.authorizedOperations,
     topology,
     members: group.members.map(member => {
-      const streams = toStreamsMember(member)
+      const streams = toStreamsMember(member, group.assignmentEpoch)
       return {
         memberId: member.memberId,
         instanceId: member.instanceId,

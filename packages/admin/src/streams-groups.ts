@@ -23,8 +23,11 @@ export interface StreamsMember {
   /** The address for interactive queries (`application.server`). */
   readonly endpoint: string | null
   readonly topologyEpoch: number
+  /** Omits the tasks that the member has been asked to revoke, although it may still run them. */
   readonly tasks: TasksByRole
   readonly targetTasks: TasksByRole
+  /** False until the member has seen the target assignment, and has revoked what it must. */
+  readonly hasTargetEpoch: boolean
 }
 
 export interface Subtopology {
@@ -72,12 +75,16 @@ function toTasksByRole(assignment: MemberResult['assignment']): TasksByRole {
   }
 }
 
-export const toStreamsMember = ({ userEndpoint, ...member }: MemberResult): StreamsMember => ({
+export const toStreamsMember = (
+  { userEndpoint, ...member }: MemberResult,
+  assignmentEpoch: number,
+): StreamsMember => ({
   processId: member.processId,
   endpoint: userEndpoint && `${userEndpoint.host}:${userEndpoint.port}`,
   topologyEpoch: member.topologyEpoch,
   tasks: toTasksByRole(member.assignment),
   targetTasks: toTasksByRole(member.targetAssignment),
+  hasTargetEpoch: member.memberEpoch >= assignmentEpoch,
 })
 
 /**

@@ -1,8 +1,10 @@
 import { beforeAll, expect, test } from 'vitest'
-import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
+import { ClusterClient } from '@trimaran/client'
+import { closedPort, sharedCluster } from '@trimaran/test-support/cli/fixtures'
 import { commandFor } from '@trimaran/test-support/cli/in-process-cli'
 import { promptAssignment, storing, streamsMember } from '@trimaran/test-support/cli/streams-groups'
 import { createStreamsGroups } from '@trimaran/test-support/kafka-scripts/streams-setting'
+import { fetchStreamsGroupExplanation } from '../src/why/streams-group.ts'
 
 const { cluster, client } = await sharedCluster(1, promptAssignment)
 const trimaran = commandFor(cluster.bootstrapServers)
@@ -39,16 +41,38 @@ test('describe shows the tasks that are moving between members', async () => {
   )
   await old.awaitTasks()
   await added.join()
-  await old.beat()
   const { state, members } = JSON.parse((await trimaran('groups describe moving --json')).stdout)
   const tasksOf = (id: string) => members.find(each => each.memberId === id).tasks
   expect(state).toBe('Reconciling')
   expect(tasksOf('added')).toMatchObject({ active: [], pending: [expect.any(String)] })
   expect(tasksOf('old').revoking).toEqual(tasksOf('added').pending)
-  expect((await linesOf('why group moving')).join(' ')).toMatch(
+  const why = async () => (await linesOf('why group moving')).join(' ')
+  expect(await why()).toMatch(
     /began to rebalance .* ago\. Member \S+ at 127.0.0.1 has yet to revoke task 0_\d\./,
   )
+  // StreamsGroupDescribe omits a task as soon as its owner has been asked to revoke it.
+  await old.beat()
+  expect((await why()).match(/Member .*?\. /g)).toEqual([
+    expect.stringContaining('at 127.0.0.1 has yet to acknowledge the new assignment'),
+  ])
   expect((await trimaran('why group live')).stdout).not.toContain('Streams group')
+})
+
+test('why names a static member that has stopped', async () => {
+  const topology = storing(['orders'], [])
+  const stopped = streamsMember(client, 'paused', topology, 'first', 'pod-0')
+  await stopped.awaitTasks()
+  await stopped.leave()
+  await streamsMember(client, 'paused', topology, 'second').join()
+  expect((await linesOf('why group paused')).join(' ')).toContain('pod-0 at 127.0.0.1 has stopped')
+})
+
+test('why still reports if no broker can describe the group', async () => {
+  const bootstrapServers = `127.0.0.1:${await closedPort()}`
+  const unreachable = new ClusterClient({ bootstrapServers, retryTimeoutMs: 0 })
+  expect(await fetchStreamsGroupExplanation(unreachable, 'live', [])).toEqual([
+    expect.stringContaining('The current state of the group is unknown: No broker can be reached'),
+  ])
 })
 
 test.for([

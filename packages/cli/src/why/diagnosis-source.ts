@@ -5,7 +5,7 @@
  */
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { ClientError, ConnectionError, RetriableError, type ClusterClient } from '@trimaran/client'
+import type { ClusterClient } from '@trimaran/client'
 import { composeDirectory, composeProgram } from '@trimaran/local-cluster/containers/compose-file'
 import { settingsInFile } from '@trimaran/local-cluster/processes/node-config'
 import {
@@ -28,6 +28,7 @@ import type { HealthSnapshot } from '@trimaran/diagnostics/health-snapshot'
 import { journalDirectoryName, readJournal } from '@trimaran/server/journal/read-files'
 import { composeArgs, searchContainers } from '../find-cluster.ts'
 import { clusterDirEnvVar } from '../program/cluster-selection.ts'
+import { isUnavailable } from './unavailable.ts'
 
 export interface ClusterReport {
   /** The cluster's current health, with its cause and suggested fixes. */
@@ -134,11 +135,7 @@ export class DiagnosisSource {
     try {
       return await this.#queryCluster(client, eventsMax)
     } catch (error) {
-      const isUnavailable =
-        error instanceof RetriableError ||
-        error instanceof ConnectionError ||
-        (error instanceof ClientError && error.problem.kind === 'unreachable')
-      if (!isUnavailable || this.directory === null) throw error
+      if (!isUnavailable(error) || this.directory === null) throw error
       await this.#refreshProcesses()
       return this.#readFiles()
     }
