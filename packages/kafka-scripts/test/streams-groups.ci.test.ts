@@ -95,6 +95,15 @@ test("never deletes an input topic or another application's topic", async () => 
     .toEqual(['shop-own-changelog'])
 })
 
+test('the application reset keeps input topics that the command line omits', async () => {
+  const [own, other] = ['bank-rates-changelog', 'bank-eu-rates-changelog']
+  for (const name of [own, other]) await cluster.createTopic({ name, partitions: 1 })
+  await stoppedStreamsGroup(client, 'bank', storing([own], ['bank-sums-changelog']))
+  await stoppedStreamsGroup(client, 'bank-eu', storing([other], []))
+  const { stdout } = await script('kafka-streams-application-reset', '--application-id bank')
+  expect(stdout).toContain('internal topics [bank-sums-changelog]')
+})
+
 test('keeps the internal topics of a group that it does not reset', async () => {
   await stoppedStreamsGroup(client, 'kept', countingTopology('kept', 'orders'))
   for (const scope of ['--group kept --input-topic clicks', '--group live --all-input-topics'])

@@ -1,7 +1,7 @@
 /** Decides which topics may be deleted as internal to a Kafka Streams application. */
 import type { ClusterClient } from '@trimaran/client'
 import { describeGroup, listGroups, type DescribedGroup } from '@trimaran/admin/groups'
-import { internalTopicsOf } from '@trimaran/admin/streams-groups'
+import { internalTopicsOf, sourceTopicsOf } from '@trimaran/admin/streams-groups'
 
 /** The suffixes of Kafka Streams internal topics. */
 const internalPattern =
@@ -12,8 +12,9 @@ const hasInternalName = (topic: string, applicationId: string): boolean =>
 
 /**
  * Returns the topics whose names mark them as internal to the application. Names are ambiguous:
- * `shop-eu-sums-changelog` fits both `shop` and `shop-eu`. A topic is therefore omitted if it also
- * fits another streams group, whose topology has it as an internal topic.
+ * `shop-eu-sums-changelog` fits both `shop` and `shop-eu`. A topic is therefore omitted if a
+ * streams group that it fits reads it as input, or if another such group has it as an internal
+ * topic.
  */
 export async function selectInternalTopics(
   client: ClusterClient,
@@ -22,14 +23,16 @@ export async function selectInternalTopics(
 ): Promise<string[]> {
   const candidates = topics.filter(topic => hasInternalName(topic, applicationId))
   if (candidates.length === 0) return []
-  const others = (await listGroups(client)).filter(
+  const fitting = (await listGroups(client)).filter(
     ({ groupId, type }) =>
-      type.toLowerCase() === 'streams' &&
-      groupId !== applicationId &&
-      candidates.some(topic => hasInternalName(topic, groupId)),
+      type.toLowerCase() === 'streams' && candidates.some(topic => hasInternalName(topic, groupId)),
   )
-  const described = await Promise.all(others.map(({ groupId }) => describeGroup(client, groupId)))
-  const claimed = new Set(described.flatMap(group => internalTopicsOf(group?.topology ?? null)))
+  const claims = fitting.map(async ({ groupId }) => {
+    const topology = (await describeGroup(client, groupId))?.topology ?? null
+    const internal = groupId === applicationId ? [] : internalTopicsOf(topology)
+    return [...sourceTopicsOf(topology), ...internal]
+  })
+  const claimed = new Set((await Promise.all(claims)).flat())
   return candidates.filter(topic => !claimed.has(topic))
 }
 
