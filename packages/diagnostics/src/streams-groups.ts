@@ -3,12 +3,16 @@
 /** A streams group's status names up to three topics, each with an error message. */
 export const statusLengthMax = 1000
 
+/** Deleting the group would work too, but loses its offsets. */
+const topologyChange =
+  'A group keeps its first topology, so run a changed application once with group.protocol=classic.'
+
 const reasons: ReadonlyMap<string, readonly [cause: string, advice: string]> = new Map([
   [
     'missingSourceTopics',
     [
       'source topics are missing',
-      'Create them, or correct their names in the application. Then restart the application, which fails after two heartbeat intervals without them.',
+      `Create them and restart the application, which fails after two heartbeat intervals without them. If their names are wrong, correct them. ${topologyChange}`,
     ],
   ],
   [
@@ -22,7 +26,7 @@ const reasons: ReadonlyMap<string, readonly [cause: string, advice: string]> = n
     'missingInternalTopics',
     [
       'its internal topics could not be created',
-      "They are created with the application's permissions and its replication.factor. The creation is retried automatically.",
+      `They are created with the application's permissions and its replication.factor, and the creation is retried automatically. ${topologyChange}`,
     ],
   ],
   [

@@ -184,6 +184,7 @@ export class FailureDetector {
     for (const [nodeId, peer] of this.#peers) {
       if (peer.state !== 'probed') continue
       const minMs = this.#timeoutMinMs(nodeId)
+      // A leader that has lost most of its peers is probably isolated itself.
       if (runningMs - this.#isolatedMs < minMs) continue
       const typicalMs = Math.max(peer.recentGaps.typicalMs(nowMs), this.#pauses.typicalMs(nowMs))
       const timeoutMs = Math.round(Math.max(minMs, timeoutFactor * typicalMs))

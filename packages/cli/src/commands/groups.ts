@@ -79,12 +79,13 @@ export async function describe(groupId: string, options: ClientCommandOptions): 
     printLine(
       `${printable(groupId)}: ${group.state || 'Empty'}, ${formatCount(group.members.length, 'member')}${lagSummary}${type}`,
     )
-    printOffsets(group, rows)
+    const isWaiting = group.state === 'NotReady'
+    if (rows.length > 0 || !isWaiting) printOffsets(group, rows)
     if (group.type !== 'classic' && group.members.length > 0)
       printLine(`\n${isStreams ? taskTable(group, rows) : memberTable(group)}`)
     if (isStreams)
       for (const line of explainStreamsGroup({ ...group, missingTopics }, events)) printLine(line)
-    if (rebalance !== null) {
+    if (rebalance !== null && !isWaiting) {
       const ago = formatDuration(Math.max(1, Date.now() - rebalance.timeMs))
       printLine(dim(`${printable(rebalance.sentence)}, ${ago} ago.`))
     }

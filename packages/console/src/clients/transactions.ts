@@ -75,6 +75,7 @@ const producers = get({
     if (found.deniedTopics.size > 0) throw permissionDenied(['read', 'topic', topic])
     const blocking = await findBlockingTransactions(round, topics)
     const ids = new Map(blocking.listed.map(each => [each.producerId, each.transactionalId]))
+    // This needs DESCRIBE on all transactional IDs, or a live transaction would look the same.
     const hanging = new Set(
       blocking.blockingTransactions
         .filter(each => each.hangs)

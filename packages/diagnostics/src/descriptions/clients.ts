@@ -28,7 +28,7 @@ const memberText = (member: GroupMemberFacts | null): string =>
     ? 'a member'
     : displayName(member.groupInstanceId ?? (member.clientId || 'a member'))
 
-function rebalanceCauseText({ reason, member }: RebalanceFacts): string {
+function rebalanceCauseText({ type, reason, member }: RebalanceFacts): string {
   const memberName = memberText(member)
   return {
     joined: `${memberName} joined`,
@@ -37,7 +37,10 @@ function rebalanceCauseText({ reason, member }: RebalanceFacts): string {
     rejoined: `${memberName} rejoined`,
     subscriptionChanged: `${memberName} changed its subscription`,
     topicsChanged: 'its topics changed',
-    assignorChanged: `${memberName} requested a different assignor`,
+    assignorChanged:
+      type === 'streams'
+        ? 'its configuration changed'
+        : `${memberName} requested a different assignor`,
     revocationTimeout: `${memberName} did not revoke its partitions in time`,
     converted: 'it changed its protocol',
     replaced: `${memberName} restarted`,
@@ -57,6 +60,8 @@ const failureReasons = new Set([
   'revocationTimeout',
   'notStored',
 ])
+
+const isRemoval = (reason: string): boolean => reason === 'left' || failureReasons.has(reason)
 
 function rebalanceDetails(facts: RebalanceFacts): Pick<DescriptionDraft, 'rule' | 'severity'> {
   const { member, clientReason, reason } = facts
@@ -119,9 +124,15 @@ export const clientDescribers: Describers<
   'group.rebalanced': event => {
     const { members, membersBefore } = event.facts
     const { pauseMs } = event.cost
+    // A rebalance that began with a join can end with an empty group.
+    const removal =
+      members === 0 && !isRemoval(event.facts.reason) ? event.facts.removed.at(-1) : undefined
+    const cause = removal
+      ? { ...event.facts, reason: removal.reason, member: removal, clientReason: null }
+      : event.facts
     return {
-      ...rebalanceDetails(event.facts),
-      sentence: `${groupSubject(event)} ${members === 0 ? 'is empty' : 'rebalanced'}, because ${rebalanceCauseText(event.facts)}`,
+      ...rebalanceDetails(cause),
+      sentence: `${groupSubject(event)} ${members === 0 ? 'is empty' : 'rebalanced'}, because ${rebalanceCauseText(cause)}`,
       detail: `${membersBefore} → ${pluralize(members, 'member')}`,
       cost:
         pauseMs === undefined || members === 0 ? null : `${formatDuration(pauseMs)} of rebalancing`,
@@ -138,9 +149,8 @@ export const clientDescribers: Describers<
   }),
   'group.notReady': event => ({
     sentence: `${groupSubject(event)} cannot run its tasks, because ${notReadyCause(event.facts.reason)}`,
-    detail: event.facts.detail === null ? null : displayName(event.facts.detail, statusLengthMax),
     severity: 'warn',
-    rule: `A streams group gets tasks once all topics of its topology exist with matching partition counts. ${notReadyAdvice(event.facts.reason)}`,
+    rule: `${event.facts.detail === null ? '' : `${displayName(event.facts.detail, statusLengthMax).replace(/\.?$/, '.')} `}${notReadyAdvice(event.facts.reason)}`,
   }),
   'group.stalled': event => ({
     sentence: `${groupSubject(event)} is stalled on ${formatTopicNames(event.about.topics)}`,

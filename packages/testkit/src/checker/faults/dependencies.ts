@@ -356,6 +356,7 @@ export const dependencyFaults: readonly Fault[] = [
     name: 'worker-crash',
     description: 'A child process of the application is killed, and its parent survives.',
     finds: "A dead worker's records count as done",
+    // A child may be a sidecar that nothing is meant to restart.
     optIn: '--all-faults',
     only: 'command',
     requires: [handlesInput],
