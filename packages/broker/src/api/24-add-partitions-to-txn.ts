@@ -7,14 +7,14 @@
  *   brokers use them between themselves, whereas Trimaran brokers use an inter-node RPC.
  * - If one partition cannot be added, none is, and the others get OPERATION_NOT_ATTEMPTED.
  */
-import { must } from '@trimaran/common'
+import { must, runToCompletion, scanInSteps, type Steps } from '@trimaran/common'
 import type { TransactionPartition } from '@trimaran/coordinator'
 import { consumerOffsetsTopic, internalTopics, readOnlyReason } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { respondWith, type AccessResult } from '../access/rules.ts'
+import { respondWith, type Verdict } from '../access/rules.ts'
 import { partitionOf } from '../topics.ts'
 import type { AdminContext, HandlerContext } from './context.ts'
-import { handler } from './handler.ts'
+import { handler, type Sliced } from './handler.ts'
 import { startEach } from './concurrent-items.ts'
 
 const firstInterBrokerVersion = 4
@@ -22,6 +22,20 @@ const firstInterBrokerVersion = 4
 type Request = RequestOf<typeof apis.addPartitionsToTxn>
 type Response = ResponseOf<typeof apis.addPartitionsToTxn>
 type Transaction = Request['transactions'][number]
+type TopicResult = NonNullable<Response['resultsByTopicV3AndBelow']>[number]
+
+/** Maps a topic name and a partition index to a value. */
+type ByPartition = Map<string, Map<number, number>>
+
+interface CheckedTransaction {
+  readonly transaction: Transaction
+  /** Without duplicates, so that the size of a request cannot prolong the coordinator's step. */
+  readonly partitions: readonly TransactionPartition[]
+  /** The index of each partition in `partitions`. */
+  readonly indexes: ByPartition
+  /** The error codes of the partitions that cannot be added. */
+  readonly problems: ByPartition
+}
 
 export const addPartitionsToTxn = handler({
   api: apis.addPartitionsToTxn,
@@ -32,67 +46,143 @@ export const addPartitionsToTxn = handler({
       : context.caller.check('write', 'transactionalId', request.v3AndBelowTransactionalId) ||
         authorizeTopics(request.v3AndBelowTopics, context),
   *handle(request, context) {
-    if (context.header.apiVersion >= firstInterBrokerVersion) {
-      const pending = yield* startEach(request.transactions, async transaction => ({
-        transactionalId: transaction.transactionalId,
-        topicResults: await add(transaction, context),
-      }))
-      return pending.then(resultsByTransaction => ({
-        errorCode: errorCodes.NONE,
-        resultsByTransaction,
-      }))
+    const transactions = transactionsOf(request, context)
+    const unknown = yield* unknownPartitions(transactions, context)
+    if (unknown.length === 0) return yield* add(transactions, context)
+    // The client may have discovered a new topic through a broker with newer metadata.
+    const areAllKnown = (): boolean => {
+      while (unknown.length > 0 && !isUnknown(unknown.at(-1) as TransactionPartition, context))
+        unknown.pop()
+      return unknown.length === 0
     }
-    const transaction = {
-      transactionalId: request.v3AndBelowTransactionalId,
-      producerId: request.v3AndBelowProducerId,
-      producerEpoch: request.v3AndBelowProducerEpoch,
-      verifyOnly: false,
-      topics: request.v3AndBelowTopics,
-    }
-    return add(transaction, context).then(results => ({ resultsByTopicV3AndBelow: results }))
+    return context.imageWaiters.waitUntil(areAllKnown).then(() => add(transactions, context))
   },
   errorResponse: (request, errorCode) => ({
     errorCode,
-    resultsByTopicV3AndBelow: topicResults(request.v3AndBelowTopics, () => errorCode),
+    resultsByTopicV3AndBelow: runToCompletion(
+      topicResults(request.v3AndBelowTopics, () => errorCode),
+    ),
   }),
 })
 
-function authorizeTopics(
+function* authorizeTopics(
   topics: Transaction['topics'],
   context: AdminContext,
-): AccessResult<Request, Response> {
-  const denials = topics.map(({ name }) => context.caller.check('write', 'topic', name))
-  if (denials.every(denial => denial === errorCodes.NONE)) return errorCodes.NONE
-  const codes = topics.flatMap(({ name: topic, partitions }, index) =>
-    partitions.map(partition => denials[index] || partitionError({ topic, partition }, context)),
+): Steps<Verdict<Request, Response>> {
+  const denials = new Map<string, number>()
+  for (const { name } of topics) {
+    const denial = context.caller.check('write', 'topic', name)
+    if (denial !== errorCodes.NONE) denials.set(name, denial)
+    yield
+  }
+  if (denials.size === 0) return errorCodes.NONE
+  const results = yield* topicResults(
+    topics,
+    (topic, partition) =>
+      denials.get(topic) ??
+      partitionError({ topic, partition }, context) ??
+      errorCodes.OPERATION_NOT_ATTEMPTED,
   )
-  const results = topicResults(topics, index => codes[index] ?? errorCodes.OPERATION_NOT_ATTEMPTED)
   return respondWith({ resultsByTopicV3AndBelow: results })
 }
 
-async function add({ topics, ...transaction }: Transaction, context: HandlerContext) {
-  const { header, connection } = context
-  const partitions = topics.flatMap(each =>
-    each.partitions.map(partition => ({ topic: each.name, partition })),
-  )
-  const allPartitionsExist = () =>
-    partitions.every(
-      each => partitionError(each, context) !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
-    )
-  // The client may have discovered a new topic through a broker with newer metadata.
-  if (!allPartitionsExist()) await context.imageWaiters.waitUntil(allPartitionsExist)
-  const problems = partitions.map(each => partitionError(each, context))
-  if (problems.some(problem => problem !== undefined)) {
-    return topicResults(topics, index => problems[index] ?? errorCodes.OPERATION_NOT_ATTEMPTED)
+function transactionsOf(request: Request, { header }: HandlerContext): readonly Transaction[] {
+  if (header.apiVersion >= firstInterBrokerVersion) return request.transactions
+  const transaction = {
+    transactionalId: request.v3AndBelowTransactionalId,
+    producerId: request.v3AndBelowProducerId,
+    producerEpoch: request.v3AndBelowProducerEpoch,
+    verifyOnly: false,
+    topics: request.v3AndBelowTopics,
   }
-  const transactionVersion = header.apiVersion >= firstInterBrokerVersion ? 2 : 0
-  const codes = await context.transactions.coordinator.addPartitions({
-    ...transaction,
-    partitions,
-    transactionVersion,
-    connection,
+  return [transaction]
+}
+
+/** Returns the highest unknown partition of each topic, since the lower ones appear with it. */
+function* unknownPartitions(
+  transactions: readonly Transaction[],
+  context: HandlerContext,
+): Steps<TransactionPartition[]> {
+  const unknown: TransactionPartition[] = []
+  for (const { topics } of transactions) {
+    for (const { name: topic, partitions } of topics) {
+      let partition = -1
+      yield* scanInSteps(partitions, each => (partition = Math.max(partition, each)))
+      if (partition >= 0 && isUnknown({ topic, partition }, context))
+        unknown.push({ topic, partition })
+      yield
+    }
+    yield
+  }
+  return unknown
+}
+
+const isUnknown = (partition: TransactionPartition, context: HandlerContext): boolean =>
+  partitionError(partition, context) === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+
+function* add(transactions: readonly Transaction[], context: HandlerContext): Sliced<Response> {
+  const { header, connection } = context
+  const isBatched = header.apiVersion >= firstInterBrokerVersion
+  const checked: CheckedTransaction[] = []
+  for (const transaction of transactions) {
+    checked.push(yield* check(transaction, context))
+    yield
+  }
+  const pending = yield* startEach(checked, async ({ transaction, partitions, problems }) => {
+    if (problems.size > 0) return null
+    const { topics: _topics, ...producer } = transaction
+    return context.transactions.coordinator.addPartitions({
+      ...producer,
+      partitions,
+      transactionVersion: isBatched ? 2 : 0,
+      connection,
+    })
   })
-  return topicResults(topics, index => must(codes[index], 'missing result for a partition'))
+  return pending.then(codes => buildResponse(checked, codes, isBatched))
+}
+
+function* check(transaction: Transaction, context: HandlerContext): Steps<CheckedTransaction> {
+  const partitions: TransactionPartition[] = []
+  const indexes: ByPartition = new Map()
+  const problems: ByPartition = new Map()
+  for (const { name: topic, partitions: requested } of transaction.topics) {
+    yield* scanInSteps(requested, partition => {
+      const problem = partitionError({ topic, partition }, context)
+      if (problem !== undefined) entriesOf(problems, topic).set(partition, problem)
+      else if (indexes.get(topic)?.has(partition) !== true)
+        entriesOf(indexes, topic).set(partition, partitions.push({ topic, partition }) - 1)
+    })
+    yield
+  }
+  return { transaction, partitions, indexes, problems }
+}
+
+function entriesOf(all: ByPartition, topic: string): Map<number, number> {
+  let entries = all.get(topic)
+  if (entries === undefined) all.set(topic, (entries = new Map()))
+  return entries
+}
+
+/** `allCodes` has the coordinator's response for each transaction that it was asked about. */
+function* buildResponse(
+  checked: readonly CheckedTransaction[],
+  allCodes: readonly (readonly number[] | null)[],
+  isBatched: boolean,
+): Sliced<Response> {
+  const resultsByTransaction = []
+  for (const [index, { transaction, indexes, problems }] of checked.entries()) {
+    const codes = allCodes[index]
+    const results = yield* topicResults(transaction.topics, (topic, partition) =>
+      codes
+        ? must(codes[indexes.get(topic)?.get(partition) ?? -1], 'missing result for a partition')
+        : (problems.get(topic)?.get(partition) ?? errorCodes.OPERATION_NOT_ATTEMPTED),
+    )
+    if (!isBatched) return { resultsByTopicV3AndBelow: results }
+    const { transactionalId } = transaction
+    resultsByTransaction.push({ transactionalId, topicResults: results })
+    yield
+  }
+  return { errorCode: errorCodes.NONE, resultsByTransaction }
 }
 
 function partitionError(
@@ -108,14 +198,18 @@ function partitionError(
   return exists ? undefined : errorCodes.UNKNOWN_TOPIC_OR_PARTITION
 }
 
-/** `codeAt` receives the partition's index in the flattened list of all topics' partitions. */
-function topicResults(topics: Transaction['topics'], codeAt: (index: number) => number) {
-  let index = 0
-  return topics.map(({ name, partitions }) => ({
-    name,
-    resultsByPartition: partitions.map(partitionIndex => ({
-      partitionIndex,
-      partitionErrorCode: codeAt(index++),
-    })),
-  }))
+function* topicResults(
+  topics: Transaction['topics'],
+  codeOf: (topic: string, partition: number) => number,
+): Steps<TopicResult[]> {
+  const results: TopicResult[] = []
+  for (const { name, partitions } of topics) {
+    const resultsByPartition: TopicResult['resultsByPartition'][number][] = []
+    yield* scanInSteps(partitions, partitionIndex =>
+      resultsByPartition.push({ partitionIndex, partitionErrorCode: codeOf(name, partitionIndex) }),
+    )
+    results.push({ name, resultsByPartition })
+    yield
+  }
+  return results
 }
