@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { shareStateError } from '@trimaran/coordinator'
 import { shareGroupStateTopic } from '@trimaran/metadata'
@@ -43,7 +44,7 @@ function persisterWithCalls() {
   }
   const sent = () =>
     calls.map(({ to, operations }) => `${operations.map(each => each.startOffset)} to ${to}`)
-  return { clock, state, image, persister, codes, write, respond, sent }
+  return { clock, state, image, persister, calls, codes, write, respond, sent }
 }
 
 test('share partitions share a call, and the second write of one waits for its first, wherever that must go', async () => {
@@ -98,3 +99,34 @@ test('stopping completes pending operations', async () => {
     COORDINATOR_NOT_AVAILABLE,
   ])
 })
+
+test.each(['commit', 'time out', 'are stopped'])(
+  'operations that %s together get their results over several iterations',
+  async outcome => {
+    const { clock, persister, calls } = persisterWithCalls()
+    const order = []
+    const all = [...Array(3000).keys()]
+    for (const partition of all)
+      void persister
+        .read({ groupId: 'g', topicId: 'jobs', partition, leaderEpoch: 0 })
+        .then(() => order.push(partition))
+    await clock.run(0)
+    if (outcome === 'time out') clock.nowMs += 5000
+    else
+      for (const { operations, resolve } of calls)
+        resolve(operations.map(() => shareStateError(NONE)))
+    await setImmediate()
+    if (outcome === 'are stopped') {
+      persister.stop()
+      await setImmediate()
+    }
+    let iterationMax = outcome === 'are stopped' ? 0 : order.length
+    for (let before = order.length; clock.runIteration(); before = order.length) {
+      await setImmediate()
+      iterationMax = Math.max(iterationMax, order.length - before)
+    }
+    expect(order.toSorted((a, b) => a - b)).toEqual(all)
+    // Each result continues the load of a share partition, outside any time slice.
+    expect(iterationMax).toBeLessThanOrEqual(256)
+  },
+)

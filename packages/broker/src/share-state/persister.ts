@@ -35,6 +35,12 @@ const backoffMaxMs = 200
  */
 const operationsPerCallMax = 500
 
+/**
+ * A caller continues in a microtask, which no time slice covers. For example, it loads a share
+ * partition in about 7 µs, so this many take about 2 ms.
+ */
+const resultsPerIterationMax = 256
+
 export interface PersisterOptions {
   readonly clock: Clock
   readonly image: () => Image
@@ -69,12 +75,16 @@ export class Persister implements ShareStateChannel {
   /** The pending operations of each share partition. The first one is in flight. */
   readonly #queues = new Map<string, PendingOperation[]>()
   #ready: PendingOperation[] = []
+  readonly #delivery: EndOfIterationTask
+  /** The results that wait for an event loop iteration, oldest first. */
+  readonly #undelivered: (() => void)[] = []
   #isStopped = false
 
   constructor(options: PersisterOptions) {
     this.#options = options
     this.#timers = new TimerQueue(options.clock)
     this.#endOfIteration = new EndOfIterationTask(options.clock, () => this.#sendReady())
+    this.#delivery = new EndOfIterationTask(options.clock, () => this.#deliverNext())
   }
 
   read(request: ReadShareStateRequest): Promise<ShareStateResult> {
@@ -111,6 +121,8 @@ export class Persister implements ShareStateChannel {
     this.#isStopped = true
     this.#timers.stop()
     this.#endOfIteration.stop()
+    this.#delivery.stop()
+    for (const deliver of this.#undelivered.splice(0)) deliver()
     for (const queue of this.#queues.values())
       for (const { resolve } of queue) resolve(notAvailable)
     this.#queues.clear()
@@ -184,7 +196,16 @@ export class Persister implements ShareStateChannel {
     this.#timers.cancel(pending.deadline)
     if (queue[0] === undefined) this.#queues.delete(pending.name)
     else if (index === 0) this.#makeReady(queue[0])
-    pending.resolve(result)
+    // Operations that commit or time out together would otherwise all continue in one iteration.
+    if (this.#undelivered.length === 0 && this.#queues.size < resultsPerIterationMax)
+      return pending.resolve(result)
+    this.#undelivered.push(() => pending.resolve(result))
+    this.#delivery.request()
+  }
+
+  #deliverNext(): void {
+    for (const deliver of this.#undelivered.splice(0, resultsPerIterationMax)) deliver()
+    if (this.#undelivered.length > 0) this.#delivery.request()
   }
 }
 
