@@ -1,9 +1,10 @@
-import { emptyBytes, markOwned, type Offset, must, type Steps } from '@trimaran/common'
+import { emptyBytes, inSlices, markOwned, type Offset, must, type Steps } from '@trimaran/common'
 import { batchesWithin, type FetchLimits, emptyFetchResult } from '@trimaran/log'
 import type { RemoteLog } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { TierContext } from '@trimaran/tiering/context'
 import type {
+  PrefetchPartition,
   RemotePosition,
   RemoteReader,
   RemoteSource,
@@ -95,23 +96,26 @@ export class RemoteFetches implements RemoteRecords {
   }
 
   *prefetch(request: FetchRequest, results: readonly FetchResult[]): Steps<boolean> {
-    const remoteIndexes: number[] = []
+    const partitions: PrefetchPartition[] = []
+    let hasRemoteRecords = false
     for (const [index, requested] of request.partitions.entries()) {
-      if (this.#requestedRemotePosition(requested) !== null) remoteIndexes.push(index)
+      const { errorCode, diverging, records } = results[index] as FetchResult
+      const position = this.#requestedRemotePosition(requested)
+      if (
+        position !== null &&
+        errorCode === errorCodes.NONE &&
+        diverging === null &&
+        this.#reader.gapEndOffset(position) < position.localStartOffset
+      ) {
+        const hasRecords = records.length > 0
+        partitions.push({ hasRecords, position: () => this.#requestedRemotePosition(requested) })
+        hasRemoteRecords ||= hasRecords
+      }
       if (endsStep(request, index + 1)) yield
     }
-    // A position refers to the current remote log, so it is valid only in its own step.
-    const positions = []
-    for (const index of remoteIndexes) {
-      const { errorCode, diverging, records } = results[index] as FetchResult
-      if (errorCode !== errorCodes.NONE || diverging !== null) continue
-      const position = this.#requestedRemotePosition(request.partitions[index] as FetchPartition)
-      if (position === null || this.#reader.gapEndOffset(position) >= position.localStartOffset)
-        continue
-      positions.push({ ...position, hasRecords: records.length > 0 })
-    }
-    if (positions.length > 0) this.#reader.prefetch(positions)
-    return positions.some(({ hasRecords }) => hasRecords)
+    if (partitions.length > 0)
+      yield* inSlices(this.#reader.prefetch(partitions), request.job?.partitionsPerStep ?? Infinity)
+    return hasRemoteRecords
   }
 
   /** Fetches as a consumer would, for the broker's own use. Returns null if that fails. */

@@ -1,4 +1,4 @@
-import type { Offset } from '@trimaran/common'
+import type { Offset, Steps } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import type { Fetched, FetchLimits, RecordPosition } from '@trimaran/log'
 import type { Chunk } from '../format/chunk.ts'
@@ -29,6 +29,13 @@ export interface RemotePosition {
   readonly source: RemoteSource
   readonly fetchOffset: Offset
   readonly localStartOffset: Offset
+}
+
+/** A partition of a fetch, after an attempt to read it. */
+export interface PrefetchPartition {
+  readonly hasRecords: boolean
+  /** Returns null if it is no longer remote. A position is valid only in the step that got it. */
+  readonly position: () => RemotePosition | null
 }
 
 /** Every object was read up to `offset`, and none has records at or after the fetch offset. */
@@ -137,31 +144,50 @@ export class RemoteReader {
    * read may queue for memory, and only for one chunk. A consumer of more partitions than the cache
    * has chunks therefore finishes the cached ones instead of evicting them.
    */
-  prefetch(positions: readonly (RemotePosition & { readonly hasRecords: boolean })[]): void {
-    if (this.#context.isStopped()) return
-    const missing: { source: RemoteSource; target: ChunkLocation | CatalogMiss }[] = []
-    const active: { position: RemotePosition; from: Offset; cursor: Cursor }[] = []
-    let isBlocked = !positions.some(({ hasRecords }) => hasRecords)
-    for (const position of positions) {
-      const { source, fetchOffset } = position
-      const cursor = this.#cursors.cursorFor(source, fetchOffset)
-      if (cursor.offset >= remoteEndOffsetOf(position)) continue
-      const target = this.#catalog.locate(source, cursor.offset)
-      const state = this.#stateOf(source, target)
-      if (state instanceof ObjectStoreError) continue
+  *prefetch(partitions: readonly PrefetchPartition[]): Steps {
+    const missing: PrefetchPartition[] = []
+    const active: PrefetchPartition[] = []
+    let isBlocked = true
+    for (const partition of partitions) {
+      const next = this.#nextObject(partition)
       // A chunk that was just read to its end may be evicted already, and is not needed again.
-      if (state !== null) isBlocked = false
-      else if (!position.hasRecords) missing.push({ source, target })
-      if ('entry' in target) active.push({ position, from: target.entry.endOffset, cursor })
+      if (partition.hasRecords || next?.isRequested === true) isBlocked = false
+      else if (next !== null) missing.push(partition)
+      if (next !== null && 'entry' in next.target && next.cursor.sequentialBytes > 0)
+        active.push(partition)
+      yield
     }
-    for (const { source, target } of missing) {
-      if (!isBlocked && !this.#canPrefetch(target, prefetchFraction)) return
-      this.#download(source, target)
-      isBlocked = false
+    for (const partition of missing) {
+      const next = this.#nextObject(partition)
+      if (next?.isRequested === false) {
+        if (!isBlocked && !this.#canPrefetch(next.target, prefetchFraction)) return
+        this.#download(next.position.source, next.target)
+      }
+      if (next !== null) isBlocked = false
+      yield
     }
-    const bytesMax = (this.#chunks.bytesMax * readAheadFraction) / positions.length
-    for (const { position, from, cursor } of active)
-      this.#readAhead(position, from, Math.min(cursor.sequentialBytes * readAheadFactor, bytesMax))
+    const bytesMax = (this.#chunks.bytesMax * readAheadFraction) / partitions.length
+    for (const partition of active) {
+      const next = this.#nextObject(partition)
+      if (next !== null && 'entry' in next.target) {
+        const sizeBytes = Math.min(next.cursor.sequentialBytes * readAheadFactor, bytesMax)
+        this.#readAhead(next.position, next.target.entry.endOffset, sizeBytes)
+      }
+      yield
+    }
+  }
+
+  /** Returns the object that the partition's next read needs, unless none can be downloaded. */
+  #nextObject(partition: PrefetchPartition) {
+    const position = this.#context.isStopped() ? null : partition.position()
+    if (position === null) return null
+    const { source, fetchOffset } = position
+    const cursor = this.#cursors.cursorFor(source, fetchOffset)
+    if (cursor.offset >= remoteEndOffsetOf(position)) return null
+    const target = this.#catalog.locate(source, cursor.offset)
+    const state = this.#stateOf(source, target)
+    if (state instanceof ObjectStoreError) return null
+    return { position, cursor, target, isRequested: state !== null }
   }
 
   /** Rejects with an `ObjectStoreError` if an object that could hold the match is unreadable. */

@@ -1,4 +1,4 @@
-import { concatBytes, sleepFor } from '@trimaran/common'
+import { concatBytes, runToCompletion, sleepFor } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { offsetAfter } from '@trimaran/log'
 import { emptyRemoteLog } from '@trimaran/metadata'
@@ -141,7 +141,8 @@ export class ReaderFixture {
       if (position.hasRecords) servedCount++
       return read
     })
-    this.reader.prefetch(positions)
+    const partitions = positions.map(each => ({ ...each, position: () => each }))
+    runToCompletion(this.reader.prefetch(partitions))
     return reads
   }
 
