@@ -19,6 +19,7 @@ import {
 import { formatOffsets } from '@trimaran/log/directory/checkpoints'
 import { cleanShutdownFileName, placementFileName } from '@trimaran/log/directory/file-names'
 import { formatPlacementFile } from '@trimaran/log/placement-file'
+import { watchPath } from '@trimaran/storage/hung-paths'
 import { NodeDisk } from '@trimaran/storage/node-disk'
 import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-name'
 import { LevelQuorumStore } from '@trimaran/storage/quorum-store/level-quorum-store'
@@ -71,7 +72,10 @@ async function writeTargets(
   for (const root of roots) createDurably(root)
   // Excludes a concurrent import. The kernel releases LevelDB's lock if the process is killed.
   const lockDirectory = join(first, lockDirectoryName)
-  const lock = await LevelQuorumStore.open({ directory: lockDirectory, onFailure: () => {} })
+  const lock = await watchPath(
+    lockDirectory,
+    LevelQuorumStore.open({ directory: lockDirectory, onFailure: () => {} }),
+  )
   try {
     await removeDurably(findLeftovers(targets))
     for (const root of roots)
@@ -100,7 +104,7 @@ async function writeTargets(
       syncDirectoryAt(root)
     }
   } finally {
-    await lock.close()
+    await watchPath(lockDirectory, lock.close())
   }
 }
 
@@ -129,9 +133,16 @@ async function writeQuorumStore({ targets, quorumWrites }: ImportPlan): Promise<
   const directory = targets.metadataDirectory
   createDurably(directory)
   const failure = Promise.withResolvers<never>()
-  const store = await LevelQuorumStore.open({ directory, onFailure: failure.reject })
+  const store = await watchPath(
+    directory,
+    LevelQuorumStore.open({ directory, onFailure: failure.reject }),
+  )
   const writes = quorumWrites.map(write => new Promise<void>(done => store.write(write, done)))
-  await Promise.race([Promise.all(writes), failure.promise]).finally(() => store.close())
+  const written = Promise.race([Promise.all(writes), failure.promise])
+  await watchPath(
+    directory,
+    written.finally(() => store.close()),
+  )
   syncDirectoryAt(directory)
 }
 

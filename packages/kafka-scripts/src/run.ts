@@ -38,7 +38,9 @@ export async function runScript(scriptName: string, args: readonly string[]): Pr
       return 0
     }
     const context = { name, environment: process.env, args, runScript }
-    return (await script.run(checkedOptions(script, options), context)) ?? 0
+    const run = async () => (await script.run(checkedOptions(script, options), context)) ?? 0
+    if (script.isOfflineTool !== true) return await run()
+    return await (await import('@trimaran/config/offline-tool')).runOfflineTool(run)
   } catch (error) {
     process.stderr.write(`${formatErrorMessage(error)}\n`)
     if (error instanceof UsageError) process.stderr.write(`${name}.sh --help lists the options.\n`)

@@ -15,6 +15,8 @@ export interface Script {
    * tools reject repeats.
    */
   readonly lastValueWins?: boolean
+  /** True if the script works on a node's directories, whose disks may hang. */
+  readonly isOfflineTool?: boolean
   /** True if the script takes positional arguments. */
   readonly takesPositionals?: boolean
   /**

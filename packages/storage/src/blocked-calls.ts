@@ -12,20 +12,21 @@ const waitSliceMs = 100
 /** Inline, because loading a module file can need the main thread, which is blocked. */
 const workerSource = `
 const { writeSync } = require('node:fs')
-const { workerData: { counter, intervalMs, message } } = require('node:worker_threads')
+const { workerData: { counter, intervalMs, message, path, suffix } } = require('node:worker_threads')
+const pathText = () => Buffer.from(path.subarray(0, path.indexOf(0))).toString()
 for (let blockedMs = 0; ; ) {
   const before = Atomics.load(counter, 0)
   Atomics.wait(counter, 0, before, ${waitSliceMs})
   blockedMs = before % 2 !== 0 && Atomics.load(counter, 0) === before ? blockedMs + ${waitSliceMs} : 0
   if (blockedMs < intervalMs) continue
   blockedMs = 0
-  writeSync(2, message)
+  writeSync(2, path === undefined ? message : message + pathText() + suffix)
 }`
 
 /** Runs `work`, and prints `message` at the interval while one of its `watchedFs` calls blocks. */
 export function reportBlockedCalls<T>(work: () => T, message: string, intervalMs: number): T {
   const shared = new Int32Array(new SharedArrayBuffer(4))
-  const worker = startWorker({ counter: shared, intervalMs, message })
+  const worker = startWatchdog({ counter: shared, intervalMs, message })
   countWatchedCalls(shared)
   try {
     return work()
@@ -35,7 +36,18 @@ export function reportBlockedCalls<T>(work: () => T, message: string, intervalMs
   }
 }
 
-function startWorker(workerData: object): Worker | null {
+interface WatchdogData {
+  /** Incremented before and after each call, so it is odd during one. */
+  readonly counter: Int32Array
+  readonly intervalMs: number
+  readonly message: string
+  /** Shared memory with the call's path up to a zero byte. It and `suffix` follow the message. */
+  readonly path?: Uint8Array
+  readonly suffix?: string
+}
+
+/** Returns null, after a warning, if no thread can be started. */
+export function startWatchdog(workerData: WatchdogData): Worker | null {
   const warn = (error: unknown): void =>
     process.emitWarning(`a hung disk would not be reported: ${(error as Error).message}`)
   try {

@@ -139,6 +139,7 @@ export const quorum = commandGroup('quorum', 'inspect, resize and recover the me
       'trimaran quorum recover /var/lib/trimaran',
       'trimaran quorum recover -c controller.properties --from ./copy-of-broker-4',
     ],
+    isOfflineTool: true,
     load: async () => (await import('../commands/quorum-recover.ts')).recover,
   }),
 ])

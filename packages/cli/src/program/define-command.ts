@@ -94,6 +94,8 @@ interface CommandSpec<A, O, Run> {
     operands: readonly string[],
     explicit: ExplicitOptions,
   ) => { readonly [Name in NameOf<keyof NoInfer<O>>]?: string | false }
+  /** True if the command works on a node's directories, whose disks may hang. */
+  readonly isOfflineTool?: boolean
   readonly examples?: readonly string[]
   /** Returns text for the end of the help. */
   readonly notes?: () => string
@@ -162,7 +164,9 @@ export function defineCommand(
         if (found?.warning !== undefined) warnings.push(found.warning)
       }
       for (const text of warnings) (await import('@trimaran/terminal/output')).printWarning(text)
-      return (await spec.load())(...values)
+      const run = async (): Promise<unknown> => (await spec.load())(...values)
+      if (spec.isOfflineTool !== true) return run()
+      return (await import('@trimaran/config/offline-tool')).runOfflineTool(run)
     })
   })
 }

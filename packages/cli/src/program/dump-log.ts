@@ -37,6 +37,7 @@ export const dumpLog = defineCommand('dump-log', {
     'trimaran dump-log data',
     'trimaran dump-log data --metadata --json',
   ],
+  isOfflineTool: true,
   load: async () => {
     const dump = await import('@trimaran/dump/dump-log')
     return (paths: string[], options: DumpLogOptions) => dump.dumpLog(paths, options)

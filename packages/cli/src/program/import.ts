@@ -18,5 +18,6 @@ export const importCommand = defineCommand('import', {
     'trimaran import /var/lib/kafka -c server.properties -o log.dirs=/var/lib/trimaran --dry-run',
     'trimaran import /disk1/kafka,/disk2/kafka -c trimaran.properties --kafka-config server.properties',
   ],
+  isOfflineTool: true,
   load: async () => (await import('../commands/import.ts')).importNode,
 })

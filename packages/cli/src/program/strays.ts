@@ -26,6 +26,7 @@ export const strays = commandGroup('strays', 'list, restore and delete quarantin
     options: { ...topicOption, ...clusterOptions },
     ignoredOptions: ignoredWithPaths,
     examples: ['trimaran strays list', 'trimaran strays list /var/lib/trimaran'],
+    isOfflineTool: true,
     load: async () => (await import('../commands/strays.ts')).list,
   }),
   defineCommand('restore', {
@@ -49,6 +50,7 @@ export const strays = commandGroup('strays', 'list, restore and delete quarantin
       'trimaran strays restore --topic orders --to orders-recovered',
       'trimaran strays restore /var/lib/trimaran -b node1:9092',
     ],
+    isOfflineTool: true,
     load: async () => (await import('../commands/strays-restore.ts')).restore,
   }),
   defineCommand('delete|rm', {
@@ -62,6 +64,7 @@ export const strays = commandGroup('strays', 'list, restore and delete quarantin
     },
     ignoredOptions: ignoredWithPaths,
     examples: ['trimaran strays delete --topic orders', 'trimaran strays delete --all --dry-run'],
+    isOfflineTool: true,
     load: async () => (await import('../commands/strays.ts')).remove,
   }),
 ])

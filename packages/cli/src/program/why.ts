@@ -48,5 +48,6 @@ export const why = defineCommand('why', {
     'trimaran why --event m48211.1',
     'trimaran why --dir /var/lib/trimaran    # from the files of a dead node',
   ],
+  isOfflineTool: true,
   load: async () => (await import('../commands/why.ts')).why,
 })

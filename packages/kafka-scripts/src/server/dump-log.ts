@@ -5,6 +5,7 @@ import type { Script } from '../script.ts'
 
 /** kafka-dump-log.sh prints log files. It only reads, so it is safe on a running node. */
 export const dumpLog: Script = {
+  isOfflineTool: true,
   purpose: 'Prints the segments, indexes and snapshots of a log.',
   options: {
     files: single('A comma-separated list of files.'),

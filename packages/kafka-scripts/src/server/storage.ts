@@ -39,6 +39,7 @@ const commands = {
 
 /** kafka-storage.sh generates cluster ids and formats data directories. */
 export const storage: Script = {
+  isOfflineTool: true,
   purpose: 'Generates cluster ids and formats data directories: random-uuid, format, info.',
   lastValueWins: true,
   commands,

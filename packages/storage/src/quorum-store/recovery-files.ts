@@ -10,6 +10,7 @@ import {
 import type { DurableState, Entry, QuorumWrite, Snapshot } from '@trimaran/raft'
 import type { LeaderEpoch, TopicId } from '@trimaran/common'
 import { removePathSync, renamePathSync } from '@trimaran/runtime/platform/busy-files'
+import { watchPath } from '../hung-paths.ts'
 import { syncDirectoryAt } from '../sync-directory.ts'
 import { replacementDirectoryName } from './replacement-name.ts'
 import { LevelQuorumStore } from './level-quorum-store.ts'
@@ -94,19 +95,20 @@ export async function replaceStore(
   await requireUnused(directory)
   const stagingDirectory = join(directory, 'recovering')
   removePathSync(stagingDirectory, { recursive: true, force: true })
-  const written = Promise.withResolvers<void>()
-  const store = await LevelQuorumStore.open({
-    directory: join(stagingDirectory, 'new'),
-    onFailure: written.reject,
-  })
-  store.write(write, written.resolve)
-  await written.promise.finally(() => store.close())
+  await watchPath(stagingDirectory, writeStore(join(stagingDirectory, 'new'), write))
   syncDirectoryAt(join(stagingDirectory, 'new'))
   syncDirectoryAt(stagingDirectory)
   // This rename commits the replacement.
   renamePathSync(stagingDirectory, join(directory, replacementDirectoryName))
   syncDirectoryAt(directory)
   return finishReplacement(directory, suffix)
+}
+
+async function writeStore(directory: string, write: QuorumWrite): Promise<void> {
+  const written = Promise.withResolvers<void>()
+  const store = await LevelQuorumStore.open({ directory, onFailure: written.reject })
+  store.write(write, written.resolve)
+  await written.promise.finally(() => store.close())
 }
 
 /** LevelDB's lock shows whether a node is running. A corrupt store cannot be in use. */
@@ -117,7 +119,11 @@ async function requireUnused(directory: string): Promise<void> {
   )
     return
   try {
-    await (await LevelQuorumStore.open({ directory, onFailure: () => {} })).close()
+    const opening = LevelQuorumStore.open({ directory, onFailure: () => {} })
+    await watchPath(
+      directory,
+      opening.then(store => store.close()),
+    )
   } catch (error) {
     if (!(error instanceof ClusterError) || error.code === 'WRONG_DIRECTORY') throw error
   }
