@@ -164,7 +164,7 @@ export function defineCommand(
         if (found?.warning !== undefined) warnings.push(found.warning)
       }
       for (const text of warnings) (await import('@trimaran/terminal/output')).printWarning(text)
-      const run = async (): Promise<unknown> => (await spec.load())(...values)
+      const run = async (): Promise<void> => (await spec.load())(...values)
       if (spec.isOfflineTool !== true) return run()
       return (await import('@trimaran/config/offline-tool')).runOfflineTool(run)
     })
