@@ -19,7 +19,7 @@ import {
 import { formatOffsets } from '@trimaran/log/directory/checkpoints'
 import { cleanShutdownFileName, placementFileName } from '@trimaran/log/directory/file-names'
 import { formatPlacementFile } from '@trimaran/log/placement-file'
-import { watchPath } from '@trimaran/storage/hung-paths'
+import { watchPath } from '@trimaran/storage/watch-path'
 import { NodeDisk } from '@trimaran/storage/node-disk'
 import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-name'
 import { LevelQuorumStore } from '@trimaran/storage/quorum-store/level-quorum-store'

@@ -8,6 +8,7 @@
 import fs from 'node:fs'
 import module from 'node:module'
 import { startWatchdog } from './blocked-calls.ts'
+import { setPathWatcher } from './watch-path.ts'
 
 /** Each exists with a callback and with the suffix `Sync`, and most also in `fs.promises`. */
 const callNames = (
@@ -29,23 +30,22 @@ interface PendingCall {
   copiedBytes?: number | undefined
 }
 
-let current: HungPathReporter | null = null
+let isReporting = false
 
 /** Runs `work`, and prints a warning at the interval while its I/O makes no progress. */
 export async function reportHungPaths<T>(work: () => Promise<T>, intervalMs: number): Promise<T> {
-  if (current !== null) return work()
-  const reporter = (current = new HungPathReporter(intervalMs))
+  if (isReporting) return work()
+  const reporter = new HungPathReporter(intervalMs)
+  isReporting = true
+  setPathWatcher((path, call) => reporter.track({ path }, call))
   try {
     return await work()
   } finally {
-    current = null
+    isReporting = false
+    setPathWatcher(null)
     reporter.stop()
   }
 }
-
-/** Includes I/O that bypasses `node:fs`, such as LevelDB's, in the reports. */
-export const watchPath = <T>(path: string, work: Promise<T>): Promise<T> =>
-  current?.track({ path }, work) ?? work
 
 class HungPathReporter {
   readonly #counter = new Int32Array(new SharedArrayBuffer(4))

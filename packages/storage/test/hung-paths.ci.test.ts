@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 
-const moduleUrl = new URL('../src/hung-paths.ts', import.meta.url).href
+const specifier = (name: string) => JSON.stringify(new URL(`../src/${name}`, import.meta.url).href)
 
 /** Runs a tool in a process of its own. Reading `path` blocks until `release` is called. */
 function startTool(body: string) {
@@ -18,7 +18,8 @@ function startTool(body: string) {
     import { readFile } from 'node:fs/promises'
     import { text } from 'node:stream/consumers'
     import { setTimeout as sleep } from 'node:timers/promises'
-    import { reportHungPaths, watchPath } from ${JSON.stringify(moduleUrl)}
+    import { reportHungPaths } from ${specifier('hung-paths.ts')}
+    import { watchPath } from ${specifier('watch-path.ts')}
     const path = process.argv[1]
     const original = readFileSync
     const result = await reportHungPaths(async () => { ${body} }, 300)

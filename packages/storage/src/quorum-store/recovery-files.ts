@@ -10,7 +10,7 @@ import {
 import type { DurableState, Entry, QuorumWrite, Snapshot } from '@trimaran/raft'
 import type { LeaderEpoch, TopicId } from '@trimaran/common'
 import { removePathSync, renamePathSync } from '@trimaran/runtime/platform/busy-files'
-import { watchPath } from '../hung-paths.ts'
+import { watchPath } from '../watch-path.ts'
 import { syncDirectoryAt } from '../sync-directory.ts'
 import { replacementDirectoryName } from './replacement-name.ts'
 import { LevelQuorumStore } from './level-quorum-store.ts'
