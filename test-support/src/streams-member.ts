@@ -42,7 +42,7 @@ export const countingTopology = (applicationId: string, topic: string) => ({
 const noTasks = { activeTasks: [], standbyTasks: [], warmupTasks: [] }
 
 /** Names tasks as Kafka Streams does: `1_0` is partition 0 of subtopology 1. */
-export const taskNames = (list): string[] =>
+const taskNames = (list): string[] =>
   list.flatMap(({ subtopologyId, partitions }) =>
     partitions.map(each => `${subtopologyId}_${each}`),
   )

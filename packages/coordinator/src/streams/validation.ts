@@ -17,13 +17,13 @@ import { structureProblem, type TopologyDefinition } from './topology.ts'
 /**
  * A topology must fit in one batch (max.message.bytes is 1 MiB) with its first member's records.
  */
-export const topologyBytesMax = 512 << 10
+const topologyBytesMax = 512 << 10
 
 /**
  * Bounds the work of a heartbeat that resolves the topology, to about 10 ms. It counts
  * subtopologies, topics, topic configs and copartition entries. A state store has about five.
  */
-export const topologyElementsMax = 20_000
+const topologyElementsMax = 20_000
 
 /** These are part of a member's record, and the endpoint is also sent to all other members. */
 const identifierLengthMax = 1000

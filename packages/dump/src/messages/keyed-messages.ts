@@ -21,7 +21,7 @@ export const valueMessage = <N extends string, S extends Struct>(
 ): Message<S> & { readonly name: N } => ({ name, versions, flexible, fields })
 
 /** Defines the `<name>Key` and `<name>Value` schemas of a record type that has only version 0. */
-export const defineKeyedMessages = (
+const defineKeyedMessages = (
   type: number,
   name: string,
   key: Struct,
