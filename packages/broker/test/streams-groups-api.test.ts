@@ -201,7 +201,11 @@ test.for([
   async ([, errorCode, errorMessage, expected]) => {
     await using group = await start({ formatVersion: 2 })
     group.controller.overrides.updateFeatures = () => ({ errorCode, errorMessage })
+    const startMs = group.cluster.clock.monotonicMs()
     const response = await group.member.beat()
+    // The client would retry thousands of times per second.
+    const isDelayed = group.cluster.clock.monotonicMs() - startMs >= 1000
+    expect(isDelayed).toBe(expected === COORDINATOR_LOAD_IN_PROGRESS)
     expect(response).toMatchObject({
       errorCode: expected,
       errorMessage: expect.stringContaining(errorMessage ?? 'run this release'),

@@ -30,6 +30,7 @@ export {
   deletedSuffix,
   incarnationFileName,
   inventoryFileName,
+  recoveryPointsFileName,
   isHeaderJournalPath,
   isMarkerPath,
   placementFileName,

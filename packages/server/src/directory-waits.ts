@@ -7,7 +7,7 @@ import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LogEvent } from '@trimaran/common'
 import { identityFile } from '@trimaran/config/data-directory'
-import { inventoryFileName } from '@trimaran/log'
+import { inventoryFileName, recoveryPointsFileName } from '@trimaran/log'
 import { reportBlockedCalls } from './restarted-node.lazy.ts'
 
 const reportIntervalMaxMs = 10_000
@@ -55,8 +55,10 @@ export function reportBlockedRecovery<T>(
   { dataDirectory, logDirTimeoutMs = Infinity }: WaitOptions & { readonly dataDirectory: string },
   recover: () => T,
 ): T {
-  // A new node has nothing to recover, and starts faster without another thread.
-  if (!existsSync(join(dataDirectory, inventoryFileName))) return recover()
+  // A new node has nothing to recover, and starts faster without another thread. The directory of
+  // an early release, or of a node that was killed soon after its first start, has no inventory.
+  const files = [inventoryFileName, recoveryPointsFileName]
+  if (!files.some(name => existsSync(join(dataDirectory, name)))) return recover()
   const intervalMs = Math.min(reportIntervalMaxMs, logDirTimeoutMs)
   return reportBlockedCalls(recover, `${message}: ${dataDirectory} (${hint})\n`, intervalMs)
 }

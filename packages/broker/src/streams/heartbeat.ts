@@ -1,6 +1,7 @@
 /**
  * The broker's part of a streams heartbeat: the topics of its topology, and the metadata format.
  */
+import { sleepFor } from '@trimaran/common'
 import {
   streamsHeartbeat,
   streamsHeartbeatError,
@@ -21,6 +22,9 @@ const firstVersionWithMissingTags = 1
 
 /** Well below a client's `request.timeout.ms`, because the client retries. */
 const formatUpgradeTimeoutMs = 5000
+
+/** Kafka Streams retries a heartbeat without a backoff, and logs each attempt. */
+const retryDelayMs = 1000
 
 export async function streamsHeartbeatIn(
   context: HandlerContext,
@@ -44,6 +48,8 @@ export async function streamsHeartbeatIn(
       checked.errorCode === errorCodes.NONE
         ? await upgradeFormat(context, request.groupId)
         : checked
+    if (failure?.errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
+      await sleepFor(context.clock, retryDelayMs)
     if (failure !== null) return failure
   }
   const response = await streamsHeartbeat(groups, request)
