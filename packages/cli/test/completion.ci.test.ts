@@ -39,7 +39,7 @@ test.each([
   ['consume -bx:1 -e ', 'topic@x:1'],
   ['consume --context=c t -g ', 'group@c'],
   ['groups reset g --topic ', 'topic'],
-  ['configs alter ', 'topic broker group'],
+  ['configs alter ', 'topic broker group logger'],
   ['configs alter topic ', 'topic'],
   ['configs alter broker ', ''],
   ['completion ', 'bash zsh fish'],

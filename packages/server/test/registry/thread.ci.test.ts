@@ -30,7 +30,7 @@ test.for(['throws', 'exits', 'hangs'])('a worker that %s is replaced', async fau
   if (fault === 'hangs') vi.advanceTimersByTime(32_000)
   expect(JSON.parse((await pending).body).error_code).toBe(50_001)
   expect(onInvalidate).toHaveBeenCalledOnce()
-  expect('internalError' in logEvent.mock.lastCall[2]).toBe(fault !== 'hangs')
+  expect(logEvent.mock.lastCall[2]).toHaveProperty('internalError')
   expect((await get('/')).status).toBe(500)
   vi.advanceTimersByTime(1000)
   expect((await get('/')).status).toBe(200)
