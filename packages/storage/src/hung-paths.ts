@@ -16,6 +16,11 @@ const callNames = (
   'ftruncate lchown link lstat mkdir mkdtemp open opendir read readdir readFile readlink readv ' +
   'realpath rename rm rmdir stat statfs truncate unlink utimes write writeFile writev'
 ).split(' ')
+/** The methods of a `FileHandle` do not call the functions above. */
+const handleMethodNames = (
+  'appendFile chmod chown close datasync read readFile readv stat sync truncate utimes write ' +
+  'writeFile writev'
+).split(' ')
 const callsWithTarget = new Set(['copyFile', 'cp', 'link', 'rename'])
 /** Two paths of Linux's maximum length. */
 const pathBytesMax = 8300
@@ -131,7 +136,9 @@ class HungPathReporter {
   #recordingPath(open: Call, path: string): Call {
     const record = (file: unknown): unknown => {
       const fd = typeof file === 'number' ? file : (file as fs.promises.FileHandle | undefined)?.fd
-      if (fd !== undefined) this.#descriptorPaths.set(fd, path)
+      if (fd === undefined) return file
+      this.#descriptorPaths.set(fd, path)
+      if (typeof file === 'object') this.#watchHandle(file as Record<string, Call>, path)
       return file
     }
     return (...args) => {
@@ -140,6 +147,14 @@ class HungPathReporter {
         return open(...args.with(-1, (error: unknown, fd: unknown) => callback(error, record(fd))))
       const result = open(...args)
       return result instanceof Promise ? result.then(record) : record(result)
+    }
+  }
+
+  #watchHandle(handle: Record<string, Call>, path: string): void {
+    for (const name of handleMethodNames) {
+      const call = handle[name]?.bind(handle)
+      if (call !== undefined)
+        handle[name] = (...args) => this.track({ path }, Promise.resolve(call(...args)))
     }
   }
 

@@ -15,7 +15,7 @@ function startTool(body: string) {
   const writer = fs.openSync(path, 'r+')
   const source = `
     import { createReadStream, openSync, readFileSync, readSync } from 'node:fs'
-    import { readFile } from 'node:fs/promises'
+    import { open, readFile } from 'node:fs/promises'
     import { text } from 'node:stream/consumers'
     import { setTimeout as sleep } from 'node:timers/promises'
     import { reportHungPaths } from ${specifier('hung-paths.ts')}
@@ -44,6 +44,7 @@ test.for([
   ['a synchronous call', 'return readFileSync(path)'],
   ['a descriptor', "const b = Buffer.alloc(4); readSync(openSync(path, 'r'), b); return b"],
   ['a promise', 'return readFile(path)'],
+  ['a file handle', 'const h = await open(path); return h.readFile().finally(() => h.close())'],
   ['a stream', 'return text(createReadStream(path))'],
 ])(
   'a tool that hangs in %s names the path, and completes when the disk responds',
