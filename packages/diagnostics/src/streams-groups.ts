@@ -5,14 +5,14 @@ export const statusLengthMax = 1000
 
 /** Deleting the group would work too, but loses its offsets. */
 const topologyChange =
-  'A group keeps its first topology, so run a changed application once with group.protocol=classic.'
+  'A group keeps its first topology. To change it, stop all instances, run the application once with group.protocol=classic, and then switch back.'
 
 const reasons: ReadonlyMap<string, readonly [cause: string, advice: string]> = new Map([
   [
     'missingSourceTopics',
     [
       'source topics are missing',
-      `Create them and restart the application, which fails after two heartbeat intervals without them. If their names are wrong, correct them. ${topologyChange}`,
+      `Create them and restart the application, which fails after two heartbeat intervals without them. Correcting a wrong name changes the topology. ${topologyChange}`,
     ],
   ],
   [
@@ -26,7 +26,7 @@ const reasons: ReadonlyMap<string, readonly [cause: string, advice: string]> = n
     'missingInternalTopics',
     [
       'its internal topics could not be created',
-      `They are created with the application's permissions and its replication.factor, and the creation is retried automatically. ${topologyChange}`,
+      `They are created with the application's permissions and its replication.factor, and the creation is retried automatically. The replication factor is part of the topology. ${topologyChange}`,
     ],
   ],
   [

@@ -43,5 +43,5 @@ test('the status of a streams group is explained below its sentence, with the wa
     detail: 'Creation failed: a',
   })
   expect(detail).toBeNull()
-  expect(rule).toMatch(/^Creation failed: a\. .*group\.protocol=classic/)
+  expect(rule).toMatch(/^Creation failed: a\. .*stop all instances.*protocol=classic.*switch back/)
 })
