@@ -122,3 +122,20 @@ test("the waits for commits take at most half of the request's timeout, and coun
   await cluster.clock.run(200)
   expect(results.value.at(-1).errorCode).toBe(errorCodes.REQUEST_TIMED_OUT)
 })
+
+test("the time of the local appends does not count against the request's timeout", async () => {
+  const cluster = new LinkedReplicas({ roundTripMs: 1 })
+  await cluster.start([[1, 2]])
+  await cluster.clock.run(3_000)
+  cluster.intercept = () => null
+  const { produces } = cluster.node(1).manager
+  const open = produces.begin({ acks: -1, timeoutMs: 2_000 }, partitionCount, {})
+  const batch = batchOf(1)
+  produces.appendTo(open, { topicId, partition: 0, batch, header: readBatchHeader(batch, 0) })
+  await cluster.clock.run(2_500)
+  const results = watch(produces.finish(open))
+  await cluster.clock.run(1_900)
+  expect(results.value).toBeUndefined()
+  await cluster.clock.run(200)
+  expect(results.value[0].errorCode).toBe(errorCodes.REQUEST_TIMED_OUT)
+})
