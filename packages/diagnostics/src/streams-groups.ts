@@ -5,7 +5,7 @@ export const statusLengthMax = 1000
 
 /** Deleting the group would work too, but loses its offsets. */
 const topologyChange =
-  'A group keeps its first topology. To change it, stop all instances, run the application once with group.protocol=classic, and then switch back.'
+  'A group keeps its first topology. To change it, stop all instances, run the application once with group.protocol=classic, and switch back when the group is empty.'
 
 const reasons: ReadonlyMap<string, readonly [cause: string, advice: string]> = new Map([
   [

@@ -15,7 +15,7 @@ import { sameTopology } from './topology.ts'
 
 /** The first sentence is Kafka's. Deleting the group would work too, but loses its offsets. */
 const topologyUpdateMessage =
-  'Topology updates are not supported yet. To keep the offsets, stop all instances, run the application once with group.protocol=classic, and then switch back.'
+  'Topology updates are not supported yet. To keep the offsets, stop all instances, run the application once with group.protocol=classic, and switch back when the group is empty.'
 
 const invalid = (message: string): MemberRejection => ({
   errorCode: errorCodes.INVALID_REQUEST,

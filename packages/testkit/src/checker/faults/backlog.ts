@@ -77,7 +77,8 @@ async function rebalanceInBacklog(fault: InjectedFault, call: Call): Promise<Res
 async function requireRejoin(fault: InjectedFault, group: string): Promise<void> {
   const { traffic } = fault.host
   const { membershipChangeCount } = traffic
-  const hasRejoined = (): boolean => traffic.membershipChangeCount > membershipChangeCount
+  const hasRejoined = (): boolean =>
+    (traffic.lastMembershipChanges.get(group) ?? 0) > membershipChangeCount
   const timeoutMs = traffic.groups.get(group)?.firstJoin?.rebalanceTimeoutMs ?? -1
   if (timeoutMs < 0) return
   // The time for which the script holds the member's writes does not count.

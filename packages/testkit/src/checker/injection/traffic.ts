@@ -63,6 +63,8 @@ export class Traffic {
   lastDeliveryMs = 0
   /** Counts the requests that join or leave a group. */
   membershipChangeCount = 0
+  /** For each group, that count at its last such request. */
+  readonly lastMembershipChanges = new Map<string, number>()
   readonly #parts: Internals
   readonly #latestDeliveries = new Map<string, Delivery>()
   /** The topics whose first use was a write that followed the delivery of some input. */
@@ -153,7 +155,10 @@ export class Traffic {
     this.#readsOffsets ||= api === 'offsetFetch'
     this.#usesShareGroups ||= api === 'shareFetch'
     if (api === 'fetch') this.lastFetchMs = nowMs
-    if (isJoinOrLeave(exchange)) this.membershipChangeCount++
+    if (isJoinOrLeave(exchange)) {
+      this.membershipChangeCount++
+      for (const id of groups) this.lastMembershipChanges.set(id, this.membershipChangeCount)
+    }
     this.usesTransactions ||= transactionalIds.length > 0
     if (api === 'fetch') this.#readsCommitted &&= exchange.body['isolationLevel'] === 1
     if (api === 'produce') this.#onWrite(exchange)
