@@ -321,9 +321,21 @@ const isLinkEvent = (event: ClusterEvent): boolean =>
 const observersOf = ({ node, evidence }: OutageDraft): NodeId[] =>
   sortedUnique(evidence.map(each => each.node).filter(id => id !== node))
 
-/** Evidence from the quorum or the node itself outweighs that of any number of peers. */
-const evidenceWeightOf = (draft: OutageDraft): number =>
-  draft.evidence.every(isPeerEvent) ? observersOf(draft).length : Infinity
+/**
+ * Returns the weight of the evidence that the node was down at a given time. Evidence from the
+ * quorum or the node itself outweighs that of any number of peers, but a shutdown says nothing
+ * about the time before it.
+ */
+function evidenceWeightOf(draft: OutageDraft): (timeMs: number) => number {
+  const index = draft.evidence.findIndex(each => !isPeerEvent(each))
+  const confirmation = draft.evidence[index]
+  if (confirmation !== undefined && failureModeOf(confirmation) !== 'shutDown')
+    return () => Infinity
+  const evidence = confirmation === undefined ? draft.evidence : draft.evidence.slice(0, index)
+  const peerCount = observersOf({ ...draft, evidence }).length
+  const stopMs = confirmation?.time ?? Infinity
+  return timeMs => (timeMs + slackMs < stopMs ? peerCount : Infinity)
+}
 
 const isDuring = ({ startMs, endMs }: OutageDraft, timeMs: number): boolean =>
   startMs <= timeMs && timeMs <= (endMs ?? Infinity) + slackMs
@@ -360,14 +372,15 @@ function withoutFalseOutages(
       const next = reporterOutageAt(observation, slackMs)
       const isEarly = next !== undefined && (isolations.has(next) || isSameProcessBack(draft))
       const reporterOutage = reporterOutageAt(observation) ?? (isEarly ? next : undefined)
+      const weightOf = (each: OutageDraft): number => weights.get(each)?.(observation.time) ?? 0
       const isFalseOutage =
-        reporterOutage !== undefined &&
-        (weights.get(reporterOutage) ?? 0) > (weights.get(draft) ?? 0)
+        reporterOutage !== undefined && weightOf(reporterOutage) > weightOf(draft)
       return isFalseOutage ? [{ draft, observation, reporterOutage }] : []
     }),
   )
   for (const { draft, observation, reporterOutage } of misattributed) {
     draft.evidence = draft.evidence.filter(each => each !== observation)
+    if (draft.startMs === observation.time) draft.startMs = draft.evidence[0]?.time ?? draft.startMs
     reporterOutage.isolationEvidence.push(observation)
     if (draft.evidence.length === 0)
       reporterOutage.recoveries.push(...draft.recoveries.filter(isPeerEvent))

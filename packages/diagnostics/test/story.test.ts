@@ -44,6 +44,24 @@ describe('the event history', () => {
     )
   })
 
+  test("an isolated node's reports do not backdate a later shutdown of its peers", () => {
+    const emit = journal()
+    const events = [
+      ...fencing(emit, 2, 0, { reason: 'sessionTimeout' }),
+      ...[1, 3].map(peer => emit(2, 9 * second, 'peer.gone', peer, { isRefused: false })),
+      ...[1, 2, 3].map(node => emit(node, hour, 'node.stopping', node)),
+    ]
+    const outages = new EventHistory(events).events.filter(({ kind }) => kind === 'node.away')
+    const stopMs = events.at(-1).time
+    const starts = outages.map(({ about, facts, time }) => [about.nodes[0], facts.how, time])
+    expect(starts.toSorted((a, b) => a[0] - b[0])).toEqual([
+      [1, 'shutDown', stopMs],
+      [2, 'cutOff', events[0].time],
+      [3, 'shutDown', stopMs],
+    ])
+    expect(evaluateStoppedCluster(events).atMs).toBe(stopMs)
+  })
+
   test('the peers that an isolated node cannot reach are not reported as down', () => {
     const emit = journal()
     const others = fencing(emit, 2, 0, { reason: 'sessionTimeout' })
