@@ -83,7 +83,7 @@ test('records that were not known to be committed are restored after an unclean 
   await cluster.one('restart', 1)
   await cluster.whenHealed()
   const strays = (await cluster.statuses()).flatMap(status => status.strays)
-  expect(strays).toMatchObject([{ reason: 'tail' }])
+  expect(strays).toMatchObject([{ reason: 'uncleanElection' }])
   expect((await why()).rule).toBe('recordsLost')
   expect(await frontEnds.metrics()).toContain('{rule="recordsLost"} 1')
   const restore = ['strays', 'restore', '--all', '--yes', ...frontEnds.words]

@@ -459,7 +459,7 @@ test('after disabling, consumers do not skip the records that only one replica h
   expect(await fetchError(tiered, 15)).toBe(errorCodes.NONE)
   await tiered.deleteRecords(15)
   expect(await fetchError(tiered, 5)).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
-  expect(warnings(2)).toEqual([])
+  expect(warnings(2)).toEqual([expect.stringContaining('their followers are out of sync')])
 })
 
 test('a new replica does not give up a briefly missing producer snapshot', async () => {

@@ -229,7 +229,7 @@ export const transactionMutations = {
     rule: 'adding a partition of a deleted topic returns a retriable error forever',
     edits: [
       at('broker/src/api/24-add-partitions-to-txn.ts')(
-        'problems[index] ?? errorCodes.OPERATION_NOT_ATTEMPTED',
+        'problems.get(topic)?.get(partition) ?? errorCodes.OPERATION_NOT_ATTEMPTED',
         'errorCodes.CONCURRENT_TRANSACTIONS',
       ),
     ],
