@@ -323,18 +323,19 @@ const observersOf = ({ node, evidence }: OutageDraft): NodeId[] =>
 
 /**
  * Returns the weight of the evidence that the node was down at a given time. Evidence from the
- * quorum or the node itself outweighs that of any number of peers, but a shutdown says nothing
- * about the time before it.
+ * quorum or the node itself outweighs that of any number of peers, unless it comes too late to
+ * confirm what they saw.
  */
 function evidenceWeightOf(draft: OutageDraft): (timeMs: number) => number {
   const index = draft.evidence.findIndex(each => !isPeerEvent(each))
   const confirmation = draft.evidence[index]
-  if (confirmation !== undefined && failureModeOf(confirmation) !== 'shutDown')
-    return () => Infinity
   const evidence = confirmation === undefined ? draft.evidence : draft.evidence.slice(0, index)
   const peerCount = observersOf({ ...draft, evidence }).length
-  const stopMs = confirmation?.time ?? Infinity
-  return timeMs => (timeMs + slackMs < stopMs ? peerCount : Infinity)
+  if (confirmation === undefined) return () => peerCount
+  // A pause is reported when it ends.
+  if (confirmation.kind === 'node.paused') return () => Infinity
+  const delayMs = failureModeOf(confirmation) === 'shutDown' ? slackMs : confirmedWithinMs
+  return timeMs => (timeMs + delayMs < confirmation.time ? peerCount : Infinity)
 }
 
 const isDuring = ({ startMs, endMs }: OutageDraft, timeMs: number): boolean =>
@@ -366,15 +367,19 @@ function withoutFalseOutages(
       .filter(each => classifyFailure(each) !== 'shutDown'),
   )
   const weights = new Map(drafts.map(draft => [draft, evidenceWeightOf(draft)]))
+  const outweighs = (a: OutageDraft, b: OutageDraft, timeMs: number): boolean => {
+    const [ofA = 0, ofB = 0] = [a, b].map(each => weights.get(each)?.(timeMs))
+    // Later evidence breaks a tie, because operators often stop the node that has the fault.
+    return ofA === ofB && timeMs < Infinity ? outweighs(a, b, Infinity) : ofA > ofB
+  }
   const misattributed = drafts.flatMap(draft =>
     draft.evidence.filter(isPeerEvent).flatMap(observation => {
       // An isolated node can notice the fault before its peers do.
       const next = reporterOutageAt(observation, slackMs)
       const isEarly = next !== undefined && (isolations.has(next) || isSameProcessBack(draft))
       const reporterOutage = reporterOutageAt(observation) ?? (isEarly ? next : undefined)
-      const weightOf = (each: OutageDraft): number => weights.get(each)?.(observation.time) ?? 0
       const isFalseOutage =
-        reporterOutage !== undefined && weightOf(reporterOutage) > weightOf(draft)
+        reporterOutage !== undefined && outweighs(reporterOutage, draft, observation.time)
       return isFalseOutage ? [{ draft, observation, reporterOutage }] : []
     }),
   )

@@ -62,6 +62,28 @@ describe('the event history', () => {
     expect(evaluateStoppedCluster(events).atMs).toBe(stopMs)
   })
 
+  test("an isolated node's report does not backdate a later crash of its peer", () => {
+    const emit = journal()
+    const events = [
+      ...fencing(emit, 2, 0, { reason: 'sessionTimeout' }),
+      emit(2, 9 * second, 'peer.gone', 1, { isRefused: false }),
+      emit(1, hour, 'node.died', 1, { code: 'EIO' }),
+    ]
+    const crash = new EventHistory(events).events.find(({ facts }) => facts.how === 'died')
+    expect(crash.time).toBe(events.at(-1).time)
+  })
+
+  test('a later shutdown decides between nodes that report each other as down', () => {
+    const emit = journal()
+    const events = [
+      emit(1, 0, 'peer.gone', 3, { isRefused: false }),
+      ...[1, 2].map(peer => emit(3, second, 'peer.gone', peer, { isRefused: false })),
+      emit(3, hour, 'node.stopping', 3),
+    ]
+    const outages = new EventHistory(events).events.filter(({ kind }) => kind === 'node.away')
+    expect(outages.map(({ about }) => about.nodes)).toEqual([[3]])
+  })
+
   test('the peers that an isolated node cannot reach are not reported as down', () => {
     const emit = journal()
     const others = fencing(emit, 2, 0, { reason: 'sessionTimeout' })
