@@ -100,7 +100,8 @@ export class ReplicatedLogs {
       const mirror = this.#mirrorOf(node, replica)
       const isRefetching =
         replica.log.logStartOffset < mirror.start &&
-        mirror.start <= Math.max(mirror.erasedBelow, mirror.log.disabledTieredEnd)
+        (mirror.start <= Math.max(mirror.erasedBelow, mirror.log.disabledTieredEnd) ||
+          isReplacingUnverifiedLog(mirror, node, replica))
       if (mirror.incarnation !== incarnation || isRefetching) this.#restarted(mirror, node, replica)
       this.#update(mirror, node, replica)
       mirror.leading = replica.leading
@@ -350,3 +351,12 @@ function mayRefetchWhileIneligible(
     return false
   return ![...state.isr, ...(state.elr ?? [])].includes(node.id)
 }
+
+/**
+ * Another quorum may have accepted a DeleteRecords request too, so the replica restarts at its
+ * leader's log start offset. That is lower if the leader was killed before its next checkpoint.
+ */
+const isReplacingUnverifiedLog = (mirror: Mirror, node: NodeView, replica: ReplicaView): boolean =>
+  node.hasLostMetadata === true &&
+  replica.logEndOffset === replica.log.logStartOffset &&
+  mayRefetchWhileIneligible(mirror, node, replica)
