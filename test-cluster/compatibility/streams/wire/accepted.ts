@@ -3,7 +3,7 @@
  * `SCENARIO@vVERSION » STEP PATH = VALUE (Kafka: VALUE)`.
  */
 export const acceptedDifferences: readonly RegExp[] = [
-  // A member that waits for something is told to return sooner.
+  // A member that waits for a change gets a shorter heartbeat interval.
   /\.heartbeatIntervalMs = ([1-9]\d{1,2}|[1-4]\d{3}) \(Kafka: 5000\)$/,
   // The epoch is a hash of the endpoints, so it remains valid on another coordinator.
   /\.endpointInformationEpoch = \d{4,} \(Kafka: \d\)$/,

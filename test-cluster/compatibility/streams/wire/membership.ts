@@ -180,7 +180,7 @@ export const membership: Scenarios = {
     await b.join('b joins', topology)
     await reconcile('start', a, b)
     await a.heartbeat('a requests it', { shutdownApplication: true })
-    await b.heartbeat('b is told')
+    await b.heartbeat('b receives the shutdown status')
     await a.leave('a leaves')
     await c.join('c joins meanwhile', topology)
     await b.leave('b leaves')
@@ -188,7 +188,7 @@ export const membership: Scenarios = {
     await a.join('the empty group has forgotten it', topology)
     await b.join('b joins again', topology)
     await b.leave('b requests it while leaving', { shutdownApplication: true })
-    await a.heartbeat('a is told')
+    await a.heartbeat('a receives the shutdown status')
   },
 
   async 'initial rebalance delay'(session) {
