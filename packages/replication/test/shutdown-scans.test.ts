@@ -6,6 +6,8 @@ function stoppingLeader() {
   const partitions = Array.from({ length: 50_000 }, (_, partition) => ({
     partition,
     isr: [1, 2],
+    image: { isr: [1, 2] },
+    health: { kind: 'healthy' },
     config: { allowsUncleanElection: false },
     followers: [{ brokerId: 2 }],
     leading: {

@@ -1,4 +1,5 @@
 import { concatBytes } from '@trimaran/common'
+import { checkLog } from '@trimaran/log/scrub'
 import { errorCodes } from '@trimaran/protocol'
 import { TestClient } from '@trimaran/test-support/broker/client'
 import { batchOf } from '@trimaran/test-support/broker/test-cluster'
@@ -228,6 +229,29 @@ test('a topic that allows unclean elections stays available instead', async () =
   }
   expect(cluster.partition.leader).toBe(2)
   expect((await cluster.lost()).length).toBeGreaterThan(40)
+})
+
+// The follower could never fetch those records, so waiting for them would need an unclean election.
+test('a corrupt leader that stops leaves its incomplete follower electable', async () => {
+  const cluster = await HandoverCluster.start([1, 2])
+  await cluster.stop(2)
+  await cluster.load(500)
+  const { log } = cluster.replicaOn(1)
+  const { disk } = cluster.nodes.machine(1)
+  disk.corruptFile(`logs/orders-0/${'0'.repeat(20)}.log`, content => {
+    content[Buffer.from(content).lastIndexOf('<record')] ^= 1
+    return content
+  })
+  await cluster.during(checkLog(log, { pace: () => true }), { acks: -1 })
+  await cluster.stop(1, { acks: -1 })
+  expect(warnings(cluster)[0].hint).toContain('this replica is corrupt')
+  cluster.start(2)
+  await cluster.nodes.run(3000)
+  const replicatedCount = cluster.replicaOn(2).logEndOffset
+  cluster.start(1)
+  await cluster.nodes.run(15_000)
+  expect(cluster.partition.isr.toSorted()).toEqual([1, 2])
+  expect(await cluster.lost()).toEqual(cluster.acknowledged.slice(replicatedCount))
 })
 
 test('with unclean elections, a stopping leader waits for a follower outside the ISR', async () => {

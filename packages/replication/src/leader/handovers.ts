@@ -100,7 +100,10 @@ export class Handovers {
     this.#lastScan = { waiting, expiresAtMs }
     if (mustWait) return null
     this.#warnOfLastCopies(all, lastCopies)
-    return atRisk.filter(hasIncompleteFollower).map(report)
+    // Followers may be unable to fetch the rest of a corrupt log, and would never catch up. Such a
+    // leader is therefore replaced as in a failover, as it would be if it kept running.
+    const failovers = new Set(lastCopies.filter(isCorrupt))
+    return atRisk.filter(each => hasIncompleteFollower(each) && !failovers.has(each)).map(report)
   }
 
   /**
@@ -229,10 +232,17 @@ export class Handovers {
 
 const nameOf = ({ topicName, partition }: Partition): string => `${topicName}-${partition}`
 
-const describeStopImpact = ({ config }: Partition): string =>
-  config.allowsUncleanElection === true
-    ? 'those records are lost when an incomplete replica takes over (unclean.leader.election.enable=true)'
+const isCorrupt = ({ health }: Partition): boolean => health.kind === 'corrupt'
+
+function describeStopImpact(partition: Partition): string {
+  const loss = 'those records are lost when an incomplete replica takes over'
+  if (partition.config.allowsUncleanElection === true)
+    return `${loss} (unclean.leader.election.enable=true)`
+  const { isr, elr = [] } = partition.image
+  return isCorrupt(partition) && isr.length + elr.length > 1
+    ? `${loss} (this replica is corrupt)`
     : 'these partitions are offline until this node returns; an unclean election would discard those records'
+}
 
 const hasIncompleteFollower = ({ leading }: Partition): boolean =>
   (leading?.incompleteFollowers.length ?? 0) > 0
