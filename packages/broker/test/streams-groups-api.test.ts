@@ -214,3 +214,28 @@ test.for([
     expect((await group.describe()).errorCode).toBe(errorCodes.GROUP_ID_NOT_FOUND)
   },
 )
+
+test('the error of a loading coordinator is delayed, because the client retries without a backoff', async () => {
+  await using group = await start()
+  const { cluster, controller, member } = group
+  const { id: topicId } = controller.image.topicsByName.get('__consumer_offsets')
+  const change = leader => ({ kind: 'partitionChange', topicId, partition: 0, leader })
+  for (const leader of [-1, 1]) controller.commit([change(leader)])
+  const startMs = cluster.clock.monotonicMs()
+  expect((await member.beat()).errorCode).toBe(COORDINATOR_LOAD_IN_PROGRESS)
+  expect(cluster.clock.monotonicMs() - startMs).toBe(100)
+  expect((await member.beat()).errorCode).toBe(NONE)
+})
+
+test('a broker reports 100 groups that are not ready per minute, and says that there are more', async () => {
+  await using group = await start({ formatVersion: 2 })
+  const { cluster, controller, member } = group
+  controller.overrides.updateFeatures = () => ({ errorCode: UNSUPPORTED_VERSION, errorMessage: '' })
+  for (let at = 0; at < 105; at++) await member.beat({ groupId: `g${at}` })
+  expect(group.reported()).toHaveLength(100)
+  const isOverflow = ({ phrase }) => phrase === 'more streams groups are not ready'
+  expect(cluster.events.filter(isOverflow)).toHaveLength(1)
+  await cluster.clock.run(60_000)
+  await member.beat({ groupId: 'g104' })
+  expect(group.reported()).toHaveLength(101)
+})

@@ -9,6 +9,7 @@ import { apis } from '@trimaran/protocol'
 import { requireGroupAndSubscriptionAccess } from '../access/rules.ts'
 import { clientHost } from './client-host.ts'
 import { handler } from './handler.ts'
+import { trackHeartbeatDelivery } from './heartbeat-delivery.ts'
 
 const firstVersionWithClientGeneratedId = 1
 
@@ -17,13 +18,16 @@ export const consumerGroupHeartbeat = handler({
   versions: { min: 0, max: 1 },
   access: requireGroupAndSubscriptionAccess,
   handle: (request, { groups, header, connection, caller }) =>
-    consumerHeartbeat(groups, {
-      ...request,
-      clientId: header.clientId ?? '',
-      clientHost: clientHost(connection.remoteAddress),
-      clientSoftware: Object.values(connection.clientSoftware ?? {}).join(' '),
-      choosesMemberId: header.apiVersion >= firstVersionWithClientGeneratedId,
-      mayDescribe: topic => caller.isAllowed('describe', 'topic', topic),
-    }),
+    trackHeartbeatDelivery(connection, mayFollowFailure =>
+      consumerHeartbeat(groups, {
+        ...request,
+        mayFollowFailure,
+        clientId: header.clientId ?? '',
+        clientHost: clientHost(connection.remoteAddress),
+        clientSoftware: Object.values(connection.clientSoftware ?? {}).join(' '),
+        choosesMemberId: header.apiVersion >= firstVersionWithClientGeneratedId,
+        mayDescribe: topic => caller.isAllowed('describe', 'topic', topic),
+      }),
+    ),
   errorResponse: (_request, errorCode) => consumerHeartbeatError(errorCode),
 })

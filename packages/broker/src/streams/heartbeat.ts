@@ -14,6 +14,7 @@ import { clientHost } from '../api/client-host.ts'
 import { awaitFormatVersion } from '../api/cluster-format.ts'
 import type { HandlerContext } from '../api/context.ts'
 import { forwardChange } from '../api/forward-change.ts'
+import { trackHeartbeatDelivery } from '../api/heartbeat-delivery.ts'
 import { createInternalTopics } from './internal-topics.ts'
 import { reportNotReady } from './not-ready.ts'
 import { topicsRejection } from './topology-topics.ts'
@@ -25,6 +26,8 @@ const formatUpgradeTimeoutMs = 5000
 
 /** Kafka Streams retries a heartbeat without a backoff, and logs each attempt. */
 const retryDelayMs = 1000
+/** Shorter, because a coordinator usually loads in milliseconds, and the delay slows a failover. */
+const loadRetryDelayMs = 100
 
 export async function streamsHeartbeatIn(
   context: HandlerContext,
@@ -52,7 +55,11 @@ export async function streamsHeartbeatIn(
       await sleepFor(context.clock, retryDelayMs)
     if (failure !== null) return failure
   }
-  const response = await streamsHeartbeat(groups, request)
+  const response = await trackHeartbeatDelivery(connection, mayFollowFailure =>
+    streamsHeartbeat(groups, { ...request, mayFollowFailure }),
+  )
+  if (response.errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
+    await sleepFor(context.clock, loadRetryDelayMs)
   return response.missingTopics.length === 0
     ? response
     : createInternalTopics(context, request.groupId, response)

@@ -19,7 +19,7 @@ type Attempt = Promise<string | null>
 
 const failuresShownMax = 3
 
-/** A failed attempt is repeated after this long. Until then, every member is told why it failed. */
+/** A failed attempt is repeated after this long. Until then, every member receives its error. */
 const retryAfterMs = 2000
 
 /** For each broker, the attempts by group. */

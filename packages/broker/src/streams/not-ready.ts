@@ -22,8 +22,12 @@ export function reportNotReady(
     reports.delete(id)
   }
   const key = `${reason} ${groupId}`
-  if (reports.has(key) || reports.size >= groupsMax) return
+  if (reports.has(key) || reports.size > groupsMax) return
   reports.set(key, nowMs)
+  if (reports.size > groupsMax) {
+    const hint = `only ${groupsMax} are reported per minute; \`trimaran groups list\` shows all`
+    return logEvent('warn', 'more streams groups are not ready', { hint })
+  }
   emit({ kind: 'group.notReady', about: { group: groupId }, facts: { reason, detail } })
   logEvent('warn', 'streams group not ready', { groupId, reason, detail })
 }

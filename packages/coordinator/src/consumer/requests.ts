@@ -14,6 +14,8 @@ export interface ConsumerHeartbeatRequest {
   readonly clientHost: string
   /** The client library's name and version, if it sent them. */
   readonly clientSoftware?: string
+  /** The client may not have received the response to its previous heartbeat. */
+  readonly mayFollowFailure?: boolean
   readonly rebalanceTimeoutMs: number
   readonly subscribedTopicNames: readonly string[] | null
   /** The empty string clears the pattern. */

@@ -32,6 +32,7 @@ interface Sender {
   readonly memberId: string
   readonly memberEpoch: number
   readonly instanceId: string | null
+  readonly mayFollowFailure?: boolean
 }
 
 /**
@@ -132,15 +133,17 @@ const resentGrants = new WeakSet<CurrentAssignment<string>>()
 
 /**
  * A client that missed the response which gave it partitions sees no change when they are revoked,
- * so it would never acknowledge that. Returns true, once, if it should first get them again.
+ * so it would never acknowledge that. Returns true if it should first get them again. That ends
+ * once a repetition has arrived, because a client may also ignore a partition of a deleted topic.
  */
 function needsGrantResent(
   before: CurrentAssignment<string>,
   next: CurrentAssignment<string> | null,
   reported: ReportedPartitions | null,
+  mayFollowFailure: boolean,
 ): boolean {
-  if (next?.state !== 'unrevoked' || mayOwnAny(reported, next.revoking) || resentGrants.has(before))
-    return false
+  if (next?.state !== 'unrevoked' || mayOwnAny(reported, next.revoking)) return false
+  if (resentGrants.has(before)) return mayFollowFailure
   resentGrants.add(before)
   return true
 }
@@ -148,7 +151,7 @@ function needsGrantResent(
 /** Reconciles a member whose metadata is stored, and renews its deadlines. */
 export function advanceMember<Key extends string>(
   builder: ReconcilingBuilder<Key>,
-  { memberId, memberEpoch }: Sender,
+  { memberId, memberEpoch, mayFollowFailure = false }: Sender,
   reported: ReportedPartitions | null,
   hasNewSubscription = false,
 ): MemberStep<Key> {
@@ -163,7 +166,8 @@ export function advanceMember<Key extends string>(
     ? null
     : reconcile(group, { memberId, reported, mayOwnUnreported, hasNewSubscription }, topics)
   const isBehind =
-    hasOldEpoch || (!hasNewSubscription && needsGrantResent(before, planned, reported))
+    hasOldEpoch ||
+    (!hasNewSubscription && needsGrantResent(before, planned, reported, mayFollowFailure))
   const next = isBehind ? null : planned
   if (next !== null) builder.writeCurrentAssignment(memberId, next)
   if (next?.state === 'unrevoked') armRebalanceDeadline(builder, memberId, 'revocation')

@@ -9,6 +9,8 @@ export interface StreamsHeartbeatRequest extends RequestOf<typeof apis.streamsGr
   readonly knowsMissingTags: boolean
   /** Only checks whether the coordinator would accept the heartbeat. */
   readonly isDryRun: boolean
+  /** The client may not have received the response to its previous heartbeat. */
+  readonly mayFollowFailure?: boolean
 }
 
 export interface GroupStatus {

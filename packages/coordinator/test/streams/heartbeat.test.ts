@@ -161,7 +161,7 @@ describe('assignment', () => {
     expect(b.active).toEqual([])
   })
 
-  test('a member whose report already lacks a revoked task is still told about the revocation', async () => {
+  test('a member whose report already lacks a revoked task still receives the revocation', async () => {
     const world = await start()
     const [a, b] = [await world.joined('a'), await world.joined('b')]
     const { activeTasks } = await a.send(a.request())
@@ -296,7 +296,7 @@ describe('members', () => {
     },
   )
 
-  test('a member without a rack-aware tag is told so, if its version knows that status', async () => {
+  test('a member without a rack-aware tag gets a status for that, if its version supports it', async () => {
     const world = await start({ rackAwareTags: ['zone'] })
     const a = world.member('a')
     expect(statusCodes(await a.beat())).toEqual([codes.missingClientTags])
