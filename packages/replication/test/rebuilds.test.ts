@@ -1,6 +1,6 @@
 import { unlimitedCapacity } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { decide } from '../src/repair/decision-table.ts'
 import { RebuildSpace } from '../src/repair/rebuild-space.ts'
 import { Rebuilds } from '../src/repair/rebuilds.ts'
@@ -42,4 +42,20 @@ test('the backoff ends after an hour without a rebuild', async () => {
   await delays(5)
   await clock.run(3_600_000)
   expect(await delays(3)).toEqual([0, 0, 5])
+})
+
+test('rebuilds share the free space, and are scanned only when it is short', () => {
+  const replica = { isr: [], sizeBytes: 0, log: {} }
+  const get = vi.fn(() => replica)
+  const space = new RebuildSpace({ brokerId: 1, table: { get } })
+  const diskCapacity = { state: 'hasRoom', availableBytesFor: () => 10_000 }
+  const logOf = partition => ({ ...log, partition, sizeBytes: 2, diskCapacity })
+  for (let partition = 0; partition < 5000; partition++) {
+    expect(space.isAvailableFor(logOf(partition))).toBe(true)
+    space.reserve(logOf(partition), 2)
+  }
+  expect(get).not.toHaveBeenCalled()
+  expect(space.isAvailableFor(logOf(5000))).toBe(false)
+  replica.sizeBytes = 1
+  expect(space.isAvailableFor(logOf(5000))).toBe(true)
 })
