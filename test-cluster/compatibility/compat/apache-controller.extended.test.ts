@@ -59,7 +59,7 @@ describe.skipIf(!hasApacheKafka)(
 
     test('kafka-features and kafka-cluster work with controllers as with brokers', async () => {
       const features = await request(controllerOnly, 'kafka-features', 'describe')
-      expect(features).toMatch(/^Feature: metadata\.version\s.*FinalizedVersionLevel: 4\.3-IV0\s/m)
+      expect(features).toMatch(/^Feature: metadata\.version\s.*FinalizedVersionLevel: 4\.4-IV2\s/m)
       const clusterId = (await cluster.node(1).status())?.clusterId
       const reported = await queryCluster(controllerOnly, 'cluster-id')
       expect(reported).toBe(`Cluster ID: ${clusterId}\n`)
