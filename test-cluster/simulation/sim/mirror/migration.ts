@@ -90,6 +90,9 @@ export class Migration {
       const history = this.history(name)
       history.checkServed(previous.side, before)
       history.checkServed(side, after)
+      // A source with one replica loses a deletion if it crashes before its next checkpoint.
+      const { startOffset } = side === 'source' ? after : before
+      history.deleted.acknowledged = Math.min(history.deleted.acknowledged, startOffset)
       history.checkComplete(side, after)
       if (after.endOffset < before.endOffset)
         violated(
