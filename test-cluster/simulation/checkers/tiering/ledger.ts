@@ -38,6 +38,8 @@ export class Ledger {
   records = new Map<SentRecord, Offset>()
   groupOffsets = new Map<string, Offset>()
   schemas = new Set<Schema>()
+  /** The IDs that the cluster had assigned before its restore, which producers may have cached. */
+  inheritedSchemaIds = new Set<number>()
   /** Passwords and ACLs, as text. One that was revoked is never granted again. */
   granted = new Set<string>()
   revoked = new Set<string>()
@@ -47,6 +49,7 @@ export class Ledger {
     copy.records = new Map(this.records)
     copy.groupOffsets = new Map(this.groupOffsets)
     copy.schemas = new Set(this.schemas)
+    copy.inheritedSchemaIds = this.inheritedSchemaIds
     copy.granted = new Set(this.granted)
     copy.revoked = new Set(this.revoked)
     return copy

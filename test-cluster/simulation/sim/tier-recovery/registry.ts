@@ -2,6 +2,7 @@ import { dispatch } from '@trimaran/registry/api/dispatch'
 import { type StorePorts, TransientError } from '@trimaran/registry/store/ports'
 import { SchemaStore } from '@trimaran/registry/store/schema-store'
 import type { Schema } from '../../checkers/tiering/ledger.ts'
+import { violated } from '../../checkers/violation.ts'
 import { SimClock } from '../ports.ts'
 import type { TierCluster } from './cluster.ts'
 
@@ -34,6 +35,8 @@ export class Registry {
     const result = await this.#call('POST', `/subjects/s${serial}/versions`, { schema: text })
     if (result.errorCode !== 0) return { ...result, schema: undefined }
     const schema: Schema = { id: (result.json as Schema).id, text }
+    if (ledger.inheritedSchemaIds.has(schema.id))
+      violated('S15', `${this.#cluster.name} assigns ID ${schema.id} again after its restore`)
     ledger.schemas.add(schema)
     env.count('schemasRegistered')
     return { ...result, schema }

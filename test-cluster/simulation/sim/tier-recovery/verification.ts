@@ -49,6 +49,7 @@ export async function verifyRestore(
   report: RestoreReport,
 ): Promise<void> {
   cluster.ledger = original.backedUp.copy()
+  cluster.ledger.inheritedSchemaIds = new Set(Array.from(original.ledger.schemas, ({ id }) => id))
   const { served, listed } = await verify(cluster, 'S17')
   for (const [{ partition, schema }, offset] of served)
     if (schema !== undefined && !listed.some(({ id }) => id === schema.id))
