@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { streamsFormatVersion } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { TestCluster } from '@trimaran/test-support/broker/test-cluster'
@@ -62,7 +63,7 @@ class Member {
     const fields = protocol.fields(this.mustReport ? this.owned : null, epoch === 0, memberId)
     const request = { ...common, memberId, memberEpoch: epoch, ...fields }
     const response = await this.client.call(protocol.api, 1, request)
-    expect(response.errorCode).toBe(errorCodes.NONE)
+    assert.equal(response.errorCode, errorCodes.NONE)
     return response
   }
 

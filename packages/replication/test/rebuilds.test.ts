@@ -46,7 +46,7 @@ test('the backoff ends after an hour without a rebuild', async () => {
 
 test('rebuilds share the free space, and are scanned only when it is short', () => {
   const replica = { isr: [], sizeBytes: 0, log: {} }
-  const get = vi.fn(() => replica)
+  const get = vi.fn<() => object>(() => replica)
   const space = new RebuildSpace({ brokerId: 1, table: { get } })
   const diskCapacity = { state: 'hasRoom', availableBytesFor: () => 10_000 }
   const logOf = partition => ({ ...log, partition, sizeBytes: 2, diskCapacity })
