@@ -170,6 +170,20 @@ groups:
           severity: warning
         annotations:
           summary: A consumer group has lag and commits no progress.
+      # A new application is NotReady for a few seconds. One that fails leaves its group until it is
+      # restarted, which Kubernetes delays by up to five minutes, and max_over_time bridges that.
+      - alert: TrimaranStreamsGroupNotReady
+        expr: >-
+          max by (job, namespace) (max_over_time(
+          kafka_server_group_coordinator_metrics_streams_group_count{state="not_ready"}[6m])) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: A streams group runs no tasks, because its topics are not ready.
+          description: >-
+            "trimaran why" names the group, and the topics that are missing or have the wrong
+            partition count.
       - alert: TrimaranTierFailing
         expr: max by (job, namespace) (trimaran_health_condition{rule="tierFailing"}) == 1
         for: 5m

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { writeItemMetrics } from '@trimaran/broker'
+import { ClusterClient } from '@trimaran/client'
 import { runToCompletion } from '@trimaran/common'
 import { SeriesLimit } from '@trimaran/common/metrics'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
@@ -11,6 +12,7 @@ import { healthMetrics } from '@trimaran/server/health/health-metrics'
 import { serveHttp } from '@trimaran/server/http/http-server'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { command } from '@trimaran/test-support/cli/in-process-cli'
+import { storing, streamsMember } from '@trimaran/test-support/cli/streams-groups'
 import { start } from '@trimaran/test-support/testkit/clusters'
 
 vi.setConfig({ testTimeout: 60_000 })
@@ -73,6 +75,16 @@ test('each rule has an alert, and each alert uses a series that a node exports',
   )
   expect(withoutSelector).toEqual(['cutOff', 'unanswered'])
   expect(expressions).toContainEqual(expect.stringMatching(/^up == 0/))
+})
+
+test('an alert selects the streams groups that are not ready', async () => {
+  const [, alert = ''] = read('deploy/prometheus/alerts.yml').split('TrimaranStreamsGroupNotReady')
+  const [selector] = /kafka_\w+\{.*?\}/.exec(alert) ?? []
+  const cluster = await start({ nodes: 1 })
+  const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
+  onTestFinished(() => client.close())
+  await streamsMember(client, 'waiting', storing(['absent'], [])).join()
+  expect((await scrapeOf(cluster)).split('\n')).toContain(`${selector} 1`)
 })
 
 test('a link alert is a warning, because the link may be unused', () => {
