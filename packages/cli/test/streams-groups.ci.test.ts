@@ -70,7 +70,7 @@ test('why names a static member that has stopped', async () => {
 test('why still reports if no broker can describe the group', async () => {
   const bootstrapServers = `127.0.0.1:${await closedPort()}`
   const unreachable = new ClusterClient({ bootstrapServers, retryTimeoutMs: 0 })
-  expect(await fetchStreamsGroupExplanation(unreachable, 'live', [])).toEqual([
+  expect((await fetchStreamsGroupExplanation(unreachable, 'live', [])).sentences).toEqual([
     expect.stringContaining('The current state of the group is unknown: No broker can be reached'),
   ])
 })

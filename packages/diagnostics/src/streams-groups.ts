@@ -1,7 +1,8 @@
 /** The reasons why a streams group is not ready, and what to do about each. */
+import { displayName } from './format.ts'
 
 /** A streams group's status names up to three topics, each with an error message. */
-export const statusLengthMax = 1000
+const statusLengthMax = 1000
 
 /** Deleting the group would work too, but loses its offsets. */
 const topologyChange =
@@ -26,7 +27,7 @@ const reasons: ReadonlyMap<string, readonly [cause: string, advice: string]> = n
     'missingInternalTopics',
     [
       'its internal topics could not be created',
-      `They are created with the application's permissions and its replication.factor, and the creation is retried automatically. The replication factor is part of the topology. ${topologyChange}`,
+      `Internal topics are created with the application's permissions and its replication.factor, and the creation is retried automatically. The replication factor is part of the topology. ${topologyChange}`,
     ],
   ],
   [
@@ -44,3 +45,11 @@ export const notReadyCause = (reason: string): string =>
 
 export const notReadyAdvice = (reason: string): string =>
   reasons.get(reason)?.[1] ?? "The application's log has the cause."
+
+/** Returns the coordinator's status as a sentence, or none if the user may not see it. */
+export function notReadyStatus({ detail }: { readonly detail: string | null }): string[] {
+  if (detail === null) return []
+  // The failure that follows this prefix names the same topics again.
+  const status = detail.replace(/^Internal topics are missing: [^;]*; /, '')
+  return [displayName(status, statusLengthMax).replace(/\.?$/, '.')]
+}

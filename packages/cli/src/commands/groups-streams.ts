@@ -11,6 +11,7 @@ import {
   pendingTaskChanges,
   sourceTopicsOf,
   taskName,
+  taskRoles,
   type StreamsMember,
   type Task,
 } from '@trimaran/admin/streams-groups'
@@ -27,22 +28,27 @@ export async function findMissingSourceTopics(
 const tasksText = (tasks: readonly Task[] = []): string => tasks.map(taskName).join(',') || '-'
 
 /** One row for each stream thread, with those of a process together. */
-export function taskTable({ members }: DescribedGroup, rows: readonly PartitionLag[]): string {
+export function taskTable(
+  { members, state }: DescribedGroup,
+  rows: readonly PartitionLag[],
+): string {
   const lagsByMember = Map.groupBy(rows, row => row.member)
   const hasWarmups = members.some(({ streams }) => (streams?.tasks.warmup.length ?? 0) > 0)
   const sortKey = ({ streams, memberId }: DescribedMember) => `${streams?.processId} ${memberId}`
+  // A group that is not ready has tasks only until its members have revoked them.
+  const showsTasks =
+    state !== 'NotReady' ||
+    members.some(({ streams }) => taskRoles.some(role => streams?.tasks[role].length))
+  const taskTitles = [
+    'ACTIVE',
+    'STANDBY',
+    ...(hasWarmups ? ['WARMUP'] : []),
+    'REVOKING',
+    'PENDING',
+    'LAG',
+  ]
   return table(
-    [
-      'PROCESS',
-      'MEMBER',
-      'EPOCH',
-      'ACTIVE',
-      'STANDBY',
-      ...(hasWarmups ? ['WARMUP'] : []),
-      'REVOKING',
-      'PENDING',
-      'LAG',
-    ],
+    ['PROCESS', 'MEMBER', 'EPOCH', ...(showsTasks ? taskTitles : [])],
     members
       .toSorted((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1))
       .map(member => {
@@ -50,10 +56,14 @@ export function taskTable({ members }: DescribedGroup, rows: readonly PartitionL
         const changes = streams && pendingTaskChanges(streams)
         const process = member.instanceId ?? shortId(streams?.processId ?? '')
         const lags = lagsByMember.get(member)
-        return [
+        const identity = [
           streams?.endpoint ? `${process} (${streams.endpoint})` : process,
           memberText(member),
           member.epoch ?? '-',
+        ]
+        if (!showsTasks) return identity
+        return [
+          ...identity,
           tasksText(streams?.tasks.active),
           tasksText(streams?.tasks.standby),
           ...(hasWarmups ? [tasksText(streams?.tasks.warmup)] : []),

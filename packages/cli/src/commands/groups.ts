@@ -3,6 +3,7 @@ import { formatCount, CliError } from '@trimaran/common/tool'
 import { printable } from '@trimaran/common/printable'
 import { describeEvent } from '@trimaran/diagnostics/describe-event'
 import { formatDuration } from '@trimaran/diagnostics/format'
+import { causeSearchEventsMax } from '@trimaran/diagnostics/streams-problems'
 import { dim, printJson, printLine, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import { describeEvents } from '@trimaran/admin/events'
@@ -11,6 +12,7 @@ import { deleteGroup, describeGroup, listGroups, type DescribedGroup } from '@tr
 import { groupLags, type PartitionLag } from '@trimaran/admin/lag'
 import { totalLag, type ClusterEvent, type Lag } from '@trimaran/common'
 import type { ClientCommandOptions } from '../program/options.ts'
+import { paragraph } from '../why/format.ts'
 import { explainStreamsGroup } from '../why/streams-group.ts'
 import {
   findMissingSourceTopics,
@@ -83,8 +85,8 @@ export async function describe(groupId: string, options: ClientCommandOptions): 
     if (rows.length > 0 || !isWaiting) printOffsets(group, rows)
     if (group.type !== 'classic' && group.members.length > 0)
       printLine(`\n${isStreams ? taskTable(group, rows) : memberTable(group)}`)
-    if (isStreams)
-      for (const line of explainStreamsGroup({ ...group, missingTopics }, events)) printLine(line)
+    const status = isStreams ? explainStreamsGroup({ ...group, missingTopics }, events) : []
+    if (status.length > 0) printLine(['', ...paragraph(status.join('\n'))].join('\n'))
     if (rebalance !== null && !isWaiting) {
       const ago = formatDuration(Math.max(1, Date.now() - rebalance.timeMs))
       printLine(dim(`${printable(rebalance.sentence)}, ${ago} ago.`))
@@ -100,11 +102,12 @@ interface Rebalance {
 /** Returns no events if the broker is not Trimaran. */
 async function fetchCoordinatorEvents(
   client: ClusterClient,
-  { coordinator }: DescribedGroup,
+  { coordinator, state }: DescribedGroup,
 ): Promise<readonly ClusterEvent[]> {
   const { brokers } = await client.metadata([])
   const nodes = brokers.filter(({ nodeId }) => nodeId === coordinator.nodeId)
-  return (await describeEvents(client, { nodes, streams: ['clients'] })).events
+  const depth = state === 'NotReady' ? { limit: causeSearchEventsMax } : {}
+  return (await describeEvents(client, { nodes, streams: ['clients'], ...depth })).events
 }
 
 function findLastRebalance(groupId: string, events: readonly ClusterEvent[]): Rebalance | null {

@@ -48,7 +48,7 @@ import {
   verdictLines,
 } from '../why/format.ts'
 import { DiagnosisSource, type ClusterReport } from '../why/diagnosis-source.ts'
-import { fetchStreamsGroupExplanation } from '../why/streams-group.ts'
+import { fetchGroupStatus, noGroupStatus, type GroupStatus } from '../why/group-status.ts'
 
 interface WhyOptions extends ClientCommandOptions {
   readonly since?: string
@@ -97,17 +97,15 @@ export async function why(args: string[], options: WhyOptions, command: Command)
     const read = (): Promise<ClusterReport> => sources.read(client, limit)
     const report = await read()
     const isWatched = options.watch === true && event === undefined
-    const [kind, groupId] = args
-    const groupState =
-      kind === 'group' && groupId !== undefined && report.snapshot !== null
-        ? await fetchStreamsGroupExplanation(client, groupId, report.history.events)
-        : []
+    const groups =
+      event === undefined
+        ? await fetchGroupStatus(client, report, args, since !== undefined)
+        : noGroupStatus
     const toJson = () => ({
-      ...jsonDocument(report, query, incidentsFor(report, query).shown),
-      ...(groupState.length > 0 && { groupState }),
+      ...jsonDocument(report, query, incidentsFor(report, query, groups).shown),
+      ...groups.json,
     })
-    if (options.json !== true)
-      printLine(formatDiagnosis(report, query, sources, groupState).join('\n'))
+    if (options.json !== true) printLine(formatDiagnosis(report, query, sources, groups).join('\n'))
     else if (isWatched) printJsonLine(toJson())
     else printJson(toJson())
     if (isWatched) return watch(report, read, query, options.json === true)
@@ -168,17 +166,22 @@ function parseSubject(
   return { topic, partition: Number(partition) }
 }
 
-function incidentsFor(report: ClusterReport, { args, sinceMs, event }: WhyQuery) {
+function incidentsFor(
+  report: ClusterReport,
+  { args, sinceMs, event }: WhyQuery,
+  { omittedEvents }: GroupStatus,
+) {
   const { history, verdict } = report
   const subject = parseSubject(args, report)
   if (event !== undefined && history.find(event) === undefined)
     throw new CliError(
       `Event "${displayName(event)}" was not found in the available journals. Event ids look like m48211.1 or 2.7.15; use --json to see them.`,
     )
+  const isShown = ({ id, eventCount }: Incident) => eventCount > 1 || !omittedEvents.has(id)
   if (event !== undefined || sinceMs !== undefined)
     return {
       subject,
-      shown: buildIncidents(history, { about: subject, sinceMs, event }),
+      shown: buildIncidents(history, { about: subject, sinceMs, event }).filter(isShown),
       omittedCount: 0,
     }
   if (subject === undefined && verdict.incidentId !== null) {
@@ -192,7 +195,7 @@ function incidentsFor(report: ClusterReport, { args, sinceMs, event }: WhyQuery)
       omittedCount: 0,
     }
   }
-  const all = buildIncidents(history, { about: subject })
+  const all = buildIncidents(history, { about: subject }).filter(isShown)
   const shown = all.slice(-incidentsMax[subject === undefined ? 'cluster' : 'subject'])
   return { subject, shown, omittedCount: all.length - shown.length }
 }
@@ -201,10 +204,10 @@ function formatDiagnosis(
   report: ClusterReport,
   query: WhyQuery,
   sources: DiagnosisSource,
-  groupState: readonly string[],
+  groups: GroupStatus,
 ): string[] {
   const { verdict, history, snapshot } = report
-  const { subject, shown, omittedCount } = incidentsFor(report, query)
+  const { subject, shown, omittedCount } = incidentsFor(report, query, groups)
   const causeTrees = incidentLines(
     shown,
     textStyleAt(snapshot === null ? verdict.atMs : Date.now()),
@@ -215,16 +218,18 @@ function formatDiagnosis(
     return joinBlocks(eventLines(event, history, { isOngoing }), causeTrees)
   }
   const stoppedSummary = snapshot === null ? stoppedClusterSummary(report, sources) : null
+  // The group's only event may have been omitted, because its status repeats it.
+  const isExplainedAbove = query.sinceMs === undefined && groups.texts.length > 0
   const noEventsText = `The journal has no event${subject === undefined ? '' : ` about ${displayName(query.args.join(' '))}`}${query.sinceMs === undefined ? '' : ' in that period'}.`
   return joinBlocks(
     paragraph(stoppedSummary?.heading ?? ''),
     verdictLines(verdict),
     stateLines(report, subject),
-    paragraph(groupState.join('\n')),
+    ...groups.texts.map(text => paragraph(text)),
     mirrorSummary(snapshot, subject && 'topic' in subject ? subject.topic : undefined).flatMap(
       line => paragraph(line),
     ),
-    shown.length === 0 && report.reportingNodes.length > 0
+    shown.length === 0 && report.reportingNodes.length > 0 && !isExplainedAbove
       ? paragraph(noEventsText, 'faint')
       : causeTrees,
     remedyLines([...verdict.remedies, ...(stoppedSummary?.remedies ?? [])]),

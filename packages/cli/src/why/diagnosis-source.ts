@@ -34,8 +34,9 @@ export interface ClusterReport {
   /** The cluster's current health, with its cause and suggested fixes. */
   readonly verdict: HealthVerdict
   readonly history: EventHistory
-  /** Null if only files were read. */
+  /** This and `responses` are null if only files were read. */
   readonly snapshot: HealthSnapshot | null
+  readonly responses: Diagnosis['responses'] | null
   /** The nodes whose journals were read. */
   readonly reportingNodes: readonly NodeId[]
   readonly unresponsive: readonly NodeId[]
@@ -163,6 +164,7 @@ export class DiagnosisSource {
       verdict: found.verdict,
       history: found.history,
       snapshot: found.snapshot,
+      responses: found.responses,
       isTruncated: found.isTruncated,
       reportingNodes: [...found.reportingNodes, ...readFromDisk],
       unresponsive: found.unresponsive.filter(id => !readFromDisk.includes(id)),
@@ -209,6 +211,7 @@ export class DiagnosisSource {
       verdict: evaluateStoppedCluster(events, context, paused),
       history: new EventHistory(events, { paused }),
       snapshot: null,
+      responses: null,
       reportingNodes: [...reportingNodes],
       unresponsive: [...nodesWithEvent(({ kind }) => kind === 'broker.registered')].filter(
         id => !reportingNodes.has(id) && !unregistered.has(id),

@@ -7,11 +7,7 @@ import type { DescribedMember } from '@trimaran/admin/group-members'
 import { RequestRound } from '@trimaran/admin/request-round'
 import { missingSourceTopics, pendingTaskChanges, taskName } from '@trimaran/admin/streams-groups'
 import type { ClusterClient } from '@trimaran/client'
-import {
-  notReadyAdvice,
-  notReadyCause,
-  statusLengthMax,
-} from '@trimaran/diagnostics/streams-groups'
+import { explainNotReady, unresolvedProblems } from '@trimaran/diagnostics/streams-problems'
 import type { HistoryEvent } from '@trimaran/diagnostics/event-history'
 import { abbreviatedList, displayName, formatDuration } from '@trimaran/diagnostics/format'
 import type { ClusterEvent } from '@trimaran/common'
@@ -38,48 +34,19 @@ const timeAgo = (timeMs: number): string =>
 /** Returns no sentences for a group that is stable or empty. `events` are sorted by time. */
 export function explainStreamsGroup(group: StreamsGroupState, events: Events): string[] {
   const own = events.filter(({ about }) => about.group === group.groupId)
-  // A problem is reported only once, so its event holds until the group is stable, even if the
-  // application restarts meanwhile.
+  if (group.state === 'NotReady')
+    return explainNotReady(group, unresolvedProblems(own).get(group.groupId), Date.now())
+  if (group.state !== 'Reconciling' && group.state !== 'Assigning') return []
   const lastStable = own.findLastIndex(
     event => event.kind === 'group.rebalanced' && event.facts.members > 0,
   )
-  const current = own.slice(lastStable + 1)
-  if (group.state === 'NotReady') return explainNotReady(group, current)
-  if (group.state !== 'Reconciling' && group.state !== 'Assigning') return []
-  const start = current.findLast(({ kind }) => kind === 'group.rebalancing')
+  const start = own.slice(lastStable + 1).findLast(({ kind }) => kind === 'group.rebalancing')
   const subject = `Streams group ${displayName(group.groupId)}`
   const heading =
     start === undefined
       ? `${subject} is rebalancing.`
       : `${subject} began to rebalance ${timeAgo(start.time)}.`
   return [heading, ...explainReconciliation(group.members ?? [])]
-}
-
-function explainNotReady({ groupId, missingTopics }: StreamsGroupState, events: Events): string[] {
-  const heading = `Streams group ${displayName(groupId)} gets no tasks`
-  if (missingTopics.length > 0) {
-    const names = abbreviatedList(
-      missingTopics.map(topic => displayName(topic)),
-      namesShownMax,
-    )
-    return [
-      `${heading} until these source topics exist: ${names}.`,
-      notReadyAdvice('missingSourceTopics'),
-    ]
-  }
-  const event = events.findLast(({ kind }) => kind === 'group.notReady')
-  // The source topics exist now, so an event about them is outdated.
-  if (event?.kind !== 'group.notReady' || event.facts.reason === 'missingSourceTopics')
-    return [
-      `${heading} until its internal topics exist and all partition counts match.`,
-      "If this persists, the application's log has the cause.",
-    ]
-  const { reason, detail } = event.facts
-  return [
-    `${heading}, because ${notReadyCause(reason)} (reported ${timeAgo(event.time)}).`,
-    ...(detail === null ? [] : [displayName(detail, statusLengthMax)]),
-    notReadyAdvice(reason),
-  ]
 }
 
 /** Completes a sentence about a member that delays the rebalance, or returns null. */
@@ -122,17 +89,22 @@ export async function fetchStreamsGroupExplanation(
   client: ClusterClient,
   groupId: string,
   events: Events,
-): Promise<string[]> {
+): Promise<{ readonly sentences: string[]; readonly isNotReady: boolean }> {
   let snapshot: GroupsSnapshot
   try {
     snapshot = await describeAllGroups(new RequestRound(client), groupId)
   } catch (error) {
     if (!isUnavailable(error)) throw error
-    return [`The current state of the group is unknown: ${printable(error.message)}`]
+    const sentence = `The current state of the group is unknown: ${printable(error.message)}`
+    return { sentences: [sentence], isNotReady: false }
   }
   const { groups, topics } = snapshot
   const [group] = groups
-  if (group?.type !== 'streams' || group.members === null) return []
+  if (group?.type !== 'streams' || group.members === null)
+    return { sentences: [], isNotReady: false }
   const missingTopics = missingSourceTopics(group.topology, topics)
-  return explainStreamsGroup({ ...group, missingTopics }, events)
+  return {
+    sentences: explainStreamsGroup({ ...group, missingTopics }, events),
+    isNotReady: group.state === 'NotReady',
+  }
 }

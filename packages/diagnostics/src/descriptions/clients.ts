@@ -11,7 +11,7 @@ import {
   formatTopicNames,
 } from '../format.ts'
 import type { EventOfKind, KindsOf, Describers, DescriptionDraft } from './description.ts'
-import { notReadyAdvice, notReadyCause, statusLengthMax } from '../streams-groups.ts'
+import { notReadyAdvice, notReadyCause, notReadyStatus } from '../streams-groups.ts'
 
 const groupSubject = ({ about }: HistoryEvent): string => `Group ${displayName(about.group ?? '')}`
 
@@ -150,7 +150,7 @@ export const clientDescribers: Describers<
   'group.notReady': event => ({
     sentence: `${groupSubject(event)} cannot run its tasks, because ${notReadyCause(event.facts.reason)}`,
     severity: 'warn',
-    rule: `${event.facts.detail === null ? '' : `${displayName(event.facts.detail, statusLengthMax).replace(/\.?$/, '.')} `}${notReadyAdvice(event.facts.reason)}`,
+    rule: [...notReadyStatus(event.facts), notReadyAdvice(event.facts.reason)].join(' '),
   }),
   'group.stalled': event => ({
     sentence: `${groupSubject(event)} is stalled on ${formatTopicNames(event.about.topics)}`,
