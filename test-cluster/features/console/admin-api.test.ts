@@ -77,6 +77,18 @@ describe('with a topic', { timeout: 30_000 }, () => {
     expect((await api.request('group?id=waiting')).missingTopics).toEqual(['absent'])
   })
 
+  test('a streams group has its cause, even if newer events fill the first page', async () => {
+    await cluster.createTopic({ name: 'clicks', partitions: 1 })
+    await streamsMember(client, 'uneven', storing(['orders'], ['clicks'])).join()
+    const { journal } = cluster.node(await client.findCoordinator('group', 'uneven'))
+    const facts = { type: 'classic', members: 1, partition: 0 }
+    for (let index = 0; index < 4000; index++)
+      journal.emit({ kind: 'group.moved', about: { group: `other-${index}` }, facts })
+    await expect
+      .poll(async () => (await api.request('group?id=uneven')).notReadyExplanation.join(' '))
+      .toMatch(/wrong partition count.* clicks .* expected 2, found 1/)
+  })
+
   test('a group has lag in records, and time lag from its first unread record', async () => {
     await fill(client, 'orders', { count: 100, firstMs: Date.now() - 600_000 })
     await commit(client, 'billing', 'orders', 60, 0)

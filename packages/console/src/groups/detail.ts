@@ -22,6 +22,7 @@ import { paginate } from '../input.ts'
 import { HttpError, permissionDenied } from '../http-error.ts'
 import type { RequestContext } from '../route.ts'
 import { historyMs } from './lag-history.ts'
+import { notReadyExplanation } from './not-ready.ts'
 import { GroupLagView, topicsOf, restrictToTopic } from './rows.ts'
 import { startGroupMonitor, type GroupSnapshot } from './group-monitor.ts'
 
@@ -94,6 +95,7 @@ export async function groupDetail(
   // A classic group's assignment may include topics that the user is not authorized to describe.
   const visiblePartitions = (partitions: readonly AssignedPartition[]) =>
     partitions.flatMap(each => byName.get(toPartitionName(each)) ?? [])
+  const missingTopics = missingSourceTopics(group.topology, groupSnapshot.topics)
   const partitionPage = paginate(groupPartitions, page)
   return {
     atMs: groupSnapshot.atMs,
@@ -101,7 +103,9 @@ export async function groupDetail(
     group: lagView.buildRow(group),
     assignor: group.assignor,
     /** The source topics that a streams group is waiting for. */
-    missingTopics: missingSourceTopics(group.topology, groupSnapshot.topics),
+    missingTopics,
+    /** Why a streams group is `NotReady`, and what to do. Empty in any other state. */
+    notReadyExplanation: await notReadyExplanation(context.client, group, missingTopics),
     whyNotReset,
     whyNotDelete,
     curve: lagView.buildLagCurve(group, historyMs, curveSteps),

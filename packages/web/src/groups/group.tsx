@@ -39,11 +39,8 @@ type Detail = ResponseOf<'group'>
 type Member = Detail['members'][number]
 type GroupPartition = Detail['partitions']['rows'][number]
 
-function adviceText({ group: { outlook: lagStatus }, missingTopics }: Detail): string | null {
-  if (lagStatus.kind === 'notReady')
-    return missingTopics.length > 0
-      ? `The group gets no tasks until these source topics exist: ${missingTopics.join(', ')}.`
-      : 'The group gets no tasks until its internal topics exist and all partition counts match. View its events for the cause.'
+function adviceText({ group: { outlook: lagStatus }, notReadyExplanation }: Detail): string | null {
+  if (notReadyExplanation.length > 0) return notReadyExplanation.join(' ')
   if (lagStatus.kind === 'overtaken')
     return 'Records were deleted, by retention or explicitly, before this group consumed them. The group resumes according to its auto.offset.reset.'
   if (lagStatus.kind !== 'stuck' && lagStatus.kind !== 'held') return null
@@ -166,12 +163,14 @@ function taskColumns(members: readonly Member[]): (Column<Member> | false)[] {
   const optional = (title: string, field: keyof NonNullable<Member['streams']>) =>
     members.some(row => Boolean(row.streams?.[field])) && {
       title,
+      wraps: true,
       cell: (row: Member) => row.streams?.[field] ?? '',
     }
   return [
     {
       title: 'Active tasks',
       hint: 'A task is named after its subtopology and partition',
+      wraps: true,
       cell: row => row.streams?.active ?? '',
     },
     optional('Standby tasks', 'standby'),
@@ -191,19 +190,20 @@ const Members = ({ group, members }: Detail): VNode => (
       `the first ${members.length} of ${formatNumber(group.members)}`
     }
   >
-    <div class="excerpt">
+    <div class={group.type === 'streams' ? 'excerpt task-table' : 'excerpt'}>
       <Table
         label="Members"
         rows={members}
         rowKey={row => row.memberId}
         columns={[
-          { title: 'Client ID', cell: row => row.clientId },
+          { title: 'Client ID', wraps: group.type === 'streams', cell: row => row.clientId },
           members.some(row => row.isMigrating) && {
             title: 'Protocol',
             cell: row => (row.isMigrating ? 'classic' : group.type),
           },
           members.some(row => row.instanceId !== null) && {
             title: 'Instance ID',
+            wraps: group.type === 'streams',
             cell: row => row.instanceId,
           },
           { title: 'Host', cell: row => row.host },
@@ -298,7 +298,7 @@ export function Group({ id }: { readonly id: string }): VNode {
           <>
             <UnresponsiveNotice nodes={detail.silent} />
             {advice && <Notice tone="bad">{advice}</Notice>}
-            <div class="halves">
+            <div class={detail.group.type === 'streams' ? 'stack' : 'halves'}>
               <Lag {...detail} />
               <Members {...detail} />
             </div>
