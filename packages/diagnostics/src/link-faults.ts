@@ -17,7 +17,7 @@ const confirmedWithinMs = 5000
 const slackMs = 3000
 
 /** Groups each node's reports about a peer, from the loss of the link to its return. */
-function groupByDisconnection(events: readonly ClusterEvent[]): ClusterEvent[][] {
+export function groupByDisconnection(events: readonly ClusterEvent[]): ClusterEvent[][] {
   const groups: ClusterEvent[][] = []
   const openByReporter = new Map<NodeId, Map<NodeId | undefined, ClusterEvent[]>>()
   for (const event of events) {

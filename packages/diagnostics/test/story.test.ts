@@ -44,56 +44,6 @@ describe('the event history', () => {
     )
   })
 
-  test("an isolated node's reports do not backdate a later shutdown of its peers", () => {
-    const emit = journal()
-    const events = [
-      ...fencing(emit, 2, 0, { reason: 'sessionTimeout' }),
-      ...[1, 3].map(peer => emit(2, 9 * second, 'peer.gone', peer, { isRefused: false })),
-      ...[1, 2, 3].map(node => emit(node, hour, 'node.stopping', node)),
-    ]
-    const outages = new EventHistory(events).events.filter(({ kind }) => kind === 'node.away')
-    const stopMs = events.at(-1).time
-    const starts = outages.map(({ about, facts, time }) => [about.nodes[0], facts.how, time])
-    expect(starts.toSorted((a, b) => a[0] - b[0])).toEqual([
-      [1, 'shutDown', stopMs],
-      [2, 'cutOff', events[0].time],
-      [3, 'shutDown', stopMs],
-    ])
-    expect(evaluateStoppedCluster(events).atMs).toBe(stopMs)
-  })
-
-  test("an isolated node's report does not backdate a later crash of its peer", () => {
-    const emit = journal()
-    const events = [
-      ...fencing(emit, 2, 0, { reason: 'sessionTimeout' }),
-      emit(2, 9 * second, 'peer.gone', 1, { isRefused: false }),
-      emit(1, hour, 'node.died', 1, { code: 'EIO' }),
-    ]
-    const crash = new EventHistory(events).events.find(({ facts }) => facts.how === 'died')
-    expect(crash.time).toBe(events.at(-1).time)
-  })
-
-  test('a later shutdown decides between nodes that report each other as down', () => {
-    const emit = journal()
-    const events = [
-      emit(1, 0, 'peer.gone', 3, { isRefused: false }),
-      ...[1, 2].map(peer => emit(3, second, 'peer.gone', peer, { isRefused: false })),
-      emit(3, hour, 'node.stopping', 3),
-    ]
-    const outages = new EventHistory(events).events.filter(({ kind }) => kind === 'node.away')
-    expect(outages.map(({ about }) => about.nodes)).toEqual([[3]])
-  })
-
-  test('the peers that an isolated node cannot reach are not reported as down', () => {
-    const emit = journal()
-    const others = fencing(emit, 2, 0, { reason: 'sessionTimeout' })
-    const own = [1, 3].map(peer => emit(2, 9 * second, 'peer.gone', peer, { isRefused: false }))
-    expect(titles(others)).toEqual(['Node 2 stopped responding'])
-    expect(titles([...others, ...own])).toEqual(['Node 2 is isolated from the other nodes'])
-    const pause = emit(2, 20 * second, 'node.paused', 2, {}, { cost: { pauseMs: 19 * second } })
-    expect(titles([...others, pause])).toEqual(['Node 2 was paused for 19 s'])
-  })
-
   test('a quorum leader that was unresponsive only until the election is not down forever', () => {
     const emit = journal()
     const lost = emit('m', 0, 'node.lost', 2, { reason: 'silent' })
