@@ -6,8 +6,8 @@ export const quotaMutations = {
     rule: 'a throttle is applied twice: the connection is muted after the throttle time has elapsed',
     edits: [
       at('broker/src/quotas/client-quotas.ts')(
-        '    const { request } = this.#client\n',
-        'if (throttleTimeMs > 0) this.#client.mutedUntilMs += throttleTimeMs; const { request } = this.#client\n',
+        'const response = encode(',
+        'if (throttleTimeMs > 0) this.#client.mutedUntilMs += throttleTimeMs; const response = encode(',
       ),
     ],
     test: testIn('broker/test/client-quotas.test.ts')(
@@ -18,7 +18,10 @@ export const quotaMutations = {
   producersWaitForThrottled: {
     row: null,
     rule: 'the high watermark waits for a throttled replica that is not in sync',
-    edits: [at('replication/src/leader/leader-state.ts')('!replica.isThrottled &&', '')],
+    edits: [
+      at('replication/src/leader/leader-state.ts')('!replica.isThrottled &&', ''),
+      at('replication/src/leader/replica-progress.ts')('if (replica.isThrottled) return', ''),
+    ],
     test: testIn('replication/test/throttles.ci.test.ts')(
       'never delays a producer with acks=all, during or after the reassignment',
     ),
