@@ -231,27 +231,41 @@ test('a topic that allows unclean elections stays available instead', async () =
   expect((await cluster.lost()).length).toBeGreaterThan(40)
 })
 
-// The follower could never fetch those records, so waiting for them would need an unclean election.
-test('a corrupt leader that stops leaves its incomplete follower electable', async () => {
+/** The leader finds a corrupt record and stops, while node 2 is down and lacks its last records. */
+async function stoppedWithCorruption(position) {
   const cluster = await HandoverCluster.start([1, 2])
   await cluster.stop(2)
   await cluster.load(500)
   const { log } = cluster.replicaOn(1)
-  const { disk } = cluster.nodes.machine(1)
-  disk.corruptFile(`logs/orders-0/${'0'.repeat(20)}.log`, content => {
-    content[Buffer.from(content).lastIndexOf('<record')] ^= 1
+  cluster.nodes.machine(1).disk.corruptFile(`logs/orders-0/${'0'.repeat(20)}.log`, content => {
+    content[position(Buffer.from(content))] ^= 1
     return content
   })
   await cluster.during(checkLog(log, { pace: () => true }), { acks: -1 })
+  await cluster.nodes.run(1000)
   await cluster.stop(1, { acks: -1 })
-  expect(warnings(cluster)[0].hint).toContain('this replica is corrupt')
   cluster.start(2)
   await cluster.nodes.run(3000)
+  return cluster
+}
+
+// Waiting for those records would need an unclean election.
+test('a follower stays electable if the records that it lacks are corrupt', async () => {
+  const cluster = await stoppedWithCorruption(log => log.lastIndexOf('<record'))
+  expect(warnings(cluster)[0].hint).toContain('this replica is corrupt')
   const replicatedCount = cluster.replicaOn(2).logEndOffset
   cluster.start(1)
   await cluster.nodes.run(15_000)
   expect(cluster.partition.isr.toSorted()).toEqual([1, 2])
   expect(await cluster.lost()).toEqual(cluster.acknowledged.slice(replicatedCount))
+})
+
+test('a corrupt record that the follower has does not cost the later ones', async () => {
+  const cluster = await stoppedWithCorruption(log => log.indexOf('<record'))
+  expect(cluster.partition.leader).toBe(-1)
+  cluster.start(1)
+  await cluster.nodes.run(15_000)
+  expect(cluster.replicaOn(2).logEndOffset).toBe(cluster.acknowledged.length)
 })
 
 test('with unclean elections, a stopping leader waits for a follower outside the ISR', async () => {

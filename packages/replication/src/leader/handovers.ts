@@ -100,9 +100,8 @@ export class Handovers {
     this.#lastScan = { waiting, expiresAtMs }
     if (mustWait) return null
     this.#warnOfLastCopies(all, lastCopies)
-    // Followers may be unable to fetch the rest of a corrupt log, and would never catch up. Such a
-    // leader is therefore replaced as in a failover, as it would be if it kept running.
-    const failovers = new Set(lastCopies.filter(isCorrupt))
+    // Such a leader is replaced as in a failover, as it would be if it kept running.
+    const failovers = new Set(lastCopies.filter(blocksCatchUp))
     return atRisk.filter(each => hasIncompleteFollower(each) && !failovers.has(each)).map(report)
   }
 
@@ -232,14 +231,17 @@ export class Handovers {
 
 const nameOf = ({ topicName, partition }: Partition): string => `${topicName}-${partition}`
 
-const isCorrupt = ({ health }: Partition): boolean => health.kind === 'corrupt'
+/** True if every follower lacks records that are corrupt here, so that none can catch up. */
+const blocksCatchUp = ({ health, highWatermark, followers }: Partition): boolean =>
+  health.kind === 'corrupt' &&
+  (health.endOffset ?? 0) > Math.max(highWatermark, ...followers.map(each => each.logEndOffset))
 
 function describeStopImpact(partition: Partition): string {
   const loss = 'those records are lost when an incomplete replica takes over'
   if (partition.config.allowsUncleanElection === true)
     return `${loss} (unclean.leader.election.enable=true)`
   const { isr, elr = [] } = partition.image
-  return isCorrupt(partition) && isr.length + elr.length > 1
+  return blocksCatchUp(partition) && isr.length + elr.length > 1
     ? `${loss} (this replica is corrupt)`
     : 'these partitions are offline until this node returns; an unclean election would discard those records'
 }

@@ -1,4 +1,4 @@
-import { backoffMs, type BrokerId, ClusterError, Semaphore } from '@trimaran/common'
+import { backoffMs, type BrokerId, ClusterError, type Offset, Semaphore } from '@trimaran/common'
 import type { CopyCheckChannel, OffsetRange } from '../channels.ts'
 import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
@@ -151,6 +151,14 @@ export class CopySurvey {
     const { brokerId } = this.#context
     if (this.#badOnAll([brokerId]).length > 0) return null
     return this.#copies.get(brokerId)?.checkedAtMs ?? null
+  }
+
+  /** Returns null if the local log has no known bad records. */
+  get localBadEndOffset(): Offset | null {
+    const ranges = this.#copies.get(this.#context.brokerId)?.badRanges ?? []
+    return ranges.length === 0
+      ? null
+      : ranges.reduce((end, each) => Math.max(end, each.toOffset), 0)
   }
 
   #others(isr: readonly BrokerId[]): BrokerId[] {

@@ -89,7 +89,7 @@ export class FaultTracker {
       // replica that would lose fewer must take over first.
       const hasNoIntactCopy =
         this.copies.hasNoIntactCopy(isr) && this.copies.lessDamagedReplica(isr) === null
-      return { kind: 'corrupt', hasNoIntactCopy }
+      return { kind: 'corrupt', hasNoIntactCopy, endOffset: this.copies.localBadEndOffset }
     }
     if (this.#readFailure?.isConfirmed !== true) return healthy
     const belowOffset = this.#readFailure.deletedBelow

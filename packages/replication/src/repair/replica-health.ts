@@ -5,7 +5,12 @@ import type { CorruptLog } from '@trimaran/log'
 export type OpenHealth =
   | { readonly kind: 'healthy' }
   /** Some records fail verification. The rest are still served. */
-  | { readonly kind: 'corrupt'; readonly hasNoIntactCopy: boolean }
+  | {
+      readonly kind: 'corrupt'
+      readonly hasNoIntactCopy: boolean
+      /** The end of the last corrupt records, or null if no check has located any. */
+      readonly endOffset: Offset | null
+    }
   /** Some records keep failing with an I/O error. The rest are still served. */
   | { readonly kind: 'unreadable' }
   /** Reads fail because the segment files below this offset were deleted under the running node. */
