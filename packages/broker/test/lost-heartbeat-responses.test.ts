@@ -122,4 +122,11 @@ describe.each([
     for (let round = 0; round < 2; round++) await b.send()
     expect((await b.send()).memberEpoch).toBeGreaterThan(b.epoch)
   })
+
+  test('does not hold it up forever if it also reconnects for every heartbeat', async () => {
+    await using group = await withMissedGrant(protocol)
+    const { b } = group
+    for (let round = 0; round < 51; round++) await b.loseResponse()
+    expect((await b.send()).memberEpoch).toBeGreaterThan(b.epoch)
+  })
 })

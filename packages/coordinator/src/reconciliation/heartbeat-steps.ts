@@ -129,7 +129,9 @@ export interface MemberStep<Key extends string = string> {
   readonly needsAssignment: boolean
 }
 
-const resentGrants = new WeakSet<CurrentAssignment<string>>()
+const resendCounts = new WeakMap<CurrentAssignment<string>, number>()
+/** Bounds the delay from a client that reconnects for every heartbeat and ignores a partition. */
+const resendsMax = 50
 
 /**
  * A client that missed the response which gave it partitions sees no change when they are revoked,
@@ -143,8 +145,9 @@ function needsGrantResent(
   mayFollowFailure: boolean,
 ): boolean {
   if (next?.state !== 'unrevoked' || mayOwnAny(reported, next.revoking)) return false
-  if (resentGrants.has(before)) return mayFollowFailure
-  resentGrants.add(before)
+  const count = resendCounts.get(before) ?? 0
+  if (count >= (mayFollowFailure ? resendsMax : 1)) return false
+  resendCounts.set(before, count + 1)
   return true
 }
 
