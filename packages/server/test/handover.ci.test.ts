@@ -231,8 +231,8 @@ test('a topic that allows unclean elections stays available instead', async () =
   expect((await cluster.lost()).length).toBeGreaterThan(40)
 })
 
-/** The leader finds a corrupt record and stops, while node 2 is down and lacks its last records. */
-async function stoppedWithCorruption(position) {
+/** The leader finds a corrupt record, while node 2 is down and lacks its last records. */
+async function withCorruption(position) {
   const cluster = await HandoverCluster.start([1, 2])
   await cluster.stop(2)
   await cluster.load(500)
@@ -243,6 +243,11 @@ async function stoppedWithCorruption(position) {
   })
   await cluster.during(checkLog(log, { pace: () => true }), { acks: -1 })
   await cluster.nodes.run(1000)
+  return cluster
+}
+
+async function stoppedWithCorruption(position) {
+  const cluster = await withCorruption(position)
   await cluster.stop(1, { acks: -1 })
   cluster.start(2)
   await cluster.nodes.run(3000)
@@ -486,4 +491,19 @@ describe('a restart of the whole cluster', () => {
     cluster.start(2)
     expect(await cluster.lost()).toEqual([])
   })
+})
+
+test('a corrupt leader that fails over reports the acks=1 records that its successor may lack', async () => {
+  const cluster = await withCorruption(log => log.indexOf('<record'))
+  const { highWatermark } = cluster.replicaOn(1)
+  cluster.start(2)
+  await cluster.nodes.run(15_000)
+  const isLoss = ({ phrase }) => phrase === 'records acknowledged with acks=1 may be lost'
+  expect(cluster.nodes.logged.filter(isLoss)).toMatchObject([
+    {
+      nodeId: 1,
+      firstOffset: highWatermark,
+      endOffset: cluster.acknowledged.length,
+    },
+  ])
 })

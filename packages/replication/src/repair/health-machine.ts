@@ -32,6 +32,7 @@ const reviewIntervalMs = 2_000
 
 type Context = FaultTrackerContext &
   Services<'table' | 'emit' | 'jbod' | 'storageErrors' | 'config' | 'bulkReads' | 'rebuildSpace'> &
+  Services<'logEvent'> &
   Pick<ManagerServices, 'unverifiedLogs'>
 
 /** What the state machine needs from the replica manager. */
@@ -364,6 +365,7 @@ export class HealthMachine {
     const isLoss = replica && this.#trackers.get(replica)?.hasUntruncatedLoss
     const log = closed?.kind === 'unopenable' ? this.#rebuilds.describe(closed.log) : replica
     this.#rebuilds.onStarted(name, log?.sizeBytes ?? 0)
+    if (replica !== undefined) this.#warnOfUncommittedAcks(replica)
     this.#unreadable.forget(name)
     this.#controls.unhost(name)
     this.#controls.logs.quarantine(topicId, image.partition, isLoss ? 'cut' : 'damaged')
@@ -371,6 +373,19 @@ export class HealthMachine {
     const details = { err: closed?.kind === 'unopenable' ? closed.log.error : undefined }
     const about = aboutReplica(brokerId, { ...name, topicName })
     emit({ kind: 'replica.reset', about, facts: {}, details })
+  }
+
+  /** A former leader that is rebuilt never truncates, which would show what its successor lacks. */
+  #warnOfUncommittedAcks(replica: Partition): void {
+    const { topicName: topic, partition, highWatermark, acknowledgedEndOffset } = replica
+    if (acknowledgedEndOffset <= highWatermark) return
+    this.#context.logEvent('warn', 'records acknowledged with acks=1 may be lost', {
+      topic,
+      partition,
+      firstOffset: highWatermark,
+      endOffset: acknowledgedEndOffset,
+      hint: 'they are in the quarantined log; trimaran strays restore --all appends those that the new leader lacks',
+    })
   }
 
   #salvage({ topicId, topicName, image }: LocalPartition): void {
