@@ -92,8 +92,11 @@ export class ShareMember implements MemberProcess, Heartbeater {
         if (this.#sessions.get(nodeId)?.isOpen !== true)
           this.#sessions.set(nodeId, new ShareSession(this.#fetcher, this.#scene, this, nodeId))
       }
+      // The sessions fetch in lockstep, so an idle one's long poll would slow down a backlog.
+      const hasBacklog = [...this.#sessions.values()].some(each => each.hasUnacknowledged)
+      const mayWait = !(client.shared.isDraining && hasBacklog)
       const steps = [...this.#sessions].map(([nodeId, session]) =>
-        session.step(byLeader.get(nodeId) ?? []),
+        session.step(byLeader.get(nodeId) ?? [], mayWait),
       )
       if ((await Promise.all(steps)).includes(false)) this.#isStale = true
     }

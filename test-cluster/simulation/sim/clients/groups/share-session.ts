@@ -73,12 +73,16 @@ export class ShareSession implements Holder {
     this.#version = client.version(apis.shareFetch)
   }
 
+  get hasUnacknowledged(): boolean {
+    return this.isOpen && this.#pending.size > 0
+  }
+
   /** Sends one request. Returns false if the client's metadata may be outdated. */
-  async step(wanted: readonly PartitionName[]): Promise<boolean> {
+  async step(wanted: readonly PartitionName[], mayWait: boolean): Promise<boolean> {
     const client = this.#client
     if (!this.isOpen || client.nowUs < this.#busyUntilUs) return true
     if (wanted.length === 0) return this.close(true)
-    if (this.#pending.size === 0) return this.#fetch(wanted)
+    if (this.#pending.size === 0) return this.#fetch(wanted, mayWait)
     if (misbehaves(client, 25)) {
       this.#busyUntilUs =
         client.nowUs + client.random.between(0, 1_500) * this.#scene.profile.lockMs
@@ -87,7 +91,7 @@ export class ShareSession implements Holder {
     if (this.#version >= 2 && misbehaves(client, 10)) return this.#renew()
     return misbehaves(client, 3)
       ? this.#acknowledge(this.#take(), this.#next())
-      : this.#fetch(wanted)
+      : this.#fetch(wanted, mayWait)
   }
 
   /** Closes the session. After an unclean close, the leader only sees the connection drop. */
@@ -162,7 +166,7 @@ export class ShareSession implements Holder {
     return isFine
   }
 
-  async #fetch(wanted: readonly PartitionName[]): Promise<boolean> {
+  async #fetch(wanted: readonly PartitionName[], mayWait: boolean): Promise<boolean> {
     const client = this.#client
     const acknowledgements = this.#take()
     const checks = this.#createAckChecks(acknowledgements)
@@ -177,6 +181,7 @@ export class ShareSession implements Holder {
     const body = {
       ...this.#of,
       ...this.#drawLimits(),
+      ...(!mayWait && { maxWaitMs: 0 }),
       shareSessionEpoch: this.#next(),
       topics: requestTopics([...named], acknowledgements),
       forgottenTopicsData: requestTopics(forgotten, new Map()).map(({ topicId, partitions }) => ({
