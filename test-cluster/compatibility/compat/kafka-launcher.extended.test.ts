@@ -15,7 +15,7 @@ const launch = (args, env = {}) =>
 test.runIf(hasJava())(`runs a tool of Kafka ${kafkaVersion}`, { timeout }, async () => {
   expect(await launch(['tool', 'kafka-topics', '--version'])).toMatchObject({
     code: 0,
-    stdout: expect.stringMatching(/^4\.3\.1\b/),
+    stdout: expect.stringContaining(kafkaVersion),
   })
 })
 
