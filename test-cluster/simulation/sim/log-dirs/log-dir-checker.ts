@@ -160,7 +160,9 @@ export class LogDirChecker {
     const [former, image] = [this.#image, metadata.latest]
     this.#image = image
     if (former === null || former === image) return
-    for (const { topicId, partition, name, mirrors } of logs.logs.values()) {
+    for (const { topicId, partition, name, mirrors, disabledTieredEnd } of logs.logs.values()) {
+      // After tiering is disabled, the leader leaves the ISR for the replica with the longest log.
+      if (disabledTieredEnd > 0) continue
       const [before, after] = [former, image].map(each => partitionOf(each, topicId, partition))
       const isHealthy = (id: NodeId): boolean => {
         const mirror = mirrors.get(id)

@@ -60,7 +60,9 @@ export class MirrorCluster extends ScenarioCluster {
       },
       log: (nodeId, level, phrase, fields) => {
         env.log(nodeId, `${side}: ${level}`, phrase, fields)
-        if (fields['isOfUnsyncedTail'] === true && this.nodes[nodeId - 1]?.lostWrites) return
+        const isUnsynced =
+          fields['isOfUnsyncedTail'] === true || phrase === 'missing topic id restored'
+        if (isUnsynced && this.nodes[nodeId - 1]?.lostWrites) return
         // After the promotion, tombstones can expire as in any compacted topic with old records.
         const mayExpire =
           fields['topic'] === 'compacted' && this.stateOf('compacted') !== 'mirroring'
