@@ -1,14 +1,20 @@
 import { execFile } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { beforeAll, expect, test } from 'vitest'
-import { sharedCluster } from '@trimaran/test-support/cli/fixtures'
+import { beforeAll, expect, onTestFinished, test } from 'vitest'
+import { ClusterClient, clientSecurityOf } from '@trimaran/client'
+import { parseProperties } from '@trimaran/config/properties-file'
+import { scratchDirectory, sharedCluster } from '@trimaran/test-support/cli/fixtures'
 import { commandFor } from '@trimaran/test-support/cli/in-process-cli'
 import { promptAssignment, storing, streamsMember } from '@trimaran/test-support/cli/streams-groups'
+import { start } from '@trimaran/test-support/testkit/clusters'
 
 const { cluster, client } = await sharedCluster(1, promptAssignment)
 const trimaran = commandFor(cluster.bootstrapServers)
 const textOf = async (line: string) => (await trimaran(line)).stdout.replaceAll(/\s+/g, ' ')
+const propertiesFile = join(scratchDirectory(), 'client.properties')
 const { journal } = cluster.node(1)
 
 beforeAll(async () => {
@@ -94,3 +100,27 @@ test('why gives the same advice once, and only names the groups beyond the fifth
   expect(text.match(/Create them and restart/g)).toHaveLength(1)
   expect(text).toMatch(/Also NotReady: f\b/)
 })
+
+test('why names only the groups that the user may describe', async () => {
+  const ofShop = { allow: 'describe', group: 'shop' }
+  const users = {
+    shop: { acls: [ofShop] },
+    // ListGroups returns every group to this user.
+    operator: { acls: [ofShop, { allow: 'describe', cluster: true }] },
+  }
+  const secured = await start({ nodes: 1, security: { protocol: 'SASL_PLAINTEXT', users } })
+  const security = await clientSecurityOf(parseProperties(secured.credentials('admin').properties))
+  const admin = new ClusterClient({ bootstrapServers: secured.bootstrapServers, security })
+  onTestFinished(() => admin.close())
+  for (const id of ['shop', 'payroll'])
+    await streamsMember(admin, id, storing(['salaries'], [])).join()
+  for (const user of Object.keys(users)) {
+    writeFileSync(propertiesFile, secured.credentials(user).properties)
+    for (const flag of ['', ' --json']) {
+      const run = commandFor(secured.bootstrapServers)
+      const { stdout } = await run(`why --command-config ${propertiesFile}${flag}`)
+      expect(stdout).toContain('Streams group shop gets no tasks')
+      expect(stdout).not.toMatch(/payroll|salaries/)
+    }
+  }
+}, 60_000)

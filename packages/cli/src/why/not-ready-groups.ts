@@ -17,6 +17,7 @@ import {
   repeatedProblemIds,
   unresolvedProblems,
 } from '@trimaran/diagnostics/streams-problems'
+import { errorCodes } from '@trimaran/protocol'
 import type { ClusterReport } from './diagnosis-source.ts'
 import type { StreamsGroupListing } from './list-streams-groups.ts'
 
@@ -56,7 +57,11 @@ export async function explainNotReadyGroups(
 ): Promise<NotReadyGroup[]> {
   const listed = listing.groups.filter(({ state }) => state === 'NotReady')
   const described = await describeListedGroups(client, listed)
-  const groups = listed.map(group => {
+  // With DESCRIBE on the cluster, ListGroups also returns groups that the user may not describe.
+  const visible = listed.filter(
+    ({ groupId }) => described.get(groupId)?.errorCode !== errorCodes.GROUP_AUTHORIZATION_FAILED,
+  )
+  const groups = visible.map(group => {
     const topology = described.get(group.groupId)?.topology
     const topics = responses?.metadata.topics ?? []
     return { ...group, missingTopics: topology ? missingSourceTopics(topology, topics) : null }
