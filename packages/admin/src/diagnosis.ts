@@ -131,6 +131,7 @@ export async function diagnose(
   }
   const history = new EventHistory([...journals.events, ...(options.extraEvents ?? [])], {
     paused,
+    running: journals.reportingNodes,
     nowMs: snapshot.nowMs,
   })
   const { events, reportingNodes, unresponsive, isTruncated, searchGaps } = journals

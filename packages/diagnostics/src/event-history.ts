@@ -26,6 +26,8 @@ export type { HistoryEvent } from './node-outages.ts'
 export interface EventHistoryOptions {
   /** Nodes whose processes are known to be suspended by a signal. */
   readonly paused?: readonly NodeId[]
+  /** Nodes whose processes have just returned their journals, and so are known to be running. */
+  readonly running?: readonly NodeId[]
   /** When the events were read. Defaults to the time of the last event. */
   readonly nowMs?: number
   /** The exclusive end of the history. Later events are only used to interpret earlier ones. */
@@ -56,14 +58,14 @@ export class EventHistory {
 
   *#load(
     reported: Iterable<ClusterEvent>,
-    { paused = [], nowMs, untilMs = Infinity }: EventHistoryOptions,
+    { paused = [], running = [], nowMs, untilMs = Infinity }: EventHistoryOptions,
   ): Steps {
     this.paused = paused
     const ordered = withoutRemovedPeers(mergeJournals(reported))
     yield
     const { outages, outageByEvent, ...outageDetection } = detectNodeOutages(
       ordered,
-      paused,
+      { paused, running },
       nowMs ?? ordered.at(-1)?.time ?? 0,
     )
     yield

@@ -3,13 +3,7 @@
  * nodes report each other as lost, but neither is down.
  */
 import type { ClusterEvent, NodeId } from '@trimaran/common'
-
-/** A period in which a node was down, according to itself or the quorum. */
-interface ConfirmedOutage {
-  readonly node: NodeId
-  readonly startMs: number
-  readonly endMs: number | null
-}
+import { findFrom, type NodePeriod, PeriodIndex } from './time-index.ts'
 
 /** The quorum dates an outage from its last contact, at most this long after a peer's report. */
 const confirmedWithinMs = 5000
@@ -49,7 +43,8 @@ function wasPeerDead(group: readonly ClusterEvent[], peerEvents: readonly Cluste
   const back = group.find(each => each.kind === 'peer.back')
   if (back?.facts.isSameProcess === true) return false
   const untilMs = back?.time ?? Infinity
-  const next = peerEvents.find(({ time }) => time > lostMs && time <= untilMs) ?? back
+  const later = findFrom(peerEvents, lostMs, ({ time }) => time > lostMs)
+  const next = later !== undefined && later.time <= untilMs ? later : back
   if (next === undefined) return false
   if (next.kind === 'broker.fenced' && next.facts.reason === 'sessionTimeout')
     return next.time - (next.facts.silentMs ?? 0) <= lostMs + slackMs
@@ -68,22 +63,25 @@ function processOf({ kind, node, about }: ClusterEvent): NodeId | null {
   return isLifecycle ? (about.nodes?.[0] ?? node) : null
 }
 
-/** Returns the `peer.*` events about a running peer that no outage of either node explains. */
+/**
+ * Returns the `peer.*` events about a running peer that no outage of either node explains.
+ * `outages` are those that the quorum or the affected node reported.
+ */
 export function findLinkFaultEvents(
   events: readonly ClusterEvent[],
-  outages: readonly ConfirmedOutage[],
+  outages: readonly NodePeriod[],
 ): Set<ClusterEvent> {
-  const byNode = Map.groupBy(outages, ({ node }) => node)
-  const byProcess = Map.groupBy(events, processOf)
+  const index = new PeriodIndex(outages)
+  const byProcess = Map.groupBy(
+    events.toSorted((a, b) => a.time - b.time),
+    processOf,
+  )
   const isExplained = (event: ClusterEvent): boolean => {
     const { node, about, time } = event
     const lateMs = showsRunningPeer(event) ? 0 : slackMs
-    return [node, ...(about.nodes ?? [])]
-      .flatMap(id => byNode.get(id) ?? [])
-      .some(
-        ({ startMs, endMs }) =>
-          startMs <= time + confirmedWithinMs && time <= (endMs ?? Infinity) + lateMs,
-      )
+    return [node, ...(about.nodes ?? [])].some(
+      id => index.overlapping(id, time - lateMs, time + confirmedWithinMs).length > 0,
+    )
   }
   return new Set(
     groupByDisconnection(events).flatMap(group => {

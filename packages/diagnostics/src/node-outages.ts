@@ -66,17 +66,20 @@ export interface NodeOutages {
   readonly outageByEvent: ReadonlyMap<EventId, EventId>
 }
 
-/** `paused` lists the nodes whose processes are known to be suspended by a signal. */
+/**
+ * `paused` lists the nodes whose processes are known to be suspended by a signal, and `running`
+ * those that have just returned their journals.
+ */
 export function detectNodeOutages(
   events: readonly ClusterEvent[],
-  paused: readonly NodeId[],
+  { paused, running }: Record<'paused' | 'running', readonly NodeId[]>,
   nowMs: number,
 ): NodeOutages {
   const withoutPeerLosses = events.filter(each => !isPeerEvent(each) || each.kind === 'peer.back')
   const confirmed = collectDrafts(withoutPeerLosses, nowMs)
-  const linkFaults = findLinkFaultEvents(events, confirmed)
-  const { reporter, link } = attributeFaults(events, confirmed, linkFaults)
-  const nodeEvents = events.filter(each => !linkFaults.has(each) && !link.has(each))
+  const suspected = findLinkFaultEvents(events, confirmed)
+  const { reporter, link } = attributeFaults(events, confirmed, suspected, running)
+  const nodeEvents = events.filter(each => !link.has(each))
   const drafts = collectDrafts(nodeEvents, nowMs, reporter)
   const replacedBy = new Map<EventId, EventId>()
   const outageByEvent = new Map<EventId, EventId>()

@@ -1,10 +1,13 @@
 /** Groups the events that show a node to be down or back into periods, one for each outage. */
 import type { ClusterEvent, NodeId } from '@trimaran/common'
+import { PeriodIndex } from './time-index.ts'
 
 export interface OutageDraft {
   readonly node: NodeId
   startMs: number
   endMs: number | null
+  /** When the node's next process started, if that is among the recoveries. */
+  restartMs: number | null
   /** The events that show the node to be down. */
   readonly evidence: ClusterEvent[]
   /** The node's own reports of lost peers or quorum, which show that it was up but isolated. */
@@ -58,6 +61,7 @@ const newDraft = (node: NodeId, startMs: number): OutageDraft => ({
   node,
   startMs,
   endMs: null,
+  restartMs: null,
   evidence: [],
   isolationEvidence: [],
   recoveries: [],
@@ -126,10 +130,21 @@ const isBeforeFirstStart = ({ evidence, isolationEvidence, recoveries }: OutageD
  * Returns true if the time is within the outage, or at most `earlyMs` before it. A process that
  * starts afterwards has no part in the outage.
  */
-export const covers = (draft: OutageDraft, timeMs: number, earlyMs = 0): boolean =>
+const covers = (draft: OutageDraft, timeMs: number, earlyMs = 0): boolean =>
   draft.startMs <= timeMs + earlyMs &&
   timeMs <= (draft.endMs ?? Infinity) + slackMs &&
-  !draft.recoveries.some(({ kind, time }) => kind === 'node.started' && time <= timeMs)
+  timeMs < (draft.restartMs ?? Infinity)
+
+/** Returns the outages of the node for which `covers` holds. */
+export const outagesAt = (
+  outages: PeriodIndex<OutageDraft>,
+  node: NodeId,
+  timeMs: number,
+  earlyMs = 0,
+): OutageDraft[] =>
+  outages
+    .overlapping(node, timeMs - slackMs, timeMs + earlyMs)
+    .filter(each => covers(each, timeMs, earlyMs))
 
 /** A node reports an unresponsive peer after this long, which is later than a lost quorum. */
 export const peerReportDelayMs = 5000
@@ -139,11 +154,13 @@ export const isQuorumLossEvent = (event: ClusterEvent): boolean =>
   (event.kind === 'controller.resigned' && event.facts.reason === 'noMajority')
 
 function addQuorumLosses(drafts: readonly OutageDraft[], events: readonly ClusterEvent[]): void {
-  const byNode = Map.groupBy(drafts, ({ node }) => node)
+  const outages = new PeriodIndex(drafts)
   for (const event of events.filter(isQuorumLossEvent)) {
     const includesEvent = (draft: OutageDraft): boolean =>
       covers(draft, event.time, draft.isolationEvidence.some(isPeerEvent) ? peerReportDelayMs : 0)
-    byNode.get(event.node)?.findLast(includesEvent)?.isolationEvidence.push(event)
+    outagesAt(outages, event.node, event.time, peerReportDelayMs)
+      .findLast(includesEvent)
+      ?.isolationEvidence.push(event)
   }
 }
 
@@ -215,8 +232,10 @@ function endIfObserverRestarted(draft: OutageDraft, start: ClusterEvent): void {
 
 function recordRecovery(draft: OutageDraft, event: ClusterEvent): void {
   draft.recoveries.push(event)
+  if (event.kind === 'node.started') draft.restartMs ??= event.time
+  if (draft.endMs !== null) return
   // A link can be restored while the node is still fenced or shutting down.
-  if (event.kind !== 'peer.back' || draft.evidence.every(isLinkEvent)) draft.endMs ??= event.time
+  if (event.kind !== 'peer.back' || draft.evidence.every(isLinkEvent)) draft.endMs = event.time
 }
 
 export const isPeerEvent = ({ kind }: ClusterEvent): boolean => kind.startsWith('peer.')

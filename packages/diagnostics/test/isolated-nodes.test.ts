@@ -15,8 +15,8 @@ const stopping = (nodes, time) => nodes.map(node => emit(node, time, 'node.stopp
 const timedOut = (node, time) => fencing(emit, node, time, { reason: 'sessionTimeout' })
 
 /** Returns each outage as its node, its failure mode, and its start and end in seconds. */
-const outagesOf = events =>
-  new EventHistory(events).events
+const outagesOf = (events, options = {}) =>
+  new EventHistory(events, options).events
     .filter(({ kind }) => kind === 'node.away')
     .map(({ about, facts: { how, backTime }, time }) => [
       about.nodes[0],
@@ -209,4 +209,111 @@ describe('a node that reports lost peers', () => {
     const pause = emit(2, 20 * second, 'node.paused', 2, {}, { cost: { pauseMs: 19 * second } })
     expect(titles([...others, pause])).toEqual(['Node 2 was paused for 19 s'])
   })
+})
+
+describe('a node that is not fenced, and reconnects as the same process', () => {
+  const lose = (from, peer, isUnfenced = false) => [
+    emit(from, 0, 'peer.gone', peer, { isRefused: true }),
+    emit(from, 5 * second, 'peer.unreachable', peer, { reason: 'ECONNREFUSED', isUnfenced }),
+    emit(from, 20 * second, 'peer.back', peer, { awayMs: 1, isSameProcess: true }),
+  ]
+  /** A journal's IDs must follow its times, because they decide the order. */
+  const inOrder = events =>
+    events
+      .sort((a, b) => a.time - b.time)
+      .map((each, at) => ({ ...each, id: `${each.node}.1.${at + 2}` }))
+  const ownJournal = () => [...lose(3, 1), ...lose(3, 2), quorumLost(3, 2 * second)]
+
+  test.for([
+    ['all journals', () => [...ownJournal(), ...lose(1, 3), ...lose(2, 3)]],
+    ['its own journal', ownJournal],
+    ["the brokers' journals", () => [...lose(1, 3), ...lose(2, 3)]],
+  ])('has one isolation if it is a controller only, according to %s', ([, events]) => {
+    expect(outagesOf(inOrder(events()))).toEqual([[3, 'cutOff', 0, 20]])
+    expect(titles(inOrder(events()))).toEqual([expect.stringMatching(/^Node 3 was isolated/)])
+  })
+
+  test.for([
+    ['its peers cannot reach it', () => [...lose(1, 3, true), ...lose(2, 3, true)]],
+    ['it cannot reach its peers', () => [...lose(3, 1, true), ...lose(3, 2, true)]],
+    ['it cannot reach two controllers', () => [...lose(3, 1), ...lose(3, 2)]],
+    [
+      'it loses the quorum only later',
+      () => [...lose(3, 1, true), ...lose(3, 2, true), quorumLost(3, 28 * second)],
+    ],
+  ])('has link faults if it keeps its controller while %s', ([, events]) => {
+    expect(outagesOf(inOrder(events()))).toEqual([])
+  })
+})
+
+describe('a node that has been isolated since its startup', () => {
+  const events = () => [
+    ...[1, 3].map(id => started(id, 0, 'unknown')),
+    started(2, 60 * second, 'stopped'),
+    ...unreachable(2, [1, 3], 67 * second),
+    quorumLost(2, 70 * second),
+  ]
+
+  test('has the only outage if its idle peers have just returned their journals', () => {
+    expect(outagesOf(events(), { running: [1, 2, 3] })).toEqual([[2, 'cutOff', 67, null]])
+  })
+
+  test('is not isolated if its peers are running now because they started later', () => {
+    const restarted = [...events(), ...[1, 3].map(id => started(id, hour, 'killed'))]
+    expect(outagesOf(restarted, { running: [1, 2, 3] })).toEqual([
+      [1, 'silent', 67, 3600],
+      [3, 'silent', 67, 3600],
+    ])
+  })
+})
+
+describe('a dead node is not hidden', () => {
+  const nodesAndStarts = events => outagesOf(events).map(([node, , start]) => [node, start])
+
+  test('by the crash of its next process during startup', () => {
+    const crashes = [1, 3].map(id =>
+      emit(id, hour, 'node.died', id, { code: 'EIO' }, { id: `${id}.2.1` }),
+    )
+    expect(nodesAndStarts([...refused(2, [1, 3], 0), quorumLost(2, 3000), ...crashes])).toEqual([
+      [1, 0],
+      [3, 0],
+    ])
+  })
+
+  test("by its election after a restart, which the brokers' journals do not show", () => {
+    const events = [
+      ...[4, 5].flatMap(id => [...refused(id, [1, 2, 3], 0), quorumLost(id, 3000)]),
+      emit('m', hour, 'quorum.leader', 1, { leader: 1, former: null, reason: 'founded' }),
+    ]
+    expect(nodesAndStarts(events)).toEqual([1, 2, 3].map(node => [node, 0]))
+  })
+
+  test('by a link fault between the nodes that report it', () => {
+    const events = [
+      ...refused(4, [1, 2, 5], 0),
+      ...refused(5, [1, 2, 4], 0),
+      ...[4, 5].map(id => emit(id, hour, 'disk.low', id)),
+    ]
+    expect(nodesAndStarts(events)).toEqual([1, 2].map(node => [node, 0]))
+  })
+
+  test('by the later isolation of a node that reports it', () => {
+    const events = [
+      ...[2, 4].flatMap(id => refused(id, [3], 0)),
+      ...timedOut(2, 10 * second),
+      ...unreachable(2, [1], 15 * second),
+    ]
+    expect(nodesAndStarts(events)).toEqual([
+      [2, 10],
+      [3, 0],
+    ])
+  })
+})
+
+test('a minority that noticed its isolation first does not report its idle peers as down', () => {
+  const events = [4, 5].flatMap(id => [
+    ...unreachable(id, [1, 2, 3], 0),
+    ...timedOut(id, 8 * second),
+  ])
+  expect(outagesOf(events)).toEqual([4, 5].map(node => [node, 'cutOff', 0, null]))
 })

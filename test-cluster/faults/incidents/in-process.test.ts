@@ -1,4 +1,5 @@
 /** Incidents that in-process nodes can reproduce. Their journals are stored on a real disk. */
+import { diagnoseAndConfirm } from '@trimaran/admin/diagnosis'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test, vi } from 'vitest'
 import { until } from '@trimaran/test-support/testkit/clusters'
@@ -51,6 +52,20 @@ test('an isolated node', async () => {
     },
   )
   expect(ofFiles).toContain(`node ${first} is fenced, because its session timed out`)
+})
+
+test('a node that starts while it is isolated, and whose peers are idle', async () => {
+  const { cluster, client, controller, first, second } = await up()
+  await cluster.stop(first)
+  cluster.partition([first], [controller, second])
+  await cluster.clock.advance(10_000)
+  await cluster.restart(first)
+  await cluster.clock.advance(15_000)
+  // An in-process node serves no clients before it has joined, so its journal is read directly.
+  const extraEvents = cluster.node(first).journal.events()
+  const { history } = await diagnoseAndConfirm(client, { extraEvents })
+  const outages = history.conditions.active.filter(({ kind }) => kind === 'nodeDown')
+  expect(outages).toMatchObject([{ node: first, event: { facts: { how: 'cutOff' } } }])
 })
 
 test('too few replicas in sync', async () => {

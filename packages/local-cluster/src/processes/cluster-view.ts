@@ -117,7 +117,8 @@ export async function fetchViewWithHealth(
   }))
   const events = observations.flatMap(({ status }) => status?.events ?? [])
   const paused = observations.filter(({ state }) => state === 'paused').map(({ id }) => id)
-  const eventHistory = new EventHistory(events, { paused, nowMs })
+  const running = observed.filter(({ hasJournal }) => hasJournal).map(({ id }) => id)
+  const eventHistory = new EventHistory(events, { paused, running, nowMs })
   const health = computeHealth(snapshotOfStatuses(observed, nowMs), eventHistory, includesTopic)
   return { ...buildView(cluster, observations, includesTopic), health }
 }

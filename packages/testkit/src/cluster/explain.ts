@@ -143,7 +143,8 @@ export function explain(sources: {
   const transactions = collectTransactions(nodes)
   const nowMs = Date.now() + clockAheadMs
   const paused = nodeReports.filter(({ state }) => state === 'paused').map(({ nodeId }) => nodeId)
-  const eventHistory = new EventHistory(sources.events, { paused, nowMs })
+  const running = nodeReports.filter(({ state }) => state === 'running').map(({ nodeId }) => nodeId)
+  const eventHistory = new EventHistory(sources.events, { paused, running, nowMs })
   const observed = nodeReports.map(({ nodeId: id, status }) => ({
     id,
     status: paused.includes(id) ? null : status,
