@@ -170,13 +170,12 @@ groups:
           severity: warning
         annotations:
           summary: A consumer group has lag and commits no progress.
-      # A new application is NotReady for a few seconds. One that fails leaves its group until it is
-      # restarted, which Kubernetes delays by up to five minutes, and max_over_time bridges that.
+      # A new application is NotReady for a few seconds.
       - alert: TrimaranStreamsGroupNotReady
         expr: >-
-          max by (job, namespace) (max_over_time(
-          kafka_server_group_coordinator_metrics_streams_group_count{state="not_ready"}[6m])) > 0
-        for: 15m
+          max by (job, namespace) (
+          kafka_server_group_coordinator_metrics_streams_group_count{state="not_ready"}) > 0
+        for: 5m
         labels:
           severity: warning
         annotations:

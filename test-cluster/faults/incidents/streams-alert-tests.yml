@@ -11,28 +11,21 @@ tests:
       - series: kafka_server_group_coordinator_metrics_streams_group_count{state="not_ready", job="a", instance="2"}
         values: 0x10 1x8 0x10
     alert_rule_test:
-      - { eval_time: 14m, alertname: TrimaranStreamsGroupNotReady, exp_alerts: [] }
-      - eval_time: 15m
+      - { eval_time: 4m, alertname: TrimaranStreamsGroupNotReady, exp_alerts: [] }
+      - eval_time: 11m
         alertname: TrimaranStreamsGroupNotReady
-        exp_alerts: &firing
+        exp_alerts:
           - exp_labels: { severity: warning, job: a }
             exp_annotations:
               summary: A streams group runs no tasks, because its topics are not ready.
               description: >-
                 "trimaran why" names the group, and the topics that are missing or have the wrong
                 partition count.
-      - { eval_time: 26m, alertname: TrimaranStreamsGroupNotReady, exp_alerts: [] }
-  - name: the application fails, and is restarted every six minutes
-    interval: 1m
-    input_series:
-      - series: kafka_server_group_coordinator_metrics_streams_group_count{state="not_ready", job="a"}
-        values: 1 0x4 1 0x4 1 0x4 1
-    alert_rule_test:
-      - { eval_time: 16m, alertname: TrimaranStreamsGroupNotReady, exp_alerts: *firing }
+      - { eval_time: 19m, alertname: TrimaranStreamsGroupNotReady, exp_alerts: [] }
   - name: two applications start, and each waits a minute for its internal topics
     interval: 1m
     input_series:
       - series: kafka_server_group_coordinator_metrics_streams_group_count{state="not_ready", job="a"}
         values: 1 1 0x3 1 1 0x20
     alert_rule_test:
-      - { eval_time: 15m, alertname: TrimaranStreamsGroupNotReady, exp_alerts: [] }
+      - { eval_time: 6m, alertname: TrimaranStreamsGroupNotReady, exp_alerts: [] }
