@@ -2,7 +2,7 @@
 import { describeEvents } from '@trimaran/admin/events'
 import type { GroupWithOffsets } from '@trimaran/admin/group-snapshot'
 import { registeredBrokers, type NodeAddress } from '@trimaran/admin/query-all-nodes'
-import type { ClusterClient } from '@trimaran/client'
+import { ClientError, type ClusterClient } from '@trimaran/client'
 import {
   causeSearchEventsMax,
   explainNotReady,
@@ -53,7 +53,14 @@ export async function notReadyExplanation(
   missingTopics: readonly string[],
 ): Promise<string[]> {
   if (group.state !== 'NotReady') return []
-  const problem = missingTopics.length > 0 ? undefined : await findProblem(client, group)
+  const problem =
+    missingTopics.length > 0
+      ? undefined
+      : await findProblem(client, group).catch((error: unknown) => {
+          // The page then has the general explanation, and its next poll tries again.
+          if (!(error instanceof ClientError)) throw error
+          return undefined
+        })
   // The page announces every change of this text to screen readers, so it omits the event's age.
   return explainNotReady(
     { groupId: group.groupId, missingTopics: group.topology && missingTopics },
