@@ -72,8 +72,11 @@ export async function requireSameLogs(cutover: Cutover, drained: BoundsByName): 
   const current = await requireSameEnds(cutover.source, drained)
   const reasons = await cutover.flatMap('Comparing partitions', current, async ([name, bounds]) => {
     const { start } = copies.get(name)!
-    if (start < drained.get(name)!.start || start > bounds.start)
-      return `${name} starts at offset ${bounds.start} on the source, but at ${start} on the target.`
+    const mismatch = `${name} starts at offset ${bounds.start} on the source, but at ${start} on the target.`
+    if (start < drained.get(name)!.start) return mismatch
+    // Kafka stores a new log start offset only once a minute.
+    if (start > bounds.start)
+      return `${mismatch} If a crash of the source has undone a deletion of records, repeat that deletion. Otherwise cancel the promotion, delete the topic on the target, and copy it again.`
     let from = bounds.end
     let originals: Fingerprint[] = []
     // A log can end with any number of markers and aborted records.

@@ -139,7 +139,15 @@ export async function useTarget(migration: Migration): Promise<void> {
 
 /** Repeats the command, which must succeed, and checks that only the new side accepts writes. */
 export async function finish(migration: Migration, name: Cutover): Promise<void> {
-  await succeed(startCutover(migration, name, { allowRunningProducers: false }))
+  const start = () => startCutover(migration, name, { allowRunningProducers: false })
+  let command = start()
+  const exit = await command.exited
+  if (exit.kind !== 'succeeded' && exit.message.includes('repeat that deletion')) {
+    const { acknowledged } = migration.history('trimmed-0').deleted
+    await new Applications(migration, 'source').deleteBelow('trimmed-0', acknowledged)
+    command = start()
+  }
+  await succeed(command)
   const [from, to] =
     name === 'back' ? (['target', 'source'] as const) : (['source', 'target'] as const)
   for (const partition of migration.partitions)
