@@ -62,6 +62,7 @@ describe.skipIf(tool === '' || !hasApacheKafka)(`responses and Kafka ${kafkaVers
     // These are Kafka's defaults.
     const settings = {
       'group.initial.rebalance.delay.ms': '3000',
+      'group.streams.initial.rebalance.delay.ms': '3000',
       'min.insync.replicas': '1',
       'default.replication.factor': '1',
     }
