@@ -82,7 +82,23 @@ const needsOperator = (operation: TierOperation, reason: TierProblem['reason']):
 interface TrackedProblem extends TierProblem {
   readonly firstMs: number
   readonly lastMs: number
+  /** When the operation first failed on a missing object, or null if it has not. */
+  readonly firstMissingMs: number | null
 }
+
+/**
+ * A broker with stale metadata can request an object that was deleted on purpose. That must not be
+ * reported as data loss because the operation had already failed for another reason.
+ */
+const isUnconfirmedLoss = ({
+  operation,
+  reason,
+  lastMs,
+  firstMissingMs,
+}: TrackedProblem): boolean =>
+  reason === 'missing' &&
+  !needsOperator(operation, reason) &&
+  lastMs - (firstMissingMs ?? lastMs) < persistentAfterMs
 
 /** The time during which an operation has at least one persistent problem. */
 interface Incident {
@@ -135,10 +151,11 @@ export class TierMonitor {
         lastMs - firstMs >= persistentAfterMs,
       firstMs,
       lastMs,
+      firstMissingMs: previous?.firstMissingMs ?? (reason === 'missing' ? lastMs : null),
     }
     this.#problems.set(key, problem)
     this.#log(problem)
-    if (problem.isPersistent) this.#addToIncident(key, problem)
+    if (problem.isPersistent && !isUnconfirmedLoss(problem)) this.#addToIncident(key, problem)
   }
 
   /** The operation has succeeded, or is no longer needed. */

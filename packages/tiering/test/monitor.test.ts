@@ -47,6 +47,7 @@ test('an outage of 1,000 partitions emits two events, and one warning per minute
 
 test.each([
   ['upload', new ObjectStoreError('denied', 'expired')],
+  ['integrity', new ObjectStoreError('missing', 'lost')],
   ['ownership', new TierError('notOwner', 'conflict')],
 ])('a failure of %s that needs an operator is reported at once', (operation, error) => {
   const { monitor, events } = setUp()
@@ -59,6 +60,21 @@ test('the first timeout is persistent', () => {
   monitor.fail('upload', orders(), new ObjectStoreError('timeout', 'PUT timed out'))
   expect(monitor.problems).toMatchObject([{ isPersistent: true }])
   expect(events).toMatchObject([{ kind: 'tier.failing', facts: { reason: 'timeout' } }])
+})
+
+// A broker that resumes after a pause has stale metadata, which can name deleted objects.
+test('a missing object is reported only if it stays missing, even after another failure', () => {
+  const { monitor, clock, events } = setUp()
+  const missing = new ObjectStoreError('missing', 'The object does not exist.')
+  const reasons = () => events.map(({ facts }) => facts.reason)
+  monitor.fail('read', orders(), new ObjectStoreError('timeout', 'GET timed out'))
+  clock.advance(600_000)
+  monitor.fail('read', orders(), missing)
+  expect(reasons()).toEqual(['timeout'])
+  expect(monitor.problems).toMatchObject([{ reason: 'missing', isPersistent: true }])
+  clock.advance(10_000)
+  monitor.fail('read', orders(), missing)
+  expect(reasons()).toEqual(['timeout', 'missing'])
 })
 
 test('a read problem expires after five minutes, and an upload problem when it is obsolete', () => {

@@ -1,4 +1,5 @@
 import type { Offset, Semaphore } from '@trimaran/common'
+import { ObjectStoreError } from '@trimaran/common/object-store'
 import { expiredEndOffset, measureTail } from '@trimaran/log/tiering'
 import { hasRemoteRecords } from '@trimaran/metadata'
 import type { TierContext } from '@trimaran/tiering/context'
@@ -135,9 +136,22 @@ export class TotalRetention {
       monitor.clear('retention', this.#partition)
       return isOutdated
     } catch (error) {
-      reportFailure(this.#context, this.#leadership, 'retention', error)
+      await this.#reportFailure(error, remote.sequence)
       return false
     }
+  }
+
+  /**
+   * A missing object is a failure only if the manifest with this sequence number is still current.
+   * The ownership check waits for recent metadata, which a paused or isolated leader lacks.
+   */
+  async #reportFailure(error: unknown, sequence: number): Promise<void> {
+    let cause = error
+    if (error instanceof ObjectStoreError && error.reason === 'missing') {
+      await this.#leadership.verifyOwnership().catch((failure: unknown) => (cause = failure))
+      if (cause === error && this.#partition.remoteOrEmpty.sequence !== sequence) return
+    }
+    reportFailure(this.#context, this.#leadership, 'retention', cause)
   }
 
   /**

@@ -1,8 +1,9 @@
 import { ClusterError } from '@trimaran/common'
 import { remoteEpochsMax } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { tieredPartition, unavailable } from '@trimaran/test-support/replication/tiered-partition'
+import { Uploads } from '../../src/tier/uploads.ts'
 
 const upTo = count => Array.from({ length: count }, (_, offset) => offset)
 const segmentBytes = 5 * 170
@@ -368,6 +369,23 @@ describe('total retention', () => {
     tiered.intercept = () => {}
     await tiered.run()
     expect((await tiered.uploaded()).ranges).toEqual(['5-10', '10-15'])
+  })
+
+  test.each([
+    ['is lost', ['missing']],
+    ['was replaced during the check', []],
+  ])('a missing manifest that %s causes the problems %j', async (situation, reasons) => {
+    await using tiered = await tieredPartition()
+    await tiered.fill(2)
+    const { remote, leader } = tiered
+    const fail = vi.spyOn(tiered.manager.tiering.context.monitor, 'fail')
+    const { retention } = new Uploads({}, tiered.manager.tiering.context, async () => {
+      // The ownership check waits for metadata that is as new as the bucket.
+      if (situation !== 'is lost') leader.remote = { ...remote, sequence: remote.sequence + 1 }
+    }).leaderOf(leader)
+    tiered.bucket.objects.delete(remote.manifestKey)
+    await retention.expireRemoteSegments()
+    expect(fail.mock.calls.map(([, , error]) => error.reason)).toEqual(reasons)
   })
 
   test('DeleteRecords lets uploads continue after the manifest was lost', async () => {
