@@ -1,9 +1,9 @@
 import { backoffMs, ClusterError, type Offset, type Semaphore } from '@trimaran/common'
 import { currentProducerSnapshot, isStableBelow, nextSealedEndOffset } from '@trimaran/log/tiering'
-import { hasRemoteRecords } from '@trimaran/metadata'
+import { deletableOffset, hasRemoteRecords } from '@trimaran/metadata'
 import type { Backups } from '@trimaran/tiering/backup/backups'
 import type { TierContext } from '@trimaran/tiering/context'
-import { ManifestUpdate } from '@trimaran/tiering/upload/manifest-update'
+import { advanceStartOffset, ManifestUpdate } from '@trimaran/tiering/upload/manifest-update'
 import { type Leadership, reportFailure } from '@trimaran/tiering/upload/leadership'
 import type { UploadRange } from '@trimaran/tiering/upload/segment-upload'
 import type { Services } from '../services.ts'
@@ -57,6 +57,8 @@ export class TieredLeader {
    * metadata has it.
    */
   #isCommitted = false
+  /** The start offset of an empty log that the controller accepted, ahead of the metadata. */
+  #committedStartOffset: Offset = 0
   #failures = 0
   #retryAtMs = 0
   /**
@@ -89,7 +91,7 @@ export class TieredLeader {
   get hasWork(): boolean {
     if (this.#update?.isPending === true && this.#isCommitted) return false
     if (this.#context.clock.monotonicMs() < this.#retryAtMs) return false
-    if (this.#copyLag.needsCheck) return true
+    if (this.#copyLag.needsCheck || this.#needsStartOffsetCommit) return true
     return this.#failures > 0 || this.retention.needsRemoteCheck || this.#nextRange() !== null
   }
 
@@ -101,6 +103,7 @@ export class TieredLeader {
       this.retention.needsRemoteCheck && (await this.retention.expireRemoteSegments())
     try {
       if (this.#copyLag.needsCheck) await this.#copyLag.check()
+      if (this.#needsStartOffsetCommit) await this.#commitStartOffset()
       if (!this.leadership.isCurrent()) return
       const update = (this.#update ??= this.#planUpdate(needsRewrite))
       this.#isCommitted = false
@@ -118,6 +121,33 @@ export class TieredLeader {
       this.#retryAtMs = clock.monotonicMs() + backoffMs(retryFirstMs, this.#failures++, delayMaxMs)
       reportFailure(this.#context, this.leadership, 'upload', error)
     }
+  }
+
+  /**
+   * True if the log was emptied before it was tiered. The first upload normally commits the start
+   * offset, but an idle partition has none. A restore would then lack the offsets below its high
+   * watermark, and rewind every group to a time before them.
+   */
+  get #needsStartOffsetCommit(): boolean {
+    const { log, remoteOrEmpty: remote, config } = this.#partition
+    return (
+      log.logStartOffset === log.logEndOffset &&
+      log.logStartOffset > Math.max(deletableOffset(remote), this.#committedStartOffset) &&
+      !hasRemoteRecords(remote) &&
+      config.tiering?.isCopyDisabled === false &&
+      this.#context.image().tier?.state === 'active' &&
+      // The commit would delete the older records that another replica may have.
+      this.#replication.missingPrefixes.get(log) === null
+    )
+  }
+
+  async #commitStartOffset(): Promise<void> {
+    // After a rollback of the metadata, the bucket may have records below this offset.
+    await this.leadership.verifyOwnership()
+    if (!this.leadership.isCurrent() || !this.#needsStartOffsetCommit) return
+    const { logStartOffset } = this.#partition.log
+    await advanceStartOffset(this.#context, this.leadership, logStartOffset)
+    this.#committedStartOffset = logStartOffset
   }
 
   #planUpdate(needsRewrite: boolean): ManifestUpdate | null {
