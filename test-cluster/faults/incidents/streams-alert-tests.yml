@@ -12,7 +12,7 @@ tests:
         values: 0x10 1x8 0x10
     alert_rule_test:
       - { eval_time: 4m, alertname: TrimaranStreamsGroupNotReady, exp_alerts: [] }
-      - eval_time: 11m
+      - eval_time: 16m
         alertname: TrimaranStreamsGroupNotReady
         exp_alerts:
           - exp_labels: { severity: warning, job: a }
@@ -21,7 +21,7 @@ tests:
               description: >-
                 "trimaran why" names the group, and the topics that are missing or have the wrong
                 partition count.
-      - { eval_time: 19m, alertname: TrimaranStreamsGroupNotReady, exp_alerts: [] }
+      - { eval_time: 20m, alertname: TrimaranStreamsGroupNotReady, exp_alerts: [] }
   - name: two applications start, and each waits a minute for its internal topics
     interval: 1m
     input_series:
