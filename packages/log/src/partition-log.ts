@@ -194,6 +194,12 @@ export class PartitionLog {
     return this.#state.segments?.active.maxTimestampMs ?? -1
   }
 
+  /** Like `newestTimestampMs`, but after a roll it uses the previous segment, if that is loaded. */
+  get lastKnownTimestampMs(): number {
+    const { newestTimestampMs: newestMs } = this
+    return newestMs >= 0 ? newestMs : (this.#state.segments?.all.at(-2)?.maxTimestampMs ?? -1)
+  }
+
   get producerCount(): number {
     return this.#state.producers.count
   }

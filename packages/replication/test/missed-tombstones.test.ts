@@ -57,6 +57,12 @@ test('a follower drops a deleted key whose tombstone its leader has compacted aw
   expect(cluster.node(3).phrases.filter(phrase => phrase === rebuildMessage)).toHaveLength(1)
 })
 
+test('a follower with recent records keeps its log, also if its active segment is empty', async () => {
+  const options = { ageMs: 0, wasInSyncBefore: false }
+  const cluster = await returnAfterCompaction(options, each => each.log(3).roll())
+  expect(cluster.node(3).phrases).not.toContain(rebuildMessage)
+})
+
 test.each([0, 1])('the last copy of a prefix does not expire (high watermark %i)', async offset => {
   const options = { ageMs: 2 * dayMs, wasInSyncBefore: false }
   const cluster = await returnAfterCompaction(options, each => {
