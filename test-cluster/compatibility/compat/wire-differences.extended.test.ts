@@ -56,7 +56,11 @@ describe.skipIf(tool === '' || !hasApacheKafka)(`responses and Kafka ${kafkaVers
     writeFileSync(accepted, `${own}\n${readFileSync(join(tool, 'kafka-quirks.txt'), 'utf8')}`)
     // One cluster works at a time, because some cases depend on response times.
     const recording = join(directory, 'kafka.json')
-    const kafka = await startApacheCluster(3, [`log.initial.task.delay.ms=${retentionDelayMs}`])
+    const kafka = await startApacheCluster(3, [
+      `log.initial.task.delay.ms=${retentionDelayMs}`,
+      // This is the default. A local cluster always sets it, and DescribeConfigs shows the source.
+      'group.streams.initial.rebalance.delay.ms=3000',
+    ])
     await wirediff('--reference', kafka.bootstrapServers, '--record', recording)
     await kafka.stop()
     // These are Kafka's defaults.
