@@ -70,6 +70,22 @@ const isQuarantinedBelow = (
   typeof keptIn === 'string' &&
   Number(endOffset) < erasedTo
 
+/**
+ * A follower that rebuilds a compacted log must also quarantine the records that only it still had
+ * after tiering was disabled.
+ */
+const isRebuiltAfterTiering = (
+  logs: Oracle['logs'],
+  replica: string,
+  phrase: string,
+  { keptIn, firstOffset }: Fields,
+): boolean =>
+  phrase === 'committed records are lost' &&
+  typeof keptIn === 'string' &&
+  [...logs.logs.values()].some(
+    log => log.name === replica && log.isCompacted && Number(firstOffset) < log.disabledTieredEnd,
+  )
+
 const ofSmallVolume: ReadonlySet<string> = new Set([
   'disk is full, writes are rejected',
   'disk is full, its reserve is used up',
@@ -159,7 +175,7 @@ export class ExpectedErrors {
     node: SimNode,
     phrase: string,
     fields: Fields,
-    { isBeyondBudget, histories }: Oracle,
+    { isBeyondBudget, histories, logs }: Oracle,
   ): Error | null {
     const { err } = fields
     const { replica, devices } = subjectOf(node.disks, phrase, fields)
@@ -172,6 +188,7 @@ export class ExpectedErrors {
     const isExpected =
       devices.some(device => isOfDisk(node, device, phrase, fields)) ||
       isOfReplica(node, replica, phrase) ||
+      isRebuiltAfterTiering(logs, replica, phrase, fields) ||
       (this.#corrupt.has(log) && afterPowerLoss.has(phrase)) ||
       (fields['fromOffset'] !== undefined &&
         this.#prefixErased.has(replica) &&
