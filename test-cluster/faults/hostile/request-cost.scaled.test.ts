@@ -25,7 +25,7 @@ const collidingCount = 1000
 const shapes = [
   { name: 'duplicate items', isRepeated: true, divisor: 1 },
   { name: 'distinct items', divisor: 1 },
-  { name: 'long names', itemLength: keyLengthMax - 100, divisor: 64 },
+  { name: 'long names', itemLength: keyLengthMax - 100, divisor: 72 },
   { name: 'oversized names', itemLength: unhashedLength, divisor: 64, mayClose: true },
   { name: 'a long parent name', parentLength: keyLengthMax - 100, divisor: 64, mayClose: true },
   { name: 'an oversized parent name', parentLength: unhashedLength, divisor: 32, mayClose: true },

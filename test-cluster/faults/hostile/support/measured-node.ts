@@ -22,7 +22,8 @@ const streamsHeartbeat = {
 /** A group keeps its first topology. A source topic is missing, so that no topic is created. */
 const streamsJoin = (lists: readonly string[]) => ({
   ...streamsHeartbeat,
-  groupId: lists.join(),
+  // An ID above 255 characters would count against the limit on long names for every element.
+  groupId: lists.join().replaceAll('.topology.', ''),
   '.topology.subtopologies.sourceTopics': ['missing'],
   '.topology.subtopologies.sourceTopicRegex': [],
   '.topology.subtopologies.repartitionSinkTopics': [],
