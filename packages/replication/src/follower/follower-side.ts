@@ -299,11 +299,14 @@ export class FollowerSide {
     const leaderLogStartOffset = follower.leaderMissingFromOffset ?? truncation.leaderLogStartOffset
     const droppedEnd = Math.min(leaderLogStartOffset, truncation.leaderLogStartOffset)
     // So are uploaded records that the bucket has lost.
-    const keptFrom = this.#context.tiering?.bootstrap.discards.limit(partition, droppedEnd)
-    if (keptFrom === null) return 'backOff'
+    const plan = this.#context.tiering?.bootstrap.discards.plan(partition, droppedEnd)
+    if (plan === null) return 'backOff'
+    const keptFrom = plan?.keptFrom ?? droppedEnd
+    const keepsMore = keptFrom < truncation.leaderLogStartOffset
     const outcome = this.#truncator.truncate(partition, follower, {
       ...truncation,
-      leaderLogStartOffset: keptFrom ?? droppedEnd,
+      leaderLogStartOffset: keptFrom,
+      uploadedEndOffset: keepsMore ? plan?.uploadedEndOffset : truncation.uploadedEndOffset,
     })
     if (outcome !== 'done') return outcome
     // If the leader's oldest segments were deleted manually, record the same offsets as missing

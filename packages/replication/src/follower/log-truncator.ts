@@ -19,6 +19,11 @@ export interface TruncationRequest {
   readonly offset: Offset
   readonly leaderLogStartOffset: Offset
   /**
+   * The offsets from `leaderLogStartOffset` to here are uploaded, but with gaps where this log has
+   * records. Compaction may have caused the gaps, so the records are kept, but not counted as lost.
+   */
+  readonly uploadedEndOffset?: Offset | undefined
+  /**
    * The producer state at `offset`, if the log restarts after the last offset in tiered storage.
    */
   readonly producers?: ProducerStates
@@ -86,7 +91,7 @@ export class LogTruncator {
     if (isPartial) partition.log.truncateTo(truncation.offset, quarantine)
     else partition.log.truncateFullyAndStartAt(truncation.offset, quarantine, truncation.producers)
     this.#emitTruncated(partition, truncation, from, quarantine)
-    if (quarantine !== null) this.#logQuarantined(partition, quarantine)
+    if (quarantine !== null) this.#logQuarantined(partition, truncation, quarantine)
     return 'done'
   }
 
@@ -148,7 +153,7 @@ export class LogTruncator {
 
   #emitTruncated(
     partition: Partition,
-    { kind }: TruncationRequest,
+    { kind, uploadedEndOffset }: TruncationRequest,
     from: Offset,
     quarantine: QuarantinedTail | null,
   ): void {
@@ -156,7 +161,8 @@ export class LogTruncator {
     const { reason, firstOffset, endOffset, highWatermark } = quarantine?.metadata ?? {}
     const records = (endOffset ?? 0) - (firstOffset ?? 0)
     const isLoss = reason === 'cut' || reason === 'uncleanElection'
-    const lostRecords = Math.min(records, Math.max(0, (highWatermark ?? 0) - (firstOffset ?? 0)))
+    const lostFrom = Math.max(firstOffset ?? 0, uploadedEndOffset ?? 0)
+    const lostRecords = Math.min(endOffset ?? 0, highWatermark ?? 0) - lostFrom
     const acknowledgedRecords = this.#reportLostAcknowledgedRecords(partition, quarantine)
     this.#context.emit({
       kind: 'log.truncated',
@@ -195,20 +201,30 @@ export class LogTruncator {
     return endOffset - firstOffset
   }
 
-  #logQuarantined({ leader, leaderEpoch }: Partition, { path, metadata }: QuarantinedTail): void {
+  #logQuarantined(
+    { leader, leaderEpoch }: Partition,
+    { isUnverified, uploadedEndOffset }: TruncationRequest,
+    { path, metadata }: QuarantinedTail,
+  ): void {
     const { logEvent } = this.#context
     const { topic, partition, reason, firstOffset, endOffset, highWatermark } = metadata
     const location = { topic, partition, leader, leaderEpoch }
     const fields = { ...location, firstOffset, endOffset, highWatermark, keptIn: path }
     if (reason === 'tail' || reason === 'outdated')
       return logEvent('info', 'truncated records are kept temporarily', fields)
+    if (reason === 'unverified' && !isUnverified)
+      return logEvent('warn', 'records that tiered storage lacks are quarantined', {
+        ...fields,
+        hint: 'if the partition has reported data loss, pass this path to trimaran strays restore, and otherwise to trimaran strays delete',
+      })
     if (reason === 'unverified')
       return logEvent('warn', 'unverified log quarantined', {
         ...fields,
         hint: 'unless voters were restored with their quorum folders, the leader has these records; remove the copy with trimaran strays delete',
       })
     const hint = 'the leader does not have them; recover them with trimaran strays restore'
-    if (reason === 'uncleanElection' && (highWatermark ?? 0) <= (firstOffset ?? 0))
+    const lostFrom = Math.max(firstOffset ?? 0, uploadedEndOffset ?? 0)
+    if (reason === 'uncleanElection' && (highWatermark ?? 0) <= lostFrom)
       return logEvent('warn', 'records that may have been committed are lost', { ...fields, hint })
     logEvent(reason === 'cut' ? 'error' : 'warn', 'committed records are lost', { ...fields, hint })
   }
@@ -242,13 +258,21 @@ function truncationOptions(
   // After a clean election, the leader has whatever was committed since the checkpoint.
   const mayBeCommitted =
     isHighWatermarkFromCheckpoint && (image.recovering || follower.hasMissedUncleanElection)
+  const { uploadedEndOffset } = truncation
+  const hasUniqueRecords = truncation.kind === 'restart' && uploadedEndOffset !== undefined
+  const isCommittedPartUploaded =
+    hasUniqueRecords &&
+    !truncation.isForked &&
+    !mayBeCommitted &&
+    highWatermark <= uploadedEndOffset
   const lossReason = isUncleanElection ? 'uncleanElection' : 'cut'
   const reason = isOutdated || wasDeletedByDisabling ? 'outdated' : lossReason
   return {
     toOffset: truncation.kind === 'truncate' ? truncation.offset : null,
     leaderLogStartOffset: truncation.leaderLogStartOffset,
     highWatermark: truncation.isForked ? logEndOffset : highWatermark,
-    reason: truncation.isUnverified ? 'unverified' : reason,
-    mayBeLastCopy: mayBeCommitted || (truncation.kind === 'rebuild' && !isOutdated),
+    reason: truncation.isUnverified || isCommittedPartUploaded ? 'unverified' : reason,
+    mayBeLastCopy:
+      mayBeCommitted || hasUniqueRecords || (truncation.kind === 'rebuild' && !isOutdated),
   }
 }

@@ -13,6 +13,14 @@ interface Check {
   copy: RemoteCopy | null
 }
 
+/** Which records a replica must quarantine when it discards its log. */
+export interface DiscardPlan {
+  /** The first offset that must be kept. */
+  readonly keptFrom: Offset
+  /** See `TruncationRequest.uploadedEndOffset`. */
+  readonly uploadedEndOffset?: Offset
+}
+
 /**
  * Applies the deletion rule to a replica that wants to discard all its uploaded records at once.
  */
@@ -40,6 +48,11 @@ export class DiscardedRecords {
    * that must be kept. Returns null until the object store has responded.
    */
   limit(partition: Partition, offset: Offset): Offset | null {
+    return this.plan(partition, offset)?.keptFrom ?? null
+  }
+
+  /** Like `limit`, but also returns which of the kept offsets are in the bucket. */
+  plan(partition: Partition, offset: Offset): DiscardPlan | null {
     const { log, remoteOrEmpty: remote } = partition
     const nowMs = this.#context.clock.monotonicMs()
     const { logStartOffset: baseOffset, version } = log
@@ -50,7 +63,7 @@ export class DiscardedRecords {
         { kind: 'records', range: { baseOffset, endOffset: end }, startOffset, copy },
         nowMs,
       )
-    if (allows(null, endOffset)) return offset
+    if (allows(null, endOffset)) return { keptFrom: offset }
     const check = this.#checks.get(partition)
     if (check?.copy === null) return null
     if (check?.version !== version || check.endOffset < endOffset || !isRecent(check.copy, nowMs)) {
@@ -63,8 +76,11 @@ export class DiscardedRecords {
       copy.unique && copy.unique.endOffset > baseOffset
         ? Math.max(baseOffset, copy.unique.baseOffset)
         : Infinity
-    if (allows(copy, endOffset)) return Math.min(offset, uniqueFrom)
-    return allows(copy, copy.endOffset) ? Math.min(copy.endOffset, uniqueFrom) : baseOffset
+    const isConfirmed = allows(copy, endOffset)
+    if (!isConfirmed && !allows(copy, copy.endOffset)) return { keptFrom: baseOffset }
+    const uploadedEndOffset = isConfirmed ? endOffset : copy.endOffset
+    if (uniqueFrom < uploadedEndOffset) return { keptFrom: uniqueFrom, uploadedEndOffset }
+    return { keptFrom: Math.min(isConfirmed ? offset : copy.endOffset, uniqueFrom) }
   }
 
   async #confirm(partition: Partition, check: Check): Promise<void> {
@@ -81,7 +97,7 @@ export class DiscardedRecords {
     if (!this.#context.isStopped()) this.#resume(partition)
   }
 
-  /** The truncation would also keep these records, but report them as lost. */
+  /** Keeps these records apart from any that the truncation reports as lost. */
   async #quarantineUnique(partition: Partition, check: Check, copy: RemoteCopy): Promise<void> {
     const { log } = partition
     const endOffset = Math.min(check.endOffset, copy.endOffset)

@@ -85,9 +85,10 @@ export class ReplicaBootstrap {
     // Local records are quarantined if they differ from the uploaded ones, or the bucket lacks
     // them.
     const matchingEnd = Math.max(remote.startOffset, findDivergence(remote, log) ?? offset)
-    const keptFrom = this.discards.limit(partition, matchingEnd)
-    if (keptFrom === null) return null
-    const restart = { kind: 'restart', offset, leaderLogStartOffset: keptFrom } as const
+    const plan = this.discards.plan(partition, matchingEnd)
+    if (plan === null) return null
+    const { keptFrom: leaderLogStartOffset, uploadedEndOffset } = plan
+    const restart = { kind: 'restart', offset, leaderLogStartOffset, uploadedEndOffset } as const
     if (download.snapshot === 'lost') return restart
     return { ...restart, producers: restoreProducers(download.snapshot, offset) }
   }

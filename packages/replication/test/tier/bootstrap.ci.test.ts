@@ -1,4 +1,5 @@
 import { newTier } from '@trimaran/metadata'
+import { encodeBatch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { tieredPartition, unavailable } from '@trimaran/test-support/replication/tiered-partition'
 
@@ -74,6 +75,57 @@ test.each(['leader', 'follower'])(
       phrase: 'committed records are lost',
       fields: expect.objectContaining({ firstOffset: 1, endOffset: 2 }),
     })
+  },
+)
+
+/**
+ * Broker 1 has offsets 0 to 2 in one segment. Broker 2 lacks offset 2, compacts offset 0 away,
+ * becomes the leader and uploads its log.
+ */
+async function divergeFromCompactedUpload(tiered, { wasTailCommitted }) {
+  tiered.intercept = unavailable
+  await tiered.append()
+  await tiered.append()
+  tiered.cluster.unreachable.add(2)
+  await tiered.change({ leader: 1, isr: wasTailCommitted ? [1] : [1, 2] })
+  await tiered.append()
+  const { log } = tiered.replica(2)
+  const kept = Buffer.from(log.read(1, { maxBytes: 1000, endOffset: 2, minOneBatch: true }))
+  const partitionLeaderEpoch = log.leaderEpochAt(0)
+  log.truncateTo(0)
+  log.appendAsFollower(encodeBatch({ records: [], lastOffsetDelta: 0, partitionLeaderEpoch }))
+  log.appendAsFollower(kept)
+  tiered.intercept = () => {}
+  await tiered.change({ leader: 2, isr: [2], recovering: wasTailCommitted })
+  await tiered.fill(1)
+}
+
+test.each([
+  ['follower', false],
+  ['follower', true],
+  ['leader', false],
+  ['leader', true],
+])(
+  'a diverged %s does not count compacted records as lost (committed tail: %s)',
+  async (role, wasTailCommitted) => {
+    await using tiered = await tieredPartition({ replicas: [1, 2] })
+    await divergeFromCompactedUpload(tiered, { wasTailCommitted })
+    if (role === 'leader') await tiered.change({ leader: 1, isr: [1], recovering: true })
+    else tiered.cluster.unreachable.clear()
+    await tiered.run(4000)
+    const { events, emitted, logs } = tiered.cluster
+    expect(tiered.replica(1)).toMatchObject({ role, logEndOffset: 7 })
+    const phrases = events.map(({ phrase }) => phrase)
+    expect(phrases.includes('committed records are lost')).toBe(wasTailCommitted)
+    expect(phrases.includes('records that tiered storage lacks are quarantined')).toBe(
+      !wasTailCommitted,
+    )
+    const truncation = emitted.findLast(({ kind }) => kind === 'log.truncated')
+    expect(truncation.cost).toEqual(wasTailCommitted ? { lostRecords: 1 } : {})
+    // A salvage leaves the same gaps as compaction, so the copy must not expire.
+    expect([...logs.get(1).strayDirectories()]).toMatchObject([
+      { reason: wasTailCommitted ? 'uncleanElection' : 'unverified', firstOffset: 0, endOffset: 3 },
+    ])
   },
 )
 
