@@ -72,8 +72,9 @@ test.each([0, 1])('the last copy of a prefix does not expire (high watermark %i)
       each.node(id).logs.missingPrefixes.setIntentionallyDeletedBelow(each.log(id), 0)
     }
   })
-  const { phrases, logs } = cluster.node(3)
+  const { phrases, logs, emitted } = cluster.node(3)
   expect(phrases).toContain(rebuildMessage)
+  expect(emitted.find(({ kind }) => kind === 'log.truncated').cost).toEqual({ lostRecords: 1 })
   expect([...logs.strayDirectories()]).toMatchObject([{ reason: 'cut', firstOffset: 0 }])
 })
 

@@ -341,8 +341,11 @@ export class FollowerSide {
       if (log.sizeBytes > 0 && batchBaseOffset(records, 0) < log.logEndOffset) return 'again'
       const missed = this.#missedDeletion(partition, follower, records)
       const topics = this.#context.table.image.topicsById
-      if (missed !== null && !hasAllDeletions(topics.get(partition.topicId)))
+      if (missed !== null && !hasAllDeletions(topics.get(partition.topicId))) {
+        // A stale checkpoint would hide the loss of committed records that only this log has.
+        this.#raiseHighWatermark(partition, follower, action.highWatermark)
         return this.#rebuildLog(partition, follower, { leaderLogStartOffset, missed })
+      }
       log.appendAsFollower(records)
       this.#context.bulkReads.onAppend(records.length)
     } else if (records.length === 0) {
