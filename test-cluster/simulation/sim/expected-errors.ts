@@ -71,20 +71,27 @@ const isQuarantinedBelow = (
   Number(endOffset) < erasedTo
 
 /**
- * A follower that rebuilds a compacted log must also quarantine the records that only it still had
- * after tiering was disabled.
+ * P8: a follower that may have missed a tombstone rebuilds its log, and must quarantine the records
+ * that only it still had after tiering was disabled.
  */
-const isRebuiltAfterTiering = (
-  logs: Oracle['logs'],
-  replica: string,
+function isRebuiltAfterTiering(
+  { logs, views }: Oracle,
+  node: SimNode,
   phrase: string,
-  { keptIn, firstOffset }: Fields,
-): boolean =>
-  phrase === 'committed records are lost' &&
-  typeof keptIn === 'string' &&
-  [...logs.logs.values()].some(
-    log => log.name === replica && log.isCompacted && Number(firstOffset) < log.disabledTieredEnd,
+  { topic, partition, leader, keptIn, firstOffset, endOffset }: Fields,
+): boolean {
+  if (phrase !== 'committed records are lost' || typeof keptIn !== 'string') return false
+  const replica = [...(views.get(node.id)?.replicas() ?? [])].find(
+    each => each.topicName === topic && each.partition === partition,
   )
+  const log = replica && logs.log(replica.topicId, replica.partition)
+  const leaderStart = log?.mirrors.get(Number(leader))?.start
+  if (!replica || !log?.isCompacted || leaderStart === undefined) return false
+  // Any other truncation keeps some records, or restarts the log at the leader's start or later.
+  const isRebuilt = replica.logEndOffset === firstOffset && leaderStart <= Number(endOffset)
+  // The leader lacks some of the records, but only those that disabling has deleted.
+  return isRebuilt && Number(firstOffset) < leaderStart && leaderStart <= log.disabledTieredEnd
+}
 
 const ofSmallVolume: ReadonlySet<string> = new Set([
   'disk is full, writes are rejected',
@@ -171,12 +178,8 @@ export class ExpectedErrors {
    * Returns the failure for a logged error, or null if it is expected. After an over-budget fault,
    * only unexpected exception types are failures.
    */
-  judge(
-    node: SimNode,
-    phrase: string,
-    fields: Fields,
-    { isBeyondBudget, histories, logs }: Oracle,
-  ): Error | null {
+  judge(node: SimNode, phrase: string, fields: Fields, oracle: Oracle): Error | null {
+    const { isBeyondBudget, histories } = oracle
     const { err } = fields
     const { replica, devices } = subjectOf(node.disks, phrase, fields)
     // A node logs the corruption on every start until it can quarantine the log.
@@ -188,7 +191,7 @@ export class ExpectedErrors {
     const isExpected =
       devices.some(device => isOfDisk(node, device, phrase, fields)) ||
       isOfReplica(node, replica, phrase) ||
-      isRebuiltAfterTiering(logs, replica, phrase, fields) ||
+      isRebuiltAfterTiering(oracle, node, phrase, fields) ||
       (this.#corrupt.has(log) && afterPowerLoss.has(phrase)) ||
       (fields['fromOffset'] !== undefined &&
         this.#prefixErased.has(replica) &&
