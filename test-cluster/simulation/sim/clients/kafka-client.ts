@@ -166,6 +166,11 @@ export class KafkaClient {
     return 1_700_000_000_000 + Math.floor(this.shared.world.nowMs)
   }
 
+  /** True late in the recovery, when clients rarely act, if this one has completed nothing yet. */
+  get isStarved(): boolean {
+    return this.shared.pauseFactor > 1 && this.shared.progress.isPending(this.name)
+  }
+
   completed(operation: Operation): void {
     this.shared.progress.completed(operation, this.name)
   }

@@ -167,8 +167,7 @@ export class Producer {
       this.#end(batch, 'unknown', -1)
       // No response reports a leader change, so the metadata would stay stale forever. Late in
       // the recovery, sends are too rare for that rate to keep up with a topic that is recreated.
-      const { random, shared } = this.#client
-      const isStarved = shared.pauseFactor > 1 && shared.progress.isPending(this.name)
+      const { random, isStarved } = this.#client
       if (random.chance(1, 8) || isStarved) void this.#client.refresh([this.#profile.topic])
       return
     }

@@ -51,7 +51,7 @@ export class Writer {
       for (let isAlive = true; isAlive && !shared.isDraining;) {
         isAlive = (await producer.begin()) && (await this.#transact(producer)) && !producer.isFenced
         // The next transaction may start immediately, while this one's markers are in flight.
-        if (random.chance(1, 2)) continue
+        if (random.chance(1, 2) || client.isStarved) continue
         await client.sleep(random.between(0, pauseMaxMs) * shared.pauseFactor)
         if (random.chance(1, 2)) await this.fetchOffset()
       }
