@@ -188,6 +188,13 @@ export class ReplicatedLog implements OffsetsLog {
       : (this.#leaderReplica(topicId, partition, leaderEpoch) ?? null)
   }
 
+  holdCompaction(partition: number): (() => void) | undefined {
+    const topicId = this.#topicId()
+    return topicId === undefined
+      ? undefined
+      : this.#options.replicas.holdCompaction(topicId, partition)
+  }
+
   #topicId(): TopicId | undefined {
     return this.#options.image().topicsByName.get(this.#topic)?.id
   }

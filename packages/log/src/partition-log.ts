@@ -65,6 +65,8 @@ export class PartitionLog {
   config: LogConfig
   /** The running backups of this log. Compaction retains tombstones while there are any. */
   tombstoneHolds = 0
+  /** The coordinators that are loading this log. Compaction stops while there are any. */
+  loadCount = 0
   #context: LogContext
   #isClosed = false
   #state: LogState | typeof emptyLogState = emptyLogState
@@ -519,7 +521,7 @@ export class PartitionLog {
     const state = this.#state
     if (state.segments === null || state.segments.isMoving) return null
     if (!config.cleanupCompact || this.#context.failed !== null) return null
-    if (config.compactionHold === 'all') return null
+    if (config.compactionHold === 'all' || this.loadCount > 0) return null
     const limits = compactionLimits(state, highWatermark, {
       config,
       nowWallMs,

@@ -443,6 +443,14 @@ export class ReplicaManager {
     return this.#table.get(topicId, partition)
   }
 
+  /** Stops a hosted log's compaction, also a pass in progress, until the result is called. */
+  holdCompaction(topicId: TopicId, partition: number): (() => void) | undefined {
+    const log = this.#context.table.get(topicId, partition)?.log
+    if (log === undefined) return undefined
+    log.loadCount++
+    return () => void log.loadCount--
+  }
+
   get bulkReads(): BulkReadScheduler {
     return this.#context.bulkReads
   }

@@ -113,3 +113,18 @@ test.each([
   const cluster = await returnAfterCompaction(options)
   expect(cluster.node(3).phrases).not.toContain(rebuildMessage)
 })
+
+test('a hold ends the compaction pass in progress, and prevents another until its release', async () => {
+  const cluster = await returnAfterCompaction({ ageMs: 0, wasInSyncBefore: true })
+  const log = cluster.log(1)
+  log.roll()
+  const config = { ...log.config, cleanupCompact: true, minCleanableDirtyRatio: 0 }
+  const start = () => log.startCompaction(log.logEndOffset, cluster.clock.wallMs(), true, config)
+  const { sizeBytes } = log
+  const pass = start()
+  const release = cluster.node(1).manager.holdCompaction(topicId, 0)
+  expect([pass.step(), start(), log.sizeBytes]).toEqual([false, null, sizeBytes])
+  release()
+  for (const next = start(); next.step(););
+  expect(log.sizeBytes).toBeLessThan(sizeBytes)
+})

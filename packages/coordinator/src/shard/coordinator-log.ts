@@ -40,6 +40,8 @@ export interface CoordinatorLog {
   read(partition: number, fromOffset: Offset, maxBytes: number): Promise<Uint8Array | null>
   /** Returns null if this broker does not lead the partition in that epoch. */
   bounds(partition: number, leaderEpoch: LeaderEpoch): LogBounds | null
+  /** Stops the partition's compaction until the returned function is called. */
+  holdCompaction?(partition: number): (() => void) | undefined
 }
 
 /** The log of `__consumer_offsets`, which also takes part in transactions. */

@@ -65,6 +65,7 @@ export class ShardLoader<Rec> {
   #skipped = 0
   #cancelled = false
   #cancelSleep: (() => void) | null = null
+  #releaseCompaction: (() => void) | undefined
 
   constructor(options: LoadOptions<Rec>) {
     this.#options = options
@@ -76,6 +77,14 @@ export class ShardLoader<Rec> {
   }
 
   async load(): Promise<LoadResult> {
+    try {
+      return await this.#load()
+    } finally {
+      this.#releaseCompaction?.()
+    }
+  }
+
+  async #load(): Promise<LoadResult> {
     const { clock, log, partition, leaderEpoch, loadBufferBytes } = this.#options
     let next: Offset = -1
     let end: Offset = -1
@@ -84,6 +93,8 @@ export class ShardLoader<Rec> {
       const bounds = log.bounds(partition, leaderEpoch)
       if (bounds !== null) {
         if (end < 0) end = bounds.logEndOffset
+        // Compaction could remove an expired tombstone after its value has been replayed.
+        this.#releaseCompaction ??= log.holdCompaction?.(partition)
         next = Math.max(next, bounds.logStartOffset)
         if (next >= end) return this.#loaded()
         // Capture the high watermark first: the bounds are live, and it may advance during an empty

@@ -112,7 +112,9 @@ export class Compaction implements CompactionPass {
   #resume(outcome: ReadOutcome): DiskRead | boolean {
     const { compactionPass, log, context } = this.#state
     const isDisabled =
-      (this.#wasEnabled && !log.config.cleanupCompact) || log.config.compactionHold === 'all'
+      (this.#wasEnabled && !log.config.cleanupCompact) ||
+      log.config.compactionHold === 'all' ||
+      log.loadCount > 0
     // Truncation or retention since the pass started invalidates what it has read.
     const isCurrent =
       compactionPass === this.#passNumber && !log.isClosed && context.failed === null && !isDisabled

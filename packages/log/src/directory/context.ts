@@ -116,6 +116,7 @@ export interface PartitionLogView extends LogDescriptor {
   readonly logEndOffset: Offset
   readonly writtenEndOffset: Offset
   readonly pendingWrite: Promise<void> | null
+  readonly loadCount: number
   roll(): void
 }
 

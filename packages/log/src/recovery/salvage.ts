@@ -69,6 +69,7 @@ export class Salvage {
       logEndOffset: 0,
       writtenEndOffset: 0,
       pendingWrite: null,
+      loadCount: 0,
       roll: () => {},
     })
     this.#readableState = readableState
