@@ -161,18 +161,18 @@ export class LogDirChecker {
     this.#image = image
     if (former === null || former === image) return
     for (const { topicId, partition, name, mirrors, disabledTieredEnd } of logs.logs.values()) {
-      // After tiering is disabled, the leader leaves the ISR for the replica with the longest log.
-      if (disabledTieredEnd > 0) continue
       const [before, after] = [former, image].map(each => partitionOf(each, topicId, partition))
       const isHealthy = (id: NodeId): boolean => {
         const mirror = mirrors.get(id)
         return mirror !== undefined && !this.#affected.has(mirror)
       }
       if (!before || !after || !isHealthy(before.leader)) continue
-      if (after.leader !== before.leader)
+      // After tiering is disabled, the leader leaves the ISR for a replica with a longer log.
+      const isYielding = disabledTieredEnd > 0 && !after.isr.includes(before.leader)
+      if (after.leader !== before.leader && !isYielding)
         violated('S2', `node ${before.leader} lost the leadership of ${name} on a healthy disk`)
       for (const id of before.isr.filter(isHealthy))
-        if (!after.isr.includes(id))
+        if (!after.isr.includes(id) && !(isYielding && id === before.leader))
           violated('S2', `node ${id} left the ISR of ${name} on a healthy disk`)
     }
   }

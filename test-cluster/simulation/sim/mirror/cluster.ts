@@ -39,6 +39,7 @@ const properties = (nodeCount: number) => ({
 /** The source or the target. Partitions are named `topic-index`. */
 export class MirrorCluster extends ScenarioCluster {
   readonly side: Side
+  hasCrashed = false
 
   constructor(env: ScenarioEnvironment, side: Side, nodeCount: number) {
     // A mirror that keeps the target's default retention loses its records.

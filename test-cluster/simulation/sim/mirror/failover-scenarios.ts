@@ -15,7 +15,7 @@ import { violated } from '../../checkers/violation.ts'
 import { Applications } from './applications.ts'
 import { Command } from './command.ts'
 import { atRandom, interrupt } from './cutover-scenarios.ts'
-import { startFaults } from './faults.ts'
+import { crash, startFaults } from './faults.ts'
 import { type Migration, topics } from './migration.ts'
 import {
   catchUp,
@@ -52,7 +52,7 @@ async function startStandby(migration: Migration, hasFaults: boolean): Promise<S
 
 function killSource({ source, env }: Migration): void {
   env.note('! source: all nodes are lost')
-  for (const node of source.nodes) node.crash('process')
+  for (const node of source.nodes) crash(source, node, 'process')
 }
 
 const startFailover = (migration: Migration, { consents = true } = {}) =>

@@ -15,10 +15,16 @@ export function disconnect(
   }
 }
 
+export function crash(cluster: MirrorCluster, victim: SimNode, mode: 'process' | 'lose-all'): void {
+  cluster.hasCrashed = true
+  victim.crash(mode)
+}
+
 /** Clients still reach a disconnected node, and get its stale metadata. */
 const faults: Readonly<Record<string, Fault>> = {
-  kill: (_cluster, victim) => victim.crash('process'),
-  'cut-power': ({ nodes }, victim) => victim.crash(nodes.length > 1 ? 'lose-all' : 'process'),
+  kill: (cluster, victim) => crash(cluster, victim, 'process'),
+  'cut-power': (cluster, victim) =>
+    crash(cluster, victim, cluster.nodes.length > 1 ? 'lose-all' : 'process'),
   stop: (_cluster, victim) => new Promise(resolve => victim.stop(resolve)),
   pause: ({ world }, victim, forMs) => victim.pause(world.nowUs + forMs * 1000),
   isolate: (cluster, victim) => disconnect(cluster, victim, cluster.nodes),

@@ -92,7 +92,8 @@ export class Migration {
       history.checkServed(side, after)
       // A source with one replica loses a deletion if it crashes before its next checkpoint.
       const { startOffset } = side === 'source' ? after : before
-      history.deleted.acknowledged = Math.min(history.deleted.acknowledged, startOffset)
+      if (this.source.hasCrashed)
+        history.deleted.acknowledged = Math.min(history.deleted.acknowledged, startOffset)
       history.checkComplete(side, after)
       if (after.endOffset < before.endOffset)
         violated(
