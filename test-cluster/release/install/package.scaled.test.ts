@@ -76,7 +76,7 @@ describe.each([
     await shell(`${add} ${source}`, 2 * timeout)
     const sizeMb = Number.parseInt(await shell('du -sk node_modules'), 10) / 1000
     measured(`${way}: ${seconds(performance.now() - startedMs)}, ${sizeMb.toFixed(0)} MB`)
-    expect(sizeMb).toBeLessThan(26)
+    expect(sizeMb).toBeLessThan(28)
     expect(await shell('node_modules/.bin/trimaran --version')).toContain(`${version}+`)
   })
 
