@@ -133,7 +133,7 @@ describe('npm run release', { timeout }, () => {
       `npm install -D '${tarball}' vitest kafkajs && npx vitest run`,
     )
     // The test runs once without faults, and then under each default fault.
-    expect(output).toMatch(/Tests +16 passed \| 2 skipped \(18\)/)
+    expect(output).toMatch(/Tests +16 passed \| 5 skipped \(21\)/)
   })
 
   test.each(Object.keys(managers))('the tarball installs with %s', async manager => {
