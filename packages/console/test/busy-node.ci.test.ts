@@ -65,6 +65,8 @@ async function startConsole() {
   }
   const { api } = await testConsole({ bootstrapServers: cluster.bootstrapServers, dial })
   const states = async () => (await api.request('nodes')).rows.map(({ state }) => state.text)
+  // An in-process cluster has started once its brokers are unfenced, which precedes readiness.
+  await expect.poll(states, waitOptions).toEqual(['Up', 'Up', 'Up'])
   return { cluster, api, dial, hold, states }
 }
 
@@ -97,8 +99,6 @@ test('a node that is paused or killed is reported while the others are busy', as
   const controller = cluster.node(1).raft.status.leaderId
   const victim = [1, 2, 3].find(id => id !== controller)
   const silent = async () => (await api.request('topic?topic=orders')).silent
-  // An in-process cluster has started once its brokers are unfenced, which precedes readiness.
-  await expect.poll(states, waitOptions).toEqual(['Up', 'Up', 'Up'])
   const { ports } = hold(privateApis.describeNode)
   await expect.poll(() => ports, waitOptions).toHaveLength(3)
   await cluster.pause(victim)
