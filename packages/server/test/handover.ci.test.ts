@@ -1,5 +1,4 @@
 import { concatBytes } from '@trimaran/common'
-import { checkLog } from '@trimaran/log/scrub'
 import { errorCodes } from '@trimaran/protocol'
 import { TestClient } from '@trimaran/test-support/broker/client'
 import { batchOf } from '@trimaran/test-support/broker/test-cluster'
@@ -231,48 +230,6 @@ test('a topic that allows unclean elections stays available instead', async () =
   expect((await cluster.lost()).length).toBeGreaterThan(40)
 })
 
-/** The leader finds a corrupt record, while node 2 is down and lacks its last records. */
-async function withCorruption(position) {
-  const cluster = await HandoverCluster.start([1, 2])
-  await cluster.stop(2)
-  await cluster.load(500)
-  const { log } = cluster.replicaOn(1)
-  cluster.nodes.machine(1).disk.corruptFile(`logs/orders-0/${'0'.repeat(20)}.log`, content => {
-    content[position(Buffer.from(content))] ^= 1
-    return content
-  })
-  await cluster.during(checkLog(log, { pace: () => true }), { acks: -1 })
-  await cluster.nodes.run(1000)
-  return cluster
-}
-
-async function stoppedWithCorruption(position) {
-  const cluster = await withCorruption(position)
-  await cluster.stop(1, { acks: -1 })
-  cluster.start(2)
-  await cluster.nodes.run(3000)
-  return cluster
-}
-
-// Waiting for those records would need an unclean election.
-test('a follower stays electable if the records that it lacks are corrupt', async () => {
-  const cluster = await stoppedWithCorruption(log => log.lastIndexOf('<record'))
-  expect(warnings(cluster)[0].hint).toContain('this replica is corrupt')
-  const replicatedCount = cluster.replicaOn(2).logEndOffset
-  cluster.start(1)
-  await cluster.nodes.run(15_000)
-  expect(cluster.partition.isr.toSorted()).toEqual([1, 2])
-  expect(await cluster.lost()).toEqual(cluster.acknowledged.slice(replicatedCount))
-})
-
-test('a corrupt record that the follower has does not cost the later ones', async () => {
-  const cluster = await stoppedWithCorruption(log => log.indexOf('<record'))
-  expect(cluster.partition.leader).toBe(-1)
-  cluster.start(1)
-  await cluster.nodes.run(15_000)
-  expect(cluster.replicaOn(2).logEndOffset).toBe(cluster.acknowledged.length)
-})
-
 test('with unclean elections, a stopping leader waits for a follower outside the ISR', async () => {
   const configs = { 'unclean.leader.election.enable': 'true', 'min.insync.replicas': '1' }
   const overrides = { 'replica.lag.time.max.ms': '2000' }
@@ -491,19 +448,4 @@ describe('a restart of the whole cluster', () => {
     cluster.start(2)
     expect(await cluster.lost()).toEqual([])
   })
-})
-
-test('a corrupt leader that fails over reports the acks=1 records that its successor may lack', async () => {
-  const cluster = await withCorruption(log => log.indexOf('<record'))
-  const { highWatermark } = cluster.replicaOn(1)
-  cluster.start(2)
-  await cluster.nodes.run(15_000)
-  const isLoss = ({ phrase }) => phrase === 'records acknowledged with acks=1 may be lost'
-  expect(cluster.nodes.logged.filter(isLoss)).toMatchObject([
-    {
-      nodeId: 1,
-      firstOffset: highWatermark,
-      endOffset: cluster.acknowledged.length,
-    },
-  ])
 })

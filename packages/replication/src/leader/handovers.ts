@@ -89,7 +89,10 @@ export class Handovers {
     )
     const lastCopies = atRisk.filter(each => !this.#hasCompleteSuccessor(each))
     const waiting = lastCopies.filter(
-      each => this.#electableFollowers(each).length > 0 || this.#needsUncleanElection(each),
+      each =>
+        this.#electableFollowers(each).length > 0 ||
+        this.#needsUncleanElection(each) ||
+        isLocatingCorruption(each),
     )
     const mustWait = (waiting.length > 0 && remainingMs > 0) || !this.#isMetadataApplied()
     // Otherwise the deadline could find a healthy follower one fetch behind.
@@ -230,6 +233,9 @@ export class Handovers {
 }
 
 const nameOf = ({ topicName, partition }: Partition): string => `${topicName}-${partition}`
+
+const isLocatingCorruption = ({ health }: Partition): boolean =>
+  health.kind === 'corrupt' && health.endOffset === null
 
 /** True if every follower lacks records that are corrupt here, so that none can catch up. */
 const blocksCatchUp = ({ health, highWatermark, followers }: Partition): boolean =>

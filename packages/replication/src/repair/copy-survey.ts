@@ -153,12 +153,10 @@ export class CopySurvey {
     return this.#copies.get(brokerId)?.checkedAtMs ?? null
   }
 
-  /** Returns null if the local log has no known bad records. */
+  /** Returns 0 if the local log has no bad records, and null until it has been checked. */
   get localBadEndOffset(): Offset | null {
-    const ranges = this.#copies.get(this.#context.brokerId)?.badRanges ?? []
-    return ranges.length === 0
-      ? null
-      : ranges.reduce((end, each) => Math.max(end, each.toOffset), 0)
+    const ranges = this.#copies.get(this.#context.brokerId)?.badRanges
+    return ranges?.reduce((end, each) => Math.max(end, each.toOffset), 0) ?? null
   }
 
   #others(isr: readonly BrokerId[]): BrokerId[] {

@@ -8,6 +8,7 @@ import { CopySurvey } from './copy-survey.ts'
 import type { Action } from './decision-table.ts'
 import { FailoverBackoff } from './failover-backoff.ts'
 import { healthy, type OpenHealth } from './replica-health.ts'
+import { SuccessorWait } from './successor-wait.ts'
 
 /** A rebuild replicates the entire log, so an I/O error must persist for this long first. */
 const confirmationMs = 2_000
@@ -59,6 +60,7 @@ export class FaultTracker {
   /** A failed read that has not been considered for a failover yet. */
   #failedRead: ClusterError | null = null
   #failover: { readonly epoch: LeaderEpoch; successor: BrokerId | null } | null = null
+  #successorWait: SuccessorWait | null = null
 
   constructor(
     context: FaultTrackerContext,
@@ -116,11 +118,34 @@ export class FaultTracker {
     } else if (this.#readFailure.isConfirmed) this.#readFailure.error = error
   }
 
+  /** Starts what must precede the action: a probe, or the wait for a successor. */
+  onDecision(action: Action): void {
+    this.#probeBeforeRepair(action)
+    const { leading, image } = this.#partition
+    if (this.#successorWait?.leader !== leading) this.#successorWait = null
+    if (leading === null || !this.#isVoluntaryFailover(action)) this.#successorWait = null
+    else
+      (this.#successorWait ??= new SuccessorWait(this.#context, leading, this.#onChange)).update(
+        image,
+      )
+  }
+
+  awaitsSuccessor(action: Action): boolean {
+    return this.#isVoluntaryFailover(action) && this.#successorWait?.isOver !== true
+  }
+
+  /** True if the action ends the leadership of a replica that still serves its followers. */
+  #isVoluntaryFailover(action: Action): boolean {
+    const { leading, failure } = this.#partition
+    const endsLeadership = action === 'yieldLeadership' || action === 'leaveIsr'
+    return endsLeadership && leading !== null && failure === null
+  }
+
   /**
    * Repeats the failed read as soon as a repair is due. What has made the other copies readable,
    * such as a corrected file owner, may have fixed this one too.
    */
-  onDecision(action: Action): void {
+  #probeBeforeRepair(action: Action): void {
     const failure = this.#readFailure
     if (failure?.isConfirmed !== true || failure.repair?.action === action) return
     failure.repair = isRepair(action) ? { action, isConfirmed: false } : null

@@ -261,12 +261,16 @@ export class HealthMachine {
     this.#controls.onHealthChange(partition)
   }
 
-  /** A repair waits until the read has failed again, because the last probe can be seconds old. */
+  /** Applies the decision table, unless the action must wait for a successor or a probe. */
   #decide(name: PartitionName, image: PartitionImage): Decision {
     const decision = this.#lookUpDecision(name, image)
     const partition = this.#context.table.get(name.topicId, name.partition)
-    if (partition?.health.kind !== 'unreadable') return decision
-    if (this.#trackers.get(partition)?.awaitsProbe(decision.action) !== true) return decision
+    const tracker = partition && this.#trackers.get(partition)
+    if (tracker === undefined) return decision
+    if (tracker.awaitsSuccessor(decision.action)) return { action: 'serve' }
+    // A repair waits until the read has failed again, because the last probe can be seconds old.
+    if (partition?.health.kind !== 'unreadable' || !tracker.awaitsProbe(decision.action))
+      return decision
     // A replica that has left the ISR must not fetch meanwhile, or it would rejoin.
     return { action: decision.action === 'rebuild' ? 'stayOffline' : 'serve' }
   }

@@ -8,7 +8,7 @@ export type OpenHealth =
   | {
       readonly kind: 'corrupt'
       readonly hasNoIntactCopy: boolean
-      /** The end of the last corrupt records, or null if no check has located any. */
+      /** The end of the last corrupt records, 0 if a check found none, or null before that. */
       readonly endOffset: Offset | null
     }
   /** Some records keep failing with an I/O error. The rest are still served. */

@@ -12,6 +12,8 @@ export class HandoverCluster {
   readonly acknowledged = []
   /** The duration of each write to a node's disk. */
   readonly writeMs = {}
+  /** The duration of each read from a node's disk. */
+  readonly readMs = {}
   /** May change a frame in transit, or drop it by returning null. */
   onTheWay = (_from, _to, frame) => frame
   #withheld = new Set()
@@ -25,8 +27,9 @@ export class HandoverCluster {
     nodes.onTheWay = (from, to, frame) => cluster.#forward(from, to, frame)
     cluster.#properties = loadConfig({ overrides }).properties
     for (const id of ids) {
-      const afterWork = done => cluster.#write(id, done)
-      nodes.machine(id).disk = new SimDisk({ random: nodes.random.fork(id), afterWork })
+      const afterWork = done => cluster.#after(cluster.writeMs[id], done)
+      const afterRead = done => cluster.#after(cluster.readMs[id], done)
+      nodes.machine(id).disk = new SimDisk({ random: nodes.random.fork(id), afterWork, afterRead })
       nodes.start(id, ids, { properties: cluster.#properties })
     }
     await nodes.run(1500)
@@ -43,8 +46,8 @@ export class HandoverCluster {
     return cluster
   }
 
-  #write(id, done) {
-    if (this.writeMs[id] > 0) this.nodes.clock.after(this.writeMs[id], done)
+  #after(delayMs, done) {
+    if (delayMs > 0) this.nodes.clock.after(delayMs, done)
     else queueMicrotask(done)
   }
 

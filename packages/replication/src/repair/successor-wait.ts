@@ -1,0 +1,62 @@
+import type { Offset } from '@trimaran/common'
+import { handoverTimeouts, type PartitionImage } from '@trimaran/metadata'
+import type { LeaderState } from '../leader/leader-state.ts'
+import type { Services } from '../services.ts'
+
+const checkIntervalMs = 50
+/** Each check renews this hold, so it ends by itself if the leader no longer wants to fail over. */
+const holdMs = 250
+
+/**
+ * Delays the failover of a damaged leader while its possible successors are still replicating the
+ * records that it acknowledged with acks=1. Those would otherwise remain only in the log that is
+ * about to be quarantined. The wait ends when they stop making progress, which includes a follower
+ * that needs the damaged records.
+ */
+export class SuccessorWait {
+  readonly leader: LeaderState
+  readonly #context: Services<'clock' | 'timers'>
+  readonly #onCheckDue: () => void
+  /** The sum of the awaited followers' log end offsets, and when it last changed. */
+  #progress: { readonly offsetSum: Offset; readonly atMs: number } | null = null
+  #isCheckScheduled = false
+  #isOver = false
+
+  constructor(context: Services<'clock' | 'timers'>, leader: LeaderState, onCheckDue: () => void) {
+    this.#context = context
+    this.leader = leader
+    this.#onCheckDue = onCheckDue
+  }
+
+  get isOver(): boolean {
+    return this.#isOver
+  }
+
+  update({ isr, elr = [] }: PartitionImage): void {
+    if (this.#isOver) return
+    const { leader } = this
+    const nowMs = this.#context.clock.monotonicMs()
+    const candidates = isr.length > 1 ? isr : elr
+    const { incompleteFollowers } = leader
+    const awaited = leader.followerProgress.filter(
+      ({ brokerId }) => candidates.includes(brokerId) && incompleteFollowers.includes(brokerId),
+    )
+    const offsetSum = awaited.reduce((sum, { logEndOffset }) => sum + logEndOffset, 0)
+    if (this.#progress?.offsetSum !== offsetSum) this.#progress = { offsetSum, atMs: nowMs }
+    this.#isOver =
+      awaited.length === 0 || nowMs - this.#progress.atMs >= handoverTimeouts.electionWaitMs
+    if (this.#isOver) return leader.beginHandover(nowMs)
+    // A member of the ELR may be far behind. The leader holds acks=1 once it is about to join.
+    if (isr.length > 1) leader.holdAcksUntil(nowMs + holdMs)
+    this.#scheduleCheck(nowMs + checkIntervalMs)
+  }
+
+  #scheduleCheck(atMs: number): void {
+    if (this.#isCheckScheduled) return
+    this.#isCheckScheduled = true
+    this.#context.timers.scheduleAt(atMs, () => {
+      this.#isCheckScheduled = false
+      this.#onCheckDue()
+    })
+  }
+}

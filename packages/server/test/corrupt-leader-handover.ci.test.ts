@@ -1,0 +1,111 @@
+import { checkLog } from '@trimaran/log/scrub'
+import { describe, expect, test } from 'vitest'
+import { HandoverCluster } from './support/handover-cluster.ts'
+
+const firstRecord = log => log.indexOf('<record')
+const lastRecord = log => log.lastIndexOf('<record')
+const logged = ({ nodes }, phrase) => nodes.logged.filter(each => each.phrase === phrase)
+const lossPhrase = 'records acknowledged with acks=1 may be lost'
+
+/** Corrupts a byte of node 1's log, and returns once the node has noticed. */
+async function corrupt(cluster, position) {
+  const { log } = cluster.replicaOn(1)
+  cluster.nodes.machine(1).disk.corruptFile(`logs/orders-0/${'0'.repeat(20)}.log`, content => {
+    content[position(Buffer.from(content))] ^= 1
+    return content
+  })
+  await cluster.during(checkLog(log, { pace: () => true }), { acks: -1 })
+}
+
+/** Node 2 is stopped and in the ELR, and lacks the acks=1 records of half a second. */
+async function withStoppedFollower() {
+  const cluster = await HandoverCluster.start([1, 2])
+  await cluster.stop(2)
+  await cluster.load(500)
+  return cluster
+}
+
+describe('a corrupt leader that stops', () => {
+  // Waiting for those records would need an unclean election.
+  test.each([
+    ['has located the corruption', 0],
+    ['is still locating the corruption', 1500],
+  ])('keeps a follower electable that lacks corrupt records, if it %s', async (_, readMs) => {
+    const cluster = await withStoppedFollower()
+    cluster.readMs[1] = readMs
+    await corrupt(cluster, lastRecord)
+    await cluster.nodes.run(1000)
+    await cluster.stop(1, { acks: -1 })
+    cluster.readMs[1] = 0
+    cluster.start(2)
+    await cluster.nodes.run(3000)
+    const [{ hint }] = logged(cluster, 'stopping with the only complete copy')
+    expect(hint).toContain('this replica is corrupt')
+    const replicatedCount = cluster.replicaOn(2).logEndOffset
+    cluster.start(1)
+    await cluster.nodes.run(15_000)
+    expect(cluster.partition.isr.toSorted()).toEqual([1, 2])
+    expect(await cluster.lost()).toEqual(cluster.acknowledged.slice(replicatedCount))
+  })
+
+  test('loses nothing because of a corrupt record that the follower has', async () => {
+    const cluster = await withStoppedFollower()
+    await corrupt(cluster, firstRecord)
+    await cluster.nodes.run(1000)
+    await cluster.stop(1, { acks: -1 })
+    cluster.start(2)
+    await cluster.nodes.run(3000)
+    expect(cluster.partition.leader).toBe(-1)
+    cluster.start(1)
+    await cluster.nodes.run(15_000)
+    expect(cluster.partition.leader).toBe(2)
+    expect(await cluster.lost()).toEqual([])
+  })
+})
+
+describe('a corrupt leader that keeps running', () => {
+  test('fails over once a returning follower has its acks=1 records', async () => {
+    const cluster = await withStoppedFollower()
+    await corrupt(cluster, firstRecord)
+    cluster.start(2)
+    await cluster.load(5000)
+    expect(cluster.partition.leader).toBe(2)
+    expect(await cluster.lost()).toEqual([])
+    expect(logged(cluster, lossPhrase)).toEqual([])
+  })
+
+  test('waits for an in-sync follower that lags under load', async () => {
+    const cluster = await HandoverCluster.start([1, 2])
+    cluster.withholdRecords(2)
+    await cluster.load(1000)
+    await corrupt(cluster, firstRecord)
+    await cluster.load(1000)
+    cluster.resume(2)
+    await cluster.load(300)
+    expect(cluster.partition.leader).toBe(2)
+    expect(await cluster.lost()).toEqual([])
+  })
+
+  test('gives up on a follower after 3 s without progress, and reports the loss', async () => {
+    const cluster = await HandoverCluster.start([1, 2])
+    cluster.withholdRecords(2)
+    await cluster.load(1000)
+    const { highWatermark, logEndOffset: endOffset } = cluster.replicaOn(1)
+    await corrupt(cluster, firstRecord)
+    await cluster.load(3200, { acks: -1 })
+    expect(cluster.partition.leader).toBe(2)
+    cluster.resume(2)
+    await cluster.nodes.run(15_000)
+    expect(logged(cluster, lossPhrase)).toMatchObject([
+      { nodeId: 1, firstOffset: highWatermark, endOffset },
+    ])
+  })
+
+  test('fails over at once if the followers are complete', async () => {
+    const cluster = await HandoverCluster.start([1, 2, 3])
+    await corrupt(cluster, firstRecord)
+    await cluster.load(200)
+    expect(cluster.partition.leader).not.toBe(1)
+    expect(await cluster.lost()).toEqual([])
+  })
+})
