@@ -1,3 +1,6 @@
+/** `tombstones` retains tombstones and transaction markers, and `all` stops compaction. */
+export type CompactionHold = 'tombstones' | 'all'
+
 /** The topic configs that apply to a partition log. For optional limits, −1 means unlimited. */
 export interface LogConfig {
   /** `segment.bytes`: a segment is rolled before it would grow past this. */
@@ -18,7 +21,7 @@ export interface LogConfig {
   readonly cleanupDelete: boolean
   readonly cleanupCompact: boolean
   /** What compaction must not remove for now. */
-  readonly compactionHold?: 'tombstones' | 'all'
+  readonly compactionHold?: CompactionHold
   /**
    * `flush.messages`: number of unflushed offsets at which `isFlushRequired` becomes true. 1 means
    * fsync before each acknowledgement.

@@ -8,10 +8,9 @@ import {
   type WriteListener,
 } from '@trimaran/common'
 import { appendAsLeader, type AppendResult, writeBatches } from './appending.ts'
-import { Compaction } from './compaction.lazy.ts'
 import type { CompactionPass } from './compaction/compaction.ts'
-import { compactionLimits, planCompaction } from './compaction/compaction-plan.ts'
-import type { LogConfig } from './config.ts'
+import { prepareCompaction, startCompaction } from './compaction/start-compaction.ts'
+import type { CompactionHold, LogConfig } from './config.ts'
 import { epochsChecksum } from './directory/checkpoints.ts'
 import type { LogContext, PartitionLogView, LogDescriptor } from './directory/context.ts'
 import {
@@ -39,7 +38,13 @@ import { writeSnapshot } from './producers/snapshots.ts'
 import { countDeletableSegments, removeOldest } from './retention.ts'
 import { shouldRollByAge } from './rolling.ts'
 import { findAbortedTransactions } from './segment/aborted-lookup.ts'
-import { findMaxTimestamp, findTimestamp, isCold, type RecordPosition } from './segment/lookups.ts'
+import {
+  findMaxTimestamp,
+  findTimestamp,
+  isCold,
+  newestSegment,
+  type RecordPosition,
+} from './segment/lookups.ts'
 import { type ReadTask, readSync } from './segment/reading.ts'
 import type { ReadLimits } from './segment/segment.ts'
 import {
@@ -63,10 +68,7 @@ export class PartitionLog {
   readonly topicName: string
   readonly partition: number
   config: LogConfig
-  /** The running backups of this log. Compaction retains tombstones while there are any. */
-  tombstoneHolds = 0
-  /** The coordinators that are loading this log. Compaction stops while there are any. */
-  loadCount = 0
+  #holds: CompactionHold[] | null = null
   #context: LogContext
   #isClosed = false
   #state: LogState | typeof emptyLogState = emptyLogState
@@ -191,15 +193,17 @@ export class PartitionLog {
     return this.#state.segments?.all.length ?? 0
   }
 
-  /** The largest timestamp of the active segment; −1 if it has none. */
+  /** The largest timestamp of the last segment with records; −1 if it has none or is not loaded. */
   get newestTimestampMs(): number {
-    return this.#state.segments?.active.maxTimestampMs ?? -1
+    const { segments } = this.#state
+    return segments === null ? -1 : newestSegment(segments).maxTimestampMs
   }
 
-  /** Like `newestTimestampMs`, but after a roll it uses the previous segment, if that is loaded. */
-  get lastKnownTimestampMs(): number {
-    const { newestTimestampMs: newestMs } = this
-    return newestMs >= 0 ? newestMs : (this.#state.segments?.all.at(-2)?.maxTimestampMs ?? -1)
+  /** Like `prepareTruncation`, for `newestTimestampMs`. */
+  prepareNewestTimestamp(): Promise<void> | null {
+    const state = this.#state
+    if (state.segments === null) return null
+    return prefetch(state, () => state.segments.largestTimestampMs(newestSegment(state.segments)))
   }
 
   get producerCount(): number {
@@ -494,22 +498,13 @@ export class PartitionLog {
   /** Like `prepareTruncation`, for `startCompaction`. */
   prepareCompaction(highWatermark: Offset, nowWallMs: number): Promise<void> | null {
     const state = this.#state
-    if (state.segments === null || !this.config.cleanupCompact) return null
-    const options = { config: this.config, nowWallMs, canRemoveTombstones: true }
-    return prefetch(state, () =>
-      planCompaction(state, compactionLimits(state, highWatermark, options)),
-    )
+    return state.segments === null ? null : prepareCompaction(state, highWatermark, nowWallMs)
   }
 
   /**
    * Starts a compaction pass (`cleanup.policy=compact`). Run it by calling `step` until that
    * returns false. Returns null if the topic is not compacted or too little of the log is dirty.
-   *
-   * - If `canRemoveTombstones` is false, tombstones and transaction markers are retained regardless
-   *   of age, because a replica that has not fetched them would keep the deleted records or an open
-   *   transaction forever.
-   * - `config` overrides the log's config for this pass.
-   * - `includeCleanLog` also compacts a log without new records, to remove expired tombstones.
+   * compaction/start-compaction.ts describes the options.
    */
   startCompaction(
     highWatermark: Offset,
@@ -519,17 +514,20 @@ export class PartitionLog {
     includeCleanLog = false,
   ): CompactionPass | null {
     const state = this.#state
-    if (state.segments === null || state.segments.isMoving) return null
-    if (!config.cleanupCompact || this.#context.failed !== null) return null
-    if (config.compactionHold === 'all' || this.loadCount > 0) return null
-    const limits = compactionLimits(state, highWatermark, {
-      config,
-      nowWallMs,
-      canRemoveTombstones:
-        canRemoveTombstones && this.tombstoneHolds === 0 && !config.compactionHold,
-    })
-    const plan = readSync(planCompaction(state, limits, includeCleanLog))
-    return plan && new Compaction(state, limits, plan)
+    const options = { config, nowWallMs, canRemoveTombstones, includeCleanLog }
+    return state.segments === null ? null : startCompaction(state, highWatermark, options)
+  }
+
+  /** Applies the hold, also to a pass in progress, until the result is called. */
+  holdCompaction(hold: CompactionHold): () => void {
+    const holds = (this.#holds ??= [])
+    holds.push(hold)
+    return () => void holds.splice(holds.indexOf(hold), 1)
+  }
+
+  /** The strictest of the current holds, including that of the config. */
+  get compactionHold(): CompactionHold | undefined {
+    return this.#holds?.includes('all') ? 'all' : (this.config.compactionHold ?? this.#holds?.[0])
   }
 
   maybeRollByAge(nowWallMs: number): void {

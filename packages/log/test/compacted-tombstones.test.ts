@@ -61,3 +61,20 @@ test('a tombstone is retained while a replica may lack it, and removed afterward
     '4:z=1',
   ])
 })
+
+test('a hold that begins during a pass retains the expired tombstones, and the pass completes', () => {
+  const bench = new Bench({ config: { ...config, deleteRetentionMs: 0 } })
+  appendAndRoll(bench, [put('a', null), put('b', '1')])
+  compact(bench)
+  appendAndRoll(bench, [put('b', '2')])
+  const { log } = bench
+  const pass = log.startCompaction(log.logEndOffset, startMs + 10_000)
+  expect(pass.step()).toBe(true)
+  const release = log.holdCompaction('tombstones')
+  while (pass.step());
+  expect(brief(bench)).toBe('0:a=null 2:b=2')
+  release()
+  appendAndRoll(bench, [put('b', '3')])
+  compact(bench, startMs + 10_000)
+  expect(brief(bench)).toBe('3:b=3')
+})

@@ -445,10 +445,7 @@ export class ReplicaManager {
 
   /** Stops a hosted log's compaction, also a pass in progress, until the result is called. */
   holdCompaction(topicId: TopicId, partition: number): (() => void) | undefined {
-    const log = this.#context.table.get(topicId, partition)?.log
-    if (log === undefined) return undefined
-    log.loadCount++
-    return () => void log.loadCount--
+    return this.#context.table.get(topicId, partition)?.log.holdCompaction('all')
   }
 
   get bulkReads(): BulkReadScheduler {

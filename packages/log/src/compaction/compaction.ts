@@ -112,9 +112,7 @@ export class Compaction implements CompactionPass {
   #resume(outcome: ReadOutcome): DiskRead | boolean {
     const { compactionPass, log, context } = this.#state
     const isDisabled =
-      (this.#wasEnabled && !log.config.cleanupCompact) ||
-      log.config.compactionHold === 'all' ||
-      log.loadCount > 0
+      (this.#wasEnabled && !log.config.cleanupCompact) || log.compactionHold === 'all'
     // Truncation or retention since the pass started invalidates what it has read.
     const isCurrent =
       compactionPass === this.#passNumber && !log.isClosed && context.failed === null && !isDisabled
@@ -137,7 +135,7 @@ export class Compaction implements CompactionPass {
     }
     const ends = sources.map((_, segmentIndex) => segments.endOffset(segmentIndex, Infinity))
     const scanned = yield* this.#scanKeys({ sources, ends }, dirtyFrom, aborted)
-    const rules: FilterRules = {
+    let rules: FilterRules = {
       scanned,
       aborted,
       producers,
@@ -164,10 +162,19 @@ export class Compaction implements CompactionPass {
         compactedCount++
         continue
       }
-      compactedCount += group.length
-      const endOffset = ends[compactedCount - 1] as Offset
+      const endOffset = ends[compactedCount + group.length - 1] as Offset
       const endSnapshot = yield* segments.snapshotContentAt(endOffset)
-      this.#replace(group, yield* this.#copy(group, endOffset, rules), endSnapshot)
+      const producersWithData = new Set(rules.producersWithData)
+      const cleaned = yield* this.#copy(group, endOffset, rules)
+      if (rules.canRemoveTombstones && state.log.compactionHold !== undefined) {
+        // A hold has begun, so copy the group again with its tombstones. If the pass ended
+        // instead, periodic backups could keep a large log from ever being compacted.
+        segments.discard(cleaned)
+        rules = { ...rules, canRemoveTombstones: false, producersWithData }
+        continue
+      }
+      this.#replace(group, cleaned, endSnapshot)
+      compactedCount += group.length
     }
     state.firstDirtyOffset = scanned.endOffset
     state.context.logEvent('debug', 'log compacted', {

@@ -16,7 +16,7 @@ import {
   unlimitedCapacity,
 } from '@trimaran/common'
 import type { ReportProgress } from '@trimaran/common'
-import type { LogConfig } from '../config.ts'
+import type { CompactionHold, LogConfig } from '../config.ts'
 import { FilePool } from '../segment/file-pool.ts'
 import { newLogsPerIteration, PendingFiles } from '../segment/pending-files.ts'
 import type { ZeroCopyPort } from '../segment/region-finder.ts'
@@ -116,7 +116,7 @@ export interface PartitionLogView extends LogDescriptor {
   readonly logEndOffset: Offset
   readonly writtenEndOffset: Offset
   readonly pendingWrite: Promise<void> | null
-  readonly loadCount: number
+  readonly compactionHold: CompactionHold | undefined
   roll(): void
 }
 

@@ -69,7 +69,7 @@ export class Salvage {
       logEndOffset: 0,
       writtenEndOffset: 0,
       pendingWrite: null,
-      loadCount: 0,
+      compactionHold: undefined,
       roll: () => {},
     })
     this.#readableState = readableState

@@ -113,3 +113,7 @@ export function sizeBytesFrom(segments: Segments, offset: Offset, bytesMax: numb
     sizeBytes += segments.at(index++).sizeBytes
   return Math.min(sizeBytes, bytesMax)
 }
+
+/** Returns the active segment, or the previous one if a roll has left the active one empty. */
+export const newestSegment = ({ all, active }: Segments): Segment =>
+  active.isEmpty ? (all.at(-2) ?? active) : active

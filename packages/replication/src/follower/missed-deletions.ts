@@ -36,7 +36,7 @@ export function mayMissTombstone(
   records: Uint8Array,
   nowWallMs: number,
 ): boolean {
-  if (log.lastKnownTimestampMs >= expiredBeforeMs(log, nowWallMs)) return false
+  if (log.newestTimestampMs >= expiredBeforeMs(log, nowWallMs)) return false
   return someBatch(
     records,
     log.logEndOffset,

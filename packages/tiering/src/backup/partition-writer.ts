@@ -145,8 +145,8 @@ export class PartitionBackupWriter {
     const name = this.#prefix + newBackupName(leaderEpoch, ++this.#sequence, random)
     this.#chunkCount = this.#base?.chunks.length ?? 0
     // However slow the copy is, it must see the tombstone of every value that it has copied.
-    log.tombstoneHolds++
-    const copied = await this.#copyWithTail(name).finally(() => log.tombstoneHolds--)
+    const release = log.holdCompaction('tombstones')
+    const copied = await this.#copyWithTail(name).finally(release)
     await waitForSchemas?.()
     await verifyOwnership()
     const image = this.#context.image()
