@@ -160,6 +160,11 @@ export interface ReplicaFetchResult {
    * keep their copies of those records, and sets this field only if the follower has some of them.
    */
   readonly missingFromOffset: Offset | null
+  /**
+   * The end of the missing prefix, if `logStartOffset` is its start. Releases before 0.7.0 never
+   * send it.
+   */
+  readonly missingToOffset: Offset | null
   /** With a divergence or OFFSET_OUT_OF_RANGE: disabling tiering has deleted the missing prefix. */
   readonly wasPrefixTiered: boolean
   /**

@@ -20,12 +20,21 @@ function keyed(key: string, value: string | null, timestampMs: number): Uint8Arr
  * both away.
  */
 async function returnAfterCompaction(
-  options: { ageMs: number; wasInSyncBefore: boolean },
+  options: {
+    ageMs: number
+    wasInSyncBefore: boolean
+    oldCount?: number
+    restartsAfterRoll?: boolean
+  },
   beforeElection?: (cluster: Cluster) => void,
 ) {
-  const cluster = new Cluster(replicaConfig({ deleteRetentionMs: dayMs }))
+  const config = replicaConfig({ deleteRetentionMs: dayMs })
+  let cluster = new Cluster(config)
   const nowMs = cluster.clock.wallMs()
-  for (const node of cluster.nodes) node.brokerEpoch = cluster.controller.register(node.id)
+  const register = () => {
+    for (const node of cluster.nodes) node.brokerEpoch = cluster.controller.register(node.id)
+  }
+  register()
   for (const { logs } of cluster.nodes) {
     const log = logs.create({
       topicId,
@@ -33,7 +42,19 @@ async function returnAfterCompaction(
       partition: 0,
       config: defaultLogConfig,
     })
-    log.appendAsLeader(keyed('deleted', 'value', nowMs - options.ageMs), 0)
+    for (let count = options.oldCount ?? 1; count > 0; count--)
+      log.appendAsLeader(keyed('deleted', 'value', nowMs - options.ageMs), 0)
+  }
+  if (options.restartsAfterRoll) {
+    cluster.log(3).roll()
+    const closing = Promise.all(cluster.nodes.map(({ logs }) => logs.close({ brokerEpoch: 1 })))
+    await cluster.clock.run(10)
+    await closing
+    cluster = new Cluster(config, cluster)
+    // A log whose topic is not in a broker's first metadata is a stray.
+    const publishers = cluster.controller.publishers.splice(0)
+    register()
+    cluster.controller.publishers.push(...publishers)
   }
   cluster.node(3).isCutOff = !options.wasInSyncBefore
   cluster.controller.createTopic(topicId, 'orders', [[1, 2, 3]])
@@ -61,6 +82,24 @@ test('a follower with recent records keeps its log, also if its active segment i
   const options = { ageMs: 0, wasInSyncBefore: false }
   const cluster = await returnAfterCompaction(options, each => each.log(3).roll())
   expect(cluster.node(3).phrases).not.toContain(rebuildMessage)
+})
+
+test('a follower with recent records keeps its log after a restart with an empty active segment', async () => {
+  const options = { ageMs: 0, wasInSyncBefore: false, restartsAfterRoll: true }
+  const cluster = await returnAfterCompaction(options)
+  expect(cluster.node(3).phrases).not.toContain(rebuildMessage)
+})
+
+test('a rebuild counts only the records of the prefix that the leader lacks as lost', async () => {
+  const options = { ageMs: 2 * dayMs, wasInSyncBefore: false, oldCount: 5 }
+  const cluster = await returnAfterCompaction(options, each => {
+    for (const id of [1, 2]) {
+      each.log(id).incrementLogStartOffset(2)
+      each.node(id).logs.missingPrefixes.setIntentionallyDeletedBelow(each.log(id), 0)
+    }
+  })
+  const truncated = cluster.node(3).emitted.find(({ kind }) => kind === 'log.truncated')
+  expect(truncated).toMatchObject({ facts: { records: 5 }, cost: { lostRecords: 2 } })
 })
 
 test.each([0, 1])('the last copy of a prefix does not expire (high watermark %i)', async offset => {

@@ -48,7 +48,7 @@ export const replicaConfig = (
 
 class ClusterNode {
   readonly id: BrokerId
-  readonly disk = new SlowDisk({ random: new Prng(1) })
+  readonly disk: SlowDisk
   readonly logs: LogDirectory
   /** Reports corruption to the manager, as a failed read would. */
   reportCorruption: CorruptionListener = () => {}
@@ -62,8 +62,9 @@ class ClusterNode {
   isResponseArriving = false
   sendWindowBytes: (follower: BrokerId) => number | null = () => null
 
-  constructor(id: BrokerId, cluster: Cluster, config: ReplicaConfig) {
+  constructor(id: BrokerId, cluster: Cluster, config: ReplicaConfig, disk?: SlowDisk) {
     this.id = id
+    this.disk = disk ?? new SlowDisk({ random: new Prng(1) })
     const { clock, controller } = cluster
     const logEvent: LogEvent = (_level, phrase) => this.phrases.push(phrase)
     const configFor = () => defaultLogConfig
@@ -124,8 +125,9 @@ export class Cluster {
     to: BrokerId,
   ) => ReplicaFetchResponse | Promise<ReplicaFetchResponse> = response => response
 
-  constructor(config: ReplicaConfig = replicaConfig()) {
-    this.nodes = [1, 2, 3].map(id => new ClusterNode(id, this, config))
+  /** The brokers start on the disks of `previous`, whose logs must be closed. */
+  constructor(config: ReplicaConfig = replicaConfig(), previous?: Cluster) {
+    this.nodes = [1, 2, 3].map(id => new ClusterNode(id, this, config, previous?.node(id).disk))
   }
 
   node(id: BrokerId): ClusterNode {

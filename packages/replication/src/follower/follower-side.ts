@@ -342,9 +342,10 @@ export class FollowerSide {
       const missed = this.#missedDeletion(partition, follower, records)
       const topics = this.#context.table.image.topicsById
       if (missed !== null && !hasAllDeletions(topics.get(partition.topicId))) {
+        if (this.#isLoadingNewestTimestamp(partition, follower)) return 'idle'
         // A stale checkpoint would hide the loss of committed records that only this log has.
         this.#raiseHighWatermark(partition, follower, action.highWatermark)
-        return this.#rebuildLog(partition, follower, { leaderLogStartOffset, missed })
+        return this.#rebuildLog(partition, follower, action, missed)
       }
       log.appendAsFollower(records)
       this.#context.bulkReads.onAppend(records.length)
@@ -368,6 +369,19 @@ export class FollowerSide {
     if (!partition.needsFlushBeforeAck) return 'again'
     this.#flusher.request(partition)
     return 'flushing'
+  }
+
+  /** After a restart, a log with an empty active segment looks old until this has been read. */
+  #isLoadingNewestTimestamp(partition: Partition, follower: FollowerState): boolean {
+    const loading = follower.isTimestampUnreadable ? null : partition.log.prepareNewestTimestamp()
+    void loading
+      ?.catch((error: unknown) => {
+        if (!(error instanceof ClusterError)) throw error
+        // The log has reported the error, and a rebuild is always safe.
+        follower.isTimestampUnreadable = true
+      })
+      .then(() => this.refetch(partition))
+    return loading !== null
   }
 
   /**
@@ -413,13 +427,15 @@ export class FollowerSide {
   #rebuildLog(
     partition: Partition,
     follower: FollowerState,
-    { leaderLogStartOffset, missed }: { leaderLogStartOffset: number; missed: string },
+    { leaderLogStartOffset, leaderMissingToOffset }: FollowerAction & { readonly kind: 'append' },
+    missed: string,
   ): ApplyResult {
     const offset = Math.max(partition.logStartOffset, leaderLogStartOffset)
     const applied = this.#truncate(partition, follower, {
       kind: 'rebuild',
       offset,
       leaderLogStartOffset,
+      lostEndOffset: leaderMissingToOffset,
     })
     if (applied !== 'again') return applied
     this.#log('warn', 'follower is rebuilding its log', partition, {

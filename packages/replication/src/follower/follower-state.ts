@@ -45,6 +45,7 @@ export type FollowerAction =
       readonly records: Uint8Array
       readonly highWatermark: Offset
       readonly leaderLogStartOffset: Offset
+      readonly leaderMissingToOffset: Offset | null
     }
   | { readonly kind: 'error'; readonly errorCode: number }
 
@@ -83,6 +84,8 @@ export class FollowerState {
   isLeaderUnclean = false
   /** Like `isLeaderUnclean`, but false for a leader whose log was only unverified. */
   hasMissedUncleanElection = false
+  /** Set if the log's newest timestamp could not be read (missed-deletions.ts). */
+  isTimestampUnreadable = false
   /** True if the last records from the leader were dropped, because the disk is full. */
   isDiskFull = false
   /** The log's size for the leader, with the log version and start offset that it applies to. */
@@ -151,6 +154,7 @@ export class FollowerState {
       records: result.records,
       highWatermark: result.highWatermark,
       leaderLogStartOffset: result.logStartOffset,
+      leaderMissingToOffset: result.missingToOffset,
     }
   }
 

@@ -23,6 +23,8 @@ export interface TruncationRequest {
    * records. Compaction may have caused the gaps, so the records are kept, but not counted as lost.
    */
   readonly uploadedEndOffset?: Offset | undefined
+  /** The leader has the quarantined records from this offset on. */
+  readonly lostEndOffset?: Offset | null
   /**
    * The producer state at `offset`, if the log restarts after the last offset in tiered storage.
    */
@@ -153,7 +155,7 @@ export class LogTruncator {
 
   #emitTruncated(
     partition: Partition,
-    { kind, uploadedEndOffset }: TruncationRequest,
+    { kind, uploadedEndOffset, lostEndOffset }: TruncationRequest,
     from: Offset,
     quarantine: QuarantinedTail | null,
   ): void {
@@ -162,7 +164,8 @@ export class LogTruncator {
     const records = (endOffset ?? 0) - (firstOffset ?? 0)
     const isLoss = reason === 'cut' || reason === 'uncleanElection'
     const lostFrom = Math.max(firstOffset ?? 0, uploadedEndOffset ?? 0)
-    const lostRecords = Math.min(endOffset ?? 0, highWatermark ?? 0) - lostFrom
+    const lostRecords =
+      Math.min(endOffset ?? 0, highWatermark ?? 0, lostEndOffset ?? Infinity) - lostFrom
     const acknowledgedRecords = this.#reportLostAcknowledgedRecords(partition, quarantine)
     this.#context.emit({
       kind: 'log.truncated',

@@ -194,8 +194,12 @@ export class ReplicaFetches {
     const followerHasMore =
       missingPrefix !== null &&
       Math.max(logStartOffset, position.logStartOffset) < log.logStartOffset
-    const missingFromOffset = followerHasMore ? logStartOffset : null
-    return buildResult(position, partition, { records, logStartOffset, missingFromOffset })
+    return buildResult(position, partition, {
+      records,
+      logStartOffset,
+      missingFromOffset: followerHasMore ? logStartOffset : null,
+      missingToOffset: followerHasMore ? log.logStartOffset : null,
+    })
   }
 
   #acquireThrottle(partition: Partition, position: FollowerPosition): number {
@@ -354,6 +358,7 @@ function buildResult(
       | 'records'
       | 'logStartOffset'
       | 'missingFromOffset'
+      | 'missingToOffset'
       | 'wasPrefixTiered'
     >
   >,
@@ -372,6 +377,7 @@ function buildResult(
         : 0,
     logStartOffset: fields.logStartOffset ?? partition?.logStartOffset ?? -1,
     missingFromOffset: fields.missingFromOffset ?? null,
+    missingToOffset: fields.missingToOffset ?? null,
     wasPrefixTiered: fields.wasPrefixTiered ?? false,
     diverging: fields.diverging ?? null,
     wasElectedUncleanly: wasUnclean || wasUnverified,

@@ -55,6 +55,7 @@ const fetchResult: FieldsOf<ReplicaFetchResult> = {
   fragment: nullable(message(18, { startByte: int(1), totalBytes: int(2) })),
   acksOneEndOffset: int(19),
   wasOnlyUnverified: bool(20),
+  missingToOffset: nullable(int(21)),
 }
 
 const request: FieldsOf<ReplicaFetchRequest> = {
