@@ -6,6 +6,7 @@ import { errorResponse, type RegistryResponse } from '@trimaran/registry/exchang
 import { normalizeIpAddress } from '@trimaran/runtime/addresses'
 import { isAllowedHost, isCrossSiteRequest, isEncrypted } from '@trimaran/security/origin-checks'
 import type { Authenticator } from './authenticator.ts'
+import type { HttpResponse } from './messages.ts'
 import type { RegistryContext } from './node-registry.ts'
 import { overloaded } from './responder.ts'
 import { RegistryService } from './service.ts'
@@ -45,7 +46,7 @@ export class HttpHandler {
     this.service = new RegistryService(context)
   }
 
-  async handle(request: IncomingMessage, response: ServerResponse): Promise<RegistryResponse> {
+  async handle(request: IncomingMessage, response: ServerResponse): Promise<HttpResponse> {
     const { connections, https, policy } = this.#context
     const { socket, method = 'GET', url = '/' } = request
     const address = normalizeIpAddress(socket.remoteAddress ?? '')
@@ -106,7 +107,7 @@ export class HttpHandler {
     return result
   }
 
-  async #forward(request: IncomingMessage, method: string, url: string): Promise<RegistryResponse> {
+  async #forward(request: IncomingMessage, method: string, url: string): Promise<HttpResponse> {
     if (Number(request.headers['content-length']) > bodyBytesMax) return tooLarge
     // A body is held as a buffer, as text in both threads, and parsed.
     const shareBytes = this.#context.config.memory.workerBytes.registry / 32

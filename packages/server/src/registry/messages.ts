@@ -24,6 +24,14 @@ export interface VerifiedLogin extends Login {
   readonly mechanism?: string | undefined
 }
 
+/** A large response, whose UTF-8 body is transferred from the worker. */
+export interface EncodedResponse {
+  readonly status: number
+  readonly body: Uint8Array
+}
+
+export type HttpResponse = RegistryResponse | EncodedResponse
+
 export type Call =
   | { readonly kind: 'request'; readonly request: RegistryRequest }
   | { readonly kind: 'clear' }
@@ -34,7 +42,7 @@ export type Call =
 export type Result<Kind extends Call['kind'] = Call['kind']> =
   | RegistryResponse
   | {
-      request: never
+      request: EncodedResponse
       clear: null
       status: { exceedsMemory: boolean }
       login: VerifiedLogin | null

@@ -7,6 +7,7 @@ import {
   must,
   programmingErrorFields,
 } from '@trimaran/common'
+import { markTransferable, transferList } from '@trimaran/common/owned-bytes'
 import type { Login } from '@trimaran/console/environment'
 import {
   errorResponse,
@@ -17,11 +18,20 @@ import {
 import { Registry } from '@trimaran/registry/registry'
 import { type Caller, connect, lowerThreadPriority } from '../in-process/dial.ts'
 import { limitWorkerGarbage } from '../in-process/worker-memory.ts'
-import type { Call, FromWorker, LoginCall, Result, ToWorker, WorkerData } from './messages.ts'
+import type {
+  Call,
+  FromWorker,
+  HttpResponse,
+  LoginCall,
+  Result,
+  ToWorker,
+  WorkerData,
+} from './messages.ts'
 
 const { topic, bootstrapServers, budgetBytes } = workerData as WorkerData
 const parent = must(parentPort, 'the schema registry must run in a worker thread')
-const send = (message: FromWorker): void => parent.postMessage(message)
+const send = (message: FromWorker, transferred?: ArrayBuffer[]): void =>
+  parent.postMessage(message, transferred)
 const logEvent: LogEvent = (...event) => send({ kind: 'log', event })
 
 /**
@@ -53,8 +63,26 @@ const registry = new Registry({
 
 const tooLarge = errorResponse(42_209, responseTooLargeMessage)
 
-const limitSize = (response: RegistryResponse): RegistryResponse =>
-  Buffer.byteLength(response.body) > responseBytesMax ? tooLarge : response
+/**
+ * Larger bodies are transferred as bytes. A string takes up to two bytes per character, and is
+ * copied into the message, into the main thread's heap and twice more on its way to the socket.
+ */
+const textBytesMax = 256 << 10
+
+function encode(response: RegistryResponse): HttpResponse {
+  const sizeBytes = Buffer.byteLength(response.body)
+  if (sizeBytes > responseBytesMax) return tooLarge
+  // A cacheable response holds one schema, and the main thread keeps it as text.
+  if (sizeBytes <= textBytesMax || response.isCacheable === true) return response
+  const body = markTransferable(Buffer.allocUnsafeSlow(sizeBytes))
+  body.write(response.body)
+  return { status: response.status, body }
+}
+
+function reply(id: number, result: Result): void {
+  const body = result !== null && 'body' in result ? result.body : ''
+  send({ kind: 'result', id, result }, typeof body === 'string' ? [] : transferList(body))
+}
 
 async function logIn({ account, address, mechanisms }: LoginCall): Promise<Result<'login'>> {
   const { verifyPassword } = await import('@trimaran/console/password-login')
@@ -68,7 +96,7 @@ async function logIn({ account, address, mechanisms }: LoginCall): Promise<Resul
 
 async function execute(call: Call): Promise<Result> {
   try {
-    if (call.kind === 'request') return limitSize(await registry.handle(call.request))
+    if (call.kind === 'request') return encode(await registry.handle(call.request))
     if (call.kind === 'login') return await logIn(call)
     if (call.kind === 'status') return { exceedsMemory: registry.exceedsMemory }
     await registry.clear()
@@ -94,5 +122,5 @@ setTimeout(lowerThreadPriority, normalPriorityMs).unref()
 limitWorkerGarbage(budgetBytes)
 parent.on('message', (message: ToWorker) => {
   if (message.kind === 'ping') send({ kind: 'pong' })
-  else void execute(message).then(result => send({ kind: 'result', id: message.id, result }))
+  else void execute(message).then(result => reply(message.id, result))
 })

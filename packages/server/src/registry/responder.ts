@@ -3,6 +3,7 @@ import type { ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { bean, type Counter, type MetricsRegistry } from '@trimaran/common/metrics'
 import { errorResponse, type RegistryResponse } from '@trimaran/registry/exchange'
+import type { HttpResponse } from './messages.ts'
 
 const contentType = 'application/vnd.schemaregistry.v1+json'
 /**
@@ -47,7 +48,7 @@ export class Responder {
     for (const status of [200, 500]) this.#counter(status)
   }
 
-  send(response: ServerResponse, { status, body }: RegistryResponse): void {
+  send(response: ServerResponse, { status, body }: HttpResponse): void {
     const { socket } = response.req
     if (socket.destroyed) return
     const sizeBytes = Buffer.byteLength(body)

@@ -1,4 +1,5 @@
 import type { RegistryResponse } from '@trimaran/registry/exchange'
+import type { HttpResponse } from './messages.ts'
 
 /** The cache size in characters: enough for thousands of typical schemas, in at most 16 MiB. */
 const charsMax = 8 << 20
@@ -7,6 +8,9 @@ const entryChars = 128
 
 const sizeOf = (url: string, { body }: RegistryResponse): number =>
   entryChars + url.length + body.length
+
+const isCacheable = (response: HttpResponse): response is RegistryResponse =>
+  'isCacheable' in response && response.isCacheable === true
 
 /** Serves lookups without a round trip to the worker. The oldest entry is evicted first. */
 export class ResponseCache {
@@ -24,10 +28,10 @@ export class ResponseCache {
   }
 
   /** Caches the response, unless the cache is cleared first: the response may then be stale. */
-  async fill(url: string, pending: Promise<RegistryResponse>): Promise<RegistryResponse> {
+  async fill(url: string, pending: Promise<HttpResponse>): Promise<HttpResponse> {
     const responses = this.#responses
     const response = await pending
-    if (!response.isCacheable || responses !== this.#responses || responses.has(url))
+    if (!isCacheable(response) || responses !== this.#responses || responses.has(url))
       return response
     responses.set(url, response)
     this.#chars += sizeOf(url, response)

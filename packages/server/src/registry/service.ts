@@ -16,7 +16,7 @@ import {
 import { formatAddress, serveConnection } from '../in-process/connections.ts'
 import { workerResourceLimits } from '../in-process/worker-memory.ts'
 import { requestDelayMaxMs } from '../node/request-gate.ts'
-import type { WorkerData } from './messages.ts'
+import type { HttpResponse, WorkerData } from './messages.ts'
 import type { RegistryContext } from './node-registry.ts'
 import { RegistryThread } from './registry-thread.ts'
 import { ResponseCache } from './response-cache.ts'
@@ -113,12 +113,12 @@ export class RegistryService {
 
   async request(identity: RegistryIdentity, request: RegistryRequest): Promise<RegistryResponse> {
     const { method, url } = request
-    return (
+    const { status, body } =
       (await this.waitUntilReady()) ??
       this.authorize(identity, method, url) ??
       this.cached(method, url) ??
-      this.execute(request)
-    )
+      (await this.execute(request))
+    return { status, body: typeof body === 'string' ? body : new TextDecoder().decode(body) }
   }
 
   /**
@@ -149,7 +149,7 @@ export class RegistryService {
   }
 
   /** The caller must have authorized the request. */
-  execute(request: RegistryRequest): Promise<RegistryResponse> {
+  execute(request: RegistryRequest): Promise<HttpResponse> {
     const pending = this.thread.call({ kind: 'request', request })
     return request.method === 'GET' ? this.#cache.fill(request.url, pending) : pending
   }

@@ -1,4 +1,5 @@
 import { once } from 'node:events'
+import { ServerResponse } from 'node:http'
 import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
@@ -122,4 +123,19 @@ test.for(['', 'http://127.0.0.1:0,'])('a port conflict prevents startup (%#)', a
   await expect(
     openHost({ 'schema.registry.listener': `${others}http://127.0.0.1:${host.registry.port}` }),
   ).rejects.toThrow(/^schema.registry.listener: cannot listen/)
+})
+
+// As text, a list of 10 MB took more than 100 MiB in copies, which no memory budget counted.
+test('a large response reaches the socket as bytes, and other callers as text', async () => {
+  const schema = { type: 'int', note: '€'.padEnd(500_000) }
+  await register('encoded', schema)
+  const url = '/schemas?subjectPrefix=encoded'
+  const end = vi.spyOn(ServerResponse.prototype, 'end')
+  onTestFinished(() => end.mockRestore())
+  const { json } = await call(host, `GET ${url}`)
+  expect(JSON.parse(json[0].schema)).toEqual(schema)
+  expect(end.mock.calls.map(([body]) => body instanceof Uint8Array)).toEqual([true])
+  const user = { principal: 'User:ANONYMOUS', address: '127.0.0.1', ceiling: null }
+  const { body } = await host.registry.request(user, { method: 'GET', url, body: '' })
+  expect(JSON.parse(body)).toEqual(json)
 })
