@@ -256,7 +256,9 @@ test('a node that is down is reported, with its replica lag and pending deletion
   const { api } = await open()
   await cluster.createTopic({ name: 'doomed' })
   const victim = cluster.leaderOf('orders', 0)
-  expect((await api.request('nodes')).rows.map(each => each.state.text)).toEqual(['Up', 'Up', 'Up'])
+  await expect
+    .poll(async () => (await api.request('nodes')).rows.map(each => each.state.text), waitOptions)
+    .toEqual(['Up', 'Up', 'Up'])
   await cluster.kill(victim)
   await cluster.produce('orders', { value: 'two', partition: 0 })
   const node = async () => (await api.request('nodes')).rows.find(each => each.nodeId === victim)
