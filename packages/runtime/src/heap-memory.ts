@@ -17,17 +17,19 @@ import { allowYoungGenerationGrowth } from './young-generation.ts'
 export function tuneHeapGrowth(memory = memoryBudgets(new Settings(new Map()))): void {
   setFlagsFromString(`--heap-growing-percent=${memory.heapGrowthPercent}`)
   setFlagsFromString('--semi-space-growth-factor=1')
-  // The console's share is not subtracted, because its thread stops when it is idle.
-  const { registry, objectStore } = memory.workerBytes
-  hasLargeMemoryLimit = memory.limitBytes - registry - objectStore >= largeMemoryLimitBytesMin
+  hasLargeMemoryLimit = isLargeLimit(memory)
 }
 
 /**
  * Makes V8 optimize code after a few hundred requests. A request passes through hundreds of small
  * functions and takes few branches in each, so with the default thresholds a node runs at half
  * speed for thousands of requests. The same restrictions apply as for `tuneHeapGrowth`.
+ *
+ * A node with little memory keeps the default thresholds. Hundreds of functions reach the lower
+ * ones together, and Maglev's job queue is unbounded: on a busy host, its jobs can hold 60 MiB.
  */
-export function optimizeEarly(): void {
+export function optimizeEarly(memory: MemoryBudgets): void {
+  if (!isLargeLimit(memory)) return
   setFlagsFromString('--invocation-count-for-maglev=100')
   setFlagsFromString('--minimum-invocations-after-ic-update=50')
 }
@@ -35,6 +37,10 @@ export function optimizeEarly(): void {
 /** With at least this memory limit, a busy node trades tens of megabytes for less CPU time. */
 const largeMemoryLimitBytesMin = 512 * 1024 * 1024
 let hasLargeMemoryLimit = false
+
+/** The console's share is not subtracted, because its thread stops when it is idle. */
+const isLargeLimit = ({ limitBytes, workerBytes }: MemoryBudgets): boolean =>
+  limitBytes - workerBytes.registry - workerBytes.objectStore >= largeMemoryLimitBytesMin
 
 /** V8 starts a full GC after this many bytes of buffers have been allocated. */
 const v8GarbageBytes = 64 * 1024 * 1024

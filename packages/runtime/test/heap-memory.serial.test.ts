@@ -170,7 +170,7 @@ test.concurrent(
 
 // Retried because V8 compiles in the background.
 test(
-  'a node optimizes its code after less than half the calls that V8 would wait for',
+  'a node optimizes after less than half the calls that V8 would wait for, unless it is small',
   { retry: 1, timeout: 30_000 },
   async () => {
     const count = `
@@ -179,6 +179,11 @@ test(
     console.log(String(calls))
   `
     const usual = Number(await printedBy(count))
-    expect(Number(await printedBy(`memory.optimizeEarly()\n${count}`))).toBeLessThan(usual / 2)
+    const callsWith = async limitMiB => {
+      const budgets = { limitBytes: limitMiB << 20, workerBytes: { registry: 0, objectStore: 0 } }
+      return Number(await printedBy(`memory.optimizeEarly(${JSON.stringify(budgets)})\n${count}`))
+    }
+    expect(await callsWith(512)).toBeLessThan(usual / 2)
+    expect(await callsWith(511)).toBeGreaterThan(usual / 2)
   },
 )

@@ -513,7 +513,7 @@ async function startExporterPorts(
 function tuneV8(random: Random, memory: ServerConfig['memory']): void {
   tuneHeapGrowth(memory)
   limitGarbage(memory)
-  optimizeEarly()
+  optimizeEarly(memory)
   lowerV8WorkerPriority()
   releaseMemoryWhenIdle(random)
 }
