@@ -30,8 +30,8 @@ import type {
 
 const { topic, bootstrapServers, budgetBytes } = workerData as WorkerData
 const parent = must(parentPort, 'the schema registry must run in a worker thread')
-const send = (message: FromWorker, transferred?: ArrayBuffer[]): void =>
-  parent.postMessage(message, transferred)
+const send = (message: FromWorker, ...transferred: Uint8Array[]): void =>
+  parent.postMessage(message, transferList(...transferred))
 const logEvent: LogEvent = (...event) => send({ kind: 'log', event })
 
 /**
@@ -81,7 +81,7 @@ function encode(response: RegistryResponse): HttpResponse {
 
 function reply(id: number, result: Result): void {
   const body = result !== null && 'body' in result ? result.body : ''
-  send({ kind: 'result', id, result }, typeof body === 'string' ? [] : transferList(body))
+  send({ kind: 'result', id, result }, ...(typeof body === 'string' ? [] : [body]))
 }
 
 async function logIn({ account, address, mechanisms }: LoginCall): Promise<Result<'login'>> {
