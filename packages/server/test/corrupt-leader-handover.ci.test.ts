@@ -1,5 +1,5 @@
 import { checkLog } from '@trimaran/log/scrub'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { HandoverCluster } from './support/handover-cluster.ts'
 
 const firstRecord = log => log.indexOf('<record')
@@ -99,6 +99,42 @@ describe('a corrupt leader that keeps running', () => {
     expect(logged(cluster, lossPhrase)).toMatchObject([
       { nodeId: 1, firstOffset: highWatermark, endOffset },
     ])
+  })
+
+  test.each([
+    [2, 3],
+    [3, 2],
+  ])('does not wait for follower %i if follower %i is complete', async (lagging, complete) => {
+    const cluster = await HandoverCluster.start([1, 2, 3])
+    cluster.withholdRecords(lagging)
+    await cluster.load(1000)
+    await corrupt(cluster, firstRecord)
+    await cluster.load(200)
+    expect(cluster.partition.leader).toBe(complete)
+    cluster.resume(lagging)
+    expect(await cluster.lost()).toEqual([])
+  })
+
+  test('acknowledges nothing that its successor lacks while the failover is delayed', async () => {
+    const overrides = { 'replica.lag.time.max.ms': '60000' }
+    const cluster = await HandoverCluster.start([1, 2], { overrides })
+    const { controllerChannel: channel } = cluster.nodes.running.get(1)
+    const request = channel.request.bind(channel)
+    const unavailable = vi
+      .spyOn(channel, 'request')
+      .mockImplementation((kind, body, ...rest) =>
+        request(kind, kind === 'alterPartition' ? { ...body, partitions: [] } : body, ...rest),
+      )
+    await corrupt(cluster, firstRecord)
+    await cluster.load(12_000)
+    cluster.withholdRecords(2)
+    await cluster.load(1000)
+    expect(cluster.partition.leader).toBe(1)
+    unavailable.mockRestore()
+    await cluster.nodes.run(8000)
+    expect(cluster.partition.leader).toBe(2)
+    cluster.resume(2)
+    expect(await cluster.lost()).toEqual([])
   })
 
   test('fails over at once if the followers are complete', async () => {

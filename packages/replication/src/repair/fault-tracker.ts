@@ -53,6 +53,8 @@ export class FaultTracker {
   readonly #onChange: () => void
   readonly #backoff = new FailoverBackoff()
   readonly #seenErrors = new Set<string>()
+  /** The successors that the controller has rejected in this turn. */
+  readonly #rejected = new Set<BrokerId>()
   #turn: { readonly epoch: LeaderEpoch; isOver: boolean }
   #writeError: ClusterError | null = null
   #corruption: { readonly error: ClusterError; readonly atMs: number } | null = null
@@ -123,11 +125,13 @@ export class FaultTracker {
     this.#probeBeforeRepair(action)
     const { leading, image } = this.#partition
     if (this.#successorWait?.leader !== leading) this.#successorWait = null
-    if (leading === null || !this.#isVoluntaryFailover(action)) this.#successorWait = null
-    else
-      (this.#successorWait ??= new SuccessorWait(this.#context, leading, this.#onChange)).update(
-        image,
-      )
+    if (leading === null || !this.#isVoluntaryFailover(action)) {
+      this.#successorWait = null
+      return
+    }
+    this.#successorWait ??= new SuccessorWait(this.#context, leading, this.#onChange)
+    const failover = action === 'yieldLeadership' ? this.failoverIn(image) : null
+    this.#successorWait.update(image, failover?.successor ?? null)
   }
 
   awaitsSuccessor(action: Action): boolean {
@@ -182,12 +186,23 @@ export class FaultTracker {
 
   /** Returns null if this replica should keep leading. A null successor means any replica. */
   failoverIn({ isr, leaderEpoch }: PartitionImage): { readonly successor: BrokerId | null } | null {
-    const successor = this.copies.intactReplica(isr)
-    if (successor !== null) return { successor }
-    return this.#failover?.epoch === leaderEpoch ? this.#failover : null
+    const planned = this.#failover?.epoch === leaderEpoch ? this.#failover : null
+    const successor = this.copies.intactReplica(isr) ?? planned?.successor
+    return successor === undefined ? null : { successor: this.#preferComplete(successor, isr) }
+  }
+
+  /** Replaces a successor that may lack acks=1 records with one that has them, and may help. */
+  #preferComplete(successor: BrokerId | null, isr: readonly BrokerId[]): BrokerId | null {
+    const incomplete = this.#partition.leading?.incompleteFollowers ?? []
+    if (!(successor === null ? isr : [successor]).some(id => incomplete.includes(id)))
+      return successor
+    const candidates =
+      this.copies.replicasWithMore(isr) ?? isr.filter(id => id !== this.#context.brokerId)
+    return candidates.find(id => !incomplete.includes(id) && !this.#rejected.has(id)) ?? successor
   }
 
   onSuccessorRejected(id: BrokerId): void {
+    this.#rejected.add(id)
     this.copies.forget(id)
     if (this.#failover !== null) this.#failover.successor = null
   }
@@ -201,6 +216,7 @@ export class FaultTracker {
     const { clock, timers } = this.#context
     const turn = { epoch, isOver: false }
     this.#turn = turn
+    this.#rejected.clear()
     timers.scheduleAt(clock.monotonicMs() + turnMinMs, () => {
       turn.isOver = true
       this.#onChange()

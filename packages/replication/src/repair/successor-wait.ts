@@ -1,4 +1,4 @@
-import type { Offset } from '@trimaran/common'
+import type { BrokerId, Offset } from '@trimaran/common'
 import { handoverTimeouts, type PartitionImage } from '@trimaran/metadata'
 import type { LeaderState } from '../leader/leader-state.ts'
 import type { Services } from '../services.ts'
@@ -32,19 +32,25 @@ export class SuccessorWait {
     return this.#isOver
   }
 
-  update({ isr, elr = [] }: PartitionImage): void {
-    if (this.#isOver) return
+  /**
+   * Call this at least every few seconds until the failover, because it renews the hold on acks=1.
+   * A null successor means that the controller may choose any candidate.
+   */
+  update({ isr, elr = [] }: PartitionImage, successor: BrokerId | null): void {
     const { leader } = this
     const nowMs = this.#context.clock.monotonicMs()
-    const candidates = isr.length > 1 ? isr : elr
     const { incompleteFollowers } = leader
+    const hasCompleteSuccessor = successor !== null && !incompleteFollowers.includes(successor)
+    const candidates = isr.length > 1 ? isr : elr
     const awaited = leader.followerProgress.filter(
       ({ brokerId }) => candidates.includes(brokerId) && incompleteFollowers.includes(brokerId),
     )
     const offsetSum = awaited.reduce((sum, { logEndOffset }) => sum + logEndOffset, 0)
     if (this.#progress?.offsetSum !== offsetSum) this.#progress = { offsetSum, atMs: nowMs }
     this.#isOver =
-      awaited.length === 0 || nowMs - this.#progress.atMs >= handoverTimeouts.electionWaitMs
+      hasCompleteSuccessor ||
+      awaited.length === 0 ||
+      nowMs - this.#progress.atMs >= handoverTimeouts.electionWaitMs
     if (this.#isOver) return leader.beginHandover(nowMs)
     // A member of the ELR may be far behind. The leader holds acks=1 once it is about to join.
     if (isr.length > 1) leader.holdAcksUntil(nowMs + holdMs)
