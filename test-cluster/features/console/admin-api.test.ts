@@ -2,6 +2,7 @@ import { groupLags } from '@trimaran/admin/lag'
 import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { alterShareOffsets } from '@trimaran/admin/share-offsets'
 import { ClusterClient } from '@trimaran/client'
+import { ClusterError } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { handOver, joinShareGroup } from '@trimaran/test-support/cli/modern-groups'
@@ -87,6 +88,20 @@ describe('with a topic', { timeout: 30_000 }, () => {
     await expect
       .poll(async () => (await api.request('group?id=uneven')).notReadyExplanation.join(' '))
       .toMatch(/wrong partition count.* clicks .* expected 2, found 1/)
+  })
+
+  test("a streams group is shown even if its coordinator's journal cannot be read", async () => {
+    await cluster.createTopic({ name: 'clicks', partitions: 1 })
+    await streamsMember(client, 'unexplained', storing(['orders'], ['clicks'])).join()
+    const { journal } = cluster.node(await client.findCoordinator('group', 'unexplained'))
+    const read = vi
+      .spyOn(journal, 'read')
+      .mockRejectedValue(new ClusterError('CORRUPT', 'unreadable'))
+    onTestFinished(() => read.mockRestore())
+    const { notReadyExplanation } = await api.request('group?id=unexplained')
+    expect(read).toHaveBeenCalled()
+    expect(notReadyExplanation).not.toEqual([])
+    expect(notReadyExplanation.join(' ')).not.toContain('expected 2')
   })
 
   test('a group has lag in records, and time lag from its first unread record', async () => {

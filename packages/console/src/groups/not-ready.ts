@@ -1,4 +1,5 @@
 /** Explains why a streams group is `NotReady`, with the cause from its coordinator's journal. */
+import { ResponseError } from '@trimaran/admin/client'
 import { describeEvents } from '@trimaran/admin/events'
 import type { GroupWithOffsets } from '@trimaran/admin/group-snapshot'
 import { registeredBrokers, type NodeAddress } from '@trimaran/admin/query-all-nodes'
@@ -58,7 +59,7 @@ export async function notReadyExplanation(
       ? undefined
       : await findProblem(client, group).catch((error: unknown) => {
           // The page then has the general explanation, and its next poll tries again.
-          if (!(error instanceof ClientError)) throw error
+          if (!(error instanceof ClientError || error instanceof ResponseError)) throw error
           return undefined
         })
   // The page announces every change of this text to screen readers, so it omits the event's age.
