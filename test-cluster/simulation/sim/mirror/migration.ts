@@ -92,7 +92,7 @@ export class Migration {
       history.checkServed(side, after)
       // A source with one replica loses a deletion if it crashes before its next checkpoint.
       const { startOffset } = side === 'source' ? after : before
-      if (this.source.hasCrashed)
+      if (this.source.hasCrashed && this.source.nodes.length === 1)
         history.deleted.acknowledged = Math.min(history.deleted.acknowledged, startOffset)
       history.checkComplete(side, after)
       if (after.endOffset < before.endOffset)
