@@ -125,7 +125,7 @@ test.for(['', 'http://127.0.0.1:0,'])('a port conflict prevents startup (%#)', a
   ).rejects.toThrow(/^schema.registry.listener: cannot listen/)
 })
 
-// As text, a list of 10 MB took more than 100 MiB in copies, which no memory budget counted.
+// The copies of a text take ten times its size, which no memory budget counts.
 test('a large response reaches the socket as bytes, and other callers as text', async () => {
   const schema = { type: 'int', note: '€'.padEnd(500_000) }
   await register('encoded', schema)
