@@ -114,6 +114,6 @@ export function sizeBytesFrom(segments: Segments, offset: Offset, bytesMax: numb
   return Math.min(sizeBytes, bytesMax)
 }
 
-/** Returns the active segment, or the previous one if a roll has left the active one empty. */
+/** Returns the active segment, or the previous one if the active one has no records. */
 export const newestSegment = ({ all, active }: Segments): Segment =>
-  active.isEmpty ? (all.at(-2) ?? active) : active
+  active.maxTimestampMs < 0 ? (all.at(-2) ?? active) : active

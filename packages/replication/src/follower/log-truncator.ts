@@ -206,7 +206,7 @@ export class LogTruncator {
 
   #logQuarantined(
     { leader, leaderEpoch }: Partition,
-    { isUnverified, uploadedEndOffset }: TruncationRequest,
+    { isUnverified, uploadedEndOffset, lostEndOffset }: TruncationRequest,
     { path, metadata }: QuarantinedTail,
   ): void {
     const { logEvent } = this.#context
@@ -229,7 +229,11 @@ export class LogTruncator {
     const lostFrom = Math.max(firstOffset ?? 0, uploadedEndOffset ?? 0)
     if (reason === 'uncleanElection' && (highWatermark ?? 0) <= lostFrom)
       return logEvent('warn', 'records that may have been committed are lost', { ...fields, hint })
-    logEvent(reason === 'cut' ? 'error' : 'warn', 'committed records are lost', { ...fields, hint })
+    logEvent(reason === 'cut' ? 'error' : 'warn', 'committed records are lost', {
+      ...fields,
+      ...(typeof lostEndOffset === 'number' && { lostEndOffset }),
+      hint,
+    })
   }
 }
 
