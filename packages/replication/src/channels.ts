@@ -21,6 +21,8 @@ export interface ControllerChannel {
     request: ControllerRequests[K]['request'],
     timeoutMs?: number,
   ): Promise<ControllerRequests[K]['response']>
+  /** Returns false while this node knows no active controller. */
+  hasController?(): boolean
 }
 
 /** Followers fetch from a leader broker: many partitions in one request, long-polled. */

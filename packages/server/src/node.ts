@@ -451,6 +451,7 @@ export class ClusterNode {
       clock: this.#ports.clock,
       nodeId,
       rpc: this.#rpc,
+      suspectsLeader: () => this.raft.core.state.liveLeaderId === null,
       local: roles.controller
         ? {
             request: (kind, request) =>

@@ -17,6 +17,16 @@ async function corrupt(cluster, position) {
   await cluster.during(checkLog(log, { pace: () => true }), { acks: -1 })
 }
 
+/** Changes node 1's AlterPartition requests, until the returned mock is restored. */
+function changeIsrRequests({ nodes }, change) {
+  const { controllerChannel: channel } = nodes.running.get(1)
+  const request = channel.request.bind(channel)
+  return vi.spyOn(channel, 'request').mockImplementation((kind, body, timeoutMs) => {
+    const changes = kind === 'alterPartition' ? { partitions: change(body.partitions) } : {}
+    return request(kind, { ...body, ...changes }, timeoutMs)
+  })
+}
+
 /** Node 2 is stopped and in the ELR, and lacks the acks=1 records of half a second. */
 async function withStoppedFollower() {
   const cluster = await HandoverCluster.start([1, 2])
@@ -118,13 +128,7 @@ describe('a corrupt leader that keeps running', () => {
   test('acknowledges nothing that its successor lacks while the failover is delayed', async () => {
     const overrides = { 'replica.lag.time.max.ms': '60000' }
     const cluster = await HandoverCluster.start([1, 2], { overrides })
-    const { controllerChannel: channel } = cluster.nodes.running.get(1)
-    const request = channel.request.bind(channel)
-    const unavailable = vi
-      .spyOn(channel, 'request')
-      .mockImplementation((kind, body, ...rest) =>
-        request(kind, kind === 'alterPartition' ? { ...body, partitions: [] } : body, ...rest),
-      )
+    const unavailable = changeIsrRequests(cluster, () => [])
     await corrupt(cluster, firstRecord)
     await cluster.load(12_000)
     cluster.withholdRecords(2)
@@ -134,6 +138,44 @@ describe('a corrupt leader that keeps running', () => {
     await cluster.nodes.run(8000)
     expect(cluster.partition.leader).toBe(2)
     cluster.resume(2)
+    expect(await cluster.lost()).toEqual([])
+  })
+
+  test('waits for the lagging follower if the controller rejects the complete one', async () => {
+    const cluster = await HandoverCluster.start([1, 2, 3])
+    cluster.withholdRecords(2)
+    await cluster.load(1000)
+    // The copy checks finish first, because their results also make the leader decide again.
+    const unavailable = changeIsrRequests(cluster, () => [])
+    await corrupt(cluster, firstRecord)
+    await cluster.load(200)
+    unavailable.mockRestore()
+    // The controller rejects an unknown broker like one that has just failed.
+    changeIsrRequests(cluster, partitions =>
+      partitions.map(each => (each.successor === 3 ? { ...each, successor: 9 } : each)),
+    )
+    await cluster.load(1500)
+    expect(cluster.partition.leader).toBe(1)
+    cluster.resume(2)
+    await cluster.load(1000)
+    expect(cluster.partition.leader).toBe(2)
+    expect(await cluster.lost()).toEqual([])
+  })
+
+  test.each(['leader', 'follower'])('accepts acks=1 as the %s of a lost quorum', async role => {
+    const cluster = await HandoverCluster.start([1, 2, 3])
+    const { running } = cluster.nodes
+    while (running.get(1).raft.status.role !== role) {
+      await cluster.during(running.get(running.get(1).raft.status.leaderId).raft.resign())
+      await cluster.load(1000)
+    }
+    for (const id of [2, 3]) cluster.nodes.kill(id)
+    await corrupt(cluster, firstRecord)
+    await cluster.load(20_000)
+    expect(await cluster.load(1000)).toHaveLength(50)
+    for (const id of [2, 3]) cluster.start(id)
+    await cluster.load(15_000)
+    expect(cluster.partition.leader).not.toBe(1)
     expect(await cluster.lost()).toEqual([])
   })
 

@@ -27,7 +27,7 @@ const seenErrorsMax = 100
 const turnMinMs = 2_000
 
 export type FaultTrackerContext = Services<
-  'brokerId' | 'clock' | 'random' | 'timers' | 'missingPrefixes'
+  'brokerId' | 'clock' | 'random' | 'timers' | 'missingPrefixes' | 'controller'
 >
 
 interface ReadFailure {
@@ -191,20 +191,22 @@ export class FaultTracker {
     return successor === undefined ? null : { successor: this.#preferComplete(successor, isr) }
   }
 
-  /** Replaces a successor that may lack acks=1 records with one that has them, and may help. */
+  /** Replaces a successor that may lack acks=1 records with a complete one that may be intact. */
   #preferComplete(successor: BrokerId | null, isr: readonly BrokerId[]): BrokerId | null {
     const incomplete = this.#partition.leading?.incompleteFollowers ?? []
     if (!(successor === null ? isr : [successor]).some(id => incomplete.includes(id)))
       return successor
-    const candidates =
-      this.copies.replicasWithMore(isr) ?? isr.filter(id => id !== this.#context.brokerId)
-    return candidates.find(id => !incomplete.includes(id) && !this.#rejected.has(id)) ?? successor
+    const isSuitable = (id: BrokerId): boolean =>
+      !incomplete.includes(id) && !this.#rejected.has(id) && !this.copies.isKnownDamaged(id)
+    return isr.find(id => id !== this.#context.brokerId && isSuitable(id)) ?? successor
   }
 
   onSuccessorRejected(id: BrokerId): void {
     this.#rejected.add(id)
     this.copies.forget(id)
     if (this.#failover !== null) this.#failover.successor = null
+    // The next choice may have to catch up first.
+    this.#onChange()
   }
 
   stop(): void {

@@ -3,6 +3,8 @@ import { handoverTimeouts, type PartitionImage } from '@trimaran/metadata'
 import type { LeaderState } from '../leader/leader-state.ts'
 import type { Services } from '../services.ts'
 
+type Context = Services<'clock' | 'timers' | 'controller'>
+
 const checkIntervalMs = 50
 /** Each check renews this hold, so it ends by itself if the leader no longer wants to fail over. */
 const holdMs = 250
@@ -15,14 +17,14 @@ const holdMs = 250
  */
 export class SuccessorWait {
   readonly leader: LeaderState
-  readonly #context: Services<'clock' | 'timers'>
+  readonly #context: Context
   readonly #onCheckDue: () => void
   /** The sum of the awaited followers' log end offsets, and when it last changed. */
   #progress: { readonly offsetSum: Offset; readonly atMs: number } | null = null
   #isCheckScheduled = false
   #isOver = false
 
-  constructor(context: Services<'clock' | 'timers'>, leader: LeaderState, onCheckDue: () => void) {
+  constructor(context: Context, leader: LeaderState, onCheckDue: () => void) {
     this.#context = context
     this.leader = leader
     this.#onCheckDue = onCheckDue
@@ -37,6 +39,12 @@ export class SuccessorWait {
    * A null successor means that the controller may choose any candidate.
    */
   update({ isr, elr = [] }: PartitionImage, successor: BrokerId | null): void {
+    if (this.#context.controller.hasController?.() === false) {
+      // No failover is possible, so acks=1 continues, and the wait restarts with the quorum.
+      this.#isOver = false
+      this.#progress = null
+      return
+    }
     const { leader } = this
     const nowMs = this.#context.clock.monotonicMs()
     const { incompleteFollowers } = leader

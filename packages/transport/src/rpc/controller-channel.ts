@@ -23,6 +23,8 @@ export interface PeerControllerChannelOptions {
   readonly nodeId: NodeId
   readonly rpc: PeerRpc
   readonly local: LocalController | null
+  /** A voter remembers a failed leader until another is elected. */
+  readonly suspectsLeader?: () => boolean
 }
 
 interface Call {
@@ -85,6 +87,10 @@ export class PeerControllerChannel implements ControllerChannel {
       this.#calls.add(call)
       this.#send(call)
     })
+  }
+
+  hasController(): boolean {
+    return this.#leaderId !== null && this.#options.suspectsLeader?.() !== true
   }
 
   /** Resends all pending calls to the new leader immediately. */
