@@ -13,6 +13,13 @@ const contentType = 'application/vnd.schemaregistry.v1+json'
 const largeResponseBytes = 32 << 10
 /** The memory limit for responses that clients have not read yet: four of the maximum size. */
 const unsentBytesMax = 64 << 20
+/** Closes the connection of a client that does not read its response. */
+export const socketTimeoutMs = 90_000
+/**
+ * The shorter timeout during a large response, which holds a share of `unsentBytesMax` that other
+ * clients need. Node notices a write without progress after one or two such periods.
+ */
+const stalledWriteMs = 10_000
 
 export const internalError = errorResponse(
   50_001,
@@ -89,7 +96,12 @@ export class Responder {
     }
     this.#unsentBytes += reservedBytes
     socket.setMaxListeners(0).once('close', release)
-    response.once('finish', release)
+    response.setTimeout(stalledWriteMs)
+    // This runs before the server sets the timeout for the next response or for keep-alive.
+    response.prependOnceListener('finish', () => {
+      socket.setTimeout(socketTimeoutMs)
+      release()
+    })
   }
 
   #counter(status: number): Counter {

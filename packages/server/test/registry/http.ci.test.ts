@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { ServerResponse } from 'node:http'
 import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import { call, codeOf, eventually, openHost, start } from './support.ts'
 
@@ -92,6 +93,25 @@ test('unread responses hold at most 64 MiB, until their client disconnects', asy
     .toMatch(/status="503"\} \d\d/)
   socket.destroy()
   await expect.poll(() => codeOf(host, line), eventually).toBe(200)
+})
+
+test('a client that stops reading is disconnected, but a slow one is not', async () => {
+  const { setTimeout: original } = ServerResponse.prototype
+  const timeout = vi.spyOn(ServerResponse.prototype, 'setTimeout')
+  timeout.mockImplementation(function (this: ServerResponse, ms) {
+    return original.call(this, ms / 4)
+  })
+  onTestFinished(() => timeout.mockRestore())
+  const schema = { type: 'int', note: 'y'.repeat(950_000) }
+  for (let count = 0; count < 16; count++) await register(`stalled-${count}`, schema)
+  const line = 'GET /schemas?subjectPrefix=stalled'
+  send(`${line} HTTP/1.1\r\n\r\n`.repeat(5))
+  await expect.poll(() => codeOf(host, line), eventually).toBe(50_301)
+  await expect.poll(() => codeOf(host, line), eventually).toBe(200)
+  expect(timeout).toHaveBeenCalledWith(10_000)
+  const slow = send(`${line} HTTP/1.1\r\nconnection: close\r\n\r\n`)
+  for await (const chunk of slow) await sleep(chunk.length / 2500)
+  expect(slow.bytesRead).toBeGreaterThan(16 * 950_000)
 })
 
 test('connection 1,025 evicts the least recently used one', async () => {
