@@ -165,7 +165,7 @@ export interface ReplicatedFacts {
   /** A broker registered. `previous` is how its last process ended, or `none` for a new broker. */
   'broker.registered': { readonly previous: 'none' | 'clean' | 'unclean' | 'newDisk' }
   /**
-   * A broker was unfenced after `awayMs` of downtime, which is null if the controller knows of no
+   * A broker was unfenced `awayMs` after its fencing, which is null if the controller knows of no
    * earlier fencing.
    */
   'broker.unfenced': ReplicaStates & { readonly awayMs: number | null }

@@ -63,16 +63,17 @@ export class EventHistory {
     this.paused = paused
     const ordered = withoutRemovedPeers(mergeJournals(reported))
     yield
-    const { outages, outageByEvent, ...outageDetection } = detectNodeOutages(
+    const { outages, outageByEvent, downtimesMs, ...outageDetection } = detectNodeOutages(
       ordered,
       { paused, running },
       nowMs ?? ordered.at(-1)?.time ?? 0,
     )
     yield
     const replacedBy = new Map([...redundantEvents(ordered), ...outageDetection.replacedBy])
-    const events = withNodeOutages(ordered, outages, replacedBy).flatMap(each =>
-      clipToTime(each, untilMs),
-    )
+    const events = withNodeOutages(ordered, outages, replacedBy).flatMap(each => {
+      const downtimeMs = downtimesMs.get(each.id)
+      return clipToTime(downtimeMs === undefined ? each : { ...each, downtimeMs }, untilMs)
+    })
     yield
     const byId = new Map(ordered.map(event => [event.id, event]))
     const ids = new Set(events.map(({ id }) => id))

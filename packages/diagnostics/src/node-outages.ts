@@ -14,6 +14,7 @@ import {
   failureModeOf,
   isPeerEvent,
   type OutageDraft,
+  showsRestart,
   slackMs,
 } from './outage-drafts.ts'
 
@@ -54,6 +55,8 @@ export interface NodeOutage extends Omit<EventOf<'node.paused'>, 'kind' | 'facts
 export type HistoryEvent = (ClusterEvent | NodeOutage) & {
   /** Set on a `log.truncated` event that only planned leader changes can have caused. */
   readonly isAfterHandover?: true
+  /** Set on a `broker.unfenced` event: the time since the observed start of its outage. */
+  readonly downtimeMs?: number
 }
 
 export interface NodeOutages {
@@ -64,6 +67,8 @@ export interface NodeOutages {
    * Maps an event to the outage that caused it or that it ends. Used if the event has no cause.
    */
   readonly outageByEvent: ReadonlyMap<EventId, EventId>
+  /** The `downtimeMs` of `broker.unfenced` events. */
+  readonly downtimesMs: ReadonlyMap<EventId, number>
 }
 
 /**
@@ -83,6 +88,7 @@ export function detectNodeOutages(
   const drafts = collectDrafts(nodeEvents, nowMs, reporter)
   const replacedBy = new Map<EventId, EventId>()
   const outageByEvent = new Map<EventId, EventId>()
+  const downtimesMs = new Map<EventId, number>()
   const stalls = events
     .filter(each => each.kind === 'node.stalled')
     .filter(each => !isShortStall(each))
@@ -95,6 +101,9 @@ export function detectNodeOutages(
     for (const { id } of [...draft.evidence, ...draft.recoveries]) outageByEvent.set(id, outage.id)
     for (const { id, kind } of draft.recoveries)
       if (kind === 'peer.back') replacedBy.set(id, outage.id)
+    const unfencing = findUnfencing(draft)
+    if (unfencing !== undefined)
+      downtimesMs.set(unfencing.id, Math.max(0, unfencing.time - outage.time))
     return outage
   })
   const pauses = Map.groupBy(
@@ -109,7 +118,7 @@ export function detectNodeOutages(
     alarms.set(event.id, id)
     replacedBy.set(event.id, id)
   }
-  return { outages, replacedBy, outageByEvent }
+  return { outages, replacedBy, outageByEvent, downtimesMs }
 }
 
 /** Returns the longest stall that covers the middle of one of the outage's pauses. */
@@ -213,10 +222,21 @@ function toOutageEvent(
   }
 }
 
-const showsRestart = (event: ClusterEvent): boolean =>
-  event.kind === 'node.started' ||
-  event.kind === 'broker.registered' ||
-  (event.kind === 'peer.back' && event.facts.isSameProcess === false)
+/**
+ * Returns the unfencing that ends the outage, unless nothing recorded when the outage began. A link
+ * failure that ended without a fencing is not the start of a restart that follows it.
+ */
+function findUnfencing({ evidence, recoveries, endMs }: OutageDraft): ClusterEvent | undefined {
+  const [first] = evidence
+  const fencing = evidence.find(({ kind }) => kind === 'broker.fenced')
+  if (first === undefined || fencing === undefined || endMs === null) return undefined
+  // Only a new registration is evidence of `killed`.
+  if (failureModeOf(first) === 'killed') return undefined
+  const isContinuous =
+    fencing.time <= endMs ||
+    recoveries.some(each => showsRestart(each) && each.time <= endMs + slackMs)
+  return isContinuous ? recoveries.find(({ kind }) => kind === 'broker.unfenced') : undefined
+}
 
 /**
  * Peers compare incarnation ids when they reconnect. So does the controller, in every release: a

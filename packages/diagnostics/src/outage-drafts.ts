@@ -1,5 +1,5 @@
 /** Groups the events that show a node to be down or back into periods, one for each outage. */
-import type { ClusterEvent, NodeId } from '@trimaran/common'
+import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { PeriodIndex } from './time-index.ts'
 
 export interface OutageDraft {
@@ -75,6 +75,8 @@ export function collectDrafts(
 ): OutageDraft[] {
   const drafts: OutageDraft[] = []
   const latest = new Map<NodeId, OutageDraft>()
+  const sessionEnds = findSessionEnds(events)
+  const draftByEvidence = new Map<EventId | null, OutageDraft>()
   const add = (draft: OutageDraft): OutageDraft => {
     latest.set(draft.node, draft)
     drafts.push(draft)
@@ -108,9 +110,13 @@ export function collectDrafts(
       continue
     }
     const startMs = event.time - (event.kind === 'node.paused' ? (event.cost.pauseMs ?? 0) : 0)
-    if (draft === undefined || !belongsTo(draft, event, startMs))
+    // An election needs a majority, so it can follow the return of the leader whose loss caused it.
+    const causing = event.kind === 'quorum.leader' ? draftByEvidence.get(event.cause) : undefined
+    if (causing?.node === node) draft = causing
+    else if (draft === undefined || !belongsTo(draft, event, startMs, sessionEnds.has(event.id)))
       draft = add(newDraft(node, startMs))
     draft.evidence.push(event)
+    draftByEvidence.set(event.id, draft)
     // A node's own pause event is preferred, because peers only know their last contact.
     draft.startMs = event.kind === 'node.paused' ? startMs : Math.min(draft.startMs, startMs)
     if (event.kind === 'node.paused') draft.endMs = event.time
@@ -118,6 +124,14 @@ export function collectDrafts(
   for (const draft of latest.values()) endIfOnlyElection(draft, nowMs)
   addQuorumLosses(drafts, events)
   return drafts.filter(draft => !isBeforeFirstStart(draft))
+}
+
+/** Returns the fencings and their causes, except a loss that a quorum election also observed. */
+function findSessionEnds(events: readonly ClusterEvent[]): Set<EventId | null> {
+  const ids = new Set<EventId | null>()
+  for (const { kind, id, cause } of events) if (kind === 'broker.fenced') ids.add(id).add(cause)
+  for (const { kind, cause } of events) if (kind === 'quorum.leader') ids.delete(cause)
+  return ids
 }
 
 /** A node that had not started yet when the cluster was bootstrapped was never down. */
@@ -181,17 +195,28 @@ function endIfOnlyElection(draft: OutageDraft, nowMs: number): void {
 
 /** True if the observation is further evidence of this outage, and does not start a new one. */
 function belongsTo(
-  { endMs, evidence }: OutageDraft,
+  { endMs, evidence, recoveries }: OutageDraft,
   observation: ClusterEvent,
   startMs: number,
+  isSessionEnd: boolean,
 ): boolean {
   if (endMs === null || startMs < endMs) return true
   if (observation.kind === 'broker.fenced' && observation.facts.reason === 'restarted') return true
+  // A session belongs to a registration, so until the next one it is that of the old process.
+  if (isSessionEnd && isAwaitingRegistration(recoveries)) return true
   // Peers may react to a pause just after it has ended.
   const isSelfReported =
     observation.node === affectedNodeOf(observation) || observation.kind === 'broker.stopping'
   return !isSelfReported && startMs < endMs + slackMs && evidence.at(-1)?.kind === 'node.paused'
 }
+
+const isAwaitingRegistration = (recoveries: readonly ClusterEvent[]): boolean =>
+  recoveries.some(showsRestart) && !recoveries.some(({ kind }) => kind.startsWith('broker.'))
+
+export const showsRestart = (event: ClusterEvent): boolean =>
+  event.kind === 'node.started' ||
+  event.kind === 'broker.registered' ||
+  (event.kind === 'peer.back' && event.facts.isSameProcess === false)
 
 const isUnnoticedRestart = (event: ClusterEvent): boolean =>
   event.kind === 'broker.registered' && ['unclean', 'newDisk'].includes(event.facts.previous)

@@ -130,6 +130,14 @@ function describeStart(event: EventOfKind<'node.started'>): DescriptionDraft {
   }
 }
 
+/** `awayMs` counts from the fencing, which without a quorum happens only when the node returns. */
+function absenceText({ facts, downtimeMs }: EventOfKind<'broker.unfenced'>): string | null {
+  if (facts.awayMs === null) return null
+  return downtimeMs === undefined
+    ? `fenced for ${formatDuration(facts.awayMs)}`
+    : `after ${formatDuration(downtimeMs)}`
+}
+
 const fenceReasonTexts = {
   linkBroken: 'its link broke',
   sessionTimeout: 'its session timed out',
@@ -259,7 +267,7 @@ export const nodeDescribers: Describers<
   }),
   'broker.unfenced': event => ({
     sentence: `${nodeSubject(event)} ${event.facts.awayMs === null ? 'is serving clients' : 'is back'}`,
-    detail: event.facts.awayMs === null ? null : `after ${formatDuration(event.facts.awayMs)}`,
+    detail: absenceText(event),
     severity: 'good',
     rule: 'A broker is unfenced when it has read the metadata up to its own registration.',
     next: 'Its replicas join their ISRs as they catch up.',

@@ -1,0 +1,121 @@
+import { expect, test } from 'vitest'
+import { EventHistory } from '../src/event-history.ts'
+import { renderIncidents } from '../src/incident-text.ts'
+import { buildIncidents } from '../src/incidents.ts'
+import { fencing, hour, journal, of, second } from './support/events.ts'
+
+const started = { version: '0.7.0', previous: 'killed', previousVersion: null }
+const election = { leader: 3, epoch: 2, former: 1, reason: 'linkBroken', votes: [2, 3] }
+
+/** The registration of a new process whose predecessor the controller had not fenced. */
+function reregistration(emit, node, time, previous) {
+  const registered = emit('m', time, 'broker.registered', node, { previous })
+  const cause = { cause: registered.id }
+  const fenced = emit('m', time, 'broker.fenced', node, { reason: 'restarted' }, cause)
+  const facts = { removed: [node], reason: 'restarted', inSync: 1 }
+  return [
+    registered,
+    fenced,
+    emit('m', time, 'isr.shrunk', of('orders'), facts, { cause: fenced.id }),
+    emit('m', time + 20, 'broker.unfenced', node, { awayMs: 20 }, cause),
+  ]
+}
+
+/** Kills node 2 and node 1, the quorum leader. The election has to wait for their restart. */
+function majorityKilled(emit, beforeElection = () => []) {
+  const lost = emit('m', 0, 'node.lost', 1, { reason: 'linkBroken' })
+  const back = { awayMs: 31 * second, isSameProcess: false }
+  return [
+    lost,
+    ...[1, 2].map(node => emit(3, 0, 'peer.gone', node, { isRefused: true })),
+    emit(3, 3 * second, 'quorum.lost', 3, { voters: [1, 2, 3] }),
+    ...[1, 2].map(node => emit(node, 31 * second, 'node.started', node, started)),
+    ...[1, 2].map(node => emit(3, 31_060, 'peer.back', node, back)),
+    ...beforeElection(),
+    emit('m', 31_150, 'quorum.leader', { nodes: [3, 1] }, election, { cause: lost.id }),
+  ]
+}
+
+const outagesOf = events =>
+  new EventHistory(events, { nowMs: hour }).events
+    .filter(({ kind }) => kind === 'node.away')
+    .map(({ about, time, facts }) => [about.nodes[0], facts.how, time, facts.backTime])
+    .sort((a, b) => a[0] - b[0])
+
+const returnsOf = events =>
+  buildIncidents(events)
+    .flatMap(({ steps }) => steps)
+    .filter(({ event }) => event.kind === 'broker.unfenced')
+    .map(({ sentence, detail }) => `${sentence}: ${detail}`)
+    .sort()
+
+const bothKilled = [1, 2].map(node => [node, 'killed', 0, 31 * second])
+
+test('an election after the restart of the former leader is part of its outage', () => {
+  const emit = journal()
+  const events = [
+    ...majorityKilled(emit),
+    ...reregistration(emit, 2, 31_200, 'clean'),
+    ...reregistration(emit, 1, 31_210, 'unclean'),
+  ]
+  expect(outagesOf(events)).toEqual(bothKilled)
+  expect(renderIncidents(events, { about: { topic: 'orders' } })).toContain(
+    '00:00:00  node 1 crashed or was killed',
+  )
+  expect(returnsOf(events)).toEqual(['Node 1 is back: after 31 s', 'Node 2 is back: after 31 s'])
+})
+
+test('an election belongs to the outage that caused it, even if another one has followed', () => {
+  const emit = journal()
+  const events = majorityKilled(emit, () => [
+    emit(3, 31_080, 'peer.gone', 1, { isRefused: true }),
+    emit(1, 31_100, 'node.started', 1, started),
+  ])
+  expect(outagesOf(events)).toEqual([bothKilled[0], [1, 'killed', 31_080, 31_100], bothKilled[1]])
+})
+
+test('a fencing before the new process has registered is part of the outage', () => {
+  const emit = journal()
+  const outage = majorityKilled(emit)
+  // A controller that has received no heartbeat dates the loss at its own activation.
+  const lost = emit('m', 31_200, 'node.lost', 2, { reason: 'silent' })
+  const facts = { reason: 'sessionTimeout', silentMs: null }
+  const events = [
+    ...outage,
+    lost,
+    emit('m', 40 * second, 'broker.fenced', 2, facts, { cause: lost.id }),
+    emit('m', 50 * second, 'broker.registered', 2, { previous: 'unclean' }),
+    emit('m', 51 * second, 'broker.unfenced', 2, { awayMs: 11 * second }),
+  ]
+  expect(outagesOf(events)).toEqual(bothKilled)
+  expect(returnsOf(events)).toEqual(['Node 2 is back: after 51 s'])
+})
+
+test('a fencing after the new process has registered starts another outage', () => {
+  const emit = journal()
+  const events = [
+    ...majorityKilled(emit),
+    ...reregistration(emit, 2, 31_200, 'clean'),
+    emit('m', 45 * second, 'broker.fenced', 2, { reason: 'sessionTimeout', silentMs: 9000 }),
+  ]
+  expect(outagesOf(events)).toEqual([...bothKilled, [2, 'silent', 45 * second, null]])
+})
+
+test.each(['clean', 'unclean'])(
+  'the downtime of an unobserved crash is not stated (%s registration)',
+  previous => {
+    const emit = journal()
+    expect(returnsOf(reregistration(emit, 2, hour, previous))).toEqual([
+      'Node 2 is back: fenced for 20 ms',
+    ])
+    const afterEarlierOutage = [
+      ...fencing(emit, 2, 0),
+      emit('m', 5 * second, 'broker.unfenced', 2, { awayMs: 4950 }),
+      ...reregistration(emit, 2, hour / 2, previous),
+    ]
+    expect(returnsOf(afterEarlierOutage)).toEqual([
+      'Node 2 is back: after 5 s',
+      'Node 2 is back: fenced for 20 ms',
+    ])
+  },
+)
