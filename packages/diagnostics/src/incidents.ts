@@ -7,7 +7,7 @@ import { isShortStall } from '@trimaran/common'
 import { isAboutPartition, toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import { describeEvent, type Severity, type EventDescription } from './describe-event.ts'
 import { toEventHistory, type EventHistory, type HistoryEvent } from './event-history.ts'
-import { formatDuration, sortedUnique } from './format.ts'
+import { formatDuration, partitionCount, sortedUnique } from './format.ts'
 
 export interface IncidentStep extends EventDescription {
   readonly event: HistoryEvent
@@ -129,7 +129,8 @@ function narrowToSubject(event: HistoryEvent, subject: Subject): HistoryEvent {
     partition === undefined
       ? (event.about.topics ?? []).filter(({ name }) => name === topic)
       : [{ name: topic, partitions: [[partition, partition]] }]
-  return { ...event, about: { ...event.about, topics } }
+  const isNarrowed = partitionCount(topics) < partitionCount(event.about.topics)
+  return { ...event, about: { ...event.about, topics }, ...(isNarrowed && { isNarrowed }) }
 }
 
 function buildIncident(
@@ -258,6 +259,7 @@ export function mergeEvents(events: readonly HistoryEvent[]): HistoryEvent {
   const refusedRequests = events.reduce((sum, { cost }) => sum + (cost.refusedRequests ?? 0), 0)
   return {
     ...first,
+    ...(events.some(({ isNarrowed }) => isNarrowed) && { isNarrowed: true }),
     about: { ...first.about, topics },
     cost: { ...first.cost, ...(refusedRequests > 0 && { refusedRequests }) },
   }

@@ -44,14 +44,17 @@ function describeLeaderChange({
   about,
   facts,
   cost,
+  isNarrowed,
 }: EventOfKind<'partition.leader'>): DescriptionDraft {
   const { from, to, reason, rule } = facts
+  // The event does not record which of its nodes belong to which partition.
+  const conjunction = isNarrowed ? 'or' : 'and'
   const isPreferredElection = reason === 'rebalance' || reason === 'preferredElection'
   const pause = cost.pauseMs === undefined ? null : formatDuration(cost.pauseMs)
   const summary =
     from.length === 0
-      ? `${partitionsWithVerb(about.topics, 'has', 'have')} a leader again: ${formatNodeList(to)}`
-      : `The leadership of ${formatPartitions(about.topics)} moved from ${formatNodeList(from)} to ${formatNodeList(to)}`
+      ? `${partitionsWithVerb(about.topics, 'has', 'have')} a leader again: ${formatNodeList(to, conjunction)}`
+      : `The leadership of ${formatPartitions(about.topics)} moved from ${formatNodeList(from, conjunction)} to ${formatNodeList(to, conjunction)}`
   return {
     ...electionTexts[rule],
     sentence: summary,
@@ -69,11 +72,15 @@ function describeLeaderChange({
   }
 }
 
-function describeIsrShrink({ about, facts }: EventOfKind<'isr.shrunk'>): DescriptionDraft {
+function describeIsrShrink({
+  about,
+  facts,
+  isNarrowed,
+}: EventOfKind<'isr.shrunk'>): DescriptionDraft {
   const isPlanned = facts.reason === 'reassignment'
   return {
     sentence: `${capitalizeFirst(formatNodeList(facts.removed))} left the ISR of ${formatPartitions(about.topics)}`,
-    detail: `${facts.inSync} in sync`,
+    detail: `${isNarrowed ? 'at least ' : ''}${facts.inSync} in sync`,
     severity: isPlanned ? 'plain' : 'warn',
     rule: isPlanned
       ? 'A replica that is removed by a reassignment leaves the ISR.'
@@ -189,9 +196,12 @@ export const partitionDescribers: Describers<
   KindsOf<'partition' | 'isr' | 'replica' | 'log' | 'records' | 'segments' | 'leaders' | 'election'>
 > = {
   'partition.leader': describeLeaderChange,
-  'partition.offline': ({ about, facts }) => ({
+  'partition.offline': ({ about, facts, isNarrowed }) => ({
     sentence: `${partitionsWithVerb(about.topics, 'has', 'have')} no leader`,
-    detail: facts.waitsFor.length === 0 ? null : `waiting for ${formatNodeList(facts.waitsFor)}`,
+    detail:
+      facts.waitsFor.length === 0
+        ? null
+        : `waiting for ${isNarrowed && facts.waitsFor.length > 1 ? 'one or more of ' : ''}${formatNodeList(facts.waitsFor)}`,
     severity: 'bad',
     rule: {
       eligibleReplicasDown:
