@@ -263,8 +263,8 @@ export interface LocalFacts extends QuorumFacts {
     readonly acknowledgedRecords?: number
   }
   /**
-   * A log is corrupt, unreadable or missing. A `corrupt` replica, detected by a read, still serves
-   * its intact records. An `offline` replica serves nothing.
+   * A log is corrupt, unreadable or missing. A `corrupt` replica still serves its intact records if
+   * its log could be opened. An `offline` replica serves nothing.
    */
   'replica.damaged': {
     readonly reason:

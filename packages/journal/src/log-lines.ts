@@ -102,7 +102,11 @@ const logTemplates: {
   'replica.slow': ['info', 'follower is slow, acks=1 does not wait for it'],
   'replica.recovered': ['info', 'follower is fast again'],
   'log.truncated': ['info', 'follower truncated its log'],
-  'replica.damaged': ({ reason }, details) => [levelOfLoss(details), corruptionMessages[reason]],
+  'replica.damaged': ({ reason }, details) => [
+    // The failure to open a log has already been logged as an error.
+    details['isUnopenable'] === true ? 'warn' : levelOfLoss(details),
+    corruptionMessages[reason],
+  ],
   'replica.readable': ['info', 'replica is readable again'],
   'replica.reset': ['warn', 'rebuilding corrupt replica'],
   'replica.salvaged': ({ reason }, details) =>

@@ -6,6 +6,9 @@ import { BadDisks, recordCount } from './support/bad-disks.ts'
 const { KAFKA_STORAGE_ERROR } = errorCodes
 const repaired = nodes => nodes.lines('rebuilding corrupt replica').map(line => line.nodeId)
 
+const corruptActiveSegment = (nodes, id) =>
+  nodes.disk(id).corruptFile(nodes.file(recordCount), bytes => bytes.fill(7, 62, 64))
+
 async function expectRepair(nodes, id) {
   await nodes.until(() => repaired(nodes).includes(id) && nodes.partition().isr.length === 3)
   expect(nodes.node(id).broker.replicas.incompleteReplicas()).toEqual([])
@@ -185,6 +188,27 @@ test('a replica that is still unreadable after startup is rebuilt from the leade
   expect(repaired(nodes)).toEqual([follower])
   nodes.disk(follower).fault = () => null
   await expectRepair(nodes, follower)
+})
+
+test.each([
+  ['corrupt', 'replica damaged', 'CORRUPT', corruptActiveSegment],
+  ['unreadable', 'replica is unreadable', 'EACCES', denySegment],
+])('a log that is %s at startup is reported before its rebuild', async (_, phrase, code, fault) => {
+  const nodes = await BadDisks.start()
+  const follower = nodes.ids.find(id => id !== nodes.leader)
+  // Committed batches follow the corrupt one, so recovery cannot take it for a torn write.
+  for (let at = 0; at < 3; at++) expect(await nodes.produce(nodes.leader)).toBe(0)
+  await nodes.run(11_000)
+  nodes.kill(follower)
+  nodes.disk(follower).crash('process')
+  fault(nodes, follower)
+  await nodes.startAll([follower])
+  await nodes.until(() => repaired(nodes).length > 0, 1_000)
+  const phrases = [phrase, 'rebuilding corrupt replica']
+  expect(nodes.logged.filter(line => phrases.includes(line.phrase))).toMatchObject([
+    { phrase, level: 'warn', nodeId: follower, topic: 'orders', code },
+    { phrase: phrases[1], nodeId: follower },
+  ])
 })
 
 test('while another replica is down, the leader fails over and keeps its log', async () => {

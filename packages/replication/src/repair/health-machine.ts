@@ -13,7 +13,7 @@ import type { ManagerServices } from '../create-services.ts'
 import type { Services } from '../services.ts'
 import { roleIn } from '../isr.ts'
 import type { Partition } from '../partition.ts'
-import { aboutReplica, replicaOfflineEvent } from '../replica-events.ts'
+import { aboutReplica, replicaOfflineEvent, unopenableLogEvent } from '../replica-events.ts'
 import type { PartitionName } from '../types.ts'
 import { CopyCheckServer } from './copy-check-server.ts'
 import { limitPolls } from './copy-survey.ts'
@@ -373,10 +373,11 @@ export class HealthMachine {
     this.#unreadable.forget(name)
     this.#controls.unhost(name)
     this.#controls.logs.quarantine(topicId, image.partition, isLoss ? 'cut' : 'damaged')
-    // The error of an open log has already been logged.
-    const details = { err: closed?.kind === 'unopenable' ? closed.log.error : undefined }
+    // The error of an open log has already been reported.
+    const err = closed?.kind === 'unopenable' ? closed.log.error : undefined
+    if (err !== undefined) emit(unopenableLogEvent(brokerId, { ...name, topicName }, err))
     const about = aboutReplica(brokerId, { ...name, topicName })
-    emit({ kind: 'replica.reset', about, facts: {}, details })
+    emit({ kind: 'replica.reset', about, facts: {}, details: { err } })
   }
 
   /** A former leader that is rebuilt never truncates, which would show what its successor lacks. */
