@@ -1,8 +1,8 @@
 import { at, type Mutation } from './mutation.ts'
 
-const log = at('log/src/partition-log.ts')
 const recovery = at('log/src/recovery/recovery.ts')
 const compaction = at('log/src/compaction/compaction.ts')
+const start = at('log/src/compaction/start-compaction.ts')
 const plan = at('log/src/compaction/compaction-plan.ts')
 const filter = at('log/src/compaction/compaction-filter.ts')
 
@@ -63,9 +63,9 @@ export const compactionMutations = {
     row: null,
     rule: 'topics with cleanup.policy=delete are also compacted',
     edits: [
-      log(
-        'if (!config.cleanupCompact || this.#context.failed !== null) return null',
-        'if (this.#context.failed !== null) return null',
+      start(
+        "if (!config.cleanupCompact || compactionHold === 'all')",
+        "if (compactionHold === 'all')",
       ),
     ],
   },
