@@ -17,7 +17,7 @@ import type { NodeHost } from '../node-host.ts'
 import type { HttpHandler } from './http-handler.ts'
 import type { RegistryPolicy } from './policy.ts'
 import { inheritedTlsSettings, registryPolicy } from '../registry.lazy.ts'
-import { internalError, Responder, socketTimeoutMs } from './responder.ts'
+import { internalError, Responder } from './responder.ts'
 import type { RegistryIdentity } from './service.ts'
 import { memoryWarning, schemasTopicWarnings } from './topic-health.ts'
 
@@ -35,6 +35,8 @@ const serverOptions = {
   // Node's own rejection has no JSON body.
   requireHostHeader: false,
 }
+/** Closes the connection of a client that does not read its response. */
+const socketTimeoutMs = 90_000
 const monitorIntervalMs = 5000
 
 export interface NodeRegistry {

@@ -13,13 +13,10 @@ const contentType = 'application/vnd.schemaregistry.v1+json'
 const largeResponseBytes = 32 << 10
 /** The memory limit for responses that clients have not read yet: four of the maximum size. */
 const unsentBytesMax = 64 << 20
-/** Closes the connection of a client that does not read its response. */
-export const socketTimeoutMs = 90_000
-/**
- * The shorter timeout during a large response, which holds a share of `unsentBytesMax` that other
- * clients need. Node notices a write without progress after one or two such periods.
- */
-const stalledWriteMs = 10_000
+/** A client that has read nothing for this long is disconnected if another needs its share. */
+const stalledMs = 10_000
+/** Only a completed write shows progress, to this module and to a TLS socket's timeout. */
+const sliceBytes = 64 << 10
 
 export const internalError = errorResponse(
   50_001,
@@ -42,13 +39,22 @@ const requests = bean(
   'Requests to the schema registry, by HTTP status',
 )
 
+/** The large responses that one connection has not sent completely. */
+interface Backlog {
+  sizeBytes: number
+  progressMs: number
+}
+
 export class Responder {
   readonly #metrics: MetricsRegistry
   readonly #counters: Record<number, Counter> = {}
   readonly #unsentBytesMax: number
+  readonly #backlogs = new Map<Duplex, Backlog>()
+  readonly #nowMs: () => number
   #unsentBytes = 0
 
-  constructor(metrics: MetricsRegistry, budgetBytes: number) {
+  constructor(metrics: MetricsRegistry, budgetBytes: number, nowMs = () => performance.now()) {
+    this.#nowMs = nowMs
     this.#unsentBytesMax = Math.min(unsentBytesMax, Math.max(budgetBytes / 16, 2 << 20))
     this.#metrics = metrics
     // Create these series at 0, so that a Prometheus rate includes the first increment.
@@ -59,17 +65,18 @@ export class Responder {
     const { socket } = response.req
     if (socket.destroyed) return
     const sizeBytes = Buffer.byteLength(body)
-    if (sizeBytes > largeResponseBytes) {
-      if (this.#unsentBytes >= this.#unsentBytesMax) return this.send(response, overloaded)
-      this.#reserve(response, sizeBytes)
-    }
+    const isLarge = sizeBytes > largeResponseBytes
+    if (isLarge && !this.#makeRoom()) return this.send(response, overloaded)
+    // The client's own earlier response may have been the stalled one.
+    if (socket.destroyed) return
     this.#counter(status).add()
     response.writeHead(status, {
       'content-type': contentType,
       'content-length': sizeBytes,
       'x-content-type-options': 'nosniff',
     })
-    response.end(body)
+    if (isLarge) this.#writeLarge(response, typeof body === 'string' ? Buffer.from(body) : body)
+    else response.end(body)
   }
 
   /** Responds to a request that Node's HTTP parser has rejected, and closes the connection. */
@@ -85,23 +92,55 @@ export class Responder {
     socket.destroy()
   }
 
-  #reserve(response: ServerResponse, sizeBytes: number): void {
-    // A pipelined response that is still queued emits no event when its connection closes.
-    const { socket } = response.req
-    let reservedBytes = sizeBytes
-    const release = (): void => {
-      this.#unsentBytes -= reservedBytes
-      reservedBytes = 0
-      socket.off('close', release)
+  #makeRoom(): boolean {
+    const hasRoom = (): boolean => this.#unsentBytes < this.#unsentBytesMax
+    for (const [socket, backlog] of this.#backlogs) {
+      if (hasRoom()) break
+      if (backlog.sizeBytes === 0 || this.#nowMs() - backlog.progressMs < stalledMs) continue
+      // The socket emits `close` only in a later iteration.
+      this.#release(backlog, backlog.sizeBytes)
+      socket.destroy()
     }
-    this.#unsentBytes += reservedBytes
-    socket.setMaxListeners(0).once('close', release)
-    response.setTimeout(stalledWriteMs)
-    // This runs before the server sets the timeout for the next response or for keep-alive.
-    response.prependOnceListener('finish', () => {
-      socket.setTimeout(socketTimeoutMs)
-      release()
+    return hasRoom()
+  }
+
+  #writeLarge(response: ServerResponse, body: Uint8Array): void {
+    const backlog = this.#backlogOf(response.req.socket)
+    if (backlog.sizeBytes === 0) backlog.progressMs = this.#nowMs()
+    backlog.sizeBytes += body.length
+    this.#unsentBytes += body.length
+    response.once('finish', () => this.#release(backlog, body.length))
+    const writeFrom = (start: number): void => {
+      const end = start + sliceBytes
+      response.write(body.subarray(start, end), error => {
+        // A failed write closes the socket, which releases its share.
+        if (error) return
+        backlog.progressMs = this.#nowMs()
+        if (end < body.length) writeFrom(end)
+        else response.end()
+      })
+    }
+    writeFrom(0)
+  }
+
+  #backlogOf(socket: Duplex): Backlog {
+    const known = this.#backlogs.get(socket)
+    if (known !== undefined) return known
+    const backlog = { sizeBytes: 0, progressMs: 0 }
+    this.#backlogs.set(socket, backlog)
+    // A pipelined response that is still queued emits no event when its connection closes.
+    socket.once('close', () => {
+      this.#release(backlog, backlog.sizeBytes)
+      this.#backlogs.delete(socket)
     })
+    return backlog
+  }
+
+  /** A response can finish after its socket's whole backlog was released. */
+  #release(backlog: Backlog, sizeBytes: number): void {
+    const releasedBytes = Math.min(sizeBytes, backlog.sizeBytes)
+    backlog.sizeBytes -= releasedBytes
+    this.#unsentBytes -= releasedBytes
   }
 
   #counter(status: number): Counter {

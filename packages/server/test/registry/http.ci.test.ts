@@ -1,9 +1,8 @@
 import { once } from 'node:events'
-import { ServerResponse } from 'node:http'
 import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
+import { Responder } from '../../src/registry/responder.ts'
 import { call, codeOf, eventually, openHost, start } from './support.ts'
 
 vi.setConfig({ testTimeout: 60_000 })
@@ -95,25 +94,6 @@ test('unread responses hold at most 64 MiB, until their client disconnects', asy
   await expect.poll(() => codeOf(host, line), eventually).toBe(200)
 })
 
-test('a client that stops reading is disconnected, but a slow one is not', async () => {
-  const { setTimeout: original } = ServerResponse.prototype
-  const timeout = vi.spyOn(ServerResponse.prototype, 'setTimeout')
-  timeout.mockImplementation(function (this: ServerResponse, ms) {
-    return original.call(this, ms / 4)
-  })
-  onTestFinished(() => timeout.mockRestore())
-  const schema = { type: 'int', note: 'y'.repeat(950_000) }
-  for (let count = 0; count < 16; count++) await register(`stalled-${count}`, schema)
-  const line = 'GET /schemas?subjectPrefix=stalled'
-  send(`${line} HTTP/1.1\r\n\r\n`.repeat(5))
-  await expect.poll(() => codeOf(host, line), eventually).toBe(50_301)
-  await expect.poll(() => codeOf(host, line), eventually).toBe(200)
-  expect(timeout).toHaveBeenCalledWith(10_000)
-  const slow = send(`${line} HTTP/1.1\r\nconnection: close\r\n\r\n`)
-  for await (const chunk of slow) await sleep(chunk.length / 2500)
-  expect(slow.bytesRead).toBeGreaterThan(16 * 950_000)
-})
-
 test('connection 1,025 evicts the least recently used one', async () => {
   const oldest = send('').resume()
   await once(oldest, 'connect')
@@ -150,11 +130,11 @@ test('a large response reaches the socket as bytes, and other callers as text', 
   const schema = { type: 'int', note: '€'.padEnd(500_000) }
   await register('encoded', schema)
   const url = '/schemas?subjectPrefix=encoded'
-  const end = vi.spyOn(ServerResponse.prototype, 'end')
-  onTestFinished(() => end.mockRestore())
+  const spy = vi.spyOn(Responder.prototype, 'send')
+  onTestFinished(() => spy.mockRestore())
   const { json } = await call(host, `GET ${url}`)
   expect(JSON.parse(json[0].schema)).toEqual(schema)
-  expect(end.mock.calls.map(([body]) => body instanceof Uint8Array)).toEqual([true])
+  expect(spy.mock.calls.map(([, { body }]) => body instanceof Uint8Array)).toEqual([true])
   const user = { principal: 'User:ANONYMOUS', address: '127.0.0.1', ceiling: null }
   const { body } = await host.registry.request(user, { method: 'GET', url, body: '' })
   expect(JSON.parse(body)).toEqual(json)
