@@ -7,13 +7,17 @@ const lastRecord = log => log.lastIndexOf('<record')
 const logged = ({ nodes }, phrase) => nodes.logged.filter(each => each.phrase === phrase)
 const lossPhrase = 'records acknowledged with acks=1 may be lost'
 
-/** Corrupts a byte of node 1's log, and returns once the node has noticed. */
-async function corrupt(cluster, position) {
-  const { log } = cluster.replicaOn(1)
-  cluster.nodes.machine(1).disk.corruptFile(`logs/orders-0/${'0'.repeat(20)}.log`, content => {
+function flipBit({ nodes }, id, position) {
+  nodes.machine(id).disk.corruptFile(`logs/orders-0/${'0'.repeat(20)}.log`, content => {
     content[position(Buffer.from(content))] ^= 1
     return content
   })
+}
+
+/** Corrupts a byte of node 1's log, and returns once the node has noticed. */
+async function corrupt(cluster, position) {
+  const { log } = cluster.replicaOn(1)
+  flipBit(cluster, 1, position)
   await cluster.during(checkLog(log, { pace: () => true }), { acks: -1 })
 }
 
@@ -32,6 +36,16 @@ async function withStoppedFollower() {
   const cluster = await HandoverCluster.start([1, 2])
   await cluster.stop(2)
   await cluster.load(500)
+  return cluster
+}
+
+async function withQuorumRole(role) {
+  const cluster = await HandoverCluster.start([1, 2, 3])
+  const { running } = cluster.nodes
+  while (running.get(1).raft.status.role !== role) {
+    await cluster.during(running.get(running.get(1).raft.status.leaderId).raft.resign())
+    await cluster.load(1000)
+  }
   return cluster
 }
 
@@ -163,19 +177,61 @@ describe('a corrupt leader that keeps running', () => {
   })
 
   test.each(['leader', 'follower'])('accepts acks=1 as the %s of a lost quorum', async role => {
-    const cluster = await HandoverCluster.start([1, 2, 3])
-    const { running } = cluster.nodes
-    while (running.get(1).raft.status.role !== role) {
-      await cluster.during(running.get(running.get(1).raft.status.leaderId).raft.resign())
-      await cluster.load(1000)
-    }
+    const cluster = await withQuorumRole(role)
     for (const id of [2, 3]) cluster.nodes.kill(id)
+    // A failover that is requested before the loss is noticed would be in doubt.
+    await cluster.load(5000)
     await corrupt(cluster, firstRecord)
     await cluster.load(20_000)
     expect(await cluster.load(1000)).toHaveLength(50)
     for (const id of [2, 3]) cluster.start(id)
     await cluster.load(15_000)
     expect(cluster.partition.leader).not.toBe(1)
+    expect(await cluster.lost()).toEqual([])
+  })
+
+  test('loses nothing to a failover that commits when the quorum returns', async () => {
+    const cluster = await withQuorumRole('leader')
+    const { controllerChannel: channel } = cluster.nodes.running.get(1)
+    const request = channel.request.bind(channel)
+    vi.spyOn(channel, 'request').mockImplementation((kind, ...rest) => {
+      if (kind === 'alterPartition') cluster.onTheWay = () => null
+      return request(kind, ...rest)
+    })
+    await corrupt(cluster, firstRecord)
+    await cluster.load(100)
+    vi.mocked(channel.request).mockRestore()
+    cluster.nodes.kill(2, 3)
+    cluster.onTheWay = (_from, _to, frame) => frame
+    await cluster.load(20_000)
+    expect(cluster.partition.leader).toBe(1)
+    // Node 1 has the longer metadata log, so it wins the election and commits the failover.
+    cluster.withholdRecords(2)
+    cluster.start(2)
+    await cluster.load(10_000, { until: () => cluster.partition.leader !== 1 })
+    cluster.resume(2)
+    cluster.start(3)
+    await cluster.nodes.run(15_000)
+    expect(cluster.partition.leader).not.toBe(1)
+    expect(await cluster.lost()).toEqual([])
+  })
+
+  test('elects a damaged but complete follower if the intact one cannot catch up', async () => {
+    // This keeps the damaged follower in the ISR.
+    const configs = { 'min.insync.replicas': '3' }
+    const cluster = await HandoverCluster.start([1, 2, 3], { configs })
+    cluster.withholdRecords(2)
+    await cluster.load(1000)
+    flipBit(cluster, 3, firstRecord)
+    // The copy checks finish first, so that node 1 knows of node 3's damage.
+    const unavailable = changeIsrRequests(cluster, () => [])
+    await corrupt(cluster, lastRecord)
+    await cluster.load(200)
+    unavailable.mockRestore()
+    await cluster.load(5000, { acks: -1, until: () => cluster.partition.leader !== 1 })
+    cluster.resume(2)
+    await cluster.load(15_000)
+    expect(cluster.partition.leader).toBe(2)
     expect(await cluster.lost()).toEqual([])
   })
 

@@ -191,14 +191,23 @@ export class FaultTracker {
     return successor === undefined ? null : { successor: this.#preferComplete(successor, isr) }
   }
 
-  /** Replaces a successor that may lack acks=1 records with a complete one that may be intact. */
+  /**
+   * Replaces a successor that may lack acks=1 records with a complete one. One that is known to be
+   * damaged is a last resort, because it will have to fail over too.
+   */
   #preferComplete(successor: BrokerId | null, isr: readonly BrokerId[]): BrokerId | null {
     const incomplete = this.#partition.leading?.incompleteFollowers ?? []
     if (!(successor === null ? isr : [successor]).some(id => incomplete.includes(id)))
       return successor
-    const isSuitable = (id: BrokerId): boolean =>
-      !incomplete.includes(id) && !this.#rejected.has(id) && !this.copies.isKnownDamaged(id)
-    return isr.find(id => id !== this.#context.brokerId && isSuitable(id)) ?? successor
+    const isComplete = (id: BrokerId): boolean =>
+      id !== this.#context.brokerId && !incomplete.includes(id) && !this.#rejected.has(id)
+    const lastResorts =
+      this.#successorWait?.hasTimedOut === true ? (this.copies.replicasWithMore(isr) ?? isr) : []
+    return (
+      isr.find(id => isComplete(id) && !this.copies.isKnownDamaged(id)) ??
+      lastResorts.find(isComplete) ??
+      successor
+    )
   }
 
   onSuccessorRejected(id: BrokerId): void {

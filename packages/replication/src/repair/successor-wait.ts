@@ -23,6 +23,9 @@ export class SuccessorWait {
   #progress: { readonly offsetSum: Offset; readonly atMs: number } | null = null
   #isCheckScheduled = false
   #isOver = false
+  #hasTimedOut = false
+  /** The quorum was lost during a failover, which the next controller may still commit. */
+  #isInDoubt = false
 
   constructor(context: Context, leader: LeaderState, onCheckDue: () => void) {
     this.#context = context
@@ -34,19 +37,20 @@ export class SuccessorWait {
     return this.#isOver
   }
 
+  /** True once the awaited followers have stopped making progress, even if they resume. */
+  get hasTimedOut(): boolean {
+    return this.#hasTimedOut
+  }
+
   /**
    * Call this at least every few seconds until the failover, because it renews the hold on acks=1.
    * A null successor means that the controller may choose any candidate.
    */
   update({ isr, elr = [] }: PartitionImage, successor: BrokerId | null): void {
-    if (this.#context.controller.hasController?.() === false) {
-      // No failover is possible, so acks=1 continues, and the wait restarts with the quorum.
-      this.#isOver = false
-      this.#progress = null
-      return
-    }
     const { leader } = this
     const nowMs = this.#context.clock.monotonicMs()
+    if (this.#context.controller.hasController?.() === false) return this.#suspend(nowMs)
+    this.#isInDoubt = false
     const { incompleteFollowers } = leader
     const hasCompleteSuccessor = successor !== null && !incompleteFollowers.includes(successor)
     const candidates = isr.length > 1 ? isr : elr
@@ -55,14 +59,21 @@ export class SuccessorWait {
     )
     const offsetSum = awaited.reduce((sum, { logEndOffset }) => sum + logEndOffset, 0)
     if (this.#progress?.offsetSum !== offsetSum) this.#progress = { offsetSum, atMs: nowMs }
-    this.#isOver =
-      hasCompleteSuccessor ||
-      awaited.length === 0 ||
-      nowMs - this.#progress.atMs >= handoverTimeouts.electionWaitMs
+    const isStalled = nowMs - this.#progress.atMs >= handoverTimeouts.electionWaitMs
+    this.#hasTimedOut ||= isStalled
+    this.#isOver = hasCompleteSuccessor || awaited.length === 0 || isStalled
     if (this.#isOver) return leader.beginHandover(nowMs)
     // A member of the ELR may be far behind. The leader holds acks=1 once it is about to join.
     if (isr.length > 1) leader.holdAcksUntil(nowMs + holdMs)
     this.#scheduleCheck(nowMs + checkIntervalMs)
+  }
+
+  /** Without a quorum, no failover can start, so acks=1 continues unless one is in doubt. */
+  #suspend(nowMs: number): void {
+    this.#isInDoubt ||= this.#isOver
+    this.#isOver = this.#hasTimedOut = false
+    this.#progress = null
+    if (this.#isInDoubt) this.leader.beginHandover(nowMs)
   }
 
   #scheduleCheck(atMs: number): void {
