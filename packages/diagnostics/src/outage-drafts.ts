@@ -203,7 +203,9 @@ function belongsTo(
   if (endMs === null || startMs < endMs) return true
   if (observation.kind === 'broker.fenced' && observation.facts.reason === 'restarted') return true
   // A session belongs to a registration, so until the next one it is that of the old process.
-  if (isSessionEnd && isAwaitingRegistration(recoveries)) return true
+  // The bound applies if the journal no longer has the registration.
+  const mayBeRecovering = startMs - endMs < recoveryWindowMs
+  if (isSessionEnd && mayBeRecovering && isAwaitingRegistration(recoveries)) return true
   // Peers may react to a pause just after it has ended.
   const isSelfReported =
     observation.node === affectedNodeOf(observation) || observation.kind === 'broker.stopping'

@@ -36,8 +36,8 @@ function majorityKilled(emit, beforeElection = () => []) {
   ]
 }
 
-const outagesOf = events =>
-  new EventHistory(events, { nowMs: hour }).events
+const outagesOf = (events, nowMs = hour) =>
+  new EventHistory(events, { nowMs }).events
     .filter(({ kind }) => kind === 'node.away')
     .map(({ about, time, facts }) => [about.nodes[0], facts.how, time, facts.backTime])
     .sort((a, b) => a[0] - b[0])
@@ -99,6 +99,13 @@ test('a fencing after the new process has registered starts another outage', () 
     emit('m', 45 * second, 'broker.fenced', 2, { reason: 'sessionTimeout', silentMs: 9000 }),
   ]
   expect(outagesOf(events)).toEqual([...bothKilled, [2, 'silent', 45 * second, null]])
+})
+
+test('a much later fencing starts another outage, even if the registration has expired', () => {
+  const emit = journal()
+  const facts = { reason: 'sessionTimeout', silentMs: 9000 }
+  const events = [...majorityKilled(emit), emit('m', 48 * hour, 'broker.fenced', 2, facts)]
+  expect(outagesOf(events, 49 * hour)).toEqual([...bothKilled, [2, 'silent', 48 * hour, null]])
 })
 
 test.each(['clean', 'unclean'])(
