@@ -193,7 +193,7 @@ export class PartitionLog {
     return this.#state.segments?.all.length ?? 0
   }
 
-  /** The largest timestamp of the last segment with records; −1 if it has none or is not loaded. */
+  /** The largest timestamp of `newestSegment`; −1 if it has no records or is not loaded. */
   get newestTimestampMs(): number {
     const { segments } = this.#state
     return segments === null ? -1 : newestSegment(segments).maxTimestampMs
