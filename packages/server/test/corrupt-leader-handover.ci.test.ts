@@ -1,5 +1,6 @@
 import { checkLog } from '@trimaran/log/scrub'
-import { describe, expect, test, vi } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { RebuildSpace } from '../../replication/src/repair/rebuild-space.ts'
 import { HandoverCluster } from './support/handover-cluster.ts'
 
 const firstRecord = log => log.indexOf('<record')
@@ -36,6 +37,22 @@ async function withStoppedFollower() {
   const cluster = await HandoverCluster.start([1, 2])
   await cluster.stop(2)
   await cluster.load(500)
+  return cluster
+}
+
+/** Nodes 1 and 3 have different corrupt records. Node 2 is intact, but receives no records. */
+async function withDamagedCompleteFollower() {
+  // This keeps the damaged follower in the ISR.
+  const configs = { 'min.insync.replicas': '3' }
+  const cluster = await HandoverCluster.start([1, 2, 3], { configs })
+  cluster.withholdRecords(2)
+  await cluster.load(1000)
+  flipBit(cluster, 3, firstRecord)
+  // The copy checks finish first, so that node 1 knows of node 3's damage.
+  const unavailable = changeIsrRequests(cluster, () => [])
+  await corrupt(cluster, lastRecord)
+  await cluster.load(200)
+  unavailable.mockRestore()
   return cluster
 }
 
@@ -190,49 +207,68 @@ describe('a corrupt leader that keeps running', () => {
     expect(await cluster.lost()).toEqual([])
   })
 
-  test('loses nothing to a failover that commits when the quorum returns', async () => {
+  test.each([
+    ['stays corrupt', false],
+    ['becomes readable again', true],
+  ])('loses nothing to a failover that commits after an outage, if it %s', async (_, heals) => {
     const cluster = await withQuorumRole('leader')
     const { controllerChannel: channel } = cluster.nodes.running.get(1)
     const request = channel.request.bind(channel)
-    vi.spyOn(channel, 'request').mockImplementation((kind, ...rest) => {
+    const isolating = vi.spyOn(channel, 'request').mockImplementation((kind, ...rest) => {
       if (kind === 'alterPartition') cluster.onTheWay = () => null
       return request(kind, ...rest)
     })
     await corrupt(cluster, firstRecord)
     await cluster.load(100)
-    vi.mocked(channel.request).mockRestore()
+    isolating.mockRestore()
     cluster.nodes.kill(2, 3)
     cluster.onTheWay = (_from, _to, frame) => frame
-    await cluster.load(20_000)
+    if (heals) flipBit(cluster, 1, log => log.indexOf('=record'))
+    await cluster.load(45_000)
     expect(cluster.partition.leader).toBe(1)
+    expect(cluster.replicaOn(1).health.kind).toBe(heals ? 'healthy' : 'corrupt')
     // Node 1 has the longer metadata log, so it wins the election and commits the failover.
     cluster.withholdRecords(2)
     cluster.start(2)
     await cluster.load(10_000, { until: () => cluster.partition.leader !== 1 })
+    expect(cluster.partition.leader).not.toBe(1)
     cluster.resume(2)
     cluster.start(3)
     await cluster.nodes.run(15_000)
-    expect(cluster.partition.leader).not.toBe(1)
     expect(await cluster.lost()).toEqual([])
   })
 
+  test('acknowledges locally again if the failover was withdrawn long before an outage', async () => {
+    const cluster = await HandoverCluster.start([1, 2, 3])
+    changeIsrRequests(cluster, () => [])
+    await corrupt(cluster, firstRecord)
+    flipBit(cluster, 1, log => log.indexOf('=record'))
+    await cluster.load(45_000)
+    cluster.nodes.kill(2, 3)
+    await cluster.load(20_000)
+    expect(await cluster.load(1000)).toHaveLength(50)
+  })
+
   test('elects a damaged but complete follower if the intact one cannot catch up', async () => {
-    // This keeps the damaged follower in the ISR.
-    const configs = { 'min.insync.replicas': '3' }
-    const cluster = await HandoverCluster.start([1, 2, 3], { configs })
-    cluster.withholdRecords(2)
-    await cluster.load(1000)
-    flipBit(cluster, 3, firstRecord)
-    // The copy checks finish first, so that node 1 knows of node 3's damage.
-    const unavailable = changeIsrRequests(cluster, () => [])
-    await corrupt(cluster, lastRecord)
-    await cluster.load(200)
-    unavailable.mockRestore()
+    const cluster = await withDamagedCompleteFollower()
     await cluster.load(5000, { acks: -1, until: () => cluster.partition.leader !== 1 })
+    await cluster.load(1000)
+    expect(cluster.partition.leader).toBe(3)
     cluster.resume(2)
     await cluster.load(15_000)
     expect(cluster.partition.leader).toBe(2)
     expect(await cluster.lost()).toEqual([])
+  })
+
+  test('does not keep exchanging the leadership with a damaged follower', async () => {
+    // A rebuild would make one of them intact.
+    const hasSpace = vi.spyOn(RebuildSpace.prototype, 'isAvailableFor').mockReturnValue(false)
+    onTestFinished(() => hasSpace.mockRestore())
+    const cluster = await withDamagedCompleteFollower()
+    const { leaderEpoch } = cluster.partition
+    await cluster.nodes.run(20_000)
+    expect(cluster.partition.leader).toBe(2)
+    expect(cluster.partition.leaderEpoch - leaderEpoch).toBeLessThanOrEqual(3)
   })
 
   test('fails over at once if the followers are complete', async () => {

@@ -89,7 +89,7 @@ export interface LeaderStateOptions {
  * How long the controller may rely on a report of complete replicas. It exceeds the time in which
  * the controller accepts the report, by enough to commit the election.
  */
-const handoverHoldMs = 10_000
+export const handoverHoldMs = 10_000
 
 const noReplicas: readonly BrokerId[] = []
 

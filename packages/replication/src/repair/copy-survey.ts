@@ -136,10 +136,6 @@ export class CopySurvey {
     return this.#others(isr).find(id => this.#badOnAll([id]).length === 0) ?? null
   }
 
-  isKnownDamaged(id: BrokerId): boolean {
-    return this.#haveCommonBadRange([id])
-  }
-
   /** Returns the in-sync replicas that have records which are bad here, or null if unknown. */
   replicasWithMore(isr: readonly BrokerId[]): BrokerId[] | null {
     const { brokerId } = this.#context

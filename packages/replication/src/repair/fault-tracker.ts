@@ -63,6 +63,11 @@ export class FaultTracker {
   #failedRead: ClusterError | null = null
   #failover: { readonly epoch: LeaderEpoch; successor: BrokerId | null } | null = null
   #successorWait: SuccessorWait | null = null
+  /**
+   * The one leader epoch in which a complete replica that may be damaged can replace the successor.
+   * Two damaged replicas would otherwise elect each other for as long as the intact one lags.
+   */
+  #substitutionEpoch: LeaderEpoch | null = null
 
   constructor(
     context: FaultTrackerContext,
@@ -185,29 +190,30 @@ export class FaultTracker {
   }
 
   /** Returns null if this replica should keep leading. A null successor means any replica. */
-  failoverIn({ isr, leaderEpoch }: PartitionImage): { readonly successor: BrokerId | null } | null {
+  failoverIn(image: PartitionImage): { readonly successor: BrokerId | null } | null {
+    const { isr, leaderEpoch } = image
     const planned = this.#failover?.epoch === leaderEpoch ? this.#failover : null
     const successor = this.copies.intactReplica(isr) ?? planned?.successor
-    return successor === undefined ? null : { successor: this.#preferComplete(successor, isr) }
+    return successor === undefined ? null : { successor: this.#preferComplete(successor, image) }
   }
 
-  /**
-   * Replaces a successor that may lack acks=1 records with a complete one. One that is known to be
-   * damaged is a last resort, because it will have to fail over too.
-   */
-  #preferComplete(successor: BrokerId | null, isr: readonly BrokerId[]): BrokerId | null {
+  /** Replaces a successor that may lack acks=1 records with a complete one. */
+  #preferComplete(successor: BrokerId | null, image: PartitionImage): BrokerId | null {
+    const { isr, leaderEpoch } = image
     const incomplete = this.#partition.leading?.incompleteFollowers ?? []
     if (!(successor === null ? isr : [successor]).some(id => incomplete.includes(id)))
       return successor
-    const isComplete = (id: BrokerId): boolean =>
-      id !== this.#context.brokerId && !incomplete.includes(id) && !this.#rejected.has(id)
-    const lastResorts =
-      this.#successorWait?.hasTimedOut === true ? (this.copies.replicasWithMore(isr) ?? isr) : []
-    return (
-      isr.find(id => isComplete(id) && !this.copies.isKnownDamaged(id)) ??
-      lastResorts.find(isComplete) ??
-      successor
+    const complete = isr.filter(
+      id => id !== this.#context.brokerId && !incomplete.includes(id) && !this.#rejected.has(id),
     )
+    const intact = this.copies.intactReplica(complete)
+    if (intact !== null) return intact
+    // One that may be damaged is a last resort, because it may have to fail over too.
+    const isFirstSubstitution = (this.#substitutionEpoch ?? leaderEpoch) === leaderEpoch
+    if (this.#successorWait?.hasTimedOut !== true || !isFirstSubstitution) return successor
+    const substitute = (this.copies.replicasWithMore(isr) ?? isr).find(id => complete.includes(id))
+    if (substitute !== undefined) this.#substitutionEpoch = leaderEpoch
+    return substitute ?? successor
   }
 
   onSuccessorRejected(id: BrokerId): void {

@@ -1,11 +1,12 @@
 import type { BrokerId, Offset } from '@trimaran/common'
 import { handoverTimeouts, type PartitionImage } from '@trimaran/metadata'
-import type { LeaderState } from '../leader/leader-state.ts'
+import { handoverHoldMs, type LeaderState } from '../leader/leader-state.ts'
 import type { Services } from '../services.ts'
 
 type Context = Services<'clock' | 'timers' | 'controller'>
 
 const checkIntervalMs = 50
+const quorumCheckIntervalMs = 1000
 /** Each check renews this hold, so it ends by itself if the leader no longer wants to fail over. */
 const holdMs = 250
 
@@ -24,8 +25,8 @@ export class SuccessorWait {
   #isCheckScheduled = false
   #isOver = false
   #hasTimedOut = false
-  /** The quorum was lost during a failover, which the next controller may still commit. */
-  #isInDoubt = false
+  /** Until when a requested failover may still be committed; null if none may. */
+  #inDoubtUntilMs: number | null = null
 
   constructor(context: Context, leader: LeaderState, onCheckDue: () => void) {
     this.#context = context
@@ -47,10 +48,14 @@ export class SuccessorWait {
    * A null successor means that the controller may choose any candidate.
    */
   update({ isr, elr = [] }: PartitionImage, successor: BrokerId | null): void {
+    if (this.#lacksController) {
+      // No failover can start, so acks=1 continues, and the wait restarts with the quorum.
+      this.#isOver = this.#hasTimedOut = false
+      this.#progress = null
+      return
+    }
     const { leader } = this
     const nowMs = this.#context.clock.monotonicMs()
-    if (this.#context.controller.hasController?.() === false) return this.#suspend(nowMs)
-    this.#isInDoubt = false
     const { incompleteFollowers } = leader
     const hasCompleteSuccessor = successor !== null && !incompleteFollowers.includes(successor)
     const candidates = isr.length > 1 ? isr : elr
@@ -62,18 +67,34 @@ export class SuccessorWait {
     const isStalled = nowMs - this.#progress.atMs >= handoverTimeouts.electionWaitMs
     this.#hasTimedOut ||= isStalled
     this.#isOver = hasCompleteSuccessor || awaited.length === 0 || isStalled
-    if (this.#isOver) return leader.beginHandover(nowMs)
+    if (this.#isOver) return this.#holdWhileInDoubt(nowMs)
     // A member of the ELR may be far behind. The leader holds acks=1 once it is about to join.
     if (isr.length > 1) leader.holdAcksUntil(nowMs + holdMs)
     this.#scheduleCheck(nowMs + checkIntervalMs)
   }
 
-  /** Without a quorum, no failover can start, so acks=1 continues unless one is in doubt. */
-  #suspend(nowMs: number): void {
-    this.#isInDoubt ||= this.#isOver
-    this.#isOver = this.#hasTimedOut = false
-    this.#progress = null
-    if (this.#isInDoubt) this.leader.beginHandover(nowMs)
+  get #lacksController(): boolean {
+    return this.#context.controller.hasController?.() === false
+  }
+
+  /**
+   * A controller that loses its quorum may have appended the failover, which the next one commits.
+   * The hold thus lasts through an outage, even if the leader no longer wants to fail over.
+   */
+  #holdWhileInDoubt(nowMs: number): void {
+    if (this.#inDoubtUntilMs === null) this.#scheduleQuorumCheck(nowMs)
+    this.#inDoubtUntilMs = nowMs + handoverHoldMs
+    this.leader.beginHandover(nowMs)
+  }
+
+  #scheduleQuorumCheck(fromMs: number): void {
+    const { clock, timers } = this.#context
+    timers.scheduleAt(fromMs + quorumCheckIntervalMs, () => {
+      const nowMs = clock.monotonicMs()
+      if (this.#lacksController) this.#holdWhileInDoubt(nowMs)
+      if (nowMs < (this.#inDoubtUntilMs ?? 0)) this.#scheduleQuorumCheck(nowMs)
+      else this.#inDoubtUntilMs = null
+    })
   }
 
   #scheduleCheck(atMs: number): void {
