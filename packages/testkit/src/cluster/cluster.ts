@@ -355,6 +355,7 @@ export class Cluster implements AsyncDisposable {
         handle.resume()
         if (isOnDisk) await handle.shutdown({ handOver: false })
         else await handle.kill()
+        handle.portReservations.release()
         this.#linkFaults.revealCrash(handle.nodeId)
       }),
     )

@@ -15,6 +15,10 @@ export class NodeConsole {
   #server: HttpServer | null = null
   #console: LazyConsole | null = null
 
+  get port(): number {
+    return this.#port
+  }
+
   get url(): string {
     return `http://${loopbackHost}:${this.#port}`
   }

@@ -14,6 +14,7 @@ import type { LogDirFaults } from './log-dir-faults.ts'
 import { loopbackHost, type NodePorts, withPorts } from './node-config.ts'
 import { NodeConsole } from './node-console.ts'
 import { PauseGate } from './pause-gate.ts'
+import { PortReservations } from './port-reservations.ts'
 import type { RequestFaults } from './request-faults.ts'
 import { realClock } from '../support/real-clock.ts'
 
@@ -49,6 +50,7 @@ function warnOfBug(nodeId: NodeId, { place, err }: Readonly<Record<string, unkno
 export class NodeHandle {
   readonly nodeId: NodeId
   readonly console: NodeConsole | null
+  readonly portReservations = new PortReservations()
   /** Null if the node has one log directory. */
   logDirFaults: LogDirFaults | null = null
   readonly #config: ServerConfig
@@ -234,6 +236,7 @@ export class NodeHandle {
     try {
       await this.console?.open(this.#config, host, logEvent)
       if (this.#stopCount !== stopCount) this.#throwStopped()
+      this.portReservations.release()
       this.#host = host
     } catch (error) {
       await this.#kill(host)
@@ -261,6 +264,11 @@ export class NodeHandle {
     this.#gate.discard()
     this.#context.links.onKilled(this.nodeId)
     await Promise.all([host.kill(), this.console?.close()])
+    await this.#reservePorts()
+  }
+
+  #reservePorts(): Promise<void> {
+    return this.portReservations.reserve([...Object.values(this.#ports), this.console?.port ?? 0])
   }
 
   /** Shuts down gracefully. With `handOver: false`, leadership is not transferred first. */
@@ -285,6 +293,7 @@ export class NodeHandle {
     await host.shutdown(options)
     // The links had to stay up until now for the leadership transfer.
     this.#context.links.onKilled(this.nodeId)
+    await this.#reservePorts()
   }
 
   pause(): void {
