@@ -13,6 +13,7 @@ import { ConnectionTable } from '../http/connection-table.ts'
 import { readAllowedHosts } from '../http/http-access.ts'
 import type { Https } from '../http/https.ts'
 import { listen } from '../http/listen.ts'
+import { allowHalfOpen } from '../http/responses.ts'
 import type { NodeHost } from '../node-host.ts'
 import type { HttpHandler } from './http-handler.ts'
 import type { RegistryPolicy } from './policy.ts'
@@ -164,6 +165,7 @@ class RegistryServer implements NodeRegistry {
     const { https, connections, responder } = this.#context
     // An import of node:http would also load WebSocket support.
     const server = process.getBuiltinModule('node:http').createServer(serverOptions)
+    allowHalfOpen(server)
     https?.attach(server, connections)
     return server
       .setTimeout(socketTimeoutMs)

@@ -66,7 +66,7 @@ export class Responder {
     if (socket.destroyed) return
     const sizeBytes = Buffer.byteLength(body)
     const isLarge = sizeBytes > largeResponseBytes
-    if (isLarge && !this.#makeRoom()) return this.send(response, overloaded)
+    if (isLarge && !this.#reclaimBudget()) return this.send(response, overloaded)
     // The client's own earlier response may have been the stalled one.
     if (socket.destroyed) return
     this.#counter(status).add()
@@ -92,30 +92,33 @@ export class Responder {
     socket.destroy()
   }
 
-  #makeRoom(): boolean {
-    const hasRoom = (): boolean => this.#unsentBytes < this.#unsentBytesMax
+  #reclaimBudget(): boolean {
+    const hasCapacity = (): boolean => this.#unsentBytes < this.#unsentBytesMax
     for (const [socket, backlog] of this.#backlogs) {
-      if (hasRoom()) break
-      if (backlog.sizeBytes === 0 || this.#nowMs() - backlog.progressMs < stalledMs) continue
+      if (hasCapacity()) break
+      // A pipelined response may be waiting for an earlier request, and not for the client.
+      const awaitsClient = backlog.sizeBytes > 0 && socket.writableLength > 0
+      if (!awaitsClient || this.#nowMs() - backlog.progressMs < stalledMs) continue
       // The socket emits `close` only in a later iteration.
       this.#release(backlog, backlog.sizeBytes)
       socket.destroy()
     }
-    return hasRoom()
+    return hasCapacity()
   }
 
   #writeLarge(response: ServerResponse, body: Uint8Array): void {
     const backlog = this.#backlogOf(response.req.socket)
-    if (backlog.sizeBytes === 0) backlog.progressMs = this.#nowMs()
+    const onProgress = (): void => void (backlog.progressMs = this.#nowMs())
+    if (backlog.sizeBytes === 0) onProgress()
     backlog.sizeBytes += body.length
     this.#unsentBytes += body.length
-    response.once('finish', () => this.#release(backlog, body.length))
+    response.once('socket', onProgress).once('finish', () => this.#release(backlog, body.length))
     const writeFrom = (start: number): void => {
       const end = start + sliceBytes
       response.write(body.subarray(start, end), error => {
         // A failed write closes the socket, which releases its share.
         if (error) return
-        backlog.progressMs = this.#nowMs()
+        onProgress()
         if (end < body.length) writeFrom(end)
         else response.end()
       })

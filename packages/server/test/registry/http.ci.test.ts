@@ -94,6 +94,13 @@ test('unread responses hold at most 64 MiB, until their client disconnects', asy
   await expect.poll(() => codeOf(host, line), eventually).toBe(200)
 })
 
+test('a client that half-closes its connection gets the whole response', async () => {
+  const schema = { type: 'int', note: 'y'.repeat(950_000) }
+  for (let count = 0; count < 8; count++) await register(`half-${count}`, schema)
+  const response = await text(send('GET /schemas?subjectPrefix=half HTTP/1.1\r\n\r\n').end())
+  expect(JSON.parse(response.split('\r\n\r\n')[1])).toHaveLength(8)
+})
+
 test('connection 1,025 evicts the least recently used one', async () => {
   const oldest = send('').resume()
   await once(oldest, 'connect')

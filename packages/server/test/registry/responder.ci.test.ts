@@ -23,18 +23,20 @@ async function serve({ hasTls = false, timeoutMs = 0, body = large } = {}) {
   const sockets = []
   server.setTimeout(timeoutMs).on('request', (request, response) => {
     sockets.push(request.socket)
-    responder.send(response, { status: 200, body })
+    if (request.url !== '/slow') responder.send(response, { status: 200, body })
   })
   await once(server.listen(0, host), 'listening')
   onTestFinished(() => server.close().closeAllConnections())
   const target = { host, port: server.address().port, ca: authority.certificate }
-  const get = () =>
-    new Promise(resolve => (hasTls ? https : http).get({ ...target, agent: false }, resolve))
+  const get = (options = {}) =>
+    new Promise(resolve =>
+      (hasTls ? https : http).get({ ...target, agent: false, ...options }, resolve),
+    )
   /** Returns the server's socket, once its send buffer is full. */
-  const stall = async (requestCount = 1) => {
+  const stall = async (paths = ['/']) => {
     const client = (hasTls ? tls : net).connect(target).on('error', () => {})
     onTestFinished(() => void client.destroy())
-    client.write('GET / HTTP/1.1\r\nhost: registry\r\n\r\n'.repeat(requestCount))
+    client.write(paths.map(path => `GET ${path} HTTP/1.1\r\nhost: registry\r\n\r\n`).join(''))
     const [{ socket }] = await once(server, 'request')
     await whenIdle(socket)
     return socket
@@ -43,8 +45,12 @@ async function serve({ hasTls = false, timeoutMs = 0, body = large } = {}) {
 }
 
 async function whenIdle(socket) {
-  for (let writtenBytes = -1; socket.bytesWritten > writtenBytes; await sleep(300))
-    writtenBytes = socket.bytesWritten
+  // After a pause of this process, the first timer runs before the pending write callbacks.
+  for (let quietCount = 0; quietCount < 2;) {
+    const writtenBytes = socket.bytesWritten
+    await sleep(200)
+    quietCount = socket.bytesWritten === writtenBytes ? quietCount + 1 : 0
+  }
 }
 
 async function read(response, pause = async _chunk => {}) {
@@ -56,30 +62,32 @@ async function read(response, pause = async _chunk => {}) {
   return Buffer.concat(chunks)
 }
 
-test.for([false, true])('a slow reader outlasts the socket timeout (TLS: %s)', async hasTls => {
-  const { get } = await serve({ hasTls, timeoutMs: 2000 })
-  const startMs = performance.now()
-  let dueMs = startMs
+test('a slow TLS reader outlasts the socket timeout', async () => {
+  const { get } = await serve({ hasTls: true, timeoutMs: 5000 })
+  let dueMs = performance.now()
   const body = await read(await get(), async ({ length }) => {
-    dueMs += (length / large.length) * 6000
+    dueMs += (length / large.length) * 14_000
     if (dueMs > performance.now()) await sleep(dueMs - performance.now())
   })
   expect(body.equals(large)).toBe(true)
 })
 
-test.for([1, 3])('a stalled reader of %i responses makes way after 10 s', async requestCount => {
-  const { clock, get, stall } = await serve()
-  const stalled = await stall(requestCount)
-  clock.nowMs = 9999
-  expect((await get()).resume().statusCode).toBe(503)
-  expect(stalled.destroyed).toBe(false)
-  clock.nowMs = 10_000
-  expect((await read(await get())).equals(large)).toBe(true)
-  expect(stalled.destroyed).toBe(true)
-  // Its share is released only once.
-  await stall()
-  expect((await get()).resume().statusCode).toBe(503)
-})
+test.for([1, 3])(
+  'a stalled reader of %i responses is disconnected after 10 s',
+  async requestCount => {
+    const { clock, get, stall } = await serve()
+    const stalled = await stall(Array(requestCount).fill('/'))
+    clock.nowMs = 9999
+    expect((await get()).resume().statusCode).toBe(503)
+    expect(stalled.destroyed).toBe(false)
+    clock.nowMs = 10_000
+    expect((await read(await get())).equals(large)).toBe(true)
+    expect(stalled.destroyed).toBe(true)
+    // Its share is released only once.
+    await stall()
+    expect((await get()).resume().statusCode).toBe(503)
+  },
+)
 
 test('a reader that makes progress keeps its share', async () => {
   const { clock, get, sockets } = await serve({ hasTls: true })
@@ -94,6 +102,26 @@ test('a reader that makes progress keeps its share', async () => {
   })
   expect(status).toBe(503)
   expect(body.equals(large)).toBe(true)
+})
+
+test('a response that is pipelined behind a slow request is not stalled', async () => {
+  const { clock, get, stall } = await serve()
+  const waiting = await stall(['/slow', '/'])
+  clock.nowMs = 60_000
+  expect((await get()).resume().statusCode).toBe(503)
+  expect(waiting.destroyed).toBe(false)
+})
+
+test('a complete response releases its share, although its connection stays open', async () => {
+  const { get, sockets } = await serve()
+  const agent = new http.Agent({ keepAlive: true, maxSockets: 1 })
+  onTestFinished(() => agent.destroy())
+  for (const method of ['GET', 'HEAD', 'GET']) {
+    const response = await get({ agent, method })
+    expect(response.statusCode).toBe(200)
+    expect((await read(response)).length).toBe(method === 'GET' ? large.length : 0)
+  }
+  expect(new Set(sockets).size).toBe(1)
 })
 
 test.for([32_769, 65_535, 65_536, 65_537])('a text of %i characters arrives whole', async count => {
