@@ -64,8 +64,8 @@ export class FaultTracker {
   #failover: { readonly epoch: LeaderEpoch; successor: BrokerId | null } | null = null
   #successorWait: SuccessorWait | null = null
   /**
-   * The one leader epoch in which a complete replica that may be damaged can replace the successor.
-   * Two damaged replicas would otherwise elect each other for as long as the intact one lags.
+   * The one leader epoch in which a complete replica that may be damaged can replace an intact
+   * one. Two damaged replicas would otherwise elect each other for as long as the intact one lags.
    */
   #substitutionEpoch: LeaderEpoch | null = null
 
@@ -209,11 +209,12 @@ export class FaultTracker {
     const intact = this.copies.intactReplica(complete)
     if (intact !== null) return intact
     // One that may be damaged is a last resort, because it may have to fail over too.
-    const isFirstSubstitution = (this.#substitutionEpoch ?? leaderEpoch) === leaderEpoch
-    if (this.#successorWait?.hasTimedOut !== true || !isFirstSubstitution) return successor
     const substitute = (this.copies.replicasWithMore(isr) ?? isr).find(id => complete.includes(id))
-    if (substitute !== undefined) this.#substitutionEpoch = leaderEpoch
-    return substitute ?? successor
+    if (substitute === undefined || this.#successorWait?.hasTimedOut !== true) return successor
+    // Without an intact replica, the backoff limits the failovers.
+    if (this.copies.intactReplica(isr) === null) return substitute
+    this.#substitutionEpoch ??= leaderEpoch
+    return this.#substitutionEpoch === leaderEpoch ? substitute : successor
   }
 
   onSuccessorRejected(id: BrokerId): void {
