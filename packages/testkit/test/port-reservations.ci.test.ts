@@ -1,48 +1,57 @@
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
-import { expect, onTestFinished, test, vi } from 'vitest'
-import { startCluster } from '../src/index.ts'
+import { expect, onTestFinished, test } from 'vitest'
 import { PortReservations } from '../src/cluster/port-reservations.ts'
+import { startCluster } from '../src/index.ts'
 
 const host = '127.0.0.1'
+const isLinux = process.platform === 'linux'
 
-/** Returns the ports that the kernel gives to this many successive listeners. */
-async function ephemeralPorts(count) {
-  const ports = []
-  while (ports.length < count) {
-    const server = createServer().listen(0, host)
-    await once(server, 'listening')
-    ports.push(server.address().port)
-    server.close()
-  }
-  return ports
+/** Returns the port that the kernel gave to a listener, which is closed again. */
+async function ephemeralPort() {
+  const server = createServer().listen(0, host)
+  await once(server, 'listening')
+  const { port } = server.address()
+  server.close()
+  return port
 }
 
-test('no other listener gets a reserved port, which refuses connections', async () => {
-  const ports = [...new Set(await ephemeralPorts(100))]
+/** Returns those of the ports that have a socket which is connected to itself. */
+function reserved(ports) {
+  const sockets = readFileSync('/proc/net/tcp', 'utf8')
+  return ports.filter(port => {
+    const address = `0100007F:${port.toString(16).toUpperCase().padStart(4, '0')}`
+    return sockets.includes(`${address} ${address}`)
+  })
+}
+
+test.runIf(isLinux)('no listener is assigned a reserved port, which refuses clients', async () => {
   const reservations = new PortReservations()
-  onTestFinished(() => reservations.release())
-  await reservations.reserve(ports)
-  // Without the reservations, Linux reuses dozens of them.
-  expect((await ephemeralPorts(3000)).filter(port => ports.includes(port))).toEqual([])
+  onTestFinished(() => reservations.close())
+  reservations.onListening()
+  const requested = []
+  for (let count = 0; count < 100; count++) {
+    requested.push(await ephemeralPort())
+    reservations.reserve(requested.slice(-1))
+  }
+  // A parallel test may have taken one first.
+  const ports = reserved(requested)
+  expect(ports.length).toBeGreaterThan(90)
+  // Without the reservations, dozens of these would be among them.
+  for (let count = 0; count < 3000; count++) expect(ports).not.toContain(await ephemeralPort())
   expect((await once(connect(ports[0], host), 'error'))[0].code).toBe('ECONNREFUSED')
 })
 
-test.for(['kill', 'stop'])('a node keeps its ports from %s until its restart', async action => {
-  const cluster = await startCluster({ nodes: 1, registry: true, console: true })
+test.runIf(isLinux).for(['kill', 'stop'])('a port is reserved after a %s', async action => {
+  const cluster = await startCluster({ nodes: 1, console: true })
   onTestFinished(() => cluster.stop())
-  const { prototype } = PortReservations
-  const [reserve, release] = ['reserve', 'release'].map(name => vi.spyOn(prototype, name))
-  onTestFinished(() => [reserve, release].forEach(spy => spy.mockRestore()))
-  await cluster[action](1)
-  const [[ports]] = reserve.mock.calls
-  expect(new Set(ports.filter(port => port > 0)).size).toBe(4)
-  expect(ports).toContain(Number(cluster.bootstrapServers.split(':')[1]))
-  release.mockClear()
-  await cluster.restart(1)
-  expect(release).toHaveBeenCalledOnce()
-  await cluster.stop()
-  expect(release.mock.invocationCallOrder.at(-1)).toBeGreaterThan(
-    reserve.mock.invocationCallOrder.at(-1),
-  )
+  const urls = [`kafka://${cluster.bootstrapServers}`, cluster.consoleUrl]
+  const ports = urls.map(url => Number(new URL(url).port))
+  for (const release of [() => cluster.restart(1), () => cluster.stop()]) {
+    await cluster[action](1)
+    await expect.poll(() => reserved(ports), { timeout: 10_000 }).toEqual(ports)
+    await release()
+    await expect.poll(() => reserved(ports), { timeout: 10_000 }).toEqual([])
+  }
 })

@@ -353,9 +353,9 @@ export class Cluster implements AsyncDisposable {
     await Promise.all(
       this.#nodes.all.map(async handle => {
         handle.resume()
+        handle.portReservations.close()
         if (isOnDisk) await handle.shutdown({ handOver: false })
         else await handle.kill()
-        handle.portReservations.release()
         this.#linkFaults.revealCrash(handle.nodeId)
       }),
     )

@@ -236,7 +236,7 @@ export class NodeHandle {
     try {
       await this.console?.open(this.#config, host, logEvent)
       if (this.#stopCount !== stopCount) this.#throwStopped()
-      this.portReservations.release()
+      this.portReservations.onListening()
       this.#host = host
     } catch (error) {
       await this.#kill(host)
@@ -264,11 +264,11 @@ export class NodeHandle {
     this.#gate.discard()
     this.#context.links.onKilled(this.nodeId)
     await Promise.all([host.kill(), this.console?.close()])
-    await this.#reservePorts()
+    this.#reservePorts()
   }
 
-  #reservePorts(): Promise<void> {
-    return this.portReservations.reserve([...Object.values(this.#ports), this.console?.port ?? 0])
+  #reservePorts(): void {
+    this.portReservations.reserve([...Object.values(this.#ports), this.console?.port ?? 0])
   }
 
   /** Shuts down gracefully. With `handOver: false`, leadership is not transferred first. */
@@ -293,7 +293,7 @@ export class NodeHandle {
     await host.shutdown(options)
     // The links had to stay up until now for the leadership transfer.
     this.#context.links.onKilled(this.nodeId)
-    await this.#reservePorts()
+    this.#reservePorts()
   }
 
   pause(): void {

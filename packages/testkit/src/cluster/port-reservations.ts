@@ -9,34 +9,34 @@ import { loopbackHost } from './node-config.ts'
  */
 export class PortReservations {
   readonly #sockets = new Map<number, Socket>()
+  #isEnabled = false
 
-  async reserve(ports: readonly number[]): Promise<void> {
-    if (process.platform !== 'linux') return
-    const missing = ports.filter(port => port !== 0 && !this.#sockets.has(port))
-    await Promise.all(missing.map(port => this.#connectToItself(port)))
+  /** Call this when the node listens, and thus holds the ports itself. */
+  onListening(): void {
+    this.close()
+    this.#isEnabled = process.platform === 'linux'
   }
 
-  release(): void {
-    // A reset leaves no TIME_WAIT state, which would keep some programs from binding the port.
-    for (const socket of this.#sockets.values()) if (!socket.destroyed) socket.resetAndDestroy()
+  /** Takes effect in the next tick. Nothing waits for that, because a test may fake `nextTick`. */
+  reserve(ports: readonly number[]): void {
+    if (!this.#isEnabled) return
+    for (const port of ports) {
+      if (port === 0 || this.#sockets.has(port)) continue
+      const address = { host: loopbackHost, port, localAddress: loopbackHost, localPort: port }
+      // If the port is taken already, and still is at the restart, the restart reports that.
+      const socket = connect(address).on('error', () => this.#sockets.delete(port))
+      this.#sockets.set(port, socket.unref())
+    }
+  }
+
+  /** Releases the ports, and reserves none until the node listens again. */
+  close(): void {
+    this.#isEnabled = false
+    for (const socket of this.#sockets.values()) {
+      // A reset leaves no TIME_WAIT state, which would keep some programs from binding the port.
+      if (socket.connecting) socket.destroy()
+      else socket.resetAndDestroy()
+    }
     this.#sockets.clear()
-  }
-
-  #connectToItself(port: number): Promise<void> {
-    const socket = connect({
-      host: loopbackHost,
-      port,
-      localAddress: loopbackHost,
-      localPort: port,
-    })
-    this.#sockets.set(port, socket)
-    // If the port is taken already, and still is at the restart, the restart reports that.
-    return new Promise(resolve => {
-      socket.on('error', () => resolve()).on('close', () => resolve())
-      socket.on('connect', () => {
-        socket.unref()
-        resolve()
-      })
-    })
   }
 }
