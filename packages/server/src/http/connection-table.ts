@@ -19,7 +19,10 @@ export class ConnectionTable {
     this.#sockets.add(socket)
     socket.once('close', () => this.#sockets.delete(socket))
     if (this.#sockets.size <= this.#connectionsMax) return
-    const oldest = [...this.#sockets].find(each => !this.#exemptFromEviction.has(each)) ?? socket
+    // A client that has timed out and disconnected looks like one that has half-closed.
+    const isEvictable = (each: Socket): boolean =>
+      each.readableEnded || !this.#exemptFromEviction.has(each)
+    const oldest = [...this.#sockets].find(isEvictable) ?? socket
     this.#sockets.delete(oldest)
     oldest.destroy()
   }
