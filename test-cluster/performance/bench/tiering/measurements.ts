@@ -118,8 +118,6 @@ async function* remoteRead(run: TieringRun): AsyncIterable<Comparison> {
     }
     const consume = async (): Promise<number> => {
       const seconds = await run.runLoad(cluster, 'consume', name, records)
-      // The load client derives its group ID from the topic, and would resume at the end.
-      await cluster.trimaran('groups', 'delete', `${name}-0-0`)
       return (records * recordBytes) / 1e6 / seconds
     }
     const samples = await run.alternate({ subject: consume, baseline: download })
