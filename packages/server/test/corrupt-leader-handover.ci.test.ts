@@ -271,6 +271,23 @@ describe('a corrupt leader that keeps running', () => {
     expect(cluster.partition.leaderEpoch - leaderEpoch).toBeLessThanOrEqual(3)
   })
 
+  test('never elects an incomplete follower while damaged replicas lead in turn', async () => {
+    const overrides = { 'replica.lag.time.max.ms': '600000' }
+    const cluster = await HandoverCluster.start([1, 2, 3], { overrides })
+    cluster.withholdRecords(2)
+    await cluster.load(1000)
+    for (const id of [1, 2, 3]) flipBit(cluster, id, log => log.indexOf(`<record ${id}>`))
+    const hasSpace = vi.spyOn(RebuildSpace.prototype, 'isAvailableFor').mockReturnValue(false)
+    onTestFinished(() => hasSpace.mockRestore())
+    const leaders = []
+    for (let turn = 0; turn < 10; turn++) {
+      void checkLog(cluster.replicaOn(cluster.partition.leader).log, { pace: () => true })
+      await cluster.nodes.run(20_000)
+      leaders.push(cluster.partition.leader)
+    }
+    expect(new Set(leaders)).toEqual(new Set([1, 3]))
+  })
+
   test('fails over at once if the followers are complete', async () => {
     const cluster = await HandoverCluster.start([1, 2, 3])
     await corrupt(cluster, firstRecord)

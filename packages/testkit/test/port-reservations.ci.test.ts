@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
+import { setImmediate } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
 import { PortReservations } from '../src/cluster/port-reservations.ts'
 import { startCluster } from '../src/index.ts'
@@ -51,6 +52,8 @@ test.runIf(isLinux).for(['kill', 'stop'])('a port is reserved after a %s', async
   for (const release of [() => cluster.restart(1), () => cluster.stop()]) {
     await cluster[action](1)
     await expect.poll(() => reserved(ports), { timeout: 10_000 }).toEqual(ports)
+    // A socket that is released before it has reported its connection is closed without a reset.
+    for (let count = 0; count < 2; count++) await setImmediate()
     await release()
     await expect.poll(() => reserved(ports), { timeout: 10_000 }).toEqual([])
   }

@@ -38,7 +38,10 @@ export class ConnectionTable {
     for (const socket of this.#sockets) socket.destroy()
   }
 
-  /** Records a request. The connection is exempt from eviction until `longResponse` closes. */
+  /**
+   * Records a request. The connection is exempt from eviction until `longResponse` closes, or the
+   * client sends FIN.
+   */
   touch(socket: Socket, longResponse: ServerResponse | null): void {
     if (this.#sockets.delete(socket)) this.#sockets.add(socket)
     if (longResponse === null) return
