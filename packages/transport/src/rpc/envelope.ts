@@ -274,7 +274,7 @@ export function encodeChunk(
     writer.uint32(delimitedTag(numbers.chunk)).fork()
     writeInt(writer.uint32(varintTag(chunk.sizeBytes.number)), sizeBytes)
     writer.uint32(delimitedTag(chunk.piece.number)).uint32(totalLength(pieces))
-    for (const piece of pieces) writer.raw(piece)
+    for (const piece of pieces) writer.consume(piece)
     writer.ldelim()
   })
 }
@@ -312,7 +312,7 @@ export function encodePart(
     writeInt(writer.uint32(varintTag(part.lane.number)), lane)
     writeInt(writer.uint32(varintTag(part.sizeBytes.number)), sizeBytes)
     writer.uint32(delimitedTag(part.piece.number)).uint32(totalLength(pieces))
-    for (const piece of pieces) writer.raw(piece)
+    for (const piece of pieces) writer.consume(piece)
     writer.ldelim()
   })
 }

@@ -1,3 +1,5 @@
+import { freeBuffer } from '@trimaran/common'
+
 /** Most messages between nodes fit into a buffer of this size, which comes from Node's own pool. */
 const firstBufferBytes = 256
 /** From this size, passing the bytes as a separate piece is cheaper than copying them. */
@@ -78,6 +80,12 @@ export class ProtoWriter {
     this.#buffer.set(value, this.#position)
     this.#position += value.length
     return this
+  }
+
+  /** Like `raw`, for a lent view. One that is copied is freed here, as it would be once sent. */
+  consume(view: Uint8Array): void {
+    this.raw(view)
+    if (view.length < separatePieceBytesMin) freeBuffer(view)
   }
 
   /** Opens a nested message. `ldelim` inserts its length here. */
