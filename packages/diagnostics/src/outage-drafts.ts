@@ -203,7 +203,7 @@ function belongsTo(
   if (endMs === null || startMs < endMs) return true
   if (observation.kind === 'broker.fenced' && observation.facts.reason === 'restarted') return true
   // A session belongs to a registration, so until the next one it is that of the old process.
-  // The bound applies if the journal no longer has the registration.
+  // The journal can expire a registration before its start event, so recovery has a time limit.
   const mayBeRecovering = startMs - endMs < recoveryWindowMs
   if (isSessionEnd && mayBeRecovering && isAwaitingRegistration(recoveries)) return true
   // Peers may react to a pause just after it has ended.

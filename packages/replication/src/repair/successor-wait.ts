@@ -79,7 +79,7 @@ export class SuccessorWait {
 
   /**
    * A controller that loses its quorum may have appended the failover, which the next one commits.
-   * The hold thus lasts through an outage, even if the leader no longer wants to fail over.
+   * The hold on acks=1 thus lasts through an outage, even if the leader withdraws its request.
    */
   #holdWhileInDoubt(nowMs: number): void {
     if (this.#inDoubtUntilMs === null) this.#scheduleQuorumCheck(nowMs)
