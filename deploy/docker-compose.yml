@@ -17,7 +17,7 @@
 version: '3.7'
 
 x-node: &node # docker-compose 1 builds only missing images, so each release has its own tag.
-  image: trimaran:0.7.0
+  image: trimaran:0.8.0
   restart: 'no'
   # Closing many logs takes minutes. A node aborts its own shutdown after 30 s without progress.
   stop_grace_period: 600s

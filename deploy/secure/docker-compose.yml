@@ -18,7 +18,7 @@
 # to this file.
 
 x-image: &image # docker-compose 1 builds only missing images, so each release has its own tag.
-  image: trimaran:0.7.0
+  image: trimaran:0.8.0
   # The image is built locally and is not published.
   pull_policy: never
   restart: 'no'

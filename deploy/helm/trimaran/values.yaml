@@ -3,7 +3,7 @@
 image:
   # The image is not published. Build deploy/Dockerfile and push it to your own registry.
   repository: trimaran
-  tag: 0.7.0
+  tag: 0.8.0
   pullPolicy: IfNotPresent
   # Names of image pull secrets.
   pullSecrets: []

@@ -4,7 +4,7 @@
  */
 
 /** A test checks that this matches the version in the root package.json. */
-export const productVersion = '0.7.0'
+export const productVersion = '0.8.0'
 
 /**
  * The exit codes of the CLI. `failed` includes a request that the cluster rejected, `unreachable`
