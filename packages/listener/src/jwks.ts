@@ -60,6 +60,13 @@ export class Jwks {
     return jwks
   }
 
+  /** Throws what `open` would throw. It opens no connection. */
+  static async check(source: JwksConfig, clock: Clock): Promise<void> {
+    if (source.allowsStartup) return
+    if (new URL(source.url).protocol === 'file:') (await Jwks.open(source, clock, () => {})).close()
+    else await loadTlsOptions({ ...source, jvmTrustStore: undefined })
+  }
+
   /** Returns why the key file or the trust store is unusable, or null. It opens no connection. */
   static async findFileProblem(source: JwksConfig): Promise<string | null> {
     const url = new URL(source.url)

@@ -50,6 +50,11 @@ export async function openTokenVerifier(
   return { verify, problem: () => jwks.problem, close: () => jwks.close() }
 }
 
+/** Throws what `openTokenVerifier` would throw. It opens no connection. */
+export async function checkTokenVerifier(config: BearerConfig, clock: Clock): Promise<void> {
+  if (config.kind === 'signed') await Jwks.check(config.keys, clock)
+}
+
 /** Returns why a verifier could not load its key file or trust store, or null. */
 export const findKeyFileProblem = async (config: BearerConfig): Promise<string | null> =>
   config.kind === 'signed' ? Jwks.findFileProblem(config.keys) : null

@@ -3,12 +3,10 @@
  * security problems (findings) of each, without starting the node.
  */
 import { printable } from '@trimaran/common/printable'
-import { CliError, exitCodes, parseOverrides } from '@trimaran/common/tool'
-import type { ServerConfig } from '@trimaran/config/server-config'
+import { CliError, exitCodes } from '@trimaran/common/tool'
 import { checkExposure } from '@trimaran/server/exposure/check'
 import type { ExposedSocket } from '@trimaran/server/exposure/exposure'
 import type { SecurityFinding } from '@trimaran/server/exposure/protection'
-import { loadNodeConfig } from '@trimaran/server/run-node'
 import {
   dim,
   formatErrorMessage,
@@ -18,11 +16,9 @@ import {
   table,
   yellow,
 } from '@trimaran/terminal/output'
+import { type ConfigOptions, loadCheckedConfig } from './start-check.ts'
 
-interface CheckOptions {
-  readonly config?: string
-  readonly override: readonly string[]
-  readonly container?: boolean
+interface CheckOptions extends ConfigOptions {
   readonly strict?: boolean
   readonly json?: boolean
 }
@@ -31,7 +27,7 @@ const severities = ['error', 'warning', 'info'] as const
 const colors = { error: red, warning: yellow, info: dim }
 
 export async function check(options: CheckOptions): Promise<void> {
-  const { source, sockets, findings } = await loadConfig(options)
+  const { source, sockets, findings } = await loadCheckedConfig(options)
     .then(async ({ config, settings }) => ({ source: settings, ...(await checkExposure(config)) }))
     .catch((error: unknown) => {
       // Scripts must be able to tell an invalid configuration from an exposed one.
@@ -53,28 +49,6 @@ export async function check(options: CheckOptions): Promise<void> {
 }
 
 const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`
-
-async function loadConfig(
-  options: CheckOptions,
-): Promise<{ readonly config: ServerConfig; readonly settings: string }> {
-  const environment = process.env
-  const overrides = Object.fromEntries(parseOverrides(options.override))
-  const sources = { configFile: options.config ?? null, overrides }
-  if (options.container !== true && environment['TRIMARAN_CONTAINER'] !== 'true') {
-    const config = loadNodeConfig({ ...sources, environment })
-    return { config, settings: options.config ?? 'environment' }
-  }
-  const { preprocessEnvironment } = await import('@trimaran/container/image/environment')
-  const { loadContainerConfig } = await import('@trimaran/container/image/start')
-  const { config, settings } = await loadContainerConfig(
-    sources,
-    preprocessEnvironment(environment),
-  )
-  if ((environment['CUSTOM_INIT_SCRIPT'] ?? '') === '') return { config, settings }
-  const message = 'CUSTOM_INIT_SCRIPT was not run, and may change the configuration at startup'
-  const notices = [...config.notices, { level: 'warn', message, fields: {} } as const]
-  return { config: { ...config, notices }, settings }
-}
 
 const socketJson = ({ name, addresses, isLoopback, note, services }: ExposedSocket) => ({
   listener: name,

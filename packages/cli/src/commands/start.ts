@@ -4,10 +4,12 @@ interface StartOptions {
   readonly config?: string
   readonly override: readonly string[]
   readonly addScram?: readonly string[]
+  readonly check?: boolean
 }
 
 /** Runs one node in this process until it receives a shutdown signal. */
 export async function start(options: StartOptions): Promise<void> {
+  if (options.check === true) return (await import('./start-check.ts')).checkStart(options)
   const overrides = Object.fromEntries(parseOverrides(options.override))
   const { runNode } = await import('@trimaran/server/run-node')
   await runNode({

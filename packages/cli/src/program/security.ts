@@ -48,6 +48,7 @@ export const security = commandGroup('security', "inspect a node's security conf
     options: {
       '-c, --config <file>': 'server.properties; environment variables also apply, as with start',
       '-o, --override <key=value>': repeatable('override a setting from the file'),
+      '--add-scram <credential>': repeatable('an initial SCRAM user, as with start'),
       '--container': "use the image's defaults, variables and mounted files; implied in the image",
       '--strict': 'exit with code 1 on warnings too',
       ...jsonOption,

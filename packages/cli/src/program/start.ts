@@ -10,10 +10,12 @@ export const start = defineCommand('start', {
     '--add-scram <credential>': repeatable(
       'an initial SCRAM user: SCRAM-SHA-512=[name=admin,password=…]',
     ),
+    '--check': 'only report whether this configuration would start; binds and writes nothing',
   },
   examples: [
     'trimaran start',
     'trimaran start --config config/server.properties',
+    'trimaran start --check --config config/server.properties',
     'KAFKA_NODE_ID=2 trimaran start -o log.dirs=/var/lib/trimaran',
   ],
   load: async () => (await import('../commands/start.ts')).start,

@@ -34,7 +34,11 @@ export async function runContainer(
     prepareContainerService(assignments)
     return cli.run([name ?? 'console', ...rest.slice(1)])
   }
-  if (name === 'security') Object.assign(process.env, assignments, { TRIMARAN_CONTAINER: 'true' })
+  // These commands load the node's configuration as the image would, and start nothing.
+  if (name === 'security' || (name === 'start' && rest.includes('--check'))) {
+    Object.assign(process.env, assignments, { TRIMARAN_CONTAINER: 'true' })
+    return cli.run(rest)
+  }
   if (name === 'chart') {
     const { runChartStep } = await import('../chart/steps.ts')
     await runChartStep(rest.slice(1), cli)

@@ -96,6 +96,7 @@ export async function startContainer(
 interface Arguments {
   readonly configFile: string | null
   readonly overrides: Readonly<Record<string, string>>
+  readonly addScram?: readonly string[] | undefined
   readonly defaults?: Readonly<Record<string, string>>
   readonly defaultRegistryPort?: number | null
 }
@@ -123,7 +124,7 @@ function readArguments(args: readonly string[]): Arguments {
 
 /** Returns the configuration and its source: a file path or `environment`. */
 export async function loadContainerConfig(
-  { configFile, overrides, defaults, defaultRegistryPort = null }: Arguments,
+  { configFile, overrides, addScram, defaults, defaultRegistryPort = null }: Arguments,
   environment: EnvironmentVariables,
 ): Promise<{ readonly config: ServerConfig; readonly settings: string }> {
   const [{ loadConfig }, { parseServerProperties }, { readConfigFile }] = await Promise.all([
@@ -143,6 +144,7 @@ export async function loadContainerConfig(
         ...extraDefaults,
       },
       environment,
+      addScram,
       constrainedBytes: process.constrainedMemory(),
       ...(location?.overridesEnvironment === true
         ? { overrides: { ...Object.fromEntries(parseServerProperties(file)), ...overrides } }

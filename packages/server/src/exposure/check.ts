@@ -1,15 +1,16 @@
 /**
- * Implements `trimaran security check`, which reports a node's exposure: the sockets that its
- * configuration opens, and how each is protected.
+ * Implements `trimaran start --check` and `trimaran security check`, which evaluate a node's
+ * configuration without starting it.
  */
 import type { LogEvent } from '@trimaran/common'
-import { loadHttpAccess } from '../http/http-access.ts'
+import { loadHttpAccess, readAllowedHosts } from '../http/http-access.ts'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import {
   loadLinkSecurity,
   openLinkAuthenticator,
 } from '@trimaran/transport/link-security/open-authenticator'
 import { openTlsListeners } from '@trimaran/listener/open-tls-listeners'
+import { systemClock } from '@trimaran/runtime/clock'
 import { openRegistryTls } from '../registry/node-registry.ts'
 import { type Exposure, assessExposure } from './exposure.ts'
 import { type SecurityFinding, finding } from './protection.ts'
@@ -17,30 +18,53 @@ import { type SecurityFinding, finding } from './protection.ts'
 /** The startup warning that this check reports as an error. */
 const disabledMechanismMessage = 'SASL mechanism disabled'
 
-/**
- * Loads key stores and secrets as startup does, and adds their warnings to the exposure. It opens
- * neither a socket nor the data directory. Throws BAD_CONFIG.
- */
+/** Returns the node's exposure, with the warnings of its startup. Throws BAD_CONFIG. */
 export async function checkExposure(config: ServerConfig): Promise<Exposure> {
   const warnings: SecurityFinding[] = []
-  const collect: LogEvent = (level, message, details = {}) => {
-    if (level === 'warn' || level === 'error')
+  const exposure = await loadCredentials(config, (level, message, details = {}) => {
+    if ((level === 'warn' || level === 'error') && message !== disabledMechanismMessage)
       warnings.push(finding('warning', 'configuration', message, details))
-  }
-  for (const { level, message, fields } of config.notices)
-    if (message !== disabledMechanismMessage) collect(level, message, fields)
-  const http = config.httpListener === null ? null : await loadHttpAccess(config, collect)
-  http?.https?.close()
-  const registryTls = config.registryListener && (await openRegistryTls(config, collect))
-  registryTls?.close()
-  const tls = await openTlsListeners(config, collect)
-  tls?.close()
-  const links = await loadLinkSecurity(config)
-  const authenticator = await openLinkAuthenticator(config, collect, links)
-  authenticator?.close()
-  const exposure = assessExposure(config, links)
+  })
   const disabled = await findDisabledMechanisms(config)
   return { ...exposure, findings: [...disabled, ...exposure.findings, ...warnings] }
+}
+
+/**
+ * Throws the error with which a node would reject this configuration. Otherwise returns the lines
+ * of a report: the warnings that the node would log, and the verdict.
+ */
+export async function checkStartup(config: ServerConfig, source: string): Promise<string[]> {
+  const lines: string[] = []
+  await loadCredentials(config, (level, message, details = {}) => {
+    if (level === 'warn' || level === 'error')
+      lines.push(`warning: ${message} ${JSON.stringify(details)}`)
+  })
+  for (const mechanism of [...config.sasl.values()].flatMap(({ mechanisms }) => mechanisms)) {
+    if (mechanism.name !== 'OAUTHBEARER') continue
+    const { checkTokenVerifier } = await import('@trimaran/listener/token-verifier')
+    await checkTokenVerifier(mechanism.bearer, systemClock)
+  }
+  return [...lines, `The configuration will start (${source}).`]
+}
+
+/**
+ * Loads key stores and secrets as startup does. It opens neither a socket nor the data directory.
+ */
+async function loadCredentials(config: ServerConfig, logEvent: LogEvent): Promise<Exposure> {
+  for (const { level, message, fields } of config.notices) logEvent(level, message, fields)
+  const http = config.httpListener === null ? null : await loadHttpAccess(config, logEvent)
+  http?.https?.close()
+  const tls = await openTlsListeners(config, logEvent)
+  tls?.close()
+  const links = await loadLinkSecurity(config)
+  const authenticator = await openLinkAuthenticator(config, logEvent, links)
+  authenticator?.close()
+  if (config.registryListener !== null) {
+    readAllowedHosts(config)
+    const registryTls = await openRegistryTls(config, logEvent)
+    registryTls?.close()
+  }
+  return assessExposure(config, links)
 }
 
 /** A node may start with these, so this check is the only one that fails before a deployment. */
