@@ -10,6 +10,7 @@ import { allocatePorts } from '@trimaran/test-support/ports'
 import { measured, seconds } from '../../support/run.ts'
 import { isCiTier } from '../../support/tier.ts'
 import { installTool } from '../runtimes/tools.ts'
+import { hasRelease } from '../upgrade/release.ts'
 import { recordsAfterKill, shellIn, timeout } from './user-shell.ts'
 
 const root = join(import.meta.dirname, '../../..')
@@ -20,8 +21,15 @@ const url = `git+file://${shallowClone}`
 const { config, engines, version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const tarball = join(scratch, `trimaran-${version}.tgz`)
 
-/** A folder with programs that were written against earlier releases. */
-const released = process.env['TRIMARAN_RELEASED'] ?? ''
+/** The newest release. Its examples stand for the programs that follow its manual. */
+const release = '0a70170'
+/** What those examples import, besides vitest and kafkajs. */
+const exampleClients = ['@kafkajs/confluent-schema-registry', '@platformatic/kafka']
+  .map(name => {
+    const manifest = join(root, 'examples/node_modules', name, 'package.json')
+    return `${name}@${JSON.parse(readFileSync(manifest, 'utf8')).version}`
+  })
+  .join(' ')
 
 /** The oldest supported Node, such as `22.15.0`. */
 const oldest = `${engines.node.slice('>='.length)}.0`
@@ -103,22 +111,11 @@ describe.each([
     expect(await shell(`${onOldest} node perf.mjs`)).toContain(`${oldest} 20 true`)
   })
 
-  test.for([
-    ['a script against the commands of a release', () => `${onNode()} '${released}/program.sh'`],
-    [
-      'a program against its exports',
-      () => `${onNode()} cp '${released}/program.mjs' . && node program.mjs`,
-    ],
-    ['the API surface of releases', () => `'${released}/surface'`],
-  ])('%s still works', { tags: 'needs-release-fixtures' }, async ([, line]) => {
-    expect(await shell(line())).toMatch(/^ok |is kept$/m)
-  })
-
   test('tests of vitest, Jest and Node kill a leader', async () => {
     // pnpm fails on Jest's unapproved build scripts, which are not needed here. --ignore-scripts
     // would also skip our build, because adding the vitest peer dependency reinstalls the package.
     const flags = add === pnpm ? '--config.strict-dep-builds=false' : ''
-    await shell(`${add} vitest jest kafkajs typescript @types/node ${flags}`)
+    await shell(`${add} vitest jest kafkajs typescript @types/node ${exampleClients} ${flags}`)
     cpSync(join(import.meta.dirname, 'project'), directory, { recursive: true })
     expect(await shell('npx vitest run')).toContain('1 passed')
     expect(await shell('npx jest kill-leader')).toContain('1 passed')
@@ -129,6 +126,13 @@ describe.each([
       /● times out.*The test ended while waiting for until.members.*1 failed, 5 passed/s,
     )
     expect(await shell('node --test kill-leader.node.mjs')).toMatch(/pass 1\b/)
+  })
+
+  test.runIf(hasRelease(release))(`the examples of ${release} pass unchanged`, async () => {
+    const examples = join(directory, 'examples')
+    mkdirSync(examples)
+    await shellIn(root)(`git archive ${release}:examples | tar -x -C '${examples}'`)
+    expect(await shell('npx vitest run --root examples')).toMatch(/Test Files +9 passed \(9\)/)
   })
 
   test('trimaran test finds a bug on the oldest Node', async () => {

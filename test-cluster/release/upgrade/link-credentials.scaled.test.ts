@@ -27,7 +27,7 @@ import {
 } from './secured-cluster.ts'
 
 /** The newest release in CI, which builds it anyway, and otherwise the first with secured links. */
-const release = isCiTier ? '86d13bf' : '565b1ec'
+const release = isCiTier ? '0a70170' : '565b1ec'
 const scratch = scratchDirectory()
 const secret = { 'node.link.secret': 'the secret that replaces the passwords' }
 

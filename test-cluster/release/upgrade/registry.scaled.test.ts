@@ -10,7 +10,7 @@ import { MixedCluster } from './mixed-cluster.ts'
 import { hasRelease, extractRelease } from './release.ts'
 
 /** The newest release in CI, which builds it anyway, or else the last with the Fetch fault. */
-const release = isCiTier ? '86d13bf' : 'dce781a'
+const release = isCiTier ? '0a70170' : 'dce781a'
 const scratch = scratchDirectory()
 const eventually = { timeout: 30_000 }
 

@@ -17,6 +17,7 @@ const releases = [
   { commit: '62c014b', hasGroups: true, hasUsers: true },
   { commit: 'dce781a', hasGroups: true, hasUsers: true },
   { commit: '86d13bf', hasGroups: true, hasUsers: true },
+  { commit: '0a70170', hasGroups: true, hasUsers: true },
 ]
 const fixtures = process.env['TRIMARAN_RELEASED']
 /** CI builds no release here if it has the stored clusters below, which cover their data. */

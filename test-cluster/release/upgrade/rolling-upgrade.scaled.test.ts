@@ -31,6 +31,8 @@ const releases = [
   { commit: 'dce781a', format: 2 },
   // It enters format 5 only with a mirror or a dead-letter queue.
   { commit: '86d13bf', format: 2 },
+  // It enters format 6 only with a streams group or an ACL with a subnet.
+  { commit: '0a70170', format: 2 },
 ]
 const release = releases[0].commit
 const settings = {

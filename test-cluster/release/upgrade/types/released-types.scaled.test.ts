@@ -14,7 +14,7 @@ import { exceptions } from './exceptions.ts'
 import { describeBreak, entriesOf, PackageComparison, pathOf } from './package-comparison.ts'
 
 /** The first release has no declarations. install/project/released-types.mts lists its types. */
-const allCommits = ['b01e947', '565b1ec', '62c014b', 'dce781a', '86d13bf']
+const allCommits = ['b01e947', '565b1ec', '62c014b', 'dce781a', '86d13bf', '0a70170']
 /** Each release must be built, so CI compares only the oldest and the newest. */
 const commits = isCiTier ? [allCommits[0], allCommits.at(-1)] : allCommits
 const root = join(import.meta.dirname, '../../../..')
