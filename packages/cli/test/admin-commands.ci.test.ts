@@ -1,7 +1,5 @@
-import { PassThrough, Writable } from 'node:stream'
 import { startCluster } from '@trimaran/testkit'
 import { expect, test } from 'vitest'
-import { confirm } from '@trimaran/terminal/confirm'
 import { sizeText } from '../src/commands/topic-sizes.ts'
 import { command, commandFor } from '@trimaran/test-support/cli/in-process-cli'
 import { startTrimaran } from '@trimaran/test-support/cli/local-cli'
@@ -155,20 +153,4 @@ test('lag is an upper bound without commits, and offsets are reset by time, by n
   expect((await trimaran('groups reset idle --topic first')).stderr).toContain('has 1 member')
   reading.child.kill()
   await reading.ended
-})
-
-test('a user at a terminal must confirm before records may be lost', async () => {
-  const respond = async (text: string): Promise<boolean> => {
-    const input = Object.assign(new PassThrough(), { isTTY: true })
-    input.end(`${text}\n`)
-    return confirm('Lose them?', {
-      input,
-      output: new Writable({ write: (_, __, done) => done() }),
-    })
-  }
-  expect(await respond('yes')).toBe(true)
-  expect(await respond('y')).toBe(false)
-  expect(await confirm('Lose them?', { input: new PassThrough(), output: process.stderr })).toBe(
-    true,
-  )
 })

@@ -32,7 +32,11 @@ test('an unclean election reports what the only replica keeps and loses, and ret
     { errorCode: errorCodes.LEADER_NOT_AVAILABLE },
   ])
   await client.close()
-  expect(await run('elect', '--type', 'unclean')).toEqual({
+  expect(await run('elect', '--type', 'unclean')).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/No leader was elected.*add --yes/),
+  })
+  expect(await run('elect', '--type', 'unclean', '--yes')).toEqual({
     code: 0,
     stderr:
       'orders-0 has no leader. Node 1 has lost at least 2 offsets to missing or corrupt files.\n' +
@@ -50,7 +54,9 @@ test('an unclean election reports what the only replica keeps and loses, and ret
   expect((await run('topics', 'describe', 'orders')).stdout).toContain(
     'orders-0 has corrupt records on node 1',
   )
-  expect(await run('elect', '--type', 'unclean', '--topic', 'orders')).toMatchObject({ code: 0 })
+  expect(await run('elect', '--type', 'unclean', '--topic', 'orders', '--yes')).toMatchObject({
+    code: 0,
+  })
   expect((await read(0)).values[0]?.[0]).toBe('1')
   expect(await produceSomewhere(cluster, 'orders', 0, 'new')).toBe(8)
 })

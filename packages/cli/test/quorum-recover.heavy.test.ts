@@ -32,7 +32,7 @@ test('a working quorum is left alone, and one without a majority is recovered fr
     code: 1,
     stderr: expect.stringContaining('is in a working quorum led by'),
   })
-  expect(await trimaran('quorum', 'recover', dataOf(1), '--force')).toMatchObject({
+  expect(await trimaran('quorum', 'recover', dataOf(1), '--force', '--yes')).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('Node 1 is running. Stop it first'),
   })
@@ -40,7 +40,7 @@ test('a working quorum is left alone, and one without a majority is recovered fr
     await local('cluster', 'kill', String(id))
     rmSync(dataOf(id), { recursive: true })
   }
-  const { stdout, code } = await local('quorum', 'recover')
+  const { stdout, code } = await local('quorum', 'recover', '--yes')
   expect(stdout).toMatch(
     /^Node 2 has the metadata .*\nKeeps: +1 topic \(orders\)[^]*quorum is recovered/,
   )
@@ -63,7 +63,7 @@ test('a running node, as in a pod, recovers the quorum without a restart', async
   const soon = { timeout: 30_000 }
   await expect.poll(() => readyz(1), soon).toBe('waits for a leader of the quorum\n')
   expect(await readyz(2)).toBe('ok\n')
-  expect(await trimaran('quorum', 'recover', dataOf(2))).toMatchObject({
+  expect(await trimaran('quorum', 'recover', dataOf(2), '--yes')).toMatchObject({
     code: 0,
     stdout: expect.stringContaining('quorum is recovered. Node 2 is the leader.'),
   })
@@ -88,7 +88,7 @@ test('a single node with a destroyed metadata log rebuilds its topics from their
   })
   const names = readdirSync(join(dataOf(1), 'quorum')).filter(name => name !== '.ballast')
   expect(names.sort()).toEqual(['last-durable', 'level', 'node-location.json'])
-  const done = await trimaran('quorum', 'recover', dataOf(1), '--json')
+  const done = await trimaran('quorum', 'recover', dataOf(1), '--json', '--yes')
   expect(existsSync(join(JSON.parse(done.stdout).formerLog, 'level'))).toBe(true)
   await local('cluster', 'up', '-d')
   await produce('c\n')

@@ -199,7 +199,12 @@ describe('topics truncate', () => {
     expect(await ok(`topics truncate ${topic} --dry-run`)).toContain('would delete 3 records')
     expect((await run(`topics truncate ${topic} missing`)).code).toBe(1)
     expect((await run(`topics truncate ${topic} -p 0 -p 3`)).code).toBe(2)
-    expect(await ok(`topics truncate ${topic} -p 0 -p 2`)).toBe(
+    for (const flags of ['', ' --json'])
+      expect(await run(`topics truncate ${topic}${flags}`)).toMatchObject({
+        code: 1,
+        stderr: expect.stringMatching(/without a terminal[^]*Nothing was deleted.*add --yes/),
+      })
+    expect(await ok(`topics truncate ${topic} -p 0 -p 2 --yes`)).toBe(
       `Deleted 2 records in 2 partitions of ${topic}.\n`,
     )
     expect(await all(topic)).toBe('1\n')
@@ -212,7 +217,7 @@ describe('topics truncate', () => {
   test('says why a compacted topic cannot be emptied', async () => {
     const topic = await newTopic('-c cleanup.policy=compact')
     await ok(`produce ${topic} --key k`, 'a\n')
-    const outcome = await run(`topics truncate ${topic}`)
+    const outcome = await run(`topics truncate ${topic} --yes`)
     expect(outcome).toMatchObject({ code: 1, stderr: expect.stringContaining('cleanup.policy') })
   })
 })

@@ -89,10 +89,10 @@ describe('schemas', () => {
     expect(await ok('schemas delete old latest')).toBe('Soft-deleted version 2 of subject "old".\n')
     expect(await run('schemas show old 2')).toMatchObject(failure(1, /has no version 2/))
     expect(await json('schemas list old --deleted')).toHaveLength(2)
-    expect(await json('schemas delete old 2 --permanent')).toMatchObject({ versions: [2] })
-    expect(await json('schemas delete old --permanent')).toMatchObject({ versions: [1] })
+    expect(await json('schemas delete old 2 --permanent --yes')).toMatchObject({ versions: [2] })
+    expect(await json('schemas delete old --permanent --yes')).toMatchObject({ versions: [1] })
     expect(await json('schemas list --deleted')).not.toContain('old')
-    expect(await run('schemas delete old --permanent')).toMatchObject(failure(1, /404/))
+    expect(await run('schemas delete old --permanent --yes')).toMatchObject(failure(1, /404/))
   })
 
   test('config sets and resets the level and mode together', async () => {

@@ -44,7 +44,7 @@ describe('acls', () => {
     const entry = { principal: 'User:dan', host: 'app.example', operation: 3, permissionType: 2 }
     await createAcls(client, [{ ...resource, ...entry }])
     expect((await run('acls list --topic hosts')).stderr).toMatch(/match no client.*app\.example/)
-    await run('acls delete --topic hosts')
+    await run('acls delete --topic hosts --yes')
   })
 
   test('list shows all ACLs that apply to a name, and delete removes only exact matches', async () => {
@@ -54,7 +54,7 @@ describe('acls', () => {
     expect(await names()).toEqual(['pay', 'payments'])
     expect((await run('acls delete --topic payments --dry-run')).stdout).toContain('Would delete')
     expect(await names()).toEqual(['pay', 'payments'])
-    expect((await run('acls delete --topic payments')).stdout).toBe(
+    expect((await run('acls delete --topic payments --yes')).stdout).toBe(
       'Deleted: allow User:cat read on topic payments\n',
     )
     expect(await names()).toEqual(['pay'])

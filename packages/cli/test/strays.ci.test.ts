@@ -105,7 +105,7 @@ const contentOf = async (topic: string, partition = 0): Promise<string> =>
 
 const trimaran = (...args: string[]) => command(args)
 const restore = (...args: string[]) =>
-  trimaran('strays', 'restore', ...args, '-b', cluster.bootstrapServers)
+  trimaran('strays', 'restore', ...args, '--yes', '-b', cluster.bootstrapServers)
 
 test('truncated tails from two nodes are restored once, after newer records', async () => {
   // The producer has sent d=4 again. The record a=1 is twice in the tail, and once before it.
@@ -285,7 +285,7 @@ test('delete removes only the specified folders', async () => {
   )
   expect((await trimaran('strays', 'delete', data)).code).toBe(2)
   await trimaran('strays', 'delete', data, '--all', '--dry-run')
-  const { stderr } = await trimaran('strays', 'delete', data, '--topic', 'one')
+  const { stderr } = await trimaran('strays', 'delete', data, '--topic', 'one', '--yes')
   expect(stderr).toContain('1 directory has committed records')
   expect([existsSync(one), existsSync(two)]).toEqual([false, true])
 })

@@ -73,7 +73,7 @@ test('an unclean election previews the loss of records that are corrupt on all r
   for (const node of [1, 2, 3]) flip('log', 200_000, node)
   expect((await run('verify')).code).toBe(4)
   await expect
-    .poll(() => run('elect --type unclean'), polling)
+    .poll(() => run('elect --type unclean --yes'), polling)
     .toMatchObject({
       stdout: 'Elected a leader for orders-0.\n',
       stderr: expect.stringMatching(

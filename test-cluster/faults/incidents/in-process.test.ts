@@ -155,7 +155,7 @@ test('an unclean election', async () => {
   expect(await write(client, 'orders', 120)).toBe(errorCodes.NONE)
   await cluster.stop(first)
   await cluster.restart(second)
-  await trimaran('elect --type unclean --topic orders --partition 0')
+  await trimaran('elect --type unclean --topic orders --partition 0 --yes')
   await cluster.restart(first)
   const ofFiles = await expectReported(scene, {
     rule: 'recordsLost',

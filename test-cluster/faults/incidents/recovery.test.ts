@@ -79,7 +79,7 @@ test('records that were not known to be committed are restored after an unclean 
   process.kill(cluster.pid(1), 'SIGKILL')
   await cluster.one('restart', 2)
   await expect.poll(() => cluster.leaderOf('orders', 0), pollOptions).toBe(-1)
-  await cluster.trimaran('elect', '--type', 'unclean', '--topic', 'orders')
+  await cluster.trimaran('elect', '--type', 'unclean', '--topic', 'orders', '--yes')
   await cluster.one('restart', 1)
   await cluster.whenHealed()
   const strays = (await cluster.statuses()).flatMap(status => status.strays)

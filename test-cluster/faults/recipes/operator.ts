@@ -12,6 +12,14 @@ import { defaultDirectory, writeState } from '@trimaran/local-cluster/processes/
 import { onTestFinished, vi } from 'vitest'
 import { cliMain } from '../../support/run.ts'
 
+const promptingCommands = [
+  'acls delete',
+  'elect --type',
+  'quorum recover',
+  'strays delete',
+  'strays restore',
+]
+
 const root = join(import.meta.dirname, '../../..')
 
 /** Returns the `sh` blocks under a heading. */
@@ -48,7 +56,9 @@ export class Operator {
     const program = (name: string, line: string): void =>
       writeFileSync(join(this.#bin, name), `#!/bin/sh\n${line}\n`, { mode: 0o755 })
     program('npx', 'exec "$@"')
-    program('trimaran', `exec '${process.execPath}' '${cliMain}' "$@"`)
+    // The manual's commands are for a terminal, where the operator would type yes.
+    const consent = `case "$1 $2" in ${promptingCommands.map(each => `'${each}'`).join('|')}) set -- "$@" --yes ;; esac`
+    program('trimaran', `${consent}\nexec '${process.execPath}' '${cliMain}' "$@"`)
     onTestFinished(async () => {
       await this.run('trimaran cluster down || true')
       rmSync(this.directory, { recursive: true, force: true })

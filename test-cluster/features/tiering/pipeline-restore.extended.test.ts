@@ -132,7 +132,7 @@ async function runDrill({ access }: S3Server): Promise<void> {
     ordersPerBatch,
   )
   expect(await run('topics delete orders')).toMatchObject({ code: 0 })
-  expect((await run('tier take-over --force')).stderr).toContain('read-only source')
+  expect((await run('tier take-over --force --yes')).stderr).toContain('read-only source')
 }
 
 test.runIf(hasS3Server)(

@@ -64,7 +64,9 @@ async function consume(cluster: CliCluster): Promise<number[]> {
 }
 
 async function recover(cluster: CliCluster, lastTieredOffset: number): Promise<void> {
-  expect(await trimaran('quorum', 'recover', cluster.dataDirectory(1), '--force')).toMatchObject({
+  expect(
+    await trimaran('quorum', 'recover', cluster.dataDirectory(1), '--force', '--yes'),
+  ).toMatchObject({
     code: 0,
   })
   await cluster.one('restart', 1)

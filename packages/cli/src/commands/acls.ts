@@ -11,7 +11,7 @@ import { printable } from '@trimaran/common/printable'
 import { CliError, formatCount, UsageError } from '@trimaran/common/tool'
 import { canMatchHost } from '@trimaran/metadata'
 import { type Acl, aclPermissions, Authorizer, patternTypes } from '@trimaran/protocol'
-import { confirm } from '@trimaran/terminal/confirm'
+import { requireConfirmation } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice, printWarning, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
@@ -95,8 +95,7 @@ export async function enforceSubnets(
     const found = await findInactiveSubnets(client, await describeAcls(client))
     if (found.length === 0 || options.dryRun === true) return found
     const question = `${formatTable(found)}\nThese ACLs have had no effect so far, and will allow or deny access from now on. Releases up to 0.6.0 can then no longer run this cluster.`
-    if (options.yes !== true && !(await confirm(question)))
-      throw new CliError('Nothing was changed.')
+    await requireConfirmation(question, options)
     await createEnforcedAcls(client, found)
     return found
   })
@@ -180,8 +179,7 @@ export async function remove(options: RemoveOptions, command: RunningCommand): P
     await warnAboutOpenResources(client, found)
     if (options.dryRun === true) return found
     const question = `${formatTable(found)}\nThis deletes ${formatCount(found.length, 'ACL')}.`
-    if (options.yes !== true && !(await confirm(question)))
-      throw new CliError('Nothing was deleted.')
+    await requireConfirmation(question, options, 'Nothing was deleted.')
     // Delete only the ACLs that were shown, not matching ones added since.
     return deleteAcls(client, found)
   })

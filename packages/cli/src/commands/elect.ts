@@ -1,8 +1,8 @@
 import { errorCodes } from '@trimaran/protocol'
-import type { ClusterClient } from '@trimaran/client'
+import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { confirm } from '@trimaran/terminal/confirm'
+import { requireConfirmation } from '@trimaran/terminal/confirm'
 import { printLine, printJson } from '@trimaran/terminal/output'
 import { findCorruptLeaders, findLeaderless } from './leaderless.ts'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -19,6 +19,8 @@ interface ElectOptions extends ClientCommandOptions {
   readonly yes?: boolean
 }
 
+type Selection = Parameters<typeof electLeaders>[2]
+
 const explainedPartitionsMax = 20
 
 export async function elect(options: ElectOptions): Promise<void> {
@@ -30,10 +32,9 @@ export async function elect(options: ElectOptions): Promise<void> {
       partition === undefined
         ? partitionsOfTopics([await client.topic(name)])
         : [{ topic: name, partition }]
-    const partitions = topic === undefined ? null : await selectPartitions(topic)
-    if (options.type === 'unclean' && !(await confirmDataLoss(client, options))) {
-      throw new CliError('No leader was elected.')
-    }
+    const selected = topic === undefined ? null : await selectPartitions(topic)
+    const partitions =
+      options.type === 'unclean' ? await confirmDataLoss(client, selected, options) : selected
     const response = await electLeaders(client, options.type === 'unclean', partitions)
     requireSuccess(response)
     const items = response.outcomes
@@ -48,11 +49,17 @@ export async function elect(options: ElectOptions): Promise<void> {
 }
 
 /**
- * Prints what each partition would keep and lose, and asks for confirmation in a terminal unless
- * `--yes` is set.
+ * Prints what each partition would keep and lose, and returns the partitions to which the user
+ * consents. `--yes` covers the whole selection (null for all partitions). A typed answer covers
+ * only those that were found here, and not one that goes offline later or is hidden from the user.
  */
-async function confirmDataLoss(client: ClusterClient, options: ElectOptions): Promise<boolean> {
+async function confirmDataLoss(
+  client: ClusterClient,
+  selected: Selection,
+  options: ElectOptions,
+): Promise<Selection> {
   const { topics } = await client.metadata(options.topic === undefined ? null : [options.topic])
+  requireSelection(topics, options)
   const found = await Promise.all([
     findLeaderless(client, topics, null),
     findCorruptLeaders(client, topics, null),
@@ -60,7 +67,9 @@ async function confirmDataLoss(client: ClusterClient, options: ElectOptions): Pr
   const reports = found
     .flat()
     .filter(({ partition }) => options.partition === undefined || partition === options.partition)
-  if (reports.length === 0) return true
+  const consented =
+    options.yes === true ? selected : reports.map(({ topic, partition }) => ({ topic, partition }))
+  if (reports.length === 0) return consented
   // `choice` is the proposed unclean election, or null if no replica can be elected. Its `means`
   // text says what the election would keep and lose.
   const lines = reports
@@ -73,8 +82,24 @@ async function confirmDataLoss(client: ClusterClient, options: ElectOptions): Pr
   if (reports.length > explainedPartitionsMax)
     lines.push(`The same applies to ${reports.length - explainedPartitionsMax} more partitions.`)
   process.stderr.write(`${lines.join('\n')}\n`)
-  if (options.yes === true || process.stdin.isTTY !== true) return true
-  return confirm(
+  await requireConfirmation(
     'This elects a leader for each partition. Records stored only on the other replicas will be lost.',
+    options,
+    'No leader was elected.',
   )
+  return consented
+}
+
+/** Otherwise a mistyped name would be reported as a partition that needs no election. */
+function requireSelection(
+  topics: readonly TopicMetadata[],
+  { topic, partition }: ElectOptions,
+): void {
+  const exists = topics.some(each =>
+    each.partitions.some(({ partitionIndex }) => partitionIndex === partition),
+  )
+  if (topic !== undefined && partition !== undefined && !exists)
+    throw new CliError(
+      `Partition ${toPartitionName({ topic, partition })} does not exist, or you are not authorized to describe it.`,
+    )
 }

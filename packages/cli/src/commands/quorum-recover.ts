@@ -29,7 +29,7 @@ import { type MirrorState, Settings, stateAfterRecovery } from '@trimaran/metada
 import { requestRecovery } from '@trimaran/server/recovery/recovery-request'
 import { readConfigFile } from '@trimaran/server/run-node'
 import { missingLogDirText } from '@trimaran/server/stored-log-dirs'
-import { confirm } from '@trimaran/terminal/confirm'
+import { requireConfirmation } from '@trimaran/terminal/confirm'
 import { requireLocalNodes, resolveClientSecurity } from '../find-cluster.ts'
 import { bold, printJson, printLine } from '@trimaran/terminal/output'
 import type { ClusterCommandOptions } from '../program/options.ts'
@@ -77,7 +77,7 @@ export async function recover(
     return
   }
   const question = `This creates a new quorum with node ${nodeId} as its only voter.`
-  if (options.yes !== true && !(await confirm(question))) throw new CliError('Nothing was changed.')
+  await requireConfirmation(question, options)
   if (local !== null) {
     await stopNodes(local.directory, [nodeId])
     // The node may have fetched more metadata since the plan was made.

@@ -17,7 +17,7 @@ import { formatBytes } from '@trimaran/common/format'
 import type { RestoreProgress, RestoreReport } from '@trimaran/common/restore-report'
 import { CliError, formatCount } from '@trimaran/common/tool'
 import { errorCodes, privateApis, type RequestOf } from '@trimaran/protocol'
-import { confirm } from '@trimaran/terminal/confirm'
+import { requireConfirmation } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice, printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
@@ -26,6 +26,7 @@ import { printRestoreReport } from './restore-report.ts'
 
 interface RestoreOptions extends ClientCommandOptions {
   readonly dryRun?: boolean
+  readonly yes?: boolean
   readonly tier?: string
   readonly excludeTopic: readonly string[]
   readonly excludePartition: readonly string[]
@@ -120,13 +121,7 @@ export async function restore(options: RestoreOptions): Promise<void> {
     if (report.blockers.length > 0) throw new CliError(report.blockers.join('\n'))
     if (isDryRun) return
     if (isNewRestore) {
-      const question =
-        'Groups may skip input whose output was lost, unless you reset them afterwards.'
-      if (report.mayGroupsSkipInput && !(await confirm(question)))
-        throw new CliError('Nothing was changed. To accept these offsets, add --latest-offsets.')
-      const rewind = 'Some groups restart at the log start offsets, and process all records again.'
-      if (report.groupOffsetsTimeMs === null && !(await confirm(rewind)))
-        throw new CliError('Nothing was changed. Choose --latest-offsets or --exclude-partition.')
+      await confirmGroupOffsets(report, options)
       // Check again, because clients may have written records during the minutes that planning can
       // take.
       const empty = await requireEmptyTopics(client)
@@ -143,6 +138,21 @@ export async function restore(options: RestoreOptions): Promise<void> {
       "Retention deletes none of the old cluster's objects until this cluster is their only owner. Unless this is a drill, shut the old cluster down permanently and run: trimaran tier take-over",
     )
   })
+}
+
+/** Asks only if the restored offsets make groups skip records or process all of them again. */
+async function confirmGroupOffsets(report: RestoreReport, options: RestoreOptions): Promise<void> {
+  if (report.mayGroupsSkipInput)
+    await requireConfirmation(
+      'Groups may skip input whose output was lost, unless you reset them afterwards.',
+      options,
+    )
+  if (report.groupOffsetsTimeMs === null)
+    await requireConfirmation(
+      'Some groups restart at the log start offsets, and process all records again.',
+      options,
+      'Nothing was changed. To avoid the rewind, choose --latest-offsets or --exclude-partition.',
+    )
 }
 
 /** Lists the topics that the caller may describe, once all their partitions have a leader. */

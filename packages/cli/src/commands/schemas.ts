@@ -1,9 +1,9 @@
 import { printable, printableJson } from '@trimaran/common/printable'
-import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
+import { exitCodes, UsageError } from '@trimaran/common/tool'
 import type { RegisteredSchema, SchemaName } from '@trimaran/registry/rest-client'
 import { SchemaError } from '@trimaran/schema/format'
 import { parseJson, printJson as formatJson } from '@trimaran/schema/json-text'
-import { confirm } from '@trimaran/terminal/confirm'
+import { requireConfirmation } from '@trimaran/terminal/confirm'
 import { dim, printJson, printLine, printNotice, table } from '@trimaran/terminal/output'
 import type { RegistryOptions } from '../program/options.ts'
 import { hasStatus, withRegistry } from '../schemas/registry-connection.ts'
@@ -156,8 +156,7 @@ export async function remove(
     const label = schemaNameText({ by: 'subject', name: subject, ...(version && { version }) })
     if (permanent) {
       const question = `This permanently deletes ${label}, which can make records undecodable.`
-      if (options.yes !== true && !(await confirm(question)))
-        throw new CliError('Nothing was deleted.')
+      await requireConfirmation(question, options, 'Nothing was deleted.')
       // The registry requires a soft delete first, and responds with 404 if that is already done.
       await registry.delete(subject, { version }).catch((error: unknown) => {
         if (!hasStatus(error, 404)) throw error

@@ -5,10 +5,10 @@
  */
 import type { Command } from 'commander'
 import type { ClusterClient } from '@trimaran/client'
-import { CliError, formatCount, exitCodes, UsageError } from '@trimaran/common/tool'
+import { formatCount, exitCodes, UsageError } from '@trimaran/common/tool'
 import { containsLostRecords } from '@trimaran/log/formats'
 import { withClient } from '@trimaran/terminal/with-client'
-import { confirm } from '@trimaran/terminal/confirm'
+import { requireConfirmation } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import type { ClientCommandOptions } from '../program/options.ts'
 import type { LogComparison } from '../strays/comparison.ts'
@@ -94,8 +94,7 @@ export async function restore(
       if (options.json === true) printJson(plans.map(planJson))
       else for (const line of planLines(plans)) printLine(line)
       if (options.dryRun === true) return
-      if (options.yes !== true && !(await confirm(confirmationText(plans))))
-        throw new CliError('Nothing was restored.')
+      await requireConfirmation(confirmationText(plans), options, 'Nothing was restored.')
       const restoredCount = await executePlans(client, plans, options, done)
       print(`Restored ${formatCount(restoredCount, 'record')}.`)
     })

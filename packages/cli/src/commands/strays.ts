@@ -2,11 +2,11 @@
  * `trimaran strays list` and `strays delete`. A stray directory (`*-stray`) holds quarantined
  * records: log segments that a node moved aside instead of deleting them.
  */
-import { CliError, formatCount, UsageError } from '@trimaran/common/tool'
+import { formatCount, UsageError } from '@trimaran/common/tool'
 import type { Cell } from '@trimaran/common/text-table'
 import { isExpirable, containsLostRecords, type StrayMetadata } from '@trimaran/log/formats'
 import { offsetsText, strayReasonTexts } from '@trimaran/server/stray-lines'
-import { confirm } from '@trimaran/terminal/confirm'
+import { requireConfirmation } from '@trimaran/terminal/confirm'
 import {
   formatTimeAgo,
   colouredCell,
@@ -66,7 +66,7 @@ export async function remove(
   }
   if (options.dryRun === true || directories.length === 0) return
   const question = `This permanently deletes ${formatCount(directories.length, 'directory', 'directories')}.`
-  if (options.yes !== true && !(await confirm(question))) throw new CliError('Nothing was deleted.')
+  await requireConfirmation(question, options, 'Nothing was deleted.')
   for (const { path } of directories) removePathSync(path, { recursive: true, force: true })
   await waitForStrayStatusUpdate(found, directories)
   if (options.json !== true)

@@ -12,7 +12,7 @@ import { printable } from '@trimaran/common/printable'
 import { CliError, formatCount } from '@trimaran/common/tool'
 import { formatDuration } from '@trimaran/diagnostics/format'
 import { errorCodes, type IncomingResponseOf, privateApis } from '@trimaran/protocol'
-import { confirm } from '@trimaran/terminal/confirm'
+import { requireConfirmation } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
@@ -137,11 +137,10 @@ function run(operation: 'fork' | 'takeOver', options: Options): Promise<void> {
       : [...describeTakeover(plan), ...(options.force === true ? [] : describeWait(plan))]
     if (options.dryRun === true) return report(false, plan, description)
     for (const line of description) printNotice(printable(line))
-    if (
-      options.yes !== true &&
-      !(await confirm(isFork ? 'Switch to a new prefix?' : 'Take over these prefixes?'))
+    await requireConfirmation(
+      isFork ? 'Switch to a new prefix?' : 'Take over these prefixes?',
+      options,
     )
-      throw new CliError('Nothing was changed.')
     if (!isFork && options.force !== true) await waitForLeases(plan)
     // Only this broker has observed the leases since the plan. Its connection may have closed.
     const connection = broker.isOpen ? broker : await client.nodeAt(broker)
@@ -172,8 +171,7 @@ export function confirmMove(options: Omit<Options, 'force'>): Promise<void> {
       return report(false, plan, ['No move needs to be confirmed.'])
     if (options.dryRun === true) return report(false, plan, describeMove(plan))
     for (const line of describeMove(plan)) printNotice(printable(line))
-    if (options.yes !== true && !(await confirm('Is the original cluster gone for good?')))
-      throw new CliError('Nothing was changed.')
+    await requireConfirmation('Is the original cluster gone for good?', options)
     const result = await alterTier(await client.anyBroker(), 'confirmMove', plan.tierId)
     report(true, result, [
       `Confirmed the move. Deletions from ${result.location}${result.tierId}/ resume.`,

@@ -3,7 +3,7 @@ import { earliest, latest, listOffsets, outcomeText, type ClusterClient } from '
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, formatCount, exitCodes, UsageError } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
-import { confirm } from '@trimaran/terminal/confirm'
+import { requireConfirmation } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice, red } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
@@ -46,8 +46,7 @@ export async function truncate(
       return
     }
     const question = `This permanently deletes ${truncationSummary(truncations)}.`
-    if (options.yes !== true && !(await confirm(question)))
-      throw new CliError('Nothing was deleted.')
+    await requireConfirmation(question, options, 'Nothing was deleted.')
     const outcomes: TruncationResult[] = []
     for (const [topic, topicTruncations] of Map.groupBy(
       truncations,

@@ -1,4 +1,4 @@
-import { clientOptions, clusterOptions, propertyOptions } from './options.ts'
+import { clientOptions, clusterOptions, propertyOptions, yesOption } from './options.ts'
 import {
   commandGroup,
   oneOf,
@@ -63,7 +63,7 @@ export const elect = defineCommand('elect', {
     '--type <type>': oneOf(['preferred', 'unclean']),
     '-t, --topic <topic>': 'only partitions of this topic (default: all topics)',
     '-p, --partition <number>': wholeNumber('one partition of --topic', 0),
-    '-y, --yes': 'skip the confirmation prompt before an unclean election',
+    ...yesOption,
     ...clientOptions,
   },
   examples: ['trimaran elect', 'trimaran elect --type unclean --topic orders --partition 3'],
@@ -125,7 +125,7 @@ export const quorum = commandGroup('quorum', 'inspect, resize and recover the me
       '--from <directory>': "read the metadata from a copy of another node's directory",
       '--force': 'recover even if other voters have a leader, abandoning their quorum',
       '--dry-run': 'show what would be kept and lost, without changing anything',
-      '-y, --yes': 'skip the confirmation prompt',
+      ...yesOption,
       ...propertyOptions,
       ...clusterOptions,
     },

@@ -7,14 +7,14 @@ import {
   selectionOptions,
   sourceOptions,
 } from './mirror-options.ts'
-import { clientOptions } from './options.ts'
+import { clientOptions, yesOption } from './options.ts'
 
 const topicOption = {
   '-t, --topic <name>': repeatable('a topic, or a prefix that ends in *; without it, all topics'),
 }
 const cutoverOptions = {
   ...topicOption,
-  '-y, --yes': 'consent without a prompt; required without a terminal',
+  ...yesOption,
   '--allow-split-groups': 'accept groups that also have offsets for topics that do not move',
 }
 
@@ -143,7 +143,7 @@ export const mirror = commandGroup('mirror', 'copy a running Kafka cluster, keep
   }),
   defineCommand('finish', {
     description: 'make promoted topics ordinary ones that cannot go back; needs no source',
-    options: { ...topicOption, '-y, --yes': 'skip the prompt; scripts need it', ...clientOptions },
+    options: { ...topicOption, ...yesOption, ...clientOptions },
     examples: ['trimaran mirror finish -b new:9092'],
     load: async () => (await import('../commands/mirror/cutover.ts')).finishTopics,
   }),

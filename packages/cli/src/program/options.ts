@@ -127,3 +127,8 @@ export interface LocalCommandOptions {
   readonly dir: string
   readonly json?: boolean
 }
+
+/** The option of every command that calls `confirm`. */
+export const yesOption = {
+  '-y, --yes': 'consent without a prompt; required without a terminal',
+} as const

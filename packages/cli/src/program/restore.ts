@@ -3,7 +3,7 @@
  * after its tier ID.
  */
 import { defineCommand, repeatable, wholeNumber } from './define-command.ts'
-import { clientOptions } from './options.ts'
+import { clientOptions, yesOption } from './options.ts'
 
 export const restore = defineCommand('restore', {
   description: 'restore a lost cluster from its tiered storage bucket into a new, empty cluster',
@@ -19,6 +19,7 @@ export const restore = defineCommand('restore', {
     '--keep-user <name>': repeatable("keep this user's credentials in the new cluster"),
     '--max-replication-factor <count>': wholeNumber('use fewer replicas in a smaller cluster', 1),
     '--allow-no-authorizer': 'restore a cluster that enforced ACLs into one that does not',
+    ...yesOption,
     ...clientOptions,
   },
   examples: ['trimaran restore --dry-run', 'trimaran restore'],

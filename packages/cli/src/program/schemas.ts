@@ -5,7 +5,7 @@ import {
   withSuggestions,
   wholeNumber,
 } from './define-command.ts'
-import { clientOptions, registryOption } from './options.ts'
+import { clientOptions, registryOption, yesOption } from './options.ts'
 
 const { '-b, --bootstrap-server <host:port,…>': _, ...clusterSelection } = clientOptions
 const commonOptions = { ...registryOption, ...clusterSelection }
@@ -75,7 +75,7 @@ export const schemas = commandGroup('schemas', 'manage the schemas in a schema r
     arguments: ['<subject>', ['[version]', 'a version number or latest; defaults to all versions']],
     options: {
       '--permanent': 'delete permanently, which can make existing records undecodable',
-      '-y, --yes': 'do not ask for confirmation',
+      ...yesOption,
       ...commonOptions,
     },
     examples: ['trimaran schemas delete orders-value 2'],

@@ -1,4 +1,4 @@
-import { clientOptions, jsonOption } from './options.ts'
+import { clientOptions, jsonOption, yesOption } from './options.ts'
 import {
   commandGroup,
   oneOf,
@@ -89,7 +89,7 @@ export const acls = commandGroup('acls|acl', 'manage ACLs and check authorizatio
   defineCommand('delete|rm', {
     description: 'delete the ACLs that match these filters exactly',
     options: {
-      '-y, --yes': 'skip the confirmation prompt',
+      ...yesOption,
       '--dry-run': 'only show what would be deleted',
       '--recovery-lockdown': 'delete the deny-all ACLs that quorum recover added',
       ...filterOptions,
@@ -100,7 +100,7 @@ export const acls = commandGroup('acls|acl', 'manage ACLs and check authorizatio
   defineCommand('enforce-subnets', {
     description: 'review and enforce the subnet ACLs that an earlier release stored without effect',
     options: {
-      '-y, --yes': 'skip the confirmation prompt',
+      ...yesOption,
       '--dry-run': 'only show what would be enforced',
       ...clientOptions,
     },

@@ -2,7 +2,7 @@
  * Declares `trimaran strays`. Quarantined records are those that a node moved to a `*-stray`
  * directory instead of deleting them.
  */
-import { bootstrapOptionWithoutDir, clusterOptions } from './options.ts'
+import { bootstrapOptionWithoutDir, clusterOptions, yesOption } from './options.ts'
 import { commandGroup, defineCommand } from './define-command.ts'
 
 const paths = [
@@ -12,7 +12,7 @@ const paths = [
 const topicOption = { '-t, --topic <topic>': 'only the directories of this topic' }
 const confirmOptions = {
   '--dry-run': 'show what would happen without changing anything',
-  '-y, --yes': 'skip the confirmation prompt',
+  ...yesOption,
 }
 
 const ignoredWithPaths = (_: unknown, operands: readonly string[]) => ({

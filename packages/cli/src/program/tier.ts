@@ -4,11 +4,11 @@
  * can only read it.
  */
 import { commandGroup, defineCommand } from './define-command.ts'
-import { clientOptions } from './options.ts'
+import { clientOptions, yesOption } from './options.ts'
 
 const ownershipOptions = {
   '--dry-run': 'show what would change without changing it',
-  '-y, --yes': 'skip the confirmation prompt',
+  ...yesOption,
   ...clientOptions,
 }
 

@@ -1,4 +1,4 @@
-import { clientOptions } from './options.ts'
+import { clientOptions, yesOption } from './options.ts'
 import {
   commandGroup,
   repeatable,
@@ -76,7 +76,7 @@ export const topics = commandGroup(
         '-p, --partition <number>': wholeNumbers('only this partition', 0),
         '--before <offset>': wholeNumber('only the records before this offset; needs -p', 0),
         '--dry-run': 'show what would be deleted without deleting it',
-        '-y, --yes': 'skip the confirmation prompt',
+        ...yesOption,
         ...clientOptions,
       },
       examples: ['trimaran topics truncate orders', 'trimaran topics truncate orders -p 0 --yes'],

@@ -63,17 +63,19 @@ test(
     await drill.run('restore')
     await drill.produce('test', 2)
     expect(await drill.consume()).toBe('one\ntest\n')
-    expect((await drill.attempt('tier take-over --force')).stderr).toContain('read-only source')
+    expect((await drill.attempt('tier take-over --force --yes')).stderr).toContain(
+      'read-only source',
+    )
     await drill.stop()
 
     const moving = await start(data, newBucket, oldBucket)
-    await moving.run('tier fork')
+    await moving.run('tier fork --yes')
     await moving.produce('two', 2)
     expect(await moving.consume()).toBe('one\ntwo\n')
     cpSync(oldBucket, newBucket, { recursive: true, filter: path => !path.endsWith('.chunk') })
-    expect((await moving.attempt('tier take-over')).stderr).toContain('.chunk does not exist')
+    expect((await moving.attempt('tier take-over --yes')).stderr).toContain('.chunk does not exist')
     cpSync(oldBucket, newBucket, { recursive: true })
-    await moving.run('tier take-over')
+    await moving.run('tier take-over --yes')
     await moving.stop()
     expect(fingerprint(oldBucket)).toEqual(untouched)
     rmSync(oldBucket, { recursive: true })

@@ -36,11 +36,10 @@ async function libraryOptions(options: Options, context: MirrorContext, isBack: 
     topics: options.topic,
     quietPeriodMs: options.quietPeriod && options.quietPeriod * 1000,
     schemas: options.cancel ? undefined : await connectSchemas(options, context, { isBack }),
-    async confirm(changes: readonly string[]): Promise<boolean> {
+    confirm(changes: readonly string[]): Promise<boolean> {
       context.onEvent({ kind: 'info', message: `Changes on the source, ${options.source}:` })
       for (const each of changes) context.onEvent({ kind: 'info', message: `  ${each}` })
-      // Unlike other prompts, this one does not assume a script's consent.
-      return options.yes === true || (process.stdin.isTTY && confirm('Change the source?'))
+      return confirm('Change the source?', options)
     },
   }
 }
@@ -101,9 +100,9 @@ export async function promoteTopics(options: PromoteOptions): Promise<void> {
 export const returnTopics = (options: Options) => moveTopics(options, { isBack: true })
 
 export async function finishTopics(options: ClientCommandOptions & Pick<Options, 'topic' | 'yes'>) {
-  const consents = async (effects: readonly string[]) => {
+  const consents = (effects: readonly string[]) => {
     for (const each of effects) printNotice(each)
-    return options.yes === true || (process.stdin.isTTY && confirm('Finish the migration?'))
+    return confirm('Finish the migration?', options)
   }
   const topics = await withClient(options, target =>
     finishMirrors(target, { topics: options.topic, confirm: consents }),

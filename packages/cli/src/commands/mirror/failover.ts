@@ -78,14 +78,14 @@ export async function promoteWithoutSource(options: Options, context: MirrorCont
     ...options,
     topics: options.topic,
     targetRegistry: lazyTargetRegistry(options),
-    async confirm(failover) {
+    confirm(failover) {
       // The question is on stderr too, and stdout may be reserved for JSON.
       const print = options.json === true ? printNotice : printLine
       print(`${lossTable(failover)}\n`)
       for (const each of [describeLag(failover), ...describeRisks(failover)]) print(printable(each))
       isDescribed = true
       const question = 'Promote without the source?'
-      return options.yes === true || (process.stdin.isTTY && confirm(question))
+      return confirm(question, options)
     },
   })
   return (): void => {
