@@ -96,7 +96,7 @@ const standardProvider =
   /\.(?:Default|EnvironmentVariable|WebIdentityTokenFile|Container|InstanceProfile)CredentialsProvider$/
 
 interface NodeContext {
-  /** Modified: the enable flag is reset if the store is unusable, and defaults may be lowered. */
+  /** Modified: defaults may be lowered, and a controller without a store resets the enable flag. */
   readonly properties: Map<string, string>
   readonly isBroker: boolean
   readonly logDirs: readonly string[]
@@ -106,12 +106,11 @@ interface NodeContext {
 interface ResolvedObjectStore {
   /** Null if the node uses no store. */
   readonly objectStore: ObjectStoreConfig | null
-  readonly objectStoreProblem?: string
 }
 
 /**
- * Earlier releases ignored these keys, so invalid ones do not prevent startup. They turn tiered
- * storage off, and the broker reports the problem in its health status.
+ * Throws BAD_CONFIG if a broker's settings are invalid, because it would otherwise run without
+ * uploads and backups. This does not contact the store, so an outage never prevents startup.
  */
 export function resolveObjectStore(
   sources: MergedSources,
@@ -142,14 +141,13 @@ export function resolveObjectStore(
     return { objectStore: source === null ? config : { ...config, source } }
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
-    properties.set(enableKey, 'false')
-    // A dedicated controller needs no store, and learns of tiered storage from the brokers.
     if (isBroker)
-      warn('tiered storage is disabled on this node: nothing is copied to remote storage', {
-        key: enableKey,
-        problem: error.message,
-      })
-    return { objectStore: null, objectStoreProblem: error.message }
+      throw badConfig(
+        `the object store settings are invalid: ${error.message}. Correct them, or set ${enableKey}=false to run without uploads and backups`,
+      )
+    // A dedicated controller needs no store, and learns of tiered storage from the brokers.
+    properties.set(enableKey, 'false')
+    return { objectStore: null }
   }
 }
 

@@ -28,7 +28,7 @@ rsm.config.source.storage.s3.region=eu-west-1
   const config = load(`${source}rsm.config.key.prefix=drill/`)
   expect(config.objectStore.source).toMatchObject({ prefix: '', credentials: null })
   expect(warningsOf(config)).toEqual([])
-  expect(inspect(warningsOf(load(source)))).toContain('must name another bucket or prefix')
+  expect(() => load(source)).toThrow('must name another bucket or prefix')
   expect(isSafeToDisplay('rsm.config.source.storage.aws.secret.access.key')).toBe(false)
 })
 
@@ -88,15 +88,24 @@ test.each([
   ['storage.aws.credentials.provider.class=com.example.Mine', 'not supported'],
   ['encryption.enabled=true', 'default encryption'],
   ['key.prefix=a/../b/', 'relative path'],
-])('%s disables tiered storage with a warning', (line, problem) => {
-  const config = load(`rsm.config.${line}`)
-  expect(config.objectStore).toBe(null)
-  expect(config.objectStoreProblem).toContain(problem)
-  expect(config.properties.get(enable)).toBe('false')
-  expect(warningsOf(config)).toMatchObject([
-    { fields: { problem: expect.stringContaining(problem) } },
-  ])
-  expect(JSON.stringify(config.notices)).not.toContain('SECRET')
+])('%s prevents startup, unless tiered storage is turned off', (line, problem) => {
+  const start = () => load(`rsm.config.${line}`)
+  expect(start).toThrow(problem)
+  expect(start).toThrow(`set ${enable}=false`)
+  expect(start).not.toThrow('SECRET')
+  expect(load(`rsm.config.${line}\n${enable}=false`).objectStore).toBe(null)
+})
+
+test('a dedicated controller starts without the store settings, because it needs no store', () => {
+  const file = `${enable}=true
+process.roles=controller
+controller.quorum.voters=1@localhost:9093`
+  expect(loadConfig({ file }).objectStore).toBe(null)
+})
+
+test('a store that cannot be reached does not prevent startup', () => {
+  const file = `${enable}=true\nrsm.config.storage.root=/not/mounted/yet`
+  expect(loadConfig({ file }).objectStore).toMatchObject({ kind: 'directory' })
 })
 
 test('a provider class selects the credential source, and is reported if a key overrides it', () => {
