@@ -1,15 +1,52 @@
 /**
- * Derives the bind addresses of the inter-node and HTTP ports from `listeners`, if the
- * configuration does not set them.
+ * Derives the bind addresses that the configuration does not set: those of the client listeners,
+ * the inter-node port and the HTTP port.
  */
 import { type HostPort, isWildcardHost } from '@trimaran/common'
 import { isLoopbackHost, type NamedAddress, optionalAddress } from './listeners.ts'
+import type { MergedSources } from './merge-sources.ts'
 import type { BindAddress } from '@trimaran/runtime/addresses'
 
 interface Listeners {
   readonly listeners: readonly NamedAddress[]
   readonly advertised: readonly NamedAddress[]
   readonly interBrokerListenerName: string
+}
+
+interface ResolvedAddresses extends Listeners {
+  readonly nodeListener: BindAddress
+  readonly nodeAdvertised: HostPort
+}
+
+/**
+ * A node that advertises only loopback addresses is meant for this machine, so without `listeners`
+ * it binds no other interface. The container image is exempt, because a published port arrives on
+ * the container's own interface. The advertised addresses stay as they are, since nodes store them.
+ */
+export function bindLoopbackByDefault<Addresses extends ResolvedAddresses>(
+  addresses: Addresses,
+  { resolved, fromEnvironment }: MergedSources,
+): Addresses {
+  const isSet = (key: string): boolean => (resolved.get(key)?.trim() ?? '') !== ''
+  const { listeners, advertised, nodeListener, nodeAdvertised } = addresses
+  // Brokers that meet through ZooKeeper advertise their host name unless another one is configured.
+  const mayAdvertiseHostName =
+    isSet('zookeeper.connect') && !['advertised.listeners', 'advertised.host.name'].some(isSet)
+  if (
+    fromEnvironment.variables['TRIMARAN_CONTAINER'] === 'true' ||
+    ['listeners', 'host.name'].some(isSet) ||
+    mayAdvertiseHostName ||
+    !advertised.every(({ host }) => isLoopbackHost(host))
+  )
+    return addresses
+  const hostOf = (name: string): string =>
+    advertised.find(each => each.name === name)?.host ?? 'localhost'
+  const isNodePortLocal = !isSet('node.listener') && isLoopbackHost(nodeAdvertised.host)
+  return {
+    ...addresses,
+    listeners: listeners.map(listener => ({ ...listener, host: hostOf(listener.name) })),
+    nodeListener: isNodePortLocal ? { ...nodeListener, host: nodeAdvertised.host } : nodeListener,
+  }
 }
 
 const resolveInterBrokerListener = ({ listeners, interBrokerListenerName }: Listeners) =>

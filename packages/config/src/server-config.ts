@@ -17,7 +17,7 @@ import { dropInvalidEmptyValues } from './empty-values.ts'
 import type { Environment } from './environment.ts'
 import { checkIgnoredSecurity } from './ignored-security.ts'
 import { initialAclNotices } from './initial-acls.ts'
-import { resolveHttpAddress } from './implicit-addresses.ts'
+import { bindLoopbackByDefault, resolveHttpAddress } from './implicit-addresses.ts'
 import { parseInitialSecurity } from './initial-security.ts'
 import { type InitialTopic, parseInitialTopics } from './initial-topics.ts'
 import { applyJvmOptions } from './jvm.lazy.ts'
@@ -188,7 +188,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
   const roles = parseRoles(given, nodeId, { voters, joinAddresses }, notices)
   const isStandalone = voters === null && joinAddresses.length === 0
   const membership = { nodeId, roles, voters, joinAddresses, isStandalone }
-  const addresses = resolveAddresses(given, membership, notices)
+  const addresses = bindLoopbackByDefault(resolveAddresses(given, membership, notices), merged)
   const { listeners, isSecured } = addresses
   const sasl = resolveSaslListeners(given, fromEnvironment.variables, addresses, notices)
   const voterSet = voters ?? (isStandalone ? [{ nodeId, ...addresses.nodeAdvertised }] : [])

@@ -8,7 +8,8 @@ import type { Environment } from '../src/environment.ts'
  * do that.
  */
 
-const started = (environment: Environment): ServerConfig => loadConfig({ environment })
+const started = (environment: Environment): ServerConfig =>
+  loadConfig({ environment: { ...environment, TRIMARAN_CONTAINER: 'true' } })
 const own = hostname()
 
 describe('listeners', () => {

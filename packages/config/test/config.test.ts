@@ -108,9 +108,9 @@ describe('a node', () => {
       roles: { broker: true, controller: true },
       clusterId: null,
       voters: [{ nodeId: 1, host: 'localhost', port: 9093 }],
-      listeners: [{ name: 'PLAINTEXT', host: '', port: 9092 }],
+      listeners: [{ name: 'PLAINTEXT', host: 'localhost', port: 9092 }],
       advertised: [{ name: 'PLAINTEXT', host: 'localhost', port: 9092 }],
-      nodeListener: { host: '', port: 9093 },
+      nodeListener: { host: 'localhost', port: 9093 },
       notices: [],
     })
     expect(config.properties.get('offsets.topic.replication.factor')).toBe('1')

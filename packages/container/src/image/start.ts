@@ -143,7 +143,7 @@ export async function loadContainerConfig(
         ...defaults,
         ...extraDefaults,
       },
-      environment,
+      environment: { ...environment, TRIMARAN_CONTAINER: 'true' },
       addScram,
       constrainedBytes: process.constrainedMemory(),
       ...(location?.overridesEnvironment === true
