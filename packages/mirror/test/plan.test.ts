@@ -227,6 +227,15 @@ describe('selection', () => {
     expect([selection.names, withoutNotes(selection)]).toEqual([names, []])
   })
 
+  test('the schemas topic of a Trimaran source is copied only on request', () => {
+    const listed = [{ name: 'ab' }, { name: 'shop-schemas', isInternal: true }]
+    expect(selectTopics(listed, [], { topics: ['*'] })).toMatchObject({
+      names: ['ab'],
+      issues: [{ level: 'info', message: 'Topics not selected: shop-schemas.' }],
+    })
+    expect(selectTopics(listed, [], { topics: ['shop-schemas'] }).names).toEqual(['shop-schemas'])
+  })
+
   test.each([
     ['ab=cd', 'cannot rename'],
     ['__consumer_offsets', 'internal topic'],

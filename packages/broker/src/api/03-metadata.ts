@@ -18,7 +18,7 @@
  * - Duplicate topics are returned once.
  * - A topic requires DESCRIBE. Otherwise it is omitted from the full list, and denied by name
  *   whether or not it exists. Automatic creation requires CREATE on the cluster or the topic.
- * - The full list may omit the schema registry's topic, as described in `schemas-topic.ts`.
+ * - The full list may mark the schema registry's topic as internal: see `schemas-topic.ts`.
  *
  * REBOOTSTRAP_REQUIRED (v13, KIP-1102) is never returned, because a node cannot detect that clients
  * should rebootstrap.
@@ -35,7 +35,7 @@ import { brokerEndpoint, clusterView, topicNameError } from '../topics.ts'
 import { buildChangeOrigin } from './forward-change.ts'
 import { type HandlerContext, withFixedImage } from './context.ts'
 import { handler } from './handler.ts'
-import { protectedSchemasTopics, schemasTopicListing } from './schemas-topic.ts'
+import { isListedAsInternal, protectedSchemasTopics } from './schemas-topic.ts'
 
 type Request = RequestOf<typeof apis.metadata>
 type Response = ResponseOf<typeof apis.metadata>
@@ -171,10 +171,9 @@ function* topicResponses(
     for (const topic of image.topicsByName.values()) {
       yield
       if (!caller.isAllowed('describe', 'topic', topic.name)) continue
-      const listing = schemasTopics.has(topic.name) && schemasTopicListing(topic.name, context)
-      if (listing === 'omitted') continue
       const described = yield* describe(topic)
-      responses.push(listing ? { ...described, isInternal: listing === 'internal' } : described)
+      const isMarked = schemasTopics.has(topic.name) && isListedAsInternal(topic.name, context)
+      responses.push(isMarked ? { ...described, isInternal: true } : described)
     }
     return responses
   }

@@ -59,20 +59,19 @@ function isMirrorMaker(clientId: string | null): boolean {
 }
 
 /**
- * Decides how a protected topic appears in the list of all topics. Cleanup code deletes whatever is
- * listed, and many clients ignore the `isInternal` flag, so the topic is omitted for callers that
- * could try. Trimaran's tools must see it to move its replicas. MirrorMaker 2 must see it to copy
- * it, and skips internal topics.
+ * Decides whether the list of all topics marks a protected topic as internal. The Java client hides
+ * internal topics by default, so its cleanup code does not fail on a topic that it cannot delete.
+ * For the same reason the mark would hide the only copy of the schemas from replicators and
+ * backups, so it is left off for a caller that cannot be cleanup code. Trimaran's tools recognize
+ * the topic by the mark.
  */
-export function schemasTopicListing(
+export function isListedAsInternal(
   name: string,
   { caller, connection, header, config }: HandlerContext,
-): 'internal' | 'omitted' | 'ordinary' {
-  if (connection.clientSoftware?.name === trimaranSoftwareName) return 'internal'
-  const mayDelete =
-    caller.isAllowed('delete', 'cluster') || caller.isAllowed('delete', 'topic', name)
-  const isListed = !mayDelete || config.isSchemasTopicListed || isMirrorMaker(header.clientId)
-  return isListed ? 'ordinary' : 'omitted'
+): boolean {
+  if (connection.clientSoftware?.name === trimaranSoftwareName) return true
+  if (config.isSchemasTopicListed || isMirrorMaker(header.clientId)) return false
+  return caller.isAllowed('delete', 'cluster') || caller.isAllowed('delete', 'topic', name)
 }
 
 /** Returns the reason to reject a destructive change, or null if the topic is not protected. */

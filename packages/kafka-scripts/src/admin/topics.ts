@@ -134,11 +134,9 @@ async function execute(
   options: ScriptOptions,
 ): Promise<void> {
   if (action === 'create') return create(client, options)
-  // The registry's topic cannot be deleted, so it is omitted unless it is named, as for Kafka's
-  // tool.
-  const omitsSchemas = action === 'list' || action === 'delete'
+  // The registry's topic cannot be deleted, so a pattern that matches it would always fail.
   const found = (await matchingTopics(client, options)).filter(
-    topic => !omitsSchemas || !isSchemasTopic(topic) || topic.name === options.value('topic'),
+    topic => action !== 'delete' || !isSchemasTopic(topic) || topic.name === options.value('topic'),
   )
   if (action === 'list') {
     process.stdout.write(`${found.map(({ name }) => name).join('\n')}\n`)

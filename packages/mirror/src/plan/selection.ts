@@ -40,13 +40,16 @@ export function selectTopics(
 ): { names: string[]; issues: PlanIssue[] } {
   const states = new Map(mirrors.map(each => [each.name, each.state]))
   const finished = new Set(mirrors.filter(each => !isCopying(each)).map(({ name }) => name))
-  const isInternal = (name: string): boolean => internal.has(name) || brokerTopic.test(name)
-  const internal = new Set(available.filter(each => each.isInternal).map(({ name }) => name))
+  const marked = new Set(available.filter(each => each.isInternal).map(({ name }) => name))
+  // Trimaran also marks its registry's topic as internal, but those records are valid anywhere.
+  const isInternal = (name: string): boolean =>
+    brokerTopic.test(name) || (marked.has(name) && name.startsWith('__'))
+  const isVendors = (name: string): boolean => vendorTopic.test(name) || marked.has(name)
   const all = namesOf(available).toSorted()
   const isRequested = (name: string): boolean => {
     if (isInternal(name) || matchesAny(exclude, name)) return false
-    if (topics.length === 0) return mirrors.length > 0 ? states.has(name) : !vendorTopic.test(name)
-    return matchesAny(vendorTopic.test(name) ? topics.filter(each => each !== '*') : topics, name)
+    if (topics.length === 0) return mirrors.length > 0 ? states.has(name) : !isVendors(name)
+    return matchesAny(isVendors(name) ? topics.filter(each => each !== '*') : topics, name)
   }
   const { names = [], moved = [] } = Object.groupBy(all.filter(isRequested), name =>
     finished.has(name) && !topics.includes(name) ? 'moved' : 'names',
