@@ -5,7 +5,14 @@
 import { earliest, latest, type AssignedPartition, type Metadata } from '@trimaran/client'
 import { requestOffsets } from '@trimaran/client/list-offsets'
 import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
-import { apis, decodeBatch, errorCodes, forEachBatch, type BatchHeader } from '@trimaran/protocol'
+import {
+  apis,
+  decodeBatch,
+  errorCodes,
+  forEachBatch,
+  type BatchHeader,
+  verifyBatchCrc,
+} from '@trimaran/protocol'
 import { splitIntoChunks, type RequestRound } from './request-round.ts'
 
 export interface PartitionWithLeader extends AssignedPartition {
@@ -142,6 +149,8 @@ function recordTimestamp(
   offset: number,
 ): RecordTime {
   const orUnknown = (timeMs: number): RecordTime => (timeMs < 0 ? 'unknown' : timeMs)
+  // Brokers rely on Trimaran's client to verify a zero-copy fetch.
+  if (!verifyBatchCrc(records, byteOffset, header.sizeBytes)) return 'unknown'
   if (header.timestampType === 'logAppendTime') return orUnknown(header.maxTimestampMs)
   const firstMs = header.hasDeleteHorizon ? header.maxTimestampMs : header.baseTimestampMs
   if (offset <= header.baseOffset || header.sizeBytes > decompressedBytesMax)

@@ -13,7 +13,7 @@ import { withoutEmptyBatches } from './empty-batches.ts'
 import type { LogState } from './log-state.ts'
 import { findAbortedTransactions } from './segment/aborted-lookup.ts'
 import type { ReadTask } from './segment/reading.ts'
-import { regionFinderFor } from './segment/region-finder.ts'
+import { regionFinderFor, type RegionOptions } from './segment/region-finder.ts'
 import { regionBytesMin, type SegmentRegion } from './segment/segment-region.ts'
 import type { ReadLimits } from './segment/segment.ts'
 
@@ -25,13 +25,11 @@ export interface FetchLimits extends ReadLimits {
   readonly reader: 'replica' | 'readUncommitted' | 'readCommitted'
 }
 
-export interface RegionFetchLimits extends FetchLimits {
+export interface RegionFetchLimits extends FetchLimits, RegionOptions {
   /** Allows returning a large result as a file region, for zero-copy transfer. */
   readonly allowsRegion: boolean
   /** Called if the result is not a region. Returns how much of `maxBytes` fits into memory. */
   readonly reserveMemory?: () => number
-  /** Only prepares the region for a later fetch, and returns no records. */
-  readonly isReadahead?: boolean
 }
 
 /** Complete batches, in memory or in a range of a segment file. */
@@ -142,7 +140,7 @@ function* findRegion(
   // With a sparse index, finding the end of a region would read most of it.
   if (log.config.indexIntervalBytes > regionBytesMin) return null
   const finder = regionFinderFor(segments, segments.at(Math.max(0, segments.floorIndex(offset))))
-  return finder && (yield* finder.find(offset, limits, limits.isReadahead))
+  return finder && (yield* finder.find(offset, limits))
 }
 
 /** Returns the base offset of the last transactional batch, or −1 if there is none. */

@@ -322,6 +322,8 @@ export interface WideFetchJob extends SlicedJob {
 export interface RegionFetchRequest extends FetchRequest {
   /** If true, large results are file regions, for zero-copy transfer. */
   readonly allowsRegions: boolean
+  /** If false, a region is verified for this fetch even if it was written or verified recently. */
+  readonly usesVerificationWindow: boolean
 }
 export interface FetchPartition extends PartitionName {
   readonly fetchOffset: Offset

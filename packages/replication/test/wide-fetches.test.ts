@@ -50,12 +50,16 @@ async function withBacklog(isRegion: (readCount: number) => boolean, readMs = 0)
       maxBytes: partitionBytes,
     }))
     const limits = { maxWaitMs: 0, minBytes: 1, maxBytes: 2 * partitionBytes, ...overrides }
-    const results = cluster
-      .node(1)
-      .manager.reads.fetch(
-        { ...limits, isolation: 'readUncommitted', allowsRegions: true, partitions },
-        requester,
-      )
+    const results = cluster.node(1).manager.reads.fetch(
+      {
+        ...limits,
+        isolation: 'readUncommitted',
+        allowsRegions: true,
+        usesVerificationWindow: true,
+        partitions,
+      },
+      requester,
+    )
     await cluster.clock.run(runMs)
     return (await results).map(({ records }) => records).filter(({ length }) => length > 0)
   }

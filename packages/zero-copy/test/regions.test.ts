@@ -251,6 +251,20 @@ test('verifications that wait for the thread do not block other reads', async ()
   expect(pendingCount).toBe(4)
 })
 
+test('F3: a reader without the window gets only bytes that were verified for its fetch', async () => {
+  const { fill, fetch, path, verified } = openLog()
+  const limits = { usesVerificationWindow: false, maxBytes: 200 * KiB }
+  await fill(10)
+  const first = (await fetch(0, limits)).region
+  const second = (await fetch(first.nextOffset, limits)).region
+  // A readahead would only verify the next region twice.
+  expect(verified).toHaveLength(2)
+  expect(verified[0]).toBe(first.length)
+  expect(verified[1]).toBeGreaterThanOrEqual(second.length)
+  flipBit(path, KiB)
+  await expect(fetch(0, limits)).rejects.toMatchObject({ code: 'CORRUPT' })
+})
+
 test('with a window of 0, every fetch is verified', async () => {
   const { fill, fetch, path } = openLog({}, { verifyIntervalMs: 0 })
   await fill(10)

@@ -108,6 +108,7 @@ export function openLog(overrides = {}, port = {}, openFileCountMax = 512) {
           minOneBatch: true,
           reader: 'readUncommitted',
           allowsRegion: true,
+          usesVerificationWindow: true,
           ...limits,
         })
         .then(separateRegion),

@@ -47,6 +47,7 @@ import { recordSkipped, rotate, rotationStart } from '../fetch-rotation.ts'
 import { selectLeaderAfterError, selectReadReplica } from '../read-replica.ts'
 import { topicConfig } from '../topic-configs.ts'
 import { LeaderHints, partitionOf } from '../topics.ts'
+import { usesVerificationWindow } from '../verifying-clients.ts'
 import type { AdminContext, HandlerContext } from './context.ts'
 import { handler } from './handler.ts'
 import { confirmMetadata } from './stale-reads.ts'
@@ -184,6 +185,7 @@ async function readRecords(
     allowFollower: context.header.apiVersion >= 11,
     allowOutdated: replicaIdOf(request, context) === debuggingReplicaId,
     allowsRegions,
+    usesVerificationWindow: allowsRegions && usesVerificationWindow(context),
     partitions: rotate(plan.reads, start),
     job,
   }

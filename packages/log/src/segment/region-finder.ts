@@ -35,6 +35,16 @@ export interface ZeroCopyPort {
   verify(range: VerificationRange, logDirectory: string): Promise<boolean>
 }
 
+export interface RegionOptions {
+  /** Only prepares the region for a later fetch, and returns no records. */
+  readonly isReadahead?: boolean
+  /**
+   * Skips the bytes that were written or verified within `verifyIntervalMs`. By default the whole
+   * region is verified, because its reader may not do so.
+   */
+  readonly usesVerificationWindow?: boolean
+}
+
 /** Each sequential reader of a segment needs one cursor to avoid a header read per fetch. */
 const cursorsMax = 16
 /** If the sent marker is queued behind slow writes for longer, the fetch uses the normal path. */
@@ -90,7 +100,8 @@ export class RegionFinder {
   }
 
   /** Returns null if the batches are small, empty or cannot be verified. The caller reads them. */
-  *find(offset: Offset, limits: ReadLimits, isReadahead = false): ReadTask<SegmentRegion | null> {
+  *find(offset: Offset, limits: ReadLimits & RegionOptions): ReadTask<SegmentRegion | null> {
+    const { isReadahead = false, usesVerificationWindow = false } = limits
     if (isReadahead && this.#port.verifyIntervalMs < readaheadWindowMinMs) return null
     const segment = this.#segment
     if (limits.maxBytes < regionBytesMin || segment.sizeBytes < regionBytesMin) return null
@@ -114,13 +125,15 @@ export class RegionFinder {
     if (end === null || end.position - position < regionBytesMin) return null
     // Start at `from`, because a corrupt header could have made the search skip a batch.
     const fetched = { from, to: end.position }
-    this.#verifier.onFetch({ from: position, to: end.position }, isReadahead)
-    const isSequential = cursor !== undefined || offset === this.#readaheadOffset
-    this.#readaheadOffset = isReadahead ? offset : -1
-    yield* this.#verifier.detectModification(isSequential)
-    if (!(yield* this.#verifier.verify(fetched))) return null
+    if (usesVerificationWindow) {
+      this.#verifier.onFetch({ from: position, to: end.position }, isReadahead)
+      const isSequential = cursor !== undefined || offset === this.#readaheadOffset
+      this.#readaheadOffset = isReadahead ? offset : -1
+      yield* this.#verifier.detectModification(isSequential)
+    }
+    if (!(yield* this.#verifier.verify(fetched, usesVerificationWindow))) return null
     if (end.nextOffset > this.#sentEndOffset && !(yield* this.#markSent(limits))) return null
-    if (cursor !== undefined && !isReadahead)
+    if (usesVerificationWindow && cursor !== undefined && !isReadahead)
       this.#verifier.readAhead(fetched, this.#clock.monotonicMs() - cursor.createdMs, offsets)
     const range = { position, length: end.position - position, nextOffset: end.nextOffset }
     return new SegmentRegion(segment, this.#segments, range)

@@ -104,11 +104,14 @@ export class SegmentVerifier {
     this.#verified.remove(from, to)
   }
 
-  /** Returns false if the range is corrupt, has an empty batch or cannot be verified. */
-  *verify(range: ByteRange): ReadTask<boolean> {
-    if (this.#firstUnverified(range.from) >= range.to) return true
+  /**
+   * Returns false if the range is corrupt, has an empty batch or cannot be verified. With
+   * `usesWindow`, it skips the leading bytes that were written or verified recently.
+   */
+  *verify(range: ByteRange, usesWindow: boolean): ReadTask<boolean> {
+    if (usesWindow && this.#firstUnverified(range.from) >= range.to) return true
     const { file } = this.#segment
-    const verifyAsync = () => this.#verifyAsync(range)
+    const verifyAsync = () => this.#verifyAsync(range, usesWindow)
     return yield* yieldDiskCall({
       file,
       content: 'records',
@@ -152,7 +155,7 @@ export class SegmentVerifier {
   async #runReadahead(range: ByteRange): Promise<void> {
     this.#context.readaheadCount++
     try {
-      if (!(await this.#verifyAsync(range))) this.#failed = range
+      if (!(await this.#verifyAsync(range, true))) this.#failed = range
     } catch (error) {
       // The range stays unverified, so the fetch that needs it reads it again and reports this.
       if (!(error instanceof ClusterError)) throw error
@@ -163,13 +166,13 @@ export class SegmentVerifier {
     }
   }
 
-  #verifyAsync({ from: start, to }: ByteRange): Promise<boolean> {
+  #verifyAsync({ from: start, to }: ByteRange, usesWindow: boolean): Promise<boolean> {
     const { file } = this.#segment
     // The index is loaded now, but may be evicted during the wait.
     const bounds = this.#segments.boundsOf(this.#segment)
     return this.#context.verifications.run(async () => {
       // Another consumer may have verified the range while this one was waiting.
-      const from = this.#firstUnverified(start)
+      const from = usesWindow ? this.#firstUnverified(start) : start
       if (from >= to) return true
       if (file.isClosed) return false
       const batches = boundedRange(bounds, from, to)

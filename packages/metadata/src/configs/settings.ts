@@ -68,7 +68,7 @@ restored.log.dir.ids | list |  | R |  | Outdated copies of log directories to us
 schema.registry.auth.listener.name | string | null | R |  | Kafka listener whose authentication the schema registry applies. Defaults to one that requires authentication, if there is one.
 schema.registry.listener | string | null | R |  | The http://host:port or https://host:port of the built-in schema registry, or a comma-separated list with one scheme. It is disabled if this is not set.
 schema.registry.topic | string | _schemas | R |  | Topic in which the schema registry stores its state. It must be the same on all nodes.
-schema.registry.topic.listed | boolean | false | R |  | Lists the schema registry's topic also for clients that may delete topics, such as a replicator that subscribes by pattern. Code that deletes every listed topic then fails.
+schema.registry.topic.listed | boolean | false | R |  | Lists the schema registry's topic as an ordinary topic instead of an internal one for clients that may delete it, such as a replicator that skips internal topics.
 silence.detection.enable | boolean | true | R |  | Enables failure detection: a node that is unresponsive for much longer than usual is considered failed before the default timeouts expire.
 silence.detection.min.timeout.ms | int | 2500 | R | 1500..9000 | The shortest time without a message after which a node is considered unresponsive. A higher value tolerates longer network outages, and delays failover. An explicit broker.session.timeout.ms replaces it for brokers.
 super.users | string | null | R |  | Principals that bypass authorization, separated by semicolons: User:a;User:b.
@@ -79,7 +79,7 @@ test.transaction.first.epoch | int | 0 | R | 0..32766 | Initial producer epoch o
 test.transaction.version | int | 2 | R | 0..2 | Finalized level of transaction.version, for testing the older protocol. It must be the same on all nodes.
 v8.tuning | boolean | true | R |  | Whether a node that runs in its own process sets V8 flags and triggers garbage collections itself.
 zero.copy.enable | boolean | true | R |  | Whether large fetches from disk use sendfile. It applies to Linux, on listeners without TLS.
-zero.copy.verify.interval.ms | long | 60000 | R | >=0 | How long a zero-copy fetch trusts records that the node has written or verified; 0 verifies checksums on every fetch.
+zero.copy.verify.interval.ms | long | 60000 | R | >=0 | How long a zero-copy fetch trusts records that the node has written or verified; 0 verifies checksums on every fetch. Unless it is set explicitly, it applies only to clients that are known to verify checksums.
 `,
   'broker',
 )

@@ -2,7 +2,7 @@ import { regionBytesMin } from '@trimaran/log'
 import { FileFetch } from '../file-fetch.ts'
 import type { StalledDirs } from '../stalled-dirs.ts'
 import type { FetchPartition, FetchRequest, Requester } from '../types.ts'
-import { type FindDiskRead, totalBytesMaxOf } from './response-loader.ts'
+import { type FindDiskRead, totalBytesMaxOf, usesVerificationWindow } from './response-loader.ts'
 
 /** With more busy consumers, a broker has no idle time to use. */
 const consumersMax = 2
@@ -29,6 +29,8 @@ export class RegionReadahead {
 
   /** Prepares as many partitions of `queue` as fit into a response to `request`. */
   async run(requester: Requester, request: FetchRequest, queue: FetchPartition[]): Promise<void> {
+    // Without the window, the next fetch would verify the regions a second time.
+    if (!usesVerificationWindow(request)) return
     if (this.#queues.size >= consumersMax || this.#queues.has(requester)) return
     let leftBytes = totalBytesMaxOf(request)
     const prepare = async (): Promise<void> => {
@@ -43,6 +45,7 @@ export class RegionReadahead {
           minOneBatch: false,
           reader: request.isolation,
           isReadahead: true,
+          usesVerificationWindow: true,
         }
         const { loaded } = new FileFetch(log, offset, limits, true)
         await (this.#stalledDirs?.awaitRead(log, loaded) ?? loaded)

@@ -38,6 +38,9 @@ export type FindDiskRead = (part: FetchPartition, request: FetchRequest) => Disk
 const allowsRegions = (request: FetchRequest): boolean =>
   'allowsRegions' in request && request.allowsRegions === true
 
+export const usesVerificationWindow = (request: FetchRequest): boolean =>
+  'usesVerificationWindow' in request && request.usesVerificationWindow === true
+
 export const totalBytesMaxOf = (request: FetchRequest): number =>
   request.totalBytesMax ?? request.maxBytes
 
@@ -131,8 +134,14 @@ export class ResponseLoader {
     }
     if (needsMemory) reserveMemory()
     const { log, offset, endOffset } = read
-    const reader = this.#request.isolation
-    const limits = { maxBytes, endOffset, minOneBatch: this.sizeBytes === 0, reader, reserveMemory }
+    const limits = {
+      maxBytes,
+      endOffset,
+      minOneBatch: this.sizeBytes === 0,
+      reader: this.#request.isolation,
+      reserveMemory,
+      usesVerificationWindow: usesVerificationWindow(this.#request),
+    }
     const fetch = new FileFetch(log, offset, limits, allowsRegions(this.#request))
     return { read, fetch, isReduced: () => (reservedBytes ?? maxBytes) < read.maxBytes }
   }
