@@ -49,11 +49,8 @@ export function resolveProtocols(
   }
   const isSecured = [...protocols.values()].some(protocol => protocol !== 'PLAINTEXT')
   const defaulted = unmapped.filter(name => isSecured || !controllers.includes(name))
-  // An unmapped listener defaults to PLAINTEXT only if the map has no custom name with TLS or SASL,
-  // because that name may be a misspelling of the unmapped listener's.
-  const hasSecureEntry = [...map].some(([name, text]) => text !== name && /SSL|SASL/.test(text))
-  if (defaulted.length > 0 && (isSecured || hasSecureEntry)) {
-    const [name] = defaulted
+  const name = defaulted.find(each => isSecured || mayBeMeantAsSecure(each, properties))
+  if (name !== undefined) {
     throw badConfig(
       `${mapKey} has no entry for listener ${name}; add ${name}:PROTOCOL with one of ${securityProtocols.join(', ')}`,
     )
@@ -74,6 +71,22 @@ export function resolveProtocols(
     interNodePortListenerName,
     interBrokerListenerName,
   }
+}
+
+/**
+ * Returns whether anything suggests that a listener without an entry in the map should have TLS or
+ * SASL. It must not default to PLAINTEXT then, because a typo would open it to everyone.
+ */
+function mayBeMeantAsSecure(listener: string, properties: ReadonlyMap<string, string>): boolean {
+  if (/SSL|SASL|TLS/.test(listener)) return true
+  return [...properties].some(([key, text]) => {
+    if (/(?:^|\.)(?:ssl|sasl|scram)\./.test(key)) return text.trim() !== ''
+    // The map itself, or the listener's name in it, may be misspelled.
+    return [...parseMap(text)].some(
+      ([name, protocol]) =>
+        (key === mapKey ? name !== protocol : name === listener) && /SSL|SASL/.test(protocol),
+    )
+  })
 }
 
 function resolveInterBrokerName(

@@ -26,6 +26,25 @@ test('a name without an entry is PLAINTEXT with a warning where nothing is secur
 })
 
 test.each([
+  ['OUT', { 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' }],
+  ['OUT', { 'initial.scram.credentials': 'SCRAM-SHA-512=[name=admin,password=secret]' }],
+  ['OUT', { 'listener.name.out.ssl.keystore.location': 'node.pem' }],
+  ['OUT', { 'listener.security.protocol.maps': 'OUT:SASL_SSL' }],
+  ['SASL_SLL', {}],
+  ['TLS', {}],
+])('%s with %j is PLAINTEXT only if the map says so', (name, settings) => {
+  const overrides = { listeners: `${name}://:1`, ...settings }
+  expect(() => configOf(overrides)).toThrow(`no entry for listener ${name}; add ${name}:PROTOCOL`)
+  const { securityProtocols } = configOf({ ...overrides, [map]: `${name}:PLAINTEXT` })
+  expect(securityProtocols.get(name)).toBe('PLAINTEXT')
+})
+
+test('an empty security key does not require an entry in the map', () => {
+  const { securityProtocols } = configOf({ listeners: 'OUT://:1', 'ssl.keystore.location': '' })
+  expect(securityProtocols.get('OUT')).toBe('PLAINTEXT')
+})
+
+test.each([
   [/no entry for listener OUT/, { listeners: 'SSL://:1,OUT://:2' }],
   [/no entry for listener CONTROLLER/, { listeners: 'SSL://:1,CONTROLLER://:2' }],
   [/no entry for listener SECURE/, { listeners: 'SECURE://:1', [map]: 'SECUR:SSL' }],
