@@ -1,6 +1,6 @@
 import { anonymousPrincipal } from '@trimaran/common'
 import { parseAuthorizerSettings, standardAuthorizer } from '@trimaran/metadata'
-import type { ConfigNotice } from './notices.ts'
+import { badConfig, type ConfigNotice } from './notices.ts'
 
 const allowEveryoneKey = 'allow.everyone.if.no.acl.found'
 
@@ -12,7 +12,7 @@ const warning = (message: string, fields: ConfigNotice['fields']): ConfigNotice 
 
 /**
  * Warns about authorizer settings that protect less, or more, than they appear to. Throws
- * BAD_CONFIG for invalid ones.
+ * BAD_CONFIG for invalid ones, and for a denial that nothing would enforce.
  */
 export function authorizerNotices(properties: ReadonlyMap<string, string>): ConfigNotice[] {
   const settings = parseAuthorizerSettings(properties)
@@ -20,6 +20,12 @@ export function authorizerNotices(properties: ReadonlyMap<string, string>): Conf
     const keys = ['super.users', allowEveryoneKey].filter(key => (properties.get(key) ?? '') !== '')
     if (keys.length === 0) return []
     const advice = `set authorizer.class.name=${standardAuthorizer}`
+    if (properties.get(allowEveryoneKey)?.trim().toLowerCase() === 'false') {
+      throw badConfig(
+        `${allowEveryoneKey}=false would not be enforced, so all operations would be allowed, as ` +
+          `with the value true; ${advice}`,
+      )
+    }
     return [warning('no authorizer is configured, so all operations are allowed', { keys, advice })]
   }
   const { superUsers, allowsIfNoAclFound } = settings

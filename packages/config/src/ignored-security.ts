@@ -7,7 +7,9 @@ import { parseJaasConfig, parseSystemProperties } from '@trimaran/security/jaas'
 import { readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { nonBlank, createSettingsLookup } from '@trimaran/security/settings'
 import type { Environment } from './environment.ts'
-import { editDistance, kindOfKey } from './known-keys.ts'
+import { httpListenerName } from './http-tls.ts'
+import { editDistance, kindOfKey, normalizeKey, typosMax } from './known-keys.ts'
+import { mappedProtocol } from './listener-protocols.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 import { hasRegistryTls, registryListenerName } from './registry-listener.ts'
 import { jaasKeyOf } from './sasl-sources.ts'
@@ -43,8 +45,6 @@ const isRestrictive = (key: string, value: string): boolean =>
   key === 'http.trust.loopback'
     ? /^false$/i.test(value)
     : !/^(?:auto|false|none|off|requested|)$/i.test(value)
-/** An unknown key within this edit distance of a restriction counts as a misspelling of it. */
-const typosMax = 2
 
 /**
  * Returns warnings about ignored security settings. Throws BAD_CONFIG if one would grant access.
@@ -73,6 +73,7 @@ export function checkIgnoredSecurity(
       )
     }
   }
+  rejectClientAuthOfUnknownListener(properties, listeners)
   rejectCertificateChecks(properties, environment, listeners)
   return [...uppercasePrefixNotices(properties), ...jaasOptionNotices(properties, listeners)]
 }
@@ -134,8 +135,6 @@ function missingTrustStores(
   })
 }
 
-const normalize = (key: string): string => key.toLowerCase().replaceAll(/[^a-z\d]/g, '')
-
 /**
  * Returns the key of the restriction if `key` differs from it only by case, separators or typos.
  */
@@ -147,7 +146,8 @@ function intendedKey(key: string, { name, prefixes }: Restriction): string | nul
   const distanceMax = kindOfKey(key) === 'unknown' ? typosMax : 0
   const candidates = prefixes.map(prefix => prefix + name)
   return (
-    candidates.find(each => editDistance(normalize(key), normalize(each)) <= distanceMax) ?? null
+    candidates.find(each => editDistance(normalizeKey(key), normalizeKey(each)) <= distanceMax) ??
+    null
   )
 }
 
@@ -167,6 +167,36 @@ function rejectAclRuleInUnknownKey(properties: Properties, key: string, value: s
     `the unknown key '${key}' contains an ACL rule, which would be ignored; put all rules in ` +
       "initial.acls, and in a properties file end each of its lines but the last with '; \\'",
   )
+}
+
+/**
+ * Throws if client certificates are required for a listener that does not exist, while an SSL
+ * listener admits clients without one. The key was probably meant for that listener.
+ */
+function rejectClientAuthOfUnknownListener(
+  properties: Properties,
+  { securityProtocols }: Listeners,
+): void {
+  const keyOf = (listener: string): string => `${toListenerPrefix(listener)}ssl.client.auth`
+  const open = [...securityProtocols].find(
+    ([listener, protocol]) =>
+      protocol === 'SSL' &&
+      !properties.get(keyOf(listener)) &&
+      resolveClientAuth(properties, listener, protocol) !== 'required',
+  )?.[0]
+  if (open === undefined) return
+  const localNames = [...securityProtocols.keys(), httpListenerName].map(normalizeKey)
+  for (const [key, value] of properties) {
+    const name = /^listener\.name\.(.+)\.ssl\.client\.auth$/.exec(key)?.[1]?.toUpperCase()
+    if (name === undefined || value.trim().toLowerCase() !== 'required') continue
+    if (localNames.includes(normalizeKey(name))) continue
+    // Nodes can share a file, so a custom name in the map may be the listener of another node.
+    if ((mappedProtocol(properties, name) ?? name) !== name) continue
+    throw badConfig(
+      `${key} applies to no listener, while listener ${open} accepts clients without a ` +
+        `certificate; set ${keyOf(open)}=required (or =none if that is intended)`,
+    )
+  }
 }
 
 /**

@@ -162,6 +162,12 @@ export function findClosestMatch(word: string, candidates: Iterable<string>): st
   return best
 }
 
+/** An unknown key within this edit distance of a valid one counts as a misspelling of it. */
+export const typosMax = 2
+
+/** Removes the differences in case and separators, which do not count as typos. */
+export const normalizeKey = (key: string): string => key.toLowerCase().replaceAll(/[^a-z\d]/g, '')
+
 export function editDistance(a: string, b: string): number {
   let previous = Array.from({ length: b.length + 1 }, (_, index) => index)
   for (let row = 1; row <= a.length; row++) {

@@ -51,10 +51,35 @@ test.each([
 })
 
 test.each([
+  ['extrenal', 'a misspelled name'],
+  ['ssl', 'the name of the protocol'],
+])('client authentication for the listener %s, %s, prevents startup', name => {
+  const file = `listeners=EXTERNAL://:9092
+listener.security.protocol.map=EXTERNAL:SSL,SSL:SSL
+listener.name.${name}.ssl.client.auth=required
+`
+  const key = 'listener.name.external.ssl.client.auth'
+  expect(() => loadConfig({ file })).toThrow(`set ${key}=required`)
+  expect(() => loadConfig({ file: `${file}ssl.client.auth=none` })).toThrow(key)
+  for (const line of [`${key}=required`, `${key}=none`, 'ssl.client.auth=required'])
+    expect(() => loadConfig({ file: file + line })).not.toThrow()
+})
+
+test('denying access without ACLs prevents startup, unless there is an authorizer', () => {
+  const line = 'allow.everyone.if.no.acl.found=false'
+  expect(() => load(line)).toThrow(`set authorizer.class.name=${authorizer}`)
+  expect(() => load(`${line}\nauthorizer.class.name=${authorizer}`)).not.toThrow()
+})
+
+test.each([
   'ssl.clientAuth=none',
   'node.link.securty=auto',
   'ssl.truststore.locaton=ca.pem',
-  'listener.name.ssl2.ssl.client.auth=required',
+  'listener.name.ssl2.ssl.client.auth=required\nlistener.security.protocol.map=SSL2:SSL',
+  'listener.name.ssl2.ssl.client.auth=requested',
+  'listener.name.sasl_ssl.ssl.client.auth=required',
+  'listener.name.http.ssl.client.auth=required',
+  'allow.everyone.if.no.acl.found=true',
   'listener.name.ssl.ssl.client.auth=none\nssl.client.auth=required',
   'ssl.password=a variable for a provider',
   'ssl.trustmanager.algorithm=SunX509\nssl.client.auth=required',
