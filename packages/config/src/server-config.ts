@@ -15,6 +15,7 @@ import { parseConsoleConfig } from './console-config.ts'
 import type { ListenerLimits } from './listener-limits.ts'
 import { dropInvalidEmptyValues } from './empty-values.ts'
 import type { Environment } from './environment.ts'
+import { rejectIgnoredRetention } from './ignored-retention.ts'
 import { checkIgnoredSecurity } from './ignored-security.ts'
 import { initialAclNotices } from './initial-acls.ts'
 import { bindLoopbackByDefault, resolveHttpAddress } from './implicit-addresses.ts'
@@ -264,6 +265,7 @@ function readSources({ defaults = {} }: ConfigSources, merged: MergedSources) {
   const isHttpGiven = given.has('http.listener')
   setDefaults(given, defaults)
   const notices = [...merged.notices, ...placeholders, ...emptyValueNotices, ...checkKeys(given)]
+  rejectIgnoredRetention(given)
   notices.push(...readRackFile(given))
   return { given, fromEnvironment, areListenersDerived, isHttpGiven, givenId, notices }
 }
