@@ -8,7 +8,7 @@ const keyPatterns: readonly RegExp[] = [
 
 /**
  * Returns true for the broker keys that control access, and that nodes read only from their static
- * configuration. Dynamic updates are accepted, as in Kafka, but have no effect.
+ * configuration. A stored dynamic value has no effect.
  */
 export const isStaticAccessControlConfig = (key: string): boolean =>
   keyPatterns.some(pattern => pattern.test(key))

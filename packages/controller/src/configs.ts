@@ -1,4 +1,4 @@
-import { must, type Steps, keyLengthMax } from '@trimaran/common'
+import { isStaticAccessControlConfig, must, type Steps, keyLengthMax } from '@trimaran/common'
 import {
   advertisedListenersKey,
   brokerConfigDef,
@@ -197,7 +197,7 @@ function changedValue(
   return { ok: true, value: after.join(',') }
 }
 
-/** Accepts unknown keys, which may belong to plugins. Rejects read-only keys. */
+/** Accepts unknown keys, which may belong to plugins. Rejects read-only and access keys. */
 function checkBrokerKey(
   { image }: Cluster,
   resource: Resource,
@@ -222,7 +222,11 @@ function checkBrokerKey(
       'INVALID_REQUEST',
       `Invalid config value for resource ConfigResource(type=BROKER, name='${resource.resourceName}'): ${reason}`,
     )
-  if (def?.dynamic === 'readOnly') {
+  // Kafka stores these keys and ignores them, so a revocation would only appear to succeed. A value
+  // that is already stored can still be deleted.
+  const isIgnoredAccessUpdate =
+    def === undefined && value !== null && isStaticAccessControlConfig(name)
+  if (def?.dynamic === 'readOnly' || isIgnoredAccessUpdate) {
     return reject(
       `Cannot update these configs dynamically: Set(${name}); set it in the node's configuration and restart the node`,
     )

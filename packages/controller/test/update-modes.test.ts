@@ -56,10 +56,10 @@ test.each([
   'http.token',
   'console.read.only',
   'initial.acls',
-])('a dynamic %s can be set and deleted, as in Kafka', async name => {
+])('a dynamic %s is rejected, because access would not change, but can be deleted', async name => {
   const cluster = await TestCluster.of([1])
   for (const broker of ['', '1']) {
-    expect(await accepts(cluster, broker, name, 'true')).toBe(true)
+    expect(await accepts(cluster, broker, name, 'true')).toBe(false)
     expect(await accepts(cluster, broker, name, null)).toBe(true)
   }
 })
