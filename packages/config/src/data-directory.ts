@@ -5,6 +5,7 @@
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError, type NodeId, type Random, randomUuid, type Uuid } from '@trimaran/common'
+import { createPrivateDirectory } from '@trimaran/runtime/platform/private-files'
 import type { BlockingFs } from '@trimaran/storage/blocking-fs'
 import { diskError } from '@trimaran/storage/disk-errors'
 import { NodeDisk } from '@trimaran/storage/node-disk'
@@ -291,7 +292,7 @@ export function writeIdentity(
   extraLines: readonly string[],
   calls: BlockingFs = fs,
 ): void {
-  calls.mkdirSync(directory, { recursive: true })
+  createPrivateDirectory(directory, calls)
   const lines = [
     '#',
     `version=${extraLines.some(line => line.startsWith(secondaryDirectoryIdsKey)) ? 2 : 1}`,

@@ -7,6 +7,8 @@ import * as fs from 'node:fs'
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { ClusterError } from '@trimaran/common'
 
+export { createPrivateDirectory } from '@trimaran/runtime/platform/private-files'
+
 export interface Owner {
   readonly uid: number
   readonly gid: number
@@ -124,7 +126,8 @@ export function chownDirectory(path: string, owner: Owner, { recursive = false }
 
 function createOwned(pinned: string, [name, ...rest]: readonly string[], owner: Owner): void {
   if (name === undefined) return
-  fs.mkdirSync(join(pinned, name))
+  // The last directory will hold the node's data.
+  fs.mkdirSync(join(pinned, name), { mode: rest.length === 0 ? 0o700 : 0o777 })
   withOpenDirectory(join(pinned, name), fs.constants.O_NOFOLLOW, created => {
     createOwned(created, rest, owner)
     fs.chownSync(created, owner.uid, owner.gid)

@@ -1,7 +1,8 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-name'
 import { removePathSync } from '@trimaran/runtime/platform/busy-files'
+import { createPrivateDirectory } from '@trimaran/runtime/platform/private-files'
 import { splitList } from './listeners.ts'
 import { badConfig } from './notices.ts'
 
@@ -55,7 +56,7 @@ export function mustJoinQuorum(
 /** Records --no-initial-controllers from the environment, before the directory is formatted. */
 export function saveNoInitialControllers(directory: string): void {
   if (existsSync(join(directory, 'meta.properties'))) return
-  mkdirSync(directory, { recursive: true })
+  createPrivateDirectory(directory)
   writeFileSync(join(directory, fileName), `${noInitialControllersOption}\n`, { flush: true })
 }
 

@@ -12,6 +12,7 @@ import {
 } from '@trimaran/config/data-directory'
 import {
   actAsOwner,
+  createPrivateDirectory,
   findOwner,
   openUnredirected,
   type OwnerSession,
@@ -122,9 +123,8 @@ async function removeDurably(paths: readonly string[]): Promise<void> {
 
 /** A new directory is private, because it will hold records or SCRAM credentials. */
 function createDurably(directory: string): void {
-  const outermost = fs.mkdirSync(directory, { recursive: true })
+  const outermost = createPrivateDirectory(directory)
   if (outermost === undefined) return
-  fs.chmodSync(directory, 0o700)
   for (let path = directory; path.length >= outermost.length; path = dirname(path))
     syncDirectoryAt(dirname(path))
 }
@@ -165,7 +165,8 @@ async function copyPartitions(
       target.partitionDirectories.map(each => ({ ...each, to: join(target.path, each.name) })),
     )
     .toSorted((a, b) => b.sizeBytes - a.sizeBytes)
-  await forEachConcurrently(partitionDirectories.values(), ({ to }) => mkdir(to))
+  // The target may be an existing directory that other users can enter.
+  await forEachConcurrently(partitionDirectories.values(), ({ to }) => mkdir(to, 0o770))
   function* files(): Generator<[from: string, to: string]> {
     for (const { path, to } of partitionDirectories)
       for (const name of filesToCopy(path)) yield [join(path, name), join(to, name)]

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { ClusterError, AsyncDisk, LogEvent, NodeId, Random, Uuid } from '@trimaran/common'
 import {
@@ -7,6 +7,7 @@ import {
   rejectKafkaDataDirectory,
   storedSecondaryIds,
 } from '@trimaran/config/data-directory'
+import { closeToOtherUsers } from './data-permissions.ts'
 import { reportWhileWaiting } from './directory-waits.ts'
 import { JournalFiles } from './journal/journal-files.ts'
 import { Journal } from './journal/journal.ts'
@@ -26,6 +27,7 @@ import { NodeDisk } from '@trimaran/storage/node-disk'
 import { SmallWrites } from '@trimaran/storage/small-writes/small-writes'
 import { watchedFs } from '@trimaran/storage/watched-fs'
 import { currentBoot } from '@trimaran/runtime/platform/boot-id'
+import { createPrivateDirectory } from '@trimaran/runtime/platform/private-files'
 
 export interface StorageOnDisk extends NodeStorage {
   readonly disk: AsyncDisk
@@ -41,6 +43,8 @@ export interface DiskStorageOptions {
   readonly replacedLogDirIds?: readonly string[]
   /** The timeout of each startup call on a directory after the first. The default is none. */
   readonly logDirTimeoutMs?: number
+  /** A secured node also closes existing directories to other users. */
+  readonly links?: { readonly isAnythingSecured: boolean }
   readonly clusterId: string | null
   readonly nodeId: NodeId
   readonly random: Random
@@ -62,7 +66,7 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
   // Skip the check if a Trimaran metadata log exists: earlier releases could create one next to
   // Kafka's files, and those nodes must still start.
   if (!existsSync(join(metadataDirectory, 'level'))) rejectKafkaDataDirectory(metadataDirectory)
-  mkdirSync(dataDirectory, { recursive: true })
+  createPrivateDirectory(dataDirectory)
   const { lock, unlock } = createLocks()
   if (!metadataDirectory.startsWith(join(dataDirectory, '/')))
     await reportWhileWaiting(dataDirectory, lock(dataDirectory), options)
@@ -76,6 +80,8 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
       // Open the journal last: a directory that is in use or belongs to another node must not be
       // modified.
       const { logEvent = () => {} } = options
+      for (const path of isSecured(options) ? [dataDirectory, metadataDirectory] : [])
+        await reportWhileWaiting(path, closeToOtherUsers(path, logEvent), options)
       const { clusterId, directoryId } = identity
       const journalOptions = { dataDirectory, owner: { clusterId, directoryId }, logEvent }
       const files = await reportWhileWaiting(
@@ -118,6 +124,8 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
   }
 }
 
+const isSecured = ({ links }: DiskStorageOptions): boolean => links?.isAnythingSecured === true
+
 function createDisk(
   path: string,
   { hasMemoryForThread, logEvent = () => {} }: DiskStorageOptions,
@@ -141,6 +149,7 @@ async function openSecondaries(
     random,
     logEvent,
     lock,
+    isSecured: isSecured(options),
     timeoutMs: options.logDirTimeoutMs ?? Infinity,
     createDisk: (path: string, calls?: BlockingFs) => createDisk(path, options, calls),
   }

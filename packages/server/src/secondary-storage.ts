@@ -11,6 +11,7 @@ import {
   storeSecondaryIds,
 } from '@trimaran/config/data-directory'
 import { placementFileName } from '@trimaran/log'
+import { closeToOtherUsers } from './data-permissions.ts'
 import { findOutdatedDirectories } from './jbod.lazy.ts'
 import {
   formatPlacementFile,
@@ -25,6 +26,7 @@ import { identifyVolume } from '@trimaran/storage/mounts'
 import type { NodeDisk } from '@trimaran/storage/node-disk'
 import { TimedFs } from '@trimaran/storage/timed-fs'
 import { removePathSync } from '@trimaran/runtime/platform/busy-files'
+import { createPrivateDirectory } from '@trimaran/runtime/platform/private-files'
 import type { SecondaryLogDir } from './node/node-options.ts'
 
 interface Options {
@@ -33,6 +35,7 @@ interface Options {
   readonly paths: readonly string[]
   readonly primary: DirectoryIdentity
   readonly replacedIds: readonly Uuid[]
+  readonly isSecured?: boolean
   readonly random: Random
   readonly logEvent: LogEvent
   /** A directory stays offline if one call on it takes longer. */
@@ -199,6 +202,7 @@ async function open(
   const { calls } = timed
   const ballast = new BallastFile(path, calls)
   try {
+    if (knownId === null) createPrivateDirectory(path, calls)
     while (!(await timed.race(() => hasFreeSpace(path)))) if (!ballast.release()) break
     await timed.race(() => options.lock(path))
     const volume = identifyVolume(calls.realpathSync(path), calls.statSync(path).dev)
@@ -209,6 +213,8 @@ async function open(
       id => id !== knownId || !isOutdated({ id, path, disk }, options),
     )
     const id = formatOrVerifySecondaryDirectory(path, primary, random, { replacedIds, calls })
+    if (options.isSecured === true)
+      await closeToOtherUsers(path, logEvent, call => timed.race(call))
     if (knownId === null) logEvent('info', 'log directory added', { path, id })
     else if (id !== knownId)
       logEvent('warn', 'a directory in replaced.log.dir.ids is present and stays in use', {

@@ -26,7 +26,11 @@ const partsPerWriteMax = 1024
  */
 const pooledReadBytes = 1024
 
-const fileMode = 0o644
+/**
+ * Other users get no access even if the log directory itself is open to them. An operator can still
+ * admit a group, such as that of a backup agent, by changing only the log directory.
+ */
+const [fileMode, directoryMode] = [0o640, 0o770]
 
 const openFlags = (options: OpenOptions | undefined): number =>
   fs.constants.O_RDWR | (options?.create === true ? fs.constants.O_CREAT : 0)
@@ -108,7 +112,7 @@ export class NodeDisk implements AsyncDisk {
   makeDirectoryAsync(directory: string): Promise<void> {
     const absolutePath = this.#resolve(directory)
     return withDiskErrorsAsync('make directory', absolutePath, async () => {
-      await fs.promises.mkdir(absolutePath, { recursive: true })
+      await fs.promises.mkdir(absolutePath, { recursive: true, mode: directoryMode })
     })
   }
 
@@ -165,7 +169,7 @@ export class NodeDisk implements AsyncDisk {
   makeDirectory(directory: string): void {
     const absolutePath = this.#resolve(directory)
     withDiskErrors('make directory', absolutePath, () =>
-      this.#io.fs.mkdirSync(absolutePath, { recursive: true }),
+      this.#io.fs.mkdirSync(absolutePath, { recursive: true, mode: directoryMode }),
     )
   }
 
@@ -210,7 +214,7 @@ export class NodeDisk implements AsyncDisk {
     const absolutePath = this.#resolve(path)
     withDiskErrors('write', absolutePath, () => {
       const temporary = `${absolutePath}.tmp`
-      const fd = this.#io.fs.openSync(temporary, 'w', 0o644)
+      const fd = this.#io.fs.openSync(temporary, 'w', fileMode)
       try {
         writeAll(this.#io.fs, fd, [content], 0)
         this.#io.fs.fsyncSync(fd)

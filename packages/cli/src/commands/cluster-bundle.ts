@@ -13,6 +13,7 @@ import { journalDirectoryName } from '@trimaran/server/journal/read-files'
 import { requireLocalNodes } from '../find-cluster.ts'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { removePathSync } from '@trimaran/runtime/platform/busy-files'
+import { writePrivateFile } from '@trimaran/runtime/platform/private-files'
 import type { ClusterCommandOptions } from '../program/options.ts'
 
 const responseTimeoutMs = 3_000
@@ -51,6 +52,8 @@ export async function bundle(
       memoryBytes: totalmem(),
     })
     for (const node of nodes) await collectNodeFiles(dir, directory, node)
+    // The logs name topics, groups and users. tar keeps the permissions of an existing file.
+    createPrivateFile(file)
     // GNU tar, as in Git Bash, would take a drive letter in the archive's name for a remote host.
     const tar = spawnSync('tar', ['-czf', `./${basename(file)}`, '-C', directory, '.'], {
       cwd: dirname(resolve(file)),
@@ -67,6 +70,14 @@ export async function bundle(
     printLine(
       `Wrote ${file} with each node's logs, journal, status, metrics and settings. It contains no records or secrets.`,
     )
+}
+
+function createPrivateFile(file: string): void {
+  try {
+    writePrivateFile(file, '')
+  } catch (error) {
+    throw new CliError(`${file} cannot be written: ${(error as Error).message}`)
+  }
 }
 
 const redactNodes = (nodes: readonly LocalNode[]): Promise<unknown[]> =>

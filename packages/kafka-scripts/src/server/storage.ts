@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { createPrivateDirectory } from '@trimaran/runtime/platform/private-files'
 import { systemRandom } from '@trimaran/runtime/random'
 import { ClusterError, randomUuid } from '@trimaran/common'
 import {
@@ -155,7 +156,7 @@ function format(options: ScriptOptions): void {
         `${formatted[0]} belongs to the cluster ${secondaryDirsClusterId}. Pass that as --cluster-id.`,
       )
     const primary = writeAsOwner(directory, () => {
-      mkdirSync(directory, { recursive: true })
+      createPrivateDirectory(directory)
       if (credentials.length > 0) saveCredentials(directory, credentials)
       return formatOrVerifyDirectory(directory, { clusterId, nodeId }, systemRandom())
     })

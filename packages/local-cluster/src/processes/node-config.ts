@@ -2,11 +2,11 @@
  * Writes the server.properties files, and preserves the user's edits to them, for a local cluster,
  * whose nodes are processes started by `trimaran cluster up`.
  */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import { CliError } from '@trimaran/common/tool'
-import { restrictToOwner } from '@trimaran/runtime/platform/private-files'
+import { createPrivateDirectory } from '@trimaran/runtime/platform/private-files'
 import { mergeNodeSettings } from './settings.ts'
 import { shellEnvironment } from './shell-environment.ts'
 import {
@@ -75,11 +75,8 @@ export function writeNodeConfig(
   node: LocalNode,
   overrides: ReadonlyMap<string, string>,
 ): void {
-  // Prevent other local users from bypassing the ACLs by reading the files.
-  const mode = state.isSecured === true ? 0o700 : 0o777
-  const isNew =
-    mkdirSync(nodeDirectory(directory, node.id), { recursive: true, mode }) !== undefined
-  if (isNew && state.isSecured === true) restrictToOwner(nodeDirectory(directory, node.id))
+  // Overrides can put passwords into the configuration of any cluster.
+  createPrivateDirectory(nodeDirectory(directory, node.id))
   const logDirs = logDirsOf(directory, node.id, state.logDirCount)
   const data = propertiesText([['log.dirs', logDirs.join()]])
   const text = `${fileHeader}${serverProperties(state, node, overrides)}${data}`

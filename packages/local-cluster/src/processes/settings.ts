@@ -2,10 +2,10 @@
  * Manages the config overrides of a local cluster, whose nodes are processes started by `trimaran
  * cluster up`.
  */
-import { mkdirSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
 import { UsageError, parseOverrides } from '@trimaran/common/tool'
 import { parseValue } from '@trimaran/security/properties-file'
+import { createPrivateDirectory } from '@trimaran/runtime/platform/private-files'
 import { quoteArgument } from '@trimaran/runtime/platform/quote-argument'
 import { type LocalClusterState, type LocalNode, readPid } from './state.ts'
 
@@ -65,7 +65,7 @@ export function prepareTieredStorage(
   if (current === undefined) {
     if (state.nodes.some(({ id }) => readPid(dir, id) !== null))
       throw new UsageError('To enable tiered storage, stop the cluster first.')
-    mkdirSync(root, { recursive: true })
+    createPrivateDirectory(root)
   } else if (resolve(parseValue(current)) !== root) {
     throw new UsageError(
       `The cluster's tiered storage is in ${parseValue(current)}. If you have moved that ` +

@@ -136,8 +136,7 @@ export function writeState(directory: string, state: LocalClusterState): void {
   createClusterDirectory(directory)
   const temporary = `${stateFile(directory)}.tmp`
   // The settings may hold passwords.
-  const write = state.isSecured === true ? writePrivateFile : writeFileSync
-  write(temporary, `${JSON.stringify(state, null, 2)}\n`)
+  writePrivateFile(temporary, `${JSON.stringify(state, null, 2)}\n`)
   renamePathSync(temporary, stateFile(directory))
 }
 

@@ -1,6 +1,6 @@
 /** Files and directories that only their owner can read. Windows ignores the mode that says so. */
-import { closeSync, openSync, statSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { closeSync, mkdirSync, openSync, statSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { isWindows, windowsDirectory } from './system.ts'
 
 /**
@@ -30,6 +30,24 @@ export function restrictToOwner(path: string): void {
   process.stderr.write(
     `warning: Other users may be able to read the secrets in ${path}, because its permissions could not be restricted: ${reason}\n`,
   )
+}
+
+/**
+ * Creates the directory for its owner alone, unless it exists. The group is excluded too, because
+ * all users share one on macOS. Missing ancestors get the usual mode, since others may need them.
+ * Returns the outermost directory that was created, as `mkdirSync` does.
+ */
+export function createPrivateDirectory(
+  path: string,
+  calls: { readonly mkdirSync: typeof mkdirSync } = { mkdirSync },
+): string | undefined {
+  const parent = dirname(path)
+  // On Windows, `mkdir` fails for the root of a drive even though it exists.
+  const ancestor =
+    parent === dirname(parent) ? undefined : calls.mkdirSync(parent, { recursive: true })
+  const created = calls.mkdirSync(path, { recursive: true, mode: 0o700 })
+  if (created !== undefined) restrictToOwner(path)
+  return ancestor ?? created
 }
 
 export function writePrivateFile(path: string, content: string | Uint8Array, flag = 'w'): void {

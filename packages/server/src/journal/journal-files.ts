@@ -311,7 +311,7 @@ export class JournalFiles implements JournalStore {
       const { totalBytes, usableBytes } = await this.#volume()
       const queuedBytes = journalStreams.reduce((sum, s) => sum + this.#files[s].queuedBytes, 0)
       if (usableBytes - queuedBytes < freeBytesMin) throw new Error('the disk is full')
-      await fs.mkdir(this.#directory).catch(ignoreExists)
+      await fs.mkdir(this.#directory, 0o770).catch(ignoreExists)
       if (!this.#isOwnerWritten) {
         const start = this.#start
         await writeOwner(this.#directory, { ...owner, start })

@@ -3,6 +3,7 @@ import { existsSync, mkdirSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Level } from 'level'
 import { assert, ClusterError, type LogEvent, type Offset } from '@trimaran/common'
+import { createPrivateDirectory } from '@trimaran/runtime/platform/private-files'
 import { crc32c } from '@trimaran/protocol'
 import type { DurableState, Entry, QuorumStore, QuorumWrite, Snapshot } from '@trimaran/raft'
 import type { Ballast } from '../ballast.ts'
@@ -83,10 +84,12 @@ export class LevelQuorumStore implements QuorumStore {
     const { directory } = options
     const Level = await loadLevel()
     const markerPath = join(directory, 'last-durable')
-    mkdirSync(directory, { recursive: true })
+    createPrivateDirectory(directory)
     if (existsSync(join(directory, replacementDirectoryName)))
       (await import('./store-replacement.ts')).finishReplacement(directory, String(Date.now()))
     const durableSequence = DurableMarker.read(markerPath)
+    // LevelDB would create this directory, which holds SCRAM keys, readable by everyone.
+    mkdirSync(join(directory, 'level'), { recursive: true, mode: 0o750 })
     const db: Database = new Level(join(directory, 'level'), { valueEncoding: 'buffer' })
     await openDatabase(db)
     try {
