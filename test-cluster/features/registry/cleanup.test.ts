@@ -42,7 +42,9 @@ test('kafkajs, the CLI and kafka-topics delete what they list, and the schemas s
   )
   const configEntries = [{ name: 'retention.ms', value: '1' }]
   const resources = [{ type: ConfigResourceTypes.TOPIC, name: '_schemas', configEntries }]
-  await expect(client.alterConfigs({ validateOnly: false, resources })).rejects.toThrow('policy')
+  await expect(client.alterConfigs({ validateOnly: false, resources })).rejects.toMatchObject({
+    type: 'INVALID_REQUEST',
+  })
 
   const cli = (line: string) => command(`${line} -b ${cluster.bootstrapServers}`)
   await cluster.createTopic({ name: 'orders' })
