@@ -230,6 +230,17 @@ const tlsCases: AdviceCase[] = [
   },
   {
     given: {
+      'listener.name.node.ssl.client.auth': 'required',
+      'listener.name.controller.ssl.client.auth': 'required',
+      'ssl.client.auth': undefined,
+      ...secret,
+    },
+    advice: 'set listener.name.nodes.ssl.client.auth=required (or =none if that is intended)',
+    edit: { 'listener.name.nodes.ssl.client.auth': 'required' },
+    shortcut: [{ 'listener.name.node.ssl.client.auth': undefined }, 'NODES anonymous-with-acls'],
+  },
+  {
+    given: {
       'config.providers': 'env',
       'config.providers.env.class': 'org.apache.kafka.common.config.provider.EnvVarConfigProvider',
       'ssl.client.auth': '${env:CLIENT_AUTH}',
@@ -263,6 +274,12 @@ const authorizerCases: AdviceCase[] = [
     shortcut: [{ 'create.topic.policy.class.name': undefined }, 'access without ACLs'],
   },
   { given: withoutAuthorizer, advice: setAuthorizer, edit: authorizer },
+  {
+    given: { ...withoutAuthorizer, [allowEveryone]: 'false' },
+    advice: setAuthorizer,
+    edit: authorizer,
+    shortcut: [{ [allowEveryone]: undefined }, 'access without ACLs'],
+  },
   {
     given: { ...withoutAuthorizer, 'initial.acls': 'DENY User:a ALL Cluster' },
     advice: setAuthorizer,
