@@ -78,6 +78,16 @@ describe('a mounted config file', () => {
     expect(mountedConfig(root)).toEqual({ file: bitnami, overridesEnvironment: true })
   })
 
+  test('is ignored if it is the sample that an older image left in a volume', () => {
+    const older = sampleFiles['server.properties'].replace(
+      'num.recovery.threads.per.data.dir=1\n',
+      '$&offsets.topic.replication.factor=1\ntransaction.state.log.replication.factor=1\n' +
+        'transaction.state.log.min.isr=1\n',
+    )
+    file('older/opt/kafka/config/server.properties', older)
+    expect(mountedConfig(join(scratch, 'older'))).toBe(null)
+  })
+
   test('that is a directory is reported as a missing mount source', () => {
     const root = join(scratch, 'mistyped')
     mkdirSync(join(root, 'mnt/shared/config/server.properties'), { recursive: true })

@@ -31,13 +31,13 @@ offset.storage.file.filename=/tmp/connect.offsets
 ${worker}
 group.id=connect-cluster
 
-# The workers create these topics for their state. Give them 3 replicas if there are three brokers.
+# The workers create these topics for their state. -1 is the brokers' default replication factor.
 config.storage.topic=connect-configs
-config.storage.replication.factor=1
+config.storage.replication.factor=-1
 offset.storage.topic=connect-offsets
-offset.storage.replication.factor=1
+offset.storage.replication.factor=-1
 status.storage.topic=connect-status
-status.storage.replication.factor=1
+status.storage.replication.factor=-1
 `,
   'connect-file-source.properties': `# A connector that writes each line of a file to a topic.
 name=local-file-source
@@ -73,14 +73,14 @@ A->B.topics=.*
 # Without this line, aborted records are copied as regular records.
 A.consumer.isolation.level=read_committed
 
-# Replication factors of the mirrored and internal topics. Use 3 if there are three brokers.
-replication.factor=1
-checkpoints.topic.replication.factor=1
-heartbeats.topic.replication.factor=1
-offset-syncs.topic.replication.factor=1
-config.storage.replication.factor=1
-offset.storage.replication.factor=1
-status.storage.replication.factor=1
+# Replication factors of the mirrored and internal topics. -1 is the brokers' default.
+replication.factor=-1
+checkpoints.topic.replication.factor=-1
+heartbeats.topic.replication.factor=-1
+offset-syncs.topic.replication.factor=-1
+config.storage.replication.factor=-1
+offset.storage.replication.factor=-1
+status.storage.replication.factor=-1
 `,
   'connect-log4j2.properties': `# Kafka Connect and MirrorMaker 2 log to the console and to logs/connect.log.
 rootLogger.level=INFO

@@ -24,9 +24,6 @@ log.dirs=/tmp/kafka-logs
 
 num.partitions=1
 num.recovery.threads.per.data.dir=1
-offsets.topic.replication.factor=1
-transaction.state.log.replication.factor=1
-transaction.state.log.min.isr=1
 
 log.retention.hours=168
 #log.retention.bytes=1073741824

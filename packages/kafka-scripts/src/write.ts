@@ -2,6 +2,7 @@ import { chmodSync, existsSync, mkdirSync, statSync, writeFileSync } from 'node:
 import { basename, dirname, join, resolve } from 'node:path'
 import { shellQuote } from '@trimaran/common'
 import { formatCount, CliError } from '@trimaran/common/tool'
+import { formatJavaProperties } from '@trimaran/local-cluster/secure/credentials'
 import { printLine } from '@trimaran/terminal/output'
 import { isWindows } from '@trimaran/runtime/platform/system'
 import { writeBatchFiles } from './batch-files.ts'
@@ -46,7 +47,7 @@ function writeSamples(directory: string): void {
     mkdirSync(directory, { recursive: true })
     for (const [name, text] of Object.entries(sampleFiles)) {
       const path = join(directory, name)
-      if (!existsSync(path)) writeFileSync(path, text)
+      if (!existsSync(path)) writeFileSync(path, withDataIn(dirname(directory), text))
     }
   } catch (error) {
     throw new CliError(
@@ -54,6 +55,18 @@ function writeSamples(directory: string): void {
     )
   }
   printLine(`Sample configs are in ${directory}.`)
+}
+
+/**
+ * Moves a sample's data from /tmp, which many systems clear at boot, to `home`. The container image
+ * keeps Kafka's paths, because compose files mount their volumes there.
+ */
+function withDataIn(home: string, sample: string): string {
+  if (process.env['TRIMARAN_CONTAINER'] === 'true') return sample
+  return sample.replaceAll(
+    /^(log\.dirs|offset\.storage\.file\.filename)=\/tmp\/(.+)\n/gm,
+    (_line, key: string, name: string) => formatJavaProperties({ [key]: join(home, name) }),
+  )
 }
 
 /**

@@ -35,7 +35,7 @@ beforeAll(async () => {
       .replace('#listeners=PLAINTEXT://:9092', `listeners=PLAINTEXT://:${portOf(id)}`)
       // A real ZooKeeper of this machine would be used.
       .replace('localhost:2181', `localhost:${portOf(9)}`)
-      .replace('/tmp/kafka-logs', join(home, `data-${id}`))
+      .replace(/^log\.dirs=.*/m, `log.dirs=${join(home, `data-${id}`)}`)
     writeFileSync(join(home, settingsFile(id)), own)
   }
 })

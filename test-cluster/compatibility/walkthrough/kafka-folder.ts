@@ -83,7 +83,7 @@ export class KafkaFolder {
         // A real ZooKeeper of this machine would be used.
         .replace('localhost:2181', `localhost:${port + 9}`)
         // People often copy a tab along with the path.
-        .replace('/tmp/kafka-logs', `${folder.data(at)}\t`)
+        .replace(/^log\.dirs=.*/m, `log.dirs=${folder.data(at)}\t`)
       for (const file of ['config/server.properties', 'server.properties'])
         writeFileSync(join(home, file), brokerProperties)
     }

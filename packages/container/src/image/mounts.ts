@@ -43,8 +43,18 @@ export const mountedConfig = (root = '/'): ConfigLocation | null => {
   return found
 }
 
+/**
+ * A volume at /opt/kafka/config keeps the sample of the image that created it, which can have these
+ * lines. If that counted as a mounted file, its `log.dirs` would hide the node's data.
+ */
+const formerSampleLines = `offsets.topic.replication.factor=1
+transaction.state.log.replication.factor=1
+transaction.state.log.min.isr=1
+`
+
 const isSample = (file: string): boolean =>
-  statSync(file).isFile() && readFileSync(file, 'utf8') === sampleFiles['server.properties']
+  statSync(file).isFile() &&
+  readFileSync(file, 'utf8').replace(formerSampleLines, '') === sampleFiles['server.properties']
 
 interface DataLocation {
   readonly mounts: readonly string[]
