@@ -119,7 +119,7 @@ groups:
         annotations:
           summary: A share group cannot write to its dead-letter queue.
       - alert: TrimaranDeadLettersDropped
-        # Nodes before 0.7.0 export only the counter.
+        # Only nodes of release 0.7.0 set the condition.
         expr: >-
           max by (job, namespace) (trimaran_health_condition{rule="deadLettersDropped"}) == 1
           or sum by (job, namespace)
@@ -127,7 +127,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: A dead-letter queue is misconfigured. The broker log has the dropped offsets.
+          summary: Records got no dead-letter record. The broker log has their offsets.
       - alert: TrimaranCutoverInterrupted
         expr: max by (job, namespace) (trimaran_health_condition{rule="cutoverInterrupted"}) == 1
         for: 1m

@@ -45,7 +45,7 @@ test('the replicas of a full log directory are visited only up to the reported l
     broker: {
       replicas: { incompleteReplicas: none, strays: none },
       requestStalls: { list: none },
-      shares: { deadLetterStalls: none, deadLetterDrops: none },
+      shares: { deadLetterStalls: none },
     },
   })
   expect([problems.length, visitCount]).toEqual([1000, 1001])

@@ -1,6 +1,5 @@
 import java.time.Duration;
 import java.util.*;
-import java.util.concurrent.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
@@ -11,14 +10,11 @@ import org.apache.kafka.common.serialization.*;
 /**
  * Rejects and releases records in two share groups, and prints their dead-letter records. One group
  * copies records to an existing topic. The other writes headers to a topic that the broker creates.
- * Groups with a misconfigured queue print how many records they receive.
  */
 public class DeadLetters {
   static final String PREFIX = "errors.deadletterqueue.";
   static final List<String> CODECS = List.of("none", "gzip", "zstd");
   static final StringDeserializer STRINGS = new StringDeserializer();
-  /** Three times the lock limit, so a group finishes only if rejected records are archived. */
-  static final int BACKLOG = 300;
   static String bootstrap;
 
   static Map<String, Object> config(String... pairs) {
@@ -43,7 +39,6 @@ public class DeadLetters {
       queue.configs(Map.of(PREFIX + "group.enable", "true"));
       admin.createTopics(List.of(jobs, queue)).all().get();
       for (var codec : CODECS) produce(codec);
-      runMisconfigured(admin);
       set(admin, brokers, PREFIX + "auto.create.topics.enable", "true");
       for (var name : groups) {
         consume(name);
@@ -64,45 +59,6 @@ public class DeadLetters {
     set(admin, group, "share.partition.max.record.locks", "100");
     set(admin, group, PREFIX + "topic.name", topic);
     set(admin, group, PREFIX + "copy.record.enable", String.valueOf(name.equals("copies")));
-  }
-
-  /** Each group has the name of its dead-letter topic. */
-  static void runMisconfigured(Admin admin) throws Exception {
-    var enable = PREFIX + "group.enable";
-    var disabled = new NewTopic("dlq.disabled", 1, (short) 1);
-    var unprefixed = new NewTopic("unprefixed", 1, (short) 1).configs(Map.of(enable, "true"));
-    var small = new NewTopic("dlq.small", 1, (short) 1);
-    small.configs(Map.of(enable, "true", "max.message.bytes", "100"));
-    var backlog = new NewTopic("backlog", 1, (short) 1);
-    admin.createTopics(List.of(disabled, unprefixed, small, backlog)).all().get();
-    var strings = new StringSerializer();
-    var config = config("batch.size", "256", "max.in.flight.requests.per.connection", "1");
-    try (var producer = new KafkaProducer<>(config, strings, strings)) {
-      for (int i = 0; i < BACKLOG; i++) producer.send(new ProducerRecord<>("backlog", "bad"));
-    }
-    var names = List.of("dlq.missing", disabled.name(), unprefixed.name(), small.name());
-    var consumers = new ArrayList<CompletableFuture<Void>>();
-    for (var name : names) {
-      configure(admin, name, name);
-      consumers.add(CompletableFuture.runAsync(() -> reject(name), r -> new Thread(r).start()));
-    }
-    consumers.forEach(CompletableFuture::join);
-  }
-
-  static void reject(String group) {
-    var config = config("group.id", group, "share.acknowledgement.mode", "explicit");
-    var offsets = new HashSet<Long>();
-    try (var consumer = new KafkaShareConsumer<>(config, STRINGS, STRINGS)) {
-      consumer.subscribe(List.of("backlog"));
-      for (int polls = 0; polls < 120 && offsets.size() < BACKLOG; polls++) {
-        for (var record : consumer.poll(Duration.ofMillis(500))) {
-          offsets.add(record.offset());
-          consumer.acknowledge(record, AcknowledgeType.REJECT);
-        }
-        consumer.commitSync();
-      }
-    }
-    System.out.println("misconfigured " + group + " rejected=" + offsets.size());
   }
 
   static void produce(String codec) {

@@ -29,7 +29,7 @@ async function deadLettersOf(bootstrap: string): Promise<string[]> {
   const { stdout } = await runOk('java', [...args, bootstrap], { timeoutMs })
   return stdout
     .split('\n')
-    .filter(line => /^(dlq\.|config |misconfigured )/.test(line))
+    .filter(line => /^(dlq\.|config )/.test(line))
     .sort()
 }
 
@@ -38,8 +38,7 @@ describe.skipIf(!hasApacheKafka)('dead-letter queues', { timeout: 3 * timeoutMs 
   beforeAll(async () => {
     cluster = await CliCluster.up({ port: await allocatePorts() })
   }, timeoutMs)
-  const expectedErrors = /"groupId":"(dlq\.|unprefixed).*archived without a dead-letter record/
-  afterAll(() => cluster?.down({ expectedErrors }), timeoutMs)
+  afterAll(() => cluster?.down(), timeoutMs)
 
   test("Apache's share consumer gets the same records as on Kafka", async () => {
     const [actual, expected] = await Promise.all([
@@ -49,9 +48,7 @@ describe.skipIf(!hasApacheKafka)('dead-letter queues', { timeout: 3 * timeoutMs 
       ),
     ])
     // Two groups fail four records in each of three partitions, and the new topic has two configs.
-    // Four more groups have a misconfigured queue.
-    expect(expected).toHaveLength(30)
-    expect(expected.filter(line => line.endsWith(' rejected=300'))).toHaveLength(4)
+    expect(expected).toHaveLength(26)
     expect(actual).toEqual(expected)
   })
 

@@ -6,6 +6,7 @@ import { Admin, churnTopic } from './clients/admin.ts'
 import { Consumer } from './clients/consumer.ts'
 import { GiantProducer } from './clients/giant-producer.ts'
 import { GroupMember } from './clients/group-member.ts'
+import { breakQueue } from './clients/groups/queue-breaker.ts'
 import { type ClientWorld, KafkaClient } from './clients/kafka-client.ts'
 import { Producer } from './clients/producer.ts'
 import { RecordDeleter } from './clients/record-deleter.ts'
@@ -189,6 +190,8 @@ export class Workload {
     }
     this.#shared.progress.expect('offset commit', ...this.members.map((_, at) => `member-${at}`))
     this.groups?.start()
+    if (this.#swarm.groups?.deadLetters !== undefined)
+      this.#spawn('queue-breaker', breakQueue(this.#client('queue-breaker')))
     if (this.#swarm.hasAdmin) this.#start('admin', 'admin request', this.#administer())
     if (this.#swarm.hasReassignments) this.#start('reassigner', 'admin request', this.#reassign())
     if (this.#swarm.deletesRecords) this.#start('deleter', 'admin request', this.#deleteRecords())

@@ -1,14 +1,12 @@
 import { backoffMs, Timer } from '@trimaran/common'
-import { deadLetterSettingsOf } from '@trimaran/metadata'
+import { deadLetterSettingsOf, deadLetterTopicKey } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import { lengthOf } from '../share/range-length.ts'
 import { isArchiving, type Run } from '../share/runs.ts'
 import type { StateWriter } from '../share/state-writer.ts'
 import type { ShareWindow } from '../share/window.ts'
 import type { DeadLetterContext, DeadLetterStall } from './context.ts'
 import type { DeadLetterBatch, Source } from './dead-letter-batch.ts'
 import { configProblem } from './destination.ts'
-import type { DroppedRecords } from './dropped-records.ts'
 import type { DeadLetterSender } from './sender.ts'
 
 const initialBackoffMs = 50
@@ -18,9 +16,7 @@ const failuresBeforeWarning = 6
 /** A share partition repeats a warning at most this often. */
 const warningIntervalMs = 60_000
 
-interface ArchiverContext extends DeadLetterContext {
-  readonly droppedRecords: DroppedRecords
-}
+const hint = `repair the dead-letter topic, or name another one in the group's ${deadLetterTopicKey}; the records wait until then`
 
 export interface ArchiverOptions extends Source {
   readonly window: ShareWindow
@@ -34,11 +30,11 @@ export interface ArchiverOptions extends Source {
  * Moves the archiving records of one share partition to its dead-letter queue, during one
  * leadership. A record is written only after its archiving state is committed, and archived only
  * after that write is committed. A failover can therefore repeat a dead-letter record, but cannot
- * lose one, or deliver its source record again. Only a configuration error archives a record
- * without that write, as in Kafka, because waiting would stop the group indefinitely.
+ * lose one, or deliver its source record again. A misconfigured queue makes records wait like an
+ * outage does. Only removing the group's queue archives them without that write.
  */
 export class Archiver {
-  readonly #context: ArchiverContext
+  readonly #context: DeadLetterContext
   readonly #sender: DeadLetterSender
   /** The broker's archivers that have work. */
   readonly #running: Set<Archiver>
@@ -50,7 +46,7 @@ export class Archiver {
   #problem: string | null = null
 
   constructor(
-    context: ArchiverContext,
+    context: DeadLetterContext,
     sender: DeadLetterSender,
     running: Set<Archiver>,
     options: ArchiverOptions,
@@ -132,18 +128,10 @@ export class Archiver {
     if ('problem' in written) counters.failures.add()
     else this.#report(written)
     if (!this.#isRunning()) return
-    if ('problem' in written)
-      return written.isPermanent ? this.#drop(runs, written.problem) : this.#fail(written.problem)
+    if ('problem' in written) return this.#fail(written.problem)
     if (this.#failures >= failuresBeforeWarning)
       this.#context.logEvent('info', 'dead-letter queue resumed', this.#logFields)
     this.#finish(runs, written.lastOffset)
-  }
-
-  #drop(runs: readonly Run[], problem: string): void {
-    const records = runs.reduce((sum, run) => sum + lengthOf(run), 0)
-    this.#context.counters.droppedRecords.add(records)
-    this.#context.droppedRecords.add(this.#logFields, runs, problem)
-    this.#finish(runs, Infinity)
   }
 
   #finish(runs: readonly Run[], lastOffset: number): void {
@@ -160,7 +148,11 @@ export class Archiver {
     const delayMs = backoffMs(initialBackoffMs, this.#failures++, backoffMaxMs)
     this.#context.timers.arm(this.#retry, delayMs)
     if (this.#failures < failuresBeforeWarning) return
-    this.#warn('dead-letter records cannot be written', { records: this.pendingCount, problem })
+    this.#warn('dead-letter records cannot be written', {
+      records: this.pendingCount,
+      problem,
+      hint,
+    })
   }
 
   #report({ recordCount, uncopied }: DeadLetterBatch): void {
@@ -174,8 +166,14 @@ export class Archiver {
     })
   }
 
+  /** Logs the offsets, so that an operator can still read the records from the source topic. */
   #warnDiscarded(reason: string): void {
-    const fields = { ...this.#logFields, records: this.pendingCount, reason }
+    const offsets = this.#options.window.runs
+      .filter(isArchiving)
+      .map(({ first, last }) => (first === last ? first : `${first}-${last}`))
+      .join()
+    const fields = { ...this.#logFields, records: this.pendingCount, offsets, reason }
+    this.#context.counters.droppedRecords.add(this.pendingCount)
     this.#context.logEvent('warn', 'dead-letter records discarded', fields)
   }
 

@@ -5,9 +5,8 @@ import type {
   SharePeerChannel,
 } from '@trimaran/coordinator'
 import type { Image } from '@trimaran/metadata'
-import type { ControllerChannel, LeaderLease, ReplicaManager } from '@trimaran/replication'
+import type { ControllerChannel, ReplicaManager } from '@trimaran/replication'
 import type { BrokerConfig } from '../config.ts'
-import type { ImageWaiters } from '../image-waiters.ts'
 import type { BrokerMetrics } from '../metrics.ts'
 import type { DeadLetterMetrics } from '../share/share-metrics.ts'
 
@@ -18,9 +17,7 @@ export interface DeadLetterServices {
   readonly clock: Clock
   readonly threads: Threads
   readonly image: () => Image
-  readonly imageWaiters: ImageWaiters
   readonly controller: ControllerChannel
-  readonly leaderLease: LeaderLease
   readonly replicas: Pick<ReplicaManager, 'partition' | 'reads' | 'produces'>
   readonly peers: SharePeerChannel
   readonly shareState: { archivingPartitions(): Iterable<SharePartitionKey> }
@@ -34,16 +31,13 @@ export interface DeadLetterContext extends DeadLetterServices {
   readonly resumeLocally: (request: ResumeDeadLettersRequest) => void
 }
 
-/** Why an attempt failed. */
+/** Why an attempt failed. Every failure is retried, also one that an operator must correct. */
 export interface Failure {
   /** Names no topic or group, because everyone who may describe the source topic can see it. */
   readonly problem: string
-  /** True for a configuration error, which no retry can resolve. */
-  readonly isPermanent: boolean
 }
 
-export const transient = (problem: string): Failure => ({ problem, isPermanent: false })
-export const permanent = (problem: string): Failure => ({ problem, isPermanent: true })
+export const failure = (problem: string): Failure => ({ problem })
 
 /** A share partition whose records have been waiting too long for the dead-letter queue. */
 export interface DeadLetterStall {
@@ -57,7 +51,7 @@ export interface DeadLetterStall {
   readonly error: string
 }
 
-/** A share partition that has recently archived records without a dead-letter record. */
+/** How a node of release 0.7.0 reports records that its misconfigured queue has dropped. */
 export interface DeadLetterDrop extends Omit<DeadLetterStall, 'kind'> {
   readonly kind: 'deadLettersDropped'
   /** When that last happened, in Unix milliseconds. */

@@ -14,7 +14,7 @@ import { type ExtractionFailure, extractRecords } from '@trimaran/protocol/extra
 import type { FetchResult, HostedPartition } from '@trimaran/replication'
 import { internalRequester } from '../coordinator-log.ts'
 import type { Run } from '../share/runs.ts'
-import { type DeadLetterContext, type Failure, permanent, transient } from './context.ts'
+import { type DeadLetterContext, type Failure, failure } from './context.ts'
 import type { Destination } from './destination.ts'
 
 /** A batch is encoded on the event loop, which takes a few milliseconds at these sizes. */
@@ -88,7 +88,7 @@ export async function buildBatch(
   }
   const lastOffset = offsets[records.length - 1]
   if (lastOffset === undefined)
-    return permanent(
+    return failure(
       `max.message.bytes of the dead-letter topic is below the ${sizeBytes} bytes that the headers need`,
     )
   return { bytes: encodeBatch({ records }), recordCount: records.length, lastOffset, uncopied }
@@ -164,7 +164,7 @@ async function readContents(
       errorCode === errorCodes.NONE
         ? `waiting for the ${waitsFor ?? 'log'}`
         : errorInfo(errorCode).name
-    return transient(`the source record at offset ${fetchOffset} cannot be read (${cause})`)
+    return failure(`the source record at offset ${fetchOffset} cannot be read (${cause})`)
   }
   let position = 0
   const take = (length: number): Uint8Array | null =>

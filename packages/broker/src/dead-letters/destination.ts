@@ -5,7 +5,6 @@ import {
   deadLetterEnableKey,
   deadLetterTopicProblem,
   effectiveBrokerConfig,
-  isCordoned,
   readOnlyReason,
 } from '@trimaran/metadata'
 import {
@@ -19,21 +18,13 @@ import type { AppendResult, PartitionName } from '@trimaran/replication'
 import { batchRules } from '../batch-rules.ts'
 import { forward } from '../forward.ts'
 import { topicConfig } from '../topic-configs.ts'
-import { type DeadLetterContext, type Failure, permanent, transient } from './context.ts'
+import { type DeadLetterContext, type Failure, failure } from './context.ts'
 
 /** Kafka creates the topic with the same overrides. */
 const createdTopicConfigs = [
   { name: deadLetterEnableKey, value: 'true' },
   { name: 'message.timestamp.type', value: 'CreateTime' },
 ]
-
-const permanentCreationErrors: ReadonlySet<number> = new Set([
-  errorCodes.INVALID_TOPIC_EXCEPTION,
-  errorCodes.INVALID_PARTITIONS,
-  errorCodes.INVALID_REPLICATION_FACTOR,
-  errorCodes.INVALID_CONFIG,
-  errorCodes.POLICY_VIOLATION,
-])
 
 /** Short, because a creation holds one of the sender's slots. */
 const creationTimeoutMs = 2000
@@ -54,17 +45,17 @@ export async function findDestination(
   const { config, nodeId } = context
   const image = context.image()
   const problem = configProblem(context, topicName)
-  if (problem !== null) return permanent(problem)
+  if (problem !== null) return failure(problem)
   const topic = image.topicsByName.get(topicName)
   if (topic === undefined) return createTopic(context, topicName)
   if (topic.mirror?.state === 'returned')
-    return permanent('the dead-letter topic was moved back to its source cluster')
+    return failure('the dead-letter topic was moved back to its source cluster')
   if (readOnlyReason(topic) !== null)
-    return transient('the dead-letter topic is read-only during a migration')
+    return failure('the dead-letter topic is read-only during a migration')
   const partition = sourcePartition % topic.partitions.length
   const leader = topic.partitions[partition]?.leader ?? noLeader
   if (leader === noLeader)
-    return transient(`partition ${partition} of the dead-letter topic has no leader`)
+    return failure(`partition ${partition} of the dead-letter topic has no leader`)
   const { maxMessageBytes, segmentBytes, cleanupPolicy } = topicConfig(
     image,
     config,
@@ -87,25 +78,16 @@ export async function findDestination(
  * `TopicAutoCreator` is not used, because it caches failures and hides their error codes.
  */
 async function createTopic(
-  { controller, config, image }: DeadLetterContext,
+  { controller, config }: DeadLetterContext,
   name: string,
 ): Promise<Failure> {
-  const before = image()
   const topics = [{ name, ...config.autoCreated, configs: createdTopicConfigs, assignments: [] }]
   const request = { validateOnly: false, topics, client: null, asker: null }
   const result = await forward(controller, 'createTopics', request, creationTimeoutMs)
   const { errorCode } = result.kind === 'failed' ? result : result.response.topics[0]!
   if (errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS)
-    return transient('the dead-letter topic is being created')
-  const isOutage =
-    errorCode === errorCodes.INVALID_REPLICATION_FACTOR &&
-    [...before.brokers].some(
-      ([id, broker]) => broker.fenced || broker.inControlledShutdown || isCordoned(before, id),
-    )
-  return {
-    problem: `the dead-letter topic cannot be created (${errorInfo(errorCode).name})`,
-    isPermanent: permanentCreationErrors.has(errorCode) && !isOutage,
-  }
+    return failure('the dead-letter topic is being created')
+  return failure(`the dead-letter topic cannot be created (${errorInfo(errorCode).name})`)
 }
 
 const isEnabled = ({ image, config, nodeId }: DeadLetterContext, topicName: string): boolean =>

@@ -8,9 +8,8 @@ import { areDeadLettersEnabled } from '@trimaran/metadata'
 import { partitionOf } from '../topics.ts'
 import { PeerCalls } from '../transactions/peer-calls.ts'
 import { Archiver, type ArchiverOptions } from './archiver.ts'
-import type { DeadLetterContext, DeadLetterDrop, DeadLetterStall } from './context.ts'
+import type { DeadLetterContext, DeadLetterStall } from './context.ts'
 import { appendAsLeader } from './destination.ts'
-import { DroppedRecords } from './dropped-records.ts'
 import { DeadLetterSender } from './sender.ts'
 
 const resumeIntervalMs = 2000
@@ -21,14 +20,14 @@ const reportedStallsMax = 1000
 
 /** A broker's part in dead-letter queues (KIP-1191). See share/README.md for the design. */
 export class DeadLetterQueues {
-  readonly #context: DeadLetterContext & { readonly droppedRecords: DroppedRecords }
+  readonly #context: DeadLetterContext
   readonly #sender: DeadLetterSender
   readonly #running = new Set<Archiver>()
   readonly #calls = new PeerCalls()
   readonly #resumeTimer = new Timer(() => this.#resumeAll())
 
   constructor(context: DeadLetterContext) {
-    this.#context = { ...context, droppedRecords: new DroppedRecords(context) }
+    this.#context = context
     this.#sender = new DeadLetterSender(context)
     context.timers.arm(this.#resumeTimer, resumeIntervalMs)
   }
@@ -47,14 +46,6 @@ export class DeadLetterQueues {
 
   stalls(): DeadLetterStall[] {
     return [...this.#running].flatMap(({ stall }) => stall ?? []).slice(0, reportedStallsMax)
-  }
-
-  drops(): DeadLetterDrop[] {
-    return this.#context.droppedRecords.list(reportedStallsMax)
-  }
-
-  stop(): void {
-    this.#context.droppedRecords.flush()
   }
 
   /**

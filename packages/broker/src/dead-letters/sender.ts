@@ -1,10 +1,9 @@
 import { Semaphore } from '@trimaran/common'
 import { deadLetterSettingsOf } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
-import { catchUpMetadata } from '../api/stale-reads.ts'
 import type { Run } from '../share/runs.ts'
 import { PeerCalls } from '../transactions/peer-calls.ts'
-import { type DeadLetterContext, type Failure, transient } from './context.ts'
+import { type DeadLetterContext, type Failure, failure } from './context.ts'
 import { buildBatch, type DeadLetterBatch, type Source } from './dead-letter-batch.ts'
 import { appendAsLeader, type Destination, findDestination } from './destination.ts'
 
@@ -48,13 +47,7 @@ export class DeadLetterSender {
     group.sendCount++
     const write = () => this.#writes.run(() => this.#write(source, runs, isLeader))
     const attempt = isRetry ? () => this.#retries.run(write) : write
-    const outcome = await group.slots.run(async () => {
-      const first = await attempt()
-      if (!('problem' in first && first.isPermanent)) return first
-      // A permanent failure drops records, and stale metadata may lack a new topic or a repair.
-      if (!(await catchUpMetadata(this.#context))) return metadataUnconfirmed
-      return this.#context.image().tier?.state === 'restoring' ? restoring : attempt()
-    })
+    const outcome = await group.slots.run(attempt)
     if (--group.sendCount === 0) this.#groups.delete(groupId)
     return outcome
   }
@@ -92,15 +85,13 @@ export class DeadLetterSender {
       ? appendAsLeader(this.#context, request)
       : this.#calls.send(leader, () => peers.appendDeadLetters(leader, request)))
     if (response === null)
-      return transient(`node ${leader}, which leads the dead-letter partition, does not respond`)
+      return failure(`node ${leader}, which leads the dead-letter partition, does not respond`)
     if (response.errorCode === errorCodes.NONE) return null
-    return transient(
+    return failure(
       `partition ${partition} of the dead-letter topic returns ${errorInfo(response.errorCode).name}`,
     )
   }
 }
 
-const leadershipEnded = transient('this broker no longer leads the source partition')
-const configChanged = transient("the group's config changed during the write")
-const restoring = transient('the cluster is being restored from tiered storage')
-const metadataUnconfirmed = transient('the broker cannot confirm its metadata with the controller')
+const leadershipEnded = failure('this broker no longer leads the source partition')
+const configChanged = failure("the group's config changed during the write")

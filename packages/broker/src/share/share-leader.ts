@@ -20,11 +20,7 @@ import {
 } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { PartitionName, Requester } from '@trimaran/replication'
-import type {
-  DeadLetterDrop,
-  DeadLetterServices,
-  DeadLetterStall,
-} from '../dead-letters/context.ts'
+import type { DeadLetterServices, DeadLetterStall } from '../dead-letters/context.ts'
 import { DeadLetterQueues } from '../dead-letters.lazy.ts'
 import { FetchPace } from '../fetch-job.ts'
 import type { ShareState } from '../share-state/share-state.ts'
@@ -202,10 +198,6 @@ export class ShareLeader {
     return this.#deadLetters?.stalls() ?? []
   }
 
-  deadLetterDrops(): DeadLetterDrop[] {
-    return this.#deadLetters?.drops() ?? []
-  }
-
   status(): ShareStatus {
     return runToCompletion(this.statusInSteps())
   }
@@ -240,7 +232,6 @@ export class ShareLeader {
     }
     for (const end of this.#waits) end()
     this.#context.poisonEvents.flush()
-    this.#deadLetters?.stop()
     this.#context.timers.stop()
   }
 

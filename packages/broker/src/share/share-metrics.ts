@@ -51,7 +51,7 @@ function registerDeadLetterMetrics(
     records: counter('RecordCount', 'Dead-letter records written'),
     droppedRecords: counter(
       'DroppedRecordsPerSec',
-      'Records archived without a dead-letter record because of a configuration error',
+      'Waiting records discarded because their queue was removed or their group was reset',
     ),
     uncopiedRecords: counter(
       'UncopiedRecordsPerSec',

@@ -25,7 +25,6 @@ const { accept, gap, reject, release } = acknowledgeTypes
 const { NONE, TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED } = errorCodes
 const enableKey = 'errors.deadletterqueue.group.enable'
 const autoCreation = { 'errors.deadletterqueue.auto.create.topics.enable': 'true' }
-const dropped = 'records archived without a dead-letter record'
 const rejected = 'Offset rejected by client.'
 const exhausted = 'Offset delivery count exceeded the threshold.'
 const text = bytes => bytes && Buffer.from(bytes).toString()
@@ -335,7 +334,7 @@ describe('a misconfigured queue', () => {
       },
       autoCreation,
     ],
-  ])('does not stop the group, and is reported: %s', async ([message, setBroken, properties]) => {
+  ])('Q6: pauses the group until it is corrected: %s', async ([message, setBroken, properties]) => {
     const queue = await start({
       properties,
       settings: { 'share.partition.max.record.locks': '100' },
@@ -348,21 +347,36 @@ describe('a misconfigured queue', () => {
       [2, 99, reject],
     ])
     await queue.produce(1)
-    expect(await queue.a.take()).toEqual([[100, 100, 1]])
+    await queue.cluster.clock.run(6000)
+    expect(await queue.a.take()).toEqual([])
     const problem = expect.stringContaining(message)
-    expect(queue.logged(dropped)).toMatchObject([
-      { groupId, topic: 'jobs', partition: 0, offsets: '0,2-99', problem },
+    expect(queue.stalls()).toMatchObject([{ group: groupId, topic: 'jobs', error: problem }])
+    expect(queue.logged('dead-letter records cannot be written')).toMatchObject([
+      { groupId, topic: 'jobs', partition: 0, records: 99, problem },
     ])
-    expect(queue.cluster.broker(1).metrics.registry.prometheusText()).toContain(
-      'deadletterqueuedroppedrecords_total 99\n',
-    )
     setBroken(queue, false)
-    await queue.a.acknowledge([[100, 100, reject]])
-    expect(await queue.read()).toMatchObject([{ offset: '100' }])
-    expect(await queue.startOffset()).toBe(101)
+    const written = (await queue.read()).map(({ offset }) => Number(offset))
+    expect(written).toEqual([...Array(100).keys()].filter(offset => offset !== 1))
+    expect(queue.stalls()).toEqual([])
+    expect(await queue.a.take()).toEqual([[100, 100, 1]])
   })
 
-  test.for([100, 20_000])('is not assumed from metadata that lags by %i ms', async lagMs => {
+  test('discards the waiting records if the operator removes it, and logs their offsets', async () => {
+    const queue = await start({ hasTopic: false })
+    await queue.produce(4)
+    await queue.a.take()
+    await queue.a.acknowledge([[0, 3, reject, accept, reject, reject]])
+    await queue.cluster.clock.run(6000)
+    queue.set(deadLetterTopicKey, null)
+    await queue.cluster.clock.run(4000)
+    expect(queue.logged('dead-letter records discarded')).toMatchObject([{ offsets: '0,2-3' }])
+    expect(queue.cluster.broker(1).metrics.registry.prometheusText()).toContain(
+      'deadletterqueuedroppedrecords_total 3\n',
+    )
+    expect(await queue.startOffset()).toBe(4)
+  })
+
+  test.for([100, 20_000])('costs no record if metadata lags by %i ms', async lagMs => {
     const queue = await start({ hasTopic: false })
     const { controller, clock } = queue.cluster
     await queue.produce(1)
@@ -406,7 +420,7 @@ describe('a misconfigured queue', () => {
       },
       autoCreation,
     ],
-  ])('is not assumed during an outage: %s', async ([error, fail, properties]) => {
+  ])('costs no record during an outage: %s', async ([error, fail, properties]) => {
     const queue = await start({ hasTopic: false, properties })
     fail(queue, error)
     await queue.produce(1)
@@ -417,20 +431,27 @@ describe('a misconfigured queue', () => {
   })
 })
 
+function setSourceUnreadable({ cluster }, isBroken) {
+  const { reads } = cluster.broker(1).replicas
+  const { fetch } = Object.getPrototypeOf(reads)
+  const outage = [{ errorCode: NONE, records: new Uint8Array(), waitsFor: 'objectStore' }]
+  reads.fetch = async (request, requester) =>
+    isBroken && requester === internalRequester ? outage : fetch.call(reads, request, requester)
+}
+
 describe('an unavailable queue', () => {
+  test('gets the headers of an unreadable record once copies are disabled', async () => {
+    const queue = await start()
+    setSourceUnreadable(queue, true)
+    await queue.produce(1)
+    await queue.rejectAll()
+    expect(await queue.read()).toEqual([])
+    queue.set(deadLetterCopyKey, 'false')
+    expect(await queue.read()).toMatchObject([{ offset: '0', value: null }])
+  })
+
   test.for([
-    [
-      'cannot be read',
-      ({ cluster }, isBroken) => {
-        const { reads } = cluster.broker(1).replicas
-        const { fetch } = Object.getPrototypeOf(reads)
-        const outage = [{ errorCode: NONE, records: new Uint8Array(), waitsFor: 'objectStore' }]
-        reads.fetch = async (request, requester) =>
-          isBroken && requester === internalRequester
-            ? outage
-            : fetch.call(reads, request, requester)
-      },
-    ],
+    ['cannot be read', setSourceUnreadable],
     ['has no leader', (queue, isBroken) => queue.setLeader(isBroken ? -1 : 2)],
     ['read-only', mirrorState('frozen')],
   ])('is reported, and resumes after the repair: %s', async ([message, setBroken]) => {
@@ -517,27 +538,4 @@ test('group configs grant neither writes nor reads', async () => {
     topicName: 'dlq.mine',
     copiesRecords: true,
   })
-})
-
-test('dropped batches share a log line with all their offsets, and are reported for a while', async () => {
-  const queue = await start({ hasTopic: false })
-  const { shares } = queue.cluster.broker(1)
-  const dropBatches = async (count: number): Promise<void> => {
-    for (let batch = 0; batch < count; batch++) {
-      await queue.produce(2)
-      await queue.rejectAll()
-      await queue.cluster.clock.run(1000)
-    }
-  }
-  const loggedOffsets = () => queue.logged(dropped).map(({ offsets }) => offsets)
-  await dropBatches(5)
-  expect(loggedOffsets()).toEqual(['0-1'])
-  expect(shares.deadLetterDrops()).toMatchObject([{ group: groupId, topic: 'jobs', partition: 0 }])
-  await queue.cluster.clock.run(60_000)
-  expect(loggedOffsets()).toEqual(['0-1', '2-9'])
-  await queue.cluster.clock.run(15 * 60_000)
-  expect(shares.deadLetterDrops()).toEqual([])
-  await dropBatches(2)
-  shares.stop()
-  expect(loggedOffsets()).toEqual(['0-1', '2-9', '10-11', '12-13'])
 })

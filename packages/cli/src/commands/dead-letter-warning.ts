@@ -23,5 +23,5 @@ export async function deadLetterWarning(
     key => configs.find(each => each.name === key)?.value,
   )
   if (problem === null) return null
-  return `Records cannot be written to ${topicName}: ${problem}. Until that is corrected, records that are rejected or reach the delivery limit are archived without a dead-letter record.`
+  return `Records cannot be written to ${topicName}: ${problem}. Until that is corrected, records that are rejected or reach the delivery limit wait for the queue, which eventually pauses the group.`
 }

@@ -23,7 +23,11 @@ export const deadLettersStalled: HealthRule = cluster => {
     why: `On node ${node}, ${subject} has been waiting for ${duration}: ${displayName(error, Infinity)}. Deliveries stop once share.partition.max.record.locks is reached.`,
     remedies: [
       {
-        text: 'Restore the availability of the topic that the group config errors.deadletterqueue.topic.name names, or name another one. Deleting that config discards the waiting records.',
+        text: 'Correct that problem of the topic that the group config errors.deadletterqueue.topic.name names, or name another topic. The writes then resume by themselves.',
+        command: null,
+      },
+      {
+        text: 'If a source record can never be read, set errors.deadletterqueue.copy.record.enable=false to write only its headers. As a last resort, delete errors.deadletterqueue.topic.name, which discards the waiting records and logs their offsets.',
         command: null,
       },
     ],

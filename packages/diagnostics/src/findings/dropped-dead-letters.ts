@@ -2,7 +2,7 @@ import { displayName, formatApproximateDuration, formatPartitions } from '../for
 import type { HealthRule } from './finding.ts'
 import { collectReplicaProblems, groupProblemsByTopic } from './replicas.ts'
 
-/** Reports records that a misconfigured dead-letter queue has recently failed to receive. */
+/** Reports records that a node of release 0.7.0 has dropped. Later releases make them wait. */
 export const deadLettersDropped: HealthRule = cluster => {
   const drops = collectReplicaProblems(cluster, 'deadLettersDropped').toSorted(
     (a, b) => b.timeMs - a.timeMs,

@@ -43,8 +43,4 @@ export const collectReplicaProblems = ({ broker, logDirs }: StatusSources): Repl
           .map(({ topicName, partition }) => ({ topic: topicName, partition })),
         broker.replicas.strays(),
         logDirs?.replicasInFullDirs(problemsMax) ?? [],
-      ).concat(
-        broker.requestStalls.list(),
-        broker.shares.deadLetterStalls(),
-        broker.shares.deadLetterDrops(),
-      )
+      ).concat(broker.requestStalls.list(), broker.shares.deadLetterStalls())

@@ -106,6 +106,7 @@ export interface NodeStatus {
   /** The partitions on which fetch or produce requests keep failing. Older nodes omit it. */
   readonly stalledPartitions?: readonly StalledPartition[]
   readonly deadLetterStalls?: readonly DeadLetterStall[]
+  /** Only nodes of release 0.7.0 drop dead letters, and report that here. */
   readonly deadLetterDrops?: readonly DeadLetterDrop[]
   /** The mirrors with an unfinished promotion or return. Absent if there are none. */
   readonly cutovers?: readonly TopicCutover[]
@@ -324,7 +325,6 @@ function summarize(
     strays: broker?.replicas.strays() ?? [],
     stalledPartitions: broker?.requestStalls.list() ?? [],
     deadLetterStalls: broker?.shares.deadLetterStalls() ?? [],
-    deadLetterDrops: broker?.shares.deadLetterDrops() ?? [],
   }
 }
 

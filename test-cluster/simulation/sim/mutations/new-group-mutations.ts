@@ -147,6 +147,19 @@ export const newGroupMutations = {
     focus: 'deadLetters',
     test: deadLetterTest('stops deliveries at the lock limit, until it is removed'),
   },
+  misconfiguredQueueDrops: {
+    ...bug(
+      'a record is archived because its dead-letter topic is misconfigured',
+      archiver(
+        'const isOwnQueue =',
+        'if (configProblem(this.#context, settings.topicName) !== null) return this.#finish(runs, Infinity)\n    const isOwnQueue =',
+      ),
+    ),
+    focus: 'deadLetters',
+    test: deadLetterTest(
+      'discards the waiting records if the operator removes it, and logs their offsets',
+    ),
+  },
   deadLetterBeforeState: {
     ...bug(
       'a dead-letter record is written before the archiving state is committed',
