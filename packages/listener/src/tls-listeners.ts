@@ -9,6 +9,7 @@ import {
 } from '@trimaran/common'
 import { isDynamicTlsKey, listenerOfStoreKey } from '@trimaran/metadata'
 import {
+  type CertificateValidity,
   formatExpiryWarning,
   requireSameNames,
   findValidityProblem,
@@ -143,6 +144,12 @@ export class TlsListeners {
       const problem = certificate && findValidityProblem(certificate, Date.now())
       return problem === null ? [] : `Clients cannot verify listener ${name}: ${problem}.`
     })
+  }
+
+  certificates(): ReadonlyMap<string, readonly CertificateValidity[]> {
+    return new Map(
+      [...this.#states].map(([name, { handshakes }]) => [name, handshakes.material.validities]),
+    )
   }
 
   close(): void {

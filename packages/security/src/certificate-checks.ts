@@ -5,7 +5,8 @@ import type { KeyStore, StoreReader } from './key-stores.ts'
 import { configError, type Settings } from './settings.ts'
 
 const dayMs = 24 * 60 * 60 * 1000
-const expiryNoticeMs = 30 * dayMs
+/** The default of `certificate.expiry.warning.ms`. 90-day certificates are renewed at 30 days. */
+const expiryNoticeMs = 28 * dayMs
 
 export interface TlsIdentity {
   readonly key: KeyObject
@@ -86,7 +87,47 @@ function buildCertificateChain(
   return chain
 }
 
-/** Returns a warning if the certificate has expired or expires within 30 days. */
+/** The validity period of a certificate whose expiry would make connections fail. */
+export interface CertificateValidity {
+  readonly role: 'certificate' | 'issuer certificate' | 'trusted certificate'
+  readonly subject: string
+  readonly fingerprint: string
+  readonly validFromMs: number
+  readonly validToMs: number
+}
+
+/**
+ * Lists this side's certificate and its issuers, including those that only the trust store has. If
+ * the trust store verifies peers, its last certificate to expire is listed too. The others may be
+ * left over from a rotation, or be unused CAs of a public bundle.
+ */
+export function listValidities(
+  { certificate, chain }: TlsIdentity,
+  trusted: readonly X509Certificate[],
+  verifiesPeers: boolean,
+): readonly CertificateValidity[] {
+  // Peers use their own copy of a root, so a renewed one in the trust store replaces the chain's.
+  const presented = chain.filter(each => each === certificate || !isIssuer(each, each))
+  const candidates = latestFirst([...chain.slice(presented.length), ...trusted])
+  const rest = buildCertificateChain(presented.at(-1) ?? certificate, candidates).slice(1)
+  const own = [...presented, ...rest]
+  const lastTrusted = latestFirst(verifiesPeers ? trusted : [])
+    .slice(0, 1)
+    .filter(({ raw }) => !own.some(each => each.raw.equals(raw)))
+  const validity = (each: X509Certificate, role: CertificateValidity['role']) => ({
+    role,
+    subject: readSubjectName(each.raw),
+    fingerprint: each.fingerprint256,
+    validFromMs: Date.parse(each.validFrom),
+    validToMs: Date.parse(each.validTo),
+  })
+  return [
+    ...own.map(each => validity(each, each === certificate ? 'certificate' : 'issuer certificate')),
+    ...lastTrusted.map(each => validity(each, 'trusted certificate')),
+  ]
+}
+
+/** Returns a warning if the certificate has expired or expires within four weeks. */
 export function formatExpiryWarning(certificate: X509Certificate, nowMs: number): string | null {
   const leftMs = Date.parse(certificate.validTo) - nowMs
   if (leftMs > expiryNoticeMs) return null

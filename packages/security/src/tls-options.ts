@@ -2,7 +2,9 @@
 import { constants, type X509Certificate } from 'node:crypto'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
 import {
+  type CertificateValidity,
   formatExpiryWarning,
+  listValidities,
   selectIdentity,
   findValidityProblem,
   warnAboutServerCertificate,
@@ -28,6 +30,8 @@ export interface TlsMaterial {
   readonly verifiesHostNames: boolean
   /** This side's certificate; null for a client without one. */
   readonly certificate: X509Certificate | null
+  /** The certificates that must stay valid; empty for a client without a certificate. */
+  readonly validities: readonly CertificateValidity[]
   /** The digest of each file that was read, by path. */
   readonly files: ReadonlyMap<string, string>
   /** Warnings for the user. Each starts with its config key. */
@@ -92,7 +96,7 @@ export async function loadTls(
   const common = { clientAuth, verifiesHostNames, files, warnings }
   const store = await loadKeyStore(reader)
   if (store === null) {
-    if (side === 'client') return { ...common, options, certificate: null }
+    if (side === 'client') return { ...common, options, certificate: null, validities: [] }
     const hint = 'set it to a PEM, PKCS12 or JKS file with the private key and the certificate'
     throw configError({ key: 'ssl.keystore.location' }, `it is not set, and TLS needs it; ${hint}`)
   }
@@ -112,7 +116,8 @@ export async function loadTls(
     const hint = 'use a P-256 key or an RSA key of 2048 bits, signed with SHA-256'
     throw configError(store.source, `OpenSSL rejected ${store.name} (${reason}); ${hint}`)
   }
-  return { ...common, options: fullOptions, certificate: identity.certificate }
+  const validities = listValidities(identity, trust?.certificates ?? [], clientAuth !== 'none')
+  return { ...common, options: fullOptions, certificate: identity.certificate, validities }
 }
 
 /** Returns whether any file's contents have changed since it was read. */

@@ -8,12 +8,13 @@ import { anonymousPrincipal, type LogEvent, type Principal } from '@trimaran/com
 import { httpListenerName } from '@trimaran/config/http-tls'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { TlsListeners } from '@trimaran/listener/tls-listeners'
+import type { CertificateSource } from '../certificate-expiry.ts'
 import type { ConnectionTable } from './connection-table.ts'
 
 /** No HTTP method begins with this byte. */
 const tlsHandshakeRecord = 0x16
 
-export interface Https {
+export interface Https extends CertificateSource {
   /** Performs the TLS handshake on the server's connections before the HTTP parser gets them. */
   attach(server: Server, connections: ConnectionTable): void
   /** Returns the principal of the client certificate, or the anonymous principal. */
@@ -60,6 +61,7 @@ export async function openHttps(
     principalOf: socket => principals.get(socket) ?? anonymousPrincipal,
     applyDynamicConfig: dynamic => tls.applyDynamicConfig(dynamic),
     warnings: () => tls.warnings(),
+    certificates: () => tls.certificates(),
     close: () => tls.close(),
   }
 }

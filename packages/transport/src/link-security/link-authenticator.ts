@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { ClusterError, type LogEvent, type NodeId } from '@trimaran/common'
 import { securedPreface } from '@trimaran/protocol'
 import { emptyImage, type Image, isDynamicTlsKey } from '@trimaran/metadata'
+import type { TlsMaterial } from '@trimaran/security/tls-options'
 import { badConfig } from '@trimaran/config/notices'
 import { hasSecret, readSecrets } from '@trimaran/config/secrets'
 import { type ClaimedIdentity, rejectionPrefix, unauthenticatedPrefix } from '../rpc/rejections.ts'
@@ -227,6 +228,13 @@ export class LinkAuthenticator {
     if (this.#reloadFailure !== null)
       lines.push(`New links still use the previous credentials: ${this.#reloadFailure}`)
     return lines
+  }
+
+  /** The certificates that peers verify. Their expiry is harmless if a secret proves the identity. */
+  certificates(): ReadonlyMap<string, TlsMaterial['validities']> {
+    const verified = this.#methods.filter(({ requiresTrustedPeer }) => requiresTrustedPeer)
+    const validities = verified.flatMap(({ tls }) => tls?.material.validities ?? [])
+    return new Map(validities.length === 0 ? [] : [['inter-node', validities]])
   }
 
   /** Sets the metadata against which SCRAM users are verified. Handshakes wait while it loads. */
