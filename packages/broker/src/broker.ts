@@ -76,6 +76,7 @@ import { ShareLeader } from './share/share-leader.ts'
 import { ShareState } from './share-state/share-state.ts'
 import { isServedWithStaleMetadata } from './stale-metadata.ts'
 import { StallDetector } from './stalls.ts'
+import { syncedTransactionWrites } from './synced-writes.ts'
 import { cleanerBackoffMs, ioRates, topicReplicaConfig } from './topic-configs.ts'
 import { Transactions } from './transactions/transactions.ts'
 import { RequestStalls } from './request-stalls.ts'
@@ -83,6 +84,10 @@ import { RequestStalls } from './request-stalls.ts'
 export interface BrokerOptions {
   readonly nodeId: BrokerId
   readonly clusterId: string
+  /** Brokers with the same ID lose power together. Without one, all brokers are assumed to. */
+  readonly machineId?: string | null | undefined
+  /** True if the logs end with the process, so that acks=all writes need no sync. */
+  readonly isInMemory?: boolean | undefined
   readonly config: BrokerConfig
   /** The interfaces through which the broker reaches its host, which the simulator replaces. */
   readonly ports: {
@@ -473,6 +478,7 @@ function createReplicaManager(
   const { clock, random, logEvent, emit } = ports
   return new ReplicaManager({
     brokerId: nodeId,
+    machineId: options.machineId,
     clock,
     random,
     logs,
@@ -480,9 +486,10 @@ function createReplicaManager(
     peers,
     config: {
       ...config.replication,
-      topic: (image, name) => topicReplicaConfig(image, config, nodeId, name),
+      topic: (image, name) => topicReplicaConfig(image, config, nodeId, name, options.isInMemory),
       cleanerBackoffMs: image => cleanerBackoffMs(image, config, nodeId),
       rates: image => ioRates(image, config, nodeId),
+      isSyncedTransactionWrite: syncedTransactionWrites(config),
     },
     logEvent: namedLogger(logEvent, 'replication'),
     emit,

@@ -12,6 +12,7 @@ import {
 } from '@trimaran/metadata'
 import type { IoRates, TopicReplicaConfig } from '@trimaran/replication'
 import type { BrokerConfig } from './config.ts'
+import { hasExplicitFlushConfig } from './synced-writes.ts'
 
 /**
  * The effective config of a topic on this broker. It is cheap, because the metadata image caches
@@ -33,23 +34,23 @@ export function topicReplicaConfig(
   config: BrokerConfig,
   brokerId: BrokerId,
   topicName: string,
+  isInMemory = false,
 ): TopicReplicaConfig {
   const topic = topicConfig(image, config, brokerId, topicName)
   const topicImage = image.topicsByName.get(topicName)
+  const build = (values: TopicConfig): TopicReplicaConfig => ({
+    ...replicaConfig(values, producerIdExpirationMs(image, config, brokerId)),
+    syncsOnOneMachine: !isInMemory && !hasExplicitFlushConfig(image, config, brokerId, topicName),
+  })
   if (isMigrating(topicImage)) {
     const suspended = { retentionMs: -1, retentionBytes: -1, uncleanLeaderElectionEnable: false }
-    const held = replicaConfig(
-      { ...topic, ...suspended },
-      producerIdExpirationMs(image, config, brokerId),
-    )
+    const held = build({ ...topic, ...suspended })
     // A mirror can run for weeks, so it is compacted. Replaying a frozen topic needs every record.
     const compactionHold = mayResumeCopy(topicImage) ? 'tombstones' : 'all'
     return { ...held, log: { ...held.log, compactionHold } }
   }
-  // Any change of a broker config yields a new `topic`, so the cached expiration is never stale.
-  return replicaConfigs.get(config, topic, () =>
-    replicaConfig(topic, producerIdExpirationMs(image, config, brokerId)),
-  )
+  // Any change of a broker config yields a new `topic`, so the cached values are never stale.
+  return replicaConfigs.get(config, topic, () => build(topic))
 }
 
 function replicaConfig(topic: TopicConfig, expirationMs: number): TopicReplicaConfig {

@@ -68,6 +68,11 @@ export interface ReplicaFetchRequest {
    * and never by earlier releases. Any other process responds with `sessionUnknown`.
    */
   readonly leaderIncarnationId: string | null
+  /**
+   * The follower's machine. It is sent only to start a session. Null if it is unknown, and from
+   * releases before 0.8.0.
+   */
+  readonly machineId: string | null
   /** Null from release 0.5.0 and earlier, which also cannot join fragments. */
   readonly pipeline: FetchPipelineRequest | null
 }
@@ -152,6 +157,8 @@ export interface ReplicaFetchResult {
    * before 0.7.0 always send 0.
    */
   readonly acksOneEndOffset: Offset
+  /** The leader's `Partition.syncEndOffset`. Releases before 0.8.0 neither send nor obey it. */
+  readonly syncEndOffset: Offset
   readonly logStartOffset: Offset
   /**
    * If the leader's oldest segment files were deleted manually, this is the offset at which its log

@@ -38,6 +38,7 @@ export function createServices(
   return {
     ...base,
     random,
+    machineId: options.machineId ?? null,
     missingPrefixes: logs.missingPrefixes,
     ...reporting,
     storageErrors,

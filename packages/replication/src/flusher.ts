@@ -2,17 +2,17 @@ import { ClusterError } from '@trimaran/common'
 import type { Partition } from './partition.ts'
 
 /**
- * Waits until records are written or, with flush.messages=1, synced. There is one write or fsync
- * per partition at a time, and records that are appended meanwhile share the next.
+ * Waits until records are written or, if the partition requires it, synced. There is one write or
+ * fsync per partition at a time, and records that are appended meanwhile share the next.
  * `onWrittenOrSynced` is called after each. `onFailure` gets the error, after which the log must
  * not be trusted.
  */
 export class Flusher {
-  readonly #onWrittenOrSynced: (partition: Partition, hadPendingWrite: boolean) => void
+  readonly #onWrittenOrSynced: (partition: Partition, wasAwaited: boolean) => void
   readonly #onFailure: (partition: Partition, error: ClusterError) => void
 
   constructor(options: {
-    readonly onWrittenOrSynced: (partition: Partition, hadPendingWrite: boolean) => void
+    readonly onWrittenOrSynced: (partition: Partition, wasAwaited: boolean) => void
     readonly onFailure: (partition: Partition, error: ClusterError) => void
   }) {
     this.#onWrittenOrSynced = options.onWrittenOrSynced
@@ -29,13 +29,13 @@ export class Flusher {
   }
 
   /** Only `FlushWait` calls this. */
-  onWritten({ partition, hadPendingWrite }: FlushWait): void {
+  onWritten({ partition, wasAwaited }: FlushWait): void {
     const { log } = partition
     // The log was deleted meanwhile, so its recovery point will never reach its end.
     if (log.isClosed) return
     const isBehind = partition.fsyncsBeforeAck && log.recoveryPoint < log.logEndOffset
     if (isBehind || log.hasPendingWrite) this.request(partition)
-    this.#onWrittenOrSynced(partition, hadPendingWrite)
+    this.#onWrittenOrSynced(partition, wasAwaited)
   }
 
   /**
@@ -44,7 +44,7 @@ export class Flusher {
    */
   restart(partition: Partition): void {
     partition.isFlushing = false
-    if (partition.needsFlushBeforeAck) this.request(partition)
+    if (partition.needsFlushBeforeAck || partition.syncEndOffset > 0) this.request(partition)
   }
 
   /**
@@ -65,12 +65,15 @@ export class Flusher {
 class FlushWait {
   readonly partition: Partition
   readonly hadPendingWrite: boolean
+  /** True if records did not count as stored when the wait began. */
+  readonly wasAwaited: boolean
   readonly #flusher: Flusher
   readonly #logDirectory: string
 
   constructor(flusher: Flusher, partition: Partition) {
     this.partition = partition
     this.hadPendingWrite = partition.log.hasPendingWrite
+    this.wasAwaited = partition.needsFlushBeforeAck
     this.#flusher = flusher
     this.#logDirectory = partition.log.logDirectory
   }

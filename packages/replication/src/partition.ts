@@ -63,6 +63,13 @@ export class Partition implements HostedPartition {
    * Followers learn it from the leader, so that a new leader knows what its successor must have.
    */
   acksOneEndOffset: Offset
+  /** On the leader: no record from this offset on was written with acks=all. */
+  acksAllEndOffset: Offset = 0
+  /**
+   * The records below this offset count as stored only after an fsync. The leader decides this
+   * (`SyncPolicy`), and sends it to the followers.
+   */
+  syncEndOffset: Offset = 0
   /**
    * True if the oldest segments were deleted manually while this process was running. The log is
    * then not replicated again, because the leader may have lost the same files without noticing
@@ -103,6 +110,9 @@ export class Partition implements HostedPartition {
     this.mayHaveLostRecords = this.isHighWatermarkFromCheckpoint = log.sizeBytes > 0
     // The log does not record `acks`, so any stored record may have been acknowledged.
     this.acksOneEndOffset = log.logEndOffset
+    // The previous process may have been killed before an fsync that the leader had asked for.
+    if (this.config.syncsOnOneMachine === true && log.syncedEndOffset < log.logEndOffset)
+      this.syncEndOffset = log.logEndOffset
     // A checkpoint may be ahead of a log that lost its tail, or behind one whose oldest records
     // were deleted.
     this.#highWatermark = Math.max(
@@ -184,14 +194,15 @@ export class Partition implements HostedPartition {
   get currentLeader(): CurrentLeader {
     return { leaderId: this.image.leader, leaderEpoch: this.image.leaderEpoch }
   }
-  /** With flush.messages=1 a record counts only after an fsync. */
+  /** True if new records count only after an fsync. With flush.messages=1 they always do. */
   get fsyncsBeforeAck(): boolean {
-    return this.config.log.flushMessages === 1
+    if (this.config.log.flushMessages === 1) return true
+    return this.syncEndOffset > 0 && this.log.syncedEndOffset < this.syncEndOffset
   }
   /**
    * The end of the records that this replica may count as stored: toward the high watermark as a
    * leader, or by fetching past them as a follower. These records are written to disk, or fsynced
-   * with flush.messages=1.
+   * if that is required.
    */
   get durableEndOffset(): Offset {
     return this.fsyncsBeforeAck ? this.log.syncedEndOffset : this.log.writtenEndOffset
@@ -259,6 +270,7 @@ export class Partition implements HostedPartition {
   /** Clamps the high watermark to the log's bounds after a truncation or reset. */
   clampHighWatermark(): void {
     const { logStartOffset, logEndOffset } = this.log
+    this.syncEndOffset = Math.min(this.syncEndOffset, logEndOffset)
     this.#highWatermark = Math.max(logStartOffset, Math.min(this.#highWatermark, logEndOffset))
     this.#awaitingCheckpoint.add(this)
     this.assertOffsetOrder()

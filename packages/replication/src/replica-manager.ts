@@ -123,9 +123,9 @@ export class ReplicaManager {
     })
     this.#context = context
     const flusher = new Flusher({
-      onWrittenOrSynced: (partition, hadPendingWrite) => {
+      onWrittenOrSynced: (partition, wasAwaited) => {
         if (partition.leading) this.#leaderSide.onWrittenOrSynced(partition)
-        else this.#followerSide.onWrittenOrSynced(partition, hadPendingWrite)
+        else this.#followerSide.onWrittenOrSynced(partition, wasAwaited)
       },
       onFailure: context.takeOffline,
     })

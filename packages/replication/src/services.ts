@@ -34,6 +34,8 @@ export type Services<Name extends keyof AllServices> = Pick<AllServices, Name>
  */
 export interface AllServices {
   readonly brokerId: BrokerId
+  /** Brokers with the same ID lose power together. Null if it is unknown. */
+  readonly machineId: string | null
   readonly clock: Clock
   readonly random: Random
   readonly timers: TimerQueue

@@ -32,6 +32,8 @@ import type { PeerReachability } from './peer-reachability.ts'
 
 export interface ReplicaManagerOptions {
   readonly brokerId: BrokerId
+  /** Brokers with the same ID lose power together. Without one, all brokers are assumed to. */
+  readonly machineId?: string | null | undefined
   readonly clock: Clock
   readonly random: Random
   readonly logs: LogDirectory | LogDirs
@@ -104,6 +106,12 @@ export interface ReplicaConfig {
    * nothing is throttled.
    */
   rates?(image: Image): IoRates
+  /** True if the batch is a transaction's state, marker or offsets, and must always be synced. */
+  isSyncedTransactionWrite?(
+    image: Image,
+    topicName: string,
+    header: { readonly isControl: boolean; readonly isTransactional?: boolean },
+  ): boolean
   /** replica.lag.time.max.ms (30000) */
   readonly replicaLagTimeMaxMs: number
   /** replica.fetch.wait.max.ms (500) */
@@ -142,6 +150,11 @@ export interface TopicReplicaConfig {
    */
   readonly minInsyncReplicas: number
   readonly allowsUncleanElection?: boolean
+  /**
+   * Whether acks=all writes are synced while the ISR is on one machine. An explicit flush setting
+   * turns this off.
+   */
+  readonly syncsOnOneMachine?: boolean
   /** Present if the topic is tiered. `log` then has no retention limits. −1 means unlimited. */
   readonly tiering?: {
     readonly isCopyDisabled: boolean

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net'
 import { availableParallelism } from 'node:os'
+import { currentMachineId } from '@trimaran/runtime/platform/boot-id'
 import { AssertionError, unexpectedErrorFields, namedLogger } from '@trimaran/common'
 import type { Clock, Disk, HostPort, LogEvent, Random, ResponsePart } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
@@ -56,6 +57,8 @@ export interface NodeStorage {
   readonly ballast?: Ballast
   readonly logDirectory: string
   readonly secondaryLogDirs?: ClusterNodeOptions['secondaryLogDirs']
+  /** True if the data ends with the process. */
+  readonly isInMemory?: true
   /** Absent for an in-memory node. */
   readonly metadataDirectory?: string
   /** The Raft state (vote, log and snapshot) that `store` held when it was opened. */
@@ -348,6 +351,12 @@ export class NodeHost {
     return this.#links.ensureLink(nodeId)
   }
 
+  #machineOptions() {
+    const isInMemory = this.#storage.isInMemory === true
+    // Outside Linux, the machine ID takes a subprocess, which would slow down test clusters.
+    return { isInMemory, machineId: isInMemory ? null : currentMachineId() }
+  }
+
   #tieringOptions() {
     const { config, logEvent } = this.#options
     return {
@@ -394,6 +403,7 @@ export class NodeHost {
       random,
       threads: this.#threads,
       coreCount: availableParallelism(),
+      ...this.#machineOptions(),
       ...this.#tieringOptions(),
       ...(this.#zeroCopy.isEnabled && { zeroCopy: this.#zeroCopy }),
       disk,

@@ -214,6 +214,7 @@ export class MemoryStorage {
 
   open(): NodeStorage {
     return {
+      isInMemory: true,
       identity: this.#identity,
       disk: this.#disk,
       journal: this.journal,

@@ -166,6 +166,8 @@ export class ClusterNode {
         : new Broker({
             nodeId: config.nodeId,
             clusterId: config.clusterId,
+            machineId: options.machineId,
+            isInMemory: options.isInMemory,
             config: broker,
             ports: { ...this.#ports, ...objectStorePorts(options) },
             logs,

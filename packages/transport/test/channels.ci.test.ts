@@ -96,6 +96,7 @@ const fetchFrom2 = () =>
     diskState: 'hasRoom',
     fullLogDirs: [],
     leaderIncarnationId: null,
+    machineId: null,
   })
 
 let side: Side

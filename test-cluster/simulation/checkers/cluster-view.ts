@@ -14,7 +14,8 @@ export interface ReplicaView {
   readonly lastStableOffset: Offset
   readonly leaderEpoch: LeaderEpoch
   readonly effectiveMinIsr: number
-  readonly fsyncsBeforeAck: boolean
+  /** The replicas must sync the records below this offset. */
+  readonly syncEndOffset: Offset
   readonly config: { readonly tiering?: unknown }
   readonly failure: unknown
   readonly log: PartitionLog

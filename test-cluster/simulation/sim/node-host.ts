@@ -199,6 +199,7 @@ export class SimNode {
     this.beforeNextStart = null
     try {
       this.node = new ClusterNode({
+        machineId: `machine-${this.id}`,
         config: {
           nodeId,
           clusterId: this.spec.clusterId ?? clusterId,

@@ -46,6 +46,9 @@ export const replicaConfig = (
   producerExpirationCheckIntervalMs: 600_000,
 })
 
+/** `machines` has the machine ID of each broker. */
+type ClusterConfig = ReplicaConfig & { readonly machines?: readonly (string | null)[] }
+
 class ClusterNode {
   readonly id: BrokerId
   readonly disk: SlowDisk
@@ -62,7 +65,7 @@ class ClusterNode {
   isResponseArriving = false
   sendWindowBytes: (follower: BrokerId) => number | null = () => null
 
-  constructor(id: BrokerId, cluster: Cluster, config: ReplicaConfig, disk?: SlowDisk) {
+  constructor(id: BrokerId, cluster: Cluster, config: ClusterConfig, disk?: SlowDisk) {
     this.id = id
     this.disk = disk ?? new SlowDisk({ random: new Prng(1) })
     const { clock, controller } = cluster
@@ -79,6 +82,7 @@ class ClusterNode {
     this.logs.onCorruption = listener => (this.reportCorruption = listener)
     this.manager = new ReplicaManager({
       brokerId: id,
+      machineId: config.machines?.[id - 1],
       clock,
       random: new Prng(id),
       logs: this.logs,
@@ -126,7 +130,7 @@ export class Cluster {
   ) => ReplicaFetchResponse | Promise<ReplicaFetchResponse> = response => response
 
   /** The brokers start on the disks of `previous`, whose logs must be closed. */
-  constructor(config: ReplicaConfig = replicaConfig(), previous?: Cluster) {
+  constructor(config: ClusterConfig = replicaConfig(), previous?: Cluster) {
     this.nodes = [1, 2, 3].map(id => new ClusterNode(id, this, config, previous?.node(id).disk))
   }
 

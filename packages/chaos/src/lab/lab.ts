@@ -36,6 +36,8 @@ export const labSettings = {
   'broker.session.timeout.ms': '3000',
   'leader.imbalance.check.interval.seconds': '30',
   'offsets.topic.num.partitions': '3',
+  // The lab's data is deleted when it stops, and none of its faults cuts the power.
+  'log.flush.interval.messages': '9223372036854775807',
 }
 
 /** Retention prevents an unattended lab from filling the disk. */

@@ -39,16 +39,12 @@ export const powerLoss: Scenario = {
   round: injectIntoLeader('cut-power', ({ wait }) => wait(500, 3000)),
 }
 
-/**
- * Sets `log.flush.interval.messages=1`. With the default, this scenario would always lose
- * acknowledged records, because no node has fsynced them.
- */
+/** Nodes on one machine sync acks=all writes by default. An explicit flush setting loses them. */
 export const blackout: Scenario = {
   name: 'blackout',
-  words: 'all nodes lose power simultaneously; they fsync before acknowledging (flush.messages=1)',
+  words: 'all nodes lose power simultaneously, as if their machine did',
   needs: ['cut-power'],
   compacts: true,
-  settings: { 'log.flush.interval.messages': '1' },
   async round({ nemesis, wait }) {
     await Promise.all(nemesis.nodes.map(node => nemesis.inject('cut-power', node)))
     await wait(0, 1000)

@@ -33,6 +33,7 @@ export type FetcherServices = Services<
   | 'fullDisks'
   | 'hungDisk'
   | 'imminentFetches'
+  | 'machineId'
   | 'jbod'
   | 'logEvent'
   | 'missingPrefixes'
@@ -286,6 +287,7 @@ export class ReplicaFetcher {
       fullLogDirs: fullDisks.fullLogDirs,
       leaderIncarnationId:
         sessionEpoch === 0 ? (table.image.brokers.get(leader)?.incarnationId ?? null) : null,
+      machineId: sessionEpoch === 0 ? this.#context.machineId : null,
       pipeline: this.#pipeline.nextRequest(this.#pendingWrites.freeBytes, this.#followed.size > 0),
     }
     this.#forgotten.clear()

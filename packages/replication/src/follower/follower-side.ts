@@ -146,8 +146,8 @@ export class FollowerSide {
   }
 
   /** Records of a followed log have been written or synced. */
-  onWrittenOrSynced(partition: Partition, hadPendingWrite: boolean): void {
-    if (hadPendingWrite || partition.fsyncsBeforeAck) this.refetch(partition)
+  onWrittenOrSynced(partition: Partition, wasAwaited: boolean): void {
+    if (wasAwaited || partition.fsyncsBeforeAck) this.refetch(partition)
   }
 
   /** Includes the partition in the next fetch even though its log has not grown. */
@@ -353,6 +353,7 @@ export class FollowerSide {
       // A leader responds without records only if the follower has them all.
       partition.mayHaveLostRecords = false
     }
+    this.#requireSync(partition, action)
     this.#truncator.cancel(partition)
     this.#raiseHighWatermark(partition, follower, action.highWatermark)
     const startOffset = Math.min(leaderLogStartOffset, partition.highWatermark)
@@ -369,6 +370,15 @@ export class FollowerSide {
     if (!partition.needsFlushBeforeAck) return 'again'
     this.#flusher.request(partition)
     return 'flushing'
+  }
+
+  /** A replica below the high watermark cannot join the ISR, so it catches up without syncing. */
+  #requireSync(partition: Partition, action: FollowerAction & { readonly kind: 'append' }): void {
+    const endOffset = Math.min(action.syncEndOffset, partition.logEndOffset)
+    if (endOffset <= partition.syncEndOffset || partition.logEndOffset < action.highWatermark)
+      return
+    partition.syncEndOffset = endOffset
+    if (partition.fsyncsBeforeAck) this.#flusher.request(partition)
   }
 
   /** After a restart, a log with an empty active segment looks old until this has been read. */

@@ -44,6 +44,7 @@ export type FollowerAction =
       readonly kind: 'append'
       readonly records: Uint8Array
       readonly highWatermark: Offset
+      readonly syncEndOffset: Offset
       readonly leaderLogStartOffset: Offset
       readonly leaderMissingToOffset: Offset | null
     }
@@ -153,6 +154,7 @@ export class FollowerState {
       kind: 'append',
       records: result.records,
       highWatermark: result.highWatermark,
+      syncEndOffset: result.syncEndOffset,
       leaderLogStartOffset: result.logStartOffset,
       leaderMissingToOffset: result.missingToOffset,
     }

@@ -386,10 +386,11 @@ export class FetchSessions {
       budgetBytes: this.#budgetBytes,
     })
     const { results, sizeBytes, bytesByClass, isFull } = draft
-    const isUrgent = ({ result }: PositionResult): boolean =>
+    const isUrgent = ({ position, result }: PositionResult): boolean =>
       result.errorCode !== errorCodes.NONE ||
       result.diverging !== null ||
-      (trigger === 'lingered' && result.records.length === 0)
+      (result.records.length === 0 &&
+        (trigger === 'lingered' || result.syncEndOffset > position.sentSyncEndOffset))
     const isEnough =
       sizeBytes > 0 && (sizeBytes >= minBytes || isFull || results.some(this.#hasMore))
     if (!isDeadline && !isEnough && !results.some(isUrgent)) {

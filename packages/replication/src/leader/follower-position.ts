@@ -128,6 +128,7 @@ export class FollowerPosition {
   /** The last high watermark sent to the follower, or −1 if it must be sent again. */
   sentHighWatermark: Offset = -1
   sentLogStartOffset: Offset = -1
+  sentSyncEndOffset: Offset = 0
   /**
    * A divergence, an error, or records that are not pipelined were sent. Nothing more is sent until
    * a fetch lists the partition again.
@@ -235,6 +236,7 @@ export class FollowerPosition {
     this.sentHighWatermark = continuesLog ? result.highWatermark : -1
     this.dropFileRead()
     this.sentLogStartOffset = result.logStartOffset
+    this.sentSyncEndOffset = result.syncEndOffset
     this.sendOffset = offsetAfter(records, this.sendOffset)
     this.hasBacklog = continuesLog && this.sendOffset < logEndOffset
     if (records.length > 0) this.sendDelay.onSent(this.sendOffset, logEndOffset, nowMs)

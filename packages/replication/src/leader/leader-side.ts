@@ -1,10 +1,11 @@
-import { type BrokerId, must } from '@trimaran/common'
+import { type BrokerId, must, type Offset } from '@trimaran/common'
 import { type BrokerImage, includesPartition, type PartitionImage } from '@trimaran/metadata'
 import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
 import type { Services } from '../services.ts'
 import { DeletedPrefixes, type DeletedPrefixesServices } from '../repair/deleted-prefixes.ts'
 import { IsrRemovals, leaderRemovalPlan } from '../repair/isr-removals.ts'
 import type { Flusher } from '../flusher.ts'
+import type { IsrState } from '../isr.ts'
 import type { Partition } from '../partition.ts'
 import { hasLastCopyOfPrefix } from '../removal.ts'
 import { tryCompleteDeleteRecords } from './delete-records.ts'
@@ -12,6 +13,7 @@ import { FetchSessions, type FetchSessionsServices } from './fetch-sessions.ts'
 import { IsrChanges, type IsrChangesServices } from './isr-changes.ts'
 import { LeaderAcks, type LeaderAcksServices } from './leader-acks.ts'
 import { type LeaderContext, LeaderState } from './leader-state.ts'
+import { SyncPolicy, type SyncPolicyServices } from './sync-policy.ts'
 import { UnreachableFollowers, type UnreachableFollowersServices } from './unreachable-followers.ts'
 
 type Context = Services<
@@ -27,6 +29,7 @@ type Context = Services<
   FetchSessionsServices &
   IsrChangesServices &
   LeaderAcksServices &
+  SyncPolicyServices &
   UnreachableFollowersServices &
   DeletedPrefixesServices
 
@@ -38,9 +41,11 @@ class PartitionLeaderContext implements LeaderContext {
   readonly unreachable: UnreachableFollowers
   readonly #context: Context
   readonly #partition: Partition
+  readonly #syncPolicy: SyncPolicy
 
-  constructor(context: Context, partition: Partition, unreachable: UnreachableFollowers) {
+  constructor(context: Context, partition: Partition, { unreachable, syncPolicy }: LeaderSide) {
     this.unreachable = unreachable
+    this.#syncPolicy = syncPolicy
     this.#context = context
     this.#partition = partition
   }
@@ -70,6 +75,12 @@ class PartitionLeaderContext implements LeaderContext {
     return this.#context.fullDisks.isFull(brokerId, this.#partition)
   }
 
+  commitLimit(isrState: IsrState): Offset {
+    const { syncedEndOffset } = this.#partition.log
+    const requiredEndOffset = this.#syncPolicy.syncEndOffset(this.#partition, isrState)
+    return syncedEndOffset < requiredEndOffset ? syncedEndOffset : Infinity
+  }
+
   areReadsStalled(): boolean {
     return this.#context.hungDisk?.areReadsStalled(this.#partition.log.logDirectory) === true
   }
@@ -87,6 +98,7 @@ export class LeaderSide {
   readonly isrChanges: IsrChanges
   readonly isrRemovals: IsrRemovals
   readonly acks: LeaderAcks
+  readonly syncPolicy: SyncPolicy
   readonly unreachable: UnreachableFollowers
   /** The partitions on which a DeleteRecords request waits for followers. */
   readonly awaitingDeleteRecords = new Set<Partition>()
@@ -111,6 +123,7 @@ export class LeaderSide {
     this.isrChanges = new IsrChanges(context, partition => this.applyDecisions(partition))
     this.sessions = new FetchSessions(context)
     this.acks = new LeaderAcks(context)
+    this.syncPolicy = new SyncPolicy(context)
     this.unreachable = new UnreachableFollowers(context, () => this.tickUncommitted())
   }
 
@@ -127,11 +140,21 @@ export class LeaderSide {
     this.deletedPrefixes.transferIfNeeded(partition, leading)
     const proposal = leading.takeProposal()
     if (proposal) this.isrChanges.submit(partition, proposal)
+    this.#syncIfExposed(partition, leading)
     this.acks.advance(partition)
     if (!partition.raiseHighWatermark(leading.highWatermark)) return
     partition.waiters?.acknowledgeCommitted(partition.highWatermark)
     this.#fetchPurgatory.wake(partition)
     this.sessions.wakeSoon(partition.followerPositions)
+  }
+
+  /** Syncs the records that relied on a replica on another machine, once there is none. */
+  #syncIfExposed(partition: Partition, { isrState }: LeaderState): void {
+    const endOffset = this.syncPolicy.syncEndOffset(partition, isrState)
+    if (endOffset <= partition.syncEndOffset) return
+    partition.syncEndOffset = endOffset
+    if (partition.fsyncsBeforeAck) this.#flusher.request(partition)
+    this.sessions.wake(partition.followerPositions)
   }
 
   #scheduleJoinCheck(partition: Partition): void {
@@ -174,10 +197,12 @@ export class LeaderSide {
     const { log } = partition
     partition.image = image
     partition.acksOneEndOffset = Math.min(partition.acksOneEndOffset, log.logEndOffset)
+    // The log does not record `acks`, so any inherited record may have been written with acks=all.
+    partition.acksAllEndOffset = log.logEndOffset
     if (image.recovering) partition.uncleanEpoch = image.leaderEpoch
     this.deletedPrefixes.onElected(partition)
     partition.leading = new LeaderState({
-      context: new PartitionLeaderContext(context, partition, this.unreachable),
+      context: new PartitionLeaderContext(context, partition, this),
       image,
       logEndOffset: log.logEndOffset,
       durableEndOffset: partition.durableEndOffset,

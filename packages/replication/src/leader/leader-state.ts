@@ -59,6 +59,8 @@ export interface LeaderContext {
    * own, and must stay in the ISR so that one can take over.
    */
   readonly areReadsStalled?: (() => boolean) | undefined
+  /** Limits the high watermark while the leader has yet to sync records that need it. */
+  readonly commitLimit?: (isrState: IsrState) => Offset
   /** The brokers that this leader cannot reach, although they are not fenced. */
   readonly unreachable?: {
     readonly hasSuspects: boolean
@@ -536,7 +538,8 @@ export class LeaderState {
   #advanceHighWatermark(nowMs: number): void {
     this.#awaitsJoiningReplica = false
     if (!this.hasEnoughReplicas) return
-    let committed = this.#durableEndOffset
+    const limit = this.#context.commitLimit?.(this.#state) ?? Infinity
+    let committed = Math.min(this.#durableEndOffset, limit)
     for (const brokerId of this.#maximal) {
       if (brokerId === this.#context.selfId) continue
       const replica = must(this.#progressOf(brokerId), 'an ISR member is not an assigned replica')

@@ -257,6 +257,7 @@ export class Produces {
         this.#context.bulkReads.onAppend(part.batch.length)
         metrics.batchRecords.record(part.header.recordCount)
         if (acks === 1) partition.acksOneEndOffset = log.logEndOffset
+        if (acks === -1) this.#leaderSide.syncPolicy.onAcksAll(partition, leading, part.header)
         this.#leaderSide.onAppend(partition, nowMs, window !== null)
       }
       return {

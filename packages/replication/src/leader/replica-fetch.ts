@@ -53,6 +53,7 @@ export class ReplicaFetches {
     const session = this.#isForOtherProcess(request) ? null : this.#sessions.open(request)
     if (!session) return Promise.resolve({ sessionUnknown: true, partitions: [], pipeline: null })
     this.#context.fullDisks.onFetch(request)
+    this.#leaderSide.syncPolicy.onFetch(request)
     for (const requested of request.partitions) {
       const partition = this.#context.table.get(requested.topicId, requested.partition)
       const position = this.#sessions.updatePosition(session, requested, partition)
@@ -189,6 +190,7 @@ export class ReplicaFetches {
     const hasChanged =
       records.length > 0 ||
       position.sentHighWatermark !== partition.highWatermark ||
+      position.sentSyncEndOffset < partition.syncEndOffset ||
       position.sentLogStartOffset !== logStartOffset
     if (!hasChanged) return 'nothingNew'
     const followerHasMore =
@@ -375,6 +377,7 @@ function buildResult(
       partition && partition.acksOneEndOffset > partition.highWatermark
         ? partition.acksOneEndOffset
         : 0,
+    syncEndOffset: partition?.syncEndOffset ?? 0,
     logStartOffset: fields.logStartOffset ?? partition?.logStartOffset ?? -1,
     missingFromOffset: fields.missingFromOffset ?? null,
     missingToOffset: fields.missingToOffset ?? null,

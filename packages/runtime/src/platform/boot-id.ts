@@ -28,6 +28,15 @@ export function currentBoot(): Boot | null {
   return queriedBoot
 }
 
+/**
+ * Identifies the machine that this process would lose power with, or returns null if it is unknown.
+ * Two processes can compute different boot times on Windows, so the host name is used there.
+ */
+export function currentMachineId(): string | null {
+  if (isWindows()) return process.getBuiltinModule('node:os').hostname()
+  return currentBoot()?.id ?? null
+}
+
 /** A container shares this ID with its host. */
 function linuxBootId(): string | null {
   try {

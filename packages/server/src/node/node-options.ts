@@ -95,6 +95,10 @@ export interface ClusterNodeOptions {
   readonly threads?: Threads | undefined
   /** The CPU cores that the process may use, for reporting the limit of `num.io.threads`. */
   readonly coreCount?: number
+  /** Nodes with the same ID lose power together. Without one, all nodes are assumed to. */
+  readonly machineId?: string | null | undefined
+  /** True if `disk` ends with the process, so that acks=all writes need no sync. */
+  readonly isInMemory?: boolean | undefined
   /** If absent, fetched records are always read into memory. */
   readonly zeroCopy?: ZeroCopyPort
   /** The bucket of tiered storage. The caller closes it after the node has stopped. */

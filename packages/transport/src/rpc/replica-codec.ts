@@ -56,6 +56,7 @@ const fetchResult: FieldsOf<ReplicaFetchResult> = {
   acksOneEndOffset: int(19),
   wasOnlyUnverified: bool(20),
   missingToOffset: nullable(int(21)),
+  syncEndOffset: int(22),
 }
 
 const request: FieldsOf<ReplicaFetchRequest> = {
@@ -79,6 +80,7 @@ const request: FieldsOf<ReplicaFetchRequest> = {
       paused: list(4, { topicId: text(1), partition: int(2) }),
     }),
   ),
+  machineId: nullable(text(14)),
 }
 
 const response: FieldsOf<ReplicaFetchResponse> = {

@@ -133,7 +133,7 @@ export class LogDirChecker {
     const alias = `${device.path}/${log.name}.${topicId}-alias`
     const folder = logs.exists(alias) ? alias : `${device.path}/${log.name}`
     const content = (path: string): Uint8Array =>
-      logs.content(path, replica.fsyncsBeforeAck ? 'durable' : 'cache')
+      logs.content(path, replica.log.config.flushMessages === 1 ? 'durable' : 'cache')
     const ends = batchEndsIn({ list: path => logs.list(path), content }, folder, from)
     for (const { lastOffset, leaderEpoch } of log.batches.slice(log.indexOf(from))) {
       if (ends.has(`${lastOffset}/${leaderEpoch}`) || log.mayLack(lastOffset)) continue

@@ -1,0 +1,129 @@
+import { errorCodes } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import {
+  replicaConfig,
+  startedCluster,
+  watch,
+} from '@trimaran/test-support/replication/replica-cluster'
+
+const defaults = replicaConfig()
+
+/** Starts three brokers with the default flush policy. Broker 1 leads. */
+function onMachines(machines: readonly (string | null)[], syncsOnOneMachine = true) {
+  const topic = (...args: Parameters<typeof defaults.topic>) => ({
+    ...defaults.topic(...args),
+    syncsOnOneMachine,
+  })
+  return startedCluster({ ...defaults, topic, machines })
+}
+
+type Cluster = Awaited<ReturnType<typeof startedCluster>>
+const syncedEnds = (cluster: Cluster) => [1, 2, 3].map(id => cluster.log(id).syncedEndOffset)
+
+async function write(cluster: Cluster, acks: -1 | 0 | 1 = -1, leader = 1) {
+  const result = watch(cluster.append(leader, { acks }))
+  await cluster.clock.run(20)
+  return result
+}
+
+test.each([1, 2, 3])(
+  'on one machine, acks=all and the high watermark wait for the fsync of broker %i (P31)',
+  async id => {
+    const cluster = await onMachines(['a', 'a', 'a'])
+    const endSyncs = cluster.node(id).disk.hold('syncs')
+    const result = await write(cluster)
+    expect(result.value).toBeUndefined()
+    expect(cluster.replica(1)?.highWatermark).toBe(0)
+    endSyncs()
+    await cluster.clock.run(1)
+    expect(result.value).toMatchObject({ errorCode: errorCodes.NONE })
+    expect(syncedEnds(cluster)).toEqual([1, 1, 1])
+  },
+)
+
+test.each([
+  ['followers that do not name their machine', ['a', null, null]],
+  ['a leader that does not know its machine', [null, 'b', 'c']],
+])('acks=all is synced with %s', async (_name, machines) => {
+  const cluster = await onMachines(machines)
+  expect((await write(cluster)).value).toMatchObject({ errorCode: errorCodes.NONE })
+  expect(syncedEnds(cluster)).toEqual([1, 1, 1])
+})
+
+test.each([
+  ['an in-sync replica is on another machine', ['a', 'a', 'b'], true, -1],
+  ['the topic has an explicit flush setting', ['a', 'a', 'a'], false, -1],
+  ['the producer uses acks=1', ['a', 'a', 'a'], true, 1],
+  ['the producer uses acks=0', ['a', 'a', 'a'], true, 0],
+] as const)('nothing is synced if %s', async (_name, machines, syncs, acks) => {
+  const cluster = await onMachines(machines, syncs)
+  expect((await write(cluster, acks)).value).toMatchObject({ errorCode: errorCodes.NONE })
+  await cluster.clock.run(5_000)
+  expect(cluster.replica(1)?.highWatermark).toBe(1)
+  expect(syncedEnds(cluster)).toEqual([0, 0, 0])
+})
+
+test('acks=1 does not wait for an fsync once the acks=all writes before it are synced', async () => {
+  const cluster = await onMachines(['a', 'a', 'a'])
+  await write(cluster)
+  for (const id of [1, 2, 3]) cluster.node(id).disk.hold('syncs')
+  expect((await write(cluster, 1)).value).toMatchObject({ errorCode: errorCodes.NONE })
+  expect(cluster.replica(1)?.highWatermark).toBe(2)
+})
+
+test('acknowledged records are synced as soon as the ISR shrinks to one machine', async () => {
+  const cluster = await onMachines(['a', 'a', 'b'])
+  await write(cluster)
+  cluster.node(3).isCutOff = true
+  cluster.controller.fence(3)
+  await cluster.clock.run(10)
+  expect(syncedEnds(cluster)).toEqual([1, 1, 0])
+})
+
+test('a waiting write is synced first if the replica on the other machine leaves', async () => {
+  const cluster = await onMachines(['a', 'a', 'b'])
+  await cluster.clock.run(20)
+  cluster.node(3).isCutOff = true
+  const endSyncs = cluster.node(1).disk.hold('syncs')
+  const result = await write(cluster)
+  cluster.controller.fence(3)
+  await cluster.clock.run(20)
+  expect(cluster.replica(1)?.isr).toEqual([1, 2])
+  expect(result.value).toBeUndefined()
+  endSyncs()
+  await cluster.clock.run(1)
+  expect(result.value).toMatchObject({ errorCode: errorCodes.NONE })
+})
+
+test.each([
+  [
+    ['a', 'b', 'b'],
+    [0, 1, 1],
+  ],
+  [
+    ['a', 'b', 'c'],
+    [0, 0, 0],
+  ],
+])('after a failover on machines %j, the logs are synced to %j', async (machines, expected) => {
+  const cluster = await onMachines(machines)
+  await write(cluster)
+  cluster.node(1).isCutOff = true
+  cluster.controller.fence(1)
+  await cluster.clock.run(20)
+  expect(syncedEnds(cluster)).toEqual(expected)
+})
+
+test('a follower that returns syncs its log before it joins the ISR', async () => {
+  const cluster = await onMachines(['a', 'a', 'a'])
+  const endSyncs = cluster.node(3).disk.hold('syncs')
+  cluster.controller.fence(3)
+  await cluster.clock.run(20)
+  expect((await write(cluster)).value).toMatchObject({ errorCode: errorCodes.NONE })
+  cluster.controller.unfence(3)
+  await cluster.clock.run(5_000)
+  expect(cluster.log(3).logEndOffset).toBe(1)
+  expect(cluster.replica(1)?.isr).toEqual([1, 2])
+  endSyncs()
+  await cluster.clock.run(100)
+  expect(cluster.replica(1)?.isr).toEqual([1, 2, 3])
+})
