@@ -24,7 +24,7 @@ test("the images' variables configure the authorizer", () => {
 
 test.for([
   [{ 'super.users': 'User:admin' }, /no authorizer/],
-  [{ [everyone]: 'false' }, /no authorizer/],
+  [{ [everyone]: 'true' }, /no authorizer/],
   [
     { ...secured, 'authorizer.class.name': 'kafka.security.authorizer.AclAuthorizer' },
     /legacy authorizer/,
