@@ -41,6 +41,8 @@ interface SenderOptions extends DeliveryOptions {
   readonly acks: -1 | 0 | 1
   /** Set if the batches are transactional. */
   readonly transactional?: { readonly id: string; readonly produceVersionMax: number }
+  /** Receives the throttle time of each response, for callers that outlive their connections. */
+  readonly onThrottle?: (brokerId: number, throttleTimeMs: number) => void
 }
 
 interface BatchResult {
@@ -68,6 +70,10 @@ export class BatchSender {
   /** Fetches the topic's metadata once. This may auto-create the topic. */
   async open(): Promise<void> {
     this.#topic ??= await this.#client.topic(this.#options.topic, true)
+  }
+
+  get topicId(): string | undefined {
+    return this.#topic?.topicId
   }
 
   get partitionCount(): number {
@@ -192,6 +198,7 @@ export class BatchSender {
       body,
       Math.ceil((this.#requestTimeoutMs * 4) / 3),
     )
+    this.#options.onThrottle?.(leaderId, response.throttleTimeMs)
     const outcome = response.responses[0]?.partitionResponses[0]
     if (outcome === undefined)
       throw new ConnectionError('the Produce response does not contain the requested partition')

@@ -31,6 +31,17 @@ export class HttpError extends Error {
   }
 }
 
+/** Status 429, with the time for the Retry-After header. */
+export class TooManyRequests extends HttpError {
+  readonly retryAfterSeconds: number
+
+  constructor(errorMessage: string, retryAfterMs: number) {
+    const seconds = Math.ceil(retryAfterMs / 1000)
+    super(429, `${errorMessage} Try again in ${seconds} s.`)
+    this.retryAfterSeconds = seconds
+  }
+}
+
 export const permissionDenied = (permission: Permission): HttpError =>
   new HttpError(
     403,

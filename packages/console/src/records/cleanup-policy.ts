@@ -1,5 +1,5 @@
 import { describeConfigs, topicResource } from '@trimaran/admin/configs'
-import { isWithinPermissionLimit } from '../permissions.ts'
+import { firstDeniedPermission, isWithinPermissionLimit } from '../permissions.ts'
 import type { RequestContext } from '../route.ts'
 
 /**
@@ -10,7 +10,10 @@ export async function fetchCleanupPolicy(
   { client, permissionLimit }: RequestContext,
   topic: string,
 ): Promise<string | null> {
-  if (!isWithinPermissionLimit(permissionLimit, ['describeConfigs', 'topic', topic])) return null
+  const permission = ['describeConfigs', 'topic', topic] as const
+  if (!isWithinPermissionLimit(permissionLimit, permission)) return null
+  // A denied request would appear in the audit log as an attempt by the user. This query does not.
+  if ((await firstDeniedPermission(client, [permission])) !== null) return null
   const [result] = await describeConfigs(client, [topicResource(topic)], {
     keys: ['cleanup.policy'],
   })

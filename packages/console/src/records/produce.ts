@@ -1,11 +1,5 @@
 /** Produces one record: either entered by the user, or an exact copy of a stored record. */
-import {
-  ClientError,
-  partitionForKey,
-  Producer,
-  type Delivery,
-  type OutgoingRecord,
-} from '@trimaran/client'
+import { ClientError, partitionForKey, type OutgoingRecord } from '@trimaran/client'
 import { decodeInput, encodings } from '@trimaran/client/encodings'
 import { withErrorDetails } from '@trimaran/client/error-details'
 import { outcomeText } from '@trimaran/client/outcome'
@@ -21,6 +15,7 @@ import { action, type RequestContext } from '../route.ts'
 import { Content } from './content.ts'
 import { locationFields, readRecord } from './one-record.ts'
 import { fetchCleanupPolicy } from './cleanup-policy.ts'
+import { RecordSender } from './record-sender.ts'
 
 const encodedField = nullable(
   shape({
@@ -42,8 +37,6 @@ const newRecordFields = {
 const copyFields = { ...target, from: shape(locationFields) }
 
 type Target = Input<typeof target>
-
-const deliveryTimeoutMs = 10_000
 
 const decodePart = (part: ReturnType<typeof encodedField.read>): Buffer | null =>
   part && decodeInput(Buffer.from(part.text), part.encoding)
@@ -161,22 +154,20 @@ async function previewProduce(
   }
 }
 
-async function send(context: RequestContext, { topic, partition }: Target, record: OutgoingRecord) {
-  const delivered = Promise.withResolvers<Delivery>()
-  const producer = new Producer(context.client, {
-    topic,
-    acks: -1,
-    deliveryTimeoutMs,
-    requestTimeoutMs: deliveryTimeoutMs,
-    onDelivery: delivered.resolve,
-  })
-  await producer.open()
-  await producer.send(record, partition)
-  await producer.flush()
-  const { error, partition: stored, baseOffset: offset } = await delivered.promise
+const createRecordSender = (): RecordSender => new RecordSender()
+
+async function send(context: RequestContext, destination: Target, record: OutgoingRecord) {
+  const { topic } = destination
+  const {
+    error,
+    partition: stored,
+    offset,
+  } = await context
+    .shared(createRecordSender)
+    .send(context.client, context.principal, destination, record)
   if (error !== null) {
     const failure = new ClientError(`The record was not acknowledged: ${error}`)
-    // The producer's public API reports a failed delivery only as text.
+    // The sender reports a failed delivery only as text.
     const errorCode = errorCodes.TOPIC_AUTHORIZATION_FAILED
     const isDenied = error === outcomeText(errorCode, null, { topic })
     throw isDenied ? withErrorDetails(failure, { errorCode, topic }) : failure
