@@ -9,8 +9,22 @@ import { Dialog, Menu, StatusIcon, Tag, UserText } from './kit/index.ts'
 import { href, currentLocation } from './location.ts'
 import { Login } from './login.tsx'
 import { sections } from './screens.ts'
-import { loginNotice, logOut, connectionLoss } from './session.ts'
+import { loginNotice, logOut, logoutFailure, connectionLoss } from './session.ts'
 import { currentHealthVerdict } from './verdict.ts'
+
+const LogoutFailure = ({ reason }: { readonly reason: string }): VNode => (
+  <Dialog title="You are still logged in" onClose={() => (logoutFailure.value = null)}>
+    <div class="body stack">
+      <p role="alert">
+        The console did not confirm the logout, so your session may still be valid.{' '}
+        <UserText>{reason}</UserText>
+      </p>
+      <p>
+        <button onClick={() => void logOut()}>Try again</button>
+      </p>
+    </div>
+  </Dialog>
+)
 
 export const Brand = ({ isLab = false }): VNode => (
   <a class="brand" href="#/">
@@ -107,6 +121,7 @@ function UserMenu({ session }: { readonly session: Session }): VNode {
           <button onClick={() => setLoginOpen(true)}>Log in…</button>
         )}
       </Menu>
+      {logoutFailure.value !== null && <LogoutFailure reason={logoutFailure.value} />}
       {!session.isLoggedIn && (isLoginOpen || loginNotice.value !== null) && (
         <Dialog title="Log in" onClose={close}>
           <div class="body stack">

@@ -20,6 +20,9 @@ export const connectionLoss = signal<{
 /** An error to show on the login form, such as an already used link or an expired session. */
 export const loginNotice = signal<string | null>(null)
 
+/** Why the last logout was not confirmed. */
+export const logoutFailure = signal<string | null>(null)
+
 let lastResponseMs = Date.now()
 /** Incremented on login, so that a heartbeat sent earlier cannot overwrite the new session. */
 let generation = 0
@@ -30,6 +33,7 @@ function applySession(received: Session): void {
   connectionLoss.value = null
   if (hasToken() && !received.isLoggedIn) {
     setToken(null)
+    logoutFailure.value = null
     loginNotice.value = 'Your session has ended.'
   }
   if (JSON.stringify(received) !== JSON.stringify(session.peek())) session.value = received
@@ -66,11 +70,16 @@ export async function logIn(
 }
 
 /**
- * Discards the token even if the server is unreachable. Reloading clears the user's data from the
- * page.
+ * Keeps the token until the server has confirmed the logout, because the session stays valid until
+ * then, and only the token can end it. Reloading clears the user's data from the page.
  */
 export async function logOut(): Promise<void> {
-  await sendRequest('logout', {}, AbortSignal.timeout(timeoutMs)).catch(() => {})
+  try {
+    await sendRequest('logout', {}, AbortSignal.timeout(timeoutMs))
+  } catch (error) {
+    logoutFailure.value = asApiError(error).message
+    return
+  }
   setToken(null)
   location.reload()
 }
