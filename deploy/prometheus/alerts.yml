@@ -226,6 +226,17 @@ groups:
         annotations:
           summary: Tiered storage is behind its recovery point target.
           description: Run "trimaran tier status" for the cause and the local and remote sizes.
+      # The node decides what is due, because it knows which certificates are being rotated.
+      - alert: TrimaranCertificateExpiring
+        expr: trimaran_certificate_expiring == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A TLS certificate expires soon, or has expired.
+          description: >-
+            "trimaran why" names the certificate and its expiry. Replace it in the store; no restart
+            is needed.
       - alert: TrimaranNodeWarning
         expr: max by (job, namespace) (trimaran_health_condition{rule="warning"}) == 1
         for: 5m
