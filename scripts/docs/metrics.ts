@@ -19,7 +19,7 @@ const regionPatterns = {
   partitions: /^kafka_(log_log_|topic_|cluster_|broker)/,
   requests: /_requestmetrics_|purgatory/,
   storage: /^(kafka|trimaran)_log_|storageerrors/,
-  connections: /_socket_?server_/,
+  connections: /_socket_?server_|^trimaran_certificate_/,
   quorum: /_raft_|^kafka_controller_/,
   replication: /^kafka_server_/,
 }

@@ -89,5 +89,20 @@ export async function deleteCredential(
   for (const result of results) requireSuccess(result)
 }
 
+/**
+ * Deletes the credentials of a user. The client's own mechanism comes last, because a user that
+ * deletes itself loses its connections with that credential.
+ */
+export async function deleteUser(
+  client: ClusterClient,
+  name: string,
+  mechanisms: readonly ScramMechanism[],
+): Promise<void> {
+  const isOwn = (mechanism: string): number =>
+    Number(mechanism === client.security?.sasl?.mechanism)
+  for (const mechanism of mechanisms.toSorted((a, b) => isOwn(a) - isOwn(b)))
+    await deleteCredential(client, name, mechanism)
+}
+
 export const isScramMechanism = (name: string): name is ScramMechanism =>
   Object.hasOwn(scramMechanisms, name)

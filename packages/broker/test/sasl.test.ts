@@ -4,6 +4,7 @@ import fc from 'fast-check'
 import { afterAll, expect, test } from 'vitest'
 import { concatBytes } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
+import { CloseConnection } from '@trimaran/protocol/connection'
 import {
   DelegationTokens,
   oauthBearerExchange,
@@ -67,13 +68,13 @@ const exchanges = {
 }
 const textOf = (bytes: Uint8Array) => Buffer.from(bytes).toString()
 
-function connect({ sessionMaxMs = 0, brokerId = 1 } = {}) {
+function connect({ sessionMaxMs = 0, brokerId = 1, mechanisms = exchanges } = {}) {
   const client = cluster.client(brokerId)
   const { connection } = client
   const reports: string[] = []
   const listener = {
     mechanisms: new Map(
-      Object.entries(exchanges).map(([name, first]) => [name, { first, sessionMaxMs }]),
+      Object.entries(mechanisms).map(([name, first]) => [name, { first, sessionMaxMs }]),
     ),
     failureDelayMs: 100,
     receiveBytesMax: 524_288,
@@ -296,6 +297,23 @@ test('a user that is deleted during the exchange is rejected', async () => {
   cluster.controller.commit([{ kind: 'removeScramCredential', user: 'gone', mechanism: sha256 }])
   await clock.run(10)
   expect((await send(own.final(textOf(authBytes)).message)).errorCode).toBe(58)
+})
+
+test('a revoked session rejects the requests that are still waiting for their turn', async () => {
+  const { scram, connection, metadata } = connect()
+  await scram(sha256, 'alice', 'word')
+  expect(connection.sasl.credential).toEqual({ kind: 'scram', user: 'alice', mechanism: sha256 })
+  connection.sasl.revoke()
+  await expect(metadata()).rejects.toThrow(CloseConnection)
+})
+
+test('a credential that is revoked after its proof was verified is rejected', async () => {
+  const accepted = { kind: 'accepted', principal: 'User:a', bytes: new Uint8Array() }
+  const first = async () => ({ ...accepted, isOutdated: () => true })
+  const { logIn, connection, reports } = connect({ mechanisms: { LATE: first } })
+  expect((await logIn('LATE', 'proof')).errorCode).toBe(58)
+  expect(connection.principal).toBeNull()
+  expect(reports).toEqual(['LATE: the credential was revoked during the exchange'])
 })
 
 test('a delegation token authenticates as its owner until it expires, and costs one PBKDF2', async () => {

@@ -24,6 +24,8 @@ export interface Identity {
 export interface Login extends Pick<Identity, 'principal' | 'security'> {
   /** When the login expires. */
   readonly endsMs: number
+  /** Identifies the password that was used, if it can be revoked. See `Router.revokePassword`. */
+  readonly passwordId?: string | undefined
 }
 
 export interface Account {

@@ -20,6 +20,7 @@ import {
   toErrorBody,
   HttpError,
   toHttpError,
+  TooManyRequests,
 } from './http-error.ts'
 import { apiPrefix, parseBody, mergeRawInput, findRoute } from './requests.ts'
 import {
@@ -62,6 +63,8 @@ export class Router {
   readonly #running = new Map<ConcurrencyLimit, number>()
   /** Oldest first. */
   readonly #streamCalls = new Set<RequestState>()
+  /** The users of running streams and downloads, which can outlast a session. */
+  readonly #longCalls = new Map<RequestState, RequestUser>()
 
   constructor(environment: ConsoleEnvironment) {
     this.#environment = environment
@@ -90,7 +93,10 @@ export class Router {
       return await this.#dispatch(call)
     } catch (error) {
       const failure = this.#errorToFailure(call, error)
-      return jsonResponse(failure.status, failure)
+      const response = jsonResponse(failure.status, failure)
+      if (!(error instanceof TooManyRequests)) return response
+      const headers = { ...response.headers, 'retry-after': String(error.retryAfterSeconds) }
+      return { ...response, headers }
     }
   }
 
@@ -113,6 +119,22 @@ export class Router {
       'This console is short of memory. Try again when other searches and downloads have ' +
       'finished, or raise memory.limit.bytes.'
     this.#streamToShed()?.cancellation.abort(new HttpError(503, message))
+  }
+
+  /** The logins of all sessions, streams and downloads. */
+  get logins(): readonly Pick<RequestUser, 'passwordId' | 'security'>[] {
+    return [...this.#sessions.logins, ...this.#longCalls.values()]
+  }
+
+  /** Ends the sessions, streams and downloads of a password that was changed or deleted. */
+  revokePassword(passwordId: string): void {
+    this.#sessions.revokePassword(passwordId)
+    this.#cancelCalls(user => user.passwordId === passwordId)
+  }
+
+  #cancelCalls(hasEnded: (user: RequestUser) => boolean): void {
+    for (const [call, user] of this.#longCalls)
+      if (hasEnded(user)) call.cancellation.abort(sessionHasEnded())
   }
 
   close(): Promise<void> {
@@ -139,6 +161,7 @@ export class Router {
     if (path === `${apiPrefix}logout`) {
       parseBody(request)
       this.#sessions.logOut(request)
+      this.#cancelCalls(user => user.hasEnded())
       return jsonResponse(200, await this.#resolveSession({ ...request, authorization: '' }))
     }
     const identity = await this.#sessions.authenticate(request)
@@ -161,6 +184,8 @@ export class Router {
       call.signal,
       route.concurrency === undefined ? [streams] : [route.concurrency, streams],
     )
+    this.#longCalls.set(call, identity)
+    call.signal.addEventListener('abort', () => this.#longCalls.delete(call))
     const client = createClient(this.#environment, identity)
     call.signal.addEventListener('abort', () => void client.close())
     const context = this.#createRequestContext(identity, client, call.signal)
@@ -331,7 +356,11 @@ export class Router {
   /** An error aborts the connection, so that a partial file is not mistaken for a complete one. */
   async *#streamChunks(call: RequestState, chunks: AsyncIterable<string> | Iterable<string>) {
     try {
-      yield* chunks
+      for await (const chunk of chunks) {
+        call.signal.throwIfAborted()
+        yield chunk
+      }
+      call.signal.throwIfAborted()
     } catch (error) {
       throw new Error(this.#errorToFailure(call, error).error, { cause: error })
     }

@@ -1,4 +1,5 @@
 /** The standalone console: its own HTTP server, connected over TCP to any Kafka cluster. */
+import { createHmac } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type IncomingMessage } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -25,6 +26,7 @@ import {
 } from './environment.ts'
 import { createLoginLink, generateSecret } from '@trimaran/security/login-codes'
 import { verifyPassword, passwordMechanisms } from './password-login.ts'
+import { startPasswordChecks } from './password-checks.ts'
 import type { ConsoleSettings } from './route.ts'
 import { Router } from './router.ts'
 
@@ -67,6 +69,7 @@ export interface ServedConsole {
 
 const connectionsMax = 256
 const requestTimeoutMs = 10_000
+const passwordIdKey = generateSecret()
 
 function createAuthPolicy({
   security = {},
@@ -96,7 +99,11 @@ async function logIn(options: ConsoleOptions, account: Account): Promise<Login |
     passwordMechanisms,
     account,
   )
-  return security && { principal: userPrincipal(account.user), security, endsMs: Infinity }
+  if (security === null) return null
+  const passwordId = createHmac('sha256', passwordIdKey)
+    .update(JSON.stringify(security.sasl))
+    .digest('base64')
+  return { principal: userPrincipal(account.user), security, endsMs: Infinity, passwordId }
 }
 
 function createConsoleEnvironment(options: ConsoleOptions): ConsoleEnvironment {
@@ -174,6 +181,10 @@ export async function serveConsole(options: ConsoleOptions): Promise<ServedConso
   const { address, port } = server.address() as AddressInfo
   const environment = createConsoleEnvironment(options)
   const router = new Router(environment)
+  const { bootstrapServers, dial } = options
+  const stopPasswordChecks = startPasswordChecks({ bootstrapServers, dial }, router, error =>
+    environment.onInternalError('password check', error),
+  )
   const adapter = new HttpAdapter(router.handleRequest)
   server.on('request', (request, response) => {
     const reply = handleBeforeRouting(request, sites)
@@ -193,6 +204,7 @@ export async function serveConsole(options: ConsoleOptions): Promise<ServedConso
     key,
     link: () => createLoginLink(url, key),
     async close() {
+      stopPasswordChecks()
       server.close()
       server.closeAllConnections()
       await router.close()

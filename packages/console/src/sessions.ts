@@ -10,7 +10,7 @@ import { type PermissionLimit, permissionLimits } from './permissions.ts'
 
 const sessionsMax = 100
 const sessionLifetimeMs = 12 * 3_600_000
-/** Basic credentials are re-verified after this time. */
+/** Basic credentials are re-verified after this time. A revoked password ends them earlier. */
 const basicSessionMs = 60_000
 const codeLifetimeMs = 12 * 3_600_000
 
@@ -39,7 +39,7 @@ export interface Session {
   readonly lab: boolean
 }
 
-export interface RequestUser extends Identity {
+export interface RequestUser extends Identity, Pick<Login, 'passwordId'> {
   readonly isLoggedIn: boolean
   /** True once the session has expired or was logged out. Streams check this before each line. */
   hasEnded(): boolean
@@ -63,6 +63,8 @@ export class Sessions {
   readonly #throttle = new LoginThrottle()
   /** Concurrent requests with the same Basic credentials share one login. */
   readonly #basicLogins = new Map<string, Promise<void>>()
+  /** For each login in progress, the passwords that were revoked since it began. */
+  readonly #revokedDuringLogins = new Set<Set<string | undefined>>()
 
   constructor(environment: ConsoleEnvironment, now: () => number = Date.now) {
     this.#environment = environment
@@ -110,11 +112,12 @@ export class Sessions {
     if (scheme === 'basic' && hasEnded()) await this.#logInByBasic(id, value, request)
     const login = sessionStore.sessions.get(id)
     if (login === undefined || hasEnded()) throw sessionHasEnded()
-    const { principal, security } = login
-    if (scheme === 'bearer') return { ...user, principal, security, hasEnded }
+    const { principal, security, passwordId } = login
+    const identity = { ...user, principal, security, passwordId }
+    if (scheme === 'bearer') return { ...identity, hasEnded }
     // A stream may outlast the one-minute Basic session, so it gets the full session lifetime.
     const endsMs = this.#now() + sessionLifetimeMs
-    return { ...user, principal, security, hasEnded: () => endsMs <= this.#now() }
+    return { ...identity, hasEnded: () => endsMs <= this.#now() }
   }
 
   #resolveGuestUser({ isLocal, isAddressedToLocalhost, address }: HttpRequest): RequestUser {
@@ -175,6 +178,32 @@ export class Sessions {
       this.#environment.onSessionsChanged?.()
   }
 
+  /** Ends all sessions that were opened with this password. */
+  revokePassword(passwordId: string): void {
+    for (const revoked of this.#revokedDuringLogins) revoked.add(passwordId)
+    const { sessions } = this.#environment.sessionStore
+    for (const [id, login] of sessions) if (login.passwordId === passwordId) sessions.delete(id)
+    this.#environment.onSessionsChanged?.()
+  }
+
+  /** The logins of the sessions that have not expired. */
+  get logins(): Login[] {
+    const { sessions } = this.#environment.sessionStore
+    return [...sessions.values()].filter(({ endsMs }) => endsMs > this.#now())
+  }
+
+  /** The report of a revocation can overtake the result of a login that succeeded before it. */
+  async #logInToCluster(account: Account, address: string): Promise<Login | null> {
+    const revoked = new Set<string | undefined>()
+    this.#revokedDuringLogins.add(revoked)
+    try {
+      const login = await this.#environment.logIn(account, address)
+      return revoked.has(login?.passwordId) ? null : login
+    } finally {
+      this.#revokedDuringLogins.delete(revoked)
+    }
+  }
+
   async #verifyAccount(given: Account, request: HttpRequest): Promise<Login> {
     const { address, isSecureTransport } = request
     const { account, hasSasl, principal } = this.#environment.policy
@@ -191,7 +220,7 @@ export class Sessions {
     const isAccount =
       account !== null && isEqual(serializeCredentials(given), serializeCredentials(account))
     const login = hasSasl
-      ? await this.#environment.logIn(given, address)
+      ? await this.#logInToCluster(given, address)
       : isAccount
         ? { principal, endsMs: Infinity }
         : null

@@ -1,3 +1,4 @@
+import { userPrincipal } from '@trimaran/common'
 import { credentialProblem, scramMechanismOf } from '@trimaran/metadata'
 import type { ControllerRequests, Image, CallOutcome, SecurityRecord } from '@trimaran/metadata'
 import {
@@ -52,11 +53,30 @@ export function alterScramCredentials(
     return rejectRequest(tooManyItems('users'))
   if (added.length > 0) records.push(...decoyKeyRecordIfMissing(cluster))
   if (records.length > recordsPerOperationMax) return rejectRequest(tooManyRecords)
+  records.push(...tokenRemovals(image, records))
   const results = [...byUser].map(([user, change]) => ({
     ...('kind' in change ? success : change),
     user,
   }))
   return { records, response: { ...success, results } }
+}
+
+/**
+ * Returns the records that delete the tokens of users who lose their last credential. A token would
+ * otherwise let its deleted owner go on authenticating for days.
+ */
+function tokenRemovals(image: Image, changes: readonly SecurityRecord[]): SecurityRecord[] {
+  const deleted = new Set(
+    changes.flatMap(record =>
+      record.kind === 'removeScramCredential' && image.scramCredentials.get(record.user)?.size === 1
+        ? userPrincipal(record.user)
+        : [],
+    ),
+  )
+  if (deleted.size === 0) return []
+  return [...image.delegationTokens.values()]
+    .filter(({ owner }) => deleted.has(owner))
+    .map(({ tokenId }) => ({ kind: 'removeDelegationToken', tokenId }))
 }
 
 /**

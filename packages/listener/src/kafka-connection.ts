@@ -203,6 +203,14 @@ export class KafkaConnection {
     this.#socket.destroy()
   }
 
+  /** Drops pending responses, except that a user who deletes its own credential gets the result. */
+  revoke(): void {
+    this.#closing = true
+    const { key } = apis.alterUserScramCredentials
+    if (this.#slots.length === 1 && this.#slots[0]?.apiKey === key) this.finish()
+    else this.destroy()
+  }
+
   /** Stops accepting requests. Responses to in-flight requests are still written. */
   finish(): void {
     this.#closing = true

@@ -10,6 +10,7 @@ import {
   configLimits,
 } from '@trimaran/common'
 import type { NamedAddress } from '@trimaran/config/listeners'
+import type { Delta, Image } from '@trimaran/metadata'
 import { normalizeIpAddress } from '@trimaran/runtime/addresses'
 import type { AcceptQueued } from './accept-queue.ts'
 import { BacklogThrottle } from './backlog-throttle.ts'
@@ -147,6 +148,10 @@ export class KafkaListener {
 
   *connections(): Iterable<OpenConnection> {
     for (const connection of this.#connections) yield connection.connectionInfo
+  }
+
+  onMetadata(delta: Delta, image: Image): void {
+    this.sasl?.credentials.onMetadata(delta, image)
   }
 
   get tls(): TlsListeners | null {
@@ -288,9 +293,15 @@ export class KafkaListener {
 
   #serve(socket: Socket, context: ClosableConnectionContext): void {
     const authentication = usesSasl(context.securityProtocol)
-      ? this.#options.sasl?.startSession(context)
+      ? this.#options.sasl?.startSession(context, () => connection.revoke())
       : undefined
-    this.#connections.add(new KafkaConnection(socket, context, this.#listener, authentication))
+    const connection: KafkaConnection = new KafkaConnection(
+      socket,
+      context,
+      this.#listener,
+      authentication,
+    )
+    this.#connections.add(connection)
   }
 
   #startTlsHandshake(socket: Socket, context: ClosableConnectionContext): void {

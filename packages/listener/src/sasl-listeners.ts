@@ -1,6 +1,6 @@
-import { type Clock, type LogEvent, must } from '@trimaran/common'
+import { type Clock, type LogEvent, must, type Principal } from '@trimaran/common'
 import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
-import { parseAuthorizerSettings, Settings } from '@trimaran/metadata'
+import { type Image, parseAuthorizerSettings, Settings } from '@trimaran/metadata'
 import type { MechanismConfig } from '@trimaran/config/sasl'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { findTokenRisks } from '@trimaran/config/token-risks'
@@ -19,6 +19,7 @@ import {
 import { sequentialPasswordSalter } from './salt-password.ts'
 import type { OpenTokenVerifier } from './token-verifier.ts'
 import type { AuthenticationLimits } from './connection-authenticator.ts'
+import { CredentialWatch } from './credential-watch.ts'
 import { PreAuthMemoryPool } from './pre-auth-memory-pool.ts'
 import { RateLimitedLogger } from './rate-limited-logger.ts'
 
@@ -59,6 +60,8 @@ export interface SaslListenersOptions {
 
 /** The SASL mechanisms of a node's listeners, with authentication metrics and logging. */
 export class SaslListeners {
+  /** The node must pass it every metadata change. */
+  readonly credentials: CredentialWatch
   readonly #options: SaslListenersOptions
   readonly #listeners = new Map<string, SaslListener>()
   readonly #counts = new Map<string, number>()
@@ -92,6 +95,7 @@ export class SaslListeners {
   private constructor(options: SaslListenersOptions) {
     const { config, clock, logEvent } = options
     this.#options = options
+    this.credentials = new CredentialWatch(clock)
     this.#hasAuthorizer = parseAuthorizerSettings(config.properties) !== null
     this.#logger = new RateLimitedLogger(logEvent, () => clock.monotonicMs())
     const frameSizes = [...config.sasl.values()].map(({ receiveBytesMax }) => receiveBytesMax)
@@ -107,12 +111,30 @@ export class SaslListeners {
 
   /**
    * Creates the SASL session of a new connection, and returns the limits for its authentication.
+   * `onRevoked` must close the connection, whose credential has been deleted.
    */
-  startSession(context: ConnectionContext): AuthenticationLimits {
+  startSession(context: ConnectionContext, onRevoked?: () => void): AuthenticationLimits {
     const { listenerName, remoteAddress } = context
     const listener = must(this.#listeners.get(listenerName), 'no SASL mechanisms for the listener')
     const { authTimeoutMs = defaultAuthTimeoutMs } = this.#options
-    context.sasl = new SaslSession(listener, context)
+    let stopWatching = (): void => {}
+    const session: SaslSession = new SaslSession(listener, context, () => {
+      // A re-authentication may use another credential of the same principal.
+      stopWatching()
+      if (session.credential === undefined || context.closed) return
+      stopWatching = this.credentials.watchConnection(session.credential, () => {
+        const fields = { remoteAddress, principal: context.principal }
+        this.#logger.warn(
+          'connection closed because its credential was revoked',
+          listenerName,
+          fields,
+        )
+        session.revoke()
+        onRevoked?.()
+      })
+    })
+    context.onClose(() => stopWatching())
+    context.sasl = session
     return {
       pool: this.#pool,
       frameBytesMax: listener.receiveBytesMax,
@@ -124,6 +146,16 @@ export class SaslListeners {
           reason,
         }),
     }
+  }
+
+  /** Whether the principal has a password: in the metadata, or for PLAIN on this listener. */
+  hasPassword(listenerName: string, principal: Principal, image: Image): boolean {
+    const user = principal.replace(/^User:/, '')
+    const mechanisms = this.#options.config.sasl.get(listenerName)?.mechanisms ?? []
+    return (
+      image.scramCredentials.has(user) ||
+      mechanisms.some(each => each.name === 'PLAIN' && each.passwords.has(user))
+    )
   }
 
   registerMetrics(registry: MetricsRegistry): void {
@@ -182,6 +214,7 @@ export class SaslListeners {
   }
 
   close(): void {
+    this.credentials.close()
     for (const verifier of this.#verifiers.values()) verifier.close()
   }
 

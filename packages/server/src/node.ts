@@ -497,6 +497,7 @@ export class ClusterNode {
   }
 
   readonly #publish = (delta: Delta, image: Image): void => {
+    this.#options.clients?.onMetadata?.(delta, image)
     this.#addresses.updateBrokers(delta, image)
     this.broker?.onMetadata(delta, image)
     this.controller?.committed(image)

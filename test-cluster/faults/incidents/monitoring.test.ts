@@ -62,7 +62,8 @@ test("one node exports a mirror's lag, which ages without a copier, until the pr
 })
 
 test('each rule has an alert, and each alert uses a series that a node exports', async () => {
-  const metrics = await scrapeOf(await startMirrorTarget(1))
+  const withTls = await start({ nodes: 1, security: true })
+  const metrics = (await scrapeOf(await startMirrorTarget(1))) + (await scrapeOf(withTls))
   const series = metrics.match(/^\w\S+/gm)
   const known = new Set([...series, ...series.map(each => each.split('{')[0])])
   const expressions = read('deploy/prometheus/alerts.yml').match(/(?<=expr: ).*(\n {10}.*)*/g)

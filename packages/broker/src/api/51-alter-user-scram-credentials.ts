@@ -1,7 +1,7 @@
 /**
  * AlterUserScramCredentials v0: forwarded to the controller (KIP-554). A salted password is enough
- * to authenticate, so only the keys derived from it leave this node. As in Kafka, existing sessions
- * stay open.
+ * to authenticate, so only the keys derived from it leave this node. Unlike in Kafka, a deletion
+ * closes the credential's connections.
  */
 import { emptyBytes, type Hashing, mapInSteps } from '@trimaran/common'
 import type { CallOutcome } from '@trimaran/metadata'

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
 import {
   checkCredential,
-  deleteCredential,
+  deleteUser,
   describeUsers,
   isScramMechanism,
   setCredential,
@@ -75,12 +75,12 @@ export async function remove(name: string, options: ClientCommandOptions): Promi
       throw new CliError(
         `There is no user ${printable(name)}. To see all users: trimaran users list`,
       )
-    for (const { mechanism } of user.credentials)
-      if (isScramMechanism(mechanism)) await deleteCredential(client, name, mechanism)
+    const mechanisms = user.credentials.map(({ mechanism }) => mechanism)
+    await deleteUser(client, name, mechanisms.filter(isScramMechanism))
   })
   if (options.json === true) return printJson({ name })
   printLine(`Deleted user ${printable(name)}.`)
   printNotice(
-    `Open connections keep their permissions until you run: trimaran acls delete --user ${printableShellQuote(name)}`,
+    `Its ACLs remain, and would apply to a new user of that name. To delete them: trimaran acls delete --user ${printableShellQuote(name)}`,
   )
 }

@@ -145,7 +145,7 @@ export const users = commandGroup('users|user', 'manage SCRAM users', [
     load: async () => (await import('../commands/users.ts')).set,
   }),
   defineCommand('delete|rm', {
-    description: "delete a user's credentials; ACLs, quotas and open connections are not affected",
+    description: "delete a user's credentials and end its sessions; ACLs and quotas remain",
     arguments: ['<name>'],
     options: clientOptions,
     examples: ['trimaran users delete shop'],

@@ -1,7 +1,7 @@
 /** The console's routes that list, set and delete SCRAM credentials. */
 import { describeAcls, hasAuthorizer } from '@trimaran/admin/acls'
 import {
-  deleteCredential,
+  deleteUser,
   describeUsers,
   isScramMechanism,
   scramIterations,
@@ -42,7 +42,9 @@ const setUser = action({
       warnings: [
         ...(user === undefined
           ? []
-          : ['Clients with the old password will fail the next time they authenticate.']),
+          : [
+              'Clients with the old password will fail the next time they authenticate. Console sessions end at once.',
+            ]),
         ...unchanged.map(each => `The password for ${each.mechanism} is unchanged.`),
       ],
       command: equivalentCommand(context, 'users set', [name], {
@@ -60,7 +62,7 @@ const setUser = action({
   },
 })
 
-const deleteUser = action({
+const removeUser = action({
   input: { name: text() },
   permissions: () => [['alter', 'cluster']],
   async preview(context, { name }) {
@@ -70,17 +72,19 @@ const deleteUser = action({
     const principal = userPrincipal(name)
     const acls = (await hasAuthorizer(client)) ? await describeAcls(client, [{ principal }]) : []
     return {
-      sentences: [`${name} will no longer be able to authenticate with SCRAM.`],
+      sentences: [
+        `${name} will no longer be able to authenticate with SCRAM. Its connections, sessions and delegation tokens end at once.`,
+      ],
       warnings: [
         ...(principal === context.principal ? ['You are logged in as this user.'] : []),
-        `The user's open connections${acls.length === 0 ? '' : `, ${pluralize(acls.length, 'ACL')}`} and quotas are not removed.`,
+        `The user's ${acls.length === 0 ? '' : `${pluralize(acls.length, 'ACL')} and `}quotas are not removed.`,
       ],
       command: equivalentCommand(context, 'users delete', [name]),
       mechanisms: user.credentials.map(each => each.mechanism).filter(isScramMechanism),
     }
   },
   async run({ client }, { name }, { mechanisms }) {
-    for (const mechanism of mechanisms) await deleteCredential(client, name, mechanism)
+    await deleteUser(client, name, mechanisms)
     return { sentence: `Deleted user ${name}.` }
   },
 })
@@ -101,5 +105,5 @@ export const userRoutes = {
     },
   }),
   'actions/set-user': setUser,
-  'actions/delete-user': deleteUser,
+  'actions/delete-user': removeUser,
 }

@@ -1,4 +1,10 @@
-export type { Exchange, SaltPassword, SaslMechanism, TokenVerifier } from './mechanism.ts'
+export type {
+  Exchange,
+  SaltPassword,
+  SaslMechanism,
+  StoredCredential,
+  TokenVerifier,
+} from './mechanism.ts'
 export {
   illegalSaslState,
   oauthBearerExchange,

@@ -28,6 +28,11 @@ export interface SaslServices {
   image(): CredentialImage
 }
 
+/** Names a credential in the metadata, which an administrator can revoke. */
+export type StoredCredential =
+  | { readonly kind: 'scram'; readonly user: string; readonly mechanism: ScramMechanism }
+  | { readonly kind: 'token'; readonly tokenId: string }
+
 export interface Accepted {
   readonly kind: 'accepted'
   readonly principal: Principal
@@ -36,6 +41,10 @@ export interface Accepted {
   /** When the credential expires, by the wall clock. */
   readonly expiresAtMs?: number
   readonly isToken?: boolean
+  /** Absent for PLAIN and OAUTHBEARER, whose credentials are not in the metadata. */
+  readonly credential?: StoredCredential
+  /** Returns true if the credential has been changed or deleted since it was looked up. */
+  readonly isOutdated?: () => boolean
 }
 
 export interface Rejected {

@@ -60,7 +60,11 @@ export function userAccount(
   const resolve = (): ResolvedAccount => {
     const keys = credential()
     if (keys === undefined) return decoy(`the user has no credential for ${mechanism}`)
-    const identity = { principal: userPrincipal(user) }
+    const identity = {
+      principal: userPrincipal(user),
+      credential: { kind: 'scram', user, mechanism } as const,
+      isOutdated: () => hex(credential()?.storedKey ?? new Uint8Array()) !== hex(keys.storedKey),
+    }
     return { keys, identity, failureReason: `the password of ${user} is wrong` }
   }
   return { salt, iterations, resolve }
@@ -146,7 +150,13 @@ export class DelegationTokens {
       this.#keys.set(token, keysByMechanism)
       return {
         keys: await (keysByMechanism[mechanism] ??= derive()),
-        identity: { principal: token.owner, expiresAtMs, isToken: true },
+        identity: {
+          principal: token.owner,
+          expiresAtMs,
+          isToken: true,
+          credential: { kind: 'token', tokenId },
+          isOutdated: () => services.image().delegationTokens.get(tokenId) === undefined,
+        },
         failureReason: `the HMAC of delegation token ${tokenId} is wrong`,
       }
     }

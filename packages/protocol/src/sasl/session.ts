@@ -15,6 +15,7 @@ import {
   rejectedStep,
   type SaslMechanism,
   type SaslServices,
+  type StoredCredential,
 } from './mechanism.ts'
 
 export type SaslEvent =
@@ -64,6 +65,7 @@ export const illegalSaslState = (): AuthenticateResponse => ({
 export class SaslSession {
   readonly #listener: SaslListener
   readonly #connection: SaslConnection
+  readonly #onAuthenticated: (() => void) | undefined
   #state: 'idle' | 'exchange' | 'verifying' | 'failed' = 'idle'
   #next: Exchange = () => rejectedStep('the client has not sent a SaslHandshake request')
   /** The mechanism of the first handshake. */
@@ -74,10 +76,29 @@ export class SaslSession {
   #apiVersionsCount = 0
   #expiresAtMs = Number.POSITIVE_INFINITY
   #reauthenticationStartMs = Number.NEGATIVE_INFINITY
+  #accepted: Accepted | undefined
 
-  constructor(listener: SaslListener, connection: SaslConnection) {
+  /** `onAuthenticated` is also called after each re-authentication. */
+  constructor(listener: SaslListener, connection: SaslConnection, onAuthenticated?: () => void) {
     this.#listener = listener
     this.#connection = connection
+    this.#onAuthenticated = onAuthenticated
+  }
+
+  /** The credential of the last authentication, if it is stored in the metadata. */
+  get credential(): StoredCredential | undefined {
+    return this.#accepted?.credential
+  }
+
+  /** True if that credential has since been changed or deleted. */
+  get isOutdated(): boolean {
+    return this.#accepted?.isOutdated?.() === true
+  }
+
+  /** Rejects all further requests, including those that have arrived but are still waiting. */
+  revoke(): void {
+    this.#state = 'failed'
+    this.#hasReportedFailure = true
   }
 
   /** While true, the listener dispatches a frame only after all earlier ones have a response. */
@@ -207,9 +228,14 @@ export class SaslSession {
   }
 
   #accept(
-    { principal, bytes, expiresAtMs = Number.POSITIVE_INFINITY, isToken = false }: Accepted,
+    accepted: Accepted,
     services: SaslServices,
   ): AuthenticateResponse | Promise<AuthenticateResponse> {
+    const { principal, bytes, expiresAtMs = Number.POSITIVE_INFINITY, isToken = false } = accepted
+    // Nothing may be awaited between this check and `onAuthenticated`, which watches for later
+    // revocations.
+    if (accepted.isOutdated?.() === true)
+      return this.#reject(rejectedStep('the credential was revoked during the exchange'), services)
     const connection = this.#connection
     const previous = connection.principal
     if (previous !== null && previous !== principal) {
@@ -229,6 +255,8 @@ export class SaslSession {
     this.#state = 'idle'
     connection.principal = principal
     connection.isTokenSession = isToken
+    this.#accepted = accepted
+    this.#onAuthenticated?.()
     this.#listener.report(previous === null ? 'authenticated' : 'reauthenticated', connection)
     return {
       errorCode: errorCodes.NONE,

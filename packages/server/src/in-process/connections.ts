@@ -106,10 +106,12 @@ export function authenticationExchange(
     const response = await host.inProcessRequests.handle(context, frame)
     const { principal, sasl } = context
     if (principal === null || sasl === undefined) return response
-    return {
-      ...response,
-      login: { principal, endsMs: Date.now() + sasl.endsMs - host.listener.nowMs() },
-    }
+    // The password may have changed since it was verified, a few microtasks ago.
+    if (sasl.isOutdated) return closedResponse('the credential was revoked')
+    const passwordId =
+      sasl.credential && host.listener.sasl?.credentials.passwordIdOf(sasl.credential)
+    const endsMs = Date.now() + sasl.endsMs - host.listener.nowMs()
+    return { ...response, login: { principal, endsMs, passwordId } }
   }
 }
 

@@ -218,9 +218,15 @@ export class InProcessRequests {
       return `this node has no listener ${listenerName}`
     // While security is being enabled node by node, the sender may not require authentication yet.
     const requiresAuthentication = usesSasl(securityProtocols.get(listenerName) ?? 'PLAINTEXT')
-    return requiresAuthentication && principal === anonymousPrincipal && !isObserver
-      ? `listener ${listenerName} of this node requires authentication`
-      : null
+    if (!requiresAuthentication || isObserver) return null
+    if (principal === anonymousPrincipal)
+      return `listener ${listenerName} of this node requires authentication`
+    // The sender may not know that its user was deleted, because it is cut off from the quorum or
+    // runs release 0.7 or earlier.
+    const isDeleted =
+      registryTopic === null &&
+      this.#listener.sasl?.hasPassword(listenerName, principal, this.#image()) === false
+    return isDeleted ? `${principal} has no password on this node, and may have been deleted` : null
   }
 }
 

@@ -17,7 +17,7 @@ import type { MetricsRegistry } from '@trimaran/common/metrics'
 import type { ConfiguredCredentials } from '@trimaran/common/configured-credentials'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { ZeroCopyPort } from '@trimaran/log'
-import type { Endpoint, InitialSecurity } from '@trimaran/metadata'
+import type { Endpoint, InitialSecurity, MetadataPublisher } from '@trimaran/metadata'
 import type { OpenConnection } from '@trimaran/protocol/connection'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
 import type { MemoryBudgets } from '@trimaran/runtime/memory-budgets'
@@ -141,8 +141,11 @@ export interface ClusterNodeOptions {
   readonly waits?: () => readonly Wait[]
   /** Health warnings about expired certificates and unusable SASL mechanisms. */
   readonly listenerWarnings?: () => readonly string[]
-  /** The client connections, if the node has sockets. */
-  readonly clients?: { readonly connectionCount: number; connections(): Iterable<OpenConnection> }
+  /** The client connections, if the node has sockets. They end when a credential is revoked. */
+  readonly clients?: {
+    readonly connectionCount: number
+    connections(): Iterable<OpenConnection>
+  } & Partial<MetadataPublisher>
   /** Handles a request relayed by another node's console. If absent, such requests are rejected. */
   readonly answerClient?: (request: ClientRequest) => Promise<ClientResponse>
   /**

@@ -15,7 +15,7 @@ import { overloaded } from './responder.ts'
 
 /**
  * How long a successful authentication is cached, because SCRAM is too slow to run for every
- * request. A revoked password keeps working for up to this long.
+ * request. A login whose password is changed or deleted ends earlier.
  */
 const loginCacheMs = 30_000
 /** The maximum number of cached authentications, which take about 3 MB. */
@@ -81,7 +81,8 @@ export class Authenticator {
 
   #cached(key: string): VerifiedLogin | undefined {
     const login = this.#logins.get(key)
-    return login !== undefined && Date.now() < login.endsMs ? login : undefined
+    if (login === undefined || login.endsMs <= Date.now()) return undefined
+    return this.#context.host.listener.sasl?.credentials.isCurrent(login) ? login : undefined
   }
 
   /** Concurrent requests with the same credentials share one attempt. */

@@ -100,6 +100,7 @@ export class ConsoleThread {
   readonly httpAdapter: HttpAdapter
   readonly #node: ConsoleNode
   readonly #worker: SupervisedWorker<Notification, null>
+  readonly #stopWatching: (() => void) | undefined
   #sessions: SessionStore
   #requests = 0
   #usedMs = performance.now()
@@ -128,6 +129,11 @@ export class ConsoleThread {
           setTimeout(() => this.ensureStarted(), 30 * restartBackoffMs).unref()
       },
     })
+    // The worker gets this message before any later request, so no such request sees the session.
+    this.#stopWatching = node.host.listener.sasl?.credentials.onPasswordRevoked(passwordId => {
+      if (!this.#worker.isRunning) return
+      this.ensureStarted()?.postMessage({ kind: 'passwordRevoked', passwordId } satisfies ToWorker)
+    })
   }
 
   /** Starts the worker if needed. Returns null during the restart backoff and after `close`. */
@@ -136,11 +142,16 @@ export class ConsoleThread {
   }
 
   close(): Promise<void> {
+    this.#stopWatching?.()
     return this.#worker.close()
   }
 
   #start(): Worker {
-    const { logEvent, idleMs = defaultIdleMs, consoleConfig } = this.#node
+    const { logEvent, idleMs = defaultIdleMs, consoleConfig, host } = this.#node
+    // Passwords may have been revoked while no worker was running.
+    const { sessions } = this.#sessions
+    for (const [id, login] of sessions)
+      if (host.listener.sasl?.credentials.isCurrent(login) === false) sessions.delete(id)
     const worker = new Worker(new URL(siblingModuleUrl(import.meta, 'console-worker')), {
       name: 'console',
       execArgv: [],

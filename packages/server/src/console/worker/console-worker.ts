@@ -99,5 +99,6 @@ limitWorkerGarbage(budgetBytes)
 shedLoadAboveBudget(budgetBytes, router)
 parent.on('message', (message: ToWorker) => {
   if (message.kind === 'ping') send({ kind: 'pong' })
+  else if (message.kind === 'passwordRevoked') router.revokePassword(message.passwordId)
   else void handleRequest(message.request, message.port)
 })

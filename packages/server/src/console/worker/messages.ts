@@ -36,6 +36,7 @@ export interface RegistryMessage {
 
 export type ToWorker =
   | { readonly kind: 'request'; readonly request: HttpRequest; readonly port: MessagePort }
+  | { readonly kind: 'passwordRevoked'; readonly passwordId: string }
   | Ping
 
 export type Notification =
