@@ -52,7 +52,7 @@ export function applyOrdinal(
   return nodeId
 }
 
-function parseOrdinal(text: string): number | null {
+export function parseOrdinal(text: string): number | null {
   if (text === '') return null
   const [, digits] = /^(?:[^.]+-)?(\d+)(?:\.[a-z].*)?$/i.exec(text) ?? []
   if (digits !== undefined) return Number(digits)

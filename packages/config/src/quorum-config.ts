@@ -1,5 +1,6 @@
 import { hostname } from 'node:os'
 import { type HostPort, isWildcardHost, type NodeId } from '@trimaran/common'
+import { type BootstrapDoubt, missingQuorum, unprovenAddress } from './bootstrap-doubt.ts'
 import {
   formatArgumentsPath,
   hasJoinedQuorum,
@@ -15,6 +16,8 @@ import {
 } from './listeners.ts'
 import type { VoterAddress } from './listeners.ts'
 import type { ConfigNotice } from './notices.ts'
+import { parseOrdinal } from './ordinal.ts'
+import { parseEnsemble } from './zookeeper-ensemble.ts'
 
 export interface QuorumConfig {
   /** The initial voters of a new quorum, or null if none are configured. */
@@ -24,17 +27,21 @@ export interface QuorumConfig {
    * become a voter automatically.
    */
   readonly joinAddresses: readonly HostPort[]
+  /** Set if the node is the only voter, but may not be the first node of its cluster. */
+  readonly bootstrapDoubt?: BootstrapDoubt | undefined
 }
 
 const votersKey = 'controller.quorum.voters'
 const serversKey = 'controller.quorum.bootstrap.servers'
+const formatSource = 'kafka-storage format --initial-controllers'
 export const defaultInterNodePort = 9093
 
 /**
  * `controller.quorum.voters` lists the voters of a new quorum. Without it,
  * `controller.quorum.bootstrap.servers` locates an existing one. A controller that is its own only
  * bootstrap server bootstraps a new quorum, as after `kafka-storage format --standalone`, unless it
- * was formatted with `--no-initial-controllers`. All other nodes join.
+ * was formatted with `--no-initial-controllers`. All other nodes join. If it is uncertain that the
+ * bootstrap server is this node, the result has a `bootstrapDoubt`.
  */
 export function resolveQuorum(
   properties: ReadonlyMap<string, string>,
@@ -48,53 +55,84 @@ export function resolveQuorum(
   )
   if (initial !== null) return { voters: initial, joinAddresses: [] }
   const text = properties.get(votersKey)
-  if (text !== undefined && text !== '') return { voters: parseVoters(text), joinAddresses: [] }
+  if (text !== undefined && text !== '') return staticQuorum(properties, nodeId, parseVoters(text))
   const servers = splitList(properties.get(serversKey) ?? '').map(item =>
     parseHostPort(serversKey, item),
   )
   const [first] = servers
   const mustJoin = mustJoinQuorum(properties, formatArguments)
-  if (first === undefined) {
-    if (mustJoin && !hasJoinedQuorum(properties)) notices.push(nothingToJoinNotice)
-    return { voters: null, joinAddresses: [] }
-  }
+  if (first === undefined)
+    return {
+      voters: null,
+      joinAddresses: [],
+      bootstrapDoubt: doubtWithoutQuorum(properties, nodeId, mustJoin),
+    }
   const roles = properties.get('process.roles') ?? ''
   const isController = roles === '' || roles.includes('controller')
   // The --initial-controllers stored by `kafka-storage format` apply only until the node has joined
   // a quorum, because the voters may have changed since.
   const formatted =
     isController && !hasJoinedQuorum(properties)
-      ? initialControllers(
-          readFormatArguments(properties),
-          'kafka-storage format --initial-controllers',
-        )
+      ? initialControllers(readFormatArguments(properties), formatSource)
       : null
   if (formatted?.some(voter => voter.nodeId === nodeId))
     return { voters: formatted, joinAddresses: [] }
-  const isStandalone = isController && servers.length === 1 && isSelfAddress(first, properties)
+  const isStandalone =
+    isController && formatted === null && servers.length === 1 && isSelfAddress(first, properties)
   if (!isStandalone) return { voters: null, joinAddresses: servers }
   const isAssumed = readSelfAddress(properties).host === null && !isThisHost(first.host)
   if (mustJoin) {
     if (!isAssumed && !hasJoinedQuorum(properties)) notices.push(joinsItselfNotice(properties))
     return { voters: null, joinAddresses: servers }
   }
-  if (isAssumed && !hasJoinedQuorum(properties)) {
-    notices.push({
-      level: 'warn',
-      message: 'assuming that the only bootstrap server is this node, which forms its own quorum',
-      fields: {
-        host: first.host,
-        hint: "add this node's controller address to advertised.listeners. If it should have joined another node's quorum, also stop it and move its data directories away",
-      },
-    })
-  }
-  return { voters: [{ nodeId, ...first }], joinAddresses: [] }
+  const voters = [{ nodeId, ...first }]
+  if (!isAssumed || hasStandalone(`${formatArguments} ${readFormatArguments(properties)}`))
+    return { voters, joinAddresses: [] }
+  const toJoin = `add ${controllerListenerNames(properties)[0]}://THIS_HOST:${first.port} to advertised.listeners`
+  return { voters, joinAddresses: [], bootstrapDoubt: unprovenAddress(nodeId, first, toJoin) }
 }
 
-const nothingToJoinNotice: ConfigNotice = {
-  level: 'warn',
-  message: '--no-initial-controllers has no effect, because no quorum is configured',
-  fields: { hint: `to join a quorum, set ${serversKey} and start with empty data directories` },
+/** With --standalone, the user has declared that this node bootstraps a quorum. */
+const hasStandalone = (formatArguments: string): boolean =>
+  /(?:^|\s)(?:--standalone|-s)(?:\s|$)/.test(formatArguments)
+
+/** Every node without a configured ID has the same default, and would match the only voter. */
+function staticQuorum(
+  properties: ReadonlyMap<string, string>,
+  nodeId: NodeId,
+  voters: readonly VoterAddress[],
+): QuorumConfig {
+  const [first, ...others] = voters
+  const hasId = ['node.id', 'broker.id', 'node.ordinal'].some(
+    key => !['', '-1'].includes(properties.get(key) ?? ''),
+  )
+  if (hasId || first?.nodeId !== nodeId || others.length > 0 || isThisHost(first.host))
+    return { voters, joinAddresses: [] }
+  const bootstrapDoubt = unprovenAddress(nodeId, first, 'give this node its own node.id')
+  return { voters, joinAddresses: [], bootstrapDoubt }
+}
+
+/** A node without a quorum is a single-node cluster, unless something else refers to peers. */
+function doubtWithoutQuorum(
+  properties: ReadonlyMap<string, string>,
+  nodeId: NodeId,
+  mustJoin: boolean,
+): BootstrapDoubt | undefined {
+  const zookeeper = properties.get('zookeeper.connect') ?? ''
+  const doubt = (evidence: string): BootstrapDoubt =>
+    missingQuorum(nodeId, readSelfAddress(properties).port, evidence)
+  if (zookeeper !== '')
+    return parseEnsemble(zookeeper) === null
+      ? doubt(`zookeeper.connect is set to '${zookeeper}', which is not host:port,…/path`)
+      : undefined
+  if (mustJoin) return doubt('This node has --no-initial-controllers')
+  const formatted = initialControllers(readFormatArguments(properties), formatSource)
+  if (formatted?.some(voter => voter.nodeId !== nodeId))
+    return doubt('This node was formatted with other nodes in --initial-controllers')
+  const ordinal = parseOrdinal(properties.get('node.ordinal') ?? '') ?? 0
+  return ordinal > 0
+    ? doubt(`node.ordinal says that this is pod ${ordinal}, not the first`)
+    : undefined
 }
 
 const joinsItselfNotice = (properties: ReadonlyMap<string, string>): ConfigNotice => ({

@@ -65,6 +65,8 @@ export interface ServerConfig extends NodeAddresses {
   readonly voters: readonly VoterAddress[]
   /** The quorum addresses for a joining node; otherwise empty. */
   readonly bootstrapServers: readonly HostPort[]
+  /** Set if a new node must not bootstrap `voters` without more proof that it is the first. */
+  readonly bootstrapDoubt?: QuorumConfig['bootstrapDoubt']
   /** Settings for ZooKeeper-based discovery; null if a quorum is configured. */
   readonly discovery: DiscoveryConfig | null
   /**
@@ -185,10 +187,11 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
     readSources(sources, merged)
   const nodeId = givenId ?? 1
   const { formatArguments, createTopics, createTopicsSeparator } = fromEnvironment
-  const { voters, joinAddresses } = resolveQuorum(given, nodeId, notices, formatArguments)
-  const roles = parseRoles(given, nodeId, { voters, joinAddresses }, notices)
+  const quorum = resolveQuorum(given, nodeId, notices, formatArguments)
+  const { voters, joinAddresses, bootstrapDoubt } = quorum
+  const roles = parseRoles(given, nodeId, quorum, notices)
   const isStandalone = voters === null && joinAddresses.length === 0
-  const membership = { nodeId, roles, voters, joinAddresses, isStandalone }
+  const membership = { ...quorum, nodeId, roles, isStandalone }
   const addresses = bindLoopbackByDefault(resolveAddresses(given, membership, notices), merged)
   const { listeners, isSecured } = addresses
   const sasl = resolveSaslListeners(given, fromEnvironment.variables, addresses, notices)
@@ -207,7 +210,6 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
   const nodeContext = { nodeId, isIdGiven: givenId !== null, isContainer, ...addresses }
   const multiNodeProperties = withoutSingleNodeDefaults(properties, given)
   const discovery = isStandalone ? resolveDiscovery(given, nodeContext, multiNodeProperties) : null
-  const httpListener = resolveHttpAddress(given, isHttpGiven, addresses)
   const givenClusterId = fromEnvironment.clusterId ?? given.get('cluster.id') ?? null
   return {
     nodeId,
@@ -216,6 +218,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
     isClusterIdGiven: givenClusterId !== null,
     voters: voterSet,
     bootstrapServers: joinAddresses,
+    bootstrapDoubt,
     mustJoinQuorum: joinAddresses.length > 0 && mustJoinQuorum(given, formatArguments),
     discovery,
     sharedListenerName: null,
@@ -227,7 +230,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
       isSoleVoter,
       controllers: [...voterSet, ...joinAddresses],
     }),
-    httpListener,
+    httpListener: resolveHttpAddress(given, isHttpGiven, addresses),
     sasl,
     ...store,
     jvmTrustStore: readJvmTrustStore(parseSystemProperties(fromEnvironment.variables)),

@@ -8,21 +8,16 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import type { HostPort, NodeId } from '@trimaran/common'
 import { type DiscoveryRole, storedIdentity, storedDiscoveryRole } from './data-directory.ts'
-import { splitList, type NamedAddress } from './listeners.ts'
+import type { NamedAddress } from './listeners.ts'
 import type { NodeAddresses } from './node-addresses.ts'
 import type { ConfigNotice } from './notices.ts'
 import { controllerListener } from './quorum-config.ts'
+import { type EnsembleAddress, parseEnsemble } from './zookeeper-ensemble.ts'
+
+export { type EnsembleAddress, isLoopbackEnsemble } from './zookeeper-ensemble.ts'
 
 /** Matches the host name that Docker generates for a container by default. */
 export const isDockerGeneratedHost = (host: string): boolean => /^[0-9a-f]{12}$/.test(host)
-
-export interface EnsembleAddress {
-  readonly servers: readonly HostPort[]
-  /** The path after the servers, without a trailing slash; empty for the root. */
-  readonly chroot: string
-  /** The configuration enables TLS to ZooKeeper, which this client does not support. */
-  readonly usesTls?: boolean
-}
 
 /**
  * Settings for a broker without a configured quorum, which may discover other brokers through
@@ -32,10 +27,9 @@ export interface DiscoveryConfig {
   /** The value of `zookeeper.connect`. */
   readonly connect: string
   readonly ensemble: EnsembleAddress | null
-  /** How long a new broker waits for ZooKeeper when the configuration suggests that it exists. */
+  /** How long a new broker waits for an existing cluster that may be missing from ZooKeeper. */
   readonly timeoutMs: number
   readonly isIdGiven: boolean
-  readonly isContainer: boolean
   /** The setting that implies a multi-broker cluster; null if there is none. */
   readonly multiBrokerHint: string | null
   /**
@@ -80,7 +74,6 @@ const reservedBrokerIdMax = 1000
  */
 const proposedPort = 9193
 const voterCountMin = 3
-const defaultZookeeperPort = 2181
 /** Kafka's default for the ZooKeeper connection and session timeouts. */
 const defaultTimeoutMs = 18_000
 const timeoutKeys = ['zookeeper.connection.timeout.ms', 'zookeeper.session.timeout.ms']
@@ -90,7 +83,7 @@ export function resolveDiscovery(
   context: NodeContext,
   multiNodeProperties: ReadonlyMap<string, string>,
 ): DiscoveryConfig {
-  const { nodeId, isIdGiven, isContainer } = context
+  const { nodeId, isIdGiven } = context
   const connect = properties.get('zookeeper.connect') ?? ''
   const replicationKey = replicationKeys.find(each => Number(properties.get(each)) > 1)
   const idHint = nodeId > 1 && nodeId <= reservedBrokerIdMax ? `the id ${nodeId}` : null
@@ -100,7 +93,6 @@ export function resolveDiscovery(
     timeoutMs:
       timeoutKeys.map(key => Number(properties.get(key))).find(ms => ms > 0) ?? defaultTimeoutMs,
     isIdGiven,
-    isContainer,
     multiBrokerHint:
       replicationKey === undefined ? idHint : `${replicationKey}=${properties.get(replicationKey)}`,
     mayHaveStandalonePeer: replicationKey === undefined && idHint !== null,
@@ -119,19 +111,6 @@ export function readEnsembleAddress(
     properties.get('zookeeper.ssl.client.enable')?.toLowerCase() === 'true' ||
     /SSL$/i.test(properties.get('zookeeper.protocol') ?? '')
   return ensemble && { ...ensemble, usesTls }
-}
-
-/** Parses `host:port,…/chroot`. Returns null if there is no server or any server is invalid. */
-function parseEnsemble(connect: string): EnsembleAddress | null {
-  const [hosts = '', ...path] = connect.split('/')
-  const servers = splitList(hosts).map(item => {
-    const [, v6, name, port] = /^(?:\[([^\]]+)\]|([\w.-]+))(?::(\d+))?$/.exec(item) ?? []
-    return { host: v6 ?? name ?? '', port: Number(port ?? defaultZookeeperPort) }
-  })
-  const isValid = ({ host, port }: HostPort): boolean => host !== '' && port > 0 && port <= 65_535
-  if (servers.length === 0 || !servers.every(isValid)) return null
-  const names = path.map(name => name.trim()).filter(name => name !== '')
-  return { servers, chroot: names.map(name => `/${name}`).join('') }
 }
 
 /**

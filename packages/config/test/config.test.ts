@@ -236,16 +236,13 @@ describe('a node', () => {
     expect(notices).toMatchObject([{ level: 'info', fields: { ignored: ['zookeeper.set.acl'] } }])
   })
 
-  test.each(['a:port', 'a:70000', '/kafka'])(
-    'with zookeeper.connect=%s starts with a warning',
-    text => {
-      const { discovery, notices } = load({ 'zookeeper.connect': text })
-      expect(discovery?.ensemble).toBeNull()
-      expect(notices).toMatchObject([
-        { level: 'warn', fields: { hint: expect.stringContaining(text) } },
-      ])
-    },
-  )
+  test.each(['a:port', 'a:70000', '/kafka'])('with zookeeper.connect=%s gets a warning', text => {
+    const { discovery, notices } = load({ 'zookeeper.connect': text })
+    expect(discovery?.ensemble).toBeNull()
+    expect(notices).toMatchObject([
+      { level: 'warn', fields: { hint: expect.stringContaining(text) } },
+    ])
+  })
 
   test.each([
     'zookeeper.connect=localhost:2181\ncontroller.quorum.bootstrap.servers=node1:9193',
@@ -298,15 +295,6 @@ describe('a node', () => {
     expect(config.clusterId).toBe(null)
     // The node is not alone, so the single-node defaults for internal topics do not apply.
     expect(config.properties.has('offsets.topic.replication.factor')).toBe(false)
-  })
-
-  test.each([
-    [{ [servers]: 'a:9093' }, 1],
-    [{ [servers]: 'localhost:9093' }, 0],
-    [{ [servers]: 'a:9093', 'advertised.listeners': 'PLAINTEXT://a:9092,CONTROLLER://a:9093' }, 0],
-  ])('warns only if the bootstrap server of %j may be another node', (settings, count) => {
-    const { notices } = load({ ...controller, ...settings })
-    expect(notices.filter(({ message }) => message.includes('its own quorum'))).toHaveLength(count)
   })
 
   test.each([

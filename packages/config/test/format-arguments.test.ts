@@ -65,11 +65,11 @@ test('after --no-initial-controllers, a node that can only join itself waits and
   expect(messagesOf(config)).toMatch(/its own only bootstrap server/)
 })
 
-test('--no-initial-controllers leaves static voters and nodes without a quorum unchanged', () => {
+test('--no-initial-controllers leaves static voters unchanged, and a node without a quorum waits', () => {
   expect(voterIds({ 'controller.quorum.voters': '1@node1:9093' }, [formatToJoin])).toEqual([1])
   const single = load({ 'controller.quorum.bootstrap.servers': '' }, [formatToJoin])
   expect(single.voters).toHaveLength(1)
-  expect(messagesOf(single)).toMatch(/--no-initial-controllers has no effect/)
+  expect(single.bootstrapDoubt.reason).toContain('has --no-initial-controllers')
 })
 
 test.each(['-N', '--no-initial-controllers'])(

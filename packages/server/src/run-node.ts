@@ -316,7 +316,7 @@ async function open(
     logEvent,
     onHttp,
   })
-  const ports = { random, logEvent, host: () => host }
+  const ports = { random, logEvent, host: () => host, reportWait: http?.reportWait ?? (() => {}) }
   const { config, clusterId } = await initializeIdentity(initialConfig, stored, space, ports)
   // No other node can have a newly generated cluster ID, so such a node need not wait for an
   // existing quorum before it bootstraps.
@@ -425,6 +425,8 @@ async function initializeIdentity(
   ports: DiscoveryPorts,
 ): Promise<{ readonly config: ServerConfig; readonly clusterId: string }> {
   const secondaryClusterId = checkPrimaryDirectory(initialConfig)
+  if (initialConfig.bootstrapDoubt !== undefined)
+    await (await import('./bootstrap-proof.ts')).waitForBootstrapProof(initialConfig, ports)
   const discovered =
     stored === null || initialConfig.discovery === null
       ? null

@@ -16,7 +16,7 @@ test('a broker with a new disk adopts a cluster id only from an authenticated pe
   const address = { host: '127.0.0.1', port: free.address().port }
   await new Promise(resolve => free.close(resolve))
   const found = findCluster({
-    discovery: { timeoutMs: 60_000, multiBrokerHint: 'the id 2', isContainer: true },
+    discovery: { timeoutMs: 60_000, multiBrokerHint: 'the id 2' },
     ensemble: {
       updateRoster: async () => ({ unavailable: { zookeeper: 'expected', reason: 'silent' } }),
     },
@@ -24,6 +24,7 @@ test('a broker with a new disk adopts a cluster id only from an authenticated pe
     listen: address,
     authenticator: await openLinkAuthenticator(configOf(2, secret), () => {}),
     logEvent: () => {},
+    reportWait: () => {},
   })
   const [theirs, ours] = ['AAAAAAAAAAAAAAAAAAAAAQ', '4L6g3nShT-eMCtK--X86sw']
   expect(await dial(await node(1, {}, { clusterId: theirs }), { nodeId: 2, ...address })).toMatch(

@@ -6,7 +6,6 @@ import { afterEach, expect, onTestFinished, test } from 'vitest'
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { Ensemble } from '../src/zookeeper-discovery/ensemble.ts'
-import { shouldStartStandalone } from '../src/zookeeper-discovery/first-start.ts'
 import { KafkaClient } from '@trimaran/test-support/server/kafka-client'
 import { anyPorts, killNodes, NodeProcess } from '@trimaran/test-support/server/node-process'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
@@ -67,13 +66,38 @@ test.each([
     (socket: Socket) => socket.resume().end(Buffer.of(21, 3, 3, 0, 2, 2, 70)),
     { KAFKA_ZOOKEEPER_PROTOCOL: 'SASL_SSL' },
   ],
-])('a new broker never starts alone if ZooKeeper requires %s', async (_, response, environment) => {
+])('a ZooKeeper that requires %s is recognized as running', async (_, response, environment) => {
   const overrides = { 'zookeeper.connect': `${host}:${await serve(response)}` }
   const { discovery } = loadConfig({ overrides, environment })
   const { unavailable } = await new Ensemble(discovery.ensemble).updateRoster(() => ({}))
   expect(unavailable.zookeeper).toBe('denied')
-  expect(shouldStartStandalone(discovery, { ...unavailable, waitedMs: Infinity })).toBe(false)
 })
+
+test('a new broker waits for a ZooKeeper that denies access, or that others may use', async () => {
+  const port = await allocatePorts()
+  const start = (id: number, connect: string) =>
+    new NodeProcess({
+      ...anyPorts,
+      'http.listener': `${host}:0`,
+      'broker.id': String(id),
+      'zookeeper.connect': connect,
+      'log.dirs': join(scratch, `waiting-${id}`),
+    })
+  await start(1, `${host}:${port}`).logged('node started')
+  // No ID suggests other brokers. The name .invalid never resolves.
+  const waiting = [
+    start(0, `localhost:${port}`),
+    start(1001, 'zookeeper.invalid:2181'),
+    start(1002, `${host}:${await serve(replying(frame(header(-102))))}`),
+  ]
+  for (const node of waiting) {
+    const { reason } = await node.logged('new broker is waiting to join a cluster')
+    expect(reason).toContain('remove zookeeper.connect')
+    const http = await node.logged('http served')
+    const response = await fetch(`http://${host}:${http.port}/readyz`)
+    expect([response.status, await response.text()]).toEqual([503, expect.stringContaining(reason)])
+  }
+}, 60_000)
 
 test('a single broker starts if the ZooKeeper port is open but unresponsive, and nodes join it on its client port', async () => {
   const port = await allocatePorts()

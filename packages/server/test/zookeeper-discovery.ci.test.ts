@@ -222,29 +222,18 @@ test.each([
 ])('%j is not a valid roster', text => expect(decodeRoster(text)).toBeNull())
 
 test.each([
-  // settings, in a container, ZooKeeper, the wait
-  [{ 'broker.id': '1' }, true, 'absent', 2_000],
-  [{}, true, 'expected', 18_000],
-  [{ 'zookeeper.connection.timeout.ms': '6000' }, true, 'expected', 6_000],
-  [{ 'broker.id': '2' }, false, 'absent', 18_000],
-  [{ 'broker.id': '2' }, true, 'absent', Infinity],
-  [{ 'min.insync.replicas': '2' }, true, 'absent', Infinity],
-  [{}, false, 'present', Infinity],
-] as const)(
-  'a new broker with %j (container: %s) whose ZooKeeper is %s starts alone after %d ms',
-  (overrides, isContainer, zookeeper, waitMs) => {
-    const { discovery } = loadConfig({
-      overrides,
-      ...(isContainer
-        ? { environment: { KAFKA_ZOOKEEPER_CONNECT: 'zookeeper' } }
-        : { file: 'zookeeper.connect=zookeeper' }),
-    })
-    expect(shouldStartStandalone(discovery!, { zookeeper, waitedMs: waitMs - 1 })).toBe(false)
-    expect(shouldStartStandalone(discovery!, { zookeeper, waitedMs: waitMs })).toBe(
-      waitMs < Infinity,
-    )
-  },
-)
+  [{}, {}, true],
+  [{ 'broker.id': '1' }, {}, true],
+  [{}, { waitedMs: 1_999 }, false],
+  [{}, { isOnlyLocalBroker: false }, false],
+  [{}, { hasSeenZookeeper: true }, false],
+  [{ 'broker.id': '2' }, {}, false],
+  [{ 'min.insync.replicas': '2' }, {}, false],
+])('a new broker with %j and %j starts without ZooKeeper: %s', (overrides, state, expected) => {
+  const { discovery } = loadConfig({ overrides, file: 'zookeeper.connect=localhost' })
+  const wait = { waitedMs: Infinity, hasSeenZookeeper: false, isOnlyLocalBroker: true, ...state }
+  expect(shouldStartStandalone(discovery, wait)).toBe(expected)
+})
 
 test.each([
   // voters, observers that have caught up, the next voter

@@ -1,8 +1,9 @@
 /**
  * Starts nodes from the ZooKeeper-mode configs of older Kafka releases, which identify a cluster
- * only by zookeeper.connect. If that ZooKeeper is running, the brokers discover each other through
- * it. Otherwise (`zookeeper-server-start` starts none), the brokers on this machine with the same
- * zookeeper.connect form one cluster: the first bootstraps the quorum, and later ones join it.
+ * only by zookeeper.connect. If that ZooKeeper is running or on another machine, the brokers
+ * discover each other through it. Otherwise (`zookeeper-server-start` starts none), the brokers on
+ * this machine with the same zookeeper.connect form one cluster: the first bootstraps the quorum,
+ * and later ones join it.
  */
 import { hostname, networkInterfaces } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -32,7 +33,8 @@ export async function usesZookeeperDiscovery(
   const zookeeper = properties.get('zookeeper.connect') ?? ''
   if (zookeeper === '' || quorumKeys.some(key => (properties.get(key) ?? '') !== '')) return false
   const { resolveDirectories } = await import('@trimaran/config/server-config')
-  const { readEnsembleAddress, storedDiscoveryState } = await import('@trimaran/config/zookeeper')
+  const { isLoopbackEnsemble, readEnsembleAddress, storedDiscoveryState } =
+    await import('@trimaran/config/zookeeper')
   const { isNew, role } = storedDiscoveryState(resolveDirectories(properties))
   if (!isNew) return role !== null
   const [peer] = await findEnsembleNodes(zookeeper)
@@ -40,6 +42,8 @@ export async function usesZookeeperDiscovery(
   if (peer !== undefined) return peer.hasMet === true
   const address = readEnsembleAddress(properties)
   if (address === null) return false
+  // Brokers on other machines may be waiting for the same ZooKeeper.
+  if (!isLoopbackEnsemble(address)) return true
   const { Ensemble } = await import('@trimaran/server/zookeeper-discovery/ensemble')
   return new Ensemble(address).isReachable()
 }

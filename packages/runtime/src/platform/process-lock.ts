@@ -1,15 +1,19 @@
-/**
- * Windows has no fast way to inspect a process, so a node holds a file open exclusively. Windows
- * releases the lock when the node exits, however it exits.
- */
+/** Locks that the operating system releases when their process exits, however it exits. */
+import { createHash } from 'node:crypto'
 import { closeSync, constants, openSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { CliError } from '@trimaran/common/tool'
 import { errorCodeOf, isWindows, sleepSync } from './system.ts'
 
 /** libuv's UV_FS_O_EXLOCK on Windows: the file cannot be opened again until it is closed. */
 const exclusiveFlag = 0x1000_0000
 
-/** Returns a descriptor that a child can inherit, or null on other platforms. */
+/**
+ * Windows has no fast way to inspect a process, so a node holds a file open exclusively. Returns a
+ * descriptor that a child can inherit, or null on other platforms.
+ */
 export function openLock(file: string): number | null {
   if (!isWindows()) return null
   // Another command or a virus scanner may have the file open for a moment.
@@ -36,3 +40,34 @@ export function isLockHeld(file: string): boolean {
     throw error
   }
 }
+
+/** O_EXLOCK of macOS and the BSDs, which Node does not export. */
+const exclusiveLockFlag = 0x20
+
+/**
+ * Takes a named lock until this process exits, or returns false if it is held. On Linux, each
+ * network namespace has its own locks, just as it has its own loopback addresses.
+ */
+export async function tryMachineLock(name: string): Promise<boolean> {
+  const id = `trimaran-${createHash('sha256').update(name).digest('hex').slice(0, 32)}`
+  try {
+    if (isWindows()) await listenUntilExit(`\\\\.\\pipe\\${id}`)
+    else if (process.platform === 'linux') await listenUntilExit(`\0${id}`)
+    else {
+      const { O_RDONLY, O_CREAT, O_NONBLOCK } = constants
+      openSync(join(tmpdir(), `${id}.lock`), O_RDONLY | O_CREAT | O_NONBLOCK | exclusiveLockFlag)
+    }
+    return true
+  } catch (error) {
+    if (['EADDRINUSE', 'EAGAIN'].includes(errorCodeOf(error) ?? '')) return false
+    throw error
+  }
+}
+
+const listenUntilExit = (path: string): Promise<void> =>
+  new Promise((resolve, reject) => {
+    createServer(socket => socket.destroy())
+      .on('error', reject)
+      .listen(path, resolve)
+      .unref()
+  })

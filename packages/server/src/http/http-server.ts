@@ -34,6 +34,8 @@ const connectionsMax = 256
 export interface HttpServer {
   readonly port: number
   warnings(): readonly string[]
+  /** Sets why a new node has no cluster yet, for /readyz. Null clears it. */
+  readonly reportWait: (reason: string | null) => void
   close(): void
 }
 
@@ -55,6 +57,7 @@ export async function serveHttp(
   getConsole: (() => LazyConsole | null) | null = null,
   logEvent: LogEvent = () => {},
 ): Promise<HttpServer> {
+  let waitReason: string | null = null
   const connections = new ConnectionTable(connectionsMax)
   const report = (error: unknown): void =>
     logEvent('error', 'http request failed', unexpectedErrorFields('the HTTP server', error))
@@ -79,7 +82,7 @@ export async function serveHttp(
     else if (!decision.isTrusted && decision.path.startsWith('/faults/') && faults !== null)
       respond(response, 403, textType, 'fault injection is allowed only from localhost\n')
     else if (faults?.(request, response) !== true)
-      await route(request, response, node(), decision, { report, logEvent })
+      await route(request, response, node(), decision, { report, logEvent, waitReason })
   }
   // By default Node checks request timeouts only every 30 s. By then, slow requests could hold all
   // connections.
@@ -103,6 +106,7 @@ export async function serveHttp(
   return {
     port: (server.address() as AddressInfo).port,
     warnings: () => access.https?.warnings() ?? [],
+    reportWait: reason => void (waitReason = reason),
     close() {
       server.close()
       extra?.close()
@@ -131,12 +135,24 @@ async function bind(server: Server, address: BindAddress): Promise<TcpServer | n
   return extra
 }
 
+interface RouteContext {
+  readonly report: (error: unknown) => void
+  readonly logEvent: LogEvent
+  readonly waitReason: string | null
+}
+
+/** The reason contains host names, so it is given as a name, which not every caller may see. */
+const startupWait = (reason: string | null) =>
+  reason === null
+    ? { what: 'its ports and logs to open' }
+    : { what: 'a cluster to join, or proof that it is the first node', names: [reason] }
+
 async function route(
   request: IncomingMessage,
   response: ServerResponse,
   node: ClusterNode | null,
   { path, isTrusted, maySeeNames }: AccessDecision,
-  { report, logEvent }: { report: (error: unknown) => void; logEvent: LogEvent },
+  { report, logEvent, waitReason }: RouteContext,
 ): Promise<void> {
   const send = (code: number, type: string, body: string): void =>
     respond(response, code, type, body)
@@ -166,7 +182,7 @@ async function route(
   // A node is unready only before it first becomes ready, and during shutdown.
   else if (path === '/readyz') {
     // Each entry is an unmet readiness condition, and `what` is its description.
-    const waits = node?.waits ?? [{ what: 'its ports and logs to open' }]
+    const waits = node?.waits ?? [startupWait(waitReason)]
     const lines = waits.map(wait => `waits for ${unmetConditionText(wait, maySeeNames)}\n`)
     send(waits.length === 0 ? 200 : 503, textType, lines.join('') || 'ok\n')
   } else if (path === '/livez' && node?.isDiskHung === true) send(503, textType, 'disk is hung\n')

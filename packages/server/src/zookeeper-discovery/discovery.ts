@@ -1,9 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type LogEvent, type Random, randomUuid } from '@trimaran/common'
+import { type Random, randomUuid } from '@trimaran/common'
 import { type DiscoveryRole, rejectKafkaDataDirectory } from '@trimaran/config/data-directory'
 import type { ServerConfig } from '@trimaran/config/server-config'
-import type { DiscoveryConfig, StoredDiscoveryState } from '@trimaran/config/zookeeper'
+import {
+  type DiscoveryConfig,
+  type EnsembleAddress,
+  isLoopbackEnsemble,
+  type StoredDiscoveryState,
+} from '@trimaran/config/zookeeper'
+import { tryMachineLock } from '@trimaran/runtime/platform/process-lock'
 import { openLinkAuthenticator } from '@trimaran/transport/link-security/open-authenticator'
+import type { StartupWaitPorts } from '../bootstrap-proof.ts'
 import type { NodeHost } from '../node-host.ts'
 import { Ensemble } from './ensemble.ts'
 import { findCluster } from './first-start.ts'
@@ -16,9 +23,8 @@ const joinTimeoutMs = 20_000
 /** Kafka's default replication factor for internal topics. */
 const internalReplicas = 3
 
-export interface DiscoveryPorts {
+export interface DiscoveryPorts extends StartupWaitPorts {
   readonly random: Random
-  readonly logEvent: LogEvent
   /** Returns null until the node's sockets and storage are open. */
   readonly host: () => NodeHost | null
 }
@@ -51,6 +57,7 @@ export async function discoverCluster(
   const knownId = discovery.isIdGiven ? config.nodeId : stored.nodeId
   const knownClusterId = config.isClusterIdGiven ? config.clusterId : stored.clusterId
   const clusterId = knownClusterId ?? randomUuid(random)
+  const isOnlyLocalBroker = await lockLoopbackEnsemble(discovery.ensemble)
   const found =
     stored.isNew && ensemble !== null
       ? await findCluster({
@@ -62,7 +69,9 @@ export async function discoverCluster(
           standaloneId: knownId ?? config.nodeId,
           clusterId,
           isClusterIdGiven: knownClusterId !== null,
+          isOnlyLocalBroker,
           logEvent,
+          reportWait: ports.reportWait,
         })
       : { role: stored.role, nodeId: knownId ?? config.nodeId, clusterId, brokerCount: 1 }
   const { nodeId, brokerCount } = found
@@ -97,6 +106,18 @@ export async function discoverCluster(
       properties,
     },
   }
+}
+
+/**
+ * Returns true if the ensemble is on loopback, and this is the first running broker to use it.
+ * Brokers that already have a cluster take the lock too, so that a new one does not start alone.
+ */
+async function lockLoopbackEnsemble(address: EnsembleAddress | null): Promise<boolean> {
+  if (address === null || !isLoopbackEnsemble(address)) return false
+  const names = new Set(address.servers.map(({ port }) => `zookeeper:${port}${address.chroot}`))
+  // Without a lock there is no proof. That must not stop a broker that needs none.
+  const locks = await Promise.allSettled([...names].map(tryMachineLock))
+  return locks.every(each => each.status === 'fulfilled' && each.value)
 }
 
 interface Membership extends Pick<MemberContext, 'self' | 'clusterId'> {

@@ -10,7 +10,7 @@ import type { DiscoveryConfig } from '@trimaran/config/zookeeper'
 import { GrpcTransport } from '@trimaran/transport/grpc-transport'
 import type { LinkAuthenticator } from '@trimaran/transport/link-security/link-authenticator'
 import { type Hello, tryDecodeHello } from '@trimaran/transport/rpc/envelope'
-import { type Unavailability, type Ensemble, isRunning } from './ensemble.ts'
+import type { Unavailability, Ensemble } from './ensemble.ts'
 import {
   type JoinResult,
   fingerprint,
@@ -50,28 +50,38 @@ export interface FirstStart {
    */
   readonly clusterId: string
   readonly isClusterIdGiven: boolean
+  /**
+   * ZooKeeper is configured on loopback, and no other running broker on this machine has the same
+   * `zookeeper.connect`.
+   */
+  readonly isOnlyLocalBroker: boolean
   readonly logEvent: LogEvent
+  readonly reportWait: (reason: string | null) => void
 }
 
 /** The state of a broker that cannot reach ZooKeeper. */
-export interface ZookeeperWait {
+export interface ZookeeperWait extends Pick<FirstStart, 'isOnlyLocalBroker'> {
   readonly waitedMs: number
-  readonly zookeeper: Unavailability['zookeeper']
+  /** Some attempt has found a sign of a ZooKeeper, even one that is still starting. */
+  readonly hasSeenZookeeper: boolean
 }
 
-/** Decides whether a new broker stops waiting for ZooKeeper and bootstraps its own cluster. */
-export function shouldStartStandalone(
-  { multiBrokerHint, isContainer, timeoutMs }: DiscoveryConfig,
-  { waitedMs, zookeeper }: ZookeeperWait,
-): boolean {
-  if (isRunning(zookeeper) || (multiBrokerHint !== null && isContainer)) return false
-  const isAwaited = zookeeper === 'expected' || multiBrokerHint !== null
-  return waitedMs >= Math.max(peerDialTimeoutMs, isAwaited ? timeoutMs : 0)
-}
+/**
+ * Decides whether a new broker bootstraps its own cluster without ZooKeeper. No timeout proves that
+ * it is alone, because other brokers may be waiting for the same ZooKeeper.
+ */
+export const shouldStartStandalone = (
+  { multiBrokerHint }: DiscoveryConfig,
+  { waitedMs, hasSeenZookeeper, isOnlyLocalBroker }: ZookeeperWait,
+): boolean =>
+  isOnlyLocalBroker &&
+  !hasSeenZookeeper &&
+  multiBrokerHint === null &&
+  waitedMs >= peerDialTimeoutMs
 
 /** Finds the cluster of a broker with an empty data directory. It writes nothing to disk. */
 export async function findCluster(start: FirstStart): Promise<JoinResult> {
-  const { discovery, ensemble, self, clusterId, logEvent } = start
+  const { discovery, ensemble, self, clusterId, isOnlyLocalBroker, logEvent } = start
   const peerListener = await listenForPeers(start)
   const startMs = performance.now()
   let reportAtMs = startMs + reportAfterMs
@@ -97,27 +107,28 @@ export async function findCluster(start: FirstStart): Promise<JoinResult> {
       if (step?.kind === 'rejected') throw idInUse(start)
       if (peerListener.joinResult !== null) return peerListener.joinResult
       const waitedMs = performance.now() - startMs
-      hasSeenZookeeper ||= 'step' in result || isRunning(result.unavailable.zookeeper)
+      hasSeenZookeeper ||= 'step' in result || result.unavailable.zookeeper !== 'absent'
       if ('unavailable' in result) {
         lastChange = { ...lastChange, fingerprint: '' }
         wasZookeeperLate ||= waitedMs > peerDialTimeoutMs
-        const zookeeper = hasSeenZookeeper ? 'present' : result.unavailable.zookeeper
-        if (shouldStartStandalone(discovery, { waitedMs, zookeeper }))
+        if (shouldStartStandalone(discovery, { waitedMs, hasSeenZookeeper, isOnlyLocalBroker }))
           return startStandalone(result.unavailable, start)
       }
       const isStalled = performance.now() - lastChange.sinceMs > reportAfterMs
       const missing = step?.kind === 'wait' && isStalled ? step.missing : []
-      if (performance.now() >= reportAtMs && ('unavailable' in result || missing.length > 0)) {
+      const reason =
+        'unavailable' in result
+          ? unavailableText(result.unavailable, start)
+          : missingMembersText(missing, start)
+      start.reportWait(reason)
+      if (performance.now() >= reportAtMs && reason !== null) {
         reportAtMs = performance.now() + reportEveryMs
-        const reason =
-          'unavailable' in result
-            ? unavailableText(result.unavailable, start)
-            : missingMembersText(missing, start)
         logEvent('warn', 'new broker is waiting to join a cluster', { reason })
       }
       await sleep(pollIntervalMs)
     }
   } finally {
+    start.reportWait(null)
     peerListener.close()
   }
 }
@@ -204,14 +215,15 @@ function unavailableText({ reason, zookeeper }: Unavailability, { discovery }: F
     multiBrokerHint === null ? '' : `, and ${multiBrokerHint} indicates that there are several`
   return (
     `New brokers discover each other through ZooKeeper at ${connect}${multiBrokerClause}. ZooKeeper is unavailable (${reason}). Start it. ` +
-    `To run without it, give every broker an empty data directory and the same ${suggestedVotersSetting} (a single broker lists only itself).`
+    `A single broker does not need it: remove zookeeper.connect. To run several without it, give every broker an empty data directory and the same ${suggestedVotersSetting}.`
   )
 }
 
 function missingMembersText(
   missing: readonly Member[],
   { discovery, ensemble }: FirstStart,
-): string {
+): string | null {
+  if (missing.length === 0) return null
   const names = missing.map(({ nodeId, host, port }) => `${nodeId} (${host}:${port})`).join(', ')
   return (
     `ZooKeeper at ${discovery.connect} lists a cluster with the brokers ${names}, but none of them responds. This broker has an empty data directory, ` +
