@@ -13,6 +13,7 @@ import type { ControllerChannel } from '@trimaran/replication'
 import type { BrokerConfig, TopicToCreate } from './config.ts'
 import { forward } from './forward.ts'
 import { metadataWaitMs } from './image-waiters.ts'
+import { asInternalTopic } from './internal-topic-request.ts'
 import type { MetadataPropagation } from './propagation.ts'
 
 /**
@@ -90,8 +91,11 @@ export class TopicAutoCreator {
     client: MutationQuotaClient | null,
   ): Promise<number> {
     const { name } = definition
-    const topic = this.#fitToClusterSize(definition)
-    const errorCode = await this.#send(topic, origin, internalTopics.has(name) ? null : client)
+    const isInternal = internalTopics.has(name)
+    const topic = isInternal
+      ? asInternalTopic(definition, this.#image(), this.#config.properties)
+      : definition
+    const errorCode = await this.#send(topic, origin, isInternal ? null : client)
     if (errorCode !== errorCodes.NONE) {
       this.#allowRetryLater(name)
       return transientErrors.has(errorCode) ? LEADER_NOT_AVAILABLE : UNKNOWN_TOPIC_OR_PARTITION
@@ -106,13 +110,6 @@ export class TopicAutoCreator {
     if (name === transactionStateTopic) return this.#config.transactionStateTopic
     if (name === shareGroupStateTopic) return this.#config.shareGroupStateTopic
     return { name, ...this.#config.autoCreated, configs: [] }
-  }
-
-  #fitToClusterSize(topic: TopicToCreate): TopicToCreate {
-    const minReplicas = this.#config.minReplicationFactors.get(topic.name)
-    if (minReplicas === undefined) return topic
-    const maxReplicas = Math.max(minReplicas, this.#image().brokers.size)
-    return { ...topic, replicationFactor: Math.min(topic.replicationFactor, maxReplicas) }
   }
 
   #allowRetryLater(name: string): void {

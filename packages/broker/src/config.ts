@@ -76,12 +76,6 @@ export interface BrokerConfig extends BrokerIdentity {
   readonly consumerOffsetsTopic: TopicToCreate
   readonly transactionStateTopic: TopicToCreate
   readonly shareGroupStateTopic: TopicToCreate
-  /**
-   * By internal topic, the lowest replication factor with which it may be created if the cluster
-   * has fewer brokers than the default factor. Topics with an explicitly configured factor are
-   * absent.
-   */
-  readonly minReplicationFactors: ReadonlyMap<string, number>
   readonly replication: Omit<ReplicaConfig, 'topic'>
   readonly scrub: ScrubConfig
   readonly groups: Omit<
@@ -138,7 +132,6 @@ export function brokerConfig(
     consumerOffsetsTopic: offsetsTopic(settings),
     transactionStateTopic: stateTopic(settings),
     shareGroupStateTopic: shareTopic(settings),
-    minReplicationFactors: minReplicationFactors(explicitProperties, settings),
     replication: { ...replicationConfig(settings), ...budgets },
     scrub: {
       isEnabled: settings.boolean('log.scrub.enable'),
@@ -152,27 +145,6 @@ export function brokerConfig(
   }
 }
 
-function minReplicationFactors(
-  explicitProperties: ReadonlyMap<string, string>,
-  settings: Settings,
-): Map<string, number> {
-  const minReplicas = settings.number('internal.topics.replicas.min')
-  const keys = [
-    [consumerOffsetsTopic, 'offsets.topic.replication.factor'],
-    [transactionStateTopic, 'transaction.state.log.replication.factor'],
-  ] as const
-  const unconfigured = keys.filter(([, key]) => minReplicas > 0 && !explicitProperties.has(key))
-  const minFactors = new Map<string, number>(unconfigured.map(([name]) => [name, minReplicas]))
-  // Unless it is configured, the share state topic may have as few replicas as the offsets topic,
-  // so that share groups work on any cluster on which consumer groups do.
-  if (!explicitProperties.has('share.coordinator.state.topic.replication.factor')) {
-    const offsetsTopicFactor =
-      minFactors.get(consumerOffsetsTopic) ?? settings.number('offsets.topic.replication.factor')
-    minFactors.set(shareGroupStateTopic, offsetsTopicFactor)
-  }
-  return minFactors
-}
-
 /** The broker keys accept smaller sizes than a topic does, which would prevent its creation. */
 const segmentSizeConfig = (sizeBytes: number) => ({
   name: 'segment.bytes',
@@ -183,7 +155,7 @@ function offsetsTopic(settings: Settings): TopicToCreate {
   return {
     name: consumerOffsetsTopic,
     partitionCount: settings.number('offsets.topic.num.partitions'),
-    replicationFactor: settings.number('offsets.topic.replication.factor'),
+    replicationFactor: -1,
     configs: [
       { name: 'cleanup.policy', value: 'compact' },
       { name: 'compression.type', value: 'producer' },
@@ -196,11 +168,10 @@ function stateTopic(settings: Settings): TopicToCreate {
   return {
     name: transactionStateTopic,
     partitionCount: settings.number('transaction.state.log.num.partitions'),
-    replicationFactor: settings.number('transaction.state.log.replication.factor'),
+    replicationFactor: -1,
     configs: [
       { name: 'cleanup.policy', value: 'compact' },
       { name: 'compression.type', value: 'uncompressed' },
-      { name: 'min.insync.replicas', value: settings.text('transaction.state.log.min.isr') },
       segmentSizeConfig(settings.number('transaction.state.log.segment.bytes')),
       { name: 'unclean.leader.election.enable', value: 'false' },
     ],
@@ -211,17 +182,13 @@ function shareTopic(settings: Settings): TopicToCreate {
   return {
     name: shareGroupStateTopic,
     partitionCount: settings.number('share.coordinator.state.topic.num.partitions'),
-    replicationFactor: settings.number('share.coordinator.state.topic.replication.factor'),
+    replicationFactor: -1,
     configs: [
       // Only the share coordinator knows which records are no longer needed.
       { name: 'cleanup.policy', value: 'delete' },
       { name: 'retention.ms', value: '-1' },
       { name: 'retention.bytes', value: '-1' },
       { name: 'compression.type', value: 'producer' },
-      {
-        name: 'min.insync.replicas',
-        value: settings.text('share.coordinator.state.topic.min.isr'),
-      },
       segmentSizeConfig(settings.number('share.coordinator.state.topic.segment.bytes')),
     ],
   }

@@ -400,6 +400,7 @@ export class BrokerLifecycle {
         wantFence: this.#options.wantsFencing?.() ?? false,
         wantShutDown: shutdownReports !== null,
         handoverReports: shutdownReports ?? [],
+        settings: registration.settings ?? null,
         disk: this.#options.diskReport?.() ?? null,
         diskStall,
         logDirState: logDirState?.version === this.#confirmedLogDirVersion ? null : logDirState,

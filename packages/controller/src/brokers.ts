@@ -95,6 +95,7 @@ export function registerBroker(
     logDirs: request.logDirs,
     ...(request.logDirState && { logDirState: request.logDirState }),
     ...(request.hasUncompactedDefault && { hasUncompactedDefault: true }),
+    ...(request.settings && { settings: request.settings }),
     ...(request.schemasTopic && { schemasTopic: request.schemasTopic }),
   }
   return { records: [record], response: { ...success, brokerEpoch } }

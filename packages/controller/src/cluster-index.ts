@@ -7,8 +7,9 @@ import {
   type ReplicaDeletionImage,
   type TopicImage,
 } from '@trimaran/metadata'
+import { fullReplicationFactor } from '@trimaran/metadata/min-isr'
 import { AssignmentCounts } from './assignment-counts.ts'
-import { completedAssignment } from './replica-assignment.ts'
+import { canGainReplicas, completedAssignment, isReassigning } from './replica-assignment.ts'
 
 /** The index keeps one instance per partition, so its sets can compare by identity. */
 export interface PartitionRef {
@@ -37,6 +38,7 @@ type PartitionCategory =
   | 'preferredElectable'
   | 'withElr'
   | 'awaitingHandover'
+  | 'reassigning'
 
 const categoryPredicates: readonly (readonly [
   PartitionCategory,
@@ -50,6 +52,7 @@ const categoryPredicates: readonly (readonly [
   ],
   ['withElr', ({ elr }) => elr !== undefined],
   ['awaitingHandover', each => each.leader !== noLeader && !!completedAssignment(each, each.isr)],
+  ['reassigning', isReassigning],
 ]
 
 /** `a.b` and `a_b` have the same metric name, so only one of them may exist (as in Kafka). */
@@ -74,7 +77,9 @@ export class ClusterIndex {
     preferredElectable: new Set(),
     withElr: new Set(),
     awaitingHandover: new Set(),
+    reassigning: new Set(),
   }
+  readonly #defaultedByFactor = new Map<number, Set<PartitionRef>>()
   readonly #collisions = new Map<string, Set<string>>()
   readonly #deletionsByTopic = new Map<TopicId, Set<BrokerId>>()
   readonly #deletionsByBroker = new Map<BrokerId, Set<TopicId>>()
@@ -84,10 +89,11 @@ export class ClusterIndex {
   static *build(image: Image): Steps<ClusterIndex> {
     const index = new ClusterIndex()
     index.#image = image
-    for (const { id: topicId, name, partitions } of image.topicsById.values()) {
+    for (const topic of image.topicsById.values()) {
+      const { id: topicId, name, partitions } = topic
       yield index.#indexName(name, true)
       const refs = partitions.map(({ partition }) => ({ topicId, partition }))
-      for (const ref of refs) yield index.#indexPartition(ref, undefined, partitions[ref.partition])
+      for (const ref of refs) yield index.#indexPartition(ref, undefined, topic)
       index.#refs.set(topicId, refs)
       index.#partitionCount += refs.length
     }
@@ -101,6 +107,17 @@ export class ClusterIndex {
   }
   leadershipCount(brokerId: BrokerId): number {
     return this.partitionsWithRole(brokerId, 'leading').size
+  }
+  replicaCount(brokerId: BrokerId): number {
+    const roles = this.#byRole.get(brokerId)
+    return roles === undefined ? 0 : roles.leading.size + roles.following.size + roles.passive.size
+  }
+  /** Partitions of topics with a defaulted factor that have `factor` replicas and can gain more. */
+  defaultedWithFactor(factor: number): PartitionSet {
+    return this.#defaultedByFactor.get(factor) ?? new Set()
+  }
+  get reassigning(): PartitionSet {
+    return this.#byCategory.reassigning
   }
   get leaderless(): PartitionSet {
     return this.#byCategory.leaderless
@@ -179,7 +196,7 @@ export class ClusterIndex {
       refs = now.map((_, position) => refs[position] ?? { topicId, partition: position })
     for (let position = 0; position < refs.length; position++) {
       if (old[position] !== now[position])
-        this.#indexPartition(refs[position] as PartitionRef, old[position], now[position])
+        this.#indexPartition(refs[position] as PartitionRef, old[position], after)
     }
     refs.length = now.length
     this.#partitionCount += now.length - old.length
@@ -187,7 +204,13 @@ export class ClusterIndex {
     else this.#refs.set(topicId, refs)
   }
 
-  #indexPartition(ref: PartitionRef, before?: PartitionImage, after?: PartitionImage): void {
+  #indexPartition(ref: PartitionRef, before?: PartitionImage, topic?: TopicImage): void {
+    const after = topic?.partitions[ref.partition]
+    if (before !== undefined && before.replicas.length < fullReplicationFactor)
+      setMembership(this.#defaultedByFactor, before.replicas.length, ref, false)
+    const isDefaulted = topic?.hasDefaultFactor === true && after !== undefined
+    if (isDefaulted && after.replicas.length < fullReplicationFactor && canGainReplicas(after))
+      setMembership(this.#defaultedByFactor, after.replicas.length, ref, true)
     for (const brokerId of before?.replicas ?? []) {
       const role = roleOf(before, brokerId)
       if (role && role !== roleOf(after, brokerId)) this.#rolesOf(brokerId)[role].delete(ref)

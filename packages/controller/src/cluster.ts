@@ -16,6 +16,7 @@ import {
   type ControllerRequests,
   type DiskStall,
   effectiveTopicConfig,
+  explicitSetting,
   type Image,
   type InitialSecurity,
   isBrokerActive,
@@ -24,6 +25,7 @@ import {
   type PartitionImage,
   type TopicConfig,
   type TopicPartitions,
+  withSharedSettings,
 } from '@trimaran/metadata'
 import type { ClusterIndex, PartitionRef } from './cluster-index.ts'
 import type { DeclinedLeaderships } from './declined-leaderships.ts'
@@ -45,14 +47,14 @@ export interface ControllerConfig {
   ) => 'yes' | 'no' | 'unknown'
   /** Calls a leader before a planned leader change. See handovers.ts. */
   readonly prepareHandover?: PrepareHandover
-  readonly defaultPartitionCount: number
-  readonly defaultReplicationFactor: number
   /** The node's static configuration, which applies where there is no dynamic override. */
   readonly staticBrokerConfig: ReadonlyMap<string, string>
+  /** This node's own value. See also `isDisabledByAnyNode`. */
   readonly autoLeaderRebalanceEnable: boolean
   /** `leader.failover.balance.enable`. The default is true. */
   readonly balancesFailovers?: boolean
   readonly leaderImbalanceCheckIntervalMs: number
+  /** This node's own value. See also `isDisabledByAnyNode`. */
   readonly deleteTopicEnable: boolean
   /** The users and ACLs to bootstrap a new cluster with. */
   readonly initialSecurity?: InitialSecurity | undefined
@@ -226,8 +228,11 @@ export const isAliveIn =
     !isUnreachable(brokerId)
 
 /** The topic's effective configuration, ignoring per-broker overrides. */
-export const resolveTopicConfig = (cluster: Cluster, topicName: string): TopicConfig =>
-  effectiveTopicConfig(cluster.image, cluster.config.staticBrokerConfig, topicName)
+export const resolveTopicConfig = ({ image, config }: Cluster, topicName: string): TopicConfig =>
+  effectiveTopicConfig(image, withSharedSettings(image, config.staticBrokerConfig), topicName)
+
+export const isDisabledByAnyNode = ({ image, config }: Cluster, key: string): boolean =>
+  explicitSetting(image, config.staticBrokerConfig, key) === 'false'
 
 export interface NamedPartition {
   readonly topicId: TopicId

@@ -8,19 +8,23 @@ import {
   configKey,
   type ConfigRecord,
   connectionLimitProblem,
+  controllerStatePrefix,
   type ControllerRequests,
   cordonedLogDirsKey,
   cordonedLogDirsProblem,
   Delta,
   dynamicSecurityProblem,
-  effectiveBrokerConfig,
   enablesTiering,
+  internalTopicKeys,
   isMigrating,
   isTieredTopic,
   type MetadataRecord,
+  minIsrKey,
+  minIsrOriginRecord,
   noConfigs,
   type CallOutcome,
   parseConfigValue,
+  storedMinIsr,
   topicConfigs,
 } from '@trimaran/metadata'
 import {
@@ -49,7 +53,6 @@ type AlterConfigs = ControllerRequests['alterConfigs']
 type Resource = AlterConfigs['request']['resources'][number]
 type Change = Resource['changes'][number]
 
-const minInsyncKey = 'min.insync.replicas'
 const uncleanElectionKey = 'unclean.leader.election.enable'
 
 const conflictsWithMigration = ({ key, value }: ConfigRecord): boolean =>
@@ -206,14 +209,14 @@ function checkBrokerKey(
 ): CallOutcome {
   const def = brokerConfigDef(name)
   const isDefault = resource.resourceName === ''
-  if (name === minInsyncKey) {
+  if (name === minIsrKey) {
     // ELR membership depends on this value, so it must be the same on all brokers (KIP-966).
     if (!isDefault) {
-      const message = `Broker-level ${minInsyncKey} cannot be altered while ELR is enabled; alter the cluster-wide default instead.`
+      const message = `Broker-level ${minIsrKey} cannot be altered while ELR is enabled; alter the cluster-wide default instead.`
       return failure('INVALID_CONFIG', message)
     }
     if (value === null) {
-      const message = `Cluster-level ${minInsyncKey} cannot be removed while ELR is enabled; set it to a new value instead.`
+      const message = `Cluster-level ${minIsrKey} cannot be removed while ELR is enabled; set it to a new value instead.`
       return failure('INVALID_CONFIG', message)
     }
   }
@@ -222,6 +225,8 @@ function checkBrokerKey(
       'INVALID_REQUEST',
       `Invalid config value for resource ConfigResource(type=BROKER, name='${resource.resourceName}'): ${reason}`,
     )
+  if (name.startsWith(controllerStatePrefix))
+    return reject(`${name} is reserved for the controller`)
   // Kafka stores these keys and ignores them, so a revocation would only appear to succeed. A value
   // that is already stored can still be deleted.
   const isIgnoredAccessUpdate =
@@ -254,6 +259,24 @@ function checkBrokerKey(
   return parsed.ok ? success : reject(parsed.error)
 }
 
+/**
+ * Records that an administrator has set a `min.insync.replicas` that the controller maintains. That
+ * matters even if the stored value stays the same: an explicit 1 replaces the default.
+ */
+function originRecords({ image }: Cluster, record: ConfigRecord): ConfigRecord[] {
+  const { resourceType, resourceName, key, value } = record
+  if (key !== minIsrKey || resourceType === 'group') return []
+  const stored = storedMinIsr(image, resourceName)
+  if (resourceType === 'topic' && internalTopicKeys(image).get(resourceName)?.hasOwnMinIsr !== true)
+    return []
+  const isRecorded = stored.origin === 'dynamic' && stored.value === value
+  return isRecorded ? [] : [minIsrOriginRecord(resourceName, 'dynamic', value)]
+}
+
+/** AlterConfigs deletes every key that the request omits, including those that it cannot see. */
+const deletesControllerState = ({ name, operation }: Change): boolean =>
+  operation === 'delete' && name.startsWith(controllerStatePrefix)
+
 interface ResourceDecision {
   readonly records: readonly MetadataRecord[]
   readonly outcome: CallOutcome
@@ -276,6 +299,7 @@ function alterResource(
   const after = new Map(before)
   const records: ConfigRecord[] = []
   for (const change of resource.changes) {
+    if (deletesControllerState(change)) continue
     const { name } = change
     const changed = changedValue(configDefOf(resourceType, name), change, before.get(name))
     if (!changed.ok) return rejected(changed.outcome)
@@ -285,9 +309,9 @@ function alterResource(
     if (isFailure(allowed)) return rejected(allowed)
     if (value === null) after.delete(name)
     else after.set(name, value)
-    if (value !== (before.get(name) ?? null)) {
-      records.push({ kind: 'config', resourceType, resourceName, key: name, value })
-    }
+    const record: ConfigRecord = { kind: 'config', resourceType, resourceName, key: name, value }
+    const origin = originRecords(cluster, record)
+    if (value !== (before.get(name) ?? null) || origin.length > 0) records.push(record, ...origin)
   }
   if (resourceType === 'broker') {
     if (addsExcessOversizedKey(before, after)) return rejected(tooManyOversizedKeys('config names'))
@@ -360,21 +384,18 @@ function* affectedPartitions(
  * min.insync.replicas may clear the ELR. That is written first, because the high watermark can then
  * advance without those replicas. Newly allowed unclean elections are written last.
  */
-function withPartitionChanges(
+export function withPartitionChanges(
   cluster: Cluster,
   configs: readonly MetadataRecord[],
 ): MetadataRecord[] {
+  if (configs.length === 0) return []
   const after = new Delta(cluster.image)
   for (const record of configs) after.replay(record)
   const changed: Cluster = { ...cluster, image: after.view }
   const toPartitionKey = (topicId: string, partition: number): string => `${topicId}/${partition}`
   const changedKeys = new Set<string>()
   const elrChanges: MetadataRecord[] = []
-  for (const { topicId, topicName, partition } of affectedPartitions(
-    cluster,
-    minInsyncKey,
-    configs,
-  )) {
+  for (const { topicId, topicName, partition } of affectedPartitions(cluster, minIsrKey, configs)) {
     const record = changePartition(topicId, partition, defaultChangeOptions(changed, topicName))
     if (record === null) continue
     changedKeys.add(toPartitionKey(topicId, partition.partition))
@@ -420,18 +441,4 @@ export function* alterConfigs(
     return { records: [], response: { resources: responses } }
   records.unshift(...deadLetterUpgradeFor(cluster.image, records))
   return { records: withPartitionChanges(cluster, records), response: { resources: responses } }
-}
-
-/**
- * Returns the record that sets the cluster-wide min.insync.replicas, if it is missing. ELR requires
- * the same value on all brokers (KIP-966).
- */
-export function initialConfigRecords({ image, config }: Cluster): MetadataRecord[] {
-  const key = 'min.insync.replicas'
-  if (image.configs.get('broker:')?.has(key) === true) return []
-  const value = effectiveBrokerConfig(image, config.staticBrokerConfig, null, key) ?? '1'
-  // Brokers that predate the stored value were imported from Kafka, where each applied its own.
-  // The controller does not know theirs, so storing its value could lower them.
-  if (image.brokers.size > 0) return []
-  return [{ kind: 'config', resourceType: 'broker', resourceName: '', key, value }]
 }

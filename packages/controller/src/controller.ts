@@ -17,7 +17,6 @@ import {
   type Image,
   isBrokerActive,
   type MetadataRecord,
-  Settings,
 } from '@trimaran/metadata'
 import {
   checkRegistration,
@@ -43,9 +42,8 @@ import { appendStep, type MetadataLog } from './append-step.ts'
 import { OperationQueue } from './operation-queue.ts'
 import { MutationQuotas } from './mutation-quotas.ts'
 import { ClusterIndex } from './cluster-index.ts'
-import { initialConfigRecords, requiresTier } from './configs.ts'
+import { requiresTier } from './configs.ts'
 import { DeclinedLeaderships } from './declined-leaderships.ts'
-import { sweepDelegationTokens } from './delegation-tokens.lazy.ts'
 import { rebalanceLeaders } from './elections.ts'
 import { upgradeFormatVersion } from './format-version.ts'
 import type { HandoverReports } from './handover-reports.ts'
@@ -53,6 +51,7 @@ import { findIncompleteFollowers, requestHandovers } from './handovers.ts'
 import { bootstrapSecurity } from './initial-security.ts'
 import { LeaderBalancer } from './leader-balancer.ts'
 import { updateLogDirState } from './log-dirs.ts'
+import { applyDefaults, type MaintenanceContext, sweepTokens } from './maintenance.ts'
 import { type ControllerMetrics, computeControllerMetrics, metricsWhenInactive } from './metrics.ts'
 import { electLeaderless, electAfterUnfence } from './partition-changes.ts'
 import { completeReassignments, ReassignmentHandovers } from './reassignment-handovers.ts'
@@ -63,6 +62,7 @@ import {
   AuditHeaderBuilder,
   PeerObservations,
 } from './events/audit-header-builder.ts'
+import { controllerSettingsRecords, initialConfigRecords } from './stored-settings.ts'
 import {
   initialTermState,
   type RequestKind,
@@ -182,7 +182,8 @@ export class Controller {
     this.#term = term
     const records = bootstrapSecurity(this.#cluster(term))
     this.#write(term, maintenanceTrigger, { records }, recordsPerOperationMax + 1)
-    this.#write(term, maintenanceTrigger, { records: initialConfigRecords(this.#cluster(term)) })
+    for (const plan of [controllerSettingsRecords, initialConfigRecords])
+      this.#write(term, maintenanceTrigger, { records: plan(this.#cluster(term)) })
     this.#completeFailover(term)
     term.reassignmentHandovers.scheduleIfNeeded()
     this.#schedule()
@@ -438,6 +439,7 @@ export class Controller {
       term.sessions.reportHandoverSupport(brokerId, Array.isArray(request.handoverReports))
       const records = updateLogDirState(this.#cluster(term), before, request.logDirState)
       if (records.length > 0) this.#write(term, { kind: 'logDirState', request }, { records })
+      applyDefaults(this.#maintenance(term), before, request.settings)
       // A broker can be elected only after it has contacted this controller, so elections may be
       // waiting for this heartbeat.
       if (isFirst && !term.hasCompletedFailover) this.#completeFailover(term)
@@ -446,7 +448,7 @@ export class Controller {
       }
     }
     this.#write(term, maintenanceTrigger, { records: upgradeFormatVersion(this.#cluster(term)) })
-    this.#sweepTokens(term)
+    sweepTokens(this.#maintenance(term))
     return heartbeat(
       this.#cluster(term),
       term.sessions,
@@ -455,15 +457,13 @@ export class Controller {
     )
   }
 
-  #sweepTokens(term: Term): void {
-    const nowMs = this.#clock.monotonicMs()
-    if (nowMs < term.nextTokenSweepMs) return
-    const settings = new Settings(this.#config.staticBrokerConfig)
-    term.nextTokenSweepMs = nowMs + settings.number('delegation.token.expiry.check.interval.ms')
-    const cluster = this.#cluster(term)
-    // A cluster without tokens does not load their module.
-    if (cluster.image.delegationTokens.size > 0)
-      this.#write(term, maintenanceTrigger, { records: sweepDelegationTokens(cluster) })
+  #maintenance(term: Term): MaintenanceContext {
+    return {
+      term,
+      nowMs: this.#clock.monotonicMs(),
+      cluster: () => this.#cluster(term),
+      write: (trigger, records) => this.#write(term, trigger, { records }),
+    }
   }
 
   #renewSession(term: Term, brokerId: BrokerId, epoch: number, metadataOffset?: Offset): void {

@@ -14,6 +14,7 @@ import {
   type Decision,
   failure,
   isAliveIn,
+  isDisabledByAnyNode,
   isFailure,
   type NamedPartition,
   recordsPerOperationMax,
@@ -176,6 +177,7 @@ const rebalancedPerRoundMax = 1000
  * partition, because those whose handover keeps failing would otherwise starve the others.
  */
 export function* rebalanceLeaders(cluster: Cluster, round: number): Steps<MetadataRecord[]> {
+  if (isDisabledByAnyNode(cluster, 'auto.leader.rebalance.enable')) return []
   const records: MetadataRecord[] = []
   const refs = [...cluster.index.preferredElectable]
   const start =

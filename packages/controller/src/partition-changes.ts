@@ -6,7 +6,7 @@ import type {
   PartitionChangeRecord,
   PartitionImage,
 } from '@trimaran/metadata'
-import { effectiveMinIsr } from '@trimaran/metadata/min-isr'
+import { effectiveMinIsr, unconfiguredMinIsr } from '@trimaran/metadata/min-isr'
 import {
   type Cluster,
   isAliveIn,
@@ -56,6 +56,8 @@ export interface PartitionChangeOptions {
   /** A replica in an offline log directory counts as down, even if its broker is active. */
   readonly isOffline?: (brokerId: BrokerId, topicId: TopicId, partition: number) => boolean
   readonly minInsyncReplicas: number
+  /** True for a broker before 0.8.0, which applies 1 where `min.insync.replicas` is unconfigured. */
+  readonly predatesDefaultMinIsr?: (brokerId: BrokerId) => boolean
   /** Allows an unclean election if no complete replica is available. */
   readonly unclean: boolean
   /** Elects the preferred leader if it is in sync. */
@@ -176,7 +178,9 @@ function nextElr(
   isr: readonly BrokerId[],
   changeOptions: PartitionChangeOptions,
 ): readonly BrokerId[] {
-  if (isr.length >= effectiveMinIsr(changeOptions.minInsyncReplicas, assignment)) return []
+  const { minInsyncReplicas, predatesDefaultMinIsr = () => false } = changeOptions
+  if (isr.length >= effectiveMinIsr(minInsyncReplicas, assignment)) return []
+  if (minInsyncReplicas === unconfiguredMinIsr && isr.some(predatesDefaultMinIsr)) return []
   const { elr = [], lastKnownElr = [] } = before
   const wasComplete = [...before.isr, ...elr]
   return assignment.replicas.filter(
@@ -431,6 +435,10 @@ export function defaultChangeOptions(
     isRestarting: cluster.isRestarting,
     onLeaderChange: (previous, next) => cluster.leaderBalancer.countChange(previous, next),
     minInsyncReplicas: isMinIsrStored(cluster.image, topicName) ? config.minInsyncReplicas : 1,
+    predatesDefaultMinIsr: id => {
+      const broker = cluster.image.brokers.get(id)
+      return broker !== undefined && broker.settings === undefined
+    },
     unclean: config.uncleanLeaderElectionEnable && !isMigrating(topic),
     remoteLogs: cluster.image.tier === null ? undefined : cluster.image.remoteLogs,
     reportedLog: (topicId, partition, brokerId) => {

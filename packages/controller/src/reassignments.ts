@@ -25,6 +25,7 @@ import {
   defaultChangeOptions,
 } from './partition-changes.ts'
 import { isReassigning, originalReplicas, intermediateAssignment } from './replica-assignment.ts'
+import { reachableFactors } from './replication-factors.ts'
 import { checkReplicas } from './topic-assignments.ts'
 
 type Alter = ControllerRequests['alterPartitionReassignments']
@@ -123,6 +124,23 @@ function decide(
   return reject(failure('INVALID_REPLICA_ASSIGNMENT', message))
 }
 
+/**
+ * Records that the operator has lowered the replication factor, if the controller would otherwise
+ * raise it again. Draining a cordoned broker, or replacing one that is down, is no such choice.
+ */
+function withChosenFactor(
+  { image }: Cluster,
+  record: PartitionChangeRecord,
+  { topic, partition, replicas }: PartitionRequest,
+  reachableFactor: (topicName: string) => number,
+): PartitionChangeRecord {
+  const before = image.topicsByName.get(topic)?.partitions[partition]
+  if (before === undefined) return record
+  const factor = (replicas ?? originalReplicas(before)).length
+  const isChosen = factor < targetReplicationFactor(before) && factor < reachableFactor(topic)
+  return isChosen ? { ...record, hasChosenFactor: true } : record
+}
+
 const toPartitionKey = ({ topic, partition }: PartitionRequest): string => `${topic}/${partition}`
 
 /**
@@ -138,6 +156,7 @@ export function alterPartitionReassignments(
 ): Decision<Alter['response']> {
   const records: MetadataRecord[] = []
   const duplicates = findDuplicates(partitions.map(toPartitionKey))
+  const reachableFactor = reachableFactors(cluster)
   const responses = partitions.map(item => {
     const { topic, partition } = item
     const respond = (outcome: CallOutcome) => ({ ...outcome, topic, partition })
@@ -146,7 +165,7 @@ export function alterPartitionReassignments(
     }
     if (records.length === recordsPerOperationMax) return respond(tooManyRecords)
     const { record, outcome } = decide(cluster, item, allowReplicationFactorChange)
-    if (record !== null) records.push(record)
+    if (record !== null) records.push(withChosenFactor(cluster, record, item, reachableFactor))
     return respond(outcome)
   })
   return { records, response: { ...success, partitions: responses } }

@@ -1,4 +1,4 @@
-import type { BrokerId } from '@trimaran/common'
+import { type BrokerId, noLeader } from '@trimaran/common'
 import type { PartitionImage } from '@trimaran/metadata'
 
 /**
@@ -13,6 +13,13 @@ export type ReplicaAssignment = Pick<
 
 export const isReassigning = ({ addingReplicas, removingReplicas }: ReplicaAssignment): boolean =>
   addingReplicas.length + removingReplicas.length > 0
+
+/** True if the controller may add replicas, and only those would have to catch up. */
+export const canGainReplicas = (partition: PartitionImage): boolean =>
+  partition.leader !== noLeader &&
+  partition.isr.length === partition.replicas.length &&
+  partition.hasChosenFactor !== true &&
+  !isReassigning(partition)
 
 const without = (ids: readonly BrokerId[], others: readonly BrokerId[]): readonly BrokerId[] =>
   ids.filter(id => !others.includes(id))

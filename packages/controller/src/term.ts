@@ -68,6 +68,8 @@ export interface Term {
   rebalanceCount: number
   /** The first heartbeat after this time removes the delegation tokens that have expired. */
   nextTokenSweepMs: number
+  /** The first heartbeat after this time applies the replication defaults again. */
+  nextDefaultsCheckMs: number
 }
 
 /**
@@ -120,6 +122,7 @@ export function initialTermState(
       : Infinity,
     rebalanceCount: 0,
     nextTokenSweepMs: nowMs,
+    nextDefaultsCheckMs: nowMs,
   }
 }
 

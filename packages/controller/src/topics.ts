@@ -14,12 +14,19 @@ import {
   type MetadataRecord,
   type TopicImage,
   mayCompactByDefault,
+  haveAllBrokersReported,
+  type InternalTopicKeys,
+  internalTopicKeys,
+  minIsrKey,
+  minIsrOriginRecord,
+  schemasTopicKeys,
 } from '@trimaran/metadata'
 import { targetReplicas } from './replica-assignment.ts'
 import {
   type Cluster,
   type Decision,
   failure,
+  isDisabledByAnyNode,
   isFailure,
   recordsPerOperationMax,
   findDuplicates,
@@ -33,6 +40,8 @@ import { removalRecordCount, removeTopic } from './deletion.ts'
 import type { ChargeMutationQuota } from './mutation-quotas.ts'
 import { AssignmentCounts } from './assignment-counts.ts'
 import { placePartitions, type PlacementRequest } from './placement.ts'
+import { explicitNumber, factorForNewTopic } from './replication-factors.ts'
+import { newTopicMinIsr } from './stored-settings.ts'
 import { checkAssignment, newPartitionRecord } from './topic-assignments.ts'
 import { topicNameError } from './topic-names.ts'
 
@@ -94,17 +103,23 @@ function planManual(cluster: Cluster, topic: NewTopic): AssignmentPlan {
   return { outcome: success, assignments: sorted.map(assignment => assignment.brokerIds) }
 }
 
+const leavesFactorOpen = ({ isInternal, replicationFactor, assignments }: NewTopic): boolean =>
+  isInternal === true || (replicationFactor === -1 && assignments.length === 0)
+
 function planPlacement(
   cluster: Cluster,
   topic: NewTopic,
   recordsLeft: number,
   counts: AssignmentCounts,
+  internal: InternalTopicKeys | undefined,
 ): AssignmentPlan {
-  const { config } = cluster
   const partitionCount =
-    topic.partitionCount === -1 ? config.defaultPartitionCount : topic.partitionCount
-  const replicationFactor =
-    topic.replicationFactor === -1 ? config.defaultReplicationFactor : topic.replicationFactor
+    topic.partitionCount === -1
+      ? (explicitNumber(cluster, 'num.partitions') ?? 1)
+      : topic.partitionCount
+  const replicationFactor = leavesFactorOpen(topic)
+    ? factorForNewTopic(cluster, internal)
+    : topic.replicationFactor
   if (partitionCount <= 0) {
     const message = 'Number of partitions was set to an invalid non-positive value.'
     return { outcome: failure('INVALID_PARTITIONS', message) }
@@ -136,6 +151,44 @@ function newTopicId(cluster: Cluster): TopicId {
   }
 }
 
+/** Returns the records of a new topic, which say whether its replication factor was defaulted. */
+function newTopicRecords(
+  cluster: Cluster,
+  topic: NewTopic,
+  assignments: readonly (readonly BrokerId[])[],
+  internal: InternalTopicKeys | undefined,
+): MetadataRecord[] {
+  const { image } = cluster
+  const { name } = topic
+  const topicId = newTopicId(cluster)
+  // The replay of the topic's own cleanup.policy clears the flag again.
+  const history = mayCompactByDefault(image) ? {} : ({ isNeverCompacted: true } as const)
+  const isDefaulted =
+    leavesFactorOpen(topic) && explicitNumber(cluster, 'default.replication.factor') === undefined
+  // A broker of an earlier release creates an internal topic with the same request as an operator.
+  const isFromOperator =
+    internal !== undefined && topic.isInternal !== true && haveAllBrokersReported(image)
+  const choice = isFromOperator && !leavesFactorOpen(topic) && ({ hasChosenFactor: true } as const)
+  const records: MetadataRecord[] = [
+    { kind: 'topic', topicId, name, ...history, ...(isDefaulted && { hasDefaultFactor: true }) },
+    ...assignments.map((replicas, partition) => ({
+      ...newPartitionRecord(image, topicId, partition, replicas),
+      ...choice,
+    })),
+  ]
+  // If a key is repeated, write only its last value, which is the one that was validated against
+  // the other keys.
+  const configs = new Map(topic.configs.map(each => [each.name, each.value]))
+  if (topic.isInternal === true) configs.delete(minIsrKey)
+  for (const [key, value] of configs)
+    records.push({ kind: 'config', resourceType: 'topic', resourceName: name, key, value })
+  if (internal !== undefined && topic.isInternal === true)
+    records.push(...newTopicMinIsr(cluster, name, internal, assignments[0]?.length ?? 1))
+  else if (isFromOperator && configs.has(minIsrKey))
+    records.push(minIsrOriginRecord(name, 'dynamic', configs.get(minIsrKey) ?? null))
+  return records
+}
+
 function createTopic(
   cluster: Cluster,
   topic: NewTopic,
@@ -151,25 +204,16 @@ function createTopic(
   if (isFailure(name)) return { records: [], outcome: name }
   const configs = checkTopicConfigs(cluster, topic.name, topic.configs)
   if (isFailure(configs)) return { records: [], outcome: configs }
+  const internal =
+    internalTopicKeys(cluster.image).get(topic.name) ??
+    (topic.isInternal === true ? schemasTopicKeys : undefined)
   const planned =
     topic.assignments.length > 0
       ? planManual(cluster, topic)
-      : planPlacement(cluster, topic, recordsLeft, counts)
+      : planPlacement(cluster, topic, recordsLeft, counts, internal)
   if (planned.assignments === undefined) return { records: [], outcome: planned.outcome }
-  const recordCount = 1 + planned.assignments.length + topic.configs.length
-  if (recordCount > recordsLeft) return { records: [], outcome: tooManyRecords }
-  const topicId = newTopicId(cluster)
-  // The replay of the topic's own cleanup.policy clears the flag again.
-  const history = mayCompactByDefault(cluster.image) ? {} : ({ isNeverCompacted: true } as const)
-  const records: MetadataRecord[] = [{ kind: 'topic', topicId, name: topic.name, ...history }]
-  for (const [partition, replicas] of planned.assignments.entries()) {
-    records.push(newPartitionRecord(cluster.image, topicId, partition, replicas))
-  }
-  // If a key is repeated, write only its last value, which is the one that was validated against
-  // the other keys.
-  for (const [key, value] of new Map(topic.configs.map(each => [each.name, each.value]))) {
-    records.push({ kind: 'config', resourceType: 'topic', resourceName: topic.name, key, value })
-  }
+  const records = newTopicRecords(cluster, topic, planned.assignments, internal)
+  if (records.length > recordsLeft) return { records: [], outcome: tooManyRecords }
   return { records, outcome: success, planned }
 }
 
@@ -339,6 +383,8 @@ export function* deleteTopics(
 ): Steps<Decision<Topics<DeleteTopics>>> {
   const records: MetadataRecord[] = []
   const disabled = failure('TOPIC_DELETION_DISABLED', 'Topic deletion is disabled.')
+  const isEnabled =
+    cluster.config.deleteTopicEnable && !isDisabledByAnyNode(cluster, 'delete.topic.enable')
   const found = yield* mapInSteps(topics, request => ({
     request,
     topic: findTopic(cluster, request),
@@ -348,7 +394,7 @@ export function* deleteTopics(
     const name = request.name ?? ('id' in topic ? topic.name : null)
     const topicId = request.topicId ?? ('id' in topic ? topic.id : zeroUuid)
     const respond = (outcome: CallOutcome) => ({ ...outcome, name, topicId })
-    if (!cluster.config.deleteTopicEnable) return respond(disabled)
+    if (!isEnabled) return respond(disabled)
     if (cluster.image.tier?.state === 'restoring') return respond(restoreInProgress)
     if (!('id' in topic)) return respond(topic)
     if (duplicates.has(topic.id)) return respond(failure('INVALID_REQUEST', 'Duplicate topic.'))

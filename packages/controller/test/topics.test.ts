@@ -51,7 +51,12 @@ test('a topic is created in one entry: the topic, its partitions, its configs', 
 })
 
 test('defaults stand in for -1', async () => {
-  const config = { defaultPartitionCount: 4, defaultReplicationFactor: 2 }
+  const config = {
+    staticBrokerConfig: new Map([
+      ['num.partitions', '4'],
+      ['default.replication.factor', '2'],
+    ]),
+  }
   const cluster = await TestCluster.of([1, 2, 3], { config })
   await create(cluster, [newTopic('orders')])
   const topic = cluster.image.topicsByName.get('orders')

@@ -4,6 +4,7 @@ import {
   configDefOf,
   configKey,
   type ConfigRecord,
+  controllerStatePrefix,
   deletionKey,
   type Image,
   type MetadataRecord,
@@ -127,7 +128,7 @@ export class TopicChanges {
   ): void {
     const resourceKey = configKey(resourceType, name)
     const from = before.configs.get(resourceKey)?.get(key) ?? null
-    if (from === value) return
+    if (from === value || key.startsWith(controllerStatePrefix)) return
     const def = configDefOf(resourceType, key)
     const isSecret = def?.sensitive !== false
     const resource = name === '' ? 'cluster' : resourceType

@@ -28,6 +28,7 @@ import { outcome } from './call-outcome.ts'
 import { handoverReport } from './handover.ts'
 import { logDirState, topicPartitions } from './log-dir-state.ts'
 import { alterMirrors } from './mirror-requests.ts'
+import type { SharedSettings } from './records.ts'
 import { securityCalls } from './security-requests.ts'
 import { tierCalls } from './tier-requests.ts'
 
@@ -82,6 +83,17 @@ const unreachableFlag: { readonly isUnreachable?: Field<boolean> } = { isUnreach
 
 /** Only the test kit sets this, to depose a leader that it has paused. */
 const skipsHandoverFlag: { readonly skipsHandover?: Field<boolean> } = { skipsHandover: bool(3) }
+
+/** A broker's `SharedSettings`. Null from releases before 0.8.0. */
+const sharedSettings: { readonly settings?: Field<SharedSettings | null> } = {
+  settings: nullable(list(40, { key: text(1), value: text(2) })),
+}
+
+/**
+ * A broker creates an internal topic, whose replication factor and `min.insync.replicas` the
+ * controller chooses. Those in the request are for a controller before 0.8.0.
+ */
+const internalFlag: { readonly isInternal?: Field<boolean> } = { isInternal: bool(6) }
 
 const isrShrinkReason = {
   /** These values also appear in events. `damaged` means that the log is corrupt. */
@@ -238,6 +250,7 @@ export const controllerCalls = {
       schemasTopic: text(23),
       /** The static `log.cleanup.policy` does not compact. False from releases before 0.6.0. */
       hasUncompactedDefault: bool(30),
+      ...sharedSettings,
     },
     response: { ...outcome, brokerEpoch: int<BrokerEpoch>(3) },
   },
@@ -265,6 +278,7 @@ export const controllerCalls = {
        * before 0.7.0, which do not serve `prepareHandover` either.
        */
       handoverReports: nullable(list(33, handoverReport)),
+      ...sharedSettings,
     },
     response: {
       ...outcome,
@@ -351,6 +365,7 @@ export const controllerCalls = {
         replicationFactor: int(3),
         assignments: list(4, { partition: int(1), brokerIds: ints<BrokerId>(2) }),
         configs: list(5, { name: text(1), value: nullable(text(2)) }),
+        ...internalFlag,
       }),
       client,
       asker,

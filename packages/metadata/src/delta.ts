@@ -281,6 +281,7 @@ export class Delta {
       fenced: record.fenced ?? before.fenced,
       inControlledShutdown: record.inControlledShutdown ?? before.inControlledShutdown,
       ...(record.logDirState && { logDirState: record.logDirState }),
+      ...(record.settings && { settings: record.settings }),
     })
   }
 
@@ -295,6 +296,7 @@ export class Delta {
     topicId,
     name,
     isNeverCompacted,
+    hasDefaultFactor,
   }: Extract<MetadataRecord, { kind: 'topic' }>): void {
     assert(!this.#mutableImage.topicsById.has(topicId), `topic id ${topicId} is already in use`)
     assert(!this.#mutableImage.topicsByName.has(name), `topic ${name} already exists`)
@@ -303,6 +305,7 @@ export class Delta {
       name,
       partitions: [],
       ...(isNeverCompacted && { isNeverCompacted }),
+      ...(hasDefaultFactor && { hasDefaultFactor }),
     })
     // A restore reuses topic IDs, and the objects of a live topic must not be deleted.
     this.#mutableImage.deletedTieredTopics.delete(topicId)

@@ -9,7 +9,7 @@ import type {
 } from '@trimaran/common'
 import type { LogDirState } from './log-dir-state.ts'
 import type { TopicMirror } from './mirror.ts'
-import type { Endpoint } from './records.ts'
+import type { Endpoint, SharedSettings } from './records.ts'
 import type {
   Acl,
   ClientQuota,
@@ -48,6 +48,8 @@ export interface BrokerImage {
   readonly schemasTopic?: string
   /** Set if the broker's static `log.cleanup.policy` is known not to include `compact`. */
   readonly hasUncompactedDefault?: true
+  /** Absent if the broker or the controller runs a release before 0.8.0. */
+  readonly settings?: SharedSettings
   readonly fenced: boolean
   readonly inControlledShutdown: boolean
 }
@@ -80,6 +82,8 @@ export interface PartitionImage {
    * elected, or several replicas are in sync.
    */
   readonly lastKnownElr?: readonly BrokerId[]
+  /** Set if an operator chose fewer replicas than the default, so the controller adds none. */
+  readonly hasChosenFactor?: true
 }
 
 export interface TopicImage {
@@ -89,6 +93,8 @@ export interface TopicImage {
   readonly partitions: readonly PartitionImage[]
   /** Set if compaction has never been enabled. Absent if it has, or if that is unknown. */
   readonly isNeverCompacted?: true
+  /** Set if nobody chose the replication factor, which then follows the number of brokers. */
+  readonly hasDefaultFactor?: true
   /** Absent if the topic has never had a mirror state. */
   readonly mirror?: TopicMirror
 }

@@ -20,6 +20,7 @@ export {
   targetReplicationFactor,
 } from './image.ts'
 export * from './internal-topics.ts'
+export * from './replication-defaults.ts'
 export * from './loader.ts'
 export * from './metadata-channel.ts'
 export * from './partition-states.ts'
@@ -58,6 +59,8 @@ export * from './configs/cordon.ts'
 export * from './configs/describe-configs.ts'
 export { groupConfigs } from './configs/group-keys.ts'
 export * from './configs/group-settings.ts'
+export * from './configs/min-isr-origin.ts'
+export * from './configs/shared-settings.ts'
 
 export * from './configs/settings.ts'
 export * from './configs/topic-config.ts'

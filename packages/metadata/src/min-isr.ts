@@ -1,5 +1,18 @@
 import type { BrokerId } from '@trimaran/common'
 
+/** The default replication factor once there are enough brokers. */
+export const fullReplicationFactor = 3
+
+/** Stands for a `min.insync.replicas` that nobody has configured. See `defaultMinIsr`. */
+export const unconfiguredMinIsr = -1
+
+/**
+ * Requires a second copy only if the partition can still accept writes with one broker down.
+ * Otherwise every restart of a broker would be an outage.
+ */
+export const defaultMinIsr = (replicationFactor: number): number =>
+  replicationFactor >= fullReplicationFactor ? 2 : 1
+
 /**
  * Returns the ISR size that `acks=all` requires: `min.insync.replicas`, capped at the replication
  * factor. Replicas that a reassignment is still adding do not count, or moving a sole replica would
@@ -14,5 +27,18 @@ export function effectiveMinIsr(
   },
 ): number {
   const originalCount = partition.replicas.length - (partition.addingReplicas?.length ?? 0)
+  if (minInsyncReplicas === unconfiguredMinIsr) return defaultMinIsr(originalCount)
   return Math.min(minInsyncReplicas, Math.max(originalCount, 1))
 }
+
+/** Returns a topic's `min.insync.replicas` for display: the lowest that its partitions apply. */
+export const reportedMinIsr = (
+  minInsyncReplicas: number,
+  partitions: readonly Parameters<typeof effectiveMinIsr>[1][],
+): number =>
+  minInsyncReplicas === unconfiguredMinIsr
+    ? partitions.reduce(
+        (lowest, each) => Math.min(lowest, effectiveMinIsr(unconfiguredMinIsr, each)),
+        defaultMinIsr(fullReplicationFactor),
+      )
+    : minInsyncReplicas

@@ -26,6 +26,7 @@ export function newPartition(record: PartitionRecord): PartitionImage {
     partitionEpoch: record.partitionEpoch,
     recovering: record.recovering,
     ...eligibleFields(record.elr, record.lastKnownElr),
+    ...(record.hasChosenFactor && { hasChosenFactor: true }),
   }
 }
 
@@ -51,6 +52,7 @@ export function changedPartition(
     partitionEpoch: before.partitionEpoch + 1,
     recovering: record.recovering ?? before.recovering,
     ...eligibleFields(record.elr ?? before.elr, record.lastKnownElr ?? before.lastKnownElr),
+    ...((record.hasChosenFactor ?? before.hasChosenFactor) && { hasChosenFactor: true }),
   }
 }
 

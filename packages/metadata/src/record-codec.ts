@@ -84,16 +84,18 @@ const codecs: Readonly<Record<Kind, Codec>> = {
       ...record,
       logDirState: record.logDirState ? [record.logDirState] : [],
       schemasTopic: record.schemasTopic ?? '',
+      settings: record.settings ?? null,
       endpoints: record.endpoints.map(endpoint => ({
         ...endpoint,
         securityProtocol: securityProtocols.indexOf(endpoint.securityProtocol),
       })),
     }),
-    ({ logDirState, schemasTopic, hasUncompactedDefault, ...value }) => ({
+    ({ logDirState, schemasTopic, hasUncompactedDefault, settings, ...value }) => ({
       kind: 'registerBroker',
       ...value,
       ...optional('schemasTopic', schemasTopic || null),
       ...(hasUncompactedDefault && { hasUncompactedDefault }),
+      ...optional('settings', settings),
       ...optional('logDirState', logDirState[0] ?? null),
       endpoints: value.endpoints.map(endpoint => ({
         ...endpoint,
@@ -115,13 +117,15 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     record => ({
       ...record,
       logDirState: record.logDirState ? [record.logDirState] : [],
+      settings: record.settings ?? null,
       fenced: flagToWire(record.fenced),
       inControlledShutdown: flagToWire(record.inControlledShutdown),
     }),
-    ({ logDirState, ...value }) => ({
+    ({ logDirState, settings, ...value }) => ({
       kind: 'brokerChange',
       ...value,
       ...optional('logDirState', logDirState[0] ?? null),
+      ...optional('settings', settings),
       fenced: flagFromWire(value.fenced),
       inControlledShutdown: flagFromWire(value.inControlledShutdown),
     }),
@@ -129,10 +133,11 @@ const codecs: Readonly<Record<Kind, Codec>> = {
   topic: codec<'topic', (typeof schemas.topic)['request']>(
     schemas.topic,
     record => record,
-    ({ isNeverCompacted, ...value }) => ({
+    ({ isNeverCompacted, hasDefaultFactor, ...value }) => ({
       kind: 'topic',
       ...value,
       ...(isNeverCompacted && { isNeverCompacted }),
+      ...(hasDefaultFactor && { hasDefaultFactor }),
     }),
   ),
   removeTopic: codec<'removeTopic', (typeof schemas.removeTopic)['request']>(
@@ -163,6 +168,7 @@ const codecs: Readonly<Record<Kind, Codec>> = {
       recovering: value.recovering === 1,
       ...(value.elr !== null && { elr: value.elr }),
       ...(value.lastKnownElr !== null && { lastKnownElr: value.lastKnownElr }),
+      ...(value.hasChosenFactor && { hasChosenFactor: true }),
     }),
   ),
   partitionChange: codec<'partitionChange', (typeof schemas.partitionChange)['request']>(
@@ -178,6 +184,7 @@ const codecs: Readonly<Record<Kind, Codec>> = {
       recovering: flagToWire(record.recovering),
       elr: record.elr ?? null,
       lastKnownElr: record.lastKnownElr ?? null,
+      hasChosenFactor: record.hasChosenFactor ?? false,
     }),
     value => ({
       kind: 'partitionChange',
@@ -191,6 +198,7 @@ const codecs: Readonly<Record<Kind, Codec>> = {
       ...optional('recovering', flagFromWire(value.recovering)),
       ...optional('elr', value.elr),
       ...optional('lastKnownElr', value.lastKnownElr),
+      ...(value.hasChosenFactor && { hasChosenFactor: true }),
     }),
   ),
   config: codec<'config', (typeof schemas.config)['request']>(

@@ -44,6 +44,15 @@ const logDirState = tagged(
   ),
 )
 
+/**
+ * An optional list. Earlier releases skip this field, and a broker resends its settings with each
+ * heartbeat.
+ */
+const settings = tagged(9, '0+', nullable(array(struct({ key: string, value: string }))))
+
+/** Earlier releases skip this field, and omit it from their snapshots. */
+const hasChosenFactor = tagged(9, '0+', boolean)
+
 export const registerBroker = record(0, 'RegisterBroker', {
   brokerId: int32,
   brokerEpoch: int64,
@@ -66,6 +75,7 @@ export const registerBroker = record(0, 'RegisterBroker', {
   schemasTopic: tagged(1, '0+', string),
   /** Earlier releases skip this field, which makes the policy unknown. */
   hasUncompactedDefault: tagged(2, '0+', boolean),
+  settings,
 })
 
 export const unregisterBroker = record(1, 'UnregisterBroker', {
@@ -80,6 +90,7 @@ export const brokerChange = record(17, 'BrokerChange', {
   fenced: int8,
   inControlledShutdown: int8,
   logDirState,
+  settings,
 })
 
 export const topic = record(2, 'Topic', {
@@ -87,6 +98,8 @@ export const topic = record(2, 'Topic', {
   name: string,
   /** Earlier releases skip this field, and omit it from their snapshots. It is then unknown. */
   isNeverCompacted: tagged(0, '0+', boolean),
+  /** Earlier releases omit this field too. The topic then keeps the replicas that it has. */
+  hasDefaultFactor: tagged(1, '0+', boolean),
 })
 
 export const removeTopic = record(9, 'RemoveTopic', { topicId: uuid })
@@ -104,6 +117,7 @@ export const partition = record(3, 'Partition', {
   recovering: int8,
   elr: tagged(0, '0+', nullable(brokerIds)),
   lastKnownElr: tagged(1, '0+', nullable(brokerIds)),
+  hasChosenFactor,
 })
 
 /** Stands for an unchanged leader, since -1 is a change to no leader. */
@@ -120,6 +134,7 @@ export const partitionChange = record(5, 'PartitionChange', {
   recovering: tagged(5, '0+', int8, -1),
   elr: tagged(6, '0+', nullable(brokerIds)),
   lastKnownElr: tagged(7, '0+', nullable(brokerIds)),
+  hasChosenFactor,
 })
 
 /** Resource types have Kafka's numbers: 2 topic, 4 broker, 32 group. */

@@ -29,6 +29,7 @@ export type MetadataRecord =
       readonly topicId: TopicId
       readonly name: string
       readonly isNeverCompacted?: true
+      readonly hasDefaultFactor?: true
     }
   | { readonly kind: 'removeTopic'; readonly topicId: TopicId }
   | PartitionRecord
@@ -53,6 +54,9 @@ export interface Endpoint {
   readonly securityProtocol: 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
 }
 
+/** The cluster-wide settings that a node sets explicitly. See configs/shared-settings.ts. */
+export type SharedSettings = readonly { readonly key: string; readonly value: string }[]
+
 export interface RegisterBrokerRecord {
   readonly kind: 'registerBroker'
   readonly brokerId: BrokerId
@@ -69,6 +73,7 @@ export interface RegisterBrokerRecord {
   readonly logDirState?: LogDirState
   readonly schemasTopic?: string
   readonly hasUncompactedDefault?: true
+  readonly settings?: SharedSettings
 }
 
 /** A field that is null does not change. A registered broker starts fenced. */
@@ -78,6 +83,7 @@ export interface BrokerChangeRecord {
   readonly brokerEpoch: BrokerEpoch
   readonly fenced: boolean | null
   readonly inControlledShutdown: boolean | null
+  readonly settings?: SharedSettings
   readonly logDirState?: LogDirState
 }
 
@@ -99,6 +105,7 @@ export interface PartitionRecord {
   readonly elr?: readonly BrokerId[]
   /** The last known ELR, as in `PartitionImage`. The list is absent if there are none. */
   readonly lastKnownElr?: readonly BrokerId[]
+  readonly hasChosenFactor?: true
 }
 
 /**
@@ -117,6 +124,7 @@ export interface PartitionChangeRecord {
   readonly recovering?: boolean
   readonly elr?: readonly BrokerId[]
   readonly lastKnownElr?: readonly BrokerId[]
+  readonly hasChosenFactor?: true
 }
 
 export type ConfigResourceType = 'topic' | 'broker' | 'group'

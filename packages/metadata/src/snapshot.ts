@@ -19,8 +19,14 @@ function* brokerRecords(broker: BrokerImage): Iterable<MetadataRecord> {
 }
 
 function* topicRecords(topic: TopicImage): Iterable<MetadataRecord> {
-  const { id: topicId, name, isNeverCompacted } = topic
-  yield { kind: 'topic', topicId, name, ...(isNeverCompacted && { isNeverCompacted }) }
+  const { id: topicId, name, isNeverCompacted, hasDefaultFactor } = topic
+  yield {
+    kind: 'topic',
+    topicId,
+    name,
+    ...(isNeverCompacted && { isNeverCompacted }),
+    ...(hasDefaultFactor && { hasDefaultFactor }),
+  }
   for (const partition of topic.partitions) {
     yield { kind: 'partition', topicId, ...partition }
   }

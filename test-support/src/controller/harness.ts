@@ -91,8 +91,6 @@ export class TestCluster {
       config: {
         clusterId: 'cluster',
         sessionTimeoutMs: 9000,
-        defaultPartitionCount: 1,
-        defaultReplicationFactor: 3,
         staticBrokerConfig: new Map(),
         autoLeaderRebalanceEnable: false,
         leaderImbalanceCheckIntervalMs: 300_000,

@@ -16,10 +16,12 @@ import {
   type ControllerRequests,
   describeTopicConfigs,
   clusterMetadataTopic,
+  minIsrKey,
 } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
 import { type Forwarded, splitByPartitionCount } from '../forward.ts'
+import { asInternalTopic } from '../internal-topic-request.ts'
 import { createPartForwarder } from './forward-change.ts'
 import { findDuplicateKeys } from './duplicates.ts'
 import type { AdminContext } from './context.ts'
@@ -113,7 +115,7 @@ function toControllerRequest(
   { validateOnly }: Request,
   context: AdminContext,
 ): ControllerRequests['createTopics']['request'] {
-  const topics = part.map(topic => ({
+  const requested = part.map(topic => ({
     name: topic.name,
     partitionCount: topic.numPartitions,
     replicationFactor: topic.replicationFactor,
@@ -123,6 +125,16 @@ function toControllerRequest(
     })),
     configs: topic.configs,
   }))
+  const { schemasTopic, properties } = context.config
+  const topics = requested.map(topic => {
+    const leavesReplicationOpen =
+      topic.replicationFactor === -1 &&
+      topic.assignments.length === 0 &&
+      !topic.configs.some(({ name }) => name === minIsrKey)
+    return topic.name === schemasTopic && leavesReplicationOpen
+      ? asInternalTopic(topic, context.image(), properties)
+      : topic
+  })
   const client = context.quota?.mutatingClient(6) ?? null
   return { validateOnly, topics, client }
 }
@@ -135,12 +147,8 @@ function collectResults(
   context: AdminContext,
 ): void {
   const configsByName = new Map(part.map(topic => [topic.name, topic.configs]))
-  const defaults = describeTopicConfigs(
-    context.image(),
-    context.config.properties,
-    '',
-    context.nodeId,
-  )
+  const defaultsFor = (factor: number) =>
+    describeTopicConfigs(context.image(), context.config.properties, '', context.nodeId, factor)
   for (const topic of topics) {
     if (topic.errorCode !== errorCodes.NONE) {
       responses.set(topic.name, failed(topic.name, topic.errorCode, topic.errorMessage))
@@ -163,7 +171,10 @@ function collectResults(
       ...success,
       numPartitions: topic.partitionCount,
       replicationFactor: topic.replicationFactor,
-      configs: newTopicConfigs(configsByName.get(topic.name) ?? [], defaults),
+      configs: newTopicConfigs(
+        configsByName.get(topic.name) ?? [],
+        defaultsFor(topic.replicationFactor),
+      ),
     })
   }
 }

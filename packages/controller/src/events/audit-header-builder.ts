@@ -33,6 +33,7 @@ export type WriteTrigger =
   | { readonly kind: 'logDirState'; readonly request: ControllerRequests['heartbeat']['request'] }
   | { readonly kind: 'nextStep'; readonly change: UnfinishedChange }
   | { readonly kind: 'failover' | 'rebalance' | 'reassignmentHandover' | 'maintenance' }
+  | { readonly kind: 'nodeSettings' | 'defaultReplicas' }
 
 /** The part of the metadata log that `AuditHeaderBuilder` uses. */
 export interface AuditedLog {
@@ -269,8 +270,10 @@ export class AuditHeaderBuilder {
       case 'replicasDeleted':
         return records.map(record => this.#causeOfReport(image, trigger.request.brokerId, record))
       case 'alterConfigs':
+      case 'nodeSettings':
         return { reason: 'configChanged' }
       case 'alterPartitionReassignments':
+      case 'defaultReplicas':
         return { reason: 'reassignment' }
       default:
         return {}

@@ -1,6 +1,8 @@
 import { WeakPairCache, type BrokerId, isStaticAccessControlConfig } from '@trimaran/common'
 import { configKey, noConfigs } from '../image.ts'
 import type { Image } from '../image-types.ts'
+import { defaultMinIsr, reportedMinIsr, unconfiguredMinIsr } from '../min-isr.ts'
+import { defaultReplicationFactor, internalTopicKeys } from '../replication-defaults.ts'
 import { advertisedListenersKey } from './advertised-listeners.ts'
 import { type ConfigDef, normalizeConfigValue, configTypeIds } from './config-def.ts'
 import {
@@ -13,7 +15,9 @@ import {
 } from './config-sources.ts'
 import { brokerConfigDef, brokerConfigs } from './config-tables.ts'
 import { groupConfigs, internalGroupKeys } from './group-keys.ts'
+import { hasDefaultMinIsr, minIsrKey } from './min-isr-origin.ts'
 import { settingDef } from './settings.ts'
+import { controllerStatePrefix, withSharedSettings } from './shared-settings.ts'
 import { topicDefaultText } from './topic-config.ts'
 import { topicConfigs } from './topic-config-table.ts'
 
@@ -98,17 +102,35 @@ function describeTopicDefaults(
   return defaults
 }
 
+/** Replaces the value of a key whose default depends on the cluster. */
+function withValue(config: DescribedConfig, number: number): DescribedConfig {
+  const value = String(number)
+  const synonyms = config.synonyms.map((each, index) => (index === 0 ? { ...each, value } : each))
+  return { ...config, value, synonyms }
+}
+
+const isMinIsrUnconfigured = ({ configs }: Image): boolean =>
+  hasDefaultMinIsr(configs.get(configKey('broker', '')))
+
+/** `newTopicFactor` is the replication factor of a topic that the image does not have yet. */
 export function describeTopicConfigs(
   image: Image,
-  staticConfig: ReadonlyMap<string, string>,
+  nodeConfig: ReadonlyMap<string, string>,
   topicName: string,
   brokerId: BrokerId,
+  newTopicFactor = 1,
 ): readonly DescribedConfig[] {
+  const staticConfig = withSharedSettings(image, nodeConfig)
+  const partitions = image.topicsByName.get(topicName)?.partitions
   const overrides = image.configs.get(configKey('topic', topicName)) ?? noConfigs
   return describeTopicDefaults(image, staticConfig, brokerId).map(inherited => {
     const { name } = inherited
     const override = overrides.get(name)
-    if (override === undefined) return inherited
+    if (override === undefined) {
+      if (name !== minIsrKey || !isMinIsrUnconfigured(image)) return inherited
+      const value = partitions && reportedMinIsr(unconfiguredMinIsr, partitions)
+      return withValue(inherited, value ?? defaultMinIsr(newTopicFactor))
+    }
     const def = topicConfigs.get(name) as ConfigDef
     const value = normalizeConfigValue(def, override)
     const overrideSynonym = { name, value, source: configSources.DYNAMIC_TOPIC_CONFIG }
@@ -183,17 +205,49 @@ function describeStaticKey(name: string, layers: readonly BrokerConfigLayer[]): 
   return describeConfig(name, def, value, synonyms)
 }
 
+/** Returns the defaults that follow the number of brokers, by key. */
+function clusterSizeDefaults(image: Image): ReadonlyMap<string, number> {
+  const factor = defaultReplicationFactor(image)
+  const defaults = new Map([['default.replication.factor', factor]])
+  for (const keys of internalTopicKeys(image).values()) {
+    if (keys.factorKey !== null) defaults.set(keys.factorKey, factor)
+    if (keys.minIsrKey !== null) defaults.set(keys.minIsrKey, defaultMinIsr(factor))
+  }
+  return defaults
+}
+
 /**
  * Returns every key of one broker, plus any unknown keys that were set dynamically. A null
  * `brokerId` selects the cluster-wide default, and lists only the keys set there.
  */
 export function describeBrokerConfigs(
   image: Image,
+  nodeConfig: ReadonlyMap<string, string>,
+  brokerId: BrokerId | null,
+): readonly DescribedConfig[] {
+  const staticConfig = withSharedSettings(image, nodeConfig)
+  const defaults = clusterSizeDefaults(image)
+  return describeBrokerKeys(image, staticConfig, brokerId).map(config => {
+    if (config.name === minIsrKey && isMinIsrUnconfigured(image)) {
+      const explicitFactor = Number(staticConfig.get('default.replication.factor'))
+      return withValue(config, defaultMinIsr(explicitFactor || defaultReplicationFactor(image)))
+    }
+    const value = defaults.get(config.name)
+    const isDefault = value !== undefined && config.source === configSources.DEFAULT_CONFIG
+    return isDefault ? withValue(config, value) : config
+  })
+}
+
+function describeBrokerKeys(
+  image: Image,
   staticConfig: ReadonlyMap<string, string>,
   brokerId: BrokerId | null,
 ): readonly DescribedConfig[] {
   const layers = brokerConfigLayers(image, staticConfig, brokerId)
-  const dynamic = layers.slice(0, 2).flatMap(layer => [...layer.values.keys()])
+  const dynamic = layers
+    .slice(0, 2)
+    .flatMap(layer => [...layer.values.keys()])
+    .filter(name => !name.startsWith(controllerStatePrefix))
   const staticKeys = [
     ...brokerConfigs.keys(),
     ...authorizerKeys.filter(key => staticConfig.has(key)),

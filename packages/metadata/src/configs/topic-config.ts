@@ -1,9 +1,11 @@
 import { type BrokerId, must } from '@trimaran/common'
 import { configKey, noConfigs } from '../image.ts'
 import type { Image } from '../image-types.ts'
+import { unconfiguredMinIsr } from '../min-isr.ts'
 import { type ConfigDef, type ConfigValue, parseConfigValueOrThrow } from './config-def.ts'
 import { type BrokerConfigLayer, collectSynonyms } from './config-sources.ts'
 import { LayeredCache } from './layered-cache.ts'
+import { hasDefaultMinIsr } from './min-isr-origin.ts'
 import { topicConfigs } from './topic-config-table.ts'
 
 /**
@@ -37,6 +39,7 @@ export interface TopicConfig {
   readonly messageTimestampType: 'CreateTime' | 'LogAppendTime'
   readonly minCleanableDirtyRatio: number
   readonly minCompactionLagMs: number
+  /** May be `unconfiguredMinIsr`, so read it through `effectiveMinIsr` or `reportedMinIsr`. */
   readonly minInsyncReplicas: number
   readonly preallocate: boolean
   /** -1 stands for the local retention size. */
@@ -91,6 +94,8 @@ function resolve(
     else if (base === null)
       config[toCamelCase(name)] = parseConfigValueOrThrow(def, topicDefaultText(def, layers))
   }
+  if (layers.some(({ values }) => hasDefaultMinIsr(values)))
+    config['minInsyncReplicas'] = unconfiguredMinIsr
   return Object.freeze(config) as unknown as TopicConfig
 }
 

@@ -71,7 +71,7 @@ export class SchemaTopic {
     if (topic.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
       // This broker's metadata may be stale, so ask the controller with a validate-only
       // CreateTopics.
-      const result = await this.#requestCreation(1, { validateOnly: true })
+      const result = await this.#requestCreation({ validateOnly: true })
       if (result.errorCode === errorCodes.TOPIC_ALREADY_EXISTS)
         throw new TransientError('this broker does not know the topic yet')
       if (result.errorCode !== errorCodes.INVALID_REPLICATION_FACTOR) this.#check(result)
@@ -225,31 +225,31 @@ export class SchemaTopic {
     return response
   }
 
-  async #requestCreation(replicationFactor: number, { validateOnly = false } = {}) {
+  async #requestCreation({ validateOnly = false } = {}) {
     const configs = Object.entries({
       'cleanup.policy': 'compact',
       'delete.retention.ms': '86400000',
       'flush.messages': '1',
       'max.message.bytes': String(batchBytesMax),
       'message.timestamp.type': 'LogAppendTime',
-      'min.insync.replicas': replicationFactor === 3 ? '2' : '1',
       'unclean.leader.election.enable': 'false',
     }).map(([name, value]) => ({ name, value }))
     const { topics } = await this.#ports.request('any', apis.createTopics, {
-      topics: [{ name: this.name, numPartitions: 1, replicationFactor, assignments: [], configs }],
+      topics: [
+        { name: this.name, numPartitions: 1, replicationFactor: -1, assignments: [], configs },
+      ],
       timeoutMs: brokerTimeoutMs,
       validateOnly,
     })
     return must(topics[0], 'a CreateTopics response must list the topic')
   }
 
-  /** Tries three replicas first, because Metadata omits brokers that are only temporarily down. */
-  async create(replicationFactor = 3): Promise<void> {
-    const result = await this.#requestCreation(replicationFactor)
+  /** The controller chooses the replication factor and `min.insync.replicas`, and maintains them. */
+  async create(): Promise<void> {
+    const result = await this.#requestCreation()
     if (result.errorCode === errorCodes.TOPIC_ALREADY_EXISTS) return
-    if (result.errorCode === errorCodes.INVALID_REPLICATION_FACTOR && replicationFactor > 1)
-      return this.create(replicationFactor - 1)
     this.#check(result)
+    const { replicationFactor } = result
     this.#ports.logEvent('info', 'schemas topic created', { topic: this.name, replicationFactor })
   }
 

@@ -17,6 +17,7 @@ import { EventHistory } from '@trimaran/diagnostics/event-history'
 import { type ClusterState, stateFromSnapshotInSteps } from '@trimaran/diagnostics/cluster-state'
 import { sortedUnique } from '@trimaran/diagnostics/format'
 import { effectiveTopicConfig, Settings } from '@trimaran/metadata'
+import { reportedMinIsr } from '@trimaran/metadata/min-isr'
 import type { Journal } from '../journal/journal.ts'
 import type { ClusterNode } from '../node.ts'
 import type { StatusSources } from '../node/node-status.ts'
@@ -117,7 +118,8 @@ function* topicSnapshots({ image, config, broker }: StatusSources): Steps<TopicS
   yield* scanInSteps(image.topicsById.values(), topic => {
     const { name, partitions } = topic
     const mirror = topic.mirror && { ...topic.mirror, cutover: observer?.cutoverOf(topic) ?? null }
-    const minInSync = effectiveTopicConfig(image, config.properties, name).minInsyncReplicas
+    const { minInsyncReplicas } = effectiveTopicConfig(image, config.properties, name)
+    const minInSync = reportedMinIsr(minInsyncReplicas, partitions)
     topics.push({ name, minInSync, mirror, partitions })
   })
   return topics

@@ -19,8 +19,6 @@ export function buildControllerConfig(
     sessionTimeoutMs: settings.number('broker.session.timeout.ms'),
     detectsUnresponsiveNodes: fencesUnresponsive(settings),
     needsFullSession: (id, hasContacted) => fullSessions().isNeededBy(id, hasContacted),
-    defaultPartitionCount: settings.number('num.partitions'),
-    defaultReplicationFactor: settings.number('default.replication.factor'),
     staticBrokerConfig: config.properties,
     balancesFailovers: settings.boolean('leader.failover.balance.enable'),
     autoLeaderRebalanceEnable: settings.boolean('auto.leader.rebalance.enable'),

@@ -19,6 +19,8 @@ import {
   trimaranConfigs,
   settingDef,
   collectSynonyms,
+  explicitSetting,
+  sharedSettingsOf,
   topicConfigs,
   topicDefaultText,
 } from '@trimaran/metadata'
@@ -42,6 +44,7 @@ export const findOverrides = (sources: OverrideSources): Override[] => [
   ...[...sources.properties].flatMap(
     ([key, text]) => overriddenByPrecedence(sources, key, text) ?? [],
   ),
+  ...overriddenByOtherNode(sources),
   ...overriddenByController(sources),
   ...internalTopics.flatMap(([prefix, name]) => overriddenByInternalTopic(sources, prefix, name)),
   ...overriddenByStoredSecurity(sources),
@@ -112,11 +115,28 @@ function overriddenByPrecedence(
   }
 }
 
-function overriddenByController({ image, properties, controller }: OverrideSources): Override[] {
+/** Of the values that nodes set for a shared key, the safest one applies. */
+function overriddenByOtherNode({ image, properties }: OverrideSources): Override[] {
+  const stored = image.configs.get(configKey('broker', ''))
+  return sharedSettingsOf(properties).flatMap(({ key, value }) => {
+    // The other shared keys are compared with the values that the cluster or a topic has stored.
+    if (!controllerConfigKeys.includes(key) || stored?.has(key) === true) return []
+    const configured = displayValue(key, value)
+    const effective = displayValue(key, explicitSetting(image, properties, key) ?? value)
+    if (configured === effective) return []
+    const remedy = `set ${key}=${configured} on every node that sets it, and restart them`
+    return { key, configured, effective, source: "another node's configuration", remedy }
+  })
+}
+
+function overriddenByController(sources: OverrideSources): Override[] {
+  const { image, properties, controller, nodeId } = sources
   const stored = image.configs.get(configKey('broker', ''))
   if (controller === null) return []
+  // The controller applies the settings that it has recorded for this broker.
+  const reported = new Set(image.brokers.get(nodeId)?.settings?.map(({ key }) => key))
   return controller.settings.flatMap(({ key, value }) => {
-    const text = properties.get(key)
+    const text = reported.has(key) ? undefined : properties.get(key)
     if (text === undefined || !controllerConfigKeys.includes(key) || stored?.has(key) === true)
       return []
     const [configured, effective] = [displayValue(key, text), displayValue(key, value)]

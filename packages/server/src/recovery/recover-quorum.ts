@@ -213,7 +213,10 @@ function recoverRecord(record: MetadataRecord, image: Image): MetadataRecord {
     }
   }
   // The lost entries may have enabled compaction, so `isNeverCompacted` is dropped.
-  if (record.kind === 'topic') return { kind: 'topic', topicId: record.topicId, name: record.name }
+  if (record.kind === 'topic') {
+    const { isNeverCompacted: _dropped, ...topic } = record
+    return topic
+  }
   if (record.kind !== 'mirror') return record
   const { mirror } = record
   const revision = mirror.revision + recoveryEpochMargin
