@@ -218,5 +218,6 @@ function topicRecords(
     key,
     value,
   }))
-  return [{ kind: 'topic', topicId, name }, ...partitions, ...configs]
+  const origin = topic.hasDefaultFactor === true && ({ hasDefaultFactor: true } as const)
+  return [{ kind: 'topic', topicId, name, ...origin }, ...partitions, ...configs]
 }

@@ -7,6 +7,7 @@ import type { BrokerEpoch, BrokerId, LeaderEpoch, Offset, TopicId } from '@trima
 import {
   bool,
   bytes,
+  type Field,
   int,
   ints,
   list,
@@ -43,6 +44,11 @@ const tier: FieldsOf<Tier> = {
 }
 
 const broker = { brokerId: int<BrokerId>(1), brokerEpoch: int<BrokerEpoch>(2) }
+
+/** `TopicImage.hasDefaultFactor` in the backup. Releases before 0.8.0 omit it. */
+const defaultFactorFlag: { readonly hasDefaultFactor?: Field<boolean> } = {
+  hasDefaultFactor: bool(7),
+}
 
 export const tierCalls = {
   /**
@@ -135,6 +141,7 @@ export const tierCalls = {
         replicationFactor: int(4),
         leaderEpoch: int<LeaderEpoch>(5),
         configs: list(6, { name: text(1), value: text(2) }),
+        ...defaultFactorFlag,
       }),
     },
     response: outcome,

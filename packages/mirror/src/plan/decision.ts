@@ -23,6 +23,8 @@ export interface PlannedTopic extends Pick<SourceTopic, 'name' | 'partitionCount
   /** `reuse` turns an existing empty topic into a mirror. */
   readonly action: 'create' | 'reuse' | 'resume'
   readonly replicationFactor: number
+  /** Set if the factor is the target's default, which can follow the number of its brokers. */
+  readonly hasDefaultFactor?: true
   readonly minInSyncReplicas: number
   readonly configs: Readonly<Record<string, string>>
   readonly droppedKeys: readonly string[]
@@ -141,13 +143,16 @@ const minIsrOf = ({ configs }: SourceTopic | TargetTopic): number =>
  */
 function planReplication(source: SourceTopic, target: TargetTopic, brokerCount: number) {
   const isNew = target.partitionCount === 0
-  const preferred = Math.max(source.replicationFactor, target.replicationFactor)
-  const replicationFactor = isNew ? Math.min(brokerCount, preferred) : target.replicationFactor
+  // The target's default also counts the brokers that are down, which `brokerCount` does not.
+  const sourceFactor = isNew ? Math.min(brokerCount, source.replicationFactor) : 0
+  const replicationFactor = Math.max(sourceFactor, target.replicationFactor)
+  const hasDefaultFactor = isNew && replicationFactor === target.replicationFactor
   // A topic that stays writable without one broker must still do so with fewer replicas.
   const spareReplicas = source.replicationFactor > minIsrOf(source) ? 1 : 0
   const copied = isNew ? Math.min(minIsrOf(source), replicationFactor - spareReplicas) : 1
   return {
     replicationFactor,
+    ...(hasDefaultFactor && { hasDefaultFactor }),
     minInSyncReplicas: Math.min(replicationFactor, Math.max(copied, minIsrOf(target))),
   }
 }

@@ -37,11 +37,11 @@ export async function prepareTarget(context: MirrorContext, plan: MirrorPlan): P
 }
 
 async function create(target: ClusterClient, topics: readonly PlannedTopic[]): Promise<void> {
-  const requested = topics.map(({ name, partitionCount, replicationFactor, configs }) => ({
-    name,
-    partitions: partitionCount,
-    replicationFactor,
-    configs: Object.entries(configs),
+  const requested = topics.map(topic => ({
+    name: topic.name,
+    partitions: topic.partitionCount,
+    replicationFactor: topic.hasDefaultFactor ? -1 : topic.replicationFactor,
+    configs: Object.entries(topic.configs),
   }))
   for (const result of await createTopics(target, requested))
     if (result.errorCode !== errorCodes.TOPIC_ALREADY_EXISTS) retryUnlessSuccess(result)

@@ -6,10 +6,12 @@ import { partitionKey, type Steps, schedulerOf } from '@trimaran/common'
 import {
   type ControllerRequests,
   encodeRecords,
+  type Image,
   isRestorable,
   type MetadataRecord,
   type RemoteLog,
   snapshotRecords,
+  targetReplicationFactor,
   withSchemaIdMargin,
 } from '@trimaran/metadata'
 import { aclPermissions, subnetAclsFeature } from '@trimaran/protocol'
@@ -72,10 +74,16 @@ function* restorableRecords(access: AccessPlan): Steps<MetadataRecord[]> {
  * Splits large topics into parts. Every part but the last fills a request, so no request has two
  * parts of the same topic.
  */
-function* topicParts({
-  topics,
-}: RestoreJob): Generator<{ topic: TopicRequest; recordCount: number }> {
+function* topicParts(
+  { topics }: RestoreJob,
+  source: Image,
+): Generator<{ topic: TopicRequest; recordCount: number }> {
   for (const { id: topicId, name, replicationFactor, leaderEpoch, partitions, configs } of topics) {
+    const recorded = source.topicsById.get(topicId)
+    // A topic whose factor the operator has capped for the restore keeps that factor.
+    const hasDefaultFactor =
+      recorded?.hasDefaultFactor === true &&
+      recorded.partitions.every(each => targetReplicationFactor(each) <= replicationFactor)
     const entries = Object.entries(configs).map(([key, value]) => ({ name: key, value }))
     for (let from = 0; from < partitions.length; from += recordsPerRequest) {
       const partitionCount = Math.min(from + recordsPerRequest, partitions.length)
@@ -86,6 +94,7 @@ function* topicParts({
         replicationFactor,
         leaderEpoch,
         configs: entries,
+        hasDefaultFactor,
       }
       yield { topic, recordCount: 1 + entries.length + partitionCount - from }
     }
@@ -114,7 +123,7 @@ export async function applyMetadata(
     await schedulerOf(clock).run({ name: 'restore' }, restorableRecords(access)),
   ))
     await send(records, [])
-  for (const parts of splitIntoRequests(topicParts(job), part => part.recordCount))
+  for (const parts of splitIntoRequests(topicParts(job, image), part => part.recordCount))
     await send(
       [],
       parts.map(({ topic }) => topic),
