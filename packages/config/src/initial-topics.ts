@@ -4,6 +4,7 @@ import { badConfig } from './notices.ts'
 export interface InitialTopic {
   readonly name: string
   readonly partitionCount: number
+  /** −1 selects the cluster default. */
   readonly replicationFactor: number
   readonly configs: readonly { readonly name: string; readonly value: string }[]
 }
@@ -21,10 +22,11 @@ export function parseInitialTopics(text: string, separator = ''): readonly Initi
 
 function parseTopic(item: string): InitialTopic {
   // The part after the third colon may contain colons of its own.
-  const [, name = '', partitions = '1', replicas = '1', rest = ''] =
+  const [, name = '', partitions = '1', replicas, rest = ''] =
     /^([^:]*)(?::([^:]*))?(?::([^:]*))?(?::(.*))?$/s.exec(item) ?? []
-  const [partitionCount, replicationFactor] = [Number(partitions), Number(replicas)]
-  if (name.trim() === '' || !(partitionCount >= 1) || !(replicationFactor >= 1)) {
+  const [partitionCount, replicationFactor] = [Number(partitions), Number(replicas ?? -1)]
+  const hasValidFactor = replicas === undefined || replicationFactor >= 1
+  if (name.trim() === '' || !(partitionCount >= 1) || !hasValidFactor) {
     throw badConfig(`KAFKA_CREATE_TOPICS: '${item}' is not name:partitions:replicas[:policy]`)
   }
   return {

@@ -197,7 +197,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
   const sasl = resolveSaslListeners(given, fromEnvironment.variables, addresses, notices)
   const voterSet = voters ?? (isStandalone ? [{ nodeId, ...addresses.nodeAdvertised }] : [])
   const isSoleVoter = roles.broker && voterSet.length === 1 && voterSet[0]?.nodeId === nodeId
-  const properties = withSingleNodeDefaults(given, isSoleVoter)
+  const properties = knownProperties(given)
   properties.set('node.id', String(nodeId))
   notices.push(...fitToMemory(properties, sources.constrainedBytes ?? 0))
   const directories = resolveDirectories(given)
@@ -208,8 +208,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
   const memory = memoryBudgets(settings)
   const isContainer = fromEnvironment.properties.has('zookeeper.connect')
   const nodeContext = { nodeId, isIdGiven: givenId !== null, isContainer, ...addresses }
-  const multiNodeProperties = withoutSingleNodeDefaults(properties, given)
-  const discovery = isStandalone ? resolveDiscovery(given, nodeContext, multiNodeProperties) : null
+  const discovery = isStandalone ? resolveDiscovery(given, nodeContext) : null
   const givenClusterId = fromEnvironment.clusterId ?? given.get('cluster.id') ?? null
   return {
     nodeId,
@@ -345,37 +344,8 @@ function parseRoles(
   return roles
 }
 
-/**
- * A single node cannot host several replicas of the internal topics. Kafka's single-node sample
- * config also sets these to 1.
- */
-const singleNodeKeys = [
-  'offsets.topic.replication.factor',
-  'transaction.state.log.replication.factor',
-  'transaction.state.log.min.isr',
-]
-
-function withSingleNodeDefaults(
-  given: ReadonlyMap<string, string>,
-  isSoleVoter: boolean,
-): Map<string, string> {
-  const properties = new Map(
-    [...given].filter(([key]) => settingDef(key) !== undefined || isProviderKey(key)),
-  )
-  if (isSoleVoter)
-    for (const key of singleNodeKeys) if (!properties.has(key)) properties.set(key, '1')
-  return properties
-}
-
-const withoutSingleNodeDefaults = (
-  properties: ReadonlyMap<string, string>,
-  given: ReadonlyMap<string, string>,
-): ReadonlyMap<string, string> =>
-  new Map(
-    [...properties].filter(
-      ([key]) => !singleNodeKeys.includes(key) || (given.get(key) ?? '') !== '',
-    ),
-  )
+const knownProperties = (given: ReadonlyMap<string, string>): Map<string, string> =>
+  new Map([...given].filter(([key]) => settingDef(key) !== undefined || isProviderKey(key)))
 
 export function resolveDirectories(given: ReadonlyMap<string, string>): Directories {
   const entries = splitList(given.get('log.dirs') ?? given.get('log.dir') ?? defaultDataDirectory)

@@ -47,8 +47,6 @@ export interface DiscoveryConfig {
   readonly nodeAdvertised: HostPort
   /** The addresses advertised to clients in a multi-broker cluster. */
   readonly advertised: readonly NamedAddress[]
-  /** The properties without the single-node defaults. */
-  readonly properties: ReadonlyMap<string, string>
 }
 
 interface NodeContext extends NodeAddresses {
@@ -81,7 +79,6 @@ const timeoutKeys = ['zookeeper.connection.timeout.ms', 'zookeeper.session.timeo
 export function resolveDiscovery(
   properties: ReadonlyMap<string, string>,
   context: NodeContext,
-  multiNodeProperties: ReadonlyMap<string, string>,
 ): DiscoveryConfig {
   const { nodeId, isIdGiven } = context
   const connect = properties.get('zookeeper.connect') ?? ''
@@ -98,7 +95,6 @@ export function resolveDiscovery(
     mayHaveStandalonePeer: replicationKey === undefined && idHint !== null,
     suggestedVotersSetting: suggestedVotersSetting(properties, context),
     ...interBrokerAddresses(properties, context),
-    properties: multiNodeProperties,
   }
 }
 

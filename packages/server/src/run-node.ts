@@ -559,7 +559,7 @@ async function createInitialTopics(
   node: ClusterNode,
   logEvent: LogEvent,
 ): Promise<void> {
-  const brokerCountMin = Math.max(...initialTopics.map(topic => topic.replicationFactor))
+  const brokerCountMin = Math.max(1, ...initialTopics.map(topic => topic.replicationFactor))
   await node.whenImage(
     image => [...image.brokers.values()].filter(broker => !broker.fenced).length >= brokerCountMin,
   )

@@ -1,7 +1,3 @@
-{{- define "trimaran.defaultMinInsync" -}}
-{{- ternary 2 1 (ge (int .Values.replicas) 3) -}}
-{{- end }}
-
 {{/* The server.properties of a pool. It omits the pod count, so scaling restarts no pods. */}}
 {{- define "trimaran.properties" -}}
 {{- $ := first . -}}
@@ -52,19 +48,11 @@
   "console.enable" (and $isBroker $.Values.console.enabled)
 -}}
 
-{{- $copies := min 3 $.Values.replicas -}}
-{{- $inSync := include "trimaran.defaultMinInsync" $ | int -}}
 {{- $volumeBytes := include "trimaran.bytes" $.Values.persistence.size | int64 -}}
 {{- range $.Values.persistence.additionalVolumes -}}
   {{- with .size }}{{ $volumeBytes = include "trimaran.bytes" . | int64 | min $volumeBytes }}{{ end -}}
 {{- end -}}
 {{- $defaults := dict
-  "default.replication.factor" $copies
-  "offsets.topic.replication.factor" $copies
-  "transaction.state.log.replication.factor" $copies
-  "min.insync.replicas" $inSync
-  "transaction.state.log.min.isr" $inSync
-  "share.coordinator.state.topic.min.isr" $inSync
   "log.segment.bytes" (div $volumeBytes 64 | min 1073741824 | max 1048576)
 -}}
 

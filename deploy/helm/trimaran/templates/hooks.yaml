@@ -20,10 +20,6 @@ Their service account exists only while they run.
 {{- range $user, $wanted := .Values.users }}{{ $_ := set $users $user ($wanted | default dict) }}{{ end }}
 {{- $topics := dict }}
 {{- range $topic, $wanted := .Values.topics }}{{ $_ := set $topics $topic ($wanted | default dict) }}{{ end }}
-{{- $minInsync := get (.Values.config | default dict) "min.insync.replicas" | default (include "trimaran.defaultMinInsync" .) }}
-{{- range .Values.extraEnv }}
-  {{- if regexMatch "^KAFKA_(CFG_)?MIN_INSYNC_REPLICAS$" .name }}{{ $minInsync = .value | default 0 }}{{ end }}
-{{- end }}
 {{- $plan := dict
   "name" $name
   "namespace" .Release.Namespace
@@ -35,7 +31,6 @@ Their service account exists only while they run.
   "replicas" (int .Values.replicas)
   "volumeBytes" (include "trimaran.bytes" .Values.persistence.size | int64)
   "podsChecksum" (join "" $pods | sha256sum)
-  "minInsyncReplicas" (int $minInsync)
   "scaleDown" .Values.scaleDown
   "restartWhileUnready" .Values.restartWhileUnready
   "tlsSecret" (include "trimaran.tlsSecret" .)

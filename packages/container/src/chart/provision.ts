@@ -18,7 +18,6 @@ import {
   withRetries,
 } from './admin-client.ts'
 import type { NamespaceClient } from './kubernetes.ts'
-import { reconcileMinInsync } from './min-insync.ts'
 import {
   readState,
   releaseParameters,
@@ -90,11 +89,7 @@ export async function provision(
         }
       }
       await waitForBrokers(client, release)
-      const { minInsyncReplicas = 0 } = release
-      return [
-        ...(await reconcileTopics(client, release, removed)),
-        ...(minInsyncReplicas > 0 ? await reconcileMinInsync(client, minInsyncReplicas) : []),
-      ]
+      return reconcileTopics(client, release, removed)
     }),
   )
   await finishScaling(run, release, previousState, admin)

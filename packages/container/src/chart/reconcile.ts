@@ -145,7 +145,7 @@ export async function reconcileAccess(
 }
 
 /** Prints `successMessage` on success, or returns the error. Throws if the error is retriable. */
-export function collectErrors(statuses: readonly ItemStatus[], successMessage: string): string[] {
+function collectErrors(statuses: readonly ItemStatus[], successMessage: string): string[] {
   const failed = statuses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
   if (failed === undefined) {
     printLine(printable(successMessage))

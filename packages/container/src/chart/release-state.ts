@@ -47,11 +47,6 @@ export interface ReleaseValues extends ReleaseParameters {
   readonly name: string
   readonly namespace: string
   readonly bootstrapServer: string
-  /**
-   * The configured `min.insync.replicas`. It is 0 if the chart cannot know it, because `extraEnv`
-   * sets it with `valueFrom`. The chart of 0.3.0 omits it.
-   */
-  readonly minInsyncReplicas?: number
   readonly scaleDown: 'drain' | 'refuse'
   readonly restartWhileUnready: boolean
   readonly tlsSecret: string

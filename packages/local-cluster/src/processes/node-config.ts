@@ -31,8 +31,6 @@ export function nodeSettings(state: LocalClusterState, node: LocalNode): Map<str
     .filter(each => each.id !== node.id)
     .map(each => `127.0.0.1:${each.nodePort}`)
     .join(',')
-  const replicas = String(Math.min(3, state.nodes.length))
-  const minInSyncReplicas = state.nodes.length >= 3 ? '2' : '1'
   const listener = `${state.isSecured === true ? 'SASL_SSL' : 'PLAINTEXT'}://127.0.0.1:${node.port}`
   return new Map([
     ['process.roles', 'broker,controller'],
@@ -45,13 +43,6 @@ export function nodeSettings(state: LocalClusterState, node: LocalNode): Map<str
     ['advertised.listeners', listener],
     ['http.listener', `127.0.0.1:${node.httpPort}`],
     ...registryUrlsOf(state, [node]).map(url => ['schema.registry.listener', url] as const),
-    ['default.replication.factor', replicas],
-    ['offsets.topic.replication.factor', replicas],
-    ['transaction.state.log.replication.factor', replicas],
-    ['transaction.state.log.min.isr', minInSyncReplicas],
-    ['share.coordinator.state.topic.min.isr', minInSyncReplicas],
-    // The cluster stores this value at its first start, so nodes that join later cannot change it.
-    ...(initialVoters.length >= 3 ? [['min.insync.replicas', '2'] as const] : []),
     ['group.initial.rebalance.delay.ms', '0'],
     ['group.streams.initial.rebalance.delay.ms', '0'],
   ])

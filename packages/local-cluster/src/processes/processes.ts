@@ -212,7 +212,7 @@ const stoppingFile = (directory: string, id: number): string =>
 /**
  * Stops all nodes, and returns the IDs of those that had to be killed.
  *
- * A cluster that started with fewer than three nodes has min.insync.replicas=1, and therefore no
+ * The partitions of a cluster with fewer than three nodes have min.insync.replicas=1, and so no
  * ELR. Controlled shutdowns would shrink each ISR to one replica, and if that disk were lost, no
  * other could be elected. Its nodes skip them instead, and do not fence those that exit before
  * them, so all are marked before the first is signaled. The initial voters stop first, because a

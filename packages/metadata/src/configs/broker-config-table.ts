@@ -48,7 +48,7 @@ controller.quota.window.size.seconds | int | 1 | R | >=1 | Duration of each samp
 controller.socket.timeout.ms | int | 30000 | R |  | Socket timeout for connections to the controller.
 cordoned.log.dirs | list |  | B |  | Log directories that get no new replicas, or * for all of them.
 create.topic.policy.class.name | class | null | R |  | Java class that validates new topics; not supported.
-default.replication.factor | int | 1 | R |  | Replication factor of topics that are created without one.
+default.replication.factor | int | 1 | R |  | Replication factor of topics that are created without one. If unset, it is the number of brokers, up to 3.
 delete.records.purgatory.purge.interval.requests | int | 1 | R |  | Number of completed DeleteRecords requests between purgatory purges.
 delete.topic.enable | boolean | true | R |  | Whether topics can be deleted.
 early.start.listeners | string | null | R |  | Listeners that open before authorization is ready.
@@ -123,7 +123,7 @@ metric.reporters | list | org.apache.kafka.common.metrics.JmxReporter | C |  | J
 metrics.num.samples | int | 2 | R | >=1 | Number of samples kept per metric.
 metrics.recording.level | string | INFO | R | {INFO,DEBUG,TRACE} | Level of detail of the recorded metrics.
 metrics.sample.window.ms | long | 30000 | R | >=1 | Duration of each metrics sample.
-min.insync.replicas | int | 1 | C | >=1 | Minimum number of in-sync replicas for a write with acks=all to succeed.
+min.insync.replicas | int | 1 | C | >=1 | Minimum number of in-sync replicas for a write with acks=all to succeed. If unset, it is 2 for partitions with at least three replicas, and otherwise 1.
 node.id | int | null | R | >=0 | Unique ID of the node in the cluster.
 num.io.threads | int | 8 | C | >=1 | Maximum number of threads that compress and decompress batches.
 num.network.threads | int | 3 | C | >=1 | Network threads; accepted for compatibility.
@@ -138,7 +138,7 @@ offsets.retention.check.interval.ms | long | 600000 | R | >=1 | Interval between
 offsets.retention.minutes | int | 10080 | R | >=1 | How long committed offsets are kept after their group becomes empty.
 offsets.topic.compression.codec | int | 0 | R |  | Compression codec of the offsets topic: 0 none, 1 gzip, 2 snappy, 3 lz4, 4 zstd.
 offsets.topic.num.partitions | int | 50 | R | >=1 | Partition count of the offsets topic.
-offsets.topic.replication.factor | short | 3 | R | >=1 | Replication factor of the offsets topic.
+offsets.topic.replication.factor | short | 3 | R | >=1 | Replication factor of the offsets topic. If unset, it is the number of brokers, up to 3.
 offsets.topic.segment.bytes | int | 104857600 | R | >=1 | Segment size of the offsets topic.
 principal.builder.class | class | org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder | R |  | Java class that derives the principal of a connection.
 process.roles | list | null | R | [broker,controller] | Roles of the node: broker, controller or both.
@@ -173,9 +173,9 @@ transaction.max.timeout.ms | int | 900000 | R | >=1 | Maximum transaction timeou
 transaction.partition.verification.enable | boolean | true | C |  | Whether a leader verifies that a partition was added to the transaction before accepting its writes.
 transaction.remove.expired.transaction.cleanup.interval.ms | int | 3600000 | R | >=1 | Interval between checks for expired transactional IDs.
 transaction.state.log.load.buffer.size | int | 5242880 | R | >=1 | Bytes read at a time when a coordinator loads its transactions.
-transaction.state.log.min.isr | int | 2 | R | >=1 | Minimum number of in-sync replicas of the transaction state topic.
+transaction.state.log.min.isr | int | 2 | R | >=1 | Minimum number of in-sync replicas of the transaction state topic. If unset, it is 1 while the topic has fewer than three replicas.
 transaction.state.log.num.partitions | int | 50 | R | >=1 | Partition count of the transaction state topic.
-transaction.state.log.replication.factor | short | 3 | R | >=1 | Replication factor of the transaction state topic.
+transaction.state.log.replication.factor | short | 3 | R | >=1 | Replication factor of the transaction state topic. If unset, it is the number of brokers, up to 3.
 transaction.state.log.segment.bytes | int | 104857600 | R | >=1 | Segment size of the transaction state topic.
 transaction.two.phase.commit.enable | boolean | false | R |  | Whether producers may take part in two-phase commits with an external coordinator.
 transactional.id.expiration.ms | int | 604800000 | R | >=1 | Idle time after which a transactional ID expires.

@@ -93,9 +93,9 @@ share.coordinator.cached.buffer.max.bytes | int | 1048588 | C | >=524288 | Maxim
 share.coordinator.load.buffer.size | int | 5242880 | R | >=1 | Bytes read at a time when a share coordinator loads its state.
 share.coordinator.snapshot.update.records.per.snapshot | int | 500 | R | >=0 | Number of update records between snapshots of a share partition's state.
 share.coordinator.state.topic.compression.codec | int | 0 | R |  | Compression codec of the share state topic.
-share.coordinator.state.topic.min.isr | short | 2 | R | >=1 | Minimum number of in-sync replicas of the share state topic.
+share.coordinator.state.topic.min.isr | short | 2 | R | >=1 | Minimum number of in-sync replicas of the share state topic. If unset, it is 1 while the topic has fewer than three replicas.
 share.coordinator.state.topic.num.partitions | int | 50 | R | >=1 | Partition count of the share state topic.
-share.coordinator.state.topic.replication.factor | short | 3 | R | >=1 | Replication factor of the share state topic.
+share.coordinator.state.topic.replication.factor | short | 3 | R | >=1 | Replication factor of the share state topic. If unset, it is the number of brokers, up to 3.
 share.coordinator.state.topic.segment.bytes | int | 104857600 | R | >=1 | Segment size of the share state topic.
 share.coordinator.threads | int | 1 | R | >=1 | Threads of the share coordinator; accepted for compatibility.
 share.coordinator.write.timeout.ms | int | 5000 | R | >=1 | How long the share coordinator's writes wait for replication.

@@ -20,8 +20,6 @@ import { memberStep, type MemberContext } from './roster.ts'
 const pollIntervalMs = 1_000
 /** A joining broker normally receives the metadata log well within this time. */
 const joinTimeoutMs = 20_000
-/** Kafka's default replication factor for internal topics. */
-const internalReplicas = 3
 
 export interface DiscoveryPorts extends StartupWaitPorts {
   readonly random: Random
@@ -81,9 +79,7 @@ export async function discoverCluster(
   // default may be another broker's client port. A data directory from before ZooKeeper discovery
   // (no stored role) has always used that port, and keeps it.
   const needsNodePort = sharedListener === null || role === null
-  const properties = new Map(discovery.properties)
-    .set('node.id', String(nodeId))
-    .set('internal.topics.replicas.min', String(Math.min(brokerCount, internalReplicas)))
+  const properties = new Map(config.properties).set('node.id', String(nodeId))
   return {
     role,
     startPolling: () => {

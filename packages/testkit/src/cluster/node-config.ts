@@ -36,17 +36,11 @@ export function nodeConfig(
     secured?.settings['super.users'] ?? [],
     userConfigs['super.users'] ?? [],
   ].flat()
-  const replicas = String(Math.min(3, options.nodes))
   const first = inMemory ? memoryLogDirectory : dataDirectoryOf(directory ?? '', nodeId)
   const others = Array.from({ length: logDirs - 1 }, (_, index) => `${first}-${index + 2}`)
   const protocol = secured?.protocol ?? 'PLAINTEXT'
   const loaded = loadConfig({
     overrides: {
-      'offsets.topic.replication.factor': replicas,
-      'transaction.state.log.replication.factor': replicas,
-      'transaction.state.log.min.isr': options.nodes >= 3 ? '2' : '1',
-      'share.coordinator.state.topic.min.isr': options.nodes >= 3 ? '2' : '1',
-      'default.replication.factor': replicas,
       'group.initial.rebalance.delay.ms': '0',
       ...(inMemory && { 'log.scrub.enable': 'false' }),
       'group.streams.initial.rebalance.delay.ms': '0',
