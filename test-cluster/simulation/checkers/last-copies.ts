@@ -105,9 +105,9 @@ export class LastCopies {
     this.#disks = disks
   }
 
-  check(logs: Iterable<CommittedLog>): void {
+  check(logs: Iterable<CommittedLog>, invariantId = 'P17'): void {
     for (const [log, { baseOffset }] of this.#missing(logs)) {
-      violated('P17', `${log.name}@${baseOffset} was committed but is no longer on any disk`)
+      violated(invariantId, `${log.name}@${baseOffset} was committed but is no longer on any disk`)
     }
   }
 

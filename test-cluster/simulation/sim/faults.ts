@@ -4,6 +4,7 @@ import { BadDisks } from './bad-disks.ts'
 import { cleanedSuffix } from './disk.ts'
 import { FaultBudget } from './fault-budget.ts'
 import { LogDirFaults } from './log-dirs/log-dir-faults.ts'
+import { mayLosePower } from './machines.ts'
 import { networkFaults } from './network-faults.ts'
 import type { SimNetwork } from './network.ts'
 import type { SimNode } from './node-host.ts'
@@ -36,6 +37,8 @@ export interface NemesisOptions extends RotOptions {
    */
   readonly diskFails: (node: SimNode) => boolean
   readonly areVotersChanging: () => boolean
+  /** Called when all nodes of one machine have lost their unsynced writes. */
+  readonly machineLostPower: () => void
 }
 
 const failingOperations: readonly (readonly DiskOperation[])[] = [
@@ -186,7 +189,7 @@ export class Nemesis {
       case 'cut-power':
         return this.#cutPower(victim)
       case 'blackout':
-        return this.#blackout()
+        return this.#options.swarm.machines ? this.#cutMachine(victim) : this.#blackout()
       case 'stop':
         return this.#stop(victim)
       case 'pause':
@@ -373,6 +376,26 @@ export class Nemesis {
       node.crash(this.#random.pick(lossyModes))
       this.#startLater(node)
     }
+    return true
+  }
+
+  /** Cuts power to the victim's machine, which also empties the page cache of killed nodes. */
+  #cutMachine({ spec: { machine } }: SimNode): boolean {
+    const { nodes, image, machineLostPower } = this.#options
+    const onMachine = nodes.filter(({ spec }) => spec.machine === machine)
+    if (!mayLosePower(onMachine, nodes, image())) return false
+    this.#trace(`blackout of the machine of ${onMachine.map(({ id }) => id).join(' ')}`)
+    for (const node of onMachine) {
+      const mode = this.#random.pick(lossyModes)
+      if (node.isUp) {
+        node.crash(mode)
+        this.#startLater(node)
+      } else if (node.diedUncleanly) {
+        node.lostWrites = true
+        node.disks.crash(mode)
+      }
+    }
+    machineLostPower()
     return true
   }
 

@@ -289,6 +289,9 @@ const focuses = {
     disk: { ...swarm.disk, stallOneIn: 0 },
   }),
 
+  /** Nodes share machines, which lose power. The layout and faults are in `machines.ts`. */
+  machines: swarm => ({ ...hurried(swarm), hasReassignments: swarm.hasReassignments }),
+
   /** Nodes have several disks. The faults and checks are in `log-dirs/`. */
   logDirs: swarm => hurried(swarm, { 'broker.heartbeat.interval.ms': 200 }),
 
@@ -345,7 +348,7 @@ export const isFocusName = (name: string): name is FocusName => Object.hasOwn(fo
 /**
  * One seed in 16 gets the focus `pauses`, because overlapping faults may lose acks=1 records. One
  * in 16 of the others gets `logDirs`, one in 12 of the rest gets `links`, and one in 24 of the
- * remainder gets `rejoins`.
+ * remainder gets `rejoins`. One in 12 of those left gets `machines`.
  */
 export function drawFocus(streams: Streams): FocusName | undefined {
   if (streams.pauses.chance(1, 16)) return 'pauses'
@@ -353,7 +356,8 @@ export function drawFocus(streams: Streams): FocusName | undefined {
   if (streams.maintenance.chance(1, 32)) return 'maintenance'
   if (streams.logDirShare.chance(1, 16)) return 'logDirs'
   if (streams.linkShare.chance(1, 12)) return 'links'
-  return streams.linkShare.chance(1, 24) ? 'rejoins' : undefined
+  if (streams.linkShare.chance(1, 24)) return 'rejoins'
+  return streams.sharedMachines.chance(1, 12) ? 'machines' : undefined
 }
 
 export const focused = (swarm: Swarm, name: FocusName | undefined): Swarm =>

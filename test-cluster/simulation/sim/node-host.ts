@@ -24,6 +24,8 @@ import type { Owner, World } from './world.ts'
 export interface NodeSpec {
   readonly nodeId: NodeId
   readonly clusterId?: string
+  /** Nodes with the same number lose power together. By default each has its own machine. */
+  readonly machine?: number | undefined
   readonly roles: { readonly broker: boolean; readonly controller: boolean }
   readonly voters: readonly NodeId[]
   readonly properties: ReadonlyMap<string, string>
@@ -199,7 +201,7 @@ export class SimNode {
     this.beforeNextStart = null
     try {
       this.node = new ClusterNode({
-        machineId: `machine-${this.id}`,
+        machineId: `machine-${this.spec.machine ?? this.id}`,
         config: {
           nodeId,
           clusterId: this.spec.clusterId ?? clusterId,

@@ -224,9 +224,10 @@ export class Oracle {
     this.#isReplaced = true
   }
 
-  checkLastCopies(): void {
+  checkLastCopies(invariantId?: string): void {
     const { topicsById } = this.metadata.latest
-    this.lastCopies.check([...this.logs.logs.values()].filter(log => topicsById.has(log.topicId)))
+    const logs = [...this.logs.logs.values()].filter(log => topicsById.has(log.topicId))
+    this.lastCopies.check(logs, invariantId)
   }
 
   /**

@@ -175,6 +175,7 @@ export class Simulation {
       nodes: this.#nodes,
       image: () => this.#oracle.metadata.latest,
       diskFails: victim => this.#diskFails(victim),
+      machineLostPower: () => this.#oracle.checkLastCopies('P31'),
       areVotersChanging: () => this.#voterChanges.isUnderWay,
       trace: what => this.#note(0, `! ${what}`),
       mark: what => this.#marks.hit(what),
@@ -389,6 +390,7 @@ export class Simulation {
       spec: {
         nodeId: id,
         ...buildNodeSpec(this.#swarm, id),
+        machine: this.#swarm.machines?.[id - 1],
         properties,
         budgets: this.#swarm.budgets,
         threads: this.#swarm.threads,

@@ -3,6 +3,7 @@ import type { Prng } from '@trimaran/common'
 import { drawFocus, focused, type FocusName } from './focus.ts'
 import { isGroupFocus, withGroups, withStreamsGroup } from './group-profile.ts'
 import { withLogDirs, withLogDirStress } from './log-dirs/profile.ts'
+import { withMachines } from './machines.ts'
 import { withMaintenance } from './maintenance.ts'
 import { withLinkScenario, withWideAreaLinks } from './network-profiles.ts'
 import { withOperators } from './operators/profile.ts'
@@ -100,6 +101,7 @@ export function selectSwarm(streams: Streams, options: SwarmOptions): Swarm {
   else if (focus === 'rejoins') swarm = withRejoins(swarm, streams.links)
   else if (has.wideAreaLinks) swarm = withWideAreaLinks(swarm, streams.links)
   if (focus === 'maintenance') swarm = withMaintenance(swarm, streams.maintenance)
+  if (focus === 'machines') swarm = withMachines(swarm, streams.sharedMachines)
   if (has.tiering) swarm = withTiering(swarm, streams.tiering)
   if (focus === undefined) swarm = limitLoad(swarm)
   return trimmed(drawSlices(swarm, streams), options.trims ?? [])

@@ -63,6 +63,7 @@ export function createRandomStreams(seed: number) {
     links: new Prng(seed, 1_300_085),
     linkFaults: new Prng(seed, 1_300_086),
     maintenance: new Prng(seed, 1_400_097),
+    sharedMachines: new Prng(seed, 1_500_108),
   }
 }
 
@@ -160,6 +161,8 @@ export interface Swarm {
    * loses nothing.
    */
   readonly fsyncs: boolean
+  /** The machine of each node. Without this every node has its own. */
+  readonly machines?: readonly number[]
   readonly fetchTimeoutMs: number
   readonly wallSkewMaxMs: number
   readonly topics: readonly {

@@ -17,10 +17,12 @@ const lookups = at('replication/src/consumer/list-offsets.ts')
 const manager = at('replication/src/replica-manager.ts')
 const flusher = at('replication/src/flusher.ts')
 const partition = at('replication/src/partition.ts')
+const syncPolicy = at('replication/src/leader/sync-policy.ts')
 
 const leaderTest = testIn('replication/test/leader.test.ts')
 const managerTest = testIn('replication/test/manager.test.ts')
 const fsyncTest = testIn('replication/test/fsync.test.ts')
+const syncPolicyTest = testIn('replication/test/sync-policy.test.ts')
 const truncationTest = testIn('replication/test/truncation.test.ts')
 const alterPartitionTest = testIn('controller/test/alter-partition.test.ts')
 const readsTest = testIn('replication/test/reads.test.ts')
@@ -105,6 +107,15 @@ export const replicationMutations = {
         ': this.leading ? this.log.logEndOffset : this.log.writtenEndOffset',
       ),
     ],
+  },
+  noSyncOnOneMachine: {
+    row: null,
+    rule: 'acks=all writes are not synced although all in-sync replicas are on one machine',
+    edits: [syncPolicy("return isUndecided ? 'undecided' : 'one'", "return 'several'")],
+    focus: 'machines',
+    test: syncPolicyTest(
+      'acknowledged records are synced as soon as the ISR shrinks to one machine',
+    ),
   },
   claimBeforeWritten: {
     row: null,
