@@ -50,6 +50,7 @@ import {
   Scrubber,
   type HostedPartition,
   type ReplicationStatus,
+  type SyncMarker,
   type UnverifiedMarker,
 } from '@trimaran/replication'
 import type { CheckStores, BrokerServices } from './api/context.ts'
@@ -89,6 +90,7 @@ export interface BrokerOptions {
   readonly machineId?: string | null | undefined
   /** True if the logs end with the process, so that acks=all writes need no sync. */
   readonly isInMemory?: boolean | undefined
+  readonly syncMarker?: SyncMarker | undefined
   readonly config: BrokerConfig
   /** The interfaces through which the broker reaches its host, which the simulator replaces. */
   readonly ports: {
@@ -480,6 +482,7 @@ function createReplicaManager(
   return new ReplicaManager({
     brokerId: nodeId,
     machineId: options.machineId,
+    syncMarker: options.syncMarker,
     clock,
     random,
     logs,

@@ -111,6 +111,8 @@ export interface LocalFacts extends QuorumFacts {
      * may not describe configs.
      */
     readonly changedSettings: readonly ChangedSetting[] | null
+    /** The previous process synced every `acks=all` write that it committed as a leader. */
+    readonly hadSyncedWrites?: true
   }
   /** A graceful shutdown began. */
   'node.stopping': Record<never, never>

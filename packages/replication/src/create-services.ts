@@ -39,6 +39,7 @@ export function createServices(
     ...base,
     random,
     machineId: options.machineId ?? null,
+    syncMarker: options.syncMarker,
     missingPrefixes: logs.missingPrefixes,
     ...reporting,
     storageErrors,

@@ -260,6 +260,8 @@ export class ReplicaManager {
     configureThrottles(this.#context)
     yield* this.#apply(changes, new Set(), false)
     this.#leaderless.onStarted()
+    // Any earlier, a start that fails would leave a marker that seems to cover the process before.
+    this.#context.syncMarker?.create()
   }
 
   /** Each step changes one replica. Deltas are applied in order, one at a time. */

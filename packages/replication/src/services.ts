@@ -23,7 +23,7 @@ import type { PeerReachability } from './peer-reachability.ts'
 import type { RebuildSpace } from './repair/rebuild-space.ts'
 import type { StalledDirs } from './stalled-dirs.ts'
 import type { StorageErrors } from './storage-errors.ts'
-import type { HungDiskEffects, ReplicaConfig } from './types.ts'
+import type { HungDiskEffects, ReplicaConfig, SyncMarker } from './types.ts'
 
 /** The services that one component uses. */
 export type Services<Name extends keyof AllServices> = Pick<AllServices, Name>
@@ -36,6 +36,7 @@ export interface AllServices {
   readonly brokerId: BrokerId
   /** Brokers with the same ID lose power together. Null if it is unknown. */
   readonly machineId: string | null
+  readonly syncMarker: SyncMarker | undefined
   readonly clock: Clock
   readonly random: Random
   readonly timers: TimerQueue

@@ -56,7 +56,18 @@ export interface ReplicaManagerOptions {
   /** Called when `damagedReplicas()` may have changed. */
   readonly onDamagedReplicasChange?: () => void
   readonly unverifiedMarker?: UnverifiedMarker | null | undefined
+  readonly syncMarker?: SyncMarker | undefined
   readonly tier?: TierOptions
+}
+
+/** Records durably that this process has committed no acks=all write without a sync. */
+export interface SyncMarker {
+  /** While this is true, no such write may be committed. */
+  readonly mayExist: boolean
+  /** Does nothing after `revoke`. */
+  create(): void
+  /** Starts to remove the marker for the rest of this process. */
+  revoke(): void
 }
 
 /** Records durably that the logs may have been written under another metadata log. */

@@ -168,6 +168,7 @@ export class ClusterNode {
             clusterId: config.clusterId,
             machineId: options.machineId,
             isInMemory: options.isInMemory,
+            syncMarker: options.syncMarker,
             config: broker,
             ports: { ...this.#ports, ...objectStorePorts(options) },
             logs,
@@ -239,7 +240,8 @@ export class ClusterNode {
   start(): void {
     const failStop = this.#failStop
     const { properties, configuredKeys } = this.#options.config
-    this.#events.started(properties, () => this.raft.status, configuredKeys)
+    const hadSyncedWrites = this.#options.syncMarker?.wasPresent
+    this.#events.started(properties, () => this.raft.status, configuredKeys, hadSyncedWrites)
     this.#disks.start()
     this.#overrides = new OverrideMonitor(this.#options, this.#ports, this, this.#disks)
     this.#overrides.start()

@@ -13,6 +13,7 @@ import { formatNodeList, formatPartitions } from '../format.ts'
 import { isHandoverEvidence, keptRecordsSinceHandover } from './clean-handover.ts'
 import { isAboutDeletedTopics, isLossEvent } from './data-loss.ts'
 import { isTruncationRestored } from './restored-records.ts'
+import { hadSyncedWrites } from './synced-writes.ts'
 
 const uncheckedReason = ({ isResponsive, hasController, unchecked }: NodeSnapshot) =>
   isResponsive === false ? 'unreachable' : hasController ? unchecked : 'stale'
@@ -79,9 +80,12 @@ const isTruncationEvidence = (event: HistoryEvent): boolean =>
   (event.kind === 'partition.leader' && event.facts.from.length === 0) ||
   (event.kind === 'log.truncated' && event.facts.records !== 0)
 
-/** The events that `keptUnflushedRecords` needs, apart from the outage itself. */
+/** The events that `keptUnflushedRecords` and `wasSynced` need, apart from the outage itself. */
 const isShutdownEvidence = ({ kind }: HistoryEvent): boolean =>
-  kind === 'node.started' || kind === 'broker.unfenced' || kind === 'replica.damaged'
+  kind === 'node.started' ||
+  kind === 'broker.registered' ||
+  kind === 'broker.unfenced' ||
+  kind === 'replica.damaged'
 
 /**
  * Selects the journal events that a health check must read, because past data loss is not visible
@@ -105,23 +109,52 @@ export const dataLossEventFilter = (nowMs: number) => ({
  * log is missing and the previous leaders shut down cleanly, which flushes their logs. The rule
  * `recordsLost` reports the deleted records.
  */
-function keptUnflushedRecords({ time, about }: HistoryEvent, history: EventHistory): boolean {
+function keptUnflushedRecords(election: HistoryEvent, history: EventHistory): boolean {
+  const { time, about } = election
   const corruptions = history.events
     .filter(each => each.kind === 'replica.damaged')
     .filter(each => (each.lastTime ?? each.time) > time - dataLossReportWindowMs)
     .filter(each => sharesPartition(each.about, about))
   if (corruptions.length === 0 || corruptions.some(({ facts }) => facts.reason !== 'missingStart'))
     return false
-  const outages = history.conditions.all
-    .filter(({ event, endMs }) => event.time <= time && (endMs ?? Infinity) >= time)
-    .map(({ event }) => event)
-    .filter(each => each.kind === 'partition.offline')
-    .filter(each => sharesPartition(each.about, about))
+  const outages = outagesEndedBy(election, history)
   return (
     outages.length > 0 &&
     outages.every(outage =>
       outage.facts.from.every(node => restartedCleanly(history, node, outage.time, time)),
     )
+  )
+}
+
+const outagesEndedBy = ({ time, about }: HistoryEvent, history: EventHistory) =>
+  history.conditions.all
+    .filter(({ event, endMs }) => event.time <= time && (endMs ?? Infinity) >= time)
+    .map(({ event }) => event)
+    .filter(each => each.kind === 'partition.offline')
+    .filter(each => sharesPartition(each.about, about))
+
+/**
+ * True if the acks=all writes of the election's partitions were synced before their outage. That
+ * proves nothing about a replica whose files were damaged.
+ */
+function wasSynced(election: HistoryEvent, history: EventHistory): boolean {
+  if (election.kind !== 'partition.leader') return false
+  const outages = outagesEndedBy(election, history)
+  const failovers = history.events.filter(isFailover)
+  return (
+    outages.length > 0 &&
+    outages.every(outage => {
+      const sinceMs = outage.time - deadSuccessorWindowMs
+      const nodes = new Set([...lastLeaders(outage, election, failovers), ...election.facts.to])
+      const isDamage = ({ kind, time, lastTime, about }: HistoryEvent): boolean =>
+        kind === 'replica.damaged' &&
+        (lastTime ?? time) > sinceMs &&
+        sharesPartition(about, election.about)
+      return (
+        !history.events.some(isDamage) &&
+        [...nodes].every(node => hadSyncedWrites(history, node, sinceMs))
+      )
+    })
   )
 }
 
@@ -160,6 +193,7 @@ function unverifiedRecoveries(cluster: ClusterState): string[] {
       isRecoveryElection(each) &&
       nowMs - each.time < dataLossReportWindowMs &&
       !keptUnflushedRecords(each, history) &&
+      !wasSynced(each, history) &&
       !isAboutDeletedTopics(each, cluster),
   )
   if (elections.length === 0) return []
@@ -218,7 +252,7 @@ function unverifiedTruncations(cluster: ClusterState): string[] {
     const election = history.find(each.cause) ?? nearestElection(elections, each, leader)
     if (election?.kind !== 'partition.leader' || election.facts.from.length > 0) return false
     if (keptRecordsSinceHandover(leader, each, election, handoverEvidence)) return false
-    if (isTruncationRestored(each, cluster)) return false
+    if (isTruncationRestored(each, cluster) || wasSynced(election, history)) return false
     return outages.some(
       outage =>
         sharesPartition(outage.about, each.about) &&

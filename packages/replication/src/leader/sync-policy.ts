@@ -6,7 +6,9 @@ import type { Services } from '../services.ts'
 import type { AppendRequest } from '../types.ts'
 import type { LeaderState } from './leader-state.ts'
 
-export type SyncPolicyServices = Services<'brokerId' | 'config' | 'machineId' | 'table'>
+export type SyncPolicyServices = Services<
+  'brokerId' | 'config' | 'machineId' | 'syncMarker' | 'table'
+>
 
 type Header = AppendRequest['partitions'][number]['header']
 
@@ -46,7 +48,8 @@ export class SyncPolicy {
         this.#context.table.image,
         partition.topicName,
         header,
-      ) === true
+      ) === true ||
+      !this.#revokeMarker(partition)
     )
       partition.syncEndOffset = logEndOffset
   }
@@ -58,11 +61,20 @@ export class SyncPolicy {
    */
   syncEndOffset(partition: Partition, isrState: IsrState): Offset {
     const { acksAllEndOffset, syncEndOffset, config } = partition
-    const isExposed =
-      acksAllEndOffset > syncEndOffset &&
-      config.syncsOnOneMachine === true &&
-      this.#spread(partition, isrState) === 'one'
-    return isExposed ? acksAllEndOffset : syncEndOffset
+    if (acksAllEndOffset <= syncEndOffset) return syncEndOffset
+    const spread = config.syncsOnOneMachine === true ? this.#spread(partition, isrState) : null
+    if (spread === 'one') return acksAllEndOffset
+    // Inherited records may be unsynced, so the marker would be wrong for this partition too.
+    if (spread !== 'undecided') this.#revokeMarker(partition)
+    return syncEndOffset
+  }
+
+  /** Returns true once the partition may commit acks=all writes without a sync by this policy. */
+  #revokeMarker({ config }: Partition): boolean {
+    const { syncMarker } = this.#context
+    if (syncMarker === undefined || config.log.flushMessages === 1) return true
+    syncMarker.revoke()
+    return !syncMarker.mayExist
   }
 
   /**

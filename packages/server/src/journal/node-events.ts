@@ -62,6 +62,7 @@ export class NodeEvents {
     properties: ReadonlyMap<string, string>,
     quorum: () => QuorumState,
     configuredKeys?: ReadonlySet<string>,
+    hadSyncedWrites = false,
   ): void {
     const settings = nonSecretSettings(properties)
     const derivedKeys = Object.keys(settings).filter(key => configuredKeys?.has(key) === false)
@@ -79,6 +80,7 @@ export class NodeEvents {
         previous,
         previousVersion: previousStart?.version ?? null,
         changedSettings: previousStart === null ? [] : changesBetween(previousStart, start),
+        ...(hadSyncedWrites && { hadSyncedWrites }),
       },
     })
     this.#scheduleCheck(quorum)

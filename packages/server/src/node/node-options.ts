@@ -1,4 +1,4 @@
-import type { CheckStores } from '@trimaran/broker'
+import type { CheckStores, SyncMarker } from '@trimaran/broker'
 import type {
   Clock,
   ClusterError,
@@ -99,6 +99,8 @@ export interface ClusterNodeOptions {
   readonly machineId?: string | null | undefined
   /** True if `disk` ends with the process, so that acks=all writes need no sync. */
   readonly isInMemory?: boolean | undefined
+  /** Lets a health check rule out lost acks=all writes after a power loss. */
+  readonly syncMarker?: SyncMarker & { readonly wasPresent: boolean }
   /** If absent, fetched records are always read into memory. */
   readonly zeroCopy?: ZeroCopyPort
   /** The bucket of tiered storage. The caller closes it after the node has stopped. */

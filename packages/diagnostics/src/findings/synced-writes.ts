@@ -1,0 +1,24 @@
+import type { NodeId } from '@trimaran/common'
+import type { EventHistory, HistoryEvent } from '../event-history.ts'
+import { affectedNodeOf } from '../node-outages.ts'
+
+/**
+ * True if the node has restarted since `sinceMs`, and had synced every acks=all write that it
+ * committed before. If that holds for a partition's last leaders, then every in-sync replica had
+ * those records on disk, and a power loss cannot have taken them.
+ */
+export function hadSyncedWrites(history: EventHistory, node: NodeId, sinceMs: number): boolean {
+  const events = history.events.filter(each => affectedNodeOf(each) === node)
+  const registrations = events.filter(
+    each => each.kind === 'broker.registered' && each.time > sinceMs,
+  )
+  const starts = events.filter(each => each.kind === 'node.started')
+  const isProven = ({ time }: HistoryEvent): boolean => {
+    const facts = starts.findLast(start => start.time <= time)?.facts
+    // A release without the marker leaves it in place after a rollback.
+    return (
+      facts?.hadSyncedWrites === true && (facts.previousVersion ?? facts.version) === facts.version
+    )
+  }
+  return registrations.length > 0 && registrations.every(isProven)
+}
