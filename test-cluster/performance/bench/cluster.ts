@@ -27,6 +27,8 @@ export const sharedSettings: Settings = {
   'group.initial.rebalance.delay.ms': '0',
   // Free the disk space and page cache of a round's topic before the next round.
   'log.segment.delete.delay.ms': '100',
+  // Kafka's default. Without it, only Trimaran would sync, because the nodes share a machine.
+  'log.flush.interval.messages': '9223372036854775807',
 }
 
 export class TrimaranCluster extends CliCluster implements Cluster {

@@ -11,8 +11,11 @@ const topicKeys: ReadonlyMap<string, string> = new Map([
   ['log.segment.bytes', 'segment.bytes'],
   ['log.roll.ms', 'segment.ms'],
   ['log.flush.interval.messages', 'flush.messages'],
+  ['log.flush.interval.ms', 'flush.ms'],
   ['message.max.bytes', 'max.message.bytes'],
 ])
+const unsyncedWarning =
+  'Unless flush.messages is 1, a power failure can then lose acks=all writes whose replicas share a machine.'
 const asTopicKey = (key: string): string => topicKeys.get(key) ?? key
 
 /** `replicas` is the topic's replication factor; null for a broker config. */
@@ -47,7 +50,9 @@ export function settingWarnings(key: string, rawValue: string, replicas: number 
         ? [`An active partition will roll a new segment every ${formatDuration(number)}.`]
         : []
     case 'flush.messages':
-      return number === 1 ? ['Each write then waits for an fsync.'] : []
+      return [number === 1 ? 'Each write then waits for an fsync.' : unsyncedWarning]
+    case 'flush.ms':
+      return [unsyncedWarning]
     default:
       return []
   }
