@@ -1,5 +1,5 @@
 import { errorCodes } from '@trimaran/protocol'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import {
   replicaConfig,
   startedCluster,
@@ -126,4 +126,35 @@ test('a follower that returns syncs its log before it joins the ISR', async () =
   endSyncs()
   await cluster.clock.run(100)
   expect(cluster.replica(1)?.isr).toEqual([1, 2, 3])
+})
+
+test('a covered transaction write is synced on all replicas, on any machines', async () => {
+  const machines = ['a', 'b', 'c']
+  const cluster = await startedCluster({
+    ...defaults,
+    machines,
+    isSyncedTransactionWrite: () => true,
+  })
+  expect((await write(cluster)).value).toMatchObject({ errorCode: errorCodes.NONE })
+  expect(syncedEnds(cluster)).toEqual([1, 1, 1])
+})
+
+test('a replica on another machine does not count while a reassignment may remove it', async () => {
+  const cluster = await onMachines(['a', 'a', 'b'])
+  await write(cluster)
+  const { topicId } = cluster.log(1)
+  cluster.commit({ kind: 'partitionChange', topicId, partition: 0, removingReplicas: [3] })
+  await write(cluster)
+  expect(syncedEnds(cluster)).toEqual([2, 2, 2])
+})
+
+test('no unsynced write is committed until the sync marker is gone', async () => {
+  const syncMarker = { mayExist: true, create: vi.fn(), revoke: vi.fn() }
+  const cluster = await startedCluster({ ...defaults, syncMarker })
+  expect(syncMarker.revoke).not.toHaveBeenCalled()
+  await write(cluster)
+  expect(syncMarker.revoke).toHaveBeenCalled()
+  syncMarker.mayExist = false
+  expect((await write(cluster)).value).toMatchObject({ errorCode: errorCodes.NONE })
+  expect(syncedEnds(cluster)).toEqual([1, 1, 1])
 })

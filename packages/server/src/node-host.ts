@@ -45,6 +45,7 @@ import {
   openSasl,
   openStore,
 } from './open-host-parts.ts'
+import { SyncMarkerFile } from './sync-marker.ts'
 
 /**
  * The open storage of a node. `close` makes everything durable; `abandon` leaves it as a killed
@@ -352,9 +353,12 @@ export class NodeHost {
   }
 
   #machineOptions() {
-    const isInMemory = this.#storage.isInMemory === true
+    const { isInMemory, logDirectory } = this.#storage
     // Outside Linux, the machine ID takes a subprocess, which would slow down test clusters.
-    return { isInMemory, machineId: isInMemory ? null : currentMachineId() }
+    if (isInMemory) return { isInMemory }
+    const isCopied = this.#copyGuard?.isCopied === true
+    const syncMarker = new SyncMarkerFile(logDirectory, isCopied, this.#options.logEvent)
+    return { machineId: currentMachineId(), syncMarker }
   }
 
   #tieringOptions() {

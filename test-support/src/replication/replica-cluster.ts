@@ -23,6 +23,7 @@ import type {
   FetchResult,
   HostedPartition,
   ReplicaConfig,
+  SyncMarker,
 } from '../../../packages/replication/src/types.ts'
 import { IsrController } from './isr-controller.ts'
 import { SlowDisk } from './slow-disk.ts'
@@ -47,7 +48,10 @@ export const replicaConfig = (
 })
 
 /** `machines` has the machine ID of each broker. */
-type ClusterConfig = ReplicaConfig & { readonly machines?: readonly (string | null)[] }
+type ClusterConfig = ReplicaConfig & {
+  readonly machines?: readonly (string | null)[]
+  readonly syncMarker?: SyncMarker
+}
 
 class ClusterNode {
   readonly id: BrokerId
@@ -83,6 +87,7 @@ class ClusterNode {
     this.manager = new ReplicaManager({
       brokerId: id,
       machineId: config.machines?.[id - 1],
+      syncMarker: config.syncMarker,
       clock,
       random: new Prng(id),
       logs: this.logs,

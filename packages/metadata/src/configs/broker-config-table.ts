@@ -77,8 +77,8 @@ log.cleanup.policy | list | delete | C | [delete,compact] | Default cleanup poli
 log.dir | list | /tmp/kafka-logs | R |  | Data directory, if log.dirs is not set.
 log.dir.failure.timeout.ms | long | 30000 | R | >=1 | How long a broker tries to report a failed log directory to the controller before it shuts down.
 log.dirs | list | null | R |  | Log directories, usually one per disk. Takes precedence over log.dir.
-log.flush.interval.messages | long | 9223372036854775807 | C | >=1 | Number of records written to a log between fsyncs.
-log.flush.interval.ms | long | null | C |  | Maximum time before a record is fsynced.
+log.flush.interval.messages | long | 9223372036854775807 | C | >=1 | Number of records written to a log between fsyncs. Setting it replaces the default fsync of acks=all writes on one machine.
+log.flush.interval.ms | long | null | C |  | Maximum time before a record is fsynced. Setting it turns off the default fsync of acks=all writes on one machine.
 log.flush.offset.checkpoint.interval.ms | int | 60000 | R | >=0 | Interval between checkpoints of the recovery point.
 log.flush.scheduler.interval.ms | long | 9223372036854775807 | R |  | Maximum time before a record is fsynced, if log.flush.interval.ms is not set.
 log.flush.start.offset.checkpoint.interval.ms | int | 60000 | R | >=0 | Interval between checkpoints of the log start offsets.

@@ -14,8 +14,8 @@ compression.zstd.level | int | 3 | compression.zstd.level | -131072..22 | Compre
 delete.retention.ms | long | 86400000 | log.cleaner.delete.retention.ms | >=0 | How long a compacted topic keeps tombstones, so that slow readers see the deletion.
 errors.deadletterqueue.group.enable | boolean | false |  |  | Allows share groups to use this topic as their dead-letter queue.
 file.delete.delay.ms | long | 60000 | log.segment.delete.delay.ms | >=0 | Time between marking a file as deleted and removing it.
-flush.messages | long | 9223372036854775807 | log.flush.interval.messages | >=1 | Number of records that start an fsync. Writes wait for it only if this is 1, which makes every acknowledged record survive a power loss.
-flush.ms | long | 9223372036854775807 | log.flush.interval.ms log.flush.scheduler.interval.ms | >=0 | Maximum time before a record is fsynced.
+flush.messages | long | 9223372036854775807 | log.flush.interval.messages | >=1 | Number of records that start an fsync. Writes wait for it only if this is 1. If no flush setting is set, acks=all waits for an fsync while all in-sync replicas are on one machine.
+flush.ms | long | 9223372036854775807 | log.flush.interval.ms log.flush.scheduler.interval.ms | >=0 | Maximum time before a record is fsynced. Setting it turns off the default fsync of acks=all writes on one machine.
 follower.replication.throttled.replicas | list |  |  | replicas | Replicas that are throttled on the follower side, as partition:broker, or * for all.
 index.interval.bytes | int | 4096 | log.index.interval.bytes | >=0 | Bytes of log data between offset index entries.
 leader.replication.throttled.replicas | list |  |  | replicas | Replicas that are throttled on the leader side, as partition:broker, or * for all.
