@@ -107,7 +107,7 @@ test('the configuration has the defaults of Kafka and rejects invalid values', (
     logDirFailureTimeoutMs: 30_000,
     replication: { replicaLagTimeMaxMs: 30_000, replicaFetchMaxBytes: 1_048_576 },
     groups: { initialRebalanceDelayMs: 3000, offsetsRetentionMs: 604_800_000 },
-    consumerOffsetsTopic: { partitionCount: 50, replicationFactor: 3 },
+    consumerOffsetsTopic: { partitionCount: 50, replicationFactor: -1 },
   })
   const given = brokerConfig(
     new Map([
