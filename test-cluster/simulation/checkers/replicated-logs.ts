@@ -31,6 +31,8 @@ export class ReplicatedLogs {
   readonly changed = new Set<CommittedLog>()
   readonly starts = new LogStarts()
   truncations = 0
+  /** Called when a leader commits records, with the size of its ISR. */
+  onCommit: ((replica: ReplicaView, inSyncCount: number) => void) | null = null
   /** The checkers of coordinators, in a cluster with transactions or the new types of groups. */
   readonly watches: LogWatch[] = []
   /** Counts logs with offset gaps, for the coverage points in coverage-points.ts. */
@@ -281,6 +283,7 @@ export class ReplicatedLogs {
           `leader ${mirror.nodeId} commits ${log.name} to ${highWatermark} before it has written that far`,
         )
       }
+      if (leading !== null) this.onCommit?.(replica, leading.isrState.isr.size)
       this.#commit(mirror, highWatermark)
       this.changed.add(log)
     }

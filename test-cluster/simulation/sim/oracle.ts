@@ -9,6 +9,7 @@ import { JournalChecker } from '../checkers/journal.ts'
 import { LastCopies } from '../checkers/last-copies.ts'
 import { LeaderLeases } from '../checkers/leader-leases.ts'
 import { MetadataChecker } from '../checkers/metadata.ts'
+import { OneDiskLoss } from '../checkers/one-disk-loss.ts'
 import { QuorumProperties } from '../checkers/quorum.ts'
 import { ReplicatedLogs } from '../checkers/replicated-logs.ts'
 import { checkStoredSequences } from '../checkers/stored-sequences.ts'
@@ -51,6 +52,8 @@ export class Oracle {
   readonly logDirs: LogDirChecker | null
   /** This is null in a cluster without tiered storage. */
   readonly tier: TierChecker | null = null
+  /** This is null if the seed configures replication. */
+  readonly oneDiskLoss: OneDiskLoss | null
   readonly #replicationQuorum = new ReplicationQuorum()
   readonly #healthyFollowers: HealthyFollowers | null
   readonly #world: World
@@ -98,6 +101,11 @@ export class Oracle {
       })
     this.groups = options.groups && new GroupChecker(this.logs, options.groups)
     this.logs.watches.push(...[this.transactions, this.groups].filter(watch => watch !== null))
+    const chosenTopics = swarm.topics.filter(topic => topic.replicationFactor !== -1)
+    this.oneDiskLoss = swarm.defaultReplication
+      ? new OneDiskLoss(chosenTopics.map(({ name }) => name))
+      : null
+    this.logs.onCommit = (replica, inSyncCount) => this.oneDiskLoss?.onCommit(replica, inSyncCount)
     this.#world = world
     this.#nodes = nodes
     this.#healthyFollowers = createHealthyFollowers(swarm, nodes, options.network)
@@ -260,6 +268,7 @@ export class Oracle {
     if (isNews && this.#compacts) this.#notePolicies()
     if (isNews) this.transactions?.onImage(this.metadata.latest)
     if (isNews) this.groups?.onImage(this.metadata.latest)
+    if (isNews) this.oneDiskLoss?.onImage(this.metadata.latest)
     this.tier?.look(view)
     this.logs.look(view)
     this.transactions?.stableOffsets.look(view)

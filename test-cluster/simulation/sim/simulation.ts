@@ -34,6 +34,7 @@ import { SimObjectStore } from './tiering/object-store.ts'
 import { TierPhases } from './tiering/tier-phases.ts'
 import { fieldsText, Trace } from './trace.ts'
 import type { TrimName } from './trims.ts'
+import { warmUp } from './warm-up.ts'
 import { Workload } from './workload.ts'
 import { Owner, World } from './world.ts'
 import { gaveUpAtStop } from './volumes.ts'
@@ -85,8 +86,6 @@ const recoveryMaxMs = 60_000
  * This time is enough for twenty thousand records, even if a fetch returns only a few at a time.
  */
 const finalReadsMaxMs = 120_000
-/** The time in which all brokers must be up and the topics created. */
-const warmUpMaxMs = 30_000
 /** Allows for a coordinator moving to its preferred leader, and for a lost request timing out. */
 const lastMovesMs = 10_000
 const traceLinesMax = 200
@@ -251,8 +250,7 @@ export class Simulation {
     const tier = this.#store && new TierPhases(stage, this.#store, this.#streams.tiering)
     if (tier) this.#every(restorePlanEveryUs, () => void tier.checkRestorePlan())
     bootstrapCluster(stage)
-    this.#workload.start()
-    this.#runUntil('warm-up', warmUpMaxMs, () => this.#workload.isReady)
+    warmUp(stage, this.#workload)
     this.#note(0, '== faults')
     const { logDirs } = this.#oracle
     logDirs?.setFaultsActive(true)

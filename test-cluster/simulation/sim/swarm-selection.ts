@@ -1,5 +1,6 @@
 /** Selects the optional features of a seed, and applies the run's focus and trims. */
 import type { Prng } from '@trimaran/common'
+import { withDefaultReplication } from './default-replication.ts'
 import { drawFocus, focused, type FocusName } from './focus.ts'
 import { isGroupFocus, withGroups, withStreamsGroup } from './group-profile.ts'
 import { withLogDirs, withLogDirStress } from './log-dirs/profile.ts'
@@ -68,6 +69,7 @@ function drawFeatures(streams: Streams, options: SwarmOptions, focus: FocusName 
     adaptiveTimeouts: draw(streams.timeouts, 4) && focus === undefined,
     narrowLinks: draw(streams.bandwidth, 16) && focus === undefined,
     wideAreaLinks: draw(streams.links, 4) && focus === undefined,
+    defaultReplication: draw(streams.defaultReplication, 3) && focus === undefined,
   }
 }
 
@@ -103,6 +105,9 @@ export function selectSwarm(streams: Streams, options: SwarmOptions): Swarm {
   if (focus === 'maintenance') swarm = withMaintenance(swarm, streams.maintenance)
   if (focus === 'machines') swarm = withMachines(swarm, streams.sharedMachines)
   if (has.tiering) swarm = withTiering(swarm, streams.tiering)
+  // A broker whose directories have all failed or are cordoned gets no replicas of new topics.
+  if (has.defaultReplication && !has.logDirs && swarm.brokerCount >= 3)
+    swarm = withDefaultReplication(swarm, streams.defaultReplication)
   if (focus === undefined) swarm = limitLoad(swarm)
   return trimmed(drawSlices(swarm, streams), options.trims ?? [])
 }

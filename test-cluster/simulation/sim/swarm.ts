@@ -64,6 +64,7 @@ export function createRandomStreams(seed: number) {
     linkFaults: new Prng(seed, 1_300_086),
     maintenance: new Prng(seed, 1_400_097),
     sharedMachines: new Prng(seed, 1_500_108),
+    defaultReplication: new Prng(seed, 1_600_141),
   }
 }
 
@@ -163,6 +164,8 @@ export interface Swarm {
   readonly fsyncs: boolean
   /** The machine of each node. Without this every node has its own. */
   readonly machines?: readonly number[]
+  /** Set if nobody configures replication. The other brokers may be cordoned at first. */
+  readonly defaultReplication?: { readonly startsWithOneBroker: boolean }
   readonly fetchTimeoutMs: number
   readonly wallSkewMaxMs: number
   readonly topics: readonly {

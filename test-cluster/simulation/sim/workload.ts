@@ -60,6 +60,8 @@ export class Workload {
   readonly groups: GroupWorkload | null
   /** True once all topics exist and the clients have started. */
   isReady = false
+  /** True while all brokers but the first are kept from getting replicas. */
+  hasCordonedBrokers = false
   readonly #shared: ClientWorld
   readonly #swarm: Swarm
   readonly #random: Prng
@@ -98,6 +100,10 @@ export class Workload {
     return this.#swarm.hasAdmin ? [...this.topics, churnTopic] : this.topics
   }
 
+  get #replicationFactor(): number {
+    return this.#swarm.defaultReplication ? -1 : 3
+  }
+
   /** The names of clients that still have operations in progress. */
   get busy(): readonly string[] {
     const producers = this.producers.filter(({ isIdle }) => !isIdle)
@@ -132,6 +138,7 @@ export class Workload {
 
   async #begin(): Promise<void> {
     await this.#adminClient.negotiateVersions()
+    if (this.#swarm.defaultReplication?.startsWithOneBroker) await this.#cordonOthers(true)
     // Configure the share group first, so that any leader that knows a topic also has these
     // configs.
     if (this.groups !== null) await this.groups.admin.configure()
@@ -141,7 +148,7 @@ export class Workload {
       await this.admin.create({
         name: deadLetterTopic,
         partitionCount: 2,
-        replicationFactor: 3,
+        replicationFactor: this.#replicationFactor,
         configs,
       })
     }
@@ -153,12 +160,13 @@ export class Workload {
       await this.admin.create({
         name: copiesTopic,
         partitionCount: 1,
-        replicationFactor: 3,
+        replicationFactor: this.#replicationFactor,
         configs,
       })
       for (const [name, client] of this.#transactions.clients) this.#spawn(name, client.run())
     }
     this.isReady = true
+    if (this.hasCordonedBrokers) this.#spawn('growth', this.#addBrokers())
     for (let at = 0; at < this.#swarm.producers; at++) this.#produce(at, -1, true)
     for (let at = 0; at < this.#swarm.plainProducers; at++) {
       const acks = this.#swarm.keepsAcksOne ? 1 : this.#random.pick([-1, 1, 0] as const)
@@ -209,6 +217,20 @@ export class Workload {
     }
   }
 
+  async #cordonOthers(isCordoned: boolean): Promise<void> {
+    for (const nodeId of [...this.#shared.nodes.keys()].slice(1)) {
+      await this.admin.cordon(nodeId, isCordoned)
+      await this.#adminClient.sleep(this.#random.pick([0, 300]))
+    }
+    this.hasCordonedBrokers = isCordoned
+  }
+
+  /** To the controller, this is like brokers that join once the topics have records. */
+  async #addBrokers(): Promise<void> {
+    await this.#adminClient.sleep(this.#random.between(200, 1_500))
+    await this.#cordonOthers(false)
+  }
+
   #produce(at: number, acks: -1 | 0 | 1, isIdempotent: boolean): void {
     // Two names can only collide if both topics have records.
     const twins = this.#swarm.operators?.ignoresCase ? [this.topics[0], this.topics.at(-1)] : []
@@ -250,7 +272,7 @@ export class Workload {
           await admin.create({
             name: churnTopic,
             partitionCount: random.between(1, 3),
-            replicationFactor: 3,
+            replicationFactor: this.#replicationFactor,
             configs: this.#swarm.tiering ? drawTieredConfigs(random) : [],
           })
           break
@@ -272,13 +294,15 @@ export class Workload {
   /**
    * The minimum replica count after a reassignment, so that a corrupt replica can be replaced. With
    * only min.insync.replicas replicas, the corrupt one would stay in the ELR because no other could
-   * join the ISR, and the controller must be able to trust ELR members.
+   * join the ISR, and the controller must be able to trust ELR members. The default minimum ISR
+   * also needs three replicas.
    */
   get #replicasKept(): number {
     const rots = this.#swarm.faults.some(
       ({ kinds }) => kinds.includes('rot-records') || kinds.includes('fail-reads'),
     )
-    return rots || this.#swarm.operators?.zeroes === true ? replicasMin + 1 : 0
+    const { operators, defaultReplication } = this.#swarm
+    return rots || operators?.zeroes === true || defaultReplication ? replicasMin + 1 : 0
   }
 
   async #reassign(): Promise<void> {

@@ -133,6 +133,20 @@ export class Admin {
     if (response?.responses[0]?.errorCode === errorCodes.NONE) this.#count('configs', client)
   }
 
+  /** Retries until the broker is cordoned or uncordoned. */
+  async cordon(nodeId: number, isCordoned: boolean): Promise<void> {
+    const client = this.#client
+    const configs = [{ name: 'cordoned.log.dirs', value: '*', configOperation: isCordoned ? 0 : 1 }]
+    const resources = [{ resourceType: 4, resourceName: `${nodeId}`, configs }]
+    for (;;) {
+      const response = await responseOrNull(
+        client.call(nodeId, apis.incrementalAlterConfigs, { resources, validateOnly: false }),
+      )
+      if (response?.responses[0]?.errorCode === errorCodes.NONE) return
+      await client.sleep(client.random.between(50, 200))
+    }
+  }
+
   /** Cancels the ongoing reassignment if `replicas` is null. */
   async reassign(
     client: KafkaClient,

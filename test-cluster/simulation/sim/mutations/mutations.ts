@@ -1,6 +1,7 @@
 import { accessMutations } from './access-mutations.ts'
 import { compactionMutations } from './compaction-mutations.ts'
 import { controlMutations } from './control-mutations.ts'
+import { defaultReplicationMutations } from './default-replication-mutations.ts'
 import { diskMutations } from './disk-mutations.ts'
 import { groupMutations } from './group-mutations.ts'
 import { handoverMutations } from './handover-mutations.ts'
@@ -29,6 +30,7 @@ const all = {
   ...replicationMutations,
   ...handoverMutations,
   ...isrMutations,
+  ...defaultReplicationMutations,
   ...leaseMutations,
   ...linkMutations,
   ...logMutations,
