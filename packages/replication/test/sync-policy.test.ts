@@ -149,7 +149,7 @@ test('a replica on another machine does not count while a reassignment may remov
 })
 
 test('no unsynced write is committed until the sync marker is gone', async () => {
-  const syncMarker = { mayExist: true, create: vi.fn(), revoke: vi.fn() }
+  const syncMarker = { mayExist: true, create: vi.fn<() => void>(), revoke: vi.fn<() => void>() }
   const cluster = await startedCluster({ ...defaults, syncMarker })
   expect(syncMarker.revoke).not.toHaveBeenCalled()
   await write(cluster)
