@@ -59,6 +59,16 @@ test.each([
   },
 )
 
+test('a revocation ends a login that succeeded before it, but has not been stored yet', async () => {
+  const { host, sessions, logIn } = start(sasl)
+  host.logIn = async () => {
+    sessions.revokePassword('1')
+    return { principal: 'User:alice', endsMs: Infinity, passwordId: '1' }
+  }
+  await expect(logIn('alice')).rejects.toMatchObject({ status: 401 })
+  expect(host.sessionStore.sessions.size).toBe(0)
+})
+
 test('console.read.only puts a ceiling on a user too', async () => {
   const { ceilingOf, logIn } = start(sasl, { isReadOnly: true })
   expect(await ceilingOf(bearer(await logIn('alice')))).toEqual(reader)

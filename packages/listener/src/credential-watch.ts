@@ -84,7 +84,8 @@ export class CredentialWatch {
           'hex',
         ),
       )
-      const isDeleted = after === ''
+      // In a snapshot, a changed password may belong to a new user of the same name.
+      const isDeleted = delta.hasDeletedCredential(user, mechanism) ?? before !== after
       if (isDeleted || before !== after) this.#revokePassword(entry)
       if (isDeleted) this.#closeConnections(entry)
     }

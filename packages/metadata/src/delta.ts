@@ -17,6 +17,7 @@ import type { MapEditor } from './persistent-map.ts'
 import type { MetadataRecord, PartitionChangeRecord, ReplicaDeletionRecord } from './records.ts'
 import { deletionKey, replicaStateOfDeletion } from './replica-states.ts'
 import { MutableSecurityImage } from './security-image.ts'
+import type { ScramMechanism } from './security-records.ts'
 import { internOverrides } from './intern.ts'
 import { StateChangeLog, type TransitionListener } from './state-change-log.ts'
 import { discardedRemoteLog, emptyRemoteLog, type RemoteLog, type Tier } from './tier-types.ts'
@@ -106,6 +107,8 @@ export class Delta {
   readonly #brokerOverrides = new Map<string, Map<string, string>>()
   /** Replicas of removed topics whose deletion record must follow in the same entry. */
   readonly #awaitingDeletionRecord = new Map<string, number[]>()
+  /** The SCRAM credentials that records have deleted. Null for a comparison, which has no records. */
+  #deletedCredentials: Set<string> | null = new Set()
   #image: Image | null = null
 
   constructor(base: Image, listener?: TransitionListener) {
@@ -144,6 +147,14 @@ export class Delta {
   /** A live view of the base plus everything replayed so far. */
   get view(): Image {
     return this.#image ?? this.#mutableImage
+  }
+
+  /**
+   * Returns whether a record has deleted the credential, even if a later one created it again.
+   * Returns null for the comparison with a snapshot, which has no history.
+   */
+  hasDeletedCredential(user: string, mechanism: ScramMechanism): boolean | null {
+    return this.#deletedCredentials?.has(`${mechanism} ${user}`) ?? null
   }
 
   replay(record: MetadataRecord): void {
@@ -199,6 +210,9 @@ export class Delta {
         return this.#setMirror(record)
       case 'noOp':
         return
+      case 'removeScramCredential':
+        this.#deletedCredentials?.add(`${record.mechanism} ${record.user}`)
+        return this.#mutableImage.replaySecurity(record)
       default:
         return this.#mutableImage.replaySecurity(record)
     }
@@ -237,6 +251,7 @@ export class Delta {
   static fromComparison(base: Image, image: Image, changes: ImageChanges): Delta {
     const delta = new Delta(base)
     delta.#changes = changes
+    delta.#deletedCredentials = null
     delta.#image = image
     return delta
   }

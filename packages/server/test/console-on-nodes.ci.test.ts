@@ -146,15 +146,16 @@ describe('a secured cluster', () => {
     await secured.createTopic({ name: 'hidden', replicationFactor: 1 })
     const namesFor = async (isObserver: boolean) => {
       const who = { principal: 'User:trimaran-console', isObserver }
-      const { topics } = await relay(
+      const response = await relay(
         apis.metadata,
         4,
         { topics: null, allowAutoTopicCreation: false },
         who,
       )
-      return topics.map(({ name }) => name)
+      return response.topics?.map(({ name }) => name) ?? response
     }
-    expect([await namesFor(false), await namesFor(true)]).toEqual([[], ['hidden']])
+    expect(await namesFor(false)).toMatch(/User:trimaran-console has no password/)
+    expect(await namesFor(true)).toEqual(['hidden'])
   })
 })
 
@@ -167,7 +168,7 @@ test('the worker starts on the first visit and exits when idle or on failure, an
       account: { user: 'a', password: 'b' },
       mechanisms: [],
     },
-    host: { endpoints: [], node: null, registry: null },
+    host: { endpoints: [], node: null, registry: null, listener: { sasl: null } },
     key: null,
     logEvent: (_level, phrase) => lines.push(phrase),
     idleMs: 200,

@@ -5,6 +5,7 @@ import { serveConsole } from '@trimaran/console/serve'
 import { apis, encodeRequest, errorCodes } from '@trimaran/protocol'
 import { startCluster } from '@trimaran/testkit'
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { Audit } from '../../broker/src/access/audit.ts'
 
 vi.setConfig({ testTimeout: 60_000 })
 const [sha256, sha512] = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
@@ -179,10 +180,12 @@ describe('producing over HTTP', () => {
   const produce = (user: string, topic: string, text: string) =>
     post(`${api}/actions/produce`, { input: { topic, value: { text } } }, basic(user))
 
-  test('records share a few producer IDs, and a failed one costs no later record', async () => {
+  test('records share a few producer IDs and cause no denial, and a failed one costs no other', async () => {
     await cluster.createTopic({ name: 'small', configs: { 'max.message.bytes': '1000' } })
     await setPassword('hook', 'secret')
     await allow('hook', 2, 'small', 4)
+    const audit = vi.spyOn(Audit.prototype, 'record')
+    onTestFinished(() => audit.mockRestore())
     const offsets = []
     for (let round = 0; round < 2; round++) {
       const sending = Array.from({ length: 12 }, () => produce('hook', 'small', 'a'))
@@ -191,6 +194,8 @@ describe('producing over HTTP', () => {
       expect((await produce('hook', 'small', 'a'.repeat(2000))).status).toBe(400)
     }
     expect(offsets.toSorted((a, b) => a - b)).toEqual([...Array(24).keys()])
+    const decisions = audit.mock.calls.filter(([{ principal }]) => principal === 'User:hook')
+    expect(new Set(decisions.map(([, { isAllowed }]) => isAllowed))).toEqual(new Set([true]))
     const leader = await admin.broker(cluster.leaderOf('small', 0))
     const { topics } = await leader.request(apis.describeProducers, {
       topics: [{ name: 'small', partitionIndexes: [0] }],

@@ -2,6 +2,7 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { type AddressInfo, Server as TcpServer } from 'node:net'
 import { type LogEvent, unexpectedErrorFields } from '@trimaran/common'
 import { isLoopback } from '@trimaran/security/origin-checks'
+import type { CertificateSource } from '../certificate-expiry.ts'
 import { serveJolokia, serveMetrics, serveProfile, withdrawalWarnings } from '../monitoring.lazy.ts'
 import { ConnectionTable } from './connection-table.ts'
 import {
@@ -31,7 +32,7 @@ const requestTimeoutMs = 5_000
 /** The connection limit of the HTTP port. Monitoring needs few connections, and a browser six. */
 const connectionsMax = 256
 
-export interface HttpServer {
+export interface HttpServer extends CertificateSource {
   readonly port: number
   warnings(): readonly string[]
   /** Sets why a new node has no cluster yet, for /readyz. Null clears it. */
@@ -106,6 +107,7 @@ export async function serveHttp(
   return {
     port: (server.address() as AddressInfo).port,
     warnings: () => access.https?.warnings() ?? [],
+    certificates: () => access.https?.certificates?.() ?? new Map(),
     reportWait: reason => void (waitReason = reason),
     close() {
       server.close()

@@ -231,13 +231,11 @@ describe('authentication', () => {
     expect((await text(socket)).match(/HTTP\/1.1 \d+/g).at(-1)).toBe('HTTP/1.1 200')
   })
 
-  test('a login is cached for 30 s', async () => {
+  test('a cached login ends as soon as its user is deleted', async () => {
     freezeDate()
     expect(await codeOf(hosts[1], 'GET /', as('revoked'))).toBe(40_301)
     const deletions = [{ name: 'revoked', mechanism: 1 }]
     await relay(admin, apis.alterUserScramCredentials, 0, { deletions, upsertions: [] })
-    expect(await codeOf(hosts[1], 'GET /', as('revoked'))).toBe(40_301)
-    vi.setSystemTime(Date.now() + 30_000)
     expect(await codeOf(hosts[1], 'GET /', as('revoked'))).toBe(40_101)
   })
 

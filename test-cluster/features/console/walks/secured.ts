@@ -44,7 +44,11 @@ walk(
     expect(await page.context().cookies()).toEqual([])
 
     await viewer.click(/^bob/)
+    // A proxy's error page must not pass for a logout, because the token is still valid.
+    await page.route('**/api/v1/logout', route => route.fulfill({ status: 502 }), { times: 1 })
     await viewer.click('Log out')
+    await viewer.sees('You are still logged in')
+    await viewer.click('Try again')
     await logIn('admin', cluster.credentials().password ?? '')
     await viewer.sees('not for bob')
     expect(viewer.problems).toEqual([])
