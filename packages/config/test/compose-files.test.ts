@@ -81,14 +81,14 @@ describe('listeners', () => {
   })
 })
 
-test('a sole voter uses replication factor 1 for internal topics', () => {
+test('the number of voters sets no replication factor, which would count as a choice', () => {
   const factor = (voters: string): string | undefined =>
     started({
       KAFKA_CFG_NODE_ID: '0',
       KAFKA_CFG_PROCESS_ROLES: 'controller,broker',
       KAFKA_CFG_CONTROLLER_QUORUM_VOTERS: voters,
     }).properties.get('offsets.topic.replication.factor')
-  expect(factor('0@localhost:9093')).toBe('1')
+  expect(factor('0@localhost:9093')).toBeUndefined()
   expect(factor('0@a:9093,1@b:9093,2@c:9093')).toBeUndefined()
 })
 
@@ -120,6 +120,10 @@ describe('topics to create', () => {
   const topics = (text: string, separator?: string): ServerConfig['initialTopics'] =>
     started({ KAFKA_CREATE_TOPICS: text, KAFKA_CREATE_TOPICS_SEPARATOR: separator }).initialTopics
 
+  test('leave an omitted replication factor to the cluster', () => {
+    expect(topics('a:4')).toMatchObject([{ partitionCount: 4, replicationFactor: -1 }])
+  })
+
   test('accept a policy followed by configs, as the image passes them', () => {
     expect(
       topics('a:4:1:delete --config=retention.ms=60000 --config segment.bytes=2048, b:1:3:compact'),
@@ -145,7 +149,7 @@ describe('topics to create', () => {
       { name: 'cleanup.policy', value: 'compact,delete' },
     ])
     expect(topics('d')).toEqual([
-      { name: 'd', partitionCount: 1, replicationFactor: 1, configs: [] },
+      { name: 'd', partitionCount: 1, replicationFactor: -1, configs: [] },
     ])
   })
 

@@ -113,7 +113,6 @@ describe('a node', () => {
       nodeListener: { host: 'localhost', port: 9093 },
       notices: [],
     })
-    expect(config.properties.get('offsets.topic.replication.factor')).toBe('1')
   })
 
   test('that runs alone binds the inter-node port only to its client address', () => {
@@ -293,8 +292,6 @@ describe('a node', () => {
     expect(config.voters).toEqual([])
     expect(config.bootstrapServers.map(({ host }) => host)).toEqual(hosts)
     expect(config.clusterId).toBe(null)
-    // The node is not alone, so the single-node defaults for internal topics do not apply.
-    expect(config.properties.has('offsets.topic.replication.factor')).toBe(false)
   })
 
   test.each([

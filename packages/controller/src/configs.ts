@@ -225,8 +225,6 @@ function checkBrokerKey(
       'INVALID_REQUEST',
       `Invalid config value for resource ConfigResource(type=BROKER, name='${resource.resourceName}'): ${reason}`,
     )
-  if (name.startsWith(controllerStatePrefix))
-    return reject(`${name} is reserved for the controller`)
   // Kafka stores these keys and ignores them, so a revocation would only appear to succeed. A value
   // that is already stored can still be deleted.
   const isIgnoredAccessUpdate =
@@ -273,9 +271,14 @@ function originRecords({ image }: Cluster, record: ConfigRecord): ConfigRecord[]
   return isRecorded ? [] : [minIsrOriginRecord(resourceName, 'dynamic', value)]
 }
 
+const isControllerState = ({ name }: Change): boolean => name.startsWith(controllerStatePrefix)
+
 /** AlterConfigs deletes every key that the request omits, including those that it cannot see. */
-const deletesControllerState = ({ name, operation }: Change): boolean =>
-  operation === 'delete' && name.startsWith(controllerStatePrefix)
+const deletesControllerState = (change: Change): boolean =>
+  change.operation === 'delete' && isControllerState(change)
+
+const reservedKey = ({ name }: Change): CallOutcome =>
+  failure('INVALID_REQUEST', `The config ${name} is reserved for the controller.`)
 
 interface ResourceDecision {
   readonly records: readonly MetadataRecord[]
@@ -300,6 +303,7 @@ function alterResource(
   const records: ConfigRecord[] = []
   for (const change of resource.changes) {
     if (deletesControllerState(change)) continue
+    if (isFromClient && isControllerState(change)) return rejected(reservedKey(change))
     const { name } = change
     const changed = changedValue(configDefOf(resourceType, name), change, before.get(name))
     if (!changed.ok) return rejected(changed.outcome)
@@ -324,11 +328,8 @@ function alterResource(
       : rejected(failure('INVALID_REQUEST', problem))
   }
   if (resourceType === 'group') {
-    const checked = checkGroupConfigs(
-      cluster,
-      after,
-      resource.changes.map(({ name }) => name),
-    )
+    const names = resource.changes.map(({ name }) => name)
+    const checked = checkGroupConfigs(cluster, after, names)
     const isNew = before.size === 0 && after.size > 0
     const outcome = isNew && !isFailure(checked) ? budget.reserve(resourceName) : checked
     return isFailure(outcome) ? rejected(outcome) : { records, outcome }

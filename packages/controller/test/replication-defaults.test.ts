@@ -71,6 +71,7 @@ class Brokers {
     const { resources } = await this.cluster.request('alterConfigs', {
       validateOnly: false,
       resources: [{ resourceType: type, resourceName, changes }],
+      asker: { principal: 'User:admin', clientId: 'cli', host: 'h', isImplicit: false },
     })
     return nameOf(must(resources[0], 'one response').errorCode)
   }

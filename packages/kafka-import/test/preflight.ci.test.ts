@@ -147,12 +147,15 @@ describe('durability settings', () => {
     expect(await plan(after, before)).toMatchObject(clean)
   })
 
-  test("a sole voter's defaults for internal topics are changes if there are other brokers", async () => {
+  test('a factor of an internal topic is a change only until the topic exists', async () => {
     const records = kafka.topic('__consumer_offsets', [2])
-    const { settingChanges } = await createNode({ replicas: [1, 2], records }).plan({}, from({}))
-    expect(settingChanges).toMatchObject([
+    const settings = {
+      'offsets.topic.replication.factor': '1',
+      'transaction.state.log.replication.factor': '1',
+    }
+    const node = createNode({ replicas: [1, 2], records })
+    expect((await node.plan(settings, from({}))).settingChanges).toMatchObject([
       { key: 'transaction.state.log.replication.factor', kafka: '3', trimaran: '1' },
-      { key: 'transaction.state.log.min.isr', kafka: '2', trimaran: '1' },
     ])
   })
 

@@ -57,7 +57,7 @@ test.each([
 test.each([
   [':9092,', ':19092,', /listeners is discarded.*127.0.0.1:9092/],
   ['node.id=1', 'node.id=2', /node.id is discarded/],
-  ['default.replication.factor=1', '', /factor is discarded.*cannot be removed/],
+  ['group.initial.rebalance.delay.ms=0', '', /delay.ms is discarded.*cannot be removed/],
   ['num.partitions=2', '', /num.partitions is discarded.*--override/],
 ])('the edit of %s to "%s" is discarded with a warning', async (from, to, warning) => {
   const { original, regenerated, warnings } = await regenerate(text => text.replace(from, to))

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import type { NodeId } from '@trimaran/common'
+import { describeBrokerConfigs } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import {
   clientOf,
@@ -107,18 +108,22 @@ test('reset restores a clean cluster after any fault', async () => {
   await member.commit('orders', { 0: 1 })
   const failure = cluster.failNext({ api: 'produce', error: 'REQUEST_TIMED_OUT', times: 9 })
   const setting = { name: 'log.retention.ms', configOperation: 0, value: '1' }
+  const minIsr = { name: 'min.insync.replicas', configOperation: 0, value: '1' }
   await clientOf(cluster, 1).request(apis.incrementalAlterConfigs, 1, {
-    resources: [{ resourceType: 4, resourceName: '', configs: [setting] }],
+    resources: [{ resourceType: 4, resourceName: '', configs: [setting, minIsr] }],
     validateOnly: false,
   })
-  const settings = (): string[] => [...(cluster.node(3).image.configs.get('broker:')?.keys() ?? [])]
-  await until(() => settings().includes(setting.name))
+  const settings = (): string[] =>
+    describeBrokerConfigs(cluster.node(3).image, new Map(), null).map(
+      ({ name, value }) => `${name}=${value}`,
+    )
+  await until(() => settings().includes('log.retention.ms=1'))
   cluster.partition([3])
   cluster.pause(2)
   await cluster.kill(1)
   await cluster.reset()
   expect(failure.left).toBe(0)
-  expect(settings()).toEqual(['min.insync.replicas'])
+  expect(settings()).toEqual(['min.insync.replicas=2'])
   const { nodes, partitions, cuts, failing } = cluster.explain()
   expect(nodes.map(({ state }) => state)).toEqual(['running', 'running', 'running'])
   expect(partitions.filter(({ topic }) => topic === 'orders')).toEqual([])

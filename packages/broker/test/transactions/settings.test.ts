@@ -31,10 +31,17 @@ test('the first coordinator lookup creates the state topic, and returns its lead
   })
 })
 
+test.each([1, 2])('%i brokers each get a replica of the state topic by default', async count => {
+  await using cluster = await TestCluster.start({ brokerCount: count })
+  expect(await find(cluster, 'a')).toMatchObject([{ errorCode: errorCodes.NONE }])
+  expect(cluster.topic(transactionStateTopic).partitions[0]?.replicas).toHaveLength(count)
+})
+
 test.each([1, 2])(
-  '%i of three brokers have no coordinator, and the log says what to do',
+  '%i brokers have no coordinator with a factor of 3, and the log says what to do',
   async brokerCount => {
-    await using cluster = await TestCluster.start({ brokerCount })
+    const properties = { 'transaction.state.log.replication.factor': '3' }
+    await using cluster = await TestCluster.start({ brokerCount, properties })
     expect(await find(cluster, 'a')).toMatchObject([
       { errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE },
     ])
@@ -46,7 +53,7 @@ test.each([1, 2])(
 )
 
 test('a single replica is enough although transaction.state.log.min.isr is two', async () => {
-  const properties = { 'transaction.state.log.replication.factor': '1' }
+  const properties = { 'transaction.state.log.min.isr': '2' }
   await using cluster = await TestCluster.start({ properties })
   await find(cluster, 'a')
   expect((await producerOn(cluster, 'a')).identity.producerEpoch).toBe(0)

@@ -43,6 +43,9 @@ export function nodeSettings(state: LocalClusterState, node: LocalNode): Map<str
     ['advertised.listeners', listener],
     ['http.listener', `127.0.0.1:${node.httpPort}`],
     ...registryUrlsOf(state, [node]).map(url => ['schema.registry.listener', url] as const),
+    // Unlike the default, this also applies to topics with two replicas. A cluster that starts
+    // smaller may have such topics for lack of nodes, and a restart would block them.
+    ...(initialVoters.length >= 3 ? [['min.insync.replicas', '2'] as const] : []),
     ['group.initial.rebalance.delay.ms', '0'],
     ['group.streams.initial.rebalance.delay.ms', '0'],
   ])

@@ -2,11 +2,13 @@ import { Semaphore } from '@trimaran/common'
 import {
   configKey,
   type ControllerRequests,
+  controllerStatePrefix,
   parseConfigResource,
   deadLetterFormatVersion,
   deadLetterShareVersion,
   featureLevelOf,
   type Image,
+  minIsrOriginKey,
   toggleableFeatures,
 } from '@trimaran/metadata'
 import { type Admin, requireSuccess } from './admin.ts'
@@ -80,7 +82,7 @@ export class DynamicConfigs {
     const resources = [...new Set([...current.configs.keys(), ...initial.configs.keys()])]
       .map(key => ({
         ...parseConfigResource(key),
-        changes: diffConfigs(current.configs.get(key), initial.configs.get(key)),
+        changes: revertingChanges(current.configs.get(key), initial.configs.get(key)),
       }))
       .filter(resource => resource.resourceType !== 'topic' && resource.changes.length > 0)
     await this.alter('reset', resources)
@@ -122,6 +124,18 @@ export class DynamicConfigs {
 }
 
 type Values = ReadonlyMap<string, string> | undefined
+
+/**
+ * Of the controller's own state, only the origin of `min.insync.replicas` is reverted. It comes
+ * last, because setting the value marks it as an administrator's.
+ */
+function revertingChanges(current: Values, initial: Values): ResourceChanges['changes'] {
+  const changes = diffConfigs(current, initial)
+  return [
+    ...changes.filter(({ name }) => !name.startsWith(controllerStatePrefix)),
+    ...changes.filter(({ name, value }) => name === minIsrOriginKey('') && value !== null),
+  ]
+}
 
 function diffConfigs(current: Values, desired: Values): ResourceChanges['changes'] {
   const names = new Set([...(current?.keys() ?? []), ...(desired?.keys() ?? [])])
