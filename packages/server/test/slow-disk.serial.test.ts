@@ -135,6 +135,8 @@ test(
         listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
         'log.dirs': directory,
         'log.segment.bytes': '1048576',
+        // Segment rolls already sync, and a slow fsync for each write would only lengthen the test.
+        'log.flush.interval.messages': '9223372036854775807',
         'log.retention.bytes': '1100000',
         'log.retention.check.interval.ms': '300',
         'log.segment.delete.delay.ms': '100',

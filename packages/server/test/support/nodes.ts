@@ -54,6 +54,7 @@ export class Nodes {
     this.#incarnationIds.set(nodeId, `${nodeId}@${this.clock.nowMs}`)
     this.#properties.set(nodeId, more.properties ?? new Map())
     const node = new ClusterNode({
+      machineId: `node${nodeId}`,
       config: {
         nodeId,
         clusterId: 'cluster-a',
