@@ -9,7 +9,23 @@ import { evaluateRunningCluster, type HealthVerdict } from './verdict.ts'
 export type Health = Pick<
   HealthVerdict,
   'status' | 'rule' | 'sentence' | 'why' | 'risk' | 'conditions' | 'unchecked'
->
+> & {
+  /** True if missing permissions or responses hid evidence. `unchecked` says which. */
+  readonly hasHiddenEvidence: boolean
+}
+
+/**
+ * Returns true if the caller could not see evidence that the cluster has. This excludes what Apache
+ * Kafka never reports, and what a crash has destroyed, because no permission or retry reveals it.
+ */
+export const hasHiddenEvidence = (snapshot: HealthSnapshot | null): boolean =>
+  snapshot?.quorum == null ||
+  snapshot.nodes.some(
+    ({ isResponsive, hasController, unchecked }) =>
+      isResponsive === false ||
+      !hasController ||
+      (unchecked !== null && unchecked !== 'unsupported'),
+  )
 
 export function computeHealth(
   snapshot: HealthSnapshot,
@@ -19,5 +35,6 @@ export function computeHealth(
   const topics = snapshot.topics.filter(({ name }) => includesTopic(name))
   const verdict = evaluateRunningCluster({ ...snapshot, topics }, history)
   const { status, rule, sentence, why, risk, conditions, unchecked } = verdict
-  return { status, rule, sentence, why, risk, conditions, unchecked }
+  const summary = { status, rule, sentence, why, risk, conditions, unchecked }
+  return { ...summary, hasHiddenEvidence: hasHiddenEvidence(snapshot) }
 }

@@ -202,7 +202,7 @@ test('/status?events omits the events for a proxied request', async () => {
   expect(await statusWith({ 'x-forwarded-for': '192.0.2.1' })).not.toHaveProperty('events')
 })
 
-test('missing permissions make the verdict unknown, and reveal no names', async () => {
+test('missing permissions make the verdict unknown, fail --check, and reveal no names', async () => {
   const users = { nobody: { acls: [] }, monitor: { acls: [{ cluster: true, allow: 'describe' }] } }
   const cluster = await start({ nodes: 1, security: { protocol: 'SASL_PLAINTEXT', users } })
   await cluster.createTopic({ name: 'payroll' })
@@ -223,7 +223,8 @@ test('missing permissions make the verdict unknown, and reveal no names', async 
     ]
     for (const verb of [['why'], ['cluster', 'status']]) {
       const { stdout, stderr, code } = await command([...verb, ...flags])
-      expect([code, stderr]).toEqual([0, ''])
+      expect([code, stderr]).toEqual([4, expect.stringContaining('needs DESCRIBE')])
+      expect(stderr).not.toContain('payroll')
       const { verdict, health = verdict } = JSON.parse(stdout)
       expect(health.status).toBe('unknown')
       expect(health.unchecked[0]).toContain('needs DESCRIBE')

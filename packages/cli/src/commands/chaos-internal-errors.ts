@@ -2,6 +2,7 @@
  * Finds the internal errors that nodes have during a chaos run. Clients retry, so the history may
  * not show them. The journals survive a kill, but are also polled, because some faults erase them.
  */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { describeEvents } from '@trimaran/admin/events'
 import { ClusterClient } from '@trimaran/client'
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
@@ -10,6 +11,8 @@ import type { ChaosCluster } from './chaos-cluster.ts'
 
 const pollIntervalMs = 1000
 const timeoutMs = 5000
+/** A run is inconclusive if its last read fails, so a node that has just restarted gets more time. */
+const finalReadAttempts = 3
 /** The nodes select events by their own clocks, which can be behind in a virtual machine. */
 const clockSkewMs = 10 * 60_000
 
@@ -68,10 +71,15 @@ export class InternalErrorWatch {
 
   async finish(): Promise<InternalErrorReport> {
     clearInterval(this.#timer)
-    // A fault may have left a connection half open.
-    await this.#client.close()
-    this.#client = this.#connect()
-    const internalErrorsUnchecked = await this.#read()
+    let internalErrorsUnchecked: string | null = null
+    for (let attempt = 0; attempt < finalReadAttempts; attempt++) {
+      // A fault may have left a connection half open.
+      await this.#client.close()
+      this.#client = this.#connect()
+      internalErrorsUnchecked = await this.#read()
+      if (internalErrorsUnchecked === null) break
+      await sleep(pollIntervalMs)
+    }
     await this.#client.close()
     const internalErrors = [...this.#seen]
       .map(([id, each]) => ({ ...each, count: each.count - (this.#countsBefore.get(id) ?? 0) }))

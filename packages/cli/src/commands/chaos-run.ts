@@ -322,16 +322,21 @@ async function executeRun(
 }
 
 /** `kept` means that the run passed, and `doubts` lists why it is inconclusive. */
-const runVerdict = (
+function runVerdict(
   checked: Verdict,
   inconclusiveReasons: readonly string[],
   errors: InternalErrorReport,
-): Verdict & InternalErrorReport => ({
-  ...checked,
-  ...errors,
-  kept: checked.kept && inconclusiveReasons.length === 0 && errors.internalErrors.length === 0,
-  doubts: [...new Set([...inconclusiveReasons, ...checked.doubts])],
-})
+): Verdict & InternalErrorReport {
+  const unread =
+    errors.internalErrorsUnchecked === null ? [] : ["not every node's journal could be read"]
+  const reasons = [...inconclusiveReasons, ...unread]
+  return {
+    ...checked,
+    ...errors,
+    kept: checked.kept && reasons.length === 0 && errors.internalErrors.length === 0,
+    doubts: [...new Set([...reasons, ...checked.doubts])],
+  }
+}
 
 /** A report that cannot be written does not change the verdict. */
 async function saveReport(

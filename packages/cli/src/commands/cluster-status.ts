@@ -17,7 +17,7 @@ import {
 } from '@trimaran/local-cluster/processes/cluster-view'
 import { isInternalTopicName } from '@trimaran/local-cluster/processes/node-status'
 import { isUnderReplicated } from '@trimaran/diagnostics/partition-health'
-import { formatCount, exitCodes } from '@trimaran/common/tool'
+import { formatCount } from '@trimaran/common/tool'
 import {
   formatDirFlag,
   requireAnyCluster,
@@ -40,6 +40,7 @@ import {
 import { quoteArgument } from '@trimaran/runtime/platform/quote-argument'
 import { connectionArgsOf } from '../program/connection-args.ts'
 import type { AnyClusterOptions } from '../program/options.ts'
+import { applyCheck } from './health-check.ts'
 import { healthLines } from './health-lines.ts'
 
 interface StatusOptions extends AnyClusterOptions {
@@ -91,9 +92,7 @@ async function printStatus(
     const view = await fetchStatus()
     if (options.json === true) printJson(view)
     else printLine(formatStatus(view, cluster).join('\n'))
-    // `well` means that no health rule found a problem.
-    if (options.check === true && view.health.rule !== 'well')
-      process.exitCode = exitCodes.partialFailure
+    if (options.check === true) applyCheck(view.health)
     return
   }
   const intervalMs = watchSeconds(options.watch) * 1000

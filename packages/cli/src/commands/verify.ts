@@ -53,7 +53,10 @@ function reportLines(report: VerifyReport): string[] {
     ...bucketLines('The metadata backup', report.metadataBackup),
     ...uncheckedLines(report),
   ]
-  if (hasHiddenTopics) details.push('Not verified: the topics that you may not describe.')
+  if (hasHiddenTopics)
+    details.push(
+      'Not verified: the topics that you may not describe (needs DESCRIBE on all topics).',
+    )
   const compared = partitions.filter(({ comparison }) => comparison.result === 'equal')
   return [
     ...details,

@@ -12,7 +12,8 @@ import {
   type ClusterClient,
 } from '@trimaran/client'
 import { printableJson } from '@trimaran/common/printable'
-import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import { hasHiddenEvidence } from '@trimaran/diagnostics/health'
 import {
   buildIncidents,
   isAbout,
@@ -34,6 +35,7 @@ import {
 import { formatErrorMessage, printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { formatDirFlag } from '../find-cluster.ts'
+import { applyCheck } from './health-check.ts'
 import type { ClientCommandOptions } from '../program/options.ts'
 import { parseWholeNumber } from '../program/define-command.ts'
 import { parseTime } from '../records/start-position.ts'
@@ -109,11 +111,8 @@ export async function why(args: string[], options: WhyOptions, command: Command)
     else if (isWatched) printJsonLine(toJson())
     else printJson(toJson())
     if (isWatched) return watch(report, read, query, options.json === true)
-    // `well` means that no health rule found a problem. Without a snapshot, no node responded and
-    // only journal files were read, so the cluster is unhealthy regardless of its last recorded
-    // state.
-    if (options.check === true && (report.verdict.rule !== 'well' || report.snapshot === null))
-      process.exitCode = exitCodes.partialFailure
+    if (options.check === true)
+      applyCheck({ ...report.verdict, hasHiddenEvidence: hasHiddenEvidence(report.snapshot) })
   })
 }
 

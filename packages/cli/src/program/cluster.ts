@@ -128,7 +128,8 @@ export const cluster = commandGroup(
       options: {
         '-w, --watch [seconds]': 'refresh every second, or at this interval',
         '--exclude-internal': 'hide internal topics such as __consumer_offsets',
-        '--check': 'exit code 4 if the cluster is unhealthy or a node does not respond',
+        '--check':
+          'exit code 4 if the cluster is unhealthy, or if missing permissions or responses hide its health',
         ...anyClusterOptions,
       },
       ignoredOptions: ({ watch }) => ({ check: watch !== undefined && 'with --watch' }),

@@ -26,7 +26,8 @@ export const why = defineCommand('why', {
     '--since <time>': 'show all incidents since this time: 15m, 2h, 7d or 2026-12-01T10:00',
     '--event <id>': 'explain one event, including its cause, data loss and impact',
     '-w, --watch': 'print new events until Ctrl-C',
-    '--check': 'exit code 4 if the cluster is unhealthy or a node does not respond',
+    '--check':
+      'exit code 4 if the cluster is unhealthy, or if missing permissions or responses hide its health',
     ...clientOptions,
     [brokerFlags]: {
       ...brokers,
