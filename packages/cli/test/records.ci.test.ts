@@ -209,7 +209,7 @@ describe('topics truncate', () => {
     )
     expect(await all(topic)).toBe('1\n')
     cluster.failNext({ api: 'deleteRecords', error: 'NOT_LEADER_OR_FOLLOWER' })
-    await ok(`topics empty ${topic}`)
+    await ok(`topics empty ${topic} --yes`)
     await ok(`produce ${topic} -p 1`, 'new\n')
     expect(await all(topic, '-f %o=%v')).toBe('1=new')
   })

@@ -57,5 +57,5 @@ test('the election that is suggested for a secured cluster has its credentials',
     suggested.push(/trimaran (elect .*)/.exec(stdout)[1])
   }
   expect(suggested[0]).toBe(suggested[1])
-  expect((await command(suggested[0])).stdout).toContain('Elected a leader for orders-0')
+  expect((await command(`${suggested[0]} --yes`)).stdout).toContain('Elected a leader for orders-0')
 }, 45_000)

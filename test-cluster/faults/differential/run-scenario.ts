@@ -88,7 +88,9 @@ async function runScenario(job: Job): Promise<Result> {
     health = await checkHealth(cluster)
   }
   if (observation.outage === null || health.command === null) return { ...result, health }
-  const { code } = await runCommand(cluster, health.command)
+  // The advice is meant for a terminal, where these commands ask for confirmation.
+  const prompts = /^trimaran (elect|quorum recover|strays restore)\b/.test(health.command)
+  const { code } = await runCommand(cluster, `${health.command}${prompts ? ' --yes' : ''}`)
   return { ...result, health, afterCommand: code === 0 ? await workload.observe() : observation }
 }
 

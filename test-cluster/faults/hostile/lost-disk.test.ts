@@ -54,7 +54,7 @@ test('after the last intact replica loses its disk, the printed command recovers
       await described(),
     ) ?? []
   expect(status).toContain(command)
-  await inShell(command)
+  await inShell(`${command} --yes`)
   const found = await cluster.trimaran('consume', 'orders', '--from-beginning', '-e')
   expect(found).toBe('one\ntwo\nthree\n')
   expect(await described()).not.toContain('has no leader')

@@ -97,12 +97,11 @@ test(
   async () => {
     const port = firstPort + 1
     const ssl = { 'security.inter.broker.protocol': 'SSL' }
-    // The ZooKeeper address points at the broker's own listener, where no ZooKeeper will respond.
+    // Nothing listens at the ZooKeeper address, so the broker starts alone.
     const first = start('first', {
       ...ssl,
       ...stores('first'),
-      'zookeeper.connect': `${host}:${port}`,
-      'zookeeper.connection.timeout.ms': '2000',
+      'zookeeper.connect': `${host}:${port + 1}`,
       listeners: `SSL://${host}:${port}`,
     })
     const { clusterId } = await first.logged('node started')

@@ -167,6 +167,7 @@ function format(options: ScriptOptions): void {
       const controllers = options.value('initial-controllers')
       if (controllers !== undefined)
         saveFormatArguments(directory, `--initial-controllers ${controllers}`)
+      if (options.has('standalone')) saveFormatArguments(directory, '--standalone')
       if (options.has('no-initial-controllers'))
         saveFormatArguments(directory, noInitialControllersOption)
     })

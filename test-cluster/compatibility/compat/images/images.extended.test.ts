@@ -3,7 +3,7 @@ import { buildTimeoutMs, ComposeCluster, hasDocker } from '../../../support/dock
 import { allocatePorts } from '@trimaran/test-support/ports'
 import { measured, seconds, until } from '../../../support/run.ts'
 import { ComposeProject, read, write } from './project.ts'
-import { published, severalWithZookeeper } from './published.ts'
+import { type Published, published, severalWithZookeeper } from './published.ts'
 
 const firstPort = await allocatePorts()
 const timeout = 120_000
@@ -13,6 +13,19 @@ const topicsScripts: Readonly<Record<string, string>> = {
   'apache/kafka': '/opt/kafka/bin/kafka-topics.sh',
   'bitnami/kafka': 'kafka-topics.sh',
   'confluentinc/cp-kafka': 'kafka-topics',
+}
+
+/**
+ * These files leave out their ZooKeeper service, for which a new broker would wait. As the manual
+ * says, its setting is then removed too. ../zookeeper/ tests files with a real ZooKeeper.
+ */
+function withoutZookeeper(file: Published): Published {
+  const services = Object.entries(file.services).map(([name, service]) => {
+    const variables = Object.entries(service.environment)
+    const kept = variables.filter(([key]) => !key.endsWith('_ZOOKEEPER_CONNECT'))
+    return [name, { ...service, environment: Object.fromEntries(kept) }]
+  })
+  return { ...file, services: Object.fromEntries(services) }
 }
 
 describe.skipIf(!hasDocker)('published compose files with another image', () => {
@@ -27,7 +40,7 @@ describe.skipIf(!hasDocker)('published compose files with another image', () => 
     '%s: %s',
     { timeout },
     async (image, _source, file) => {
-      project = new ComposeProject('trimaran-image', file, firstPort)
+      project = new ComposeProject('trimaran-image', withoutZookeeper(file), firstPort)
       const startedMs = performance.now()
       await project.compose('up', '-d')
       const topic = file.topic ?? 'made'
@@ -57,9 +70,9 @@ describe.skipIf(!hasDocker)('published compose files with another image', () => 
       project = new ComposeProject('trimaran-image', severalWithZookeeper, firstPort)
       await project.compose('up', '-d')
       let logs = ''
-      await until('two of them wait, and name the line', async () => {
+      await until('all of them wait, and name the line', async () => {
         logs = await project.logs()
-        return logs.split(/an empty data directory and the same/).length > 2
+        return logs.split(/an empty data directory and the same/).length > 3
       })
       const [line, ...others] = new Set(logs.match(/(?<=KAFKA_CONTROLLER_QUORUM_VOTERS=)[\w@:,]+/g))
       expect(others).toEqual([])

@@ -84,7 +84,6 @@ describe.skipIf(!hasJava())('brokers that share a real ZooKeeper', () => {
     async () => {
       chroot = '/late/kafka'
       start([1, 2, 3], { 'zookeeper.connection.timeout.ms': '60000' })
-      await logged(1, 'starting as a single-node cluster')
       await logged(2, 'ZooKeeper is unavailable')
       zookeeper.start()
       const clusterId = await formed()
