@@ -50,6 +50,8 @@ interface PlanOptions {
   readonly kafkaProperties?: ReadonlyMap<string, string>
   /** Verification reads every segment, so by default it is skipped after another error. */
   readonly verification?: 'always' | 'unlessFailed' | 'never'
+  /** Accept that the new node does not enforce Kafka's ACLs. */
+  readonly allowsNoAuthorizer?: boolean
   readonly onProgress?: (verifiedBytes: number, totalBytes: number) => void
 }
 
@@ -79,8 +81,9 @@ export interface ImportPlan {
 export async function planImport(
   paths: readonly string[],
   config: ImportConfig,
-  { kafkaProperties, verification = 'unlessFailed', onProgress = () => {} }: PlanOptions = {},
+  options: PlanOptions = {},
 ): Promise<ImportPlan> {
+  const { kafkaProperties, verification = 'unlessFailed', onProgress = () => {} } = options
   const source = openSource(paths)
   requireSameNode(source, config)
   const targets = resolveTargets(config, source)
@@ -116,7 +119,7 @@ export async function planImport(
     checkMissingSegments(image, config, used),
     checkLeaderCandidates(translator),
     checkElections(image, config),
-    checkAuthorizer(image, config),
+    checkAuthorizer(image, config, options),
   )
   const hasFailed = found.some(({ level }) => level === 'error')
   const verifies = verification === 'unlessFailed' ? !hasFailed : verification === 'always'
@@ -258,11 +261,19 @@ function checkLeaderCandidates(translator: Translator): PlanIssue[] {
     )
 }
 
-function checkAuthorizer({ acls }: Image, { roles, links }: ImportConfig): PlanIssue[] {
-  if (acls.size === 0 || !roles.broker || links.authorizer !== null) return []
+function checkAuthorizer(
+  { acls }: Image,
+  { roles, links }: ImportConfig,
+  { kafkaProperties, allowsNoAuthorizer }: PlanOptions,
+): PlanIssue[] {
+  // An authorizer without any ACL admits only super users.
+  const hadAuthorizer = (kafkaProperties?.get('authorizer.class.name')?.trim() ?? '') !== ''
+  if ((acls.size === 0 && !hadAuthorizer) || !roles.broker || links.authorizer !== null) return []
+  if (allowsNoAuthorizer === true) return [planWarning("Kafka's ACLs will not be enforced.")]
   return [
-    planWarning(
-      'The imported ACLs will not be enforced. Set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer.',
+    planError(
+      'Kafka has ACLs or an authorizer, but this node has no authorizer, so every client ' +
+        'could read the imported topics. Set authorizer.class.name, or add --allow-no-authorizer.',
     ),
   ]
 }

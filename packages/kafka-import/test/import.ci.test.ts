@@ -37,11 +37,15 @@ function createNode(records: Uint8Array[] = []) {
   kafka.writePartition(a, 'orders', ['1', '2', '3'])
   kafka.writePartition(b, 'prices', ['1', '2'])
   const target = join(root, 'new data')
-  const plan = (changes: object = {}, paths = sources) =>
-    planImport(paths, {
-      ...loadConfig({ overrides: { 'log.dirs': target } }),
-      ...changes,
-    })
+  const plan = (changes: object = {}, paths = sources, options = {}) =>
+    planImport(
+      paths,
+      {
+        ...loadConfig({ overrides: { 'log.dirs': target } }),
+        ...changes,
+      },
+      options,
+    )
   const claim = () => formatOrVerifyDirectory(target, { clusterId: null, nodeId: 1 }, new Prng(1))
   return { root, a, b, metadata, log, target, plan, claim }
 }
@@ -397,7 +401,7 @@ test.each([
   expect((await plan()).warnings).toEqual(warns ? [message] : [])
 })
 
-test('warnings name partitions without an ISR or ELR, and ACLs without an authorizer', async () => {
+test('a warning names partitions without an ISR or ELR, and ACLs need an authorizer', async () => {
   const acl = {
     resourceType: 2,
     resourceName: 'a',
@@ -410,8 +414,19 @@ test('warnings name partitions without an ISR or ELR, and ACLs without an author
     record('AccessControlEntryRecord', { ...acl, principal: 'User:a', host: '*' }),
   ])
   const offline = expect.stringContaining('offline-0 has an empty ISR and ELR')
-  expect((await plan()).warnings).toEqual([offline, expect.stringContaining('not be enforced')])
-  expect((await plan({ links: { authorizer: {} } })).warnings).toEqual([offline])
+  expect((await plan()).errors).toEqual([expect.stringContaining('--allow-no-authorizer')])
+  expect(await plan({}, undefined, { allowsNoAuthorizer: true })).toMatchObject({
+    errors: [],
+    warnings: [offline, expect.stringContaining('not be enforced')],
+  })
+  const enforcing = await plan({ links: { authorizer: {} } })
+  expect(enforcing).toMatchObject({ errors: [], warnings: [offline] })
+})
+
+test("Kafka's authorizer must not be dropped even if it has no ACLs", async () => {
+  const kafkaProperties = new Map([['authorizer.class.name', 'StandardAuthorizer']])
+  const { errors } = await createNode().plan({}, undefined, { kafkaProperties })
+  expect(errors).toEqual([expect.stringContaining('--allow-no-authorizer')])
 })
 
 test('the default data directory is not a target', async () => {

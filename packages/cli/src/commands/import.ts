@@ -16,6 +16,7 @@ interface ImportOptions {
   readonly override: readonly string[]
   readonly kafkaConfig?: string
   readonly skipVerification?: boolean
+  readonly allowNoAuthorizer?: boolean
   readonly dryRun?: boolean
   readonly json?: boolean
 }
@@ -46,8 +47,9 @@ export async function importNode(directories: string[], options: ImportOptions):
     : options.dryRun
       ? 'always'
       : 'unlessFailed'
+  const allowsNoAuthorizer = options.allowNoAuthorizer === true
   const plan = await withProgress('Verifying', onProgress =>
-    planImport(paths, config, { kafkaProperties, verification, onProgress }),
+    planImport(paths, config, { kafkaProperties, verification, allowsNoAuthorizer, onProgress }),
   )
   const summary = summarize(plan)
   if (options.json !== true) printLine(summaryText(summary, options))

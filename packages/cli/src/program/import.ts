@@ -11,6 +11,8 @@ export const importCommand = defineCommand('import', {
     '-o, --override <key=value>': repeatable('override a setting from the file'),
     '--kafka-config <file>': "Kafka's server.properties, to report changed durability settings",
     '--skip-verification': 'do not check the segments for corruption',
+    '--allow-no-authorizer':
+      'import a cluster that has ACLs into a node that does not enforce them',
     '--dry-run': 'run all checks and show what would be imported, without writing anything',
     '--json': 'print the result as JSON',
   },
