@@ -67,10 +67,14 @@ external:
   # NodePort, LoadBalancer, or ClusterIP if you run your own proxy.
   type: NodePort
   # The hostname that brokers advertise to external clients. {ordinal} is replaced by the pod's
-  # ordinal.
+  # ordinal. With NodePort, {nodeName} and {nodeIP} stand for the pod's Kubernetes node.
   host: ''
   # Alternative to `host`: one hostname or IP address per broker.
   hosts: []
+  # `Local`, the default, preserves clients' addresses, but a NodePort then works only on the pod's
+  # own Kubernetes node. With `Cluster`, ACLs and limits see the nodes' addresses. NodePort with a
+  # fixed host needs an explicit value.
+  trafficPolicy: ''
   # With NodePort, broker N uses this port plus N.
   firstNodePort: 30090
   # With LoadBalancer or ClusterIP, every broker uses this port.
@@ -113,7 +117,10 @@ resources:
 nodeSelector: {}
 tolerations: []
 affinity: {}
-# By default, pods are spread across Kubernetes nodes and zones where possible.
+# With `required`, the default, pods share a Kubernetes node only if there are too few nodes. With
+# `preferred`, they also do if the others are full or cannot attach their volumes.
+spreadOverHosts: ''
+# Replaces `spreadOverHosts`, and the preference for different zones.
 topologySpreadConstraints: []
 
 controllers:
@@ -198,6 +205,9 @@ extraVolumeMounts: []
 
 # Settings for the install and upgrade hook pods and the `helm test` pod.
 hooks:
+  # Before an upgrade, check that the new image starts with the nodes' configuration. The check's
+  # pod also gets `extraEnv` and `extraVolumes`, so disable it if a second pod cannot use them.
+  checkConfig: true
   resources:
     requests: { cpu: 50m, memory: 128Mi }
     limits: { memory: 512Mi }

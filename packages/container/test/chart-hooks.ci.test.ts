@@ -59,6 +59,21 @@ async function installed(plan = usual, readiness = [true, true, true], secrets =
 }
 
 describe('before an upgrade', () => {
+  test('a NodePort with a fixed host needs an explicit traffic policy', async () => {
+    const upgrade = prepare(await installed(), { ...usual, needsTrafficPolicy: true })
+    await expect(upgrade).rejects.toThrow('external.trafficPolicy=Local')
+  })
+
+  test('pods that share a host are spread only on request, since their volumes may not move', async () => {
+    const namespace = await installed()
+    const plan = { ...usual, poolsWithDefaultSpread: ['k'] }
+    for (const pod of namespace.objects.pods) pod.unconstrainedHost = `host-of-${pod.name}`
+    await prepare(namespace, plan)
+    namespace.objects.pods[2].unconstrainedHost = 'host-of-k-0'
+    await expect(prepare(namespace, plan)).rejects.toThrow('k-0, k-2 share')
+    await prepare(namespace, { ...plan, poolsWithDefaultSpread: [] })
+  })
+
   test('secrets are not regenerated, and a new hostname is certified by the same CA', async () => {
     const namespace = await installed()
     const { 'k-tls': tls, ...others } = structuredClone(namespace.objects.secrets)

@@ -40,7 +40,7 @@ let values = {
   persistence: { size: '256Mi' },
   resources: { requests: { cpu: '100m', memory: '256Mi' }, limits: { memory: '512Mi' } },
   rack: { enabled: true },
-  external: { enabled: true, host: '10.77.0.1' },
+  external: { enabled: true, host: '10.77.0.1', trafficPolicy: 'Cluster' },
   config: { 'group.initial.rebalance.delay.ms': 0 },
   users: { counter: { acls: counterAcls }, guest: { acls: [{ allow: 'read', topic: '*' }] } },
   topics: { counted: { partitions: 10 } },

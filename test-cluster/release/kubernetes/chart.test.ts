@@ -24,8 +24,13 @@ async function render(values, ...args) {
   return stdout
 }
 
-const propertiesIn = text =>
+const documentsIn = (text, kind) =>
+  text.split(/^---\n/m).filter(document => document.includes(`\nkind: ${kind}\n`))
+const nodesIn = text => documentsIn(text, 'StatefulSet').join('')
+const checksIn = text => documentsIn(text, 'Job').filter(job => job.includes('--check'))
+const filesIn = text =>
   Array.from(text.matchAll(/^ {8}server\.properties: \|\n((?: {10}.*\n)+)/gm), ([, file]) => file)
+const propertiesIn = text => filesIn(nodesIn(text))
 const planIn = text => JSON.parse(JSON.parse(/^ {2}plan\.json: (.*)$/m.exec(text)[1]))
 
 /** The file of the rack exists only in a pod. */
@@ -181,7 +186,7 @@ describe.skipIf(!helmIsThere)('the chart', () => {
     })
     const [file, controller] = propertiesIn(text)
     const secrets = Array.from(
-      text.matchAll(/name: (\w+)\s+valueFrom:\s+secretKeyRef: \{ name: "s3", key: (\w+)/g),
+      nodesIn(text).matchAll(/name: (\w+)\s+valueFrom:\s+secretKeyRef: \{ name: "s3", key: (\w+)/g),
       each => each.slice(1),
     )
     expect(secrets).toHaveLength(2)
@@ -249,6 +254,68 @@ describe.skipIf(!helmIsThere)('the chart', () => {
     })
   })
 
+  test.each([
+    [{ type: 'LoadBalancer', host: 'kafka-{ordinal}.example.com' }, 'Local', false],
+    [{ host: '{nodeName}.example.com' }, 'Local', false],
+    [{ host: 'nodes.example.com' }, 'Local', true],
+    [{ host: 'nodes.example.com', trafficPolicy: 'Cluster' }, 'Cluster', false],
+    [{ type: 'ClusterIP', host: 'kafka-{ordinal}.example.com' }, undefined, false],
+  ])('gives the external Services of %j the traffic policy %s', async (values, policy, asks) => {
+    const tls = { extraHosts: ['*.example.com'] }
+    const text = await render({ external: { enabled: true, ...values }, tls })
+    expect(/externalTrafficPolicy: (\w+)/.exec(text)?.[1]).toBe(policy)
+    expect(planIn(text).needsTrafficPolicy).toBe(asks)
+  })
+
+  test("lets a broker advertise its pod's Kubernetes node", async () => {
+    const external = { enabled: true, host: '{nodeIP}' }
+    const text = await render({ external, tls: { extraHosts: ['10.0.0.7'] } })
+    const [, listeners] = /KAFKA_CFG_ADVERTISED_LISTENERS\s+value: "(.*)"/.exec(nodesIn(text))
+    const environment = {
+      KAFKA_NODE_ORDINAL: 'kafka-1',
+      KAFKA_CFG_ADVERTISED_LISTENERS: listeners.replace('$(NODE_IP)', '10.0.0.7'),
+    }
+    expect(loadConfig({ file: propertiesIn(text)[0], environment }).advertised).toMatchObject([
+      { host: 'kafka-1.shop.svc.cluster.local', port: 9092 },
+      { host: '10.0.0.7', port: 30_091 },
+    ])
+    expect(planIn(text).ownCertificateHosts.join()).not.toContain('{node')
+  })
+
+  test.each([
+    [{}, 'DoNotSchedule', ['kafka']],
+    [{ spreadOverHosts: null }, 'DoNotSchedule', ['kafka']],
+    [{ spreadOverHosts: 'required' }, 'DoNotSchedule', []],
+    [{ spreadOverHosts: 'preferred' }, 'ScheduleAnyway', []],
+  ])('spreads the pods of %j over hosts with %s', async (values, action, pools) => {
+    const text = await render(values)
+    expect(/hostname\s+maxSkew: 1\s+whenUnsatisfiable: (\w+)/.exec(text)[1]).toBe(action)
+    expect(planIn(text).poolsWithDefaultSpread).toEqual(pools)
+  })
+
+  test("checks each pool's configuration before an upgrade, without the nodes' data", async () => {
+    const text = await render({
+      controllers: { replicas: 1 },
+      rack: { enabled: true },
+      extraEnv: [{ name: 'KAFKA_NUM_PARTITIONS', value: '2' }],
+      extraVolumes: [{ name: 'keys', secret: { secretName: 'keys' } }],
+    })
+    const checks = checksIn(text)
+    expect(filesIn(checks.join(''))).toEqual(propertiesIn(text))
+    for (const job of checks) {
+      expect(job).toMatch(/hook: pre-upgrade\n[^]*KAFKA_NUM_PARTITIONS[^]*secretName: keys/)
+      expect(job).not.toContain('/var/lib/trimaran }')
+      const variables = job.matchAll(/\{ name: (KAFKA_\w+), value: '(.*)' \}/g)
+      const environment = Object.fromEntries(Array.from(variables, each => each.slice(1)))
+      expect(() => loadConfig({ file: filesIn(job)[0], environment })).not.toThrow()
+    }
+  })
+
+  test.each([{ hooks: { checkConfig: false } }, { image: { tag: '0.7.0' } }])(
+    'checks no configuration with %j',
+    async values => expect(checksIn(await render(values))).toEqual([]),
+  )
+
   test('limits retention only if the values do', async () => {
     expect(propertiesIn(await render({}))[0]).not.toContain('log.retention')
     const limited = await render({ config: { 'log.retention.bytes': 671_088_640 } })
@@ -288,6 +355,7 @@ describe.skipIf(!helmIsThere)('the chart', () => {
     [{ auth: { enabled: false }, users: { shop: {} } }, 'users need auth.enabled'],
     [{ external: { enabled: true } }, 'requires exactly one of external.host'],
     [{ external: { enabled: true, type: 'LoadBalancer', host: 'a' } }, 'its own hostname'],
+    [{ external: { enabled: true, host: '{nodeIP}' } }, 'tls.extraHosts'],
     [{ topics: { a: { replicationFactor: 4 } } }, 'only 3 replicas'],
   ])('rejects %j', async (values, words) => {
     expect(await template(values)).toMatchObject({

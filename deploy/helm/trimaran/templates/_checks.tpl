@@ -44,6 +44,12 @@
     {{- fail "external.enabled requires exactly one of external.host and external.hosts" -}}
   {{- else if and .hosts (lt (len .hosts) $replicas) -}}
     {{- fail (printf "external.hosts has %d items for %d replicas; each broker needs one" (len .hosts) $replicas) -}}
+  {{- else if and (ne .type "NodePort") (include "trimaran.advertisesNode" $) -}}
+    {{- fail "{nodeName} and {nodeIP} in external.host need external.type=NodePort" -}}
+  {{- else if and (include "trimaran.advertisesNode" $) $.Values.tls.enabled (not (or $.Values.tls.existingSecret $.Values.tls.extraHosts)) -}}
+    {{- fail "with {nodeName} or {nodeIP} in external.host, the certificate must cover every Kubernetes node; list their names or addresses in tls.extraHosts" -}}
+  {{- else if and .trafficPolicy (eq .type "ClusterIP") -}}
+    {{- fail "external.trafficPolicy needs external.type=NodePort or LoadBalancer" -}}
   {{- else if and (ne .type "NodePort") .host (not (contains "{ordinal}" .host)) (gt $replicas 1) -}}
     {{- fail (printf "with external.type=%s each broker needs its own hostname; use {ordinal} in external.host, as in kafka-{ordinal}.example.com" .type) -}}
   {{- else if and .loadBalancerSourceRanges (ne .type "LoadBalancer") -}}

@@ -94,6 +94,11 @@ labels:
 {{ if $external.hosts }}{{ index $external.hosts (last .) }}{{ else }}{{ replace "{ordinal}" (toString (last .)) $external.host }}{{ end }}
 {{- end }}
 
+{{/* Nonempty if each broker advertises the Kubernetes node on which it runs. */}}
+{{- define "trimaran.advertisesNode" -}}
+{{ if and .Values.external.enabled (regexMatch "\\{node(Name|IP)\\}" (.Values.external.host | default "")) }}true{{ end }}
+{{- end }}
+
 {{- define "trimaran.externalPort" -}}
 {{- $external := (first .).Values.external -}}
 {{ ternary (add $external.firstNodePort (last .)) (int $external.port) (eq $external.type "NodePort") }}
@@ -103,7 +108,7 @@ labels:
 {{- define "trimaran.hosts" -}}
 {{- $name := include "trimaran.name" . -}}
 {{- $hosts := list $name (printf "%s.%s" $name .Release.Namespace) (printf "%s.%s.svc" $name .Release.Namespace) (printf "%s.%s" $name (include "trimaran.domain" .)) -}}
-{{- if .Values.external.enabled -}}
+{{- if and .Values.external.enabled (not (include "trimaran.advertisesNode" .)) -}}
   {{- range until (int .Values.replicas) -}}
     {{- $hosts = append $hosts (include "trimaran.externalHost" (list $ .)) -}}
   {{- end -}}

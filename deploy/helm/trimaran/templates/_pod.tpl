@@ -39,7 +39,14 @@ spec:
     {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
     - topologyKey: {{ . }}
       maxSkew: 1
+      {{- if and (eq . "kubernetes.io/hostname") (ne ($.Values.spreadOverHosts | default "") "preferred") }}
+      {{- /* Unlike anti-affinity, this lets pods share a host if there are too few hosts. */}}
+      whenUnsatisfiable: DoNotSchedule
+      {{- /* A tainted host, such as a control plane node, would count as one with no pods. */}}
+      nodeTaintsPolicy: Honor
+      {{- else }}
       whenUnsatisfiable: ScheduleAnyway
+      {{- end }}
       labelSelector:
         matchLabels:
           {{- include "trimaran.selector" $ | nindent 10 }}
@@ -66,21 +73,7 @@ spec:
       env:
         - name: KAFKA_NODE_ORDINAL
           valueFrom: { fieldRef: { fieldPath: metadata.name } }
-        {{- if $.Values.auth.enabled }}
-        - name: KAFKA_CFG_INITIAL_SCRAM_CREDENTIALS_FILE
-          value: /etc/trimaran/nodes/first-users
-        {{- end }}
-        {{- if and $isBroker ($.Values.tieredStorage).existingSecret }}
-        {{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
-        - name: KAFKA_RSM_CONFIG_STORAGE_{{ . }}
-          valueFrom:
-            secretKeyRef: { name: {{ quote $.Values.tieredStorage.existingSecret }}, key: {{ . }} }
-        {{- end }}
-        {{- end }}
-        {{- include "trimaran.clientEnv" $ | nindent 8 }}
-        {{- with $.Values.extraEnv }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- include "trimaran.nodeEnv" . | trim | nindent 8 }}
       ports:
         {{- if $isBroker }}
         - { name: tcp-kafka, containerPort: 9092 }
@@ -115,42 +108,12 @@ spec:
         {{- range $pool.persistence.additionalVolumes }}
         - { name: logs-{{ .name }}, mountPath: /mnt/trimaran/{{ .name }} }
         {{- end }}
-        - { name: tmp, mountPath: /tmp }
-        - { name: run, mountPath: /run/trimaran }
-        - { name: config, mountPath: /etc/trimaran/config, readOnly: true }
-        {{- if include "trimaran.isSecured" $ }}
-        - { name: nodes, mountPath: /etc/trimaran/nodes, readOnly: true }
-        - { name: metrics, mountPath: /etc/trimaran/metrics, readOnly: true }
-        - { name: admin, mountPath: /etc/trimaran/admin, readOnly: true }
-        {{- end }}
-        {{- if $.Values.tls.enabled }}
-        - { name: tls, mountPath: /etc/trimaran/tls, readOnly: true }
-        {{- end }}
+        {{- include "trimaran.configMounts" $ | nindent 8 }}
         {{- if $hasRack }}
         - { name: rack, mountPath: /etc/trimaran/rack, readOnly: true }
         {{- end }}
-        {{- with $.Values.extraVolumeMounts }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
   volumes:
-    - { name: tmp, emptyDir: {} }
-    - { name: run, emptyDir: {} }
-    - name: config
-      downwardAPI:
-        items:
-          - path: server.properties
-            fieldRef: { fieldPath: "metadata.annotations['server.properties']" }
-    {{- if include "trimaran.isSecured" $ }}
-    - name: nodes
-      secret: { secretName: {{ $name }}-nodes, defaultMode: 0440 }
-    - name: metrics
-      secret: { secretName: {{ $name }}-metrics, defaultMode: 0440 }
-    {{- include "trimaran.adminVolume" $ | nindent 4 }}
-    {{- end }}
-    {{- if $.Values.tls.enabled }}
-    - name: tls
-      secret: { secretName: {{ include "trimaran.tlsSecret" $ | quote }}, defaultMode: 0440 }
-    {{- end }}
+    {{- include "trimaran.configVolumes" $ | nindent 4 }}
     {{- if $hasRack }}
     - { name: rack, emptyDir: {} }
     {{- /* Only the init container gets a Kubernetes API token. */}}
@@ -159,8 +122,5 @@ spec:
         sources:
           - serviceAccountToken: { path: token, expirationSeconds: 600 }
           - configMap: { name: kube-root-ca.crt }
-    {{- end }}
-    {{- with $.Values.extraVolumes }}
-    {{- toYaml . | nindent 4 }}
     {{- end }}
 {{- end }}

@@ -13,7 +13,9 @@ Their service account exists only while they run.
 }}
 
 {{- $pods := list }}
+{{- $defaultSpread := list }}
 {{- range include "trimaran.pools" . | fromJsonArray }}
+  {{- if not (or $.Values.spreadOverHosts .topologySpreadConstraints) }}{{ $defaultSpread = append $defaultSpread .name }}{{ end }}
   {{- $pods = append $pods (include "trimaran.pod" (list $ .)) }}
 {{- end }}
 {{- $users := dict }}
@@ -33,6 +35,8 @@ Their service account exists only while they run.
   "podsChecksum" (join "" $pods | sha256sum)
   "scaleDown" .Values.scaleDown
   "restartWhileUnready" .Values.restartWhileUnready
+  "poolsWithDefaultSpread" $defaultSpread
+  "needsTrafficPolicy" (and .Values.external.enabled (eq .Values.external.type "NodePort") (empty .Values.external.trafficPolicy) (empty (include "trimaran.advertisesNode" .)))
   "tlsSecret" (include "trimaran.tlsSecret" .)
   "ownCertificateHosts" (ternary nil (append (include "trimaran.hosts" . | fromJsonArray) (printf "*.%s" (include "trimaran.domain" .))) (not (empty (or .Values.tls.existingSecret .Values.tls.certManager.issuerRef))))
   "users" $users

@@ -63,6 +63,10 @@ metadata:
   {{- end }}
 spec:
   type: {{ $external.type }}
+  {{- if ne $external.type "ClusterIP" }}
+  {{- /* With Cluster, ACLs, limits and logs see a Kubernetes node's address instead of the client's. */}}
+  externalTrafficPolicy: {{ $external.trafficPolicy | default "Local" }}
+  {{- end }}
   publishNotReadyAddresses: true
   {{- with $external.loadBalancerSourceRanges }}
   loadBalancerSourceRanges: {{ toJson . }}

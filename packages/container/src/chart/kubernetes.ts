@@ -13,6 +13,8 @@ export type ResourceKind = 'secrets' | 'configmaps'
 export interface ListedObject {
   readonly name: string
   readonly isReady: boolean
+  /** The Kubernetes node of a pod that was scheduled without a required spread over hosts. */
+  readonly unconstrainedHost?: string | undefined
 }
 
 /** The objects of one namespace. */
@@ -32,6 +34,13 @@ interface KubernetesObject {
     readonly deletionTimestamp?: string
   }
   readonly data?: StringMap
+  readonly spec?: {
+    readonly nodeName?: string
+    readonly topologySpreadConstraints?: readonly {
+      topologyKey: string
+      whenUnsatisfiable: string
+    }[]
+  }
   readonly status?: { readonly conditions?: readonly { type: string; status: string }[] }
 }
 
@@ -77,6 +86,12 @@ async function call<T = KubernetesObject>(
   }
 }
 
+const requiresHostSpread = (spec: KubernetesObject['spec']): boolean =>
+  spec?.topologySpreadConstraints?.some(
+    ({ topologyKey, whenUnsatisfiable }) =>
+      topologyKey === 'kubernetes.io/hostname' && whenUnsatisfiable === 'DoNotSchedule',
+  ) === true
+
 const transcode = (data: StringMap, from: BufferEncoding, to: BufferEncoding): StringMap =>
   Object.fromEntries(
     Object.entries(data).map(([key, value]) => [key, Buffer.from(value, from).toString(to)]),
@@ -105,9 +120,10 @@ export function createNamespaceClient(namespace: string, owner: string): Namespa
       const { items = [] } = (await call<{ items: KubernetesObject[] }>('GET', path)) ?? {}
       return items
         .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
-        .map(({ metadata, status }) => ({
+        .map(({ metadata, spec, status }) => ({
           name: metadata.name,
           isReady: status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True',
+          unconstrainedHost: requiresHostSpread(spec) ? undefined : spec?.nodeName,
         }))
     },
   }

@@ -15,7 +15,7 @@ import {
   type HookState,
 } from './release-state.ts'
 import { managedResources } from './reconcile.ts'
-import { unreadyDuringRollout, findUpgradeError } from './upgrade-checks.ts'
+import { unreadyDuringRollout, findUpgradeError, trafficPolicyError } from './upgrade-checks.ts'
 import { ReleaseSecrets } from './release-secrets.ts'
 
 /** How long to wait for a recently replaced pod to become ready. */
@@ -29,6 +29,7 @@ export async function prepare(
 ): Promise<void> {
   // Validate the ACLs before changing anything.
   managedResources(release)
+  if (release.needsTrafficPolicy === true) throw new CliError(trafficPolicyError)
   const releaseNamePattern = new RegExp(`^(data-)?${release.name}(-controller)?-\\d+$`)
   const listReleaseObjects = async (
     kind: Parameters<NamespaceClient['list']>[0],

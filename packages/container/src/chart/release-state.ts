@@ -49,6 +49,10 @@ export interface ReleaseValues extends ReleaseParameters {
   readonly bootstrapServer: string
   readonly scaleDown: 'drain' | 'refuse'
   readonly restartWhileUnready: boolean
+  /** The StatefulSets that must be spread over hosts although no value asks for that. */
+  readonly poolsWithDefaultSpread?: readonly string[]
+  /** Brokers advertise a fixed host with a NodePort, and `external.trafficPolicy` is not set. */
+  readonly needsTrafficPolicy?: boolean
   readonly tlsSecret: string
   /**
    * The host names for the certificate that the chart issues. Null if the user or cert-manager

@@ -22,8 +22,31 @@ export function findUpgradeError(
   }
   if (release.protocol !== state.protocol)
     return `The nodes use ${state.protocol} and cannot communicate with nodes that use ${release.protocol}. To change tls.enabled or auth.enabled, uninstall and reinstall; the data is kept.`
-  return null
+  return findSpreadError(release, pods)
 }
+
+/**
+ * A pod whose volume is tied to a crowded host could not be scheduled again once the spread is
+ * required. The hook may read neither volumes nor nodes, so the operator must decide.
+ */
+function findSpreadError(release: ReleaseValues, pods: readonly ListedObject[]): string | null {
+  const affected = pods.filter(
+    pod =>
+      pod.unconstrainedHost !== undefined &&
+      release.poolsWithDefaultSpread?.includes(statefulSetOf(pod)) === true,
+  )
+  const groups = Map.groupBy(affected, pod => `${statefulSetOf(pod)} ${pod.unconstrainedHost}`)
+  const sharing = [...groups.values()].find(group => group.length > 1)
+  if (sharing === undefined) return null
+  return `The pods ${sharing.map(({ name }) => name).join(', ')} share the Kubernetes node ${sharing[0]?.unconstrainedHost}, and this upgrade spreads the pods over all nodes. Set spreadOverHosts=required if their volumes can move or there is no other node, or spreadOverHosts=preferred if the volumes are tied to that node.`
+}
+
+/**
+ * The default policy, `Local`, would cut clients off from every broker that does not run on its
+ * advertised host.
+ */
+export const trafficPolicyError =
+  "To preserve clients' addresses, a NodePort accepts connections only on the pod's own Kubernetes node, which the advertised host may not be. Use {nodeName} or {nodeIP} in external.host, or set external.trafficPolicy=Local if each host always leads to its broker's node. With external.trafficPolicy=Cluster any node works, but ACLs and limits see the nodes' addresses instead of the clients'."
 
 const statefulSetOf = ({ name }: ListedObject): string => name.replace(/-\d+$/, '')
 const ordinalOf = ({ name }: ListedObject): number => Number(/\d+$/.exec(name)?.[0])
