@@ -6,8 +6,13 @@ import { dirname, join } from 'node:path'
 import { loadConfig } from '@trimaran/config/server-config'
 import { expect, onTestFinished, test } from 'vitest'
 import { findBitnamiJaasFile } from '../src/image/environment.ts'
-import { defaultDataDirectory } from '../src/image/mounts.ts'
-import { extractRedpandaArguments, translateRedpanda } from '../src/image/redpanda.ts'
+import { defaultDataDirectory, mountedConfig } from '../src/image/mounts.ts'
+import {
+  extractRedpandaArguments,
+  hasRedpandaSettings,
+  rejectRedpandaData,
+  translateRedpanda,
+} from '../src/image/redpanda.ts'
 import { loadContainerConfig } from '../src/image/start.ts'
 
 function rootWith(files: Record<string, string> = {}): string {
@@ -116,9 +121,11 @@ test.each([
   expect(translate(options).defaultRegistryPort).toBe(port)
 })
 
+const noCommand = { configFile: null, overrides: {} }
+
 async function configWith(options: string, environment, defaultRegistryPort: number) {
-  const command = { ...translate(options, environment), configFile: null, defaultRegistryPort }
-  return (await loadContainerConfig(command, environment)).config
+  const redpanda = { ...translate(options, environment), defaultRegistryPort }
+  return (await loadContainerConfig({ ...noCommand, redpanda }, environment)).config
 }
 
 test.each([
@@ -161,10 +168,52 @@ test.each<[string, string, object?, object?]>([
   ['-s other:33145', 'KAFKA_CONTROLLER_QUORUM_VOTERS'],
   ['', 'RP_BOOTSTRAP_USER', { RP_BOOTSTRAP_USER: 'admin:secret' }],
   ['', '.bootstrap.yaml', {}, { 'etc/redpanda/.bootstrap.yaml': 'enable_sasl: true' }],
-  ['', 'mount a new volume', {}, { 'var/lib/redpanda/data/redpanda/controller/0_0': '' }],
 ])('redpanda start %s is rejected: %s', (options, message, environment = {}, files = {}) => {
   expect(() => translate(options, environment, files)).toThrow(message)
   expect(() => translate(options, environment, files)).not.toThrow('secret')
+})
+
+test("Redpanda's data stops a new node, but not one that has data of its own", () => {
+  const root = rootWith({
+    'var/lib/redpanda/data/redpanda/controller/0_0': '',
+    'own/meta.properties': '',
+  })
+  expect(() => rejectRedpandaData(join(root, 'new'), root)).toThrow('mount a new volume')
+  expect(() => rejectRedpandaData(join(root, 'own'), root)).not.toThrow()
+})
+
+test.each([
+  [{}, { 'etc/redpanda/redpanda.yaml': '' }, true],
+  [{}, { 'etc/redpanda/.bootstrap.yaml': '' }, true],
+  [{ REDPANDA_SEEDS: 'other' }, {}, true],
+  // Kubernetes sets this variable for a service that is called redpanda.
+  [{ REDPANDA_SERVICE_HOST: '10.0.0.1', RP_BOOTSTRAP_USER: '' }, {}, false],
+])("%j with the files %j are Redpanda's settings: %s", (environment, files, expected) => {
+  expect(hasRedpandaSettings(environment, rootWith(files))).toBe(expected)
+})
+
+test("without a command, Redpanda's variables are translated or rejected", async () => {
+  const secured = loadContainerConfig(noCommand, { RP_BOOTSTRAP_USER: 'admin:secret' })
+  await expect(secured).rejects.toThrow('RP_BOOTSTRAP_USER is a security setting')
+  const environment = {
+    REDPANDA_KAFKA_ADDRESS: '127.0.0.1:9094',
+    KAFKA_SCHEMA_REGISTRY_LISTENER: '',
+  }
+  const { config } = await loadContainerConfig(noCommand, environment)
+  expect(config.listeners).toMatchObject([{ host: '127.0.0.1', port: 9094 }])
+})
+
+test("Bitnami's KAFKA_EXTRA_FLAGS are applied or rejected", async () => {
+  const load = (flags: string) => loadContainerConfig(noCommand, { KAFKA_EXTRA_FLAGS: flags })
+  const { config } = await load('--override listeners=PLAINTEXT://127.0.0.1:9094')
+  expect(config.listeners).toMatchObject([{ host: '127.0.0.1', port: 9094 }])
+  await expect(load('--secure')).rejects.toThrow('KAFKA_EXTRA_FLAGS')
+  await expect(load('--override a=b c')).rejects.toThrow('KAFKA_EXTRA_FLAGS')
+})
+
+test("a configuration in Bitnami's KAFKA_MOUNTED_CONF_DIR is used", () => {
+  const root = rootWith({ 'custom/server.properties': '' })
+  expect(mountedConfig(root, '/custom')?.file).toBe(join(root, 'custom/server.properties'))
 })
 
 test("data goes to a volume at Redpanda's path", () => {

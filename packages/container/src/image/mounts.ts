@@ -27,13 +27,16 @@ const configLocations: readonly ConfigLocation[] = [
 
 /**
  * Returns null if no config file is mounted. The sample shipped with the Kafka scripts does not
- * count.
+ * count. `bitnamiDirectory` is the value of that image's KAFKA_MOUNTED_CONF_DIR.
  */
-export const mountedConfig = (root = '/'): ConfigLocation | null => {
-  const locations = configLocations.map(location => ({
-    ...location,
-    file: join(root, location.file),
-  }))
+export const mountedConfig = (root = '/', bitnamiDirectory = ''): ConfigLocation | null => {
+  const custom = { file: join(bitnamiDirectory, 'server.properties'), overridesEnvironment: true }
+  const locations = [...(bitnamiDirectory === '' ? [] : [custom]), ...configLocations].map(
+    location => ({
+      ...location,
+      file: join(root, location.file),
+    }),
+  )
   const found = locations.find(({ file }) => existsSync(file) && !isSample(file)) ?? null
   if (found !== null && statSync(found.file).isDirectory()) {
     throw new CliError(

@@ -1,4 +1,7 @@
-/** Translates `redpanda start ...`, the `command` of compose files written for Redpanda's image. */
+/**
+ * Translates `redpanda start ...`, the `command` of compose files written for Redpanda's image. It
+ * is also that image's default, so it applies to a service that has only Redpanda's settings.
+ */
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { isWildcardHost } from '@trimaran/common'
@@ -21,7 +24,7 @@ const [kafkaPort, rpcPort, registryPort] = [9092, 33_145, 8081]
 const migrationHint =
   'remove the redpanda command, and configure the node with KAFKA_LISTENERS and the other KAFKA_* variables'
 const securedMigrationHint =
-  'first configure the same listeners, authentication and ACLs with KAFKA_* variables, and only then remove the redpanda command'
+  'first configure the same listeners, authentication and ACLs with KAFKA_* variables, and only then remove the redpanda command, variables and files'
 
 /** The address options, each with the variable that supplies its default, and its default port. */
 const addressOptions = {
@@ -65,6 +68,27 @@ export function extractRedpandaArguments(command: readonly string[]): readonly s
   const [program = '', ...rest] = command.join(' ').trim().split(/\s+/)
   const args = basename(program) === 'rpk' ? rest : [basename(program), ...rest]
   return args[0] === 'redpanda' && args[1] === 'start' ? args.slice(2) : null
+}
+
+/** Whether the container has a variable or a config file that only Redpanda's image reads. */
+export function hasRedpandaSettings(environment: EnvironmentVariables, root = '/'): boolean {
+  const variables = ['RP_BOOTSTRAP_USER', ...Object.values(addressOptions).map(([name]) => name)]
+  return (
+    variables.some(name => (environment[name] ?? '') !== '') ||
+    configFiles.some(file => existsSync(join(root, file)))
+  )
+}
+
+/**
+ * Throws if a new node would start empty, and without Redpanda's users and ACLs, in place of the
+ * broker whose volume is mounted. A node that has data of its own always starts.
+ */
+export function rejectRedpandaData(dataDirectory: string, root = '/'): void {
+  const hasRedpandaData = existsSync(join(root, dataVolume, 'redpanda/controller'))
+  if (hasRedpandaData && !existsSync(join(dataDirectory, 'meta.properties')))
+    throw new UsageError(
+      `/${dataVolume} holds Redpanda's data, which Trimaran cannot read; mount a new volume`,
+    )
 }
 
 /** `--set redpanda.KEY=VALUE` becomes the option KEY. */
@@ -166,8 +190,8 @@ function translateRegistry(
 }
 
 /**
- * Throws if an untranslated option, a Redpanda config file or Redpanda data cannot safely be
- * ignored. The errors name options but never their values, which may be secrets.
+ * Throws if an untranslated option or a Redpanda config file cannot safely be ignored. The
+ * errors name options but never their values, which may be secrets.
  */
 function rejectUnsafe(
   ignored: readonly Option[],
@@ -191,10 +215,6 @@ function rejectUnsafe(
   if (unsupported !== undefined)
     throw new UsageError(
       `redpanda start: Trimaran cannot translate ${unsupported}, which may configure addresses or security; ${securedMigrationHint}`,
-    )
-  if (existsSync(join(root, dataVolume, 'redpanda/controller')))
-    throw new UsageError(
-      `redpanda start: /${dataVolume} holds Redpanda's data, which Trimaran cannot read; mount a new volume`,
     )
 }
 

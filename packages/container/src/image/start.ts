@@ -9,11 +9,20 @@ import { recordProgress } from '@trimaran/kafka-scripts/running-nodes'
 import { registerRunningNode } from '@trimaran/kafka-scripts/server/start'
 import { withCachedStores } from './certificates.ts'
 import { preprocessEnvironment, type EnvironmentVariables } from './environment.ts'
-import { writeBrokerAddress, writeHealthAddress, logReadinessLines } from './health.ts'
+import {
+  writeBrokerAddress,
+  writeHealthAddress,
+  logReadinessLines,
+} from './health.ts'
 import { runCustomScript, runInitScripts } from './init-scripts.ts'
 import { requireWriteAccess, dropPrivileges } from './ownership.ts'
 import { defaultDataDirectory, mountedConfig, readMountPoints } from './mounts.ts'
-import type { TranslatedCommand } from './redpanda.ts'
+import {
+  hasRedpandaSettings,
+  rejectRedpandaData,
+  type TranslatedCommand,
+  translateRedpanda,
+} from './redpanda.ts'
 
 /** A JVM option of `kafka-server-start`, which is ignored. */
 const jvmOption = '-loggc'
@@ -35,10 +44,8 @@ export async function startContainer(
 ): Promise<number> {
   const environment = preprocessEnvironment(rawEnvironment)
   runCustomScript(environment)
-  const { config, settings } = await loadContainerConfig(
-    { ...readArguments(args), ...translated },
-    environment,
-  )
+  const command = { ...readArguments(args), ...(translated && { redpanda: translated }) }
+  const { config, settings, isRedpanda } = await loadContainerConfig(command, environment)
   const { checkPrimaryDirectory, rejectKafkaDataDirectory } =
     await import('@trimaran/config/data-directory')
   rejectKafkaDataDirectory(config.dataDirectory)
@@ -74,11 +81,11 @@ export async function startContainer(
   const { parseConsoleConfig } = await import('@trimaran/config/console-config')
   const hasConsole = parseConsoleConfig(config) !== null
   const [listener] = config.listeners
-  if (translated !== undefined && listener !== undefined) writeBrokerAddress(listener)
+  if (isRedpanda && listener !== undefined) writeBrokerAddress(listener)
   await runConfiguredNode(
     {
       ...config,
-      notices: [notice, ...(translated?.notices ?? []), ...storeNotices, ...notices],
+      notices: [notice, ...storeNotices, ...notices],
     },
     {
       startedBy: 'container',
@@ -97,15 +104,14 @@ interface Arguments {
   readonly configFile: string | null
   readonly overrides: Readonly<Record<string, string>>
   readonly addScram?: readonly string[] | undefined
-  readonly defaults?: Readonly<Record<string, string>>
-  readonly defaultRegistryPort?: number | null
+  readonly redpanda?: TranslatedCommand
 }
 
 /**
  * Parses the options of both `trimaran start` and `kafka-server-start`, which takes the config file
  * as a positional argument.
  */
-function readArguments(args: readonly string[]): Arguments {
+function readArguments(args: readonly string[], context = ''): Arguments {
   try {
     const { values, positionals } = parseArgs({
       args: args.filter(arg => arg !== jvmOption && !daemonFlag.test(arg)),
@@ -118,24 +124,49 @@ function readArguments(args: readonly string[]): Arguments {
     const configFile = values.config ?? positionals[0] ?? null
     return { configFile, overrides: Object.fromEntries(parseOverrides(values.override ?? [])) }
   } catch (error) {
-    throw new UsageError((error as Error).message)
+    throw new UsageError(context + (error as Error).message)
   }
 }
 
-/** Returns the configuration and its source: a file path or `environment`. */
+/** Adds the arguments that another image would pass to its broker without a command. */
+function withImpliedArguments(command: Arguments, environment: EnvironmentVariables): Arguments {
+  // Bitnami's image appends this variable to the arguments of kafka-server-start.
+  const extraFlags = environment['KAFKA_EXTRA_FLAGS']?.match(/\S+/g) ?? []
+  const extra = readArguments(extraFlags, 'KAFKA_EXTRA_FLAGS: ')
+  if (extra.configFile !== null)
+    throw new UsageError(
+      'KAFKA_EXTRA_FLAGS takes only --override KEY=VALUE, without spaces in VALUE',
+    )
+  const isRedpanda = command.configFile === null && hasRedpandaSettings(environment)
+  const redpanda = command.redpanda ?? (isRedpanda ? translateRedpanda([], environment) : null)
+  const overrides = { ...redpanda?.overrides, ...extra.overrides, ...command.overrides }
+  return { ...command, overrides, ...(redpanda && { redpanda }) }
+}
+
+interface ContainerConfig {
+  readonly config: ServerConfig
+  /** The source of the configuration: a file path or `environment`. */
+  readonly settings: string
+  readonly isRedpanda: boolean
+}
+
 export async function loadContainerConfig(
-  { configFile, overrides, addScram, defaults, defaultRegistryPort = null }: Arguments,
+  command: Arguments,
   environment: EnvironmentVariables,
-): Promise<{ readonly config: ServerConfig; readonly settings: string }> {
+): Promise<ContainerConfig> {
+  const { configFile, overrides, addScram, redpanda } = withImpliedArguments(command, environment)
+  const { defaults, defaultRegistryPort = null, notices = [] } = redpanda ?? {}
   const [{ loadConfig }, { parseServerProperties }, { readConfigFile }] = await Promise.all([
     import('@trimaran/config/server-config'),
     import('@trimaran/config/properties-file'),
     import('@trimaran/server/run-node'),
   ])
   const location =
-    configFile === null ? mountedConfig() : { file: configFile, overridesEnvironment: false }
+    configFile === null
+      ? mountedConfig('/', environment['KAFKA_MOUNTED_CONF_DIR'])
+      : { file: configFile, overridesEnvironment: false }
   const file = location === null ? '' : readConfigFile(location.file)
-  const load = (extraDefaults: Arguments['defaults'] = {}): ServerConfig =>
+  const load = (extraDefaults: TranslatedCommand['defaults'] = {}): ServerConfig =>
     loadConfig({
       defaults: {
         'http.listener': defaultHttpListener,
@@ -155,16 +186,19 @@ export async function loadContainerConfig(
     const { withDefaultRegistry } = await import('./default-registry.ts')
     config = await withDefaultRegistry(config, defaultRegistryPort, load)
   }
+  rejectRedpandaData(config.dataDirectory)
   const { httpListener } = config
   // If the default port is in use, the node replaces it with a free one.
   const isDefaultPort =
     httpListener?.isDefaultPort ??
     `${httpListener?.host}:${httpListener?.port}` === defaultHttpListener
   return {
-    config:
-      httpListener === null
-        ? config
-        : { ...config, httpListener: { ...httpListener, isDefaultPort } },
+    config: {
+      ...config,
+      httpListener: httpListener && { ...httpListener, isDefaultPort },
+      notices: [...notices, ...config.notices],
+    },
     settings: location?.file ?? 'environment',
+    isRedpanda: redpanda !== undefined,
   }
 }

@@ -40,7 +40,7 @@ export const reviewedAdvice: Readonly<Record<string, readonly string[]>> = {
     'so ACLs have no effect. Set authorizer.class.name.',
   ],
   'It replaces a restriction before it removes it.': [
-    'ACLs with KAFKA_* variables, and only then remove the redpanda command',
+    'ACLs with KAFKA_* variables, and only then remove the redpanda command, variables and files',
     'the certificates to accept, and only then remove this property.',
   ],
   'It admits an identity that the operator chooses, which is the purpose of the setting.': [
@@ -53,6 +53,7 @@ export const reviewedAdvice: Readonly<Record<string, readonly string[]>> = {
   ],
   'It names a confirmation flag, after the consequence that the flag confirms.': [
     'could read the restored topics. Set authorizer.class.name, or add --allow-no-authorizer.',
+    'could read the imported topics. Set authorizer.class.name, or add --allow-no-authorizer.',
   ],
   'It is not about a security setting.': [
     '${itemName}. Remove some first.',
