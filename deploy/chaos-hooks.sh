@@ -17,8 +17,9 @@ container="${TRIMARAN_CONTAINER_PREFIX:-trimaran-}${2:-1}"
 remembered="${TMPDIR:-/tmp}/chaos-hooks-$container.network"
 
 fault() {
-  docker exec "$container" node -e \
-    "fetch('http://127.0.0.1:8080/faults/$1', { method: 'POST' }).then(r => process.exit(r.ok ? 0 : 1))"
+  # Only a secured node writes this file, which holds the token for local requests.
+  docker exec "$container" sh -c "cat /run/trimaran/authorization 2>/dev/null |
+    curl -sf --noproxy '*' -o /dev/null -H @- -X POST 'http://127.0.0.1:8080/faults/$1'"
 }
 
 until_gone() {

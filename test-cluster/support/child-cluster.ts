@@ -219,6 +219,8 @@ export class ChildCluster extends CliCluster {
       // A node then advertises its listeners, also where a test replaces them.
       usual.delete('advertised.listeners')
       if (options.omitsUsualSettings === true) usual.clear()
+      // The tests read /status and /metrics of secured nodes without a token.
+      usual.set('http.trust.loopback', 'true')
       return new NodeProcess({
         nodeId: node.id,
         host: options.hostOf?.(node.id),

@@ -2,6 +2,7 @@
 import { usesSasl } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import { badConfig, type ConfigNotice } from './notices.ts'
+import { hasSecret } from './secrets.ts'
 import type { ServerConfig } from './server-config.ts'
 
 const passwordMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
@@ -38,6 +39,21 @@ type ConsoleContext = Pick<
   | 'httpListener'
   | 'exporterListeners'
 >
+
+type HttpContext = Pick<ServerConfig, 'properties' | 'links'>
+
+/** Whether requests need `http.token` for everything but health probes and the console. */
+export const requiresHttpToken = ({ properties, links }: HttpContext): boolean =>
+  hasSecret(properties, 'http.token') || links.isAnythingSecured
+
+/**
+ * Whether local requests are exempt from the token. By default a secured node exempts none, because
+ * they can come from any local user, or through a proxy that looks like one.
+ */
+export const trustsLoopback = (context: HttpContext): boolean =>
+  (context.properties.get('http.trust.loopback')?.trim() ?? '') === ''
+    ? !requiresHttpToken(context)
+    : new Settings(context.properties).boolean('http.trust.loopback')
 
 const enabledPasswordMechanisms = ({ sasl }: ConsoleContext, listenerName: string | null) =>
   passwordMechanisms.filter(name =>
@@ -117,15 +133,14 @@ export function parseConsoleConfig(
   // A controller-only node does not know how the brokers' listeners are secured, so it accepts an
   // access key only if its own configuration has no security settings.
   const hasAccessKey = !usesKafkaUsers && (listenerName !== null || !links.isAnythingSecured)
-  const hasToken = text('http.token') !== '' || text('http.token.file') !== ''
   const hasTls = listeners.some(({ name }) => securityProtocols.get(name) === 'SSL')
-  const trustsLoopback = settings.boolean('http.trust.loopback')
-  const isSecured = hasToken || links.isAnythingSecured
-  const needsLogin = !hasAccessKey || hasTls || user !== '' || (isSecured && !trustsLoopback)
+  const trustsLocal = trustsLoopback(context)
+  const isSecured = requiresHttpToken(context)
+  const needsLogin = !hasAccessKey || hasTls || user !== '' || (isSecured && !trustsLocal)
   const anonymousAccess = needsLogin ? 'nobody' : isSecured ? 'this machine' : 'anybody'
   const isAnonymousWriteRequested = settings.boolean('console.anonymous.write')
   const hasAnonymousWrite =
-    isAnonymousWriteRequested && anonymousAccess === 'anybody' && trustsLoopback
+    isAnonymousWriteRequested && anonymousAccess === 'anybody' && trustsLocal
   if (isAnonymousWriteRequested && !hasAnonymousWrite)
     warnIfSet(['console.anonymous.write'], 'a node with security settings requires a login')
   return {

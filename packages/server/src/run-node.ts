@@ -30,7 +30,7 @@ import type { DiscoveryPorts } from './zookeeper-discovery/discovery.ts'
 import { StartupDiskSpace } from './startup-disk-space.ts'
 import type { ClusterNode } from './node.ts'
 import { collectSockets } from './exposure/sockets.ts'
-import { loadHttpAccess } from './http/http-access.ts'
+import { loadHttpAccess, writeLocalToken } from './http/http-access.ts'
 import { type HttpServer, serveHttp } from './http/http-server.ts'
 import { InternalErrors } from './internal-errors.ts'
 import { NodeHost } from './node-host.ts'
@@ -71,6 +71,8 @@ export interface RunNodeOptions {
    * started.
    */
   readonly onHttp?: (address: HostPort) => void
+  /** The file for the token with which the tools of the node's user make local HTTP requests. */
+  readonly localTokenFile?: string
   /** What started this node, so that the console suggests the right commands. */
   readonly startedBy?: ConsoleNode['startedBy']
   readonly onStarted?: (node: StartedNode) => void
@@ -280,7 +282,7 @@ function dieOnUnhandledErrors(
 
 interface OpenOptions extends Pick<
   RunNodeOptions,
-  'onHttp' | 'onStarted' | 'startedBy' | 'isClusterStopping'
+  'onHttp' | 'localTokenFile' | 'onStarted' | 'startedBy' | 'isClusterStopping'
 > {
   readonly die: (error: unknown) => never
   readonly fatalErrors: FatalErrorRecorder
@@ -295,7 +297,7 @@ async function open(
   logger: Logger,
   options: OpenOptions,
 ): Promise<() => Promise<void>> {
-  const { stored, onHttp } = options
+  const { stored, onHttp, localTokenFile } = options
   const startMs = performance.now()
   const internalErrors = new InternalErrors(systemClock, logger.logEvent)
   const { logEvent } = internalErrors
@@ -315,6 +317,7 @@ async function open(
     getConsole: () => lazyConsole,
     logEvent,
     onHttp,
+    localTokenFile,
   })
   const ports = { random, logEvent, host: () => host, reportWait: http?.reportWait ?? (() => {}) }
   const { config, clusterId } = await initializeIdentity(initialConfig, stored, space, ports)
@@ -470,6 +473,7 @@ async function prepareConsole(
 interface HttpOptions {
   readonly getConsole: () => LazyConsole | null
   readonly onHttp: RunNodeOptions['onHttp'] | undefined
+  readonly localTokenFile: string | undefined
   readonly faults: FaultInjector | null
   readonly node: () => ClusterNode | null
   readonly logEvent: LogEvent
@@ -479,7 +483,7 @@ interface HttpOptions {
 async function startHttp(config: ServerConfig, options: HttpOptions): Promise<HttpServer | null> {
   const httpListener = collectSockets(config).find(({ role }) => role === 'http')
   if (httpListener === undefined) return null
-  const { faults, node, getConsole, logEvent, onHttp } = options
+  const { faults, node, getConsole, logEvent, onHttp, localTokenFile } = options
   const consoleOf = httpListener.services.includes('console') ? getConsole : null
   const access = await loadHttpAccess(config, logEvent)
   const serve = (address: HostPort): Promise<HttpServer> =>
@@ -488,6 +492,7 @@ async function startHttp(config: ServerConfig, options: HttpOptions): Promise<Ht
     if (httpListener.isDefaultPort !== true) throw error
     return serve({ ...httpListener, port: 0 })
   })
+  if (localTokenFile !== undefined) writeLocalToken(localTokenFile, access, logEvent)
   const { port } = server
   const readers = !access.trustsLoopback
     ? 'only requests with http.token'

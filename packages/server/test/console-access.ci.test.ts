@@ -36,6 +36,11 @@ test.each([
   [
     'http.token',
     { 'http.token': 'x'.repeat(16) },
+    { anonymousAccess: 'nobody', hasAccessKey: true },
+  ],
+  [
+    'http.token and http.trust.loopback=true',
+    { 'http.token': 'a-token-of-the-monitors', 'http.trust.loopback': 'true' },
     { anonymousAccess: 'this machine', hasAccessKey: true },
   ],
   [

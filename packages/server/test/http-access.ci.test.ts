@@ -1,10 +1,10 @@
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
+import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { request } from 'node:http'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { loadHttpAccess } from '../src/http/http-access.ts'
+import { loadHttpAccess, writeLocalToken } from '../src/http/http-access.ts'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { authorizeRequest } from '../src/http/authorize.ts'
 import { serveHttp } from '../src/http/http-server.ts'
@@ -22,7 +22,8 @@ const open = await accessOf({
   'http.allowed.hosts': 'board.example.org, .corp.example.org',
 })
 const withoutToken = await accessOf(authorizer)
-const secured = await accessOf({ 'http.token': token })
+/** It trusts loopback, so that the tests can show which requests count as local. */
+const secured = await accessOf({ 'http.token': token, 'http.trust.loopback': 'true' })
 
 /** Returns the status of the rejection, or 200. */
 function statusOf(
@@ -108,7 +109,7 @@ test.for([
 })
 
 test.for(['/status', '/metrics', '/jolokia/list', '/profile'])(
-  'a secured node serves %s to localhost and to requests with the token',
+  'a secured node that trusts loopback serves %s to localhost and to requests with the token',
   path => {
     const basic = { authorization: `Basic ${Buffer.from(`monitor:${token}`).toString('base64')}` }
     expect([
@@ -147,12 +148,34 @@ test.for([
   ['[::1]:8080', { from: '::1', to: '::1' }],
   ['127.0.0.2:8080', { to: '127.0.0.2' }],
   ['0.0.0.0:8080', {}],
-])('a direct request to %s is local, unless http.trust.loopback is false', async ([host, peer]) => {
-  const strict = await accessOf({ 'http.token': token, 'http.trust.loopback': 'false' })
+])('a direct request to %s is local only if http.trust.loopback is true', async ([host, peer]) => {
+  const strict = await accessOf({ 'http.token': token })
   expect(statusOf(secured, '/status', { host }, peer)).toBe(200)
   expect(statusOf(strict, '/status', { host }, peer)).toBe(401)
   expect(statusOf(strict, '/status', { host, ...bearer }, peer)).toBe(200)
 })
+
+test.for(['/status', '/metrics', '/jolokia/list', '/profile', '/faults/power-cut'])(
+  'by default, a secured node serves %s to no local user without a token',
+  path => {
+    expect(statusOf(withoutToken, path)).toBe(401)
+    expect(statusOf(open, path)).toBe(200)
+  },
+)
+
+test(
+  'the local token is private, and valid only for local requests',
+  { tags: 'needs-posix' },
+  () => {
+    const file = join(directory, 'authorization')
+    writeLocalToken(file, withoutToken, () => {})
+    expect(statSync(file).mode & 0o077).toBe(0)
+    const [, authorization] = /^Authorization: (.+)\n$/.exec(readFileSync(file, 'utf8'))
+    expect(statusOf(withoutToken, '/status', { authorization })).toBe(200)
+    expect(statusOf(withoutToken, '/status', { authorization }, stranger)).toBe(401)
+    expect(statusOf({ ...secured, trustsLoopback: false }, '/status', { authorization })).toBe(401)
+  },
+)
 
 test('a node counts as secured by a listener, its links, an authorizer or a token, and by nothing else', async () => {
   const file = join(directory, 'token')

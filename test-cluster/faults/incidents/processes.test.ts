@@ -54,7 +54,7 @@ async function up(settings = {}) {
     stop: () => command(['cluster', 'down', ...words]),
   }
   const strike = (fault: string) =>
-    postToNode(requireNode(cluster.state, victim), `/faults/${fault}`)
+    postToNode(cluster.directory, requireNode(cluster.state, victim), `/faults/${fault}`)
   return { cluster, client, victim, scene, strike }
 }
 

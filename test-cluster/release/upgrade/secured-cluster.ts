@@ -67,6 +67,7 @@ export class SecuredCluster {
       'listener.security.protocol.map': 'SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT',
       'inter.broker.listener.name': 'SASL_SSL',
       'http.listener': `${host}:${httpPort}`,
+      'http.trust.loopback': 'true',
       'log.dirs': join(this.#directory, `node-${nodeId}`),
       'ssl.keystore.type': 'PEM',
       'ssl.keystore.key': key,

@@ -199,7 +199,7 @@ export class LocalTarget implements Target {
   }
 
   #post(node: number, path: string): Promise<void> {
-    return postToNode(requireNode(this.#cluster.state, node), path)
+    return postToNode(this.#cluster.directory, requireNode(this.#cluster.state, node), path)
   }
 }
 

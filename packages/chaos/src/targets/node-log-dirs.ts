@@ -58,7 +58,7 @@ export class NodeLogDirs {
     const index = paths.indexOf(path)
     if (isLost) this.#lostPaths.add(path)
     const route = `${faultRoutes['fail-log-dir']}?index=${index}`
-    await postToNode(requireNode(this.#cluster.state, node), route)
+    await postToNode(this.#cluster.directory, requireNode(this.#cluster.state, node), route)
     await this.#withBroker(node, broker => {
       const isOffline = async (): Promise<boolean> =>
         (await describeLogDirs(broker))[index]?.errorCode === errorCodes.KAFKA_STORAGE_ERROR

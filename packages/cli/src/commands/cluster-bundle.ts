@@ -4,7 +4,7 @@ import { arch, cpus, platform, release, tmpdir, totalmem } from 'node:os'
 import { basename, dirname, join, resolve } from 'node:path'
 import { settingsInFile } from '@trimaran/local-cluster/processes/node-config'
 import { readLogTail } from '@trimaran/local-cluster/processes/node-log'
-import { fetchText } from '@trimaran/local-cluster/processes/node-status'
+import { endpointOf, fetchText } from '@trimaran/local-cluster/processes/node-status'
 import { redactSettings } from '@trimaran/local-cluster/processes/settings'
 import { type LocalNode, nodeDirectory } from '@trimaran/local-cluster/processes/state'
 import { CliError } from '@trimaran/common/tool'
@@ -102,7 +102,7 @@ async function collectNodeFiles(
     ['/status', 'status.json'],
     ['/metrics', 'metrics.txt'],
   ] as const) {
-    const text = await fetchText(node, path, responseTimeoutMs)
+    const text = await fetchText(endpointOf(cluster, node), path, responseTimeoutMs)
     writeFileSync(join(nodeOutput, name), text ?? 'The node did not respond.\n')
   }
 }

@@ -3,7 +3,7 @@
  * directory instead of deleting them.
  */
 import { join } from 'node:path'
-import { fetchStatus } from '@trimaran/local-cluster/processes/node-status'
+import { endpointOf, fetchStatus } from '@trimaran/local-cluster/processes/node-status'
 import { probePort } from '@trimaran/local-cluster/processes/processes'
 import { type LocalClusterState, nodeDirectory } from '@trimaran/local-cluster/processes/state'
 import { CliError, formatCount } from '@trimaran/common/tool'
@@ -59,7 +59,7 @@ async function requireStopped(directory: string, state: LocalClusterState): Prom
         [node.nodePort, node.httpPort].map(async port => (await probePort(port)) === 'EADDRINUSE'),
       )
     if (!(await probeBoundPorts()).includes(true)) continue
-    const status = await fetchStatus(node, statusTimeoutMs)
+    const status = await fetchStatus(endpointOf(directory, node), statusTimeoutMs)
     // Another cluster may use the same ports. Without a response, probe again: a paused node still
     // holds both ports, but one that was exiting has released them.
     const mayBeRunning =

@@ -5,7 +5,11 @@
 import { formatCount, CliError, parseOverrides, UsageError } from '@trimaran/common/tool'
 import { printable } from '@trimaran/common/printable'
 import { withUserEdits } from '@trimaran/local-cluster/processes/node-config'
-import { fetchStatus, isInternalTopicName } from '@trimaran/local-cluster/processes/node-status'
+import {
+  endpointOf,
+  fetchStatus,
+  isInternalTopicName,
+} from '@trimaran/local-cluster/processes/node-status'
 import {
   hasAbortedShutdown,
   killNodeSync,
@@ -134,7 +138,7 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
   printStartupSummary(options, state, {
     tookMs,
     settings: await redactSettings(state.settings),
-    topicCount: existing === null ? null : await fetchTopicCount(state),
+    topicCount: existing === null ? null : await fetchTopicCount(options.dir, state),
     consoleLink: await localConsoleLink(options.dir, state),
   })
   if (interrupt !== null) await stopOnSignal(options.dir, interrupt)
@@ -196,8 +200,11 @@ async function containerPortConflict(nodes: readonly LocalNode[]): Promise<CliEr
 }
 
 /** Returns the number of non-internal topics, or null if the node does not respond. */
-async function fetchTopicCount({ nodes }: LocalClusterState): Promise<number | null> {
-  const status = await fetchStatus(nodes[0] as LocalNode)
+async function fetchTopicCount(
+  directory: string,
+  { nodes }: LocalClusterState,
+): Promise<number | null> {
+  const status = await fetchStatus(endpointOf(directory, nodes[0] as LocalNode))
   if (status === null) return null
   const names = status.partitions
     .map(({ topic }) => topic)

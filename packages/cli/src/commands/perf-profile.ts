@@ -4,9 +4,11 @@ import { join, resolve } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { parseBootstrap } from '@trimaran/client'
 import {
+  endpointOf,
+  type HttpEndpoint,
   nodeHttpClient,
   nodeResponseBytesMax,
-  nodeUrl,
+  nodeRequest,
 } from '@trimaran/local-cluster/processes/node-status'
 import { readState, type LocalNode } from '@trimaran/local-cluster/processes/state'
 import { CliError, UsageError } from '@trimaran/common/tool'
@@ -63,7 +65,9 @@ export async function withProfiles<T>(options: ProfileOptions, load: () => Promi
   }
 }
 
-function profiledNodes({ bootstrapServer, dir }: ProfileOptions): readonly LocalNode[] {
+type ProfiledNode = HttpEndpoint & Pick<LocalNode, 'id'>
+
+function profiledNodes({ bootstrapServer, dir }: ProfileOptions): readonly ProfiledNode[] {
   const state = readState(dir)
   const isLocal = parseBootstrap(bootstrapServer).some(
     ({ host, port }) =>
@@ -79,11 +83,11 @@ function profiledNodes({ bootstrapServer, dir }: ProfileOptions): readonly Local
       `Profiling requires a cluster started by \`trimaran cluster up\`, but ${resolve(dir)} ${problem}. Specify its directory with --dir and its nodes with --bootstrap-server.`,
     )
   }
-  return state.nodes
+  return state.nodes.map(node => ({ id: node.id, ...endpointOf(dir, node) }))
 }
 
 async function profileNode(
-  node: LocalNode,
+  node: ProfiledNode,
   seconds: number,
   delayMs: number,
   directory: string,
@@ -97,7 +101,7 @@ async function profileNode(
     })
   })
   const file = join(directory, `node-${node.id}.cpuprofile`)
-  const request = { url: nodeUrl(node, `/profile?seconds=${seconds}`), signal }
+  const request = { ...nodeRequest(node, `/profile?seconds=${seconds}`), signal }
   try {
     await nodeHttpClient(seconds * 1000 + transferTimeoutMs).stream(request, async response => {
       if (response.statusCode !== 200)

@@ -13,6 +13,8 @@ import type { StartedNode } from '@trimaran/server/run-node'
 const addressFile = '/run/trimaran/health'
 /** The file from which the image's `rpk` script reads its default broker address. */
 const brokerFile = '/run/trimaran/broker'
+/** `cluster status` and chaos runs pass this file to `curl` in the container. */
+export const localTokenFile = '/run/trimaran/authorization'
 
 const reachableHost = ({ host }: HostPort): string => (isWildcardHost(host) ? '127.0.0.1' : host)
 

@@ -10,6 +10,7 @@ import { registerRunningNode } from '@trimaran/kafka-scripts/server/start'
 import { withCachedStores } from './certificates.ts'
 import { preprocessEnvironment, type EnvironmentVariables } from './environment.ts'
 import {
+  localTokenFile,
   writeBrokerAddress,
   writeHealthAddress,
   logReadinessLines,
@@ -89,6 +90,7 @@ export async function startContainer(
     },
     {
       startedBy: 'container',
+      localTokenFile,
       onHttp: address => writeHealthAddress(address, hasConsole ? config.dataDirectory : ''),
       onProgress: recordProgress,
       onStarted(node) {

@@ -20,6 +20,11 @@ import { followProgress } from './container-log.ts'
  * because the port may not be published and the fault routes accept only local requests.
  */
 const httpAddress = 'http://127.0.0.1:8080'
+/**
+ * Runs curl with the node's local token, which a secured node requires. The pipe keeps the token
+ * out of the process list, and tolerates the missing file of an unsecured node.
+ */
+const authorizedCurl = ['sh', '-c', 'cat /run/trimaran/authorization 2>/dev/null | curl -H @- "$@"']
 /** The timeout of an HTTP request to a node, which may be slow on a busy machine. */
 const responseTimeoutSeconds = 5
 const stopTimeoutSeconds = stopGracePeriodMs / 1000
@@ -190,6 +195,7 @@ export class ComposeCluster implements ManagedCluster {
   async #request(id: number, method: 'GET' | 'POST', path: string): Promise<string | null> {
     // Docker passes the client's proxy settings to containers, so bypass any proxy.
     const curl = [
+      ...authorizedCurl,
       'curl',
       '-sf',
       '--noproxy',

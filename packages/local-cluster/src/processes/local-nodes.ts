@@ -11,7 +11,7 @@ import type {
 } from './managed-cluster.ts'
 import { requireUsableConfig } from './node-config.ts'
 import { readFatalError } from './node-log.ts'
-import { fetchStatus } from './node-status.ts'
+import { endpointOf, fetchStatus } from './node-status.ts'
 import { killNode, spawnNode, stopNodes } from './processes.ts'
 import { printIgnoredVariables } from './shell-environment.ts'
 import { waitUntilReady } from './startup.ts'
@@ -68,7 +68,8 @@ export class LocalNodes implements ManagedCluster {
         const { id, port } = node
         // A paused or stopped node would not respond.
         const isRunning = (await this.stateOf(id)).state === 'running'
-        const status = isRunning ? await fetchStatus(node, statusTimeoutMs, path) : null
+        const endpoint = endpointOf(this.directory, node)
+        const status = isRunning ? await fetchStatus(endpoint, statusTimeoutMs, path) : null
         const { state, pid } = await this.stateOf(id)
         const fatalError = state === 'down' ? readFatalError(this.directory, id) : null
         return { id, port, state, pid, status, fatalError }

@@ -52,6 +52,7 @@ try {
     overrides: JSON.parse(process.argv[3] ?? '{}') as Record<string, string>,
     environment: process.env,
     startedBy: 'cluster up',
+    localTokenFile: join(nodePath, '.authorization'),
     isClusterStopping,
     onProgress: openProgressFile(nodePath),
     outputFile: join(nodePath, 'node.log'),

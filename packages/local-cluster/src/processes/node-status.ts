@@ -2,10 +2,12 @@
  * Fetches /status and /metrics over HTTP from a local cluster, whose nodes are processes started by
  * `trimaran cluster up`.
  */
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { HttpClient, readText } from '@trimaran/security/http-client'
 import type { NodeStatus } from '@trimaran/server'
 import type { StatusPath } from './managed-cluster.ts'
-import type { LocalNode } from './state.ts'
+import { type LocalNode, nodeDirectory } from './state.ts'
 
 /** Short, so that an unresponsive node does not hang the command. */
 const statusTimeoutMs = 500
@@ -25,15 +27,31 @@ export function nodeHttpClient(timeoutMs: number): HttpClient {
   return client
 }
 
-export const nodeUrl = ({ httpPort }: Pick<LocalNode, 'httpPort'>, path: string): string =>
-  `http://127.0.0.1:${httpPort}${path}`
+export interface HttpEndpoint {
+  readonly httpPort: number
+  /** The file with the node's local token. A node that trusts local requests writes none. */
+  readonly tokenFile?: string
+}
+
+export const endpointOf = (directory: string, { id, httpPort }: LocalNode): HttpEndpoint => ({
+  httpPort,
+  tokenFile: join(nodeDirectory(directory, id), '.authorization'),
+})
+
+/** Returns the URL and headers of a request. The token is reread, because a restart changes it. */
+export function nodeRequest({ httpPort, tokenFile }: HttpEndpoint, path: string) {
+  const url = `http://127.0.0.1:${httpPort}${path}`
+  if (tokenFile === undefined || !existsSync(tokenFile)) return { url }
+  const authorization = readFileSync(tokenFile, 'utf8').replace('Authorization:', '').trim()
+  return { url, headers: { authorization } }
+}
 
 /** The internal topics of Kafka and its tools start with two underscores. */
 export const isInternalTopicName = (topic: string): boolean => topic.startsWith('__')
 
 /** Resolves with null if the node does not respond. */
 export async function fetchStatus(
-  node: Pick<LocalNode, 'httpPort'>,
+  node: HttpEndpoint,
   timeoutMs = statusTimeoutMs,
   path: StatusPath = '/status',
 ): Promise<NodeStatus | null> {
@@ -50,7 +68,7 @@ export async function fetchStatus(
  * response in time slices, so the total time does not show whether it is responsive.
  */
 export function fetchText(
-  node: Pick<LocalNode, 'httpPort'>,
+  node: HttpEndpoint,
   path: StatusPath | '/metrics',
   idleTimeoutMs: number,
 ): Promise<string | null> {
@@ -63,7 +81,7 @@ export function fetchText(
     }
   }
   return nodeHttpClient(transferTimeoutMs)
-    .stream({ url: nodeUrl(node, path), signal: controller.signal }, async response => {
+    .stream({ ...nodeRequest(node, path), signal: controller.signal }, async response => {
       const text = await readText(refreshingTimer(response), nodeResponseBytesMax)
       return response.statusCode === 200 ? text : null
     })

@@ -2,7 +2,7 @@ import type { NodeStatus, PartitionStatus } from '@trimaran/server'
 import { CliError } from '@trimaran/common/tool'
 import { pauseUnsupportedReason, sendSignal } from '@trimaran/runtime/platform/process-control'
 import { removePathSync } from '@trimaran/runtime/platform/busy-files'
-import { fetchStatus } from './node-status.ts'
+import { endpointOf, fetchStatus } from './node-status.ts'
 import { formatBootstrapServers, readPid, type LocalClusterState } from './state.ts'
 import type { PendingCondition } from './wait-until.ts'
 
@@ -70,7 +70,9 @@ export class ProcessCluster {
 
   /** Returns the status of every node that responds, newest metadata first. */
   async statuses(): Promise<readonly NodeStatus[]> {
-    const requests = this.state.nodes.map(node => fetchStatus(node, this.#statusTimeoutMs))
+    const requests = this.state.nodes.map(node =>
+      fetchStatus(endpointOf(this.directory, node), this.#statusTimeoutMs),
+    )
     return (await Promise.all(requests))
       .filter(status => status !== null)
       .toSorted((a, b) => b.metadataOffset - a.metadataOffset)

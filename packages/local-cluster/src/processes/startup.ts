@@ -4,7 +4,7 @@ import { randomUuid } from '@trimaran/common'
 import { logDirCountMax } from '@trimaran/config/log-dirs'
 import type { NodeStatus } from '@trimaran/server'
 import { CliError, progressTimeoutMs, UsageError } from '@trimaran/common/tool'
-import { fetchStatus } from './node-status.ts'
+import { endpointOf, fetchStatus } from './node-status.ts'
 import { writeNodeConfig } from './node-config.ts'
 import { lastLogLines } from './node-log.ts'
 import { probePort, spawnNode, stopNodes } from './processes.ts'
@@ -142,7 +142,7 @@ async function pollUntilReady(
   // Poll the nodes sequentially and with pauses, because status requests take CPU time from
   // starting nodes.
   for (const node of nodes) {
-    while (!isReady(await fetchStatus(node, statusTimeoutMs))) {
+    while (!isReady(await fetchStatus(endpointOf(directory, node), statusTimeoutMs))) {
       for (const { id, hasExited } of exits) if (await hasExited()) return id
       if (progress.idleMs >= progressTimeoutMs) {
         throw new CliError(

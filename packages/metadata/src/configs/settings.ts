@@ -30,9 +30,9 @@ disk.reserve.bytes | long | -1 | R | >=-1 | Produce requests are rejected while 
 http.allowed.hosts | list |  | R |  | Additional host names that http.listener accepts, and origins whose pages may send it requests.
 http.listener | string | null | R |  | The host:port for the console, /healthz, /metrics and /status. They are disabled if this is not set.
 http.ssl.enable | boolean | false | R |  | Whether http.listener uses TLS, with the keystore from listener.name.http.ssl.* or ssl.*.
-http.token | password | null | R |  | Token that authorizes remote access to /status, /metrics, /jolokia and /profile on a secured node.
+http.token | password | null | R |  | Token that authorizes access to /status, /metrics, /jolokia and /profile on a secured node.
 http.token.file | string | null | R |  | File that contains the value of http.token.
-http.trust.loopback | boolean | true | R |  | Whether direct requests to localhost need no http.token. Disable it if a proxy runs on the node's machine.
+http.trust.loopback | boolean | null | R |  | Whether direct requests to localhost need no http.token. Defaults to false on a secured node, where true admits every local user and some proxies.
 initial.acls | string | null | R |  | ACLs to bootstrap the cluster with. They are applied only once.
 initial.scram.credentials | password | null | R |  | SCRAM users to bootstrap the cluster with, in the format of --add-scram. They are applied only once.
 share.coordinator.state.topic.prune.interval.ms | int | 300000 | R | >=1 | Interval at which the share coordinator prunes obsolete records from its log.

@@ -1,9 +1,11 @@
 /** Assesses how the HTTP port and the web console are protected, for `trimaran security check`. */
 import { type HostPort, must } from '@trimaran/common'
-import { Settings } from '@trimaran/metadata'
 import { parseClientAuth, listenerTlsSettings } from '@trimaran/security/client-auth'
-import { parseConsoleConfig } from '@trimaran/config/console-config'
-import { requiresHttpToken } from '../http/http-access.ts'
+import {
+  parseConsoleConfig,
+  requiresHttpToken,
+  trustsLoopback,
+} from '@trimaran/config/console-config'
 import { hasHttpTls, httpListenerName } from '@trimaran/config/http-tls'
 import { hasSecret } from '@trimaran/config/secrets'
 import type { ServerConfig } from '@trimaran/config/server-config'
@@ -23,7 +25,7 @@ export function assessHttp(config: ServerConfig): Assessment {
   const mTLS = requiresCertificate(config)
   const isRequired = requiresHttpToken(config) || mTLS
   // The method `local` means that requests from localhost need no credentials.
-  const local = isRequired && new Settings(properties).boolean('http.trust.loopback')
+  const local = isRequired && trustsLoopback(config)
   const isClosed = requiresHttpToken(config) && !token && !local
   const findings: SecurityFinding[] = []
   if (!isRequired) findings.push(openMetrics)

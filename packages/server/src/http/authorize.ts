@@ -12,11 +12,13 @@ import {
 import type { Https } from './https.ts'
 
 export interface HttpAccess extends AllowedHosts {
-  /** Remote clients need the token for everything except health probes. */
+  /** Requests that are not local need the token for everything except health probes. */
   readonly isSecured: boolean
   readonly token: string | null
-  /** If false, no request counts as local. */
+  /** If false, a request counts as local only if it also carries `localToken`. */
   readonly trustsLoopback: boolean
+  /** A random token for the tools of the node's own user. It changes with every start. */
+  readonly localToken?: string
   readonly https: Https | null
   /** Every path other than /metrics is rejected. */
   readonly isMetricsOnly?: boolean
@@ -61,7 +63,9 @@ export function authorizeRequest(
   // Links from other sites are allowed, because Prometheus links to its targets.
   const allowsCrossSiteLinks = !/^\/(?:profile$|faults\/|api\/)/.test(path)
   const isCrossSite = isCrossSiteRequest(request, access, allowsCrossSiteLinks)
-  const isLocal = access.trustsLoopback && isLocalRequest(request)
+  const hasLocalToken =
+    access.localToken !== undefined && isEqual(parseToken(headers), access.localToken)
+  const isLocal = (access.trustsLoopback || hasLocalToken) && isLocalRequest(request)
   const needsTls = access.https !== null && !isEncrypted(request) && !isLocal
   const isTrusted = hasToken || isLocal
   const maySeeNames = !isCrossSite && (isTrusted || !(access.isSecured || needsTls))
@@ -90,10 +94,9 @@ export function authorizeRequest(
   // The console has its own authentication, and must be able to serve its login page.
   if (maySeeNames || isConsolePath(path)) return decision
   const orLocally = access.trustsLoopback ? ', or connect to localhost without a proxy' : ''
-  return reject(
-    401,
-    `this node is secured: send its http.token as "Authorization: Bearer TOKEN"${orLocally}`,
-  )
+  const action =
+    access.token === null ? 'set http.token on it, and send that' : 'send its http.token'
+  return reject(401, `this node is secured: ${action} as "Authorization: Bearer TOKEN"${orLocally}`)
 }
 
 /**

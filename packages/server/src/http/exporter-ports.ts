@@ -45,7 +45,7 @@ async function serveExporterPort(
     note: "the agent's rules are not applied, so the series have their standard names",
   })
   if (access.isSecured && access.token === null) {
-    logEvent('warn', "remote scrapes of the JMX exporter agent's port are rejected", {
+    logEvent('warn', "scrapes of the JMX exporter agent's port are rejected", {
       port,
       hint: 'this node is secured: set http.token, and configure Prometheus to send it',
     })

@@ -1,17 +1,17 @@
+import { randomBytes } from 'node:crypto'
+import { rmSync } from 'node:fs'
 import { hostname } from 'node:os'
 import type { HostPort, LogEvent } from '@trimaran/common'
-import { Settings } from '@trimaran/metadata'
+import { renamePathSync } from '@trimaran/runtime/platform/busy-files'
+import { writePrivateFile } from '@trimaran/runtime/platform/private-files'
 import type { AllowedHosts } from '@trimaran/security/origin-checks'
 import type { HttpAccess } from './authorize.ts'
+import { requiresHttpToken, trustsLoopback } from '@trimaran/config/console-config'
 import { hasHttpTls } from '@trimaran/config/http-tls'
 import { splitList } from '@trimaran/config/listeners'
 import { badConfig } from '@trimaran/config/notices'
-import { hasSecret, readSecrets } from '@trimaran/config/secrets'
+import { readSecrets } from '@trimaran/config/secrets'
 import type { ServerConfig } from '@trimaran/config/server-config'
-
-/** Whether remote requests need `http.token` for everything but health probes and the console. */
-export const requiresHttpToken = ({ properties, links }: ServerConfig): boolean =>
-  hasSecret(properties, 'http.token') || links.isAnythingSecured
 
 /** Returns the host names and origins that an HTTP listener accepts. Throws BAD_CONFIG. */
 export function readAllowedHosts(
@@ -47,9 +47,28 @@ export async function loadHttpAccess(
     ...readAllowedHosts(config, config.httpListener),
     isSecured: requiresHttpToken(config),
     token,
-    trustsLoopback: new Settings(properties).boolean('http.trust.loopback'),
+    trustsLoopback: trustsLoopback(config),
+    localToken: randomBytes(32).toString('base64url'),
     https: hasHttpTls(properties)
       ? await (await import('./https.ts')).openHttps(config, logEvent)
       : null,
+  }
+}
+
+/**
+ * Lets the node's own user make local requests, by writing the local token to a private file. The
+ * file holds a complete header, so that `curl -H @FILE` keeps the token out of the process list.
+ */
+export function writeLocalToken(path: string, access: HttpAccess, logEvent: LogEvent): void {
+  if (access.trustsLoopback) return
+  try {
+    // Tools read the file at any time, so it is replaced in one step.
+    const temporary = `${path}.${process.pid}`
+    rmSync(temporary, { force: true })
+    writePrivateFile(temporary, `Authorization: Bearer ${access.localToken}\n`, 'wx')
+    renamePathSync(temporary, path)
+  } catch (error) {
+    const fields = { path, reason: (error as Error).message }
+    logEvent('info', 'local tools need http.token, because no local token can be written', fields)
   }
 }
