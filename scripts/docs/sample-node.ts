@@ -29,6 +29,7 @@ function startNode(): Promise<number> {
     'sasl.enabled.mechanisms': 'PLAIN',
     'listener.name.sasl_plaintext.plain.sasl.jaas.config': jaas,
     'http.listener': '127.0.0.1:0',
+    'http.trust.loopback': 'true',
     'schema.registry.listener': 'http://127.0.0.1:0',
     'log.dirs': join(directory, 'data'),
     'remote.log.storage.system.enable': 'true',

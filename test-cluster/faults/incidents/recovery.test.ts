@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createTopics } from '@trimaran/admin/topics'
 import { ClusterClient } from '@trimaran/client'
-import { fetchText } from '@trimaran/local-cluster/processes/node-status'
+import { endpointOf, fetchText } from '@trimaran/local-cluster/processes/node-status'
 import { spawnNode } from '@trimaran/local-cluster/processes/processes'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -26,7 +26,11 @@ async function up(settings = {}) {
   onTestFinished(() => client.close())
   const words = ['--dir', directory]
   const metrics = async () =>
-    (await Promise.all(state.nodes.map(node => fetchText(node, '/metrics', 2000)))).join('')
+    (
+      await Promise.all(
+        state.nodes.map(node => fetchText(endpointOf(directory, node), '/metrics', 2000)),
+      )
+    ).join('')
   const why = async () => JSON.parse((await command(['why', '--json', ...words])).stdout).verdict
   const create = async (brokerIds: number[], configs = {}) => {
     const assignments = [{ partitionIndex: 0, brokerIds }]

@@ -58,7 +58,7 @@ async function forward(url: string): Promise<string> {
   return `http://127.0.0.1:${proxy.address().port}`
 }
 
-test('a remote user logs in over TLS, and plaintext serves only probes and local tools', async () => {
+test('a remote user logs in over TLS, and plaintext serves only probes', async () => {
   await using cluster = await startCluster({
     nodes: 1,
     console: true,
@@ -87,7 +87,7 @@ test('a remote user logs in over TLS, and plaintext serves only probes and local
   })
   expect(await statusOf(plain, { headers: { host: 'example.org' } })).toBe(400)
   expect(await statusOf(`${plain}/livez`, guest)).toBe(200)
-  expect(await statusOf(`${plain}/status`)).toBe(200)
+  expect(await statusOf(`${plain}/status`)).toBe(400)
 
   // This is the request of the image's health check.
   const probe = connect(Number(new URL(plain).port), '127.0.0.1')

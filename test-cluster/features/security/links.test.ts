@@ -36,7 +36,12 @@ function stores(subject: string, issuer = authority) {
 
 const start = (name: string, settings, environment = {}): NodeProcess =>
   new NodeProcess(
-    { 'http.listener': `${host}:0`, 'log.dirs': join(scratch, name), ...settings },
+    {
+      'http.listener': `${host}:0`,
+      'http.trust.loopback': 'true',
+      'log.dirs': join(scratch, name),
+      ...settings,
+    },
     environment,
   )
 

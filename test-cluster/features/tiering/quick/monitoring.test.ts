@@ -161,19 +161,15 @@ test('tier status says how to enable tiered storage', async () => {
   })
 })
 
-test('invalid store settings are unhealthy, and do not prevent a rollback', async () => {
+test('invalid store settings prevent startup', async () => {
   const invalid = {
     'remote.log.storage.system.enable': 'true',
     'rsm.config.storage.root': directory,
     'rsm.config.encryption.enabled': 'true',
   }
-  const single = await start({ nodes: 1, config: invalid })
-  await expect
-    .poll(() => runToCompletion(healthMetrics(single.node(1))), pollOptions)
-    .toContain('{rule="tierFailing"} 1')
-  const { stdout } = await command(`why --json -b ${single.bootstrapServers}`)
-  expect(JSON.parse(stdout).verdict.why).toContain('rsm.config.encryption.enabled is not supported')
-  expect(single.node(1).status()).toMatchObject({ formatVersion: 2, tier: { tierId: null } })
+  await expect(start({ nodes: 1, config: invalid })).rejects.toThrow(
+    'rsm.config.encryption.enabled is not supported',
+  )
 })
 
 test('the status names an open transaction as the cause of a delay', async () => {
