@@ -11,6 +11,7 @@ import { electLeaders, type PartitionOutcome } from '../partitions.ts'
 import {
   cancelReassignments,
   copyProgress,
+  type ReassignmentState,
   reassignmentState,
   startReassignments,
 } from '../reassignment-control.ts'
@@ -228,10 +229,7 @@ class PlanExecutor {
     for (const [move, seenMs] of this.#running) {
       const partition = current.get(toPartitionName(move))
       // The reassignment of a deleted partition counts as complete.
-      const state =
-        partition === undefined
-          ? 'done'
-          : reassignmentState(move.replicas, partition.replicas, partition.isMoving)
+      const state = partition === undefined ? 'done' : moveState(move, partition)
       if (state === 'moving') this.#running.set(move, performance.now())
       else if (state === 'done') {
         this.#running.delete(move)
@@ -301,3 +299,17 @@ class PlanExecutor {
 
 const isSameSet = (a: readonly number[], b: readonly number[]): boolean =>
   a.length === b.length && a.every(id => b.includes(id))
+
+/**
+ * Once a partition has left a cordoned broker, the controller may at once add default replicas
+ * after the planned ones. The move is then done, unless it was cancelled.
+ */
+export function moveState(
+  move: Pick<PlannedMove, 'from' | 'replicas'>,
+  { replicas, isMoving }: Pick<PartitionLayout, 'replicas' | 'isMoving'>,
+): ReassignmentState {
+  const planned = isSameSet(replicas, move.from)
+    ? replicas
+    : replicas.slice(0, move.replicas.length)
+  return reassignmentState(move.replicas, planned, isMoving)
+}
