@@ -129,33 +129,6 @@ describe('before an upgrade', () => {
   })
 })
 
-test('min.insync.replicas is raised once no topic would need all replicas, and never lowered', async () => {
-  await using grown = await startCluster({ nodes: 3 })
-  const { bootstrapServers: bootstrapServer } = grown
-  const plan = { ...usual, bootstrapServer, protocol: 'PLAINTEXT', users: {} }
-  const namespace = await installed(plan)
-  const run = async line => (await command(`${line} -b ${bootstrapServer}`)).stdout
-  async function upgrade(minInsyncReplicas) {
-    using errors = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-    await provision(namespace, { ...plan, minInsyncReplicas })
-    return errors.mock.calls.join('')
-  }
-  const expectStored = value =>
-    expect
-      .poll(() => run('configs describe broker default'), { timeout: 20_000 })
-      .toMatch(new RegExp(`min.insync.replicas +${value}`))
-
-  for (const factor of [1, 2, 3])
-    await run(`topics create rf${factor} --replication-factor ${factor}`)
-  expect(await upgrade(2)).toMatch(/keeps 1. 1 topic, including rf2.*--set min.insync.replicas=2/)
-  await expectStored(1)
-  await run('configs alter topic rf2 --set min.insync.replicas=1')
-  await expect.poll(() => upgrade(2), { timeout: 20_000 }).toBe('')
-  await expectStored(2)
-  expect(await upgrade(1)).toContain('never lowers')
-  await expectStored(2)
-}, 60_000)
-
 const security = { protocol: 'SASL_PLAINTEXT', users: { admin: { password: 'first' }, alice: {} } }
 const cluster = await startCluster({ nodes: 1, security })
 afterAll(() => cluster.stop())

@@ -11,6 +11,7 @@ import {
   collectSynonyms,
   configKey,
   type Image,
+  minIsrKey,
   parseConfigValue,
   topicConfigs,
   topicDefaultText,
@@ -19,8 +20,6 @@ import { type PlanIssue, planWarning } from '@trimaran/metadata/migration/plan-i
 
 type Properties = ReadonlyMap<string, string>
 type NodeSettings = Pick<ServerConfig, 'nodeId' | 'roles' | 'properties'>
-
-const minIsrKey = 'min.insync.replicas'
 
 /** By the role that applies them. A topic key stands for the broker keys that set its default. */
 const keysByRole = {
@@ -131,21 +130,4 @@ export function describeSettingChange({ key, kafka, trimaran, topics }: SettingC
   return planWarning(
     `${key} changes from ${kafka ?? 'unset'} to ${trimaran ?? 'unset'}${scope}. To keep Kafka's value, ${remedy}.`,
   )
-}
-
-/**
- * Unless Kafka has stored a cluster-wide minimum ISR, each broker applies its own. The controller
- * does not know those values, so it cannot track eligible leader replicas.
- */
-export function checkMinIsr(image: Image, node: NodeSettings): PlanIssue[] {
-  const { nodeId, roles } = node
-  const value = effectiveValue(image, node, minIsrKey)
-  const isStored = image.configs.get(configKey('broker', ''))?.has(minIsrKey) === true
-  const isOnlyBroker = roles.controller && [...image.brokers.keys()].every(id => id === nodeId)
-  if (isStored || isOnlyBroker || value === '1') return []
-  return [
-    planWarning(
-      `Kafka has no cluster-wide ${minIsrKey}, and this node has ${value}. Each broker keeps its own value. To enable eligible leader replicas after the import, run: trimaran configs alter broker default --set ${minIsrKey}=${value}`,
-    ),
-  ]
 }

@@ -8,7 +8,6 @@ import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
 import { planError, type PlanIssue, planWarning } from '@trimaran/metadata/migration/plan-issues'
 import type { QuorumCheckpoint, QuorumWrite } from '@trimaran/raft'
 import {
-  checkMinIsr,
   describeSettingChange,
   findSettingChanges,
   type SettingChange,
@@ -115,7 +114,6 @@ export async function planImport(
   const found = issues.concat(
     missing,
     settingChanges.map(describeSettingChange),
-    checkMinIsr(image, config),
     checkMissingSegments(image, config, used),
     checkLeaderCandidates(translator),
     checkElections(image, config),

@@ -159,11 +159,9 @@ describe('durability settings', () => {
     ])
   })
 
-  test('a minimum ISR that other nodes may not share is reported', async () => {
+  test('a minimum ISR in the files needs no warning, because the controller stores it', async () => {
     const settings = { 'min.insync.replicas': '2' }
-    const { warnings } = await createNode({ replicas: [1, 2] }).plan(settings)
-    expect(warnings).toEqual([expect.stringContaining('no cluster-wide min.insync.replicas')])
-    expect(await createNode().plan(settings)).toMatchObject(clean)
+    expect(await createNode({ replicas: [1, 2] }).plan(settings)).toMatchObject({ warnings: [] })
   })
 
   test("the command compares with Kafka's file, or else with its own without the overrides", async () => {

@@ -322,15 +322,9 @@ describe.skipIf(!helmIsThere)('the chart', () => {
     expect(propertiesIn(limited)[0]).toContain('log.retention.bytes=671088640')
   })
 
-  test.each([
-    [{ replicas: 2 }, 1],
-    [{ replicas: 3, voters: 1 }, 2],
-    [{ config: null }, 2],
-    [{ config: { 'min.insync.replicas': '3' } }, 3],
-    [{ extraEnv: [{ name: 'KAFKA_MIN_INSYNC_REPLICAS', value: '1' }] }, 1],
-    [{ extraEnv: [{ name: 'KAFKA_MIN_INSYNC_REPLICAS', valueFrom: {} }] }, 0],
-  ])('passes the min.insync.replicas of %j to its hook', async (values, expected) => {
-    expect(planIn(await render(values)).minInsyncReplicas).toBe(expected)
+  test('leaves replication to the defaults, because a configured 1 would opt out', async () => {
+    const [properties] = propertiesIn(await render({ replicas: 1 }))
+    expect(properties).not.toMatch(/replication\.factor|min\.insync\.replicas|min\.isr/)
   })
 
   test('keeps text and numbers as they are', async () => {

@@ -235,12 +235,6 @@ export async function add(
     printLine(`${bold(`Node ${id} is running`)} as a broker on 127.0.0.1:${port}.`)
     printLine(dim(`To make it a quorum voter: trimaran quorum add --id ${id}${connectionFlag}`))
     printLine(dim(`To move partitions to it: trimaran rebalance${connectionFlag}`))
-    if (state.nodes.length === 2) {
-      printLine('Adding nodes does not raise min.insync.replicas. Once topics have three replicas:')
-      printLine(
-        `  trimaran configs alter broker default --set min.insync.replicas=2${connectionFlag}`,
-      )
-    }
   }
 }
 
