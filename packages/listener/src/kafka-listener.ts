@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net'
 import {
+  anonymousPrincipal,
   assert,
   type Clock,
   type LogEvent,
@@ -24,6 +25,7 @@ import { ClosableConnectionContext, KafkaConnection } from './kafka-connection.t
 import type { ListenerContext, SendRegions } from './kafka-connection.ts'
 import { repeat, systemClock } from '@trimaran/runtime/clock'
 import { eventLoopUtilizationSampler } from '@trimaran/runtime/event-loop'
+import { isLoopback } from '@trimaran/security/origin-checks'
 import { InterNodePort } from './inter-node-port.ts'
 import { RateLimitedLogger } from './rate-limited-logger.ts'
 import type { SaslListeners } from './sasl-listeners.ts'
@@ -57,6 +59,8 @@ export interface KafkaListenerOptions {
   readonly loopUtilization?: () => number
   /** The listener whose port is shared with inter-node connections, which are passed to `grpc`. */
   readonly nodes?: { readonly listenerName: string; readonly grpc: (socket: Socket) => void }
+  /** Whether a listener serves anonymous clients only on this machine. The default is false. */
+  readonly rejectsRemoteAnonymous?: (listenerName: string) => boolean
   /** Enables zero-copy fetch on connections without TLS. */
   readonly sendRegions?: SendRegions
   /** Lets a busy event loop accept several connections per iteration. */
@@ -292,6 +296,16 @@ export class KafkaListener {
   }
 
   #serve(socket: Socket, context: ClosableConnectionContext): void {
+    const { principal, listenerName, remoteAddress } = context
+    const isStranger = principal === anonymousPrincipal && !isLoopback(remoteAddress)
+    if (isStranger && this.#options.rejectsRemoteAnonymous?.(listenerName) === true) {
+      const message = 'rejected an unauthenticated client from another machine'
+      const hint =
+        'connect to a client listener, or authenticate on this one; controller.listener.allow.anonymous=true accepts such clients'
+      this.#rateLimitedLogger.warn(message, listenerName, { remoteAddress, hint })
+      socket.destroy()
+      return
+    }
     const authentication = usesSasl(context.securityProtocol)
       ? this.#options.sasl?.startSession(context, () => connection.revoke())
       : undefined

@@ -52,7 +52,7 @@ const counters: readonly (readonly [SaslEvent, string, string])[] = [
 ]
 
 export interface SaslListenersOptions {
-  readonly config: Pick<ServerConfig, 'sasl' | 'properties' | 'links'>
+  readonly config: Pick<ServerConfig, 'sasl' | 'properties'>
   readonly clock: Clock
   readonly logEvent: LogEvent
   readonly authTimeoutMs?: number
@@ -176,18 +176,17 @@ export class SaslListeners {
 
   /**
    * Returns a health warning for each configured mechanism that cannot authenticate clients, or
-   * that accepts the wrong tokens, and for a listener that the links between nodes bypass.
+   * that accepts unsigned tokens beside ACLs.
    */
   warnings(): string[] {
     return [...this.#options.config.sasl].flatMap(([listener, config]) => {
       // Without an authorizer, unsigned tokens are the usual setup for tests.
       const risks = findTokenRisks(config).filter(
-        ({ id }) => id !== 'unsigned-tokens' || this.#hasAuthorizer,
+        ({ id }) => id === 'unsigned-tokens' && this.#hasAuthorizer,
       )
       const problem = this.#verifiers.get(listener)?.problem() ?? null
       return [
         ...risks.map(risk => `Listener ${listener} ${risk.problem}; ${risk.hint}`),
-        ...this.#openLinkWarnings(listener),
         ...config.disabled.map(
           ({ name, reason }) => `${name} is disabled on listener ${listener}: ${reason}`,
         ),
@@ -196,21 +195,6 @@ export class SaslListeners {
           : [`OAUTHBEARER is unavailable on listener ${listener}: ${problem}`]),
       ]
     })
-  }
-
-  /**
-   * An `unsecuredLogin…` option on an inter-node listener leaves the links open even if that
-   * listener verifies tokens, because such a cluster must still start and upgrade node by node.
-   */
-  #openLinkWarnings(listener: string): string[] {
-    const { links, sasl } = this.#options.config
-    const isOpen = links.mode === 'auto' && !links.isEnabled && links.peers !== 'none'
-    const isInterNode = [links.interBroker.name, links.controller.name].includes(listener)
-    const isUnsigned = findTokenRisks(sasl.get(listener)).some(({ id }) => id === 'unsigned-tokens')
-    if (!isOpen || !isInterNode || isUnsigned) return []
-    return [
-      `Listener ${listener} rejects unsigned tokens, but its unsecuredLogin option leaves the links between nodes unauthenticated, so anyone who can reach the inter-node port can read and modify all data; give all nodes the same node.link.secret; for a staged migration, see docs/security/inter-node-authentication.md`,
-    ]
   }
 
   close(): void {

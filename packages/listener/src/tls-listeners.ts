@@ -16,7 +16,11 @@ import {
 } from '@trimaran/security/certificate-checks'
 import { parseClientAuth, listenerTlsSettings } from '@trimaran/security/client-auth'
 import { readSubjectName } from '@trimaran/security/distinguished-name'
-import { type JvmTrustStore, withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
+import {
+  hasTrustStore,
+  type JvmTrustStore,
+  withJvmTrustStore,
+} from '@trimaran/security/jvm-trust-store'
 import { parseMappingRules } from '@trimaran/security/principal-mapping'
 import { type Settings, createSettingsLookup } from '@trimaran/security/settings'
 import { haveFilesChanged, loadTls, type TlsMaterial } from '@trimaran/security/tls-options'
@@ -220,6 +224,12 @@ export class TlsListeners {
     previous: TlsMaterial | null = null,
   ): Promise<TlsMaterial> {
     const settings = this.#resolveTlsSettings(listenerName, dynamic)
+    // A blank dynamic value hides the static one, and then every public CA would be trusted.
+    if (
+      hasTrustStore(this.#resolveTlsSettings(listenerName, new Map())) &&
+      !hasTrustStore(settings)
+    )
+      throw new ClusterError('BAD_CONFIG', 'the trust store can be replaced, but not cleared')
     // -Djavax.net.ssl.trustStore is usually meant for outgoing connections, so that store is read
     // only if the listener requests client certificates.
     const trust = parseClientAuth(settings) === 'none' ? undefined : this.#options.jvmTrustStore

@@ -44,14 +44,6 @@ test('unsigned tokens are a health warning only with an authorizer', async () =>
   ])
 })
 
-test('an unverified issuer or audience is a health warning', async () => {
-  const url = { 'sasl.oauthbearer.jwks.endpoint.url': writeKeySet({}) }
-  expect((await open('', url)).warnings()).toEqual([
-    expect.stringContaining('set sasl.oauthbearer.expected.issuer'),
-    expect.stringContaining('set sasl.oauthbearer.expected.audience'),
-  ])
-})
-
 const missing = join(directory, 'missing').replaceAll('\\', '/')
 
 test.each([

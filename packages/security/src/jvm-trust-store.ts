@@ -21,11 +21,14 @@ export function readJvmTrustStore(
   ])
 }
 
+/** A blank value does not count. */
+export const hasTrustStore = (settings: Settings): boolean =>
+  ['ssl.truststore.location', 'ssl.truststore.certificates'].some(
+    key => nonBlank(settings(key)) !== undefined,
+  )
+
 /** As in Java, the JVM's trust store applies only if the settings have none of their own. */
 export function withJvmTrustStore(settings: Settings, store: JvmTrustStore | undefined): Settings {
-  const configuredTrustStore =
-    nonBlank(settings('ssl.truststore.location')) ??
-    nonBlank(settings('ssl.truststore.certificates'))
-  if (store === undefined || configuredTrustStore !== undefined) return settings
+  if (store === undefined || hasTrustStore(settings)) return settings
   return key => store.get(key) ?? settings(key)
 }

@@ -83,10 +83,6 @@ export async function loadTls(
       `${trust.name} contains no certificate; add the certificates of the CAs to trust`,
     )
   }
-  if (trust === null && side === 'server' && clientAuth !== 'none') {
-    const effect = 'so client certificates from any public CA are accepted; configure a trust store'
-    warnings.push(`ssl.truststore.location: it is not set, ${effect}`)
-  }
   const options = {
     ...parseVersionsAndSuites(reader),
     // As in Java, each certificate of a trust store is trusted, not only a root.

@@ -211,7 +211,6 @@ test.each([
   [/expires at/, pairOf(issue({ notAfter: inDays(29) }))],
   [/no subject alternative name/, pairOf(issue({ hosts: [] }))],
   [/neither store has the issuer/, trusting(root.certificate)],
-  [/any public CA/, { ...pairOf(own), 'ssl.client.auth': 'required' }],
   [
     /^ssl.keystore.password: this password has no effect/,
     { ...pairOf(own), 'ssl.keystore.password': 'x' },

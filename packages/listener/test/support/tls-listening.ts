@@ -31,6 +31,7 @@ interface Options extends Partial<TlsListenersOptions> {
   readonly protocol?: SecurityProtocol
   readonly handle?: Handle
   readonly maxConnections?: number
+  readonly rejectsRemoteAnonymous?: () => boolean
 }
 
 /** A listener named OUT that responds to each request with the principal of its connection. */
@@ -51,6 +52,7 @@ export async function tlsListening(settings: Record<string, string> = {}, option
       listeners,
       securityProtocols: protocols,
       tls,
+      rejectsRemoteAnonymous: options.rejectsRemoteAnonymous,
       ...(options.maxConnections && limitedBy({ 'max.connections': `${options.maxConnections}` })),
     },
   )
