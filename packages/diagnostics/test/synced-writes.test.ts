@@ -17,6 +17,8 @@ function statusesAfterBlackout({ leader = synced, winner = synced, isDamaged = f
   const failover = { from: [1], to: [2], reason: 'restarted', rule: 'isr' }
   const damage = { reason: 'missingEnd', code: null }
   const all = [
+    emit(1, -20, 'node.started', 1, { previous: 'unknown', version: '0.8.0' }),
+    emit('m', -19, 'broker.registered', 1, { previous: 'none' }),
     ...(leader === null ? [] : restart(1, 0, leader)),
     emit('m', 2, 'partition.leader', orders, failover),
     ...restart(2, 3, winner),

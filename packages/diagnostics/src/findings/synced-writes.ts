@@ -9,16 +9,18 @@ import { affectedNodeOf } from '../node-outages.ts'
  */
 export function hadSyncedWrites(history: EventHistory, node: NodeId, sinceMs: number): boolean {
   const events = history.events.filter(each => affectedNodeOf(each) === node)
-  const registrations = events.filter(
-    each => each.kind === 'broker.registered' && each.time > sinceMs,
-  )
+  const registrations = events.filter(each => each.kind === 'broker.registered')
   const starts = events.filter(each => each.kind === 'node.started')
   const isProven = ({ time }: HistoryEvent): boolean => {
-    const facts = starts.findLast(start => start.time <= time)?.facts
+    // A later power loss can take a start from the journal, and an earlier one must not stand in.
+    const previousMs = registrations.findLast(each => each.time < time)?.time ?? -Infinity
+    const facts = starts.findLast(start => start.time > previousMs && start.time <= time)?.facts
+    if (facts?.hadSyncedWrites !== true) return false
     // A release without the marker leaves it in place after a rollback.
-    return (
-      facts?.hadSyncedWrites === true && (facts.previousVersion ?? facts.version) === facts.version
-    )
+    return (facts.previousVersion ?? facts.version) === facts.version
   }
-  return registrations.length > 0 && registrations.every(isProven)
+  const failures = registrations.filter(
+    ({ time, facts }) => time > sinceMs && facts.previous !== 'none' && facts.previous !== 'clean',
+  )
+  return failures.length > 0 && failures.every(isProven)
 }
