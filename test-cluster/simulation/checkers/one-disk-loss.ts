@@ -42,6 +42,11 @@ export class OneDiskLoss {
     this.#isEnforced = true
   }
 
+  /** The phases after the final checks create topics with explicit settings. */
+  end(): void {
+    this.#isEnforced = false
+  }
+
   onImage(image: Image): void {
     const problem = this.#isEnforced ? this.problem(image) : null
     if (problem !== null) violated('P32', `with default settings, ${problem}`)

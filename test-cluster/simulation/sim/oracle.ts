@@ -369,6 +369,7 @@ export class Oracle {
   }
 
   atEnd(): void {
+    this.oneDiskLoss?.end()
     checkStoredSequences(this.logs)
     this.health.atEnd()
     this.checkLastCopies()
