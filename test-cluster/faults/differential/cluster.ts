@@ -179,6 +179,8 @@ export class Cluster {
       'offsets.topic.replication.factor': 3,
       // These only make the scenarios shorter and the processes smaller.
       'offsets.topic.num.partitions': 5,
+      // Neither system syncs, as on separate machines. A torn tail then stands for unsynced bytes.
+      'log.flush.interval.messages': '9223372036854775807',
       'replica.lag.time.max.ms': 10_000,
       'log.cleaner.dedupe.buffer.size': 4 * 1024 * 1024,
       ...this.options.settings,
