@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describeEvents } from '@trimaran/admin/events'
+import { describeNodes } from '@trimaran/admin/nodes'
 import { ClusterClient } from '@trimaran/client'
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { formatNodeList } from '@trimaran/diagnostics/format'
@@ -76,7 +77,7 @@ export class InternalErrorWatch {
       // A fault may have left a connection half open.
       await this.#client.close()
       this.#client = this.#connect()
-      internalErrorsUnchecked = await this.#read()
+      internalErrorsUnchecked = (await this.#read()) ?? (await this.#missingPermission())
       if (internalErrorsUnchecked === null) break
       await sleep(pollIntervalMs)
     }
@@ -101,6 +102,18 @@ export class InternalErrorWatch {
       return unresponsive.length === 0 ? null : `no response from ${formatNodeList(unresponsive)}`
     } catch (error) {
       // Faults make polls fail. Only the result of the last read is reported.
+      return (error as Error).message
+    }
+  }
+
+  /** A node does not deny a journal request, but omits the events that the user may not see. */
+  async #missingPermission(): Promise<string | null> {
+    if (!this.#hasJournals) return null
+    try {
+      const { nodes } = await describeNodes(this.#client, { topics: [] })
+      const isHidden = [...nodes.values()].some(({ node }) => node === null)
+      return isHidden ? 'this needs DESCRIBE on the cluster' : null
+    } catch (error) {
       return (error as Error).message
     }
   }
