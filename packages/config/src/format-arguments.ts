@@ -7,8 +7,8 @@ import { splitList } from './listeners.ts'
 import { badConfig } from './notices.ts'
 
 /**
- * A file next to meta.properties that stores the --initial-controllers or --no-initial-controllers
- * of `kafka-storage format`.
+ * A file next to meta.properties that stores the --standalone, --initial-controllers or
+ * --no-initial-controllers of `kafka-storage format`.
  */
 const fileName = 'format-arguments'
 

@@ -38,7 +38,7 @@ export function listUnchecked(cluster: ClusterState): string[] {
     ...[...Map.groupBy(snapshot.nodes, uncheckedReason)].flatMap(([reason, same]) =>
       reason === null ? [] : [texts[reason](formatNodeList(same.map(({ id }) => id)))],
     ),
-    ...(snapshot.quorum === null ? ['the controller quorum'] : []),
+    ...(snapshot.quorum === null ? ['the controller quorum (needs DESCRIBE on the cluster)'] : []),
     ...listPossibleLosses(cluster),
   ]
 }
