@@ -37,6 +37,7 @@ import type { PeerLinks } from '@trimaran/transport/rpc/peer-links'
 import { ThreadPool } from '@trimaran/runtime/threads/thread-pool'
 import { monitorStalls, type StallMonitor } from './stalls/monitor-stalls.ts'
 import { createAcceptQueued } from './queued-connections.ts'
+import { WarningSources } from './warning-sources.ts'
 import { ZeroCopyFetch } from './zero-copy-fetch.ts'
 import {
   openConfiguredObjectStore,
@@ -129,7 +130,7 @@ export class NodeHost {
   /** Set by the owner of the node's HTTP server, if that serves the console. */
   consolePort: number | null = null
   /** Further listeners, such as HTTPS, whose warnings belong in the health report. */
-  readonly warningSources = new Set<{ warnings(): readonly string[] }>()
+  readonly warningSources: WarningSources
   readonly #options: NodeHostOptions
   readonly #links: GrpcLinks
   /** Keeps a node that runs on restored data from connecting to the original cluster. */
@@ -270,6 +271,10 @@ export class NodeHost {
       logEvent: options.logEvent,
       threadCountMax: threadCountMax(options.config, image, availableParallelism()),
     })
+    this.warningSources = new WarningSources(options, this.#metrics)
+    this.warningSources.add(opened.listener.tls)
+    this.warningSources.add(opened.listener.sasl)
+    this.warningSources.addCertificates(opened.links.authenticator)
     this.#zeroCopy = opened.zeroCopy
     // The files of an in-memory node have no descriptors.
     if (opened.storage.metadataDirectory === undefined) this.#zeroCopy.disable()
@@ -385,7 +390,7 @@ export class NodeHost {
     const { config, clusterId, clock, random, logEvent, onFatal, faults } = this.#options
     const { identity, disk, ballast, durable, store, logDirectory, journal } = this.#storage
     const { host, port } = this.nodeAddress
-    const { tls, sasl } = this.#listener
+    const { tls } = this.#listener
     const node = new ClusterNode({
       config: {
         nodeId: config.nodeId,
@@ -426,8 +431,7 @@ export class NodeHost {
       clients: this.#listener,
       consolePort: () => this.consolePort,
       waits: () => this.#readiness?.waits ?? [],
-      listenerWarnings: () =>
-        [tls, sasl, ...this.warningSources].flatMap(each => each?.warnings() ?? []),
+      listenerWarnings: () => this.warningSources.warnings(),
       checkStores: tls === null ? undefined : validatorWithProviders(tls, config.properties),
       openFileCountMax: openSegmentFileLimit(openFileLimit(), this.#options.ownsProcess),
     })

@@ -66,6 +66,19 @@ test('an expired certificate and an unusable mechanism affect only their listene
   ])
 })
 
+test('a certificate that expires tomorrow is a health warning and has metrics', async () => {
+  const notAfter = new Date(Math.floor(Date.now() / 1000) * 1000 + 86_400_000)
+  const { node } = await startNode({
+    listeners: 'SSL://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
+    'listener.security.protocol.map': 'SSL:SSL,CONTROLLER:PLAINTEXT',
+    'ssl.keystore.location': await place('tomorrow', storeOf({ notAfter }).text),
+  })
+  expect(node.status().warnings).toEqual([
+    expect.stringContaining(`expires at ${notAfter.toISOString()}`),
+  ])
+  expect(node.metrics.prometheusText()).toContain('trimaran_certificate_expiring{listener="SSL"} 1')
+})
+
 test("a client updates one broker's stores, which the broker validates first without leaking secrets", async () => {
   const [first, second, third] = [storeOf(), storeOf(), storeOf()]
   const {
