@@ -226,9 +226,10 @@ function checkBrokerKey(
       `Invalid config value for resource ConfigResource(type=BROKER, name='${resource.resourceName}'): ${reason}`,
     )
   // Kafka stores these keys and ignores them, so a revocation would only appear to succeed. A value
-  // that is already stored can still be deleted.
+  // that is already stored can still be deleted, or repeated, as AlterConfigs does to keep it.
+  const stored = image.configs.get(configKey('broker', resource.resourceName))?.get(name)
   const isIgnoredAccessUpdate =
-    def === undefined && value !== null && isStaticAccessControlConfig(name)
+    def === undefined && value !== null && value !== stored && isStaticAccessControlConfig(name)
   if (def?.dynamic === 'readOnly' || isIgnoredAccessUpdate) {
     return reject(
       `Cannot update these configs dynamically: Set(${name}); set it in the node's configuration and restart the node`,

@@ -63,3 +63,16 @@ test.each([
     expect(await accepts(cluster, broker, name, null)).toBe(true)
   }
 })
+
+// AlterConfigs replaces all overrides, so a client that changes one must repeat the others.
+test('an access key that is already stored can be repeated, but not changed', async () => {
+  const first = await TestCluster.of([1])
+  const stored = { kind: 'config', resourceType: 'broker', resourceName: '' }
+  const origin = { time: 0, node: 1, epoch: 1 }
+  first.log.append([{ ...stored, key: 'super.users', value: 'User:old' }], origin)
+  const cluster = new TestCluster({ after: first })
+  cluster.activate()
+  expect(await accepts(cluster, '', 'super.users', 'User:old')).toBe(true)
+  expect(await accepts(cluster, '', 'super.users', 'User:new')).toBe(false)
+  expect(await accepts(cluster, '1', 'super.users', 'User:old')).toBe(false)
+})
