@@ -73,6 +73,9 @@ export function resolveProtocols(
   }
 }
 
+/** A key with another prefix, such as `zookeeper.ssl.`, is for a different kind of connection. */
+const listenerSecurityKey = /^(?:listener\..+\.)?(?:ssl|sasl)\.|^initial\.scram\./
+
 /**
  * Returns whether anything suggests that a listener without an entry in the map should have TLS or
  * SASL. It must not default to PLAINTEXT then, because a typo would open it to everyone.
@@ -80,7 +83,7 @@ export function resolveProtocols(
 function mayBeMeantAsSecure(listener: string, properties: ReadonlyMap<string, string>): boolean {
   if (/SSL|SASL|TLS/.test(listener)) return true
   return [...properties].some(([key, text]) => {
-    if (/(?:^|\.)(?:ssl|sasl|scram)\./.test(key)) return text.trim() !== ''
+    if (listenerSecurityKey.test(key)) return !/^(?:none|)$/i.test(text.trim())
     // The map itself, or the listener's name in it, may be misspelled.
     return [...parseMap(text)].some(
       ([name, protocol]) =>

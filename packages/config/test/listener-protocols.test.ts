@@ -39,8 +39,15 @@ test.each([
   expect(securityProtocols.get(name)).toBe('PLAINTEXT')
 })
 
-test('an empty security key does not require an entry in the map', () => {
-  const { securityProtocols } = configOf({ listeners: 'OUT://:1', 'ssl.keystore.location': '' })
+test.each([
+  ['ssl.keystore.location', ''],
+  ['ssl.client.auth', 'none'],
+  ['http.ssl.enable', 'false'],
+  ['zookeeper.ssl.client.enable', 'false'],
+  ['producer.ssl.truststore.location', 'ca.pem'],
+  ['confluent.metrics.reporter.sasl.mechanism', 'PLAIN'],
+])('%s=%s secures no listener, so it does not require an entry in the map', (key, value) => {
+  const { securityProtocols } = configOf({ listeners: 'OUT://:1', [key]: value })
   expect(securityProtocols.get('OUT')).toBe('PLAINTEXT')
 })
 
