@@ -61,7 +61,10 @@ test('an object store without TLS fails a strict check', async () => {
 test.for([
   ['public-client-certificates', ['ssl.truststore.location=']],
   ['anonymous-access', ['ssl.client.auth=requested', 'super.users=User:ANONYMOUS']],
-  ['clients-as-nodes', ['super.users=User:ANONYMOUS']],
+  [
+    'clients-as-nodes',
+    ['super.users=User:ANONYMOUS', 'controller.quorum.voters=1@node-1:9093,2@node-2:9093'],
+  ],
   ['inter-node-open', ['node.link.security=none']],
   [
     'unsigned-tokens',

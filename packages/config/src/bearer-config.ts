@@ -136,13 +136,6 @@ function kafkaTokenConfig(settings: MechanismSettings): SignedTokenConfig {
   checkUrl(url, settings)
   const userClaim = setting(userClaimKey)?.value ?? 'sub'
   const claims = allowingStartup(() => applyLeftoverOptions(settings, userClaim))
-  // Kafka 4.4 also requires an issuer by default. Here that is only reported (`findTokenRisks`),
-  // so that existing configurations still start.
-  const anyIssuer = setting(anyIssuerKey)
-  if (anyIssuer !== undefined && !isTrue(anyIssuer.value) && claims.issuer === null)
-    throw new UnusableMechanism(
-      `${anyIssuer.key} is false, so sasl.oauthbearer.expected.issuer must be set`,
-    )
   return {
     kind: 'signed',
     userClaim,

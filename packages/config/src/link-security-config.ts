@@ -12,8 +12,14 @@ import {
 import { Settings } from '@trimaran/metadata'
 import { parseJaasConfig } from '@trimaran/security/jaas'
 import { nonBlank, type Setting, createSettingsLookup } from '@trimaran/security/settings'
+import {
+  type AdminPassword,
+  authenticatesClients,
+  type ClientSecurity,
+  findAdminPasswords,
+} from './client-security.ts'
 import { mappedProtocol } from './listener-protocols.ts'
-import { splitList } from './listeners.ts'
+import { isLoopbackHost, splitList } from './listeners.ts'
 import type { NodeAddresses } from './node-addresses.ts'
 import { badConfig } from './notices.ts'
 import { controllerListenerNames } from './quorum-config.ts'
@@ -31,6 +37,11 @@ export interface NodeListener {
    * The key that selects the SASL mechanism with which Kafka nodes authenticate on this listener.
    */
   readonly mechanismKey: string
+  /**
+   * The listener verifies its clients' tokens, but an `unsecuredLogin…` option leaves nodes without
+   * one, so `protocol` has no SASL.
+   */
+  readonly hasUnusedSasl: boolean
 }
 
 /**
@@ -46,12 +57,21 @@ export interface LinkSecurityConfig {
   readonly interBroker: NodeListener
   readonly controller: NodeListener
   /**
-   * Whether link security is enabled, either by `mode` or, with `auto`, by the listeners or a
-   * secret.
+   * Whether link security is enabled, either by `mode` or, with `auto`, by the listeners, a
+   * secret or `adminPasswords`.
    */
   readonly isEnabled: boolean
   /** The links or a listener are secured, or there is an authorizer. */
   readonly isAnythingSecured: boolean
+  /** A listener authenticates or there is an authorizer, so strangers must not become nodes. */
+  readonly restrictsClients: boolean
+  /** Only processes on this machine can reach the ports that accept links. */
+  readonly isLoopbackOnly: boolean
+  /**
+   * The passwords with which nodes authenticate if both inter-node listeners are PLAINTEXT. Empty
+   * if they have other credentials or need none.
+   */
+  readonly adminPasswords: readonly AdminPassword[]
   /**
    * Whether the node has peers. `some`: the configuration implies other nodes. `unknown`: this node
    * can run alone, but others may join. `none`: neither a quorum nor ZooKeeper is configured.
@@ -71,6 +91,7 @@ export interface LinkSecurityConfig {
 }
 
 interface NodeTopology extends NodeAddresses {
+  readonly sasl: ClientSecurity['sasl']
   readonly isSoleVoter: boolean
   readonly controllers: readonly HostPort[]
   readonly discovery: DiscoveryConfig | null
@@ -85,46 +106,87 @@ export function buildLinkSecurityConfig(
   const mode = modes.find(known => known === modeText.toLowerCase())
   if (mode === undefined)
     throw badConfig(`node.link.security: '${modeText}' is not one of ${modes.join(', ')}`)
-  const resolveNodeListener = (name: string, mechanismKey: string): NodeListener => {
-    const protocol =
-      topology.securityProtocols.get(name) ?? mappedProtocol(properties, name) ?? 'PLAINTEXT'
-    const listener = { name, protocol, mechanismKey }
-    // Anyone can create an unsigned token, so such a listener counts as unauthenticated.
-    return usesSasl(protocol) && usesUnsignedTokens(properties, listener)
-      ? { ...listener, protocol: usesTls(protocol) ? 'SSL' : 'PLAINTEXT' }
-      : listener
-  }
+  const clients = { properties, sasl: topology.sasl }
   const interBroker = resolveNodeListener(
-    topology.interBrokerListenerName,
-    'sasl.mechanism.inter.broker.protocol',
+    {
+      name: topology.interBrokerListenerName,
+      mechanismKey: 'sasl.mechanism.inter.broker.protocol',
+    },
+    clients,
+    topology,
   )
   const controller = resolveNodeListener(
-    controllerListenerNames(properties)[0] ?? '',
-    'sasl.mechanism.controller.protocol',
+    {
+      name: controllerListenerNames(properties)[0] ?? '',
+      mechanismKey: 'sasl.mechanism.controller.protocol',
+    },
+    clients,
+    topology,
   )
   const isListenerSecured = [interBroker, controller].some(
     ({ protocol }) => protocol !== 'PLAINTEXT',
   )
-  const isImpliedByConfig = isListenerSecured || hasSecret(properties, 'node.link.secret')
+  const authorizer =
+    text('authorizer.class.name') === ''
+      ? null
+      : {
+          superUsers: splitList(text('super.users'), ';'),
+          allowsEveryoneIfNoAclFound:
+            text('allow.everyone.if.no.acl.found').toLowerCase() === 'true',
+        }
+  const protocols = new Map(topology.securityProtocols)
+  for (const { name, protocol } of [interBroker, controller])
+    if (!topology.sasl.has(name)) protocols.set(name, protocol)
+  const restrictsClients =
+    authorizer !== null ||
+    [...protocols].some(([name, protocol]) => authenticatesClients(clients, name, protocol))
+  const peers = classifyPeers(topology)
+  const isLoopbackOnly = findLinkHosts(topology).every(isLoopbackHost)
+  const principals = parsePrincipals(text('node.link.principals'))
+  const adminPasswords =
+    mode === 'auto' && !isListenerSecured && !isLoopbackOnly && peers !== 'none'
+      ? findAdminPasswords(clients, principals ?? authorizer?.superUsers ?? null)
+      : []
+  const hasOwnCredentials = isListenerSecured || adminPasswords.length > 0
+  const isImpliedByConfig = hasOwnCredentials || hasSecret(properties, 'node.link.secret')
   const isEnabled = mode === 'auto' ? isImpliedByConfig : mode !== 'none'
-  const authorizer = {
-    superUsers: splitList(text('super.users'), ';'),
-    allowsEveryoneIfNoAclFound: text('allow.everyone.if.no.acl.found').toLowerCase() === 'true',
-  }
-  const hasAuthorizer = text('authorizer.class.name') !== ''
   return {
     mode,
     interBroker,
     controller,
     isEnabled,
-    isAnythingSecured: isEnabled || isImpliedByConfig || topology.isSecured || hasAuthorizer,
-    peers: classifyPeers(topology),
+    isAnythingSecured: isEnabled || isImpliedByConfig || topology.isSecured || restrictsClients,
+    restrictsClients,
+    isLoopbackOnly,
+    adminPasswords,
+    peers,
     controllerHosts: topology.controllers.map(({ host }) => host),
-    hasSecretFallback: parseSecretFallback(properties, isListenerSecured || mode !== 'auto'),
-    principals: parsePrincipals(text('node.link.principals')),
-    authorizer: hasAuthorizer ? authorizer : null,
+    hasSecretFallback: parseSecretFallback(properties, hasOwnCredentials || mode !== 'auto'),
+    principals,
+    authorizer,
   }
 }
+
+function resolveNodeListener(
+  { name, mechanismKey }: Pick<NodeListener, 'name' | 'mechanismKey'>,
+  clients: ClientSecurity,
+  { securityProtocols }: NodeTopology,
+): NodeListener {
+  const { properties, sasl } = clients
+  const protocol = securityProtocols.get(name) ?? mappedProtocol(properties, name) ?? 'PLAINTEXT'
+  const listener = { name, protocol, mechanismKey, hasUnusedSasl: false }
+  if (!usesSasl(protocol) || !usesUnsignedTokens(properties, listener)) return listener
+  // Anyone can create an unsigned token, so it is no credential for a link.
+  return {
+    ...listener,
+    protocol: usesTls(protocol) ? 'SSL' : 'PLAINTEXT',
+    hasUnusedSasl: sasl.has(name) && authenticatesClients(clients, name, 'SASL_PLAINTEXT'),
+  }
+}
+
+/** Brokers that meet through ZooKeeper also accept links on a client listener. */
+const findLinkHosts = ({ nodeListener, discovery }: NodeTopology): string[] =>
+  [nodeListener.host, nodeListener.extraHost ?? [], discovery?.sharedListener?.host ?? []].flat()
 
 function parseSecretFallback(
   properties: ReadonlyMap<string, string>,

@@ -225,6 +225,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
     listeners: areListenersDerived && !isSecured ? withLegacyDefaultPort(listeners) : listeners,
     links: buildLinkSecurityConfig(given, {
       ...addresses,
+      sasl,
       discovery,
       isSoleVoter,
       controllers: [...voterSet, ...joinAddresses],

@@ -1,6 +1,6 @@
 /**
  * Finds the OAUTHBEARER settings that skip the verification of a token's signature, issuer or
- * audience. The startup log, `security check` and the node's health all report from here.
+ * audience.
  */
 import type { BearerConfig } from './sasl-oauth.ts'
 import type { SaslListenerConfig } from './sasl.ts'
@@ -11,6 +11,8 @@ export interface TokenRisk {
   /** Continues a sentence that starts with the listener. */
   readonly problem: string
   readonly hint: string
+  /** The setting with which a node starts anyway. */
+  readonly optOut?: string
 }
 
 export const findTokenRisks = (listener: SaslListenerConfig | undefined): TokenRisk[] =>
@@ -30,6 +32,9 @@ function risksOf(bearer: BearerConfig): TokenRisk[] {
       id: 'unverified-issuer',
       problem: `accepts tokens of any issuer that shares the signing keys: ${neitherIsSet('issuer')}`,
       hint: "set sasl.oauthbearer.expected.issuer to the iss claim of the provider's tokens",
+      optOut: bearer.strimzi
+        ? 'oauth.check.issuer=false'
+        : 'sasl.oauthbearer.allow.unverified.issuer=true',
     })
   const audienceCause = bearer.strimzi
     ? 'neither sasl.oauthbearer.expected.audience nor oauth.check.audience is set'
@@ -39,6 +44,9 @@ function risksOf(bearer: BearerConfig): TokenRisk[] {
       id: 'unverified-audience',
       problem: `accepts tokens that were not issued for this cluster: ${audienceCause}`,
       hint: "set sasl.oauthbearer.expected.audience to the aud claim of this cluster's tokens",
+      optOut: bearer.strimzi
+        ? 'oauth.check.audience=false'
+        : 'sasl.oauthbearer.allow.unverified.audience=true',
     })
   return risks
 }

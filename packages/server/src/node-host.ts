@@ -14,6 +14,7 @@ import type { NamedAddress, VoterAddress } from '@trimaran/config/listeners'
 import { threadCountMax } from '@trimaran/config/thread-count'
 import { InProcessRequests } from './in-process-requests.lazy.ts'
 import { GrpcLinks } from '@trimaran/transport/grpc-links'
+import { rejectsRemoteAnonymous } from './exposure/strangers.ts'
 import { InternalErrors } from './internal-errors.ts'
 import type { Journal } from './journal/journal.ts'
 import { metadataForLinks } from './node/stored-metadata.ts'
@@ -194,6 +195,7 @@ export class NodeHost {
         links => links.inject(socket),
         () => socket.destroy(),
       )
+    const image = () => node?.image ?? emptyImage
     const zeroCopy = new ZeroCopyFetch(new Settings(config.properties), logEvent)
     const listener: KafkaListener = new KafkaListener({
       ...(listenerName !== null && { nodes: { listenerName, grpc } }),
@@ -206,19 +208,17 @@ export class NodeHost {
       sendRegions: zeroCopy.sendRegions,
       acceptQueued: options.ownsProcess ? createAcceptQueued(logEvent) : undefined,
       isLoadingMetadata: () => node?.raft.isLoadingSnapshot === true,
-      connectionRules: connectionRules(config, () => node?.image ?? emptyImage, logEvent),
+      connectionRules: connectionRules(config, image, logEvent),
+      rejectsRemoteAnonymous: name => rejectsRemoteAnonymous(config, image(), name),
       logEvent: namedLogger(logEvent, 'network'),
       clock: faults?.clock ?? clock,
       handle: faults ? (connection, frame) => faults.handle(connection, frame, requests) : handle,
-      failed: error =>
-        error instanceof AssertionError
-          ? options.onFatal(error)
-          : logEvent('error', 'request failed', unexpectedErrorFields('client connections', error)),
+      failed: error => reportRequestFailure(error, options),
     })
     const openingStorage = options.openStorage()
     const openingCopyGuard = openingStorage.then(storage => openCopyGuard(options, storage))
     const opening = [
-      openLinks(options, listener, { authenticator, sockets }, openingCopyGuard),
+      openLinks(options, listener, { authenticator, sockets, image }, openingCopyGuard),
       listener.listen(),
       openingStorage,
       openingCopyGuard,
@@ -537,3 +537,8 @@ const responseGraceMs = 250
 
 const tierLeaseToken = (node: ClusterNode): string | null | undefined =>
   node.hasBeenAdmitted ? (node.image.tier?.lease.token ?? null) : undefined
+
+function reportRequestFailure(error: unknown, { onFatal, logEvent }: NodeHostOptions): void {
+  if (error instanceof AssertionError) onFatal(error)
+  else logEvent('error', 'request failed', unexpectedErrorFields('client connections', error))
+}

@@ -2,17 +2,19 @@
 import { must, randomUuid, namedLogger } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { ObjectStoreConfig } from '@trimaran/config/object-store-config'
-import { Settings } from '@trimaran/metadata'
+import { type Image, Settings } from '@trimaran/metadata'
+import { isLoopback } from '@trimaran/security/origin-checks'
 import { authorizerDigest } from '@trimaran/transport/authorizer-digest'
-import { type ExposedSocket, assessExposure, logExposure } from './exposure/exposure.ts'
+import { requireClosedDoors } from './exposure/decide.ts'
+import { type ExposedSocket, logExposure } from './exposure/exposure.ts'
+import { secureLinksHint } from './exposure/inter-node.ts'
+import { rejectsRemoteLinks } from './exposure/strangers.ts'
 import { LinkTiming } from '@trimaran/transport/link-state/link-timing'
 import { GrpcLinks } from '@trimaran/transport/grpc-links'
 import type { LinkAuthenticator } from '@trimaran/transport/link-security/link-authenticator'
-import {
-  loadLinkSecurity,
-  openLinkAuthenticator,
-} from '@trimaran/transport/link-security/open-authenticator'
+import { openLinkAuthenticator } from '@trimaran/transport/link-security/open-authenticator'
 import { KafkaListener } from '@trimaran/listener/kafka-listener'
+import { RateLimitedLogger } from '@trimaran/listener/rate-limited-logger'
 import type { SaslListeners } from '@trimaran/listener/sasl-listeners'
 import { readControllerSettings } from '@trimaran/transport/controller-settings'
 import { type CopyGuardHandle } from './copy-detection/open-copy-guard.ts'
@@ -51,8 +53,7 @@ export interface OpenExposure {
 }
 
 export async function openExposure({ config, logEvent }: NodeHostOptions): Promise<OpenExposure> {
-  const security = await loadLinkSecurity(config)
-  const exposure = assessExposure(config, security)
+  const { links: security, exposure } = await requireClosedDoors(config)
   logExposure(exposure, logEvent)
   return {
     authenticator: await openLinkAuthenticator(config, namedLogger(logEvent, 'links'), security),
@@ -63,7 +64,7 @@ export async function openExposure({ config, logEvent }: NodeHostOptions): Promi
 export function openLinks(
   { config, clusterId, clock, random, logEvent }: NodeHostOptions,
   listener: KafkaListener,
-  { authenticator, sockets }: OpenExposure,
+  { authenticator, sockets, image }: OpenExposure & { readonly image: () => Image },
   copyGuard: Promise<CopyGuardHandle | null>,
 ): Promise<GrpcLinks> {
   const listen = must(
@@ -71,6 +72,9 @@ export function openLinks(
     'the inter-node socket is missing',
   )
   const servesKafka = listen.services.some(({ service }) => service === 'kafka')
+  const rejections = new RateLimitedLogger(namedLogger(logEvent, 'links'), () =>
+    clock.monotonicMs(),
+  )
   return GrpcLinks.open({
     clock,
     timing: new LinkTiming(new Settings(config.properties)),
@@ -82,6 +86,14 @@ export function openLinks(
       config.bootstrapServers.length > 0 ||
       config.voters.some(({ nodeId }) => nodeId !== config.nodeId),
     clients: socket => listener.accept(socket, servesKafka ? listen.name : null),
+    admitsPlaintext: ({ remoteAddress }) => {
+      if (isLoopback(remoteAddress) || !rejectsRemoteLinks(config, image())) return true
+      rejections.warn('rejected an unauthenticated link from another machine', '', {
+        remoteAddress,
+        hint: secureLinksHint,
+      })
+      return false
+    },
     advertised: config.nodeAdvertised,
     addressOverrides: config.testPeerAddresses,
     authenticator,

@@ -29,6 +29,7 @@ import { storedDiscoveryState, type StoredDiscoveryState } from '@trimaran/confi
 import type { DiscoveryPorts } from './zookeeper-discovery/discovery.ts'
 import { StartupDiskSpace } from './startup-disk-space.ts'
 import type { ClusterNode } from './node.ts'
+import { checkDoorsBeforeStart } from './exposure/decide.ts'
 import { collectSockets } from './exposure/sockets.ts'
 import { loadHttpAccess, writeLocalToken } from './http/http-access.ts'
 import { type HttpServer, serveHttp } from './http/http-server.ts'
@@ -302,6 +303,7 @@ async function open(
   const internalErrors = new InternalErrors(systemClock, logger.logEvent)
   const { logEvent } = internalErrors
   for (const { level, message, fields } of initialConfig.notices) logEvent(level, message, fields)
+  await checkDoorsBeforeStart(initialConfig)
   // On an unsupported platform, fail before writing to the data directory.
   await loadLevel()
   const random = systemRandom()

@@ -92,8 +92,8 @@ export class GrpcLinks implements PeerLinks {
         links.#onRejected(links.#peer(claim.nodeId), rejectionReason)
       return rejectionReason
     }
-    const { clients, logEvent, listen, expectsPeers } = options
-    const handlers = { accept, clients, rejectionReason: validateClaim, logEvent }
+    const { clients, admitsPlaintext, logEvent, listen, expectsPeers } = options
+    const handlers = { accept, clients, admitsPlaintext, rejectionReason: validateClaim, logEvent }
     const bound = await transport.listen(listen, handlers, expectsPeers).catch((error: unknown) => {
       transport.close()
       throw error

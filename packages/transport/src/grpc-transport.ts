@@ -64,6 +64,8 @@ const commonOptions: Grpc.ChannelOptions = {
 export interface ConnectionHandlers {
   readonly accept: (stream: LinkStream) => void
   readonly clients: (socket: Socket) => void
+  /** Whether a node without an authenticator accepts this connection. The default is true. */
+  readonly admitsPlaintext?: ((socket: Socket) => boolean) | undefined
   /** Returns the reason to reject an authenticated peer, or null. */
   readonly rejectionReason: (claim: ClaimedIdentity) => string | null
   readonly logEvent: LogEvent
@@ -108,10 +110,10 @@ export class GrpcTransport {
     handlers: ConnectionHandlers,
     expectsPeers = true,
   ): Promise<number> {
-    const { accept, clients, logEvent } = handlers
+    const { clients, logEvent } = handlers
     const createHandler = (): ((socket: Socket) => void) =>
       this.#authenticator === null
-        ? this.#plaintextHandler(accept)
+        ? this.#plaintextHandler(handlers)
         : this.#securedHandler(this.#authenticator, handlers)
     let handler = expectsPeers ? createHandler() : null
     this.#serve = socket => (handler ??= createHandler())(socket)
@@ -132,9 +134,13 @@ export class GrpcTransport {
     )
   }
 
-  #plaintextHandler(accept: ConnectionHandlers['accept']): (socket: Socket) => void {
+  #plaintextHandler({ accept, admitsPlaintext }: ConnectionHandlers): (socket: Socket) => void {
     const { serve } = this.#server(accept, plaintextGrant())
-    return socket => (hasSecuredPreface(socket) ? declineOffer(socket) : serve(socket))
+    return socket => {
+      if (admitsPlaintext?.(socket) === false) socket.destroy()
+      else if (hasSecuredPreface(socket)) declineOffer(socket)
+      else serve(socket)
+    }
   }
 
   #securedHandler(

@@ -29,6 +29,8 @@ export interface GrpcLinksOptions {
   readonly expectsPeers?: boolean
   /** Receives the connections to this port that are not from nodes. */
   readonly clients: (socket: Socket) => void
+  /** Whether a node without an authenticator accepts this connection. The default is true. */
+  readonly admitsPlaintext?: (socket: Socket) => boolean
   /** The address at which peers dial this node. Port 0 means the port that was actually bound. */
   readonly advertised: HostPort
   /**

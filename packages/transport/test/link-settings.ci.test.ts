@@ -2,7 +2,6 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createCertificateAuthority } from '@trimaran/security/test-certificates'
 import { afterEach, expect, test } from 'vitest'
-import { loadConfig } from '../../config/src/server-config.ts'
 import { openLinkAuthenticator } from '../src/link-security/open-authenticator.ts'
 import { closePeers, peer } from '@trimaran/test-support/transport/peers'
 import { scratchDirectory } from '@trimaran/test-support/scratch'
@@ -383,20 +382,11 @@ test.for([
   await expect(open()).rejects.toThrow(message)
 })
 
-test.for([
-  [
-    'a sole voter without a login',
-    () => configOf(1, { ...scram, 'controller.quorum.voters': '1@127.0.0.1:1' }),
-    /no username and password/,
-  ],
-  [
-    'a secured node that names no quorum',
-    () => loadConfig({ overrides: { ...one, listeners: 'SSL://:0,PLAINTEXT://127.0.0.1:0' } }),
-    /has no inter-node credentials/,
-  ],
-])('%s starts, and accepts no links', async ([, config, reason]) => {
+test('a sole voter without a login starts, and accepts no links', async () => {
+  const config = configOf(1, { ...scram, 'controller.quorum.voters': '1@127.0.0.1:1' })
+  const reason = /no username and password/
   const lone = {
-    ...(await peer(1, { authenticator: logEvent => openLinkAuthenticator(config(), logEvent) })),
+    ...(await peer(1, { authenticator: logEvent => openLinkAuthenticator(config, logEvent) })),
     nodeId: 1,
   }
   expect(await dial(await node(2, {}), lone)).toMatch(reason)

@@ -52,7 +52,7 @@ const matrix = [
       listeners: 'SASL_PLAINTEXT://0.0.0.0:#0,V6://[::1]:#0,CONTROLLER://:#1',
       [map]: 'V6:PLAINTEXT,CONTROLLER:PLAINTEXT',
     },
-    ['CONTROLLER anonymous-access'],
+    [],
   ],
   [
     'TLS, mTLS, SASL, ACLs, HTTPS, a config provider and a disabled mechanism',
@@ -87,11 +87,21 @@ const matrix = [
       [map]: 'CONTROLLER:SSL',
       'node.link.security': 'accept',
     },
-    ['CONTROLLER anonymous-access', 'CONTROLLER inter-node-optional'],
+    ['CONTROLLER inter-node-optional'],
   ],
   [
     'a single node without inter-node credentials',
     { ...scram, listeners: 'SASL_PLAINTEXT://:#0', 'node.listener': ':#1' },
+    [],
+  ],
+  [
+    'a sole voter whose inter-node listeners are PLAINTEXT',
+    {
+      ...voter,
+      ...scram,
+      listeners: 'SASL_PLAINTEXT://:#0,PLAINTEXT://127.0.0.1:#2,CONTROLLER://:#1',
+      [map]: 'CONTROLLER:PLAINTEXT',
+    },
     [],
   ],
   [
@@ -143,8 +153,14 @@ async function expectKafkaAndLinks(target, { listener, services }, findings) {
       kafka && {
         encryption: kafka.encryption,
         needsCertificate: kafka.methods.includes('mTLS') && !isOpen(kafka),
-        mechanisms: kafka.methods.filter(name => name !== 'mTLS'),
-        anonymous: isOpen(kafka) ? (isLimited ? 'denied' : 'served') : 'rejected',
+        mechanisms: kafka.methods.filter(name => !['mTLS', 'local'].includes(name)),
+        // The probes come from this machine.
+        anonymous:
+          isOpen(kafka) || kafka.methods.includes('local')
+            ? isLimited
+              ? 'denied'
+              : 'served'
+            : 'rejected',
       },
     )
   await expect

@@ -7,6 +7,7 @@ import { HistoryFile, readHistory } from '@trimaran/chaos/history-file'
 import { Load } from '@trimaran/chaos/load/load'
 import { singleTopic } from '@trimaran/chaos/load/topics'
 import { loadConfig } from '@trimaran/config/server-config'
+import { checkStartup } from '@trimaran/server/exposure/check'
 import { GrpcTransport } from '@trimaran/transport/grpc-transport'
 import { openLinkAuthenticator } from '@trimaran/transport/link-security/open-authenticator'
 import { encodeEnvelope } from '@trimaran/transport/rpc/envelope'
@@ -29,12 +30,18 @@ import {
 /** The newest release in CI, which builds it anyway, and otherwise the first with secured links. */
 const release = isCiTier ? '0a70170' : '565b1ec'
 const scratch = scratchDirectory()
+const scratchForOpenLinks = scratchDirectory()
 const secret = { 'node.link.secret': 'the secret that replaces the passwords' }
 
-async function startCluster(name: string, nodeIds: number[], main: string) {
+async function startCluster(
+  name: string,
+  nodeIds: number[],
+  main: string,
+  settingsOf = (_cluster: SecuredCluster, _id: number) => brokerUser('old'),
+) {
   const cluster = new SecuredCluster(join(scratch, name), nodeIds)
   onTestFinished(() => cluster.kill())
-  for (const id of nodeIds) cluster.start(id, main, brokerUser('old'))
+  for (const id of nodeIds) cluster.start(id, main, settingsOf(cluster, id))
   await cluster.whenHealed()
   const connection = {
     bootstrapServers: cluster.bootstrapServers,
@@ -157,6 +164,41 @@ test.skipIf(!hasRelease(release))(
       ({ level, msg }) => level >= 50 || msg === 'inter-node request denied',
     )
     expect(problems).toEqual([])
+  },
+)
+
+/** Clients need SCRAM and ACLs, but the links have no authentication and bind every interface. */
+function openLinks(cluster: SecuredCluster, nodeId: number) {
+  const { port, nodePort } = cluster.portsOf(nodeId)
+  return {
+    listeners: `SASL_SSL://${host}:${port},INNER://${host}:0,CONTROLLER://:${nodePort}`,
+    'listener.security.protocol.map': 'SASL_SSL:SASL_SSL,INNER:PLAINTEXT,CONTROLLER:PLAINTEXT',
+    'inter.broker.listener.name': 'INNER',
+  }
+}
+
+test.skipIf(!hasRelease('0a70170'))(
+  'a cluster of 0a70170 with open links beside ACLs is upgraded node by node, and then rejects outsiders',
+  { timeout: 300_000 },
+  async () => {
+    const oldMain = await extractRelease('0a70170', scratchForOpenLinks)
+    const { cluster } = await startCluster('open', [1, 2, 3], oldMain, openLinks)
+    const unchanged = loadConfig({
+      overrides: { ...cluster.settingsOf(1), ...openLinks(cluster, 1) },
+    })
+    await expect(checkStartup(unchanged, 'a file')).rejects.toThrow('node.link.security=accept')
+    for (const mode of ['accept', 'require']) {
+      for (const id of cluster.nodeIds) {
+        await cluster.stop(id)
+        cluster.start(id, cliMain, {
+          ...openLinks(cluster, id),
+          ...secret,
+          'node.link.security': mode,
+        })
+        await cluster.whenHealed()
+      }
+    }
+    await expectAll(await outsider(cluster), 'rejected')
   },
 )
 

@@ -25,6 +25,7 @@ console.read.only | boolean | false | R |  | If true, the console allows no chan
 console.schema.dir | string | null | R |  | Directory with the Avro schemas and Protobuf descriptor sets that the console uses to decode records.
 console.schema.registry.url | password | null | R |  | URL of the schema registry that the console uses to decode records. It may include a user name and password.
 console.user | string | null | R |  | In a cluster without SASL and ACLs, only this user may open the console.
+controller.listener.allow.anonymous | boolean | false | R |  | Lets unauthenticated Kafka clients on other machines use the controller listener of a secured cluster. ACLs still apply.
 disconnect.detection.enable | boolean | null | R |  | Whether the controller fences a broker as soon as its connections break. By default, this follows silence.detection.enable, and an explicit broker.session.timeout.ms limits it to refused connections.
 disk.reserve.bytes | long | -1 | R | >=-1 | Produce requests are rejected while the log volume has less free space than this; -1 derives it from the volume's size.
 http.allowed.hosts | list |  | R |  | Additional host names that http.listener accepts, and origins whose pages may send it requests.
@@ -52,7 +53,7 @@ metrics.series.max | int | 1000 | R | >=1 | Series per partition, group, topic o
 node.advertised.listener | string | null | R |  | The host:port advertised to other nodes. By default it is derived from the voters, the controller listener or the inter-broker listener.
 node.id.offset | int | 0 | R | >=0 | Added to node.ordinal to compute the node ID.
 node.link.principals | string | null | R |  | Principals that are accepted as nodes in addition to this node's own, as User:a;User:b. The default depends on the authorizer and super.users.
-node.link.secret | password | null | R |  | Shared secret with which nodes authenticate each other. Defaults to the inter-broker SASL password.
+node.link.secret | password | null | R |  | Shared secret with which nodes authenticate each other. Defaults to the inter-broker SASL password, or else to a super user's PLAIN password.
 node.link.secret.fallback | boolean | false | R |  | Whether nodes also authenticate with the listeners' passwords and certificates, while node.link.secret is being rolled out.
 node.link.secret.file | string | null | R |  | File that contains node.link.secret. Secrets on additional lines are also accepted.
 node.link.security | string | auto | R |  | Whether nodes authenticate each other: auto, none, accept or require.
@@ -66,6 +67,7 @@ remote.log.format.upgrade.enable | boolean | false | R |  | On controllers: upgr
 remote.log.recovery.point.ms | long | 600000 | R | >=1 | Target age of the oldest change that cannot yet be restored from tiered storage.
 replaced.log.dir.ids | list |  | R |  | Ids of log directories whose data is gone for good. Their replicas start empty and are replicated again.
 restored.log.dir.ids | list |  | R |  | Outdated copies of log directories to use anyway, each as the ID:GENERATION that the node logs. An entry applies only once.
+schema.registry.allow.plaintext | boolean | false | R |  | Lets an http:// schema registry on a network address take the passwords and tokens of a SASL_SSL listener, as behind a TLS proxy.
 schema.registry.auth.listener.name | string | null | R |  | Kafka listener whose authentication the schema registry applies. Defaults to one that requires authentication, if there is one.
 schema.registry.listener | string | null | R |  | The http://host:port or https://host:port of the built-in schema registry, or a comma-separated list with one scheme. It is disabled if this is not set.
 schema.registry.topic | string | _schemas | R |  | Topic in which the schema registry stores its state. It must be the same on all nodes.

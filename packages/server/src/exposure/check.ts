@@ -5,14 +5,19 @@
 import type { LogEvent } from '@trimaran/common'
 import { loadHttpAccess, readAllowedHosts } from '../http/http-access.ts'
 import type { ServerConfig } from '@trimaran/config/server-config'
-import {
-  loadLinkSecurity,
-  openLinkAuthenticator,
-} from '@trimaran/transport/link-security/open-authenticator'
+import { openLinkAuthenticator } from '@trimaran/transport/link-security/open-authenticator'
 import { openTlsListeners } from '@trimaran/listener/open-tls-listeners'
 import { systemClock } from '@trimaran/runtime/clock'
 import { openRegistryTls } from '../registry/node-registry.ts'
-import { type Exposure, assessExposure } from './exposure.ts'
+import {
+  checkDoorsBeforeStart,
+  decideExposure,
+  dependsOnPeerSecurity,
+  type ExposureDecision,
+} from './decide.ts'
+import { describeDoor } from './doors.ts'
+import { type Exposure, logExposure } from './exposure.ts'
+import { secureLinksHint } from './inter-node.ts'
 import { type SecurityFinding, finding } from './protection.ts'
 
 /** The startup warning that this check reports as an error. */
@@ -21,12 +26,17 @@ const disabledMechanismMessage = 'SASL mechanism disabled'
 /** Returns the node's exposure, with the warnings of its startup. Throws BAD_CONFIG. */
 export async function checkExposure(config: ServerConfig): Promise<Exposure> {
   const warnings: SecurityFinding[] = []
-  const exposure = await loadCredentials(config, (level, message, details = {}) => {
+  const { exposure, refusals } = await loadCredentials(config, (level, message, details = {}) => {
     if ((level === 'warn' || level === 'error') && message !== disabledMechanismMessage)
       warnings.push(finding('warning', 'configuration', message, details))
   })
   const disabled = await findDisabledMechanisms(config)
-  return { ...exposure, findings: [...disabled, ...exposure.findings, ...warnings] }
+  const findings = exposure.findings.map(each =>
+    refusals.includes(each)
+      ? { ...each, details: { ...each.details, preventsStartup: describeDoor(each) } }
+      : each,
+  )
+  return { ...exposure, findings: [...disabled, ...findings, ...warnings] }
 }
 
 /**
@@ -35,10 +45,17 @@ export async function checkExposure(config: ServerConfig): Promise<Exposure> {
  */
 export async function checkStartup(config: ServerConfig, source: string): Promise<string[]> {
   const lines: string[] = []
-  await loadCredentials(config, (level, message, details = {}) => {
+  const collect: LogEvent = (level, message, details = {}) => {
     if (level === 'warn' || level === 'error')
       lines.push(`warning: ${message} ${JSON.stringify(details)}`)
-  })
+  }
+  await checkDoorsBeforeStart(config)
+  logExposure((await loadCredentials(config, collect)).exposure, collect)
+  // Controllers that are down, and nodes that the file does not name, could not be asked.
+  if (dependsOnPeerSecurity(config))
+    collect('warn', 'this node will not link to nodes whose links are not secured', {
+      hint: secureLinksHint,
+    })
   for (const mechanism of [...config.sasl.values()].flatMap(({ mechanisms }) => mechanisms)) {
     if (mechanism.name !== 'OAUTHBEARER') continue
     const { checkTokenVerifier } = await import('@trimaran/listener/token-verifier')
@@ -50,21 +67,24 @@ export async function checkStartup(config: ServerConfig, source: string): Promis
 /**
  * Loads key stores and secrets as startup does. It opens neither a socket nor the data directory.
  */
-async function loadCredentials(config: ServerConfig, logEvent: LogEvent): Promise<Exposure> {
+async function loadCredentials(
+  config: ServerConfig,
+  logEvent: LogEvent,
+): Promise<ExposureDecision> {
   for (const { level, message, fields } of config.notices) logEvent(level, message, fields)
   const http = config.httpListener === null ? null : await loadHttpAccess(config, logEvent)
   http?.https?.close()
   const tls = await openTlsListeners(config, logEvent)
   tls?.close()
-  const links = await loadLinkSecurity(config)
-  const authenticator = await openLinkAuthenticator(config, logEvent, links)
+  const decision = await decideExposure(config)
+  const authenticator = await openLinkAuthenticator(config, logEvent, decision.links)
   authenticator?.close()
   if (config.registryListener !== null) {
     readAllowedHosts(config)
     const registryTls = await openRegistryTls(config, logEvent)
     registryTls?.close()
   }
-  return assessExposure(config, links)
+  return decision
 }
 
 /** A node may start with these, so this check is the only one that fails before a deployment. */

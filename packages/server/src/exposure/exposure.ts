@@ -6,11 +6,8 @@ import { isWildcardHost, type LogEvent } from '@trimaran/common'
 import { isLoopbackHost } from '@trimaran/config/listeners'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { assessConsole, assessExporter, assessHttp } from './http.ts'
-import { assessInterNode } from './inter-node.ts'
-import {
-  type LinkSecurity,
-  secureLinksHint,
-} from '@trimaran/transport/link-security/open-authenticator'
+import { assessInterNode, secureLinksHint } from './inter-node.ts'
+import type { LinkSecurity } from '@trimaran/transport/link-security/open-authenticator'
 import { assessKafka } from './kafka.ts'
 import { type Assessment, type SecurityFinding, finding, type Protection } from './protection.ts'
 import { assessRegistry } from '../registry.lazy.ts'
@@ -79,12 +76,13 @@ function assess(
 /**
  * Adjusts a finding for a socket that is bound to loopback only. Missing encryption is not
  * reported, because the traffic crosses no network. Errors become warnings, because local users and
- * sidecar proxies can still connect. An unverified token claim stays an error, because Kafka
- * rejects that configuration on any address.
+ * sidecar proxies can still connect. Credentials that are not verified properly stay an error on
+ * any address.
  */
 function adjustForLoopback(original: SecurityFinding): SecurityFinding[] {
   if (original.id === 'unencrypted') return []
-  if (original.id.startsWith('unverified-')) return [original]
+  if (original.id === 'registry-plaintext-passwords') return []
+  if (/^unverified-|^public-client-certificates$/.test(original.id)) return [original]
   return [original.severity === 'error' ? { ...original, severity: 'warning' } : original]
 }
 

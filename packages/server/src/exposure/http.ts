@@ -9,11 +9,15 @@ import {
 import { hasHttpTls, httpListenerName } from '@trimaran/config/http-tls'
 import { hasSecret } from '@trimaran/config/secrets'
 import type { ServerConfig } from '@trimaran/config/server-config'
-import { type Assessment, type SecurityFinding, finding } from './protection.ts'
+import { assessTrustStore } from './kafka.ts'
+import { type Assessment, finding } from './protection.ts'
 
-const requiresCertificate = ({ properties }: ServerConfig): boolean =>
-  hasHttpTls(properties) &&
-  parseClientAuth(listenerTlsSettings(properties, httpListenerName, 'SASL_SSL')) === 'required'
+const clientAuthOf = ({ properties }: ServerConfig): ReturnType<typeof parseClientAuth> =>
+  hasHttpTls(properties)
+    ? parseClientAuth(listenerTlsSettings(properties, httpListenerName, 'SASL_SSL'))
+    : 'none'
+
+const requiresCertificate = (config: ServerConfig): boolean => clientAuthOf(config) === 'required'
 
 const enabled = (methods: Readonly<Record<string, boolean>>): string[] =>
   Object.keys(methods).filter(name => methods[name])
@@ -27,7 +31,7 @@ export function assessHttp(config: ServerConfig): Assessment {
   // The method `local` means that requests from localhost need no credentials.
   const local = isRequired && trustsLoopback(config)
   const isClosed = requiresHttpToken(config) && !token && !local
-  const findings: SecurityFinding[] = []
+  const findings = assessTrustStore(config, httpListenerName, clientAuthOf(config))
   if (!isRequired) findings.push(openMetrics)
   if (token && !hasTls) findings.push(unencryptedToken)
   if (config.testFaults) findings.push(faultInjection)

@@ -5,10 +5,10 @@ import { usesSasl } from '@trimaran/common'
 import type { LinkSecurityConfig } from '@trimaran/config/link-security-config'
 import type { LinkAuthMethod } from '@trimaran/transport/link-security/auth-methods'
 import { type Assessment, type SecurityFinding, finding } from './protection.ts'
-import {
-  type LinkSecurity,
-  secureLinksHint,
-} from '@trimaran/transport/link-security/open-authenticator'
+import type { LinkSecurity } from '@trimaran/transport/link-security/open-authenticator'
+
+export const secureLinksHint =
+  'give all nodes the same node.link.secret; a running cluster also needs node.link.security=accept until every node has it (docs/security/inter-node-authentication.md)'
 
 export function assessInterNode(
   securityConfig: LinkSecurityConfig,
@@ -25,7 +25,11 @@ export function assessInterNode(
     }
     case 'closed': {
       const message = 'no other node can join this one'
-      const findings = [finding('info', 'inter-node-closed', message, { reason: security.reason })]
+      // A sole voter may have brokers that its file does not show, and those lose their links.
+      const severity = securityConfig.peers === 'none' ? 'info' : 'warning'
+      const findings = [
+        finding(severity, 'inter-node-closed', message, { reason: security.reason }),
+      ]
       return { ...unprotected, authentication: 'closed', findings }
     }
     case 'secured':
@@ -89,6 +93,8 @@ function clientsAsNodes(
   )
     return report('error', 'without ssl.truststore.location, every public CA is trusted')
   if (securityConfig.authorizer !== null) return report('error', 'a node bypasses the ACLs')
+  if (securityConfig.interBroker.hasUnusedSasl || securityConfig.controller.hasUnusedSasl)
+    return report('error', 'because of an unsecuredLogin option, a node needs no token')
   if (methodsOpenToClients.some(({ scram }) => scram.length > 0))
     return report('warning', "unlike a client, a node can read other users' SCRAM credentials")
   return report('info', 'without an authorizer, these clients already have full access')

@@ -1,12 +1,14 @@
 /** Assesses how a Kafka listener is protected, for `trimaran security check`. */
 import { anonymousPrincipal, usesSasl, usesTls } from '@trimaran/common'
 import { parseClientAuth, listenerTlsSettings } from '@trimaran/security/client-auth'
-import { nonBlank, createSettingsLookup } from '@trimaran/security/settings'
+import { hasTrustStore } from '@trimaran/security/jvm-trust-store'
+import { createSettingsLookup } from '@trimaran/security/settings'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { findTokenRisks } from '@trimaran/config/token-risks'
-import { parseAuthorizerSettings } from '@trimaran/metadata'
+import { emptyImage, parseAuthorizerSettings } from '@trimaran/metadata'
 import { type Assessment, type SecurityFinding, finding, type Protection } from './protection.ts'
 import type { NodeSocket } from './sockets.ts'
+import { rejectsRemoteAnonymous } from './strangers.ts'
 
 /** Assesses the Kafka protocol on a broker listener or on the controller listener. */
 export function assessKafka(config: ServerConfig, socket: NodeSocket): Assessment {
@@ -16,27 +18,34 @@ export function assessKafka(config: ServerConfig, socket: NodeSocket): Assessmen
     : 'none'
   const mechanisms = config.sasl.get(socket.name)?.mechanisms ?? []
   const tokenRisks = findTokenRisks(config.sasl.get(socket.name))
+  const isUnsigned = tokenRisks.some(({ id }) => id === 'unsigned-tokens')
+  const allowsAnonymous = clientAuth !== 'required' && (!usesSasl(protocol) || isUnsigned)
+  const isLocalOnly =
+    allowsAnonymous &&
+    !isUnsigned &&
+    socket.role === 'inter-node' &&
+    rejectsRemoteAnonymous(config, emptyImage, socket.name)
   const findings: SecurityFinding[] = []
   let authentication: Protection['authentication'] = 'required'
-  if (!usesSasl(protocol)) {
-    if (clientAuth !== 'required') {
-      authentication = clientAuth === 'none' ? 'none' : 'optional'
-      findings.push(anonymousAccess(config, socket))
-    }
-    if (clientAuth !== 'none' && !hasTrustStore(config, socket))
-      findings.push(config.jvmTrustStore === undefined ? trustsPublicCas : trustsJvmStore)
-  } else if (mechanisms.length === 0) {
-    authentication = 'closed'
-  } else if (clientAuth !== 'required' && tokenRisks.some(({ id }) => id === 'unsigned-tokens')) {
-    authentication = 'optional'
+  if (usesSasl(protocol) && mechanisms.length === 0) authentication = 'closed'
+  else if (isLocalOnly) findings.push(localAccess)
+  else if (allowsAnonymous) {
+    authentication = clientAuth === 'none' && !isUnsigned ? 'none' : 'optional'
+    if (!isUnsigned) findings.push(anonymousAccess(config, socket))
   }
-  for (const { id, problem, hint } of tokenRisks)
-    findings.push(finding('error', id, `listener ${problem}`, { hint }))
-  if (!usesTls(protocol) && authentication === 'required') findings.push(unencrypted)
+  findings.push(...assessTrustStore(config, socket.name, clientAuth))
+  for (const { id, problem, ...details } of tokenRisks)
+    findings.push(finding('error', id, `listener ${problem}`, details))
+  if (!usesTls(protocol) && !isLocalOnly && authentication === 'required')
+    findings.push(unencrypted)
   return {
     encryption: usesTls(protocol) ? 'tls' : 'none',
     authentication,
-    methods: [...(clientAuth === 'none' ? [] : ['mTLS']), ...mechanisms.map(({ name }) => name)],
+    methods: [
+      ...(clientAuth === 'none' ? [] : ['mTLS']),
+      ...mechanisms.map(({ name }) => name),
+      ...(isLocalOnly ? ['local'] : []),
+    ],
     authorization: config.links.authorizer === null ? 'none' : 'acls',
     findings,
   }
@@ -58,13 +67,23 @@ function anonymousAccess({ properties }: ServerConfig, { role }: NodeSocket): Se
   return finding('warning', 'anonymous-with-acls', message, { hint })
 }
 
-/** Returns true if a trust store is configured for the listener. A blank value does not count. */
-function hasTrustStore({ properties }: ServerConfig, { name }: NodeSocket): boolean {
-  const settings = createSettingsLookup(properties, name)
-  const keys = ['ssl.truststore.location', 'ssl.truststore.certificates']
-  return keys.some(key => nonBlank(settings(key)) !== undefined)
+/** Reports a listener that verifies client certificates without a trust store of its own. */
+export function assessTrustStore(
+  { properties, jvmTrustStore }: ServerConfig,
+  listenerName: string,
+  clientAuth: ReturnType<typeof parseClientAuth>,
+): SecurityFinding[] {
+  const settings = createSettingsLookup(properties, listenerName)
+  if (clientAuth === 'none' || hasTrustStore(settings)) return []
+  return [jvmTrustStore === undefined ? trustsPublicCas : trustsJvmStore]
 }
 
+const localAccess = finding(
+  'warning',
+  'anonymous-local',
+  'controller listener accepts unauthenticated clients on this machine, including any local proxy',
+  { hint: 'use SASL_SSL, or SSL with ssl.client.auth=required' },
+)
 const trustsPublicCas = finding(
   'error',
   'public-client-certificates',

@@ -1,8 +1,9 @@
 /** Assesses how the schema registry's port is protected, for `trimaran security check`. */
 import type { ServerConfig } from '@trimaran/config/server-config'
+import { Settings } from '@trimaran/metadata'
 import { registryPolicy } from '../registry/policy.ts'
 import { assessKafka } from './kafka.ts'
-import type { Assessment } from './protection.ts'
+import { type Assessment, finding } from './protection.ts'
 import type { NodeSocket } from './sockets.ts'
 
 const authenticationHint =
@@ -28,7 +29,18 @@ export function assessRegistry(config: ServerConfig, socket: NodeSocket): Assess
   const assessment = assessKafka(equivalent, socket)
   const findings = assessment.findings.map(each => ({
     ...each,
-    details: { hint: hints[each.id] ?? each.details['hint'] },
+    details: { ...each.details, hint: hints[each.id] ?? each.details['hint'] },
   }))
-  return { ...assessment, findings }
+  const weakensListener =
+    !listener.hasTls &&
+    config.securityProtocols.get(authListenerName) === 'SASL_SSL' &&
+    !new Settings(config.properties).boolean('schema.registry.allow.plaintext')
+  if (!weakensListener) return { ...assessment, findings }
+  const message = `the registry takes the passwords and tokens of listener ${authListenerName} without TLS`
+  const hint = 'use https:// in schema.registry.listener'
+  const others = findings.filter(({ id }) => id !== 'unencrypted')
+  return {
+    ...assessment,
+    findings: [finding('error', 'registry-plaintext-passwords', message, { hint }), ...others],
+  }
 }

@@ -10,6 +10,7 @@ import {
 } from '@trimaran/config/zookeeper'
 import { tryMachineLock } from '@trimaran/runtime/platform/process-lock'
 import { openLinkAuthenticator } from '@trimaran/transport/link-security/open-authenticator'
+import { requireClosedDoors } from '../exposure/decide.ts'
 import type { StartupWaitPorts } from '../bootstrap-proof.ts'
 import type { NodeHost } from '../node-host.ts'
 import { Ensemble } from './ensemble.ts'
@@ -63,7 +64,11 @@ export async function discoverCluster(
           ensemble,
           self: { ticket, nodeId: knownId, ...nodeAdvertised },
           listen: sharedListener ?? config.nodeListener,
-          authenticator: await openLinkAuthenticator(config, logEvent),
+          authenticator: await openLinkAuthenticator(
+            config,
+            logEvent,
+            (await requireClosedDoors(config)).links,
+          ),
           standaloneId: knownId ?? config.nodeId,
           clusterId,
           isClusterIdGiven: knownClusterId !== null,

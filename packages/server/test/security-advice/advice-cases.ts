@@ -299,11 +299,10 @@ const saslNodes = {
   'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-512',
   'sasl.mechanism.controller.protocol': 'SCRAM-SHA-512',
 }
-const linkHint = 'or map the inter-broker or the controller listener to SSL or SASL'
+const linkHint = 'until every node has it (docs/security/inter-node-authentication.md)'
 
 const linkCases: AdviceCase[] = [
   { given: plaintextNodes, advice: linkHint, edit: secret },
-  { given: plaintextNodes, advice: linkHint, edit: protocols('SASL_SSL') },
   {
     given: { 'node.link.security': 'accept' },
     advice: 'set node.link.security=require once every node has credentials',

@@ -21,7 +21,6 @@ export const reviewedAdvice: Readonly<Record<string, readonly string[]>> = {
   ],
   'It makes a client or a peer meet the existing requirements.': [
     'use the same values on all nodes',
-    'JAAS config or node.link.secret, and node.link.security=require',
     'or set the same node.link.secret on all nodes',
     'for a staged migration, see docs/security/inter-node-authentication.md',
     'this port requires TLS (http.ssl.enable); use https://',
@@ -49,6 +48,7 @@ export const reviewedAdvice: Readonly<Record<string, readonly string[]>> = {
     'list them in node.link.principals as DNS:NAME;DNS:NAME',
     'add a rule, or DEFAULT, to ssl.principal.mapping.rules',
     'set http.token, and configure Prometheus to send it',
+    'set http.token on it, and send that',
     'Add its CA certificate to ssl.truststore.location or ssl.ca.location.',
   ],
   'It names a confirmation flag, after the consequence that the flag confirms.': [

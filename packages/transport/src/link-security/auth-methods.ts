@@ -8,7 +8,7 @@ import type { ServerConfig } from '@trimaran/config/server-config'
 import { allScopes, type LinkScope } from './grant.ts'
 import type { LinkTls } from './link-tls.ts'
 import { type CertificateIdentity, certificateRule, type NodeRule } from './node-identity.ts'
-import { jaasPasswords, type Passwords, secretPasswords } from './passwords.ts'
+import { adminPasswords, jaasPasswords, type Passwords, secretPasswords } from './passwords.ts'
 
 export type LinkConfig = Pick<
   ServerConfig,
@@ -60,6 +60,8 @@ async function loadMethodPair(
   secrets: readonly string[],
 ): Promise<Partial<Record<LinkScope, LinkAuthMethod | null>>> {
   const { links: securityConfig, roles } = config
+  if (secrets.length === 0 && securityConfig.adminPasswords.length > 0)
+    return { 'inter-broker': await loadAdminMethod(securityConfig) }
   const isControllerSecured = securityConfig.controller.protocol !== 'PLAINTEXT'
   const controller =
     isControllerSecured || secrets.length > 0
@@ -78,6 +80,21 @@ async function loadMethodPair(
     const isOptional = !roles.broker && (securityConfig.mode === 'auto' || controller !== null)
     if (isOptional && error instanceof ClusterError) return { controller }
     throw error
+  }
+}
+
+/** Both inter-node listeners are PLAINTEXT, so this method adds only authentication. */
+async function loadAdminMethod(securityConfig: LinkSecurityConfig): Promise<LinkAuthMethod> {
+  return {
+    ...(await adminPasswords(securityConfig.adminPasswords)),
+    name: 'admin password',
+    scopes: allScopes,
+    tls: null,
+    requiresTrustedPeer: false,
+    requiresClientCertificate: false,
+    verifiesHost: () => false,
+    certificates: null,
+    secrets: [],
   }
 }
 

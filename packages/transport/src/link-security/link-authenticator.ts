@@ -7,7 +7,7 @@ import { securedPreface } from '@trimaran/protocol'
 import { emptyImage, type Image, isDynamicTlsKey } from '@trimaran/metadata'
 import type { TlsMaterial } from '@trimaran/security/tls-options'
 import { badConfig } from '@trimaran/config/notices'
-import { hasSecret, readSecrets } from '@trimaran/config/secrets'
+import { readSecrets } from '@trimaran/config/secrets'
 import { type ClaimedIdentity, rejectionPrefix, unauthenticatedPrefix } from '../rpc/rejections.ts'
 import { type LinkAuthMethod, type LinkConfig, loadAuthMethods } from './auth-methods.ts'
 import { allScopes, type LinkGrant, plaintextGrant } from './grant.ts'
@@ -21,6 +21,7 @@ import {
   UnsecuredPeerError,
   WrongPeerError,
 } from './handshake.ts'
+import { dialsPlainControllers } from './open-authenticator.ts'
 
 /**
  * Maximum unauthenticated connections. Each can hold a 4 KiB message or a TLS handshake. Over the
@@ -190,7 +191,7 @@ export class LinkAuthenticator {
       const isUnsecured = error instanceof UnsecuredPeerError || !hasResponded
       const mayFallBack =
         this.acceptsPlaintext ||
-        (isUnsecured && dial.mayBeController && this.#dialsPlainControllers())
+        (isUnsecured && dial.mayBeController && dialsPlainControllers(this.#config))
       if (signal.aborted || !mayFallBack)
         throw error instanceof LinkAuthError
           ? new Error(`${unauthenticatedPrefix}${error.message}`)
@@ -320,6 +321,11 @@ export class LinkAuthenticator {
       const properties = new Map([...this.#config.properties, ...dynamic])
       const methods = await loadAuthMethods({ ...this.#config, properties })
       if (methods.length < this.#methods.length) throw badConfig('the key store cannot be read')
+      // A blank dynamic value hides the static one, and then every public CA would be trusted.
+      const trustsAny = ({ tls }: LinkAuthMethod): boolean =>
+        tls !== null && tls.material.options.ca === undefined
+      if (methods.some(trustsAny) && !(await loadAuthMethods(this.#config)).some(trustsAny))
+        throw badConfig('the trust store can be replaced, but not cleared')
       this.#methods = methods
       this.#loadedDynamicConfig = dynamic
       this.#reloadFailure = null
@@ -332,20 +338,6 @@ export class LinkAuthenticator {
         })
       this.#reloadFailure = error.message
     }
-  }
-
-  /**
-   * Kafka configurations often give dedicated controllers `CONTROLLER:PLAINTEXT` and no
-   * credentials. Brokers then connect to them in plaintext, as configured.
-   */
-  #dialsPlainControllers(): boolean {
-    const { links, roles, properties } = this.#config
-    return (
-      links.mode === 'auto' &&
-      links.controller.protocol === 'PLAINTEXT' &&
-      !roles.controller &&
-      (links.hasSecretFallback || !hasSecret(properties, 'node.link.secret'))
-    )
   }
 
   #logRejection(peer: NodeId, remoteAddress: string | undefined, reason: string): void {

@@ -1,4 +1,4 @@
-import { ClusterError, type LogEvent } from '@trimaran/common'
+import { ClusterError, type HostPort, type LogEvent } from '@trimaran/common'
 import { hasSecret } from '@trimaran/config/secrets'
 import type { LinkAuthMethod, LinkConfig } from './auth-methods.ts'
 import type { LinkAuthenticator } from './link-authenticator.ts'
@@ -15,12 +15,9 @@ export type LinkSecurity =
   | { readonly kind: 'closed'; readonly reason: string }
   | { readonly kind: 'secured'; readonly methods: readonly LinkAuthMethod[] }
 
-export const secureLinksHint =
-  'give all nodes the same node.link.secret, or map the inter-broker or the controller listener to SSL or SASL'
-
 /** Throws BAD_CONFIG if the node has peers and lacks the credentials that its settings require. */
 export async function loadLinkSecurity(config: LinkConfig): Promise<LinkSecurity> {
-  const { mode, isEnabled, isAnythingSecured, peers } = config.links
+  const { mode, isEnabled, peers } = config.links
   try {
     const methods = isEnabled
       ? await (await import('./auth-methods.ts')).loadAuthMethods(config)
@@ -34,9 +31,31 @@ export async function loadLinkSecurity(config: LinkConfig): Promise<LinkSecurity
       return { kind: 'closed', reason: error.message }
     throw error
   }
-  const reason = `this node is secured but has no inter-node credentials; ${secureLinksHint}`
-  const isClosed = isAnythingSecured && mode === 'auto' && peers === 'none'
-  return isClosed ? { kind: 'closed', reason } : { kind: 'open' }
+  return { kind: 'open' }
+}
+
+/**
+ * Kafka configurations often give dedicated controllers `CONTROLLER:PLAINTEXT` and no credentials.
+ * Such a controller cannot know that clients are restricted, and gives any stranger the metadata.
+ * So the brokers decide: they connect to it only if that exposes nothing, or while
+ * `node.link.secret.fallback` shows that the secret is being rolled out.
+ */
+export const dialsPlainControllers = ({ links, roles, properties }: LinkConfig): boolean =>
+  links.mode === 'auto' &&
+  links.controller.protocol === 'PLAINTEXT' &&
+  !roles.controller &&
+  (links.hasSecretFallback ||
+    (!hasSecret(properties, 'node.link.secret') &&
+      (!links.restrictsClients || links.isLoopbackOnly)))
+
+/** Returns the nodes that respond that their links are not secured. It sends no credential. */
+export async function findOpenPeers(
+  peers: readonly HostPort[],
+  methods: readonly LinkAuthMethod[],
+): Promise<HostPort[]> {
+  const { hasOpenLinks } = await import('./probe.ts')
+  const results = await Promise.all(peers.map(peer => hasOpenLinks(peer, methods)))
+  return peers.filter((_, index) => results[index])
 }
 
 /** Returns null if the links are in plaintext. Loads the credentials unless they are given. */

@@ -4,7 +4,7 @@ import { promisify } from 'node:util'
 import { userPrincipal } from '@trimaran/common'
 import { resolveLinkMechanism, type NodeListener } from '@trimaran/config/link-security-config'
 import type { LinkConfig } from './auth-methods.ts'
-import type { LinkScope } from './grant.ts'
+import { allScopes, type LinkScope } from './grant.ts'
 import { LinkScram } from './link-scram.ts'
 import {
   type UserCredential,
@@ -57,6 +57,15 @@ export async function secretPasswords(
 ): Promise<Passwords> {
   const keys = await Promise.all(secrets.map(password => deriveKey({ user: '', password }, scopes)))
   return { localKeys: keys.slice(0, 1), keys, scram: [], clientsAcceptedAsNodes: null }
+}
+
+/**
+ * A node proves two passwords, the most that a handshake carries, so either can change while the
+ * other keeps the node linked.
+ */
+export async function adminPasswords(users: readonly UserCredential[]): Promise<Passwords> {
+  const keys = await Promise.all(users.map(each => deriveKey(each, allScopes)))
+  return { localKeys: keys.slice(0, 2), keys, scram: [], clientsAcceptedAsNodes: null }
 }
 
 /**

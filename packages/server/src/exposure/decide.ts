@@ -1,0 +1,87 @@
+/** Applies the table of side doors (doors.ts) to a node's configuration. */
+import { badConfig } from '@trimaran/config/notices'
+import { hasSecret } from '@trimaran/config/secrets'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import { formatHostPort } from '@trimaran/transport/grpc-transport'
+import {
+  dialsPlainControllers,
+  findOpenPeers,
+  type LinkSecurity,
+  loadLinkSecurity,
+} from '@trimaran/transport/link-security/open-authenticator'
+import { decideDoor, describeDoor } from './doors.ts'
+import { assessExposure, type Exposure } from './exposure.ts'
+import { secureLinksHint } from './inter-node.ts'
+import { finding, type SecurityFinding } from './protection.ts'
+
+export interface ExposureDecision {
+  readonly links: LinkSecurity
+  readonly exposure: Exposure
+  /** The findings that prevent startup. */
+  readonly refusals: readonly SecurityFinding[]
+}
+
+/** Loads the inter-node credentials, and opens no socket. Throws BAD_CONFIG if they are invalid. */
+export async function decideExposure(config: ServerConfig): Promise<ExposureDecision> {
+  const loaded = await loadLinkSecurity(config)
+  const assessed = assessExposure(config, loaded)
+  const reason = findReasonToClose(config, loaded, assessed)
+  const links: LinkSecurity = reason === null ? loaded : { kind: 'closed', reason }
+  const exposure = reason === null ? assessed : assessExposure(config, links)
+  const refusals = exposure.findings.filter(each => decideDoor(each, config.links) === 'refuse')
+  return { links, exposure, refusals }
+}
+
+function findReasonToClose(
+  { links }: ServerConfig,
+  loaded: LinkSecurity,
+  { findings }: Exposure,
+): string | null {
+  // A node without a quorum or ZooKeeper needs no links, so any security setting closes them.
+  const isAlone = links.peers === 'none' && links.mode === 'auto'
+  if (loaded.kind === 'open' && isAlone && links.isAnythingSecured)
+    return `this node is secured but has no inter-node credentials; ${secureLinksHint}`
+  const door = findings.find(each => decideDoor(each, links) === 'close')
+  return door === undefined ? null : describeDoor(door)
+}
+
+/** Like `decideExposure`, but throws BAD_CONFIG if a door would stay open. */
+export async function requireClosedDoors(config: ServerConfig): Promise<ExposureDecision> {
+  const decision = await decideExposure(config)
+  // Links on two sockets have the same finding twice.
+  const byProblem = Map.groupBy(decision.refusals, describeDoor)
+  const problems = [...byProblem].map(
+    ([problem, findings]) =>
+      `${findings.map(({ details }) => String(details['listener'])).join(', ')}: ${problem}`,
+  )
+  if (problems.length > 0) throw badConfig(problems.join('. '))
+  return decision
+}
+
+/**
+ * Runs before a node binds a port or writes a file. Besides the configuration, it checks the
+ * running controllers if this node's file cannot show whether they authenticate links. Otherwise
+ * the node would start and never join, and a rolling restart could split the cluster.
+ */
+export async function checkDoorsBeforeStart(config: ServerConfig): Promise<void> {
+  const { links } = await requireClosedDoors(config)
+  if (links.kind !== 'secured' || !dependsOnPeerSecurity(config)) return
+  const voters = config.voters.filter(({ nodeId }) => nodeId !== config.nodeId)
+  const open = await findOpenPeers([...voters, ...config.bootstrapServers], links.methods)
+  if (open.length === 0) return
+  const addresses = open.map(({ host, port }) => formatHostPort(host, port)).join(', ')
+  const message = `the controller at ${addresses} accepts links without authentication, so anyone who can reach it can bypass this node's authentication and ACLs`
+  const door = finding('error', 'controller-open', message, { hint: secureLinksHint })
+  if (decideDoor(door, config.links) === 'refuse') throw badConfig(describeDoor(door))
+}
+
+/** Whether peers with a file that suits Kafka may have open links, which this node would reject. */
+export function dependsOnPeerSecurity(config: ServerConfig): boolean {
+  const { links, roles, properties } = config
+  if (links.mode !== 'auto' || !links.isEnabled || hasSecret(properties, 'node.link.secret'))
+    return false
+  const mayHavePlainController = !roles.controller && links.controller.protocol === 'PLAINTEXT'
+  return (
+    links.adminPasswords.length > 0 || (mayHavePlainController && !dialsPlainControllers(config))
+  )
+}

@@ -1,0 +1,262 @@
+/** The table of side doors: what a node does with each, and what `security check` says of it. */
+import { loadConfig } from '@trimaran/config/server-config'
+import { emptyImage } from '@trimaran/metadata'
+import {
+  authorizer,
+  configOf,
+  controllerOnly,
+  login,
+  node,
+  protocols,
+  stores,
+} from '@trimaran/test-support/transport/secured-peers'
+import { describe, expect, test } from 'vitest'
+import { checkExposure, checkStartup } from '../src/exposure/check.ts'
+import { checkDoorsBeforeStart, requireClosedDoors } from '../src/exposure/decide.ts'
+import { rejectsRemoteAnonymous, rejectsRemoteLinks } from '../src/exposure/strangers.ts'
+
+const secret = { 'node.link.secret': 'a secret of all nodes' }
+const saslClients = protocols('PLAINTEXT', 'PLAINTEXT', 'SASL_PLAINTEXT')
+const scram = { ...saslClients, 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' }
+const plain = (user: string | null) => ({
+  ...saslClients,
+  ...login(user, { admin: 'a', shop: 's' }, 'client'),
+})
+const superUser = { ...authorizer, 'super.users': 'User:admin' }
+const soleVoter = { 'controller.quorum.voters': '1@127.0.0.1:1' }
+const onLoopback = { listeners: 'CLIENT://:0,INNER://:0,CONTROLLER://127.0.0.1:0' }
+const certificate = stores('node')
+const noTrustStore = { ...certificate, 'ssl.truststore.certificates': '' }
+const tokens = (listener: string, settings = {}) => ({
+  'sasl.enabled.mechanisms': 'OAUTHBEARER',
+  [`listener.name.${listener}.oauthbearer.sasl.jaas.config`]:
+    'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="a";',
+  ...settings,
+})
+const keys = { 'sasl.oauthbearer.jwks.endpoint.url': 'https://127.0.0.1:1/keys' }
+const issuer = { 'sasl.oauthbearer.expected.issuer': 'provider' }
+const audience = { 'sasl.oauthbearer.expected.audience': 'kafka' }
+const verified = {
+  ...keys,
+  ...issuer,
+  ...audience,
+  'sasl.login.callback.handler.class': '',
+  'listener.name.inner.oauthbearer.sasl.server.callback.handler.class':
+    'org.apache.kafka.common.security.oauthbearer.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler',
+}
+const registry = {
+  ...scram,
+  ...secret,
+  ...certificate,
+  ...protocols('PLAINTEXT', 'PLAINTEXT', 'SASL_SSL'),
+  'schema.registry.listener': 'http://:0',
+}
+
+const linksOf = async (settings: object): Promise<string> =>
+  (await requireClosedDoors(configOf(1, settings))).links.kind
+
+test.for([
+  ['no security', 'open', {}],
+  [
+    'TLS without client certificates',
+    'open',
+    { ...protocols('PLAINTEXT', 'PLAINTEXT', 'SSL'), ...certificate },
+  ],
+  ['only unsigned tokens', 'open', { ...protocols('SASL_PLAINTEXT'), ...tokens('inner') }],
+  ['links on loopback', 'open', { ...plain('admin'), ...onLoopback }],
+  ['a sole voter with links on loopback', 'open', { ...scram, ...soleVoter, ...onLoopback }],
+  ['a sole voter', 'closed', { ...scram, ...superUser, ...soleVoter }],
+  ["the broker's own PLAIN user", 'secured', plain('admin')],
+  ["a super user's PLAIN password", 'secured', { ...plain(null), ...superUser }],
+  ['a rolling change', 'secured', { ...scram, ...secret, 'node.link.security': 'accept' }],
+] as const)('with %s, a node starts and its links are %s', async ([, kind, settings]) => {
+  expect(await linksOf(settings)).toBe(kind)
+})
+
+test('a node with TLS that names no quorum accepts no links', async () => {
+  const overrides = { ...certificate, listeners: 'SSL://:0,PLAINTEXT://127.0.0.1:0' }
+  expect((await requireClosedDoors(loadConfig({ overrides }))).links.kind).toBe('closed')
+})
+
+const linkSettings = [secret, { 'node.link.security': 'none' }]
+const nodeSettings = [{ 'node.link.principals': 'User:CN=node' }, { 'node.link.security': 'none' }]
+const oauth = { ...saslClients, ...secret, 'sasl.enabled.mechanisms': 'OAUTHBEARER', ...keys }
+
+/** The last column has the fix and the opt-out. */
+const openDoors = [
+  ['SCRAM clients', 'inter-node-open', scram, linkSettings],
+  ['an authorizer', 'inter-node-open', authorizer, linkSettings],
+  ['only ordinary PLAIN users', 'inter-node-open', plain(null), linkSettings],
+  [
+    'a broker user that ACLs restrict',
+    'inter-node-open',
+    { ...plain('shop'), ...authorizer },
+    linkSettings,
+  ],
+  [
+    "a super user's initial SCRAM password",
+    'inter-node-open',
+    {
+      ...scram,
+      ...superUser,
+      'initial.scram.credentials': 'SCRAM-SHA-512=[name=admin,password=a]',
+    },
+    linkSettings,
+  ],
+  [
+    'a sole controller with ACLs',
+    'inter-node-open',
+    { ...controllerOnly, ...soleVoter, ...authorizer },
+    linkSettings,
+  ],
+  [
+    'a controller of brokers with SASL',
+    'inter-node-open',
+    { ...controllerOnly, ...protocols('SASL_SSL') },
+    linkSettings,
+  ],
+  [
+    'unsecuredLogin beside verified tokens',
+    'inter-node-open',
+    { ...protocols('SASL_PLAINTEXT'), ...tokens('inner', verified) },
+    linkSettings,
+  ],
+  [
+    'unsecuredLogin beside verified tokens and TLS',
+    'clients-as-nodes',
+    { ...protocols('SASL_SSL'), ...certificate, ...tokens('inner', verified) },
+    nodeSettings,
+  ],
+  [
+    'ACLs that any certificate could bypass',
+    'clients-as-nodes',
+    { ...protocols('SSL'), ...certificate, ...authorizer, 'super.users': 'User:ANONYMOUS' },
+    nodeSettings,
+  ],
+  [
+    'no issuer',
+    'unverified-issuer',
+    { ...oauth, ...audience },
+    [issuer, { 'sasl.oauthbearer.allow.unverified.issuer': 'true' }],
+  ],
+  [
+    'no audience',
+    'unverified-audience',
+    { ...oauth, ...issuer },
+    [audience, { 'sasl.oauthbearer.allow.unverified.audience': 'true' }],
+  ],
+  [
+    'an http:// registry',
+    'registry-plaintext-passwords',
+    registry,
+    [{ 'schema.registry.listener': 'https://:0' }, { 'schema.registry.allow.plaintext': 'true' }],
+  ],
+] as const
+
+test.for(openDoors)(
+  'a node with %s does not start, and names the fix and the opt-out',
+  async ([, id, settings, remedies]) => {
+    const config = configOf(1, settings)
+    const error = await requireClosedDoors(config).catch(thrown => thrown)
+    expect(error).toMatchObject({ code: 'BAD_CONFIG' })
+    await expect(checkStartup(config, 'a file')).rejects.toThrow(error.message)
+    const { findings } = await checkExposure(config)
+    const refusals = findings.filter(({ details }) => 'preventsStartup' in details)
+    expect(refusals).toMatchObject([{ id, severity: 'error' }])
+    for (const remedy of remedies) {
+      expect(error.message).toContain(Object.keys(remedy)[0])
+      await linksOf({ ...settings, ...remedy })
+    }
+  },
+)
+
+test.for([
+  [
+    'a Kafka listener',
+    { ...protocols('PLAINTEXT', 'PLAINTEXT', 'SSL'), 'ssl.client.auth': 'requested' },
+  ],
+  [
+    'the HTTP port',
+    {
+      'http.listener': '127.0.0.1:0',
+      'http.ssl.enable': 'true',
+      'listener.name.http.ssl.client.auth': 'required',
+    },
+  ],
+] as const)(
+  'client certificates on %s need a trust store, even on loopback',
+  async ([, settings]) => {
+    const local = { ...settings, listeners: 'CLIENT://127.0.0.1:0,INNER://127.0.0.1:0' }
+    await expect(linksOf({ ...local, ...noTrustStore })).rejects.toThrow(
+      'set ssl.truststore.location',
+    )
+    await linksOf({ ...local, ...certificate })
+  },
+)
+
+test('an http:// registry on loopback may take the passwords of a TLS listener', async () => {
+  expect(await linksOf({ ...registry, 'schema.registry.listener': 'http://127.0.0.1:0' })).toBe(
+    'secured',
+  )
+})
+
+describe('the running controllers', () => {
+  const saslBroker = { ...protocols('SASL_PLAINTEXT'), ...login('admin', { admin: 'a' }) }
+  const check = (port: number, settings: object): Promise<void> =>
+    checkDoorsBeforeStart(
+      configOf(4, { ...settings, 'controller.quorum.voters': `1@127.0.0.1:${port}` }),
+    )
+
+  test.for([
+    ['the inter-broker password', saslBroker],
+    ["an administrator's password", plain('admin')],
+  ] as const)(
+    'prevent the start of a broker with %s if their links are open',
+    async ([, settings]) => {
+      const open = await node(1, controllerOnly)
+      await expect(check(open.port, settings)).rejects.toThrow(
+        /node\.link\.security=none .* node\.link\.secret/,
+      )
+      await check(open.port, { ...settings, ...secret, 'node.link.secret.fallback': 'true' })
+      await check((await node(1, settings)).port, settings)
+      open.links.close()
+      await check(open.port, settings)
+    },
+  )
+})
+
+const imageWith = (securityProtocol: string, nodeHost = '127.0.0.1') => ({
+  ...emptyImage,
+  brokers: new Map([[4, { nodeHost, endpoints: [{ securityProtocol }] }]]),
+})
+
+test.for([
+  ['no security', false, {}, emptyImage],
+  ['SASL clients', true, scram, emptyImage],
+  [
+    'User:ANONYMOUS as a super user',
+    true,
+    { ...authorizer, 'super.users': 'User:ANONYMOUS' },
+    emptyImage,
+  ],
+  ['the opt-out', false, { ...scram, 'controller.listener.allow.anonymous': 'true' }, emptyImage],
+  ['a dedicated controller with a secret', true, { ...controllerOnly, ...secret }, emptyImage],
+  ['a dedicated controller of a SASL broker', true, controllerOnly, imageWith('SASL_SSL')],
+  ['a dedicated controller of an open broker', false, controllerOnly, imageWith('PLAINTEXT')],
+] as const)(
+  'with %s, rejecting remote anonymous clients at the controller port is %s',
+  ([, expected, settings, image]) => {
+    const config = configOf(1, settings)
+    expect(rejectsRemoteAnonymous(config, image, 'CONTROLLER')).toBe(expected)
+    expect(rejectsRemoteAnonymous(config, image, 'INNER')).toBe(false)
+  },
+)
+
+test('an open controller rejects remote links only if a broker has SASL and no member is remote', () => {
+  const config = configOf(1, controllerOnly)
+  expect(rejectsRemoteLinks(config, imageWith('SASL_SSL'))).toBe(true)
+  expect(rejectsRemoteLinks(config, imageWith('PLAINTEXT'))).toBe(false)
+  expect(rejectsRemoteLinks(config, imageWith('SASL_SSL', 'broker-4'))).toBe(false)
+  const optedOut = configOf(1, { ...controllerOnly, 'node.link.security': 'none' })
+  expect(rejectsRemoteLinks(optedOut, imageWith('SASL_SSL'))).toBe(false)
+})
