@@ -188,7 +188,10 @@ test('a node is added and then decommissioned with its data', async () => {
 
 test('a node warns of overridden settings, and the command that it names fixes one', async () => {
   await up('-n', '1')
-  await cluster('add', '-o', 'min.insync.replicas=2', '-o', 'delete.topic.enable=false')
+  const lower = ['configs', 'alter', 'broker', 'default', '--set', 'min.insync.replicas=1']
+  await trimaran(...lower, '-b', `127.0.0.1:${port}`)
+  const controllerKey = 'leader.imbalance.check.interval.seconds'
+  await cluster('add', '-o', 'min.insync.replicas=2', '-o', `${controllerKey}=7`)
   const logged = (text: string) =>
     readFileSync(join(directory, 'node-2', 'node.log'), 'utf8')
       .split('\n')
@@ -200,8 +203,8 @@ test('a node warns of overridden settings, and the command that it names fixes o
     .poll(() => warningOf('min.insync.replicas'), { timeout })
     .toMatchObject({ configured: '2', effective: '1' })
   await expect
-    .poll(() => warningOf('delete.topic.enable'), { timeout })
-    .toMatchObject({ effective: 'true', source: 'the active controller, node 1' })
+    .poll(() => warningOf(controllerKey), { timeout })
+    .toMatchObject({ effective: '300', source: 'the active controller, node 1' })
   const { remedy } = warningOf('min.insync.replicas')
   expect((await cluster('status', '--json')).stdout).toContain(remedy)
   await trimaran(...remedy.split(' ').slice(1), '-b', `127.0.0.1:${port}`)

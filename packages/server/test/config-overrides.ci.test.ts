@@ -1,5 +1,5 @@
 import { SimClock } from '@trimaran/common/testing/sim-clock'
-import { describeBrokerConfigs, emptyImage } from '@trimaran/metadata'
+import { describeBrokerConfigs, emptyImage, sharedSettingsOf } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { readControllerSettings } from '../../transport/src/controller-settings.ts'
 import { findOverrides } from '../src/overrides/find-overrides.ts'
@@ -166,6 +166,19 @@ test('an override is reported once after catching up, outlasts an election, and 
   ])
   expect(watch.warnings()).toEqual([])
   expect(await eventsAfter({ leaderId: 1 })).toEqual(['config.override.ended delete.topic.enable'])
+})
+
+test("a shared key is overridden by another node's safer value, not by the controller's default", () => {
+  const file = 'num.partitions=3 delete.topic.enable=false'
+  const broker = (text: string) => ({ settings: sharedSettingsOf(mapOf(text)) })
+  const brokers = new Map([
+    [1, broker(file)],
+    [2, broker('num.partitions=6')],
+  ])
+  const controller = { nodeId: 9, settings: readControllerSettings(new Map()) }
+  expect(find(file, imageOf({}, { brokers }), { controller })).toMatchObject([
+    { key: 'num.partitions', effective: '6', source: "another node's configuration" },
+  ])
 })
 
 test.each(['broker:', 'broker:1'])(
