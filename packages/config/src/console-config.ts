@@ -40,19 +40,31 @@ type ConsoleContext = Pick<
   | 'exporterListeners'
 >
 
-type HttpContext = Pick<ServerConfig, 'properties' | 'links'>
+type HttpContext = Pick<ServerConfig, 'properties' | 'links' | 'sasl' | 'listeners'>
 
 /** Whether requests need `http.token` for everything but health probes and the console. */
 export const requiresHttpToken = ({ properties, links }: HttpContext): boolean =>
   hasSecret(properties, 'http.token') || links.isAnythingSecured
 
+/** False if TLS only encrypts, so that every local user has full access at the Kafka ports. */
+const restrictsAccess = ({ properties, links, sasl, listeners }: HttpContext): boolean =>
+  // A controller-only node does not know how the brokers are secured.
+  listeners.length === 0 ||
+  hasSecret(properties, 'http.token') ||
+  hasSecret(properties, 'node.link.secret') ||
+  links.authorizer !== null ||
+  sasl.size > 0 ||
+  [...properties].some(
+    ([key, value]) => key.endsWith('ssl.client.auth') && !/^(?:none|)$/i.test(value.trim()),
+  )
+
 /**
- * Whether local requests are exempt from the token. By default a secured node exempts none, because
- * they can come from any local user, or through a proxy that looks like one.
+ * Whether local requests are exempt from the token. By default a node that restricts access exempts
+ * none, because they can come from any local user, or through a proxy that looks like one.
  */
 export const trustsLoopback = (context: HttpContext): boolean =>
   (context.properties.get('http.trust.loopback')?.trim() ?? '') === ''
-    ? !requiresHttpToken(context)
+    ? !(requiresHttpToken(context) && restrictsAccess(context))
     : new Settings(context.properties).boolean('http.trust.loopback')
 
 const enabledPasswordMechanisms = ({ sasl }: ConsoleContext, listenerName: string | null) =>

@@ -1,6 +1,6 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { afterEach, expect, test } from 'vitest'
-import { parseConsoleConfig } from '../../config/src/console-config.ts'
+import { parseConsoleConfig, trustsLoopback } from '../../config/src/console-config.ts'
 import { InProcessRequests } from '../src/in-process/in-process-requests.ts'
 import { ensureConsoleKey, consoleKeyPath } from '../src/console/key-file.ts'
 import { relayTo, serveRelayed } from '../../transport/src/rpc/client-request.ts'
@@ -77,6 +77,15 @@ test.each([
   const config = configOf(1, { ...http, ...settings, 'console.anonymous.write': 'true' })
   expect(parseConsoleConfig(config).hasAnonymousWrite).toBe(false)
   expect(JSON.stringify(config.notices)).toContain('console.anonymous.write')
+})
+
+test('by default, local monitors need a token unless TLS only encrypts', () => {
+  const tls = protocols('PLAINTEXT', 'PLAINTEXT', 'SSL')
+  const restrictions = [{}, authorizer, secret, sasl(), { 'ssl.client.auth': 'required' }]
+  const isTrusted = restrictions.map(each => trustsLoopback(configOf(1, { ...tls, ...each })))
+  expect(isTrusted).toEqual([true, false, false, false, false])
+  const controller = { ...protocols('SSL', 'SSL', 'SSL'), ...controllerOnly }
+  expect(trustsLoopback(configOf(1, controller))).toBe(false)
 })
 
 test('a console setting that is invalid or has no effect is reported', () => {
