@@ -6,6 +6,10 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type PrometheusFamily, readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { apis, encodeBatch, privateApis } from '@trimaran/protocol'
+import {
+  createCertificateAuthority,
+  issueCertificate,
+} from '../../packages/security/src/test-certificates.ts'
 import { runNode } from '@trimaran/server/run-node'
 import { ClusterClient } from 'trimaran/client'
 
@@ -22,12 +26,16 @@ function startNode(): Promise<number> {
   process.on('exit', () => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }))
   const loginModule = 'org.apache.kafka.common.security.plain.PlainLoginModule'
   const jaas = `${loginModule} required user_docs="${randomUUID()}";`
+  const { key, certificate } = issueCertificate(createCertificateAuthority(), { subject: 'docs' })
   const overrides = {
-    listeners: 'PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
+    listeners:
+      'PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0,SSL://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
     'listener.security.protocol.map':
-      'PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+      'PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT',
     'sasl.enabled.mechanisms': 'PLAIN',
     'listener.name.sasl_plaintext.plain.sasl.jaas.config': jaas,
+    'listener.name.ssl.ssl.keystore.key': key,
+    'listener.name.ssl.ssl.keystore.certificate.chain': certificate,
     'http.listener': '127.0.0.1:0',
     'http.trust.loopback': 'true',
     'schema.registry.listener': 'http://127.0.0.1:0',

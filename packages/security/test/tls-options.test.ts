@@ -208,7 +208,7 @@ test.each([
 })
 
 test.each([
-  [/expires at/, pairOf(issue({ notAfter: inDays(29) }))],
+  [/expires at/, pairOf(issue({ notAfter: inDays(27) }))],
   [/no subject alternative name/, pairOf(issue({ hosts: [] }))],
   [/neither store has the issuer/, trusting(root.certificate)],
   [
