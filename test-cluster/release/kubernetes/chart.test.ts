@@ -33,10 +33,10 @@ const filesIn = text =>
 const propertiesIn = text => filesIn(nodesIn(text))
 const planIn = text => JSON.parse(JSON.parse(/^ {2}plan\.json: (.*)$/m.exec(text)[1]))
 
-/** The file of the rack exists only in a pod. */
+/** Only a pod knows its rack and its Kubernetes node. */
 const configOf = (file, pod) =>
   loadConfig({
-    file: file.replace(/broker\.rack\.file=.*/, ''),
+    file: file.replace(/broker\.rack\.file=.*/, '').replace('{nodeName}', 'node'),
     environment: { KAFKA_NODE_ORDINAL: pod },
   })
 
