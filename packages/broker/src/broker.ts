@@ -102,8 +102,6 @@ export interface BrokerOptions {
     readonly inspection: Inspection
     readonly aclIndexer?: AclIndexer | null
     readonly objectStore?: ObjectStore | undefined
-    /** Why the store settings are invalid, if they are. */
-    readonly objectStoreProblem?: string | undefined
     /** A store with the data of earlier clusters. It is only read. */
     readonly sourceObjectStore?: ObjectStore | undefined
     readonly mayBeClone?: boolean | undefined
@@ -503,7 +501,6 @@ function createReplicaManager(
     tier: {
       clusterId: options.clusterId,
       store: ports.objectStore,
-      storeProblem: ports.objectStoreProblem,
       sourceStore: ports.sourceObjectStore,
       mayBeClone: ports.mayBeClone,
       isCopied: ports.isCopied,

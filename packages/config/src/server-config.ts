@@ -82,8 +82,6 @@ export interface ServerConfig extends NodeAddresses {
   readonly registryListener: RegistryListener | null
   /** Null unless this node is a broker with tiered storage. It may contain credentials. */
   readonly objectStore?: ObjectStoreConfig | null
-  /** Set if tiered storage is enabled, but its store settings are invalid. */
-  readonly objectStoreProblem?: string
   /**
    * If false, `clusterId` applies only to a new directory, because the voter list that it is
    * derived from may change.

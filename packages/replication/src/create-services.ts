@@ -77,7 +77,7 @@ export function startTieringIfUsed(
   hooks: TierHooks,
 ): void {
   if (context.tiering !== null || tier === undefined) return
-  if ((tier.store ?? tier.storeProblem) === undefined && context.table.image.tier === null) return
+  if (tier.store === undefined && context.table.image.tier === null) return
   context.tiering = new Tiering(context, tier, hooks)
   context.tiering.start()
 }

@@ -83,8 +83,6 @@ export interface TierOptions {
   readonly clusterId: string
   /** Undefined if tiered storage is off on this broker. */
   readonly store: ObjectStore | undefined
-  /** Why the store settings are invalid, if they are. */
-  readonly storeProblem?: string | undefined
   readonly sourceStore?: ObjectStore | undefined
   readonly mayBeClone?: boolean | undefined
   readonly isCopied?: boolean | undefined

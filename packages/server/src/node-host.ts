@@ -370,7 +370,6 @@ export class NodeHost {
     const { config, logEvent } = this.#options
     return {
       objectStore: this.#objectStore,
-      objectStoreProblem: config.objectStoreProblem,
       sourceObjectStore: this.#sourceStore,
       configuredCredentials: configuredCredentials(config.properties, logEvent),
       mayBeClone: this.#copyGuard?.isCopied || this.#copyGuard?.isMoved,

@@ -42,7 +42,7 @@ export function createTierContext(
       cached = { configs: image.configs, config: readTierConfig(image, options, brokerId) }
     return cached.config
   }
-  const reject = (): Promise<never> => Promise.reject(noStoreError(brokerId, options))
+  const reject = (): Promise<never> => Promise.reject(noStoreError(brokerId))
   const own = options.store ?? unconfiguredStore(reject)
   const stores = options.sourceStore && { own, source: options.sourceStore }
   return {
@@ -132,13 +132,11 @@ function copyThrottle(clock: Clock, config: () => TierConfig): TierContext['thro
   return sizeBytes => (queue = queue.then(() => acquire(sizeBytes)))
 }
 
-const noStoreError = (brokerId: number, { storeProblem }: TierOptions): ObjectStoreError =>
+const noStoreError = (brokerId: number): ObjectStoreError =>
   new ObjectStoreError(
     'misconfigured',
-    storeProblem === undefined
-      ? `The cluster uses tiered storage, but node ${brokerId} has no object store. Set ` +
-          'remote.log.storage.system.enable=true and the rsm.config.* keys on that node.'
-      : `Node ${brokerId} has no object store, and uploads and backs up nothing: ${storeProblem}`,
+    `The cluster uses tiered storage, but node ${brokerId} has no object store. Set ` +
+      'remote.log.storage.system.enable=true and the rsm.config.* keys on that node.',
   )
 
 /**

@@ -105,8 +105,6 @@ export interface ClusterNodeOptions {
   readonly zeroCopy?: ZeroCopyPort
   /** The bucket of tiered storage. The caller closes it after the node has stopped. */
   readonly objectStore?: ObjectStore | undefined
-  /** Why the store settings are invalid, if they are. */
-  readonly objectStoreProblem?: string | undefined
   /** A store with the data of earlier clusters. It is only read. */
   readonly sourceObjectStore?: ObjectStore | undefined
   /** The node's files were copied or moved to another host since its previous start. */
@@ -187,12 +185,11 @@ export interface ClusterNodeOptions {
 }
 
 export function objectStorePorts(options: ClusterNodeOptions) {
-  const { objectStore, objectStoreProblem, sourceObjectStore, mayBeClone } = options
+  const { objectStore, sourceObjectStore, mayBeClone } = options
   const isCopied = options.config.isMetadataCopied
   const { configuredCredentials } = options
   return {
     objectStore,
-    objectStoreProblem,
     sourceObjectStore,
     mayBeClone,
     isCopied,
