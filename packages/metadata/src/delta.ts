@@ -107,7 +107,7 @@ export class Delta {
   readonly #brokerOverrides = new Map<string, Map<string, string>>()
   /** Replicas of removed topics whose deletion record must follow in the same entry. */
   readonly #awaitingDeletionRecord = new Map<string, number[]>()
-  /** The SCRAM credentials that records have deleted. Null for a comparison, which has no records. */
+  /** The SCRAM credentials that records have deleted. Null for a comparison of two images. */
   #deletedCredentials: Set<string> | null = new Set()
   #image: Image | null = null
 

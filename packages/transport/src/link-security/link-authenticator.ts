@@ -231,7 +231,7 @@ export class LinkAuthenticator {
     return lines
   }
 
-  /** The certificates that peers verify. Their expiry is harmless if a secret proves the identity. */
+  /** Omits certificates that only encrypt, because no peer checks their expiry. */
   certificates(): ReadonlyMap<string, TlsMaterial['validities']> {
     const verified = this.#methods.filter(({ requiresTrustedPeer }) => requiresTrustedPeer)
     const validities = verified.flatMap(({ tls }) => tls?.material.validities ?? [])
